@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """The servers of Kubernetes that the tests of the cluster run: built from the Go modules that their
-projects publish, one program a version, kept outside the source tree. That of the newest version is kubelet
-and kubectl as well, for tests/e2e. Another version is taken from conda-forge if that has it and there is micromamba.
+projects publish, one program a version, kept outside the source tree. It is kubelet and kubectl as well, for
+tests/e2e. A version other than the newest is taken from conda-forge if that has it and there is micromamba.
 
   servers.py list              the versions, newest first, and which of them are built
   servers.py build [VERSION]   build these, or the newest and the oldest; those that are built already take no time
@@ -70,19 +70,12 @@ def linker_flags(version):
     return " ".join(["-s -w", *(f"-X k8s.io/component-base/version.{key}={value}" for key, value in told.items())])
 
 
-def has_node(version):
-    """Whether it has the kubelet, which takes some minutes to build."""
-    return version == versions()[0]
-
-
 def go_flags(version):
-    return [f"-modfile={version}.mod", "-mod=readonly", "-trimpath", "-buildvcs=false", "-p=2",
-            *(["-tags=node"] if has_node(version) else [])]
+    return [f"-modfile={version}.mod", "-mod=readonly", "-trimpath", "-buildvcs=false", "-p=2", "-gcflags=all=-dwarf=false"]
 
 
 def sources(version):
-    names = ["main.go", f"{version}.mod", f"{version}.sum", *(["node.go"] if has_node(version) else [])]
-    return [SOURCES / name for name in names]
+    return [SOURCES / name for name in ("main.go", f"{version}.mod", f"{version}.sum")]
 
 
 def directory_of(version):
@@ -167,9 +160,9 @@ def conda_install(prefix, *packages):
 
 
 def install(version, path):
-    """Takes the servers of conda-forge, and as etcd the newest version's. Whether they are there."""
+    """Takes the servers and the kubelet of conda-forge, and as etcd and kubectl the newest version's. Whether they are there."""
     newest = binary(versions()[0])
-    if has_node(version) or not newest.exists() or not conda_install(path.parent / CONDA, f"kubernetes-server={version[1:]}"):
+    if not newest.exists() or not conda_install(path.parent / CONDA, f"kubernetes-server={version[1:]}"):
         return False
     path.hardlink_to(newest)
     return True

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The servers of a Kubernetes control plane in one program. Its first argument says which of them it
-// is, all others are that server's own. Every server is the one that its project releases: what is
-// here does no more than their own main functions do. One program and not four because nearly all
-// of what they are made of is the same, and linking it is slow.
+// The servers of a Kubernetes control plane, the kubelet and kubectl in one program. Its first argument
+// says which of them it is, all others are that server's own. Every server is the one that its project
+// releases: what is here does no more than their own main functions do. One program and not six because
+// nearly all of what they are made of is the same, and linking it is slow.
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	_ "time/tzdata"
@@ -17,9 +18,11 @@ import (
 	_ "k8s.io/component-base/logs/json/register"
 	_ "k8s.io/component-base/metrics/prometheus/clientgo"
 	_ "k8s.io/component-base/metrics/prometheus/version"
+	kubectl "k8s.io/kubectl/pkg/cmd"
 	apiserver "k8s.io/kubernetes/cmd/kube-apiserver/app"
 	controllers "k8s.io/kubernetes/cmd/kube-controller-manager/app"
 	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
+	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
 )
 
 // A server's command is made only for the server that is asked for: making it registers its flags
@@ -28,11 +31,13 @@ var servers = map[string]func() *cobra.Command{
 	"kube-apiserver":          apiserver.NewAPIServerCommand,
 	"kube-controller-manager": controllers.NewControllerManagerCommand,
 	"kube-scheduler":          func() *cobra.Command { return scheduler.NewSchedulerCommand() },
+	"kubectl":                 kubectl.NewDefaultKubectlCommand,
+	"kubelet":                 func() *cobra.Command { return kubelet.NewKubeletCommand(context.Background()) },
 }
 
 func main() {
 	if len(os.Args) < 2 {
-		fmt.Fprintln(os.Stderr, "which server: etcd, kube-apiserver, kube-controller-manager or kube-scheduler?")
+		fmt.Fprintln(os.Stderr, "which server: etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubectl or kubelet?")
 		os.Exit(2)
 	}
 	os.Args = os.Args[1:]
