@@ -12,7 +12,7 @@ function __statctl_users --argument-names column
     __statctl_run --no-headers allocations | string replace -ra ' +' ' ' | cut -d ' ' -f $column
 end
 
-set -l commands status devices allocations monitors pools topology explain watch statedb multus check schema version help
+set -l commands status devices allocations monitors pools topology explain watch settle statedb multus check schema version help
 complete -c statctl -f
 complete -c statctl -n "not __fish_seen_subcommand_from $commands" -a "$commands"
 complete -c statctl -n '__fish_seen_subcommand_from devices allocations monitors topology explain' -a '(__statctl_run -o name devices)'
@@ -40,7 +40,7 @@ complete -c statctl -l manager -x -d 'only rows of this type of manager'
 complete -c statctl -l driver -x -d 'the driver whose parameters are meant'
 complete -c statctl -s w -l watch -d 'show the rows, then each change'
 complete -c statctl -l reconnect -d 'keep watching when statd restarts'
-complete -c statctl -l wait -x -d 'wait until the node is serving'
+complete -c statctl -l wait -x -d 'wait until the node is serving, or has settled'
 complete -c statctl -l no-headers -d 'print tables without headings'
 complete -c statctl -l no-trunc -d 'do not shorten names for a narrow terminal'
 complete -c statctl -l color -x -a 'auto always never' -d 'when to use colours'

@@ -76,6 +76,15 @@ spec:
             periodSeconds: 60
             timeoutSeconds: 60
             failureThreshold: 5
+          # draplugind stops at once. All others first attach the devices of claims that are prepared already: the runtime
+          # would start these pods without them. The time is within the pod's 30 seconds to end.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 10m
@@ -145,6 +154,13 @@ spec:
             - nrihookd
           args:
             - --kubelet-dir=/var/lib/kubelet
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 5m
@@ -180,6 +196,13 @@ spec:
             - netnsd
           args:
             - --proc-sys-net-dir=/host/proc/sys/net
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 5m
@@ -209,6 +232,13 @@ spec:
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-dummy
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 5m
@@ -237,6 +267,13 @@ spec:
             - dmgr-sriov
           args:
             - --sysfs-root=/host/sys
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 5m
@@ -273,6 +310,13 @@ spec:
             - dmgr-rxqueue
           args:
             - --sysfs-root=/host/sys
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - statctl
+                  - settle
+                  - --wait=20
           resources:
             requests:
               cpu: 5m

@@ -80,6 +80,12 @@ option *--query-group* have.
 	change as it happens: _insert_, _update_ or _delete_ (with the row as it was). Runs
 	until it is interrupted, or fails when statd exits.
 
+*settle*
+	Whether the daemons can stop without a pod missing its devices: draplugind has stopped, so
+	that the kubelet prepares no more claims, and each pod whose claim is prepared has got its
+	devices. It prints nothing then, nor if statd does not run; else it fails with the reason.
+	The DaemonSet and the systemd units run it with *--wait* before they stop the other daemons.
+
 *statedb* [_TABLE_]
 	The tables as JSON in the form of *cilium-dbg statedb*: an object with the two
 	tables, one row per line, and the columns of the Cilium Network Driver. Scripts for
@@ -212,7 +218,8 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *--wait*=_SECONDS_
 	With *status*: wait until the node is serving, at most so long, also for statd to
 	start. On a terminal, standard error shows meanwhile what is missing. The output and
-	the exit status are those of the last state. The default is 0.
+	the exit status are those of the last state. With *settle*: wait until the daemons can stop,
+	at most so long. The default is 0.
 
 *--no-headers*
 	Print tables without headings, and nothing for an empty table.
@@ -247,6 +254,7 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *1*
 	Failure: statd cannot be reached, refuses the request, or exits. From *check*: an object has
 	a mistake. From *multus*: a network has no device or the wrong one, or the pod does not start.
+	From *settle*: the daemons cannot stop yet.
 
 *2*
 	The command line is invalid. From *check* also: a file cannot be read, or no file has an

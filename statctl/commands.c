@@ -27,6 +27,8 @@ static const struct command commands[] = {
 		"where a device, claim or pod stands, and what it waits for", run_explain},
 	{"watch", "[TABLE]", false, OPTION_RECONNECT, WATCH_FORMATS,
 		"the present rows, then each change as it happens", run_watch},
+	{"settle", NULL, false, OPTION_WAIT, 1u << OUTPUT_TABLE,
+		"whether the daemons can stop without a pod missing its devices", run_settle},
 	{"statedb", "[TABLE]", false, 0, 1u << OUTPUT_JSON,
 		"the tables as JSON, as 'cilium-dbg statedb' has them", run_statedb},
 	{"multus", "[POD]", false, OPTION_MULTUS, TABLES | TREES,

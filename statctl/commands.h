@@ -72,7 +72,7 @@ void commands_with(unsigned options, struct buf *out);
 void commands_help(struct buf *out);
 
 command_run run_status, run_devices, run_allocations, run_monitors, run_pools, run_watch, run_statedb,
-	run_explain, run_topology, run_multus, run_check, run_schema, run_version;
+	run_settle, run_explain, run_topology, run_multus, run_check, run_schema, run_version;
 
 /* Prints the rows of a table that the request names, and then their changes; NULL: of both tables. */
 int watch_table(

@@ -46,7 +46,7 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "reconnect", reconnect, CLI_FLAG, NULL,
 		"keep watching when statd restarts, and show the rows again")},
 	{OPTION(0, "wait", wait_s, CLI_UINT, "SECONDS",
-		 "wait at most so long until the node is serving"),
+		 "wait at most so long until the node is serving, or has settled"),
 		.max = 86400},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},

@@ -248,3 +248,21 @@ char *output_ago(int64_t then, int64_t now, char out[static AGO_SIZE])
 		}
 	return out;
 }
+
+/* --- progress --------------------------------------------------------------------------------- */
+
+void output_progress(const char *reason)
+{
+	cleanup_free char *text = xstrdup(reason);
+
+	if (!isatty(STDERR_FILENO))
+		return;
+	str_sanitize(text);
+	fprintf(stderr, "\r\033[Kwaiting: %.*s", (int)output_width(STDERR_FILENO) - 10, text);
+}
+
+void output_progress_end(void)
+{
+	if (isatty(STDERR_FILENO))
+		fputs("\r\033[K", stderr);
+}

@@ -54,3 +54,7 @@ void output_tint_off(enum tint tint);
 /* Formats an age: "12 s ago", "3 min ago", "5 h ago", "2 d ago", or "just now" for a time in
  * the future. Both times are wall clock in milliseconds. Returns out. */
 char *output_ago(int64_t then_ms, int64_t now_ms, char out[static AGO_SIZE]);
+
+/* Shows what a command waits for, if standard error is a terminal: one line, which the next one replaces. */
+void output_progress(const char *reason);
+void output_progress_end(void);

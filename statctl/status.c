@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command "status": whether pods can start, and where to look if they cannot. */
 #include <inttypes.h>
-#include <unistd.h>
 
 #include "statctl/commands.h"
 
@@ -204,22 +203,9 @@ static void show_features(const struct status_result *r)
 
 /* --- waiting ---------------------------------------------------------------------------------- */
 
-/* One line on the terminal, which the next one replaces. */
-static void show_progress(const struct status_result *r, const struct err *err)
+static const char *first_missing(const struct status_result *r)
 {
-	const char *reason = r->missing.n ? r->missing.v[0] : node_state_names[r->state.v];
-	cleanup_free char *text = xstrdup(err->kind ? err->message : reason);
-
-	if (!isatty(STDERR_FILENO))
-		return;
-	str_sanitize(text);
-	fprintf(stderr, "\r\033[Kwaiting: %.*s", (int)output_width(STDERR_FILENO) - 10, text);
-}
-
-static void end_progress(void)
-{
-	if (isatty(STDERR_FILENO))
-		fputs("\r\033[K", stderr);
+	return r->missing.n ? r->missing.v[0] : node_state_names[r->state.v];
 }
 
 /* Asks until the node is serving or the time is over. Returns like the last call. */
@@ -238,12 +224,12 @@ static int ask(struct statctl *s, int64_t wait_s, struct status_result *r, struc
 		if (now >= end || (status < 0 && !statctl_is_away(err)) ||
 			(status == 0 && r->state.v == NODE_SERVING))
 			break;
-		show_progress(r, err);
+		output_progress(status < 0 ? err->message : first_missing(r));
 		rec_fini(desc, r);
 		statctl_pause(s, MIN(ASK_EVERY_MS, end - now));
 	}
 	if (wait_s)
-		end_progress();
+		output_progress_end();
 	return status;
 }
 

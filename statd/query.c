@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
+#include "statd/flows/flows.h"
 #include "statd/reconfigure.h"
 #include "statd/slices/publish.h"
 
@@ -362,6 +363,22 @@ static void add_features(const struct statd *s, struct status_result *r)
 		};
 }
 
+/* A pod whose sandbox has ended does not count: it usually waits for its unprepare, not for another sandbox. */
+static int64_t count_attach_due(const struct statd *s)
+{
+	int64_t n = 0;
+
+	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		/* the row names the sandbox before the attach, which holds the lock, has ended */
+		const bool is_attached =
+			row_is_in_a_sandbox(row) && !row->problem && !lock_is_held(s->locks, "pod", row->pod_uid);
+
+		n += !is_attached && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
+	}
+	return n;
+}
+
 static char *describe_config(const struct statd *s)
 {
 	if (s->options->config)
@@ -387,6 +404,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 		.allocations = {(int64_t)table_count(s->tables.allocations), true},
 		.revision = {(int64_t)db_revision(s->tables.db), true},
 		.status_due = {(int64_t)status_queue_count(&s->status), true},
+		.attach_due = {count_attach_due(s), true},
 	};
 
 	if (note)

@@ -6,6 +6,7 @@ import contextlib
 import os
 import socket
 import stat
+import subprocess
 import threading
 
 import pytest
@@ -227,6 +228,36 @@ def test_sysctls(at, netns):
     assert netns.sysctl("ipv4/conf/net1/rp_filter") == "2"
     assert netns.sysctl("ipv6/conf/net1/accept_ra") == "0"
     assert [call.get("keepDown", False) for call in at.dummy.asked("device.attach")] == [True, False], "then it is up"
+
+
+def test_settle(at, netns):
+    """`statctl settle` succeeds when no pod could start without its devices if the daemons stopped."""
+    argv = [procs_module.BUILD / "statctl", "--runtime-dir", at.netclaim.runtime_dir, "settle"]
+
+    def why_not(*options):
+        done = subprocess.run([*argv, *options], capture_output=True, text=True, check=False)
+        assert (done.returncode, done.stdout) == (int(bool(done.stderr)), "")
+        return done.stderr
+    draplugind = at.netclaim.start_draplugind()
+    at.netclaim.wait_peer("draplugind", "registering")
+    assert "draplugind still runs" in why_not()
+    draplugind.stop()
+    at.prepare("nothing-to-attach", [result("vf1")], pod_uid="pod-2")
+    assert not why_not("--wait=60")
+
+    at.prepare("c1", [result("dummy0")], config=[opaque({"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}})])
+    assert "1 prepared device is not attached yet" in why_not("--wait=1")
+    netns.ip("link", "add", "net1", "type", "veth", "peer", "name", "other")
+    meanwhile = []
+    at.dummy.failures["device.attach", "dummy0"] = lambda: meanwhile.append(at.netclaim.status()["attachDue"])
+    with subprocess.Popen([*argv, "--wait=60"]) as waiting:
+        at.attach(netns)
+    assert waiting.returncode == 0 and meanwhile == [1, 1], "it is due until the link is up"
+
+    at.detach()
+    assert not why_not(), "the pod has ended"
+    at.statd.stop()
+    assert not why_not()
 
 
 def test_ipv6_is_switched_after_all_other_sysctls(at, netns):
