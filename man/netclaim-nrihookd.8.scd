@@ -142,9 +142,17 @@ the NRI plugin, and so does CRI-O before 1.30.
 
 While nrihookd does not run, or waits for *netclaim-statd*(8) for the first time, the
 runtime starts pods without asking it. containerd from 2.2 on and CRI-O from 1.34 on can be
-configured to create no container then: enable the default validator in their NRI section
-and add the plugin's name, _00-networkdriver.cilium.io_ unless the configuration changes it,
-to *required_plugins*.
+configured to create no container of certain pods then. Enable their default validator
+(*enable = true* in the section *default_validator* of containerd's NRI plugin,
+*nri_enable_default_validator* of CRI-O), and give each pod with a claim this annotation,
+with the name of the driver:
+
+```
+required-plugins.noderesource.dev: '["networkdriver.cilium.io"]'
+```
+
+Do not add the name to the validator's *required_plugins*, which applies to all pods: neither
+the pod of netclaim nor an API server that runs as a pod could start again.
 
 # SEE ALSO
 

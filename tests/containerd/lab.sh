@@ -11,7 +11,7 @@
 #                            end containerd alone, by SIGTERM or SIGKILL; start it again
 #   lab.sh down VERSION      end everything inside
 #
-# VERSION is 17, 21 or 24. No Debian has 2.4, so it is built from its Go module.
+# VERSION is 17, or one of 20 to 24. Debian has 1.7 and 2.1; the others are built from their Go modules.
 # Nothing is installed. Inside, /run is the lab's own: from outside it is $NETCLAIM_LAB/VERSION/run
 # (default of NETCLAIM_LAB: /tmp/netclaim-lab). Ends with 77 if the programs cannot be had.
 set -euo pipefail
@@ -23,6 +23,7 @@ programs=$cache/containerd
 image=localhost/netclaim/pause:1
 cgroup=netclaim-lab
 socket=/run/containerd/containerd.sock
+declare -A built=([20]=v2.0.14 [22]=v2.2.10 [23]=v2.3.8 [24]=v2.4.3)
 
 # --- programs ------------------------------------------------------------------------------------
 
@@ -82,7 +83,7 @@ fetch() {
 	flock "$lock"
 	[ "${1:-17}" != 17 ] || fetch_version 17 trixie
 	[ "${1:-21}" != 21 ] || fetch_version 21 forky
-	[ "${1:-}" != 24 ] || build_version 24 v2.4.3
+	[ -z "${built[${1:-17}]:-}" ] || build_version "$1" "${built[$1]}"
 	if [ ! "$programs/pause.tar" -nt "$here/pause.c" ] || [ ! "$programs/pause.tar" -nt "$here/mkimage.py" ]; then
 		make_image
 	fi
@@ -116,7 +117,7 @@ write_configuration() {
 		    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam", "subnet": "10.213.7.0/24" } } ] }
 	END
 	# restrict_oom_score_adj: root without CAP_SYS_RESOURCE may not lower it
-	if [ "$version" = 17 ]; then
+	if [ "$version" -lt 21 ]; then
 		cat <<-END
 			version = 2
 			[plugins."io.containerd.grpc.v1.cri"]
@@ -156,6 +157,7 @@ write_configuration() {
 		  plugin_path = "$state/nri-plugins"
 		  plugin_config_path = "$state/nri-conf"
 	END
+	[ "$version" -lt 22 ] || printf '%s\n' '[plugins."io.containerd.nri.v1.nri".default_validator]' '  enable = true' >>"$state/config.toml"
 	sed -i "1a root = \"$state/root\"\nstate = \"/run/containerd\"" "$state/config.toml"
 }
 
@@ -221,7 +223,7 @@ usage() {
 command=${1:-}
 [ "$command" != fetch ] || { fetch "${2:-}"; exit; }
 version=${2:-}
-[[ $version = 17 || $version = 21 || $version = 24 ]] || usage
+[[ $version = 17 || $version = 2[0-4] ]] || usage
 shift 2
 root=$programs/$version
 state=${NETCLAIM_LAB:-/tmp/netclaim-lab}/$version

@@ -4,6 +4,7 @@ makes real links, no container of a pod with a prepared claim runs without its d
 on the way. What the kubelet does then, trying again, succeeds when the trouble is over, and the
 runtime can be restarted after all of it."""
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -12,12 +13,13 @@ import time
 import uuid
 
 import pytest
+import yaml
 
 import cri
 import netclaim as nc
 import mprpc
 from netclaim import opaque, result
-from procs import STRETCH, wait_for
+from procs import ROOT, STRETCH, wait_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
 
@@ -291,3 +293,22 @@ def test_attach_failure_is_only_logged(procs, rundir, lab):
         node.hookd.wait_log(f"error nrihookd: attach failed: {consequence} pod={claimed.uid} "
                             f"sandbox={claimed.pod.id} .*it will not go")
     node.close()
+
+
+def test_annotated_pod_waits_for_nrihookd(node):
+    """With the annotation of the manual. Other pods start, such as that of netclaim."""
+    if int(node.lab.version) < 22:
+        pytest.skip("containerd has the default validator from 2.2 on: make matrix")
+    manual = (ROOT / "man/netclaim-nrihookd.8.scd").read_text()
+    annotations = yaml.safe_load(re.search(r"^required-plugins\..*", manual, re.MULTILINE)[0])
+    uid = node.claim()
+    node.hookd.kill()
+    node.lab.pod("other").start_container()
+    pod = node.lab.pod("annotated", uid, annotations=annotations)
+    with pytest.raises(cri.RpcError, match="required plugin"):
+        pod.start_container()
+    node.wait_peer("nrihookd", "missing")
+    node.start_nrihookd("--nri-socket", node.lab.nri_socket, via=node.lab.via)
+    node.wait_registered()
+    pod.start_container()
+    assert LINK in pod.ip("link")
