@@ -9,8 +9,8 @@
 #	make deb        install the dependencies, build a Debian package in build/deb
 #	make site       install the dependencies, make a web site of the documentation in build/site
 #	make help       show this list
-#	make unit, integration, vmtest, clustertest, e2e, lint    run one test suite
-#	make e2e-long   install, update, restart and time netclaim on a node with a real kubelet (root, an hour)
+#	make unit, integration, vmtest, clustertest, e2e-short, lint    run one test suite
+#	make e2e        install, update, restart and time netclaim on a node with a real kubelet (root, an hour)
 #	make matrix     run tests with every version of Kubernetes, containerd and Linux (root, hours); MATRIX_ARGS
 #	make fuzz       fuzz the decoders, FUZZ_SECONDS=60 each
 #	make crashwalk  kill and stop every daemon at every message (root, an hour); CRASHWALK_ARGS
@@ -79,7 +79,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(notdir $(CC)).mk
-NEED_NO_COMPILER := attackwalk bench clean deb clustertest crashwalk e2e e2e-long modelwalk modelwalk-defects deps test-deps check quick demo fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := attackwalk bench clean deb clustertest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check quick demo fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 -include $(PROBE)
 endif
@@ -350,7 +350,7 @@ quick: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all units
 	tests/run quick --base $(BASE)
 
-unit integration vmtest clustertest e2e e2e-long: test-deps
+unit integration vmtest clustertest e2e e2e-short: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all units
 	NETCLAIM_BUILD=$(O) tests/run $(patsubst %test,%,$@)
 
@@ -438,7 +438,7 @@ deb:
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: all attackwalk bench benches check clean clustertest crashwalk deb demo deps e2e e2e-long fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: all attackwalk bench benches check clean clustertest crashwalk deb demo deps e2e e2e-short fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

@@ -37,7 +37,7 @@ def by_name(objects):
 def rendered(*options, chart=K8S):
     """The chart's objects. The version is that of the oldest server, which helm does not ask here."""
     return by_name(objects_in(run("helm", "template", "netclaim", chart, "--namespace", NAMESPACE, "--kube-version", "1.34.0",
-                                  "--include-crds", *options)))
+                                  "--include-crds", "--skip-tests", *options)))
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,7 @@
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
-  name: worker-1
+  name: worker-node-1
 spec:
   deviceManagerConfigs:
     dummy:
@@ -13,7 +13,7 @@ spec:
       enabled: true
       ifaces:
         - ifName: ens1f0
-          vfCount: 3
+          vfCount: 4 # as in cilium/sriov.yaml: functions that exist stay
     rxQueue:
       enabled: true
       ifaces:

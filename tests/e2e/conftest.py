@@ -32,7 +32,7 @@ def pytest_runtest_makereport(item, call):
 @pytest.fixture(scope="session")
 def cluster(request, tmp_path_factory):
     """A real_cluster.RealCluster that runs, without netclaim."""
-    if not servers.binary(servers.versions()[0]).exists():
+    if not servers.binary(real_cluster.VERSION).exists():
         pytest.skip("the kubelet is not built: make e2e")
     if not os.path.exists(TUN):
         pytest.skip(f"this machine has no {TUN}, by which the node is connected")
@@ -52,13 +52,14 @@ def cluster(request, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def documented(cluster):
-    """netclaim as docs/cluster.md installs it, with the first pod of that page; removed afterwards."""
+    """netclaim as docs/cluster.md installs it, with the first pod of that page; removed as docs/update.md says."""
     commands = doc_commands.read("docs/cluster.md", "Make the image available", "Install", "Configure a node", "Look at the pod")
-    doc_commands.run(commands, lambda script: cluster.run("bash", "-c", script),
+    doc_commands.run(commands, cluster.shell,
                      {"registry.example.com": real_cluster.REGISTRY, "/usr/local/bin": str(cluster.desk),
-                      "--timeout=2m": f"--timeout={real_cluster.POD_SECONDS}s"})
+                      "node=worker-1": f"node={real_cluster.NODE}", "--timeout=2m": f"--timeout={real_cluster.POD_SECONDS}s"})
     yield
-    cluster.kubectl("delete", "-k", "k8s", "--timeout=300s")
+    doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell)
+    cluster.kubectl("delete", "-f", "k8s/crds")
     cluster.check_removed()
 
 
@@ -69,11 +70,13 @@ def chart(cluster):
     if not helm:
         pytest.skip("helm is neither installed nor built: make clustertest")
 
-    def update(*options):
-        cluster.run(helm, "upgrade", "--install", "netclaim", "k8s", "--namespace", "kube-system", *options)
+    def update(*options, directory="k8s"):
+        cluster.run(helm, "upgrade", "--install", "netclaim", directory, "--namespace", "kube-system", *options)
     update()
     cluster.configure()
     cluster.wait_driver()
+    assert "serving: pods with claims can start" in cluster.run(helm, "test", "netclaim", "--namespace", "kube-system", "--logs")
+    cluster.kubectl("-n", "kube-system", "delete", "pod", "netclaim-test")
     yield update
     cluster.run(helm, "uninstall", "netclaim", "--namespace", "kube-system", "--wait")
     cluster.kubectl("delete", "-f", "k8s/crds")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Pods with a device of each kind that objects.yaml offers, and what must be seen in them."""
+import contextlib
 import json
 from typing import NamedTuple
 
@@ -7,6 +8,7 @@ from procs import wait_for
 from real_cluster import DRIVER, POD_SECONDS
 
 METADATA = f"/var/run/kubernetes.io/dra-device-attributes/resourceclaimtemplates/net/link/{DRIVER}-metadata.json"
+ADDRESS_LOCK = "/run/cni-ipam/pods/lock"  # of host-local, as node.sh configures it
 
 
 class Kind(NamedTuple):
@@ -36,12 +38,36 @@ def check(cluster, *names):
         assert "UP" in link and value == kind.value
         [request] = json.JSONDecoder().raw_decode(metadata)[0]["requests"]
         assert request["devices"][0]["networkData"]["interfaceName"] == kind.link
+    assert vlans(cluster) == [42] * sum(name.startswith("vf") for name in cluster.allocations())
+
+
+def vlans(cluster):
+    """Of the virtual functions that are in one."""
     functions = cluster.links()["ens1f0"]["vfinfo_list"] or ()
-    vlans = [entry["vlan"] for function in functions for entry in function.get("vlan_list", ()) if entry.get("vlan")]
-    assert vlans == [42] * sum(name.startswith("vf") for name in cluster.allocations())
+    return [entry["vlan"] for function in functions for entry in function.get("vlan_list", ()) if entry.get("vlan")]
 
 
 def delete(cluster, *names):
     """Returns when their devices are free."""
     cluster.kubectl("delete", "pod", *names, f"--timeout={POD_SECONDS}s")
     wait_for(lambda: not set(cluster.allocations()) & set(names), 60, f"free devices of {names}")
+
+
+@contextlib.contextmanager
+def starting_while_stopping(cluster):
+    """The body makes netclaim stop, when a pod's claim is prepared and its sandbox is not made yet. The first thing that the pod
+    does needs its link."""
+    name = "dummy-meanwhile"
+    # the network plugin waits for this lock, and the runtime for the plugin; it is free when draplugind has ended
+    cluster.on_node(f"exec 9>{ADDRESS_LOCK}; flock 9; "
+                    "tail -f /dev/null -s 0.1 --pid $(pgrep -ox draplugind) </dev/null >/dev/null 2>&1 &")
+    container = {"name": "app", "image": "busybox", "command": ["ip", "link", "show", KINDS["dummy"].link],
+                 "resources": {"claims": [{"name": "net"}]}}
+    uid = cluster.make_pod("default", name, {"net": {"template": "dummy"}},
+                           spec={"restartPolicy": "Never", "containers": [container]})["metadata"]["uid"]
+    wait_for(lambda: name in cluster.allocations(), POD_SECONDS, "the prepared claim")
+    yield
+    wait_for(lambda: cluster.pod("default", name)["status"]["phase"] in ("Succeeded", "Failed"), POD_SECONDS, "the pod's end")
+    assert cluster.pod("default", name)["status"]["phase"] == "Succeeded", "it has run without its link"
+    assert uid not in [event["involvedObject"].get("uid") for event in cluster.events("AttachedLate")]
+    delete(cluster, name)

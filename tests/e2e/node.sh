@@ -82,6 +82,6 @@ cat >/etc/kubelet.yaml <<-END
 END
 keep containerd containerd
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.2; done
-keep kubelet "$kubernetes" kubelet --config /etc/kubelet.yaml --kubeconfig /mnt/job/kubeconfig \
+keep kubelet "${kubelet[@]}" --config /etc/kubelet.yaml --kubeconfig /mnt/job/kubeconfig \
 	--hostname-override "$name" --node-ip "${address%/*}" --housekeeping-interval 1m
 while sleep 60; do uptime; done # vmrun.sh takes a long silence for a processor that stands still

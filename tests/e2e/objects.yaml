@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A class and a claim for each pool of configuration.yaml.
+# A class and a claim for each pool of configuration.yaml and of cilium/dummy.yaml.
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
@@ -8,7 +8,7 @@ spec:
   selectors:
     - cel:
         expression: >-
-          device.driver == "networkdriver.cilium.io" && device.attributes["networkdriver.cilium.io"].pool == "try-out"
+          device.driver == "networkdriver.cilium.io" && device.attributes["networkdriver.cilium.io"].pool in ["try-out", "fast-net"]
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass

@@ -23,10 +23,11 @@ from registry import Registry
 HERE = pathlib.Path(__file__).resolve().parent
 CLONE_NEWNET = 0x40000000
 
+VERSION = os.environ.get("NETCLAIM_E2E_VERSION") or servers.versions()[0]
 SERVICE = "10.96.0.1"  # the first address of the range of Services
 REGISTRY_PORT = 5000
 REGISTRY = f"{SERVICE}:{REGISTRY_PORT}"
-NODE, NODE_ADDRESS = "worker-1", "10.96.0.2"
+NODE, NODE_ADDRESS = "worker-node-1", "10.96.0.2"  # the name that the manifests in cilium/ have
 PODS = "10.213.7.0/24"  # as node.sh has it
 DRIVER = "networkdriver.cilium.io"
 
@@ -55,11 +56,12 @@ class RealCluster(Cluster):
     """directory: for the files that the node shares, with its logs, and for its disk."""
 
     def __init__(self, directory, progress):
-        super().__init__(servers.versions()[0], progress=progress, address=SERVICE, port=443, controllers=["*"],
+        super().__init__(VERSION, progress=progress, address=SERVICE, port=443, controllers=["*"],
+                         feature_gates={"DRAConsumableCapacity": True},  # for receive queues; off before 1.36
                          flags=["--kubelet-preferred-address-types=InternalIP"])
         self.job, self.disk = directory / "job", directory / "disk"
         self.job.mkdir()
-        self.vm = None
+        self.vm = self.registry = None
 
     @property
     def desk(self):
@@ -73,11 +75,13 @@ class RealCluster(Cluster):
 
     def start(self):
         enter_own_network()
-        Registry((SERVICE, REGISTRY_PORT), make_image(self.job.parent))
+        self.registry = Registry((SERVICE, REGISTRY_PORT), make_image(self.job.parent))
         super().start()
         try:
             self._write_node_files()
             self.power_on()
+            kubelet = self.get(f"/api/v1/nodes/{NODE}")["status"]["nodeInfo"]["kubeletVersion"]
+            assert kubelet.startswith(self.version), kubelet
             self._progress(f"node {NODE} is ready")
         except BaseException:
             self.stop()
@@ -96,7 +100,7 @@ class RealCluster(Cluster):
         self.kubeconfig(self.directory / "admin.kubeconfig", certificate=self.authority.client(ADMIN, ["system:masters"]))
         (self.job / "settings").write_text(
             f"name={NODE} address={NODE_ADDRESS}/24 host={SERVICE} registry={REGISTRY}\n"
-            f"kubernetes={servers.binary(self.version)} tests={HERE}\n")
+            f"kubelet=({shlex.join(servers.command(self.version, 'kubelet'))}) tests={HERE}\n")
         self.desk.mkdir()
         (self.desk / "kubectl").write_text(f'#!/bin/sh\nexec {servers.binary(self.version)} kubectl "$@"\n')
         (self.desk / "kubectl").chmod(0o755)
@@ -174,6 +178,9 @@ class RealCluster(Cluster):
         assert done.returncode == 0 or not check, f"{' '.join(map(str, command))}: {done.stdout}{done.stderr}"
         return done.stdout if done.returncode == 0 else None
 
+    def shell(self, script):
+        return self.run("bash", "-c", script)
+
     def kubectl(self, *arguments, check=True):
         return self.run("kubectl", *arguments, check=check)
 
@@ -209,7 +216,17 @@ class RealCluster(Cluster):
     def wait_driver(self):
         """Until the DaemonSet's newest pod is ready, and the node runs its configuration."""
         self.kubectl("-n", "kube-system", "rollout", "status", "daemonset/netclaim", f"--timeout={POD_SECONDS}s")
+        self.wait_applied()
+
+    def wait_applied(self):
         self.kubectl("wait", "--for=condition=Applied", f"ndnc/{NODE}", f"--timeout={POD_SECONDS}s")
+
+    def statedb(self):
+        """What `cilium-dbg statedb` is in the pod of Cilium."""
+        return self.kubectl("-n", "kube-system", "exec", "daemonset/netclaim", "-c", "statd", "--", "statctl", "statedb")
+
+    def events(self, reason):
+        return self.items(f"/api/v1/events?fieldSelector=reason={reason}")
 
     def allocations(self):
         """The pods that have devices, one for each device."""

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An image registry for manifests as they stand: netclaim's image under every tag, and busybox under every other
+"""An image registry for manifests as they stand: netclaim's image under every tag that has no other, and busybox under every other
 name. A container of busybox without a command sleeps until it is to end. netclaim's image is
 replaced by one that is copied to it.
 """
@@ -73,8 +73,13 @@ class Registry(http.server.ThreadingHTTPServer):
         self.netclaim, blobs = layout(netclaim)
         self.busybox, self.blobs = busybox()
         self.blobs.update(blobs)
+        self.tags = {}
         super().__init__(address, Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def add(self, tag, netclaim):
+        self.tags[tag], blobs = layout(netclaim)
+        self.blobs.update(blobs)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -84,7 +89,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         """A manifest by tag, or anything by its digest."""
         name, _, wanted = re.match(r"/v2/(?:(.+)/(manifests|blobs)/([^/?]+))?", self.path).groups()
         if wanted and not wanted.startswith("sha256:"):
-            wanted = self.server.netclaim if name.endswith("netclaim") else self.server.busybox
+            wanted = self.server.tags.get(wanted, self.server.netclaim) if name.endswith("netclaim") else self.server.busybox
         content = self.server.blobs.get(wanted, b"")
         self.send_response(200 if content or not wanted else 404)
         self.send_header("Content-Type",

@@ -5,7 +5,7 @@ import pytest
 
 pytestmark = pytest.mark.needs_root
 
-DAEMONS = ("statd", "draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov")
+DAEMONS = ("statd", "draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue")
 
 
 def check_all_work(cluster, pods, later="dummy-later"):

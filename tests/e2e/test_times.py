@@ -10,6 +10,7 @@ from real_cluster import POD_SECONDS
 pytestmark = pytest.mark.needs_root
 
 REPETITIONS = 5
+OFFERED = {"dummy": 3, "vf": 4}  # by configuration.yaml
 STAGES = {"PodScheduled": "scheduled", "PodReadyToStartContainers": "sandbox", "Ready": "ready"}
 CASES = {"without a claim": {}, "with a dummy link": {"net": {"template": "dummy"}},
          "with a virtual function": {"net": {"template": "vf"}}}
@@ -52,7 +53,7 @@ def test_successor(cluster, chart, kind, how):
     """It gets the device of the pod before it, as all others are in use. The kubelet may ask for it before it has given it back:
     a refusal would cost the pod more than a minute."""
     claims = {"net": {"template": kind}}
-    names = [f"{kind}-{number}" for number in range(3)]  # objects.yaml offers as many
+    names = [f"{kind}-{number}" for number in range(OFFERED[kind])]
     for name in names:
         create(cluster, name, claims)
     cluster.wait_ready(*(f"pod/{name}" for name in names))

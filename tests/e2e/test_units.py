@@ -4,11 +4,12 @@ import shlex
 import shutil
 import subprocess
 
+import cilium_examples
 import device_pods
 import doc_commands
 import pytest
 from procs import BUILD, ROOT, wait_for
-from real_cluster import HERE, POD_SECONDS, SERVICE
+from real_cluster import HERE, NODE, POD_SECONDS, SERVICE
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.skipif(BUILD.name != "release", reason="the package has the release build")]
 
@@ -30,17 +31,25 @@ def systemd(cluster):
 
 def test_package(cluster, systemd):
     subprocess.run(["make", "-s", "deb"], cwd=ROOT, check=True, capture_output=True)
-    doc_commands.run(doc_commands.read(PAGE, "Without a DaemonSet"), lambda script: cluster.run("bash", "-c", script))
+    doc_commands.run(doc_commands.read(PAGE, "Without a DaemonSet"), cluster.shell, {"node=worker-1": f"node={NODE}"})
     for path in [*(ROOT / "build/deb").glob("*.deb"), cluster.source / "token", cluster.source / "ca.crt"]:
         shutil.copy(path, cluster.job)
     doc_commands.run(doc_commands.read(PAGE, "On the node"), systemd, {"API-SERVER:6443": f"{SERVICE}:443"})
     cluster.configure()
     systemd(f"statctl --wait={POD_SECONDS} status")
+    cilium_examples.check_dummy_and_sriov(cluster, lambda: systemd("statctl statedb"))
 
     device_pods.create(cluster, *device_pods.KINDS)
     systemd("systemctl restart netclaim.target")
     device_pods.check(cluster, *device_pods.KINDS)
-    device_pods.delete(cluster, *device_pods.KINDS)
+    systemd("systemctl kill --signal=KILL 'netclaim-*.service'")
+    for name in ("kubelet", "containerd"):
+        cluster.kill_on_node(name)
+    device_pods.create(cluster, "dummy-later")
+    device_pods.check(cluster, *device_pods.KINDS)
+    with device_pods.starting_while_stopping(cluster):
+        systemd("systemctl restart --no-block netclaim.target")
+    device_pods.delete(cluster, "dummy-later", *device_pods.KINDS)
 
     systemd("apt-get purge --yes netclaim")
     cluster.kubectl("delete", "-f", "k8s/crds", "-f", "k8s/rbac.yaml", "-f", "k8s/admission.yaml")
