@@ -77,6 +77,7 @@ class Lab:
         self.script("up")
         init = (self.directory / self.version / "init.pid").read_text().strip()
         self.via = ["nsenter", "-t", init, "-m", "-n", "-p", "--"]
+        self.proc = f"/proc/{init}/root/proc"  # has the PIDs that the runtime reports
         self.connect()
 
     def connect(self):

@@ -3,6 +3,7 @@
 its container, and a pod gets its device. The test is the kubelet; podspec.py translates the manifest."""
 import json
 import os
+import re
 import shutil
 import subprocess
 import uuid
@@ -15,6 +16,7 @@ import netclaim as nc
 import podspec
 from manifest_cases import documents
 from procs import BUILD, ROOT, wait_for
+from test_privileges import assert_confined, mounts, sign, status
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root,
               pytest.mark.skipif("asan" in BUILD.name, reason="the image is made of the release build")]
@@ -23,6 +25,8 @@ STATD_USER = 800
 CONFIG = {**nc.DUMMY_CONFIG, "spec": {**nc.DUMMY_CONFIG["spec"], "deviceManagerConfigs": {
     **nc.DUMMY_CONFIG["spec"]["deviceManagerConfigs"], "sriov": {"enabled": True}}}}
 PARAMETERS = {"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}}
+# what the runtime mounts into every container, and pods' namespaces in a directory of the table
+OTHER_MOUNTS = re.compile(r"/(proc|sys|dev)(/.*)?|/etc/(hosts|hostname|resolv\.conf)|/run/netns/.+")
 
 
 @pytest.fixture(scope="module")
@@ -86,6 +90,32 @@ def node(procs, rundir, lab, archive):
     print(node.logs())
     node.stop()
     lab.remove_pods()
+
+
+def container_table():
+    """Container -> the other cells of its row in k8s/README.md."""
+    rows = re.findall(r"^\| ([\w-]+) \| (\d+):(\d+) \| (.*) \| (.*) \| (.*) \|$", (ROOT / "k8s/README.md").read_text(), re.MULTILINE)
+    return {name: cells for name, *cells in rows}
+
+
+def test_containers_are_confined_as_the_readmes_say(node):
+    table = container_table()
+    node.start()
+    assert table.keys() == node.containers.keys()
+    inherited = int(status(1, node.lab.proc)["Seccomp_filters"])  # the test itself may run in a container
+
+    for name, (uid, gid, filters, read_only, writable) in table.items():
+        pid = node.lab.cri.container_info(node.containers[name])["pid"]
+        wait_for(lambda: f" {name}: ready" in node.logs(), 20, f"the start of {name}")
+        now = status(pid, node.lab.proc)
+        assert_confined(now, uid, gid, sign(name)["capabilities"])
+        assert (uid == "0") == sign(name)["runs as"].startswith("root"), name
+        assert int(now["Seccomp_filters"]) - inherited == len(filters.split(", ")), name
+
+        modes = {path.replace(str(node.kubelet_dir), "/var/lib/kubelet"): mode for path, mode in mounts(pid, node.lab.proc).items()}
+        found = {path.removeprefix("/host"): mode for path, mode in modes.items() if not OTHER_MOUNTS.fullmatch(path)}
+        listed = {path: mode for mode, cell in (("ro", read_only), ("rw", writable)) for path in re.findall(r"`(/.*?)`", cell)}
+        assert found == {"/": "ro", **listed}, name
 
 
 def test_a_pod_gets_its_device(node):

@@ -51,9 +51,24 @@ def sign(name):
     return dict(re.findall(r"^\| ([A-Za-z ]+) \| (.+) \|$", table, re.MULTILINE))
 
 
-def status(pid):
-    with open(f"/proc/{pid}/status", encoding="ascii") as lines:
+def status(pid, proc="/proc"):
+    with open(f"{proc}/{pid}/status", encoding="ascii") as lines:
         return dict(line.rstrip("\n").split(":\t", 1) for line in lines if ":\t" in line)
+
+
+def assert_confined(now, uid, gid, capabilities):
+    """now: the status of a process that a unit or container has started. capabilities: that row of a privilege table."""
+    assert (set(now["Uid"].split()), set(now["Gid"].split())) == ({uid}, {gid}), now["Name"]
+    mask = sum(1 << bit for name, bit in CAPABILITIES.items() if name in capabilities)
+    held = [int(now[kind], 16) for kind in ("CapPrm", "CapEff", "CapBnd", "CapInh", "CapAmb")]
+    assert held == [mask, mask, mask, 0, 0], now["Name"]
+    assert now["NoNewPrivs"] == "1" and int(now["Seccomp"]) == SECCOMP_MODE_FILTER, now["Name"]
+
+
+def mounts(pid, proc="/proc"):
+    """Mount point -> "ro" or "rw". Of several mounts at a place the last is seen."""
+    with open(f"{proc}/{pid}/mountinfo", encoding="utf-8") as lines:
+        return {line.split()[4]: line.split()[5].split(",")[0] for line in lines}
 
 
 def limits(pid, name):

@@ -15,7 +15,7 @@ import netclaim as nc
 import procs as procs_module
 from procs import ROOT, wait_for
 from systemd_node import SystemdNode, configure
-from test_privileges import CAPABILITIES, DAEMONS, SECCOMP_MODE_FILTER, sign, status
+from test_privileges import DAEMONS, assert_confined, mounts, sign, status
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.xdist_group("systemd"), pytest.mark.skipif(
     "asan" in procs_module.BUILD.name, reason="a sanitized build runs in no sandbox")]
@@ -85,12 +85,8 @@ def test_all_start(started):
 def test_is_confined_as_its_readme_says(started, daemon):
     now, table = status(main_pid(started, f"netclaim-{daemon}.service")), sign(daemon)
     user = started.run("id", "-u", OWN_USERS[daemon]).strip() if daemon in OWN_USERS else "0"
-    assert set(now["Uid"].split()) == {user}
     group = started.run("getent", "group", OWN_USERS.get(daemon, f"netclaim-{daemon}")).split(":")[2]
-    assert set(now["Gid"].split()) == {group}
-    mask = sum(1 << bit for name, bit in CAPABILITIES.items() if name in table["capabilities"])
-    assert [int(now[kind], 16) for kind in ("CapPrm", "CapEff", "CapBnd", "CapInh", "CapAmb")] == [mask, mask, mask, 0, 0]
-    assert now["NoNewPrivs"] == "1" and int(now["Seccomp"]) == SECCOMP_MODE_FILTER
+    assert_confined(now, user, group, table["capabilities"])
 
 
 def writable_table():
@@ -101,9 +97,8 @@ def writable_table():
 
 @pytest.mark.parametrize("daemon", PROCESSES)
 def test_writes_only_where_the_readme_says(started, daemon):
-    with open(f"/proc/{main_pid(started, f'netclaim-{daemon}.service')}/mountinfo", encoding="utf-8") as lines:
-        mounts = {line.split()[4]: line.split()[5].split(",")[0] for line in lines}  # of several at a place the last is seen
-    writable = {path for path, mode in mounts.items() if mode == "rw" and not path.startswith(("/dev/", "/tmp", "/var/tmp"))}
+    modes = mounts(main_pid(started, f"netclaim-{daemon}.service"))
+    writable = {path for path, mode in modes.items() if mode == "rw" and not path.startswith(("/dev/", "/tmp", "/var/tmp"))}
     assert writable - {"/proc"} == writable_table()[daemon]
 
 
