@@ -62,10 +62,10 @@ def main_pid(node, unit):
 
 
 def test_units_are_valid(node):
-    assert node.run("systemd-analyze", "verify", "netclaim.target", *UNITS) == ""
+    assert node.run("systemd-analyze", "verify", "netclaim.target", "netclaim@web.service", *UNITS) == ""
 
 
-@pytest.mark.parametrize("unit", UNITS)
+@pytest.mark.parametrize("unit", [*UNITS, "netclaim@.service"])
 def test_exposure(node, unit):
     report = node.run("systemd-analyze", "security", "--no-pager", "--offline=yes", f"--threshold={SECURITY_MAX.get(unit, 19)}",
                       f"/usr/lib/systemd/system/{unit}")
@@ -81,12 +81,13 @@ def test_all_start(started):
     assert "may be needed" not in started.journal(), "each unit allows as many descriptors as its daemon asks for"
 
 
-@pytest.mark.parametrize("daemon", DAEMONS)
+@pytest.mark.parametrize("daemon", PROCESSES)
 def test_is_confined_as_its_readme_says(started, daemon):
-    now, table = status(main_pid(started, f"netclaim-{daemon}.service")), sign(daemon)
+    now = status(main_pid(started, f"netclaim-{daemon}.service"))
+    capabilities = sign("netnsd")["capabilities for DHCP"] if daemon == "netnsd-dhcp" else sign(daemon)["capabilities"]
     user = started.run("id", "-u", OWN_USERS[daemon]).strip() if daemon in OWN_USERS else "0"
     group = started.run("getent", "group", OWN_USERS.get(daemon, f"netclaim-{daemon}")).split(":")[2]
-    assert_confined(now, user, group, table["capabilities"])
+    assert_confined(now, user, group, capabilities)
 
 
 def writable_table():
@@ -136,6 +137,9 @@ def test_a_service_has_devices(started):
         "apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim", "metadata": {"name": "web"},
         "spec": {"devices": {"requests": [{"name": "nic", "exactly": {"deviceClassName": "fast-net"}}]}}}))
     started.run("systemctl", "start", "netclaim@web")
+    holder = main_pid(started, "netclaim@web")
+    assert_confined(status(holder), "0", "0", "none")
+    assert set(os.listdir(f"/proc/{holder}/root/run")) == {"netclaim", "netns", "systemd"}
     row, = json.loads(started.run("statctl", "-o", "json", "allocations"))["allocations"]
     service = Path(f"/proc/{started.pid}/root/run/systemd/system/web.service")
     service.write_text("[Unit]\nBindsTo=netclaim@web.service\nAfter=netclaim@web.service\n[Service]\nType=oneshot\n"
