@@ -13,7 +13,8 @@ vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
 tests=(clang clang-tidy cppcheck check libsubunit-dev jq procps strace shellcheck codespell mandoc
 	python3-pytest python3-pytest-xdist python3-yaml python3-jsonschema git curl openssl python3-h2 nghttp2-server
-	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor)
+	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
+	lintian)
 
 # promtool's package is that of the server, which would be started: only the tool is taken from it
 install_promtool() {

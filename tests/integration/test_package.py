@@ -40,6 +40,11 @@ def test_version():
     assert re.match(r"netclaim \((.*?)\)", (ROOT / "debian/changelog").read_text())[1] == version
 
 
+def test_lintian(package):
+    done = subprocess.run(["lintian", "--fail-on", "error,warning", package], capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 def files(node):
     """What may hold files of netclaim's."""
     return set(node.run("find", "/etc", "/usr/lib", "/usr/bin", "/usr/libexec", "/usr/share/man", "/usr/share/doc", "/run", "/var/lib",
