@@ -157,11 +157,21 @@ def source_date():
 # --- the report ------------------------------------------------------------------------------------
 
 
-def show_libraries(users, owners):
+def needed_by(paths):
+    """Name of a library -> the names of those of these files that need it directly (DT_NEEDED)."""
+    found = collections.defaultdict(list)
+    for path in paths:
+        for name in re.findall(r"\(NEEDED\).*\[(.+)\]", output("readelf", "--dynamic", str(path))):
+            found[name].append(pathlib.Path(path).name)
+    return found
+
+
+def show_libraries(users, owners, direct_users):
     print(f"{'LIBRARY':<26}{'KIB':>6}  {'PACKAGE':<24}PROGRAMS")
     for path, programs in sorted(users.items(), key=lambda item: (-len(item[1]), item[0])):
         size = os.stat(path).st_size // 1024
         print(f"{pathlib.Path(path).name:<26}{size:>6}  {owners[path].name:<24}{' '.join(programs)}")
+        print(f"{'':<34}needed directly by: {' '.join(direct_users[pathlib.Path(path).name])}")
 
 
 def main():
@@ -193,8 +203,8 @@ def main():
     archive.write_bytes(tar({path: (0o644, content) for path, content in layout.files.items()}, epoch))
     (out / "netclaim.spdx.json").write_bytes(listed)
 
-    show_libraries(users, owners)
-    print(f"\n{archive}: {archive.stat().st_size / 2**20:.1f} MiB")
+    show_libraries(users, owners, needed_by([*arguments.programs, *users]))
+    print(f"\n{archive}: {archive.stat().st_size / 2**20:.1f} MiB, unpacked {len(layer) / 2**20:.1f} MiB")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ with the files that are in it."""
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import tarfile
@@ -91,7 +92,7 @@ def test_layout(image):
     with tarfile.open(archive) as tar:
         assert {name.name: tar.extractfile(name).read() for name in tar if name.isfile()} == files_below(directory / "image")
     assert archive.stat().st_size < MAX_MIB << 20
-    assert f"{archive}: " in printed
+    assert f"{archive}: {archive.stat().st_size / 2**20:.1f} MiB, unpacked {len(unpacked) / 2**20:.1f} MiB" in printed
 
 
 @pytest.fixture(scope="module")
@@ -117,6 +118,15 @@ def test_files(image, unpacked_root):
     for name in names - {"netclaim"}:
         assert (unpacked_root / f"usr/share/doc/{name}/copyright").stat().st_size > 0
     assert len({package["SPDXID"] for package in listed["packages"]}) == len(listed["packages"])
+
+
+def test_libraries_are_listed(image, unpacked_root):
+    """All of the layer and no others, each with what needs it."""
+    listed = {name: set(users.split()) for name, users in re.findall(r"^(\S+) .*\n +needed directly by: (.*)$", image[1], re.MULTILINE)}
+    assert listed.keys() == {path.name for path in unpacked_root.rglob("*.so*")}
+    assert all(users and users <= {*listed, *PROGRAMS} for users in listed.values()), listed
+    assert "statd" in listed["libcurl.so.4"]
+    assert "libcurl.so.4" in listed["libz.so.1"] and "statd" not in listed["libz.so.1"]
 
 
 def test_users(unpacked_root):
