@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers three receive queues of the adapter ens3f0 on node worker-1, which must be up and have at least four active
+# Offers three receive queues of the adapter ens3f0 on node worker-3, which must be up and have at least four active
 # queues. The queues are the capacity of one device, named ens3f0, which several pods share: each gets one queue for
 # its eth0. Needs the feature gate DRAConsumableCapacity of Kubernetes, which is on by default from 1.36 on.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
-  name: worker-1 # the name of the node
+  name: worker-3 # the name of the node
 spec:
   deviceManagerConfigs:
     rxQueue:
@@ -55,12 +55,17 @@ kind: Pod
 metadata:
   name: with-queue
 spec:
+  restartPolicy: Never
   resourceClaims:
     - name: queue
       resourceClaimTemplateName: one-queue
   containers:
-    - name: app
-      image: zero-copy-app:1
+    - name: show
+      image: busybox
+      command: # the metadata file describes the queue
+        - sh
+        - -c
+        - find /var/run/kubernetes.io/dra-device-attributes -type f | xargs cat
       resources:
         claims:
           - name: queue

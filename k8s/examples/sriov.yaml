@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers eight virtual functions of the adapter ens2f0 on node worker-1. The pod gets one, named data0, in VLAN 42.
+# Offers eight virtual functions of the adapter ens2f0 on node worker-2. The pod gets one, named data0, in VLAN 42.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
-  name: worker-1 # the name of the node
+  name: worker-2 # the name of the node
 spec:
   deviceManagerConfigs:
     sriov:
@@ -57,12 +57,18 @@ kind: Pod
 metadata:
   name: with-vf
 spec:
+  restartPolicy: Never
   resourceClaims:
     - name: vf
       resourceClaimTemplateName: vf-in-vlan-42
   containers:
-    - name: app
-      image: packet-app:1
+    - name: show
+      image: busybox
+      command:
+        - ip
+        - link
+        - show
+        - data0
       resources:
         claims:
           - name: vf

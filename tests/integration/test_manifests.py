@@ -457,6 +457,14 @@ def test_example_fits_together(path):
     assert [_fit(objects)] == [pool["name"] for pool in configuration["spec"]["pools"]]
 
 
+def test_examples_can_be_applied_together():
+    """No object replaces another, and the pods have an image that exists."""
+    objects = [found for path in EXAMPLES for found in documents(path)]
+    names = [(found["kind"], found["metadata"]["name"]) for found in objects]
+    assert sorted(names) == sorted(set(names))
+    assert {container["image"] for pod in of_kind(objects, "Pod") for container in pod["spec"]["containers"]} == {"busybox"}
+
+
 def test_examples_have_every_kind_of_device():
     managers = set()
     for path in EXAMPLES:
