@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""k8s/kubectl-netclaim with a stub of kubectl: which pods it asks, in which cluster, and its exit status."""
+import json
+import os
+import subprocess
+
+import pytest
+
+from procs import ROOT
+
+# NODES: node -> the exit status of statctl in its pod. Like kubectl with a terminal, it consumes its input.
+KUBECTL = r"""#!/usr/bin/python3
+import json, os, re, sys
+words, nodes = sys.argv[1:], json.loads(os.environ["NODES"])
+with open(sys.argv[0] + ".log", "a") as log:
+    print(json.dumps(words), file=log)
+if "exec" in words:
+    sys.stdin.read()
+    pod = words[words.index("-n") + 2]
+    print(pod)
+    sys.exit(nodes[pod.removeprefix("pod-")])
+if "pod" in words:
+    print("b", end="")
+    sys.exit()
+selected = [word.rpartition("=")[2] for word in words if word.startswith("--field-selector=spec.nodeName=")]
+for node in nodes:
+    values = {".spec.nodeName": node, ".metadata.namespace": "ns", ".metadata.name": f"pod-{node}", '" "': " "}
+    if selected in ([], [node]):
+        print("".join(values.get(part, "") for part in re.findall("{(.*?)}", words[-1])))
+"""
+
+
+@pytest.fixture
+def plugin(tmp_path):
+    """Runs it; returns the exit status, the pods that were asked, and standard error. calls has the arguments of each kubectl."""
+    (tmp_path / "kubectl").write_text(KUBECTL)
+    (tmp_path / "kubectl").chmod(0o755)
+    log = tmp_path / "kubectl.log"
+
+    def run(nodes, *words, **environment):
+        log.write_text("")
+        done = subprocess.run([ROOT / "k8s/kubectl-netclaim", *words], input="", capture_output=True, text=True, check=False,
+                              env={"PATH": f"{tmp_path}:{os.environ['PATH']}", "NODES": json.dumps(nodes), **environment})
+        run.calls = [json.loads(line) for line in log.read_text().splitlines()]
+        return done.returncode, done.stdout.split(), done.stderr
+    return run
+
+
+@pytest.mark.parametrize("statuses", [(0, 0, 0), (1, 3, 0), (3, 0, 1)])
+def test_all_nodes_and_the_highest_status(plugin, statuses):
+    assert plugin(dict(zip("abc", statuses)), "status") == (max(statuses), ["pod-a", "pod-b", "pod-c"], "--- a\n--- b\n--- c\n")
+
+
+@pytest.mark.parametrize("words", ["--node=b status", "--node b status", "explain default/on-b"])
+def test_one_node(plugin, words):
+    assert plugin({"a": 0, "b": 3}, *words.split()) == (3, ["pod-b"], "")
+
+
+@pytest.mark.parametrize("option", [["--context=my lab"], ["--context", "my lab"]])
+def test_context(plugin, option):
+    for command in (["status"], ["explain", "default/on-b"]):
+        plugin({"a": 0, "b": 0}, *option, *command)
+        assert [call[0] for call in plugin.calls] == ["--context=my lab"] * 3
+
+
+def test_option_without_value(plugin):
+    assert plugin({"a": 0}, "--context") == (2, [], "kubectl-netclaim: --context needs a value\n")
+
+
+def test_environment_sets_no_option(plugin):
+    plugin({"a": 0}, "explain", "two words", context="other", terminal="xterm")
+    assert plugin.calls[-1] == ["exec", "-n", "ns", "pod-a", "-c", "statd", "--", "statctl", "explain", "two words"]
+
+
+def test_no_pod(plugin):
+    assert plugin({}, "status") == (1, [], "kubectl-netclaim: no pod of netclaim runs\n")
+    assert plugin({"a": 0}, "--node=b", "status") == (1, [], "kubectl-netclaim: no pod of netclaim runs on node b\n")
+
+
+def test_pod_that_is_not_scheduled(plugin):
+    assert plugin({"": 1, "a": 0}, "status") == (1, ["pod-", "pod-a"], "--- pod-, not scheduled\n--- a\n")
