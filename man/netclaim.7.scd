@@ -312,6 +312,47 @@ state of each process.
 	The notes of *statctl status* explain why they could not be created or are not
 	offered; see *netclaim-dmgr-sriov*(8).
 
+# GLOSSARY
+
+*claim*
+	A ResourceClaim: a request for devices, with their settings.
+
+*pool*
+	A named group of a node's devices, selected by a _filter_ in the configuration. A
+	DeviceClass refers to it by the attribute _pool_. The *DRA pool* in ResourceSlices and in
+	a claim's status is something else: all devices of a node, named after the node. An
+	*address pool* has IP addresses.
+
+*device name*, *interface name*
+	The device name identifies a device in ResourceSlices, claims and *statctl*(1), like
+	_0000-03-01-0_. Its interface has one name on the host, the attribute _kernelIfName_, and
+	can have another in the pod, _podIfName_ of the claim. _ifName_ in a manager's
+	section of the configuration is the interface of the adapter.
+
+*allocated*, *prepared*, *attached*
+	The scheduler has chosen the device for a claim; the node has reserved it and set it up;
+	it is in the pod's network namespace.
+
+*held*
+	Reserved on the node for a claim, so that no other claim gets it.
+
+*device manager*
+	The daemon for one kind of device. Its program, its section of the configuration and its
+	type in filters and attributes are: dmgr-sriov, _sriov_, _sr-iov_; dmgr-rxqueue,
+	_rxQueue_, _rxQueue_; dmgr-dummy, _dummy_, _dummy_.
+
+*physical function* (PF), *virtual function* (VF)
+	A port of an SR-IOV adapter, and one of the PCI devices that share this port.
+
+*sandbox*
+	Of a pod: the namespaces that its containers share. Of a daemon: the limits on its
+	capabilities, system calls and files.
+
+*DRA*, *NRI*, *CDI*
+	Dynamic Resource Allocation, by which Kubernetes gives devices to pods; the Node Resource
+	Interface, by which the container runtime reports pods; the Container Device Interface,
+	whose files name what the runtime adds to a container.
+
 # SEE ALSO
 
 *netclaim*(5), *netclaim-metrics*(7), *statctl*(1), *netclaim-run*(1),
