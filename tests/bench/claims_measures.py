@@ -55,8 +55,8 @@ class Bench:
         self.api.ask("open", netclaim.cluster.ca, netclaim.token)
         self.n_claims = 0
 
-    def claims(self, count, a_pod=1):
-        made = make_claims(self.netclaim, count, "dummy{}".format, self.n_claims, a_pod)
+    def claims(self, count, a_pod=1, of_template=False):
+        made = make_claims(self.netclaim, count, "dummy{}".format, self.n_claims, a_pod, of_template)
         self.n_claims += count
         return [ApiClaim(self.node, self.netclaim, claim) for claim in made]
 
@@ -103,9 +103,10 @@ def paced(report, bench, count):
         ("NodePrepareResources", prepare, "bare: GET and link"),
         ("bare: delete on the host", delete, None),
         ("NodeUnprepareResources, never attached", unprepare, "bare: delete on the host")])
-    above = [[a - b for a, b in zip(ours, bare)] for ours, bare in ((prepare, needed), (unprepare, delete))]
-    return [[name, median(values) / 1e6, ABOVE_MEDIAN_MS, percentile(values, 99) / 1e6, ABOVE_P99_MS]
-            for name, values in zip(GOALS, above)]
+    # Percentile against percentile: the two reads of one claim are independent, so the tail of their differences would be the
+    # server's own, even if netclaim took no time.
+    return [[name, (median(ours) - median(bare)) / 1e6, ABOVE_MEDIAN_MS, (percentile(ours, 99) - percentile(bare, 99)) / 1e6, ABOVE_P99_MS]
+            for name, ours, bare in zip(GOALS, (prepare, unprepare), (needed, delete))]
 
 
 def back_to_back(report, bench, count):
@@ -134,29 +135,35 @@ def at_once(report, bench, count):
     return ["a burst, seconds", whole / 1e9, BURST_SECONDS, None, None]
 
 
-def calls_of_a_life(report, bench):
+def count_calls(bench, of_template):
     """As the server has them in its audit log, from the prepare to what follows the unprepare."""
-    claims, netns = bench.claims(LIVES), bench.node.netns("pod")
+    claims, netns = bench.claims(LIVES, of_template=of_template), bench.node.netns("pod")
     bench.wait_quiet()
     mark = bench.netclaim.cluster.mark()
     for claim in claims:
         claim.prepare()
         claim.run(netns)
+        bench.wait_quiet()  # a pod lives longer than it takes to write the status
         claim.stop(netns)
         claim.unprepare()
     bench.wait_quiet()
-    calls = Counter((c.verb, "/".join(filter(None, (c.resource, c.subresource))), c.code)
-                    for c in bench.netclaim.cluster.calls(ACCOUNT, mark) if c.verb != "watch")
-    rows = [[f"{verb} {resource}: {code}", number / LIVES] for (verb, resource, code), number in sorted(calls.items())]
-    report.table("claims_calls", "Calls of the API server in a claim's life: prepare, run, stop, unprepare",
-                 ["", "a claim"], [*rows, ["all", sum(calls.values()) / LIVES]])
     bench.node.end_netns(netns)
+    return Counter(f"{c.verb} {'/'.join(filter(None, (c.resource, c.subresource)))}: {c.code}"
+                   for c in bench.netclaim.cluster.calls(ACCOUNT, mark) if c.verb != "watch")
+
+
+def calls_of_a_life(report, bench):
+    """A claim of a template ends with its pod. Another one stays, so its status has to be removed."""
+    kinds = [count_calls(bench, of_template) for of_template in (True, False)]
+    rows = [[call, *(calls[call] / LIVES for calls in kinds)] for call in sorted(kinds[0] | kinds[1])]
+    report.table("claims_calls", "Calls of the API server in a claim's life: prepare, run, stop, unprepare",
+                 ["", "of a template", "of its own"], [*rows, ["all", *(calls.total() / LIVES for calls in kinds)]])
 
 
 def measure(report, chosen, running, directory):
     netclaim = running.netclaim()
     burst = chosen.burst
-    devices = 2 * chosen.claims + LIVES + burst
+    devices = 2 * chosen.claims + 2 * LIVES + burst
     with Node(devices, directory, source_of(netclaim)) as node:
         netclaim.create_config(node.managers, node.pools)
         node.start()

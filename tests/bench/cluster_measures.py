@@ -21,6 +21,7 @@ import procs as procs_module  # noqa: E402
 from node import MAX_DEVICES, Sample, cpu_of  # noqa: E402
 
 CLAIMS_A_POD = 10
+POD_CLAIM_NAME = "resource.kubernetes.io/pod-claim-name"  # marks a claim that a template has made
 QUIET_SECONDS = 3
 AT_ONCE = 32  # as many as statd reads at once
 ATTRIBUTES = {"driver": "mlx5_core", "vendor": "0x15b3", "deviceID": "0x1018", "pfName": "ens1f0"}
@@ -33,7 +34,7 @@ def device(number):
     return made
 
 
-def make_claims(netclaim, count, device_name="vf{}".format, begin=0, a_pod=CLAIMS_A_POD):
+def make_claims(netclaim, count, device_name="vf{}".format, begin=0, a_pod=CLAIMS_A_POD, of_template=False):
     """Allocated and reserved as the scheduler would have it, in a fraction of its time. So many of them, for the
     devices from number begin on."""
     cluster, made = netclaim.cluster, []
@@ -43,7 +44,7 @@ def make_claims(netclaim, count, device_name="vf{}".format, begin=0, a_pod=CLAIM
         pod = cluster.make_pod(netclaim.namespace, f"p{first}", {name: name for name in names}, node=netclaim.node)
         for number, name in enumerate(names, first):
             claim = cluster.ok("POST", claims, {
-                "metadata": {"name": name},
+                "metadata": {"name": name, "annotations": {POD_CLAIM_NAME: name} if of_template else {}},
                 "spec": {"devices": {"requests": [{"name": "net", "exactly": {"deviceClassName": "any"}}]}}})
             claim["status"] = {
                 "allocation": {"devices": {"results": [nc.result(device_name(number)) | {"pool": netclaim.node}]},
