@@ -183,36 +183,26 @@ static json_t *requests_array(const struct metadata *m,
 	return requests;
 }
 
-static int put_version(struct buf *to, const char *api_version, const struct claim_ref *claim,
-	const char *pod_claim_name, json_t *requests, int64_t generation, struct err *err)
-{
-	json_t *o = json_pack("{s:s, s:s, s:{s:s, s:s, s:s, s:I}, s:s*, s:O}", "kind",
-		"DeviceMetadata", "apiVersion", api_version, "metadata", "name", claim->name,
-		"namespace", claim->namespace, "uid", claim->uid, "generation",
-		(json_int_t)generation, "podClaimName", pod_claim_name, "requests", requests);
-	cleanup_free char *text = json_dumps(o, JSON_INDENT(2));
-
-	json_decref(o);
-	/* whatever Jansson will not encode it should not have let in */
-	if (!text)
-		return err_set(err, ERR_INTERNAL, "metadata cannot be formatted");
-	buf_puts(to, text);
-	buf_puts(to, "\n");
-	return 0;
-}
-
+/* The objects differ only in their version, so what follows that is formatted once. */
 static int put_text(struct buf *to, const struct metadata *m, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, int64_t generation,
 	struct err *err)
 {
-	json_t *requests = requests_array(m, prepared, request);
-	int r = 0;
+	json_t *rest = json_pack("{s:{s:s, s:s, s:s, s:I}, s:s*, s:o}", "metadata", "name", claim->name,
+		"namespace", claim->namespace, "uid", claim->uid, "generation", (json_int_t)generation,
+		"podClaimName", prepared->pod_claim_name, "requests", requests_array(m, prepared, request));
+	cleanup_free char *members = json_dumps(rest, JSON_INDENT(2) | JSON_EMBED);
 
-	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(versions); i++)
-		r = put_version(to, versions[i], claim, prepared->pod_claim_name, requests,
-			generation, err);
-	json_decref(requests);
-	return r;
+	json_decref(rest);
+	/* whatever Jansson will not encode it should not have let in */
+	if (!members)
+		return err_set(err, ERR_INTERNAL, "metadata cannot be formatted");
+	for (size_t i = 0; i < ARRAY_SIZE(versions); i++) {
+		buf_printf(to, "{\n  \"kind\": \"DeviceMetadata\",\n  \"apiVersion\": \"%s\",", versions[i]);
+		buf_puts(to, members);
+		buf_puts(to, "}\n");
+	}
+	return 0;
 }
 
 /* --- what is there --------------------------------------------------------------------------- */
@@ -368,7 +358,7 @@ int metadata_draft_begin(
 		return -1;
 	}
 	*ret = (struct metadata_draft){.of_claim = take_fd(&of_claim), .dir = dir};
-	file_draft_begin(&ret->file, dir, CLAIM_FILES_NAME);
+	file_draft_begin_hidden(&ret->file, dir, CLAIM_FILES_NAME);
 	ret->file.unsynced = true;
 	return 0;
 }

@@ -60,6 +60,15 @@ bool file_is_temporary(const char *entry, const char *suffix)
 	       entry[len] == '.' && strcmp(entry + len + 1 + RANDOM_DIGITS, TEMPORARY) == 0;
 }
 
+/* Takes ownership of temporary. */
+static void draft_create(struct file_draft *draft, char *temporary)
+{
+	draft->temporary = temporary;
+	draft->fd = openat(draft->dir_fd, temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (draft->fd < 0)
+		(void)err_errno(&draft->err, errno, "%s: creating", temporary);
+}
+
 void file_draft_begin(struct file_draft *draft, int dir_fd, const char *name)
 {
 	unsigned random;
@@ -69,11 +78,13 @@ void file_draft_begin(struct file_draft *draft, int dir_fd, const char *name)
 		(void)err_errno(&draft->err, errno, "%s: random name", name);
 		return;
 	}
-	draft->temporary = xasprintf(".%s.%0*x" TEMPORARY, name, RANDOM_DIGITS, random);
-	draft->fd = openat(dir_fd, draft->temporary,
-		O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (draft->fd < 0)
-		(void)err_errno(&draft->err, errno, "%s: creating", draft->temporary);
+	draft_create(draft, xasprintf(".%s.%0*x" TEMPORARY, name, RANDOM_DIGITS, random));
+}
+
+void file_draft_begin_hidden(struct file_draft *draft, int dir_fd, const char *name)
+{
+	*draft = (struct file_draft){.dir_fd = dir_fd, .name = xstrdup(name)};
+	draft_create(draft, xstrdup(name));
 }
 
 void file_draft_set_name(struct file_draft *draft, const char *name)
@@ -106,7 +117,8 @@ static void replace(const struct file_draft *draft, mode_t mode, struct err *err
 {
 	if (fchmod(draft->fd, mode) < 0 || (!draft->unsynced && fsync(draft->fd) < 0))
 		(void)err_errno(err, errno, "%s: writing", draft->name);
-	else if (renameat(draft->dir_fd, draft->temporary, draft->dir_fd, draft->name) < 0)
+	else if (strcmp(draft->temporary, draft->name) != 0 &&
+		 renameat(draft->dir_fd, draft->temporary, draft->dir_fd, draft->name) < 0)
 		(void)err_errno(err, errno, "%s: replacing", draft->name);
 }
 

@@ -33,6 +33,8 @@ struct file_draft {
 	struct err err; /* ERR_NONE: no error so far */
 };
 void file_draft_begin(struct file_draft *draft, int dir_fd, const char *name);
+/* The same in a new directory that nobody reads before the commit: the file needs no temporary name. */
+void file_draft_begin_hidden(struct file_draft *draft, int dir_fd, const char *name);
 /* Another name than that of the beginning. */
 void file_draft_set_name(struct file_draft *draft, const char *name);
 void file_draft_put(struct file_draft *draft, const void *data, size_t len);
