@@ -67,7 +67,7 @@ static struct packed *encode_state(char *name, int ifindex)
 		.ifindex = {.v = ifindex, .set = ifindex > 0},
 	};
 
-	return packed_take(rec_encode(&rec_dummy_state, &state));
+	return rec_packed(&rec_dummy_state, &state);
 }
 
 /* Each device has an address of its own, so it is known before the link exists: "02" is for addresses that nobody has

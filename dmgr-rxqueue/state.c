@@ -92,7 +92,7 @@ int rxqueue_check_state(const void *state, const char *device, struct err *err)
 }
 
 /* Those of a virtual function's port have the same names, so that a claim can ask for both of one adapter. */
-static void put_nic(json_t *attributes, const struct nic *nic)
+static void put_nic(struct attributes *attributes, const struct nic *nic)
 {
 	const struct pci_function *f = &nic->function;
 
@@ -107,20 +107,20 @@ static void put_nic(json_t *attributes, const struct nic *nic)
 						   .uplink = &nic->uplink});
 }
 
-static json_t *attributes_of(const struct rxqueue_state *s, const struct nic *nic)
+static struct packed *attributes_of(const struct rxqueue_state *s, const struct nic *nic)
 {
-	json_t *a = json_object();
+	struct attributes a = {0};
 
-	attribute_put_text(a, "ifName", s->if_name);
-	attribute_put_text(a, "kernelIfName", s->if_name);
-	attribute_put_text(a, "macAddress", s->mac);
+	attribute_put_text(&a, "ifName", s->if_name);
+	attribute_put_text(&a, "kernelIfName", s->if_name);
+	attribute_put_text(&a, "macAddress", s->mac);
 	if (s->mtu.v > 0)
-		attribute_put_int(a, "maxMTU", s->mtu.v);
+		attribute_put_int(&a, "maxMTU", s->mtu.v);
 	if (s->prepared.v)
-		attribute_put_int(a, "rxQueueID", s->virtual_queue.v);
+		attribute_put_int(&a, "rxQueueID", s->virtual_queue.v);
 	if (nic)
-		put_nic(a, nic);
-	return a;
+		put_nic(&a, nic);
+	return attributes_take(&a);
 }
 
 void rxqueue_make_device(const struct rxqueue_state *s, const struct nic *nic, struct device *ret)
@@ -132,8 +132,8 @@ void rxqueue_make_device(const struct rxqueue_state *s, const struct nic *nic, s
 		.name = device_name(s->if_name),
 		.if_name = xstrdup(if_name),
 		.kernel_if_name = xstrdup(if_name),
-		.state = packed_take(rec_encode(&rec_rxqueue_state, s)),
-		.attributes = packed_take(attributes_of(s, nic)),
+		.state = rec_packed(&rec_rxqueue_state, s),
+		.attributes = attributes_of(s, nic),
 		.capacity = packed_take(json_pack("{s{sss{sss[s]}}}", RXQUEUE_CAPACITY, "value", n,
 			"requestPolicy", "default", "1", "validValues", "1")),
 		.allow_multiple = {true, true},

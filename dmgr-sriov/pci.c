@@ -39,12 +39,13 @@ struct virtfn {
 };
 
 /* What all virtual functions of a physical function share: the kernel has it from the one SR-IOV
- * capability (pci_read_vf_config_common(), pci_iov_add_virtfn(), drivers/pci/iov.c). It is read from
- * the first of them that can be read. */
+ * capability (pci_read_vf_config_common(), pci_iov_add_virtfn(), drivers/pci/iov.c), or from their bus
+ * (pci_device_add(), drivers/pci/probe.c). It is read from the first of them that can be read. */
 struct shared {
-	bool has_class, has_ids;
+	bool has_class, has_ids, has_place;
 	int64_t class;
 	char vendor[PCI_TEXT_SIZE], device_id[PCI_TEXT_SIZE];
+	struct pci_surroundings place; /* without RDMA device and clock */
 };
 
 struct pf {
@@ -195,18 +196,30 @@ static int read_ids(int device, struct shared *shared, struct pci_vf *vf, struct
 	return 0;
 }
 
+static void read_surroundings(int devices, int device, struct shared *shared, struct pci_vf *vf)
+{
+	if (!shared->has_place) {
+		pci_place_read(devices, device, vf->addr, &vf->around);
+		shared->place = vf->around;
+		/* the root is read last: a function that vanished meanwhile has none */
+		shared->has_place = *vf->around.pcie_root;
+	}
+	vf->around = shared->place;
+	pci_children_read(device, &vf->around);
+}
+
 /* Reads on past what cannot be read; err is the first failure. */
 static int read_properties(
 	int devices, int device, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
+	struct shared *shared = &get_pf(devices, pfs, vf->pf_addr)->vfs;
 	struct err later;
 	int rc = pci_driver_read(device, vf->driver, err);
 
-	if (read_ids(device, &get_pf(devices, pfs, vf->pf_addr)->vfs, vf,
-		    rc < 0 ? &later : err) < 0)
+	if (read_ids(device, shared, vf, rc < 0 ? &later : err) < 0)
 		rc = -1;
 	pci_link_name_of_vf(device, vf->if_name);
-	pci_surroundings_read(devices, device, vf->addr, &vf->around);
+	read_surroundings(devices, device, shared, vf);
 	if (find_in_pf(devices, pfs, vf, rc < 0 ? &later : err) < 0)
 		rc = -1;
 	return rc;
@@ -216,7 +229,7 @@ static int read_properties(
 static int read_vf(
 	int devices, struct pf_list *pfs, const char *addr, struct pci_vf *vf, struct err *err)
 {
-	cleanup_close int device = openat(devices, addr, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	cleanup_close int device = openat(devices, addr, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	int rc;
 
 	if (device < 0)
@@ -261,7 +274,7 @@ static int read_physical(
 		sysfs_read_number(device, "sriov_totalvfs", 0, PCI_MAX_VFS, &total, err) < 0)
 		return -1;
 	vf->total_vfs = (unsigned)total;
-	pci_surroundings_read(devices, device, vf->addr, &vf->around);
+	read_surroundings(devices, device, &own, vf);
 	pf = get_pf(devices, pfs, addr);
 	memcpy(vf->if_name, pf->link.name, sizeof(vf->if_name));
 	memcpy(vf->pf_name, pf->link.name, sizeof(vf->pf_name));
@@ -334,6 +347,7 @@ struct scanning {
 	bool with_physical;
 	struct pf_list pfs;
 	struct pci_scan *to;
+	size_t max_vfs; /* allocated in it */
 };
 
 static bool scan_one(void *ctx, int devices, const char *name)
@@ -355,7 +369,7 @@ static bool scan_one(void *ctx, int devices, const char *name)
 		vf.why = xcalloc(1, sizeof(err));
 		*vf.why = err;
 	}
-	s->to->vfs = xrealloc(s->to->vfs, s->to->n_vfs + 1, sizeof(vf));
+	s->to->vfs = array_grown(s->to->vfs, s->to->n_vfs, &s->max_vfs, sizeof(vf));
 	s->to->vfs[s->to->n_vfs++] = vf;
 	return true;
 }

@@ -17,35 +17,35 @@ static uint32_t usable_mtu(uint32_t max_mtu, const struct pci_vf *vf)
 	return (uint32_t)MIN((int64_t)max_mtu, vf->pf_mtu);
 }
 
-static void put_limit(json_t *attributes, const char *name, int64_t seen, const struct rec_int *was)
+static void put_limit(struct attributes *attributes, const char *name, int64_t seen, const struct rec_int *was)
 {
 	if (seen > 0 || was->v > 0)
 		attribute_put_int(attributes, name, seen > 0 ? seen : was->v);
 }
 
-json_t *vf_attributes(const struct vf_state *s, const struct pci_vf *vf, uint32_t max_mtu)
+struct packed *vf_attributes(const struct vf_state *s, const struct pci_vf *vf, uint32_t max_mtu)
 {
 	const uint32_t mtu = usable_mtu(max_mtu ? max_mtu : (uint32_t)s->max_mtu.v, vf);
-	json_t *a = json_object();
+	struct attributes a = {0};
 
-	attribute_put_text(a, "kernelIfName", s->kernel_if_name);
-	attribute_put_text(a, "pfName", s->pf_name);
-	attributes_put_function(a, &(const struct function_names){.addr = s->addr,
+	attribute_put_text(&a, "kernelIfName", s->kernel_if_name);
+	attribute_put_text(&a, "pfName", s->pf_name);
+	attributes_put_function(&a, &(const struct function_names){.addr = s->addr,
 					   .pf_addr = s->pf_addr,
 					   .driver = s->driver,
 					   .vendor = s->vendor,
 					   .device_id = s->device_id});
 	if (!vf_state_is_physical(s))
-		attribute_put_int(a, "vfID", s->vf_id.v);
+		attribute_put_int(&a, "vfID", s->vf_id.v);
 	if (vf)
-		attributes_put_adapter(a, &(const struct adapter_view){.around = &vf->around,
+		attributes_put_adapter(&a, &(const struct adapter_view){.around = &vf->around,
 						  .link_speed = vf->link_speed,
 						  .driver_version = vf->driver_version,
 						  .uplink = vf->uplink});
-	put_limit(a, "maxMTU", mtu, &(const struct rec_int){0});
-	put_limit(a, "rxQueues", vf ? vf->rx_queues : 0, &s->rx_queues);
-	put_limit(a, "txQueues", vf ? vf->tx_queues : 0, &s->tx_queues);
-	return a;
+	put_limit(&a, "maxMTU", mtu, &(const struct rec_int){0});
+	put_limit(&a, "rxQueues", vf ? vf->rx_queues : 0, &s->rx_queues);
+	put_limit(&a, "txQueues", vf ? vf->tx_queues : 0, &s->tx_queues);
+	return attributes_take(&a);
 }
 
 /* --- the device --------------------------------------------------------------------------- */
@@ -62,7 +62,7 @@ static struct packed *encode_state(
 		kept.rx_queues = (struct rec_int){.v = vf->rx_queues, .set = true};
 		kept.tx_queues = (struct rec_int){.v = vf->tx_queues, .set = true};
 	}
-	return packed_take(rec_encode(&rec_vf_state, &kept));
+	return rec_packed(&rec_vf_state, &kept);
 }
 
 /* Of the port, which all its functions share: nothing less can be promised of a single one. NULL: it has no link. */
@@ -90,7 +90,7 @@ void vf_make_device(
 		.kernel_if_name = has_link ? xstrdup(s->kernel_if_name) : NULL,
 		.mac = s->link ? xstrdup_opt(s->link->mac) : NULL,
 		.state = encode_state(s, vf, max_mtu),
-		.attributes = packed_take(vf_attributes(s, vf, max_mtu)),
+		.attributes = vf_attributes(s, vf, max_mtu),
 		.capacity = capacity_of(vf),
 	};
 	if (vf_state_is_physical(s)) {

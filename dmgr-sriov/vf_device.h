@@ -14,4 +14,4 @@ void vf_make_device(const struct vf_state *state, const struct pci_vf *vf, uint3
 	struct device *ret);
 
 /* Its attributes alone, a new object. */
-json_t *vf_attributes(const struct vf_state *state, const struct pci_vf *vf, uint32_t max_mtu);
+struct packed *vf_attributes(const struct vf_state *state, const struct pci_vf *vf, uint32_t max_mtu);

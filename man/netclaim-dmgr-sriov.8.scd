@@ -145,7 +145,7 @@ _distinctAttribute_ of claims: see *SELECTING FUNCTIONS*.
 :  PCIe root complex, like pci0000:00
 |  _numaNode_, _resource.kubernetes.io/numaNode_
 :  int
-:  the nearest NUMA node
+:  the nearest NUMA node, the same for all virtual functions of a port
 |  _linkSpeed_
 :  int
 :  speed of the physical function's link in Mb/s, if the link is up

@@ -460,7 +460,7 @@ void query_pools(struct statd *s, struct rpc_call *call)
 		r.pools.v[r.pools.n++] = (struct pool_status){
 			.name = xstrdup(p->name),
 			.filter = p->filter
-					  ? packed_take(rec_encode(&rec_pool_filter, p->filter))
+					  ? rec_packed(&rec_pool_filter, p->filter)
 					  : NULL,
 		};
 	}

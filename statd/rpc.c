@@ -119,14 +119,17 @@ static void serve_manager_devices(
 	}
 	if (!config_section(&s->config, manager_types[role]))
 		list = &nothing; /* it only frees what was prepared while it was enabled */
+	/* The commit checks each device and finds its pool. The fronts register meanwhile; their calls come after it. */
+	db_begin(s->tables.db);
 	inventory_report(&s->tables, manager_types[role], list);
 	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n);
 	peer_set_state(&s->peers, role, "published", count);
 	peer_set_notes(&s->peers, role, &list->notes);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),
 		"inventory published");
-	rpc_reply(call, &none, NULL);
 	s->life->check_ready(s);
+	db_commit(s->tables.db);
+	rpc_reply(call, &none, NULL);
 	prepares_retry(s);
 }
 

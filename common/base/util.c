@@ -31,6 +31,14 @@ void *xrealloc(void *p, size_t n, size_t size)
 	return q;
 }
 
+void *array_grown(void *v, size_t n, size_t *max, size_t size)
+{
+	if (n < *max)
+		return v;
+	*max = *max ? *max + *max / 2 : 16;
+	return xrealloc(v, *max, size);
+}
+
 char *xstrdup(const char *s)
 {
 	char *p = strdup(s);
@@ -103,18 +111,24 @@ void buf_puts(struct buf *b, const char *s)
 	buf_put(b, s, strlen(s));
 }
 
+/* Most texts fit into the room that is left, and are formatted once. */
 void buf_vprintf(struct buf *b, const char *fmt, va_list ap)
 {
-	va_list again;
+	va_list first;
 	int n;
 
-	va_copy(again, ap);
-	n = vsnprintf(NULL, 0, fmt, again);
-	va_end(again);
-	if (n < 0)
+	buf_reserve(b, 0);
+	va_copy(first, ap);
+	n = vsnprintf(b->data + b->len, b->cap - b->len, fmt, first);
+	va_end(first);
+	if (n < 0) {
+		b->data[b->len] = '\0';
 		return;
-	buf_reserve(b, (size_t)n);
-	(void)vsnprintf(b->data + b->len, (size_t)n + 1, fmt, ap);
+	}
+	if ((size_t)n >= b->cap - b->len) {
+		buf_reserve(b, (size_t)n);
+		(void)vsnprintf(b->data + b->len, (size_t)n + 1, fmt, ap);
+	}
 	b->len += (size_t)n;
 }
 
@@ -287,7 +301,7 @@ bool utf8_valid(const char *text, size_t len)
 	const unsigned char *p = (const unsigned char *)text;
 
 	while (len > 0) {
-		size_t n = utf8_sequence(p, len);
+		size_t n = *p < 0x80 ? 1 : utf8_sequence(p, len);
 
 		if (n == 0)
 			return false;

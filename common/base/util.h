@@ -27,6 +27,8 @@
 void out_of_memory(void) __attribute__((noreturn, cold));
 void *xcalloc(size_t n, size_t size) __attribute__((malloc, returns_nonnull));
 void *xrealloc(void *p, size_t n, size_t size) __attribute__((returns_nonnull));
+/* Grows an array if needed, so that one more element of `size` bytes fits. */
+void *array_grown(void *v, size_t n, size_t *max, size_t size);
 char *xstrdup(const char *s) __attribute__((malloc, returns_nonnull));
 /* Returns NULL for NULL. */
 char *xstrdup_opt(const char *s);

@@ -3,28 +3,48 @@
 
 #include <string.h>
 
-#include "common/base/util.h"
+#include "common/wire/mp.h"
+
+struct packed *attributes_take(struct attributes *attributes)
+{
+	cleanup_buf struct buf object = BUF_INIT;
+
+	mp_put_map(&object, attributes->n);
+	buf_put(&object, attributes->pairs.data, attributes->pairs.len);
+	buf_fini(&attributes->pairs);
+	attributes->n = 0;
+	return packed_of_bytes(object.data, object.len);
+}
+
+/* "name": {"type": ...}. Returns where its value goes. */
+static struct buf *begin_attribute(struct attributes *attributes, const char *name, const char *type)
+{
+	attributes->n++;
+	mp_put_text(&attributes->pairs, name);
+	mp_put_map(&attributes->pairs, 1);
+	mp_put_text(&attributes->pairs, type);
+	return &attributes->pairs;
+}
 
 /* A text that is no UTF-8 has no place in an attribute. */
-void attribute_put_text(json_t *attributes, const char *name, const char *value)
+void attribute_put_text(struct attributes *attributes, const char *name, const char *value)
 {
 	if (value && *value && utf8_valid(value, strlen(value)))
-		(void)json_object_set_new(attributes, name, json_pack("{ss}", "string", value));
+		mp_put_text(begin_attribute(attributes, name, "string"), value);
 }
 
-void attribute_put_int(json_t *attributes, const char *name, int64_t value)
+void attribute_put_int(struct attributes *attributes, const char *name, int64_t value)
 {
-	(void)json_object_set_new(
-		attributes, name, json_pack("{sI}", "int", (json_int_t)value));
+	mp_put_int(begin_attribute(attributes, name, "int"), value);
 }
 
-static void put_bool(json_t *attributes, const char *name, bool value)
+static void put_bool(struct attributes *attributes, const char *name, bool value)
 {
-	(void)json_object_set_new(attributes, name, json_pack("{sb}", "bool", (int)value));
+	mp_put_bool(begin_attribute(attributes, name, "bool"), value);
 }
 
 /* The ports of an adapter are functions of one PCI device: "0000:03:00.1" -> "0000:03:00". */
-static void put_adapter(json_t *attributes, const char *pf_addr)
+static void put_adapter(struct attributes *attributes, const char *pf_addr)
 {
 	char adapter[PCI_ADDR_SIZE];
 	char *dot;
@@ -36,7 +56,7 @@ static void put_adapter(json_t *attributes, const char *pf_addr)
 	attribute_put_text(attributes, "adapter", adapter);
 }
 
-void attributes_put_function(json_t *a, const struct function_names *names)
+void attributes_put_function(struct attributes *a, const struct function_names *names)
 {
 	attribute_put_text(a, "resource.kubernetes.io/pciBusID", names->addr);
 	attribute_put_text(a, "pfPCIAddr", names->pf_addr);
@@ -46,7 +66,7 @@ void attributes_put_function(json_t *a, const struct function_names *names)
 	attribute_put_text(a, "driver", names->driver);
 }
 
-static void put_uplink(json_t *a, const struct uplink *uplink)
+static void put_uplink(struct attributes *a, const struct uplink *uplink)
 {
 	put_bool(a, "carrier", uplink->has_carrier);
 	attribute_put_text(a, "switchID", uplink->switch_id);
@@ -55,7 +75,7 @@ static void put_uplink(json_t *a, const struct uplink *uplink)
 	attribute_put_text(a, "firmwareVersion", uplink->driver.firmware);
 }
 
-void attributes_put_adapter(json_t *a, const struct adapter_view *view)
+void attributes_put_adapter(struct attributes *a, const struct adapter_view *view)
 {
 	const struct pci_surroundings *around = view->around;
 

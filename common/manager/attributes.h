@@ -10,19 +10,27 @@
  * ResourceSlice.
  */
 
-#include <jansson.h>
-
+#include "common/base/util.h"
 #include "common/netdev/pci_function.h"
 #include "common/netdev/uplink.h"
+#include "common/wire/packed.h"
 
-void attribute_put_text(json_t *attributes, const char *name, const char *value);
-void attribute_put_int(json_t *attributes, const char *name, int64_t value);
+/* Those of one device, packed as they are added; each name once. Zeroed, it has none. */
+struct attributes {
+	struct buf pairs;
+	size_t n;
+};
+/* Returns them as an object, the caller's, and leaves none. */
+struct packed *attributes_take(struct attributes *attributes);
+
+void attribute_put_text(struct attributes *attributes, const char *name, const char *value);
+void attribute_put_int(struct attributes *attributes, const char *name, int64_t value);
 
 /* The PCI function that a device is or belongs to. NULL or "": unknown. */
 struct function_names {
 	const char *addr, *pf_addr, *driver, *vendor, *device_id;
 };
-void attributes_put_function(json_t *attributes, const struct function_names *names);
+void attributes_put_function(struct attributes *attributes, const struct function_names *names);
 
 /* What a device has from its adapter and port. */
 struct adapter_view {
@@ -31,4 +39,4 @@ struct adapter_view {
 	const char *driver_version;
 	const struct uplink *uplink; /* NULL: unknown */
 };
-void attributes_put_adapter(json_t *attributes, const struct adapter_view *view);
+void attributes_put_adapter(struct attributes *attributes, const struct adapter_view *view);

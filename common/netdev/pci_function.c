@@ -108,7 +108,8 @@ void pci_function_read(int sys_fd, const char *if_name, struct pci_function *ret
 	(void)pci_driver_read(device, ret->driver, &none);
 	(void)pci_id_read(device, "vendor", ret->vendor, &none);
 	(void)pci_id_read(device, "device", ret->device_id, &none);
-	pci_surroundings_read(devices, device, ret->addr, &ret->around);
+	pci_place_read(devices, device, ret->addr, &ret->around);
+	pci_children_read(device, &ret->around);
 	if (pci_link_find(device, if_name, &link))
 		ret->link_speed = link.speed;
 }
@@ -170,7 +171,7 @@ static bool keep_name(void *ctx, int dir UNUSED, const char *name)
 	return false;
 }
 
-void pci_surroundings_read(int devices, int device, const char *addr, struct pci_surroundings *ret)
+void pci_place_read(int devices, int device, const char *addr, struct pci_surroundings *ret)
 {
 	int64_t numa_node;
 	struct err none;
@@ -178,7 +179,14 @@ void pci_surroundings_read(int devices, int device, const char *addr, struct pci
 	if (sysfs_read_number(device, "numa_node", 0, INT_MAX, &numa_node, &none) == 0)
 		ret->numa_node = (int)numa_node;
 	read_pcie_root(devices, addr, ret->pcie_root);
-	(void)sysfs_for_each_in(device, "infiniband", DT_UNKNOWN, keep_name, ret->rdma, &none);
+}
+
+void pci_children_read(int device, struct pci_surroundings *ret)
+{
+	struct err none;
+
+	if (sysfs_has(device, "infiniband"))
+		(void)sysfs_for_each_in(device, "infiniband", DT_UNKNOWN, keep_name, ret->rdma, &none);
 	if (sysfs_has(device, "ptp"))
 		(void)sysfs_for_each_in(device, "ptp", DT_UNKNOWN, keep_name, ret->ptp_clock, &none);
 }

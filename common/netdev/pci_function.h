@@ -54,5 +54,6 @@ void pci_function_read(int sys_fd, const char *if_name, struct pci_function *ret
 int pci_driver_read(int device, char out[static PCI_TEXT_SIZE], struct err *err);
 /* name: vendor or device. "0x8086" */
 int pci_id_read(int device, const char *name, char out[static PCI_TEXT_SIZE], struct err *err);
-/* *ret is as PCI_SURROUNDINGS_INIT has it. */
-void pci_surroundings_read(int devices, int device, const char *addr, struct pci_surroundings *ret);
+/* Each fills its part of *ret, which is as PCI_SURROUNDINGS_INIT has it: PCIe root and NUMA node; RDMA device and clock. */
+void pci_place_read(int devices, int device, const char *addr, struct pci_surroundings *ret);
+void pci_children_read(int device, struct pci_surroundings *ret);

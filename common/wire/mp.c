@@ -203,7 +203,7 @@ int mp_scan(struct mp_scan *s, const void *data, size_t len, size_t max_bytes, s
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-struct mp_value mp_next(struct mp_cursor *c)
+static struct mp_value read_next(struct mp_cursor *c)
 {
 	struct mp_value v;
 	const int head = read_value(c->at, SIZE_MAX, &v);
@@ -211,6 +211,17 @@ struct mp_value mp_next(struct mp_cursor *c)
 	assert(head > 0); /* it was checked */
 	c->at += (size_t)head + (v.type == MP_TEXT ? v.text.len : 0);
 	return v;
+}
+
+/* Most values are short texts. */
+struct mp_value mp_next(struct mp_cursor *c)
+{
+	const uint8_t *const p = c->at;
+
+	if ((*p & 0xe0) != 0xa0)
+		return read_next(c);
+	c->at += 1 + (*p & 0x1f);
+	return (struct mp_value){.type = MP_TEXT, .text = {(const char *)p + 1, *p & 0x1f}};
 }
 
 void mp_skip(struct mp_cursor *c)
@@ -275,9 +286,10 @@ static int refuse(struct err *err, const struct mp_path *at, const char *why)
 static int compare_keys(const void *a, const void *b)
 {
 	const struct mp_text *x = a, *y = b;
-	const int order = memcmp(x->v, y->v, MIN(x->len, y->len));
 
-	return order ? order : (x->len > y->len) - (x->len < y->len);
+	if (x->len != y->len)
+		return x->len < y->len ? -1 : 1;
+	return memcmp(x->v, y->v, x->len);
 }
 
 /* Sorts them. */
@@ -337,13 +349,14 @@ static int check_map(struct mp_cursor *c, uint32_t n, const struct mp_path *at, 
 static int check_value(struct mp_cursor *c, const struct mp_path *at, struct err *err)
 {
 	const struct mp_value v = mp_next(c);
+	struct mp_text only; /* most maps are attributes, whose one key cannot be there twice */
 
 	if (v.type == MP_TEXT && !utf8_valid(v.text.v, v.text.len))
 		return refuse(err, at, "a text is not UTF-8");
 	if (v.type == MP_LIST)
 		return check_list(c, v.count, at, err);
 	if (v.type == MP_MAP)
-		return check_map(c, v.count, at, err);
+		return v.count == 1 ? check_pair(c, at, &only, err) : check_map(c, v.count, at, err);
 	return 0;
 }
 

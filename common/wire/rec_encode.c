@@ -114,3 +114,11 @@ json_t *rec_encode(const struct rec_desc *desc, const void *rec)
 	c = mp_cursor(bytes.data);
 	return mp_tree(&c);
 }
+
+struct packed *rec_packed(const struct rec_desc *desc, const void *rec)
+{
+	cleanup_buf struct buf bytes = BUF_INIT;
+
+	rec_pack(desc, rec, &bytes);
+	return packed_of_bytes(bytes.data, bytes.len);
+}

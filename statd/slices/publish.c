@@ -87,6 +87,8 @@ static json_t *count_parts(int64_t n)
 	return json_pack("{s:{s:s}}", "parts", "value", text);
 }
 
+#define OWN_ATTRIBUTES 2 /* that each device gets here */
+
 static json_t *all_attributes(const struct device *device, const char *pool, const char *manager,
 	const struct multus_device *multus)
 {
@@ -135,10 +137,13 @@ void flaws_refuse(struct flaws *flaws, const struct device_row *row, const char 
 static void flaws_check(struct flaws *flaws, const struct device_row *row)
 {
 	struct flaw *flaw = flaw_of(flaws, row->name);
-	json_t *device = open_device(row, "", NULL);
 	char *note = NULL;
+	json_t *device;
 	int outcome;
 
+	if (!flaw && slice_limits_pass(row->name, row->device->attributes, row->device->capacity, OWN_ATTRIBUTES))
+		return;
+	device = open_device(row, "", NULL);
 	if (flaw && flaw->refused && flaw->refused == slice_device_digest(device)) {
 		json_decref(device);
 		return;
@@ -442,7 +447,6 @@ void publish_annotate_device(struct tables *tables, const struct pool_list *pool
 /* Wholes come first: their parts depend on where they are. */
 void publish_annotate(struct tables *tables, const struct pool_list *pools, struct flaws *flaws)
 {
-	const uint64_t begun = db_revision(tables->db);
 	const struct table_row *at;
 
 	db_begin(tables->db);
@@ -456,7 +460,7 @@ void publish_annotate(struct tables *tables, const struct pool_list *pools, stru
 		if (!device_row_of(at)->device->parts.set)
 			annotate_row(tables, pools, flaws, device_row_of(at));
 	flaws_sweep(flaws, tables);
-	flaws->checked = begun;
+	flaws->checked = db_revision(tables->db); /* the columns written here need no second check */
 	db_commit(tables->db);
 }
 

@@ -130,6 +130,9 @@ void publisher_open(struct publisher *p, struct slice_sink *sink)
 	sink->no_counters = on_no_counters;
 	sink->refused_ctx = p;
 	p->sink = sink;
+	/* The registrations with kubelet and runtime come first. The moment may have passed over a large inventory. */
+	(void)uv_timer_stop(&p->timer);
+	uv_update_time(p->timer.loop);
 	wake(p);
 }
 

@@ -15,6 +15,7 @@
 
 #include "common/base/util.h"
 #include "common/wire/check.h"
+#include "common/wire/mp.h"
 #include "statd/slices/quantity.h"
 
 #define MAX_ID           32 /* bytes of an attribute's name behind its domain */
@@ -27,6 +28,16 @@
 
 /* --- names -------------------------------------------------------------------------------- */
 
+/* Without strspn(), which makes a table of so many characters at each call: a node has thousands of these names. */
+static bool is_identifier(const char *text)
+{
+	for (const char *c = text; *c; c++)
+		if (!((*c >= 'a' && *c <= 'z') || (*c >= 'A' && *c <= 'Z') || *c == '_' ||
+			    (*c >= '0' && *c <= '9' && c > text)))
+			return false;
+	return true;
+}
+
 static int check_identifier(const char *text, struct err *err)
 {
 	size_t len = strlen(text);
@@ -35,7 +46,7 @@ static int check_identifier(const char *text, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"the name has %zu bytes without its domain, 1 to %d are allowed", len,
 			MAX_ID);
-	if (strspn(text, LETTER DIGIT "_") != len || strchr(DIGIT, text[0]))
+	if (!is_identifier(text))
 		return err_set(err, ERR_INVALID,
 			"the name is not made of letters, digits and '_', beginning with no "
 			"digit");
@@ -326,11 +337,10 @@ static void filter(json_t *device, const char *member, const char *what,
 {
 	json_t *entries = json_object_get(device, member), *value;
 	const char *name;
+	struct err err = ERR_INIT;
 	void *next;
 
 	json_object_foreach_safe (entries, next, name, value) {
-		struct err err = ERR_INIT;
-
 		if (check_key(name, &err) == 0 && check(value, &err) == 0)
 			continue;
 		note(notes, what, name, &err);
@@ -387,4 +397,61 @@ int slice_limits_apply(json_t *device, char **ret_note)
 		buf_printf(&notes.text, "; and %zu more", notes.n - MAX_TOLD);
 	*ret_note = buf_take(&notes.text);
 	return 1;
+}
+
+/* --- without a tree ----------------------------------------------------------------------- */
+
+/* The pair at the cursor. Versions are rare, and do not pass. */
+static bool attribute_passes(struct mp_cursor *c, struct err *ignored)
+{
+	const struct mp_text name = mp_next(c).text;
+	const struct mp_value attribute = mp_next(c);
+	char key[MAX_DOMAIN + 1 + MAX_ID + 1];
+	struct mp_value value;
+	struct mp_text type;
+
+	if (name.len >= sizeof(key) || attribute.type != MP_MAP || attribute.count != 1)
+		return false;
+	memcpy(key, name.v, name.len);
+	key[name.len] = '\0';
+	type = mp_next(c).text;
+	value = mp_next(c);
+	if (check_key(key, ignored) < 0)
+		return false;
+	if (value.type == MP_TEXT)
+		return mp_text_is(type, "string") && value.text.len <= MAX_VALUE;
+	return (value.type == MP_INT && mp_text_is(type, "int")) || (value.type == MP_BOOL && mp_text_is(type, "bool"));
+}
+
+static bool attributes_pass(const struct packed *attributes, struct err *ignored)
+{
+	struct mp_cursor c = mp_cursor(attributes->bytes);
+
+	for (uint32_t left = mp_next(&c).count; left > 0; left--)
+		if (!attribute_passes(&c, ignored))
+			return false;
+	return true;
+}
+
+static bool capacities_pass(const struct packed *capacity, struct err *ignored)
+{
+	json_t *entries = packed_open(capacity);
+	const json_t *entry;
+	const char *name;
+	bool pass = true;
+
+	json_object_foreach (entries, name, entry)
+		pass = pass && check_key(name, ignored) == 0 && check_capacity(entry, ignored) == 0;
+	json_decref(entries);
+	return pass;
+}
+
+bool slice_limits_pass(
+	const char *name, const struct packed *attributes, const struct packed *capacity, size_t n_more)
+{
+	struct err ignored;
+
+	return packed_size(attributes) + packed_size(capacity) + n_more <= SLICE_MAX_ENTRIES &&
+	       check_dns_label(name, &ignored) == 0 && (!attributes || attributes_pass(attributes, &ignored)) &&
+	       capacities_pass(capacity, &ignored);
 }

@@ -8,6 +8,9 @@
  */
 
 #include <jansson.h>
+#include <stdbool.h>
+
+#include "common/wire/packed.h"
 
 #define SLICE_MAX_DEVICES 64 /* as the Cilium Network Driver; the API accepts 128 devices of this
 			      * kind, 64 of others */
@@ -19,3 +22,8 @@
  * reason in *ret_note. The caller frees the note, of at most SLICE_LIMITS_MAX_NOTE bytes. */
 int slice_limits_apply(json_t *device, char **ret_note);
 #define SLICE_LIMITS_MAX_NOTE 1000
+
+/* A quick check of the usual device, without its tree. true: slice_limits_apply() would return 0, also with n_more valid attributes
+ * beside these; false: it has to decide. attributes and capacity may be NULL. */
+bool slice_limits_pass(
+	const char *name, const struct packed *attributes, const struct packed *capacity, size_t n_more);

@@ -10,14 +10,6 @@
 
 #include "common/base/util.h"
 
-void *array_grown(void *v, size_t n, size_t *max, size_t size)
-{
-	if (n < *max)
-		return v;
-	*max = *max ? *max + *max / 2 : 16;
-	return xrealloc(v, *max, size);
-}
-
 static const char *value_of(const struct row_order *o, const struct table_row *row)
 {
 	return o->value ? o->value(row->rec) : "";

@@ -33,6 +33,3 @@ const struct table_row *row_order_find(
 	const struct row_order *order, const char *value, const char *key);
 /* The row after this one, which must be in the order; NULL after the last. */
 const struct table_row *row_order_next(struct row_order *order, const struct table_row *row);
-
-/* Grows an array if needed, so that one more element of `size` bytes fits. */
-void *array_grown(void *v, size_t n, size_t *max, size_t size);

@@ -161,7 +161,8 @@ def attributes(**values):
 
 
 def test_inventory(statd, start, host, tree):
-    tree.set(VF1, numa_node=1)
+    for addr in (VF0, VF1, VF2):
+        tree.set(addr, numa_node=1)
     tree.add_rdma(VF1)
     (tree.dir(VF1) / "ptp/ptp3").mkdir(parents=True)
     tree.device("0000:03:00.0", "e1000e", "eth9")
@@ -176,7 +177,7 @@ def test_inventory(statd, start, host, tree):
     of_links = {name: {"rxQueues": link["num_rx_queues"], "txQueues": link["num_tx_queues"], "driverVersion": version,
                        **({"maxMTU": link["max_mtu"]} if link["max_mtu"] else {})} for name, link in host.links().items()}
     same = {"pcieRoot": "pci0000:00", "pfName": "pf0", "vendor": "0x8086", "deviceID": "0x10ca", "linkSpeed": 1000,
-            "pfPCIAddr": PF, "adapter": "0000:01:00"}
+            "pfPCIAddr": PF, "adapter": "0000:01:00", "numaNode": 1}
     port = {"capacity": {"bandwidth": {"value": "1G"}}, "partOf": "0000-01-00-0"}
     seen = {"Vendor": "0x8086", "DeviceID": "0x10ca", "PFName": "pf0", "PFAddr": PF}
     assert found == [
@@ -187,7 +188,7 @@ def test_inventory(statd, start, host, tree):
         {"name": DEV1, "ifName": "vf1", "kernelIfName": "vf1",
          "state": {"Addr": VF1, "Driver": "igbvf", "VFID": 1, "KernelIfaceName": "vf1", **seen},
          "attributes": attributes(kernelIfName="vf1", pciBusID=VF1, driver="igbvf", vfID=1, rdma=True, rdmaDevice="mlx5_0", ptpClock="ptp3",
-                                  numaNode=1, **same, **of_links["vf1"]), "observe": True, **port},
+                                  **same, **of_links["vf1"]), "observe": True, **port},
         {"name": DEV2,
          "state": {"Addr": VF2, "Driver": "vfio-pci", "VFID": 2, "KernelIfaceName": "", **seen},
          "attributes": attributes(pciBusID=VF2, driver="vfio-pci", vfID=2, rdma=False, **same), "observe": True, **port},

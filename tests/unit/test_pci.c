@@ -1206,8 +1206,8 @@ START_TEST(many_are_read_with_few_calls)
 	}
 	calls.opens = calls.opens_of_pf = 0;
 	scan_ok(MANY, 0);
-	/* the device, numa_node, net, infiniband */
-	ck_assert_uint_le(calls.opens, 4 * MANY + 20);
+	/* the device, net */
+	ck_assert_uint_le(calls.opens, 2 * MANY + 20);
 	/* as any other device, and for all of its own */
 	ck_assert_uint_eq(calls.opens_of_pf, 2);
 	for (unsigned i = 0; i < MANY; i++) {

@@ -181,12 +181,24 @@ static const struct row capacities[] = {
 		"{'name': 'd', 'capacity': {'c': {'value': '4'}}}", NULL},
 };
 
+static bool passes(const json_t *device)
+{
+	cleanup_free struct packed *of_attributes = packed_new(json_object_get(device, "attributes"));
+	cleanup_free struct packed *of_capacity = packed_new(json_object_get(device, "capacity"));
+
+	return slice_limits_pass(json_string_value(json_object_get(device, "name")), of_attributes, of_capacity, 0);
+}
+
 static void assert_row(const struct row *row)
 {
 	json_t *device = tree_of(row->device), *left = tree_of(row->left);
 	cleanup_free char *note = NULL;
+	const bool passed = passes(device);
 	int outcome = slice_limits_apply(device, &note);
 
+	/* the quick check may leave versions and policies undecided */
+	if (passed || (!strstr(row->device, "version") && !strstr(row->device, "requestPolicy")))
+		ck_assert_msg(passed == (outcome == 0), "%s: the quick check differs", row->device);
 	if (!json_equal(device, left))
 		ck_abort_msg("%s: is %s, should be %s", row->device,
 			json_dumps(device, JSON_SORT_KEYS), row->left);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A virtual function as it is kept and shown, and which of the kernel's events are about
  * one. */
+#include "common/wire/mp.h"
 #include "dmgr-sriov/state.h"
 
 #include <check.h>
@@ -286,6 +287,15 @@ START_TEST(attributes_are_what_is_known)
 }
 END_TEST
 
+static json_t *open_attributes(const struct vf_state *state, const struct pci_vf *vf)
+{
+	cleanup_free struct packed *packed = vf_attributes(state, vf, 9000);
+	struct err err;
+
+	ck_assert_msg(mp_check(packed->bytes, packed->len, &err) == 0, "%s", err.message); /* no name is there twice */
+	return packed_open(packed);
+}
+
 START_TEST(attributes_of_port_and_driver)
 {
 	const struct uplink uplink = {
@@ -306,7 +316,7 @@ START_TEST(attributes_of_port_and_driver)
 	vf.tx_queues = 64;
 	(void)snprintf(vf.around.ptp_clock, sizeof(vf.around.ptp_clock), "ptp3");
 	vf_state_of(&vf, &state);
-	a = vf_attributes(&state, &vf, 9000);
+	a = open_attributes(&state, &vf);
 	/* statd adds pool and deviceManager, and some room is for capacities */
 	ck_assert_uint_le(json_object_size(a), SLICE_MAX_ENTRIES - 4);
 	for (size_t i = 0; i < ARRAY_SIZE(port_attributes); i++) {
@@ -320,7 +330,7 @@ START_TEST(attributes_of_port_and_driver)
 	/* a link in a pod cannot be asked */
 	state.rx_queues = (struct rec_int){.v = 8, .set = true};
 	vf.rx_queues = 0;
-	a = vf_attributes(&state, &vf, 9000);
+	a = open_attributes(&state, &vf);
 	ck_assert_int_eq(json_integer_value(json_object_get(json_object_get(a, "rxQueues"), "int")), 8);
 	json_decref(a);
 	rec_fini(&rec_vf_state, &state);
