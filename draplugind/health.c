@@ -8,9 +8,12 @@
  */
 #include "draplugind/health.h"
 
+#include <assert.h>
+#include <malloc.h>
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/wire/mp.h"
 #include "proto/health.pb.h"
 
 #define TIMEOUT_S   120
@@ -37,18 +40,18 @@ static void fill(const struct health *h, const struct device_health *from, healt
 }
 
 /* Returns whether the watcher takes messages. */
-static bool send_all(const struct health *h, struct grpc_call *call)
+static bool send_all(const struct health *h, const struct devices_health *known, struct grpc_call *call)
 {
 	health_device_health_t *devices = xcalloc(MAX_DEVICES, sizeof(*devices));
 	const bool is_ready = grpc_has_read(call);
 
-	for (size_t at = 0; is_ready && at < h->known.devices.n; at += MAX_DEVICES) {
-		const size_t n = MIN(h->known.devices.n - at, (size_t)MAX_DEVICES);
+	for (size_t at = 0; is_ready && at < known->devices.n; at += MAX_DEVICES) {
+		const size_t n = MIN(known->devices.n - at, (size_t)MAX_DEVICES);
 		const health_node_watch_resources_response_t response = {
 			.devices = devices, .devices_count = (pb_size_t)n};
 
 		for (size_t i = 0; i < n; i++)
-			fill(h, &h->known.devices.v[at + i], &devices[i]);
+			fill(h, &known->devices.v[at + i], &devices[i]);
 		grpc_send(call, &response);
 	}
 	free(devices);
@@ -57,25 +60,39 @@ static bool send_all(const struct health *h, struct grpc_call *call)
 	return is_ready;
 }
 
+static void unpack_known(const struct health *h, struct devices_health *ret)
+{
+	struct mp_cursor c = mp_cursor(h->known->bytes);
+	struct err err;
+	const int rc = rec_unpack(known_desc(), &c, ret, &err);
+
+	assert(rc == 0); /* it was accepted once */
+	(void)rc;
+}
+
 static void on_timer(uv_timer_t *timer);
 
 static void report(struct health *h)
 {
+	struct devices_health known = {0};
 	bool all = true;
 
 	if (!h->is_current || h->n_watchers == 0) {
 		(void)uv_timer_stop(&h->timer);
 		return;
 	}
+	unpack_known(h, &known);
 	/* backwards: sending may find that a stream has ended, and the last watcher takes its place */
 	for (size_t i = h->n_watchers; i-- > 0;)
-		all &= send_all(h, h->watchers[i]);
+		all &= send_all(h, &known, h->watchers[i]);
+	rec_fini(known_desc(), &known);
 	(void)uv_timer_start(&h->timer, on_timer, all ? REPEAT_MS : BUSY_MS, 0);
 }
 
 static void on_timer(uv_timer_t *timer)
 {
 	report(timer->data);
+	(void)malloc_trim(0); /* the list of all devices is the largest thing that this process handles */
 }
 
 /* --- watchers ----------------------------------------------------------------------------- */
@@ -113,8 +130,8 @@ void health_init(struct health *h, uv_loop_t *loop, const char *node_name)
 
 void health_update(struct health *h, const struct devices_health *devices)
 {
-	rec_fini(known_desc(), &h->known);
-	rec_copy(known_desc(), &h->known, devices);
+	free(h->known);
+	h->known = rec_packed(known_desc(), devices);
 	h->is_current = true;
 	if (!uv_is_closing((uv_handle_t *)&h->timer))
 		(void)uv_timer_start(&h->timer, on_timer, 0, 0);
@@ -132,6 +149,6 @@ void health_close(struct health *h)
 
 void health_fini(struct health *h)
 {
-	rec_fini(known_desc(), &h->known);
+	free(h->known);
 	free(h->pool);
 }

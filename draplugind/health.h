@@ -16,7 +16,7 @@
 struct health {
 	uv_timer_t timer;
 	char *pool; /* of all devices: the node */
-	struct devices_health known;
+	struct packed *known; /* a struct devices_health, in a third of its memory; NULL: none yet */
 	bool is_current; /* statd has reported `known`, and is still connected */
 	struct grpc_call *watchers[HEALTH_MAX_WATCHERS];
 	size_t n_watchers;

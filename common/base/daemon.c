@@ -181,22 +181,25 @@ void daemon_notify(const char *assignments)
 	notify_with(assignments, 0);
 }
 
-/* Drops the pages of one loaded object that are never written to. */
+/* Drops the pages of one loaded object that are never written to. From the last segment to the first (they are in
+ * ascending order, elf(5)): the first has these headers, and reading them again would map 64 KiB of each library. */
 static int drop_clean_pages(struct dl_phdr_info *object, size_t size UNUSED, void *ctx UNUSED)
 {
-	const uintptr_t page = (uintptr_t)getpagesize();
+	const uintptr_t mask = (uintptr_t)getpagesize() - 1;
+	uintptr_t next = UINTPTR_MAX; /* the first page of the following segment */
 
-	for (size_t i = 0; i < object->dlpi_phnum; i++) {
-		const ElfW(Phdr) *part = &object->dlpi_phdr[i];
-		uintptr_t from = object->dlpi_addr + part->p_vaddr, to = from + part->p_memsz;
+	for (size_t i = object->dlpi_phnum; i-- > 0;) {
+		const ElfW(Phdr) part = object->dlpi_phdr[i];
+		const uintptr_t begin = object->dlpi_addr + part.p_vaddr;
+		const uintptr_t from = begin & ~mask, to = MIN((begin + part.p_memsz + mask) & ~mask, next);
 
-		if (part->p_type != PT_LOAD || (part->p_flags & PF_W))
+		if (part.p_type != PT_LOAD)
 			continue;
-		from &= ~(page - 1);
-		/* the rest of the last page may belong to another segment */
-		to &= ~(page - 1);
-		if (to > from)
+		if (!(part.p_flags & PF_W) && to > from)
 			(void)madvise((void *)from, to - from, MADV_DONTNEED);
+		if (part.p_offset == 0)
+			break; /* other kinds of headers come before it */
+		next = from;
 	}
 	return 0;
 }

@@ -11,6 +11,8 @@
  */
 #include "statd/slices/publisher.h"
 
+#include <malloc.h>
+
 #include "common/base/daemon.h"
 #include "statd/slices/faults.h"
 
@@ -102,6 +104,7 @@ static void on_timer(uv_timer_t *timer)
 	slice_sink_update(p->sink);
 	if (p->changed)
 		p->changed(p->changed_ctx);
+	(void)malloc_trim(0); /* both have gone through all devices */
 }
 
 static void wake(struct publisher *p)

@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import tempfile
 import threading
 import time
@@ -381,3 +382,12 @@ def test_real_links(procs, rundir, pytestconfig):
         assert host.ip("-d", "-j", "link") == before
         assert all([link["ifname"] for link in json.loads(pod.ip("-j", "link"))] == ["lo"] for pod in pods)
         assert netclaim.rows() == [] and netclaim.files_left() == []
+
+
+@pytest.mark.skipif("asan" in procs_module.BUILD.name, reason="the sanitizers read the libraries")
+def test_unused_libraries_take_no_memory(procs, rundir):
+    """libcurl brings some thirty. Without an API server none of its code and constants stay mapped."""
+    statd = nc.Netclaim(procs, rundir).start_statd()
+    with open(f"/proc/{statd.pid}/smaps", encoding="utf-8") as smaps:
+        sizes = re.findall(r"/libcurl.*\n(?:.*\n)*?Rss: +(\d+) kB\n(?:.*\n)*?Anonymous: +(\d+) kB", smaps.read())
+    assert {resident for resident, written in sizes if written == "0"} == {"0"}
