@@ -161,8 +161,8 @@ void rpc_server_free(struct rpc_server *server); /* closes its connections */
 
 struct rpc_client;
 
-/* Keeps a connection to path: connects, and after a loss or refusal retries after 20 ms, doubling
- * to at most 1 s. Only a connection that lasted 5 s resets the pause to 20 ms, so that a peer which
+/* Keeps a connection to path: connects, and after a loss or refusal retries after 5 ms. The pause grows to at most 1 s:
+ * by a fifth after a refusal, to twice as much after a loss. Only a connection that lasted 5 s resets it, so that a peer which
  * closes each connection is not called endlessly. services are the methods that the peer can call.
  * def->uids are the only users that the server may have. */
 struct rpc_client *rpc_client_new(

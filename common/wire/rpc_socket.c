@@ -293,10 +293,11 @@ static int client_connect(const char *path, const struct rpc_listen *def, struct
 
 static void on_retry(uv_timer_t *timer);
 
-static void retry_later(struct rpc_client *c)
+/* The next pause is longer by 1/divisor. */
+static void retry_later(struct rpc_client *c, unsigned divisor)
 {
 	(void)uv_timer_start(&c->retry, on_retry, c->retry_ms, 0);
-	c->retry_ms = MIN(c->retry_ms * 2, RETRY_LAST_MS);
+	c->retry_ms = MIN(c->retry_ms + c->retry_ms / divisor, RETRY_LAST_MS);
 }
 
 static void on_client_end(void *owner, struct rpc_conn *conn UNUSED)
@@ -306,7 +307,7 @@ static void on_client_end(void *owner, struct rpc_conn *conn UNUSED)
 	c->conn = NULL;
 	if (uv_now(c->loop) - c->connected_ms >= USEFUL_MS)
 		c->retry_ms = RETRY_FIRST_MS;
-	retry_later(c);
+	retry_later(c, 1);
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -320,7 +321,7 @@ static void on_retry(uv_timer_t *timer)
 			LOG(WARN, FIELDS(F("err", err.message)),
 				"cannot reach %s; retrying until it works", c->def->name);
 		c->is_logged = true;
-		retry_later(c);
+		retry_later(c, 5); /* slowly: this costs the server nothing, and its start waits for us */
 		return;
 	}
 	c->is_logged = false;

@@ -108,8 +108,12 @@ static const uint64_t longest[] = {1000, 1000, 1000};
 
 START_TEST(nobody_is_called_less_and_less_often)
 {
-	run(ARRAY_SIZE(growing));
-	assert_pauses(growing, ARRAY_SIZE(growing));
+	static const uint64_t slowly[] = {5, 6, 7, 8, 9, 10, 12, 14, 16, 19};
+
+	run(40);
+	assert_pauses(slowly, ARRAY_SIZE(slowly));
+	run(ARRAY_SIZE(longest));
+	assert_pauses(longest, ARRAY_SIZE(longest));
 	ck_assert_uint_eq(t.n_opened, 0);
 }
 END_TEST
