@@ -76,7 +76,8 @@ spec:
             periodSeconds: 60
             timeoutSeconds: 60
             failureThreshold: 5
-          # draplugind stops at once. All others first attach the devices of claims that are prepared already: the runtime
+            terminationGracePeriodSeconds: 5 # it would not answer preStop either
+          # draplugind stops at once. The others here first attach the devices of claims that are prepared already: the runtime
           # would start these pods without them. The time is within the pod's 30 seconds to end.
           lifecycle:
             preStop:

@@ -493,7 +493,7 @@ struct status_result {
 	struct strlist left_open; /* what the kernel cannot restrict, and for which processes */
 	struct rec_int devices, allocations, revision;
 	struct rec_int status_due; /* claims whose status in the store is still to be written */
-	struct rec_int attach_due; /* prepared devices that wait for their pod's first sandbox */
+	struct rec_int attach_due; /* prepared devices that their pod does not have yet */
 	struct REC_LIST(struct status_peer) peers;
 	struct REC_LIST(struct status_calls) calls; /* to an API server, since the start */
 	const char *server; /* version of the API server; NULL: there is none, or it is unknown */

@@ -128,7 +128,7 @@ FIELDS_OF(status_result_fields){
 	REC_INT(struct status_result, status_due, "statusDue", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"claims whose status is still to be written"),
 	REC_INT(struct status_result, attach_due, "attachDue", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"prepared devices that wait for their pod's first sandbox"),
+		"prepared devices that their pod does not have yet"),
 	REC_RECS(struct status_result, peers, "peers", REC_ALWAYS, 0, struct status_peer,
 		&rec_status_peer, "expected or connected"),
 	REC_RECS(struct status_result, calls, "calls", REC_OPTIONAL, 0, struct status_calls,

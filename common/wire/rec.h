@@ -231,7 +231,7 @@ int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mo
 	const char *root, const struct rec_source *source, void *rec, struct err *err);
 /* A new tree, the caller's. */
 json_t *rec_encode(const struct rec_desc *desc, const void *rec);
-/* The same as a packed object, without a tree in between. */
+/* The same as a packed object, usually without a tree in between. Both omit texts that are not UTF-8, as names of links may be. */
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec);
 
 struct mp_cursor;

@@ -118,7 +118,10 @@ json_t *rec_encode(const struct rec_desc *desc, const void *rec)
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
+	struct err err;
 
 	rec_pack(desc, rec, &bytes);
+	if (mp_check(bytes.data, bytes.len, &err) < 0)
+		return packed_take(rec_encode(desc, rec));
 	return packed_of_bytes(bytes.data, bytes.len);
 }

@@ -10,8 +10,10 @@ metadata:
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
+  hostNetwork: true # as netclaim, it does not wait for the cluster's network plugin
   tolerations:
     - operator: Exists
+      effect: NoSchedule # not those of a node that is unreachable
   affinity:
     podAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:

@@ -135,6 +135,12 @@ def test_a_pod_gets_its_device(node):
         arp_filter = node.lab.check("nsenter", f"--net={pod.netns()}", "cat", "/proc/sys/net/ipv4/conf/net1/arp_filter")
         assert arp_filter == "1\n"
 
+    # the kubelet stops draplugind, and runs a hook in each other container before it stops that
+    node.lab.cri.stop_container(node.containers["draplugind"])
+    for container in node.spec["containers"]:
+        if container["name"] != "draplugind":
+            hook = container["lifecycle"]["preStop"]["exec"]["command"]
+            assert node.lab.cri.execute(node.containers[container["name"]], *hook)[0] == 0, container["name"]
     node.stop()
     node.start()
     with node.kubelet() as kubelet:

@@ -337,6 +337,23 @@ START_TEST(attributes_of_port_and_driver)
 }
 END_TEST
 
+/* statd would refuse the whole message. */
+START_TEST(state_omits_a_name_that_is_not_utf8)
+{
+	struct pci_vf vf = seen;
+	struct vf_state state;
+	struct device device;
+	struct err err;
+
+	(void)snprintf(vf.pf_name, sizeof(vf.pf_name), "eth\xe9");
+	vf_state_of(&vf, &state);
+	vf_make_device(&state, &vf, 0, &device);
+	ck_assert_msg(mp_check(device.state->bytes, device.state->len, &err) == 0, "%s", err.message);
+	rec_fini(&rec_device, &device);
+	rec_fini(&rec_vf_state, &state);
+}
+END_TEST
+
 START_TEST(attributes_of_one_that_is_gone_are_its_states)
 {
 	attributes(&seen, false, 0,
@@ -567,6 +584,7 @@ static Suite *suite(void)
 	tcase_add_test(c, attributes_are_what_is_known);
 	tcase_add_test(c, attributes_of_port_and_driver);
 	tcase_add_test(c, attributes_of_one_that_is_gone_are_its_states);
+	tcase_add_test(c, state_omits_a_name_that_is_not_utf8);
 	tcase_add_test(c, vlan_of_a_port_comes_back);
 	suite_add_tcase(s, c);
 	tcase_add_test(events, event_is_parsed);
