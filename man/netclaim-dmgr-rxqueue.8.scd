@@ -17,7 +17,8 @@ reserved, and at least one stays with the host.
 
 Each interface is one device that several claims can use at a time. Its capacity _rxQueues_
 is the number of reserved queues, and each claim gets one. The cluster needs the feature
-gate _DRAConsumableCapacity_, which Kubernetes enables by default from 1.36 on.
+gate _DRAConsumableCapacity_, which Kubernetes enables by default from 1.36 on. The scheduler
+of 1.34 has a defect, and finds the queues reliably only on a node that offers no other device.
 
 A queue is reserved for a claim when the claim is prepared. When the pod starts, the kernel
 leases the queue to an interface of the pod: _eth0_, or _podIfName_ of the claim. The claim's

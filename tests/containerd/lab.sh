@@ -52,18 +52,18 @@ fetch_version() {
 
 # build_version VERSION GO-VERSION
 build_version() {
-	local dir=$programs/$1 go
+	local dir=$programs/$1 module=github.com/containerd/containerd/v2 go
 	fetched "$1" && return
 	go=$(PATH=$PATH:/usr/local/go/bin type -P go) || cannot "there is no Go toolchain here: containerd $2 cannot be built"
 	say "building containerd $2 (some minutes) ..."
 	rm -rf "$dir"
 	unpack_from "$dir" forky containernetworking-plugins
 	unpack_from "$dir" "$codename" runc
-	for program in containerd containerd-shim-runc-v2 ctr; do
-		CGO_ENABLED=0 GOBIN=$dir/usr/bin "$go" install -ldflags "-s -w -X github.com/containerd/containerd/v2/version.Version=$2" \
-			-tags 'no_btrfs no_devmapper no_zfs no_aufs' "github.com/containerd/containerd/v2/cmd/$program@$2" ||
-			cannot "containerd $2 cannot be built"
-	done
+	# in its own directory: `go install NAME@VERSION` refuses a module that excludes others, as 2.0 does
+	"$go" mod download "$module@$2" || cannot "containerd $2 cannot be fetched"
+	CGO_ENABLED=0 GOBIN=$dir/usr/bin "$go" install -C "$("$go" env GOMODCACHE)/$module@$2" -mod=readonly \
+		-ldflags "-s -w -X $module/version.Version=$2" -tags 'no_btrfs no_devmapper no_zfs no_aufs' \
+		./cmd/{containerd,containerd-shim-runc-v2,ctr} || cannot "containerd $2 cannot be built"
 	touch "$dir/fetched"
 }
 

@@ -20,7 +20,8 @@ def test_pods(cluster, documented):
     cluster.wait_applied()
     before = cluster.links()
     device_pods.create(cluster, "vf")
-    if "ens3f0" in before:  # netdevsim could be built
+    # if netdevsim could be built; the scheduler of 1.34 finds no queue behind other devices: docs/interoperability.md
+    if "ens3f0" in before and cluster.minor > 34:
         cilium_examples.check_queue(cluster)
     cluster.replace_driver()
     device_pods.check(cluster, "dummy", "vf")
