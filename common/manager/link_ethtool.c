@@ -5,6 +5,7 @@
  */
 #include "common/manager/link_ethtool.h"
 
+#include <errno.h>
 #include <linux/ethtool_netlink.h>
 #include <string.h>
 
@@ -136,6 +137,20 @@ static int check_rss(
 		"%s: the link has none, or one that is too long to be restored after the claim", option);
 }
 
+/* The kernel keeps the queues that an RSS table names, if that table was ever written (IFF_RXFH_CONFIGURED,
+ * net/ethtool/channels.c). Restoring the table after an earlier claim has written it, which must not decide about this one. */
+static int set_channels_despite_rss(const struct setting *s, const struct channel_options *o, struct err *err)
+{
+	struct err ignored;
+
+	if (set_channels(s, o, err) == 0)
+		return 0;
+	if (err->sys != EINVAL || check_rss(s, "equal", "rss=", &ignored) < 0 ||
+		ethtool_rss_reset(&s->host->nl, s->link.name, &ignored) < 0)
+		return -1;
+	return set_channels(s, o, err);
+}
+
 static int set_rss(const struct setting *s, const struct rss_options *o, struct err *err)
 {
 	uint8_t key[MAX_RSS_KEY];
@@ -179,7 +194,7 @@ int link_set_ethtool(
 	if (!o)
 		return 0;
 	if (ethtool_open(&host->generic, if_name, &s.link, err) < 0 ||
-		(o->channels && set_channels(&s, o->channels, err) < 0) ||
+		(o->channels && set_channels_despite_rss(&s, o->channels, err) < 0) ||
 		(o->rss && set_rss(&s, o->rss, err) < 0) ||
 		(o->rings && set_rings(&s, o->rings, err) < 0) ||
 		(o->coalesce && set_coalesce(&s, o->coalesce, err) < 0) ||

@@ -445,6 +445,20 @@ static int move_in(const struct giving *g, const struct link_info *link, struct 
 	return rc;
 }
 
+/* After a move that failed with EEXIST. Linux 6.1 and 6.12 do not report which name it is. */
+static void name_taken_altname(struct nl *pod, const struct link_info *link, struct err *err)
+{
+	for (size_t i = 0; i < link->altnames.n; i++) {
+		cleanup_link_info struct link_info other = {0};
+		struct err none;
+
+		if (nl_link_get(pod, link->altnames.v[i], &other, &none) == 0) {
+			(void)err_wrap(err, "its alternative name '%s' is taken in the pod", link->altnames.v[i]);
+			return;
+		}
+	}
+}
+
 static int give_from_host(const struct giving *g, const struct link_info *link, struct err *err)
 {
 	struct link_origin before = {0};
@@ -456,6 +470,8 @@ static int give_from_host(const struct giving *g, const struct link_info *link, 
 		rc = move_in(g, link, err);
 		if (rc < 0)
 			undo_from_host(g, &before);
+		if (rc < 0 && err->sys == EEXIST)
+			name_taken_altname(g->ends->pod, link, err);
 	}
 	rec_fini(&rec_link_origin, &before);
 	return rc;

@@ -9,6 +9,7 @@
 
 Run inside the pod's namespace. A program stays when the process has ended."""
 import ctypes
+import errno
 import os
 import platform
 import socket
@@ -46,6 +47,15 @@ def load(kind):
 def count_tcx(ifindex, direction):
     _, attr = bpf(PROG_QUERY, struct.pack("=II", ifindex, ATTACH[direction]))
     return struct.unpack_from("=I", attr, 24)[0]
+
+
+def has_tcx():
+    """From Linux 6.6 on."""
+    try:
+        count_tcx(socket.if_nametoindex("lo"), "ingress")
+    except OSError as error:
+        return error.errno != errno.EINVAL
+    return True
 
 
 def attach_xdp(ifindex, mode):

@@ -729,7 +729,7 @@ def tc_state(name):
     """Its qdiscs, but for the handles, and how many BPF programs tc has without one."""
     qdiscs = json.loads(subprocess.run(["tc", "-j", "qdisc", "show", "dev", name], check=True, capture_output=True).stdout)
     ifindex = socket.if_nametoindex(name)
-    return sorted(q["kind"] for q in qdiscs), [bpf.count_tcx(ifindex, d) for d in ("ingress", "egress")]
+    return sorted(q["kind"] for q in qdiscs), [bpf.count_tcx(ifindex, d) for d in ("ingress", "egress") if bpf.has_tcx()]
 
 
 @pytest.mark.parametrize("ends", ["detach", "reclaim"])
@@ -742,15 +742,16 @@ def test_what_a_pod_leaves_on_its_function_does_not_reach_the_next(manager, dres
     pod = nsfd.Netns()
     manager.in_pod("device.attach", pod, prepared)
     bpf_in(pod, "xdp", "net1", "generic")
-    for direction in ("ingress", "egress", "egress"):
-        bpf_in(pod, "tcx", "net1", direction)
+    if bpf.has_tcx():
+        for direction in ("ingress", "egress", "egress"):
+            bpf_in(pod, "tcx", "net1", direction)
+        assert bpf_in(pod, "tcx-count", "net1", "egress") == "2\n"
     pod.run("tc", "qdisc", "add", "dev", "net1", "root", "pfifo", "limit", "1")
     pod.ip("link set net1 mode dormant broadcast 03:00:00:00:00:66")
     for setting in (("features", 2, 0), ("ring", 4, 128), ("msglvl", 0, 0)):
         pod.run("/usr/bin/python3", ethtool.__file__, "net1", *setting)
     left, = json.loads(pod.ip("-d -j link show net1"))
     assert left["xdp"] and left["linkmode"] == "DORMANT" and left["broadcast"] == "03:00:00:00:00:66"
-    assert bpf_in(pod, "tcx-count", "net1", "egress") == "2\n"
     if ends == "detach":
         manager.in_pod("device.detach", pod, prepared)
         pod.close()
@@ -765,6 +766,8 @@ def test_what_a_pod_leaves_on_its_function_does_not_reach_the_next(manager, dres
 
 
 def test_program_that_a_process_holds_does_not_protect_the_others(manager, dressed_alone):
+    if not bpf.has_tcx():
+        pytest.skip("before Linux 6.6 no process can hold a program of tc")
     own, prepared = link_of(dressed_alone), manager.setup(dressed_alone)
     with nsfd.Netns() as pod:
         manager.in_pod("device.attach", pod, prepared)
@@ -1224,7 +1227,7 @@ def test_name_that_the_pod_has_already(longest, taken):
     held.netns.ip("link", "property", "add", "dev", "lo", "altname", taken)
     with open(held.netns.path, "rb") as netns:
         said = refusal(cycle, "pod.attach", held.pod, [netns.fileno()])
-    assert taken in said
+    assert taken in said and (taken != LONG or "is taken in the pod" in said)
     assert_as_before(prepared)
     held.netns.ip("link", "property", "del", "dev", "lo", "altname", taken)
     cycle.attach(held)

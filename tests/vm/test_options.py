@@ -195,6 +195,20 @@ def test_driver(manager, addr, options, shown):
     assert "could not be restored" not in manager.process.log
 
 
+def test_channels_after_a_restored_table(manager):
+    """Once an RSS table has been written, as after a claim, the kernel keeps all queues that it names."""
+    subprocess.run(["ethtool", "-X", manager.links[REAL], "weight", "1", "3"], check=True)
+    try:
+        before = manager.state(REAL)
+        observed = manager.observe(REAL, {"ethtool": {"channels": {"combined": 1}}})
+        manager.call("device.setup", observed)
+        assert "Combined: 1" in settings(manager.links[REAL])["-l"]
+        manager.call("device.free", observed)
+        assert manager.state(REAL) == before
+    finally:
+        subprocess.run(["ethtool", "-X", manager.links[REAL], "weight", "1", "1"], check=True)
+
+
 @pytest.mark.parametrize("addr,options,said", [
     (SIMULATED, {"rings": {"tx": 128, "rx": 1000000}}, "ethtool.rings: rx: requested ring size exceeds maximum"),
     (SIMULATED, {"privateFlags": {"a": True}}, "ethtool.privateFlags"),
