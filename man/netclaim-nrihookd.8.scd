@@ -44,7 +44,7 @@ such a container is created only if statd has confirmed before that the claim's 
 in the pod's sandbox.
 
 Some releases of containerd do not remove a refused sandbox, and may be unable to restart
-afterwards: 2.0.0 to 2.0.11, 2.1.0 to 2.1.9, 2.2.0 to 2.2.5 and 2.3.0 to 2.3.2. With these,
+afterwards: 2.0, 2.1, 2.2.0 to 2.2.5 and 2.3.0 to 2.3.2. With these,
 and with a runtime that does not report its version, nrihookd uses only the second check. A
 log line says so when the runtime registers nrihookd.
 

@@ -8,12 +8,13 @@
  *
  * A version is read as far as it can be: distributions and builders add what they like
  * (1.7.24~ds1, 2.1.9+unknown, v2.1.5-k3s1). A containerd without a readable version may be
- * any. The lines of 2.0 and 2.1 ended before the correction: what their next release would do is
- * not known, so the last that was made is the last in the table.
+ * any. A release counts as corrected only if that is known: a mistake in this direction
+ * only leaves the refusal to the pod's containers. No release of 2.0 or 2.1 has the correction (2.0.14, 2.1.9).
  */
 #include "nrihookd/release.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -23,8 +24,8 @@
 static const struct {
 	unsigned long major, minor, n_leaking;
 } lines[] = {
-	{2, 0, 12},
-	{2, 1, 10},
+	{2, 0, ULONG_MAX},
+	{2, 1, ULONG_MAX},
 	{2, 2, 6},
 	{2, 3, 3},
 };

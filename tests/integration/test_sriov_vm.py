@@ -1162,7 +1162,8 @@ def longest(procs, rundir, functions):
     """A cycle, and a function with a name of the longest kind and alternative ones."""
     with contextlib.closing(Cycle(procs, rundir)) as cycle:
         addr = functions()[sriovlib.pfs()[0], 5]
-        own = wait_for(lambda: link_of(addr), 20, f"a link of {addr}")
+        wait_links(functions)
+        own = link_of(addr)
         rename(own, "fifteen-bytes-0")
         for altname in ("fifteen-bytes-1", LONG):
             ip("link", "property", "add", "dev", "fifteen-bytes-0", "altname", altname)
