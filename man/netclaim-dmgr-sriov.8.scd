@@ -272,7 +272,7 @@ pools:
 A claim gets a physical function or virtual functions of it, never both. The scheduler knows that
 from counters in the ResourceSlices, and statd checks it again when a claim is prepared. If the
 API server does not keep the counters, physical functions are not offered; the configuration's
-condition _Applied_ and the log say so. Kubernetes 1.36 or later keeps them, unless its feature gate
+condition _Applied_ and the log say so. Kubernetes 1.35 or later keeps them, unless its feature gate
 DRAPartitionableDevices is off. After a change of the server restart statd, or change the
 configuration.
 

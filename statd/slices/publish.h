@@ -22,7 +22,7 @@ struct flaws {
 	bool no_counters;
 };
 #define PUBLISH_NO_COUNTERS                                                                    \
-	"the API server does not keep counters: it needs Kubernetes 1.36 or later, with the feature gate DRAPartitionableDevices"
+	"the API server does not keep counters: it needs Kubernetes 1.35 or later, with the feature gate DRAPartitionableDevices"
 void flaws_fini(struct flaws *flaws);
 /* Hides a device that the API server refuses, until the device changes. */
 void flaws_refuse(struct flaws *flaws, const struct device_row *row, const char *why);

@@ -49,7 +49,7 @@ struct slice_sink_ops {
  * device; otherwise the sink retries from time to time. */
 typedef void slice_refused_cb(void *ctx, const char *device, const char *why);
 
-/* The server drops counters, or refuses those of other slices, as Kubernetes before 1.36 does. The callee offers no
+/* The server drops counters, or refuses those of other slices, as Kubernetes before 1.35 does. The callee offers no
  * device that needs them, and returns whether it did before. */
 typedef bool slice_no_counters_cb(void *ctx);
 

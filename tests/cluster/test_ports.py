@@ -19,8 +19,10 @@ def of_port(pf):
 
 @pytest.fixture
 def counters(cluster):
-    if cluster.minor < 36:
+    if cluster.minor < 35:
         pytest.skip("this version takes no counters in slices of their own")
+    if cluster.minor == 35:
+        cluster.restart({**cluster.feature_gates, "DRAPartitionableDevices": True})
 
 
 @pytest.mark.usefixtures("counters")
@@ -79,9 +81,9 @@ def test_random_claims_never_overlap(procs, rundir, cluster):
 
 @pytest.mark.parametrize("gate", [False, True])
 def test_server_without_counters(procs, rundir, cluster, gate):
-    """The functions are offered, the ports are not, and the node says so. Before 1.36, a server with the gate refuses counters
+    """The functions are offered, the ports are not, and the node says so. Before 1.35, a server with the gate refuses counters
     in slices of their own."""
-    if gate and cluster.minor >= 36:
+    if gate and cluster.minor >= 35:
         pytest.skip("this version keeps counters")
     cluster.restart({**cluster.feature_gates, "DRAPartitionableDevices": gate})
     netclaim = SriovNetclaim(procs, rundir, cluster, offer=BOTH)

@@ -1057,6 +1057,7 @@ def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
         assert cycle.node.rows() == []
 
 
+@pytest.mark.skipif(KERNEL < (7, 0), reason="Linux 6.1 and 6.12 recover the emulated adapter from the error, and with 6.12 it hangs then")
 def test_pci_error_before_the_start(led, functions):
     """The first inventory has the faults, although no event reports them."""
     pf = sriovlib.pfs()[1]
