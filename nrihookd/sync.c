@@ -15,7 +15,7 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 
-#define RESYNC_MS 1000 /* after a late attach that had no answer: nobody else asks for it again */
+#define RESYNC_MS 1000 /* after a late attach or a detach that had no answer: nobody else asks for it again */
 
 static void on_synced(void *ctx, const struct err *err, const void *result, int *fds);
 

@@ -41,6 +41,13 @@ struct statd_life {
 
 enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
 
+/* Detaches that had no answer and are repeated: flows/detach.c. After a restart the runtime's list replaces them. */
+struct due_detaches {
+	struct strmap due; /* sandbox ID -> pod UID */
+	uv_timer_t timer;
+	unsigned attempts;
+};
+
 struct release;
 struct waiting_prepare;
 struct run;
@@ -70,6 +77,7 @@ struct statd {
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
 	struct release *releases;
+	struct due_detaches detaches;
 	struct waiting_prepare *waiting_prepares;
 	struct run *runs;
 	struct sandbox *sandboxes;

@@ -17,10 +17,15 @@
  *
  * The sandbox ID decides: a late or repeated detach of an old sandbox changes only rows that
  * still name it, never a device of a newer sandbox or claim.
+ *
+ * A runtime does not wait for a manager or for netnsd: it removes the sandbox, and then only
+ * statd's descriptor keeps the namespace alive, with the device up and its addresses in use. So
+ * a pod's detach that had no answer is repeated, with growing pauses.
  */
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/kube/kube.h"
 #include "statd/claims/claim.h"
 #include "statd/flows/flows.h"
 #include "statd/flows/pod_sockets.h"
@@ -32,6 +37,7 @@ struct detach_rows_job {
 	struct strlist claims; /* whose records and status must be written */
 	size_t left;           /* keys[left-1] is next */
 	bool has_ended;        /* the runtime has reported the end of the sandbox */
+	const char *pod_uid;   /* borrowed from a pod's detach; NULL in other flows */
 	struct pod_sockets sockets;
 	struct err err;
 	void (*done)(void *ctx, const struct err *err);
@@ -67,6 +73,8 @@ static void mark_detached(struct detach_rows_job *j, const char *key)
 	row_put(j->s, &row);
 }
 
+static void repeat_later(struct statd *s, const char *pod_uid, const char *sandbox_id);
+
 static void failed(struct detach_rows_job *j, const char *key, const struct err *err)
 {
 	const struct alloc_row *row = table_get(j->s->tables.allocations, key);
@@ -75,6 +83,8 @@ static void failed(struct detach_rows_job *j, const char *key, const struct err 
 	(void)err_wrap(&wrapped, "detaching device %s", row ? row->device_name : key);
 	row_set_problem(j->s, key, &wrapped);
 	err_join(&j->err, &wrapped);
+	if (j->pod_uid && (err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE))
+		repeat_later(j->s, j->pod_uid, j->sandbox_id);
 }
 
 static void job_next(struct detach_rows_job *j);
@@ -159,7 +169,7 @@ static void on_sockets(void *ctx, const struct err *err)
 	job_next(j);
 }
 
-static void start(struct statd *s, const char *sandbox_id, struct strlist *keys, bool has_ended,
+static void start(struct statd *s, const char *pod_uid, const char *sandbox_id, struct strlist *keys,
 	void (*done)(void *ctx, const struct err *err), void *ctx)
 {
 	const int netns_fd = sandbox_netns(&s->sandboxes, sandbox_id);
@@ -168,7 +178,8 @@ static void start(struct statd *s, const char *sandbox_id, struct strlist *keys,
 	*j = (struct detach_rows_job){.s = s,
 		.keys = *keys,
 		.left = keys->n,
-		.has_ended = has_ended,
+		.has_ended = pod_uid || (s->has_synced && !strlist_has(&s->live, sandbox_id)),
+		.pod_uid = pod_uid,
 		.done = done,
 		.ctx = ctx};
 	*keys = (struct strlist){0};
@@ -183,9 +194,7 @@ static void start(struct statd *s, const char *sandbox_id, struct strlist *keys,
 void detach_rows(struct statd *s, const char *sandbox_id, struct strlist *keys,
 	void (*done)(void *ctx, const struct err *err), void *ctx)
 {
-	const bool has_ended = s->has_synced && !strlist_has(&s->live, sandbox_id);
-
-	start(s, sandbox_id, keys, has_ended, done, ctx);
+	start(s, NULL, sandbox_id, keys, done, ctx);
 }
 
 /* --- a pod's detach ----------------------------------------------------------------------- */
@@ -194,6 +203,7 @@ struct detach {
 	struct statd *s;
 	struct rpc_call *call; /* or NULL */
 	char *pod_uid, *sandbox_id;
+	bool is_repeated;
 	struct lock lock;
 };
 
@@ -206,7 +216,12 @@ static void detach_end(struct detach *d, const struct err *err)
 		log_record(log_level_of(err),
 			FIELDS(F("pod", d->pod_uid), F("sandbox", d->sandbox_id),
 				F("err", err->message)),
-			"devices not detached from a sandbox that ends; tried again when it is removed or its claim is unprepared");
+			"devices not detached from a sandbox that ends; tried again %s",
+			strmap_get(&s->detaches.due, d->sandbox_id)
+				? "soon"
+				: "when it is removed or its claim is unprepared");
+	if (s->detaches.due.n == 0)
+		s->detaches.attempts = 0;
 	if (d->call && err)
 		rpc_reply_err(d->call, err);
 	else if (d->call)
@@ -228,6 +243,14 @@ static void on_rows_detached(void *ctx, const struct err *err)
 	detach_end(d, err);
 }
 
+static bool is_to_be_detached(const struct detach *d, const struct alloc_row *row)
+{
+	if (d->is_repeated && !row->problem) /* it was attached again in the meantime */
+		return false;
+	/* rows whose pod is unknown are also protected by this pod's lock */
+	return strcmp(row->pod_uid, d->pod_uid) == 0 || row_may_be_of(row, d->pod_uid);
+}
+
 static void on_locked(void *ctx)
 {
 	struct detach *d = ctx;
@@ -235,27 +258,68 @@ static void on_locked(void *ctx)
 		d->s->tables.allocations, ALLOC_BY_SANDBOX, d->sandbox_id);
 	struct strlist keys = {0};
 
-	/* rows whose pod is unknown are also protected by this pod's lock */
 	for (; row; row = table_index_next(row, ALLOC_BY_SANDBOX))
-		if (strcmp(alloc_row_of(row)->pod_uid, d->pod_uid) == 0 ||
-			row_may_be_of(alloc_row_of(row), d->pod_uid))
+		if (is_to_be_detached(d, alloc_row_of(row)))
 			strlist_add(&keys, row->key);
 	if (keys.n == 0)
 		detach_end(d, NULL);
 	else
-		start(d->s, d->sandbox_id, &keys, true, on_rows_detached, d);
+		start(d->s, d->pod_uid, d->sandbox_id, &keys, on_rows_detached, d);
+}
+
+static void detach_begin(struct statd *s, struct rpc_call *call, const struct pod_detach *pod, bool is_repeated)
+{
+	struct detach *d = xcalloc(1, sizeof(*d));
+
+	*d = (struct detach){.s = s, .call = call, .is_repeated = is_repeated};
+	d->pod_uid = xstrdup(pod->pod_uid);
+	d->sandbox_id = xstrdup(pod->sandbox_id);
+	statd_job_begin(s);
+	lock_take(s->locks, &d->lock, "pod", d->pod_uid, on_locked, d);
 }
 
 void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detach *pod)
 {
-	struct detach *d = xcalloc(1, sizeof(*d));
+	strlist_remove(&s->live, pod->sandbox_id);
+	detach_begin(s, call, pod, false);
+}
 
-	*d = (struct detach){.s = s, .call = call};
-	d->pod_uid = xstrdup(pod->pod_uid);
-	d->sandbox_id = xstrdup(pod->sandbox_id);
-	strlist_remove(&s->live, d->sandbox_id);
-	statd_job_begin(s);
-	lock_take(s->locks, &d->lock, "pod", d->pod_uid, on_locked, d);
+/* --- detaches that had no answer ---------------------------------------------------------- */
+
+void detaches_repeat(struct statd *s)
+{
+	struct strmap due = s->detaches.due;
+
+	s->detaches.due = (struct strmap){0};
+	(void)uv_timer_stop(&s->detaches.timer);
+	for (size_t i = 0; i < due.n && !s->stopping; i++)
+		if (!strlist_has(&s->live, due.v[i].key))
+			detach_begin(s, NULL, &(struct pod_detach){due.v[i].value, due.v[i].key}, true);
+	strmap_fini(&due);
+}
+
+static void on_timer(uv_timer_t *timer)
+{
+	detaches_repeat(timer->data);
+}
+
+static void repeat_later(struct statd *s, const char *pod_uid, const char *sandbox_id)
+{
+	if (s->detaches.due.n == 0)
+		(void)uv_timer_start(&s->detaches.timer, on_timer, kube_backoff_ms(s->detaches.attempts++, 0), 0);
+	strmap_set(&s->detaches.due, sandbox_id, pod_uid);
+}
+
+void detaches_init(struct statd *s)
+{
+	(void)uv_timer_init(s->loop, &s->detaches.timer);
+	s->detaches.timer.data = s;
+}
+
+void detaches_close(struct statd *s)
+{
+	uv_close((uv_handle_t *)&s->detaches.timer, NULL);
+	strmap_fini(&s->detaches.due);
 }
 
 /* --- comparison with the runtime ---------------------------------------------------------- */

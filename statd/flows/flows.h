@@ -46,6 +46,10 @@ void attach_start(
 	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, int *netns_fd);
 /* Detaches them when the sandbox ends. If call is NULL, failures are only logged. */
 void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detach *pod);
+/* Repeats the detaches that had no answer at once, because a manager has connected. */
+void detaches_repeat(struct statd *s);
+void detaches_init(struct statd *s);
+void detaches_close(struct statd *s);
 /* Compares the sandboxes of the runtime with the rows: detaches devices from sandboxes that
  * ended, and returns the sandboxes that lack devices. */
 void sync_pods(struct statd *s, const struct pod_sync *pods, struct pod_sync_result *ret);

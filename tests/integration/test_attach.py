@@ -544,6 +544,48 @@ def test_detach_fails_and_unprepare_tries_again(at, netns):
     assert at.netclaim.rows() == [] and at.namespaces_held() == []
 
 
+@pytest.mark.parametrize("code", ["unavailable", "deadline"])
+def test_detach_without_an_answer_is_repeated(at, netns, code):
+    """The runtime has removed the sandbox and asks no more. The device that is refused, and first, hides nothing."""
+    at.prepare("c1", [result("dummy0"), result("dummy1", "b")])
+    at.attach(netns)
+    at.dummy.failures["device.detach", "dummy1"] = mprpc.Error("internal", "it is stuck")
+    at.dummy.failures["device.detach", "dummy0"] = mprpc.Error(code, "not now")
+    with pytest.raises(mprpc.Error, match="it is stuck.*not now"):
+        at.detach()
+    procs_module.wait_for(lambda: len(at.dummy.asked("device.detach")) >= 4, 10, "a second try")
+    at.dummy.failures.clear()
+    procs_module.wait_for(lambda: not at.attached() and not at.namespaces_held(), 30, "the devices' return")
+
+
+@pytest.mark.parametrize("end", [Setting.detach, lambda at: at.front.call("pod.sync", {"pods": []})], ids=["stop", "sync"])
+def test_sandbox_that_ends_while_netnsd_is_away(at, netns, end):
+    at.prepare("c1", [result("dummy0")])
+    at.attach(netns)
+    at.netnsd.stop()
+    with contextlib.suppress(mprpc.Error):
+        end(at)
+    at.statd.wait_log("devices not detached")
+    at.netnsd = at.netclaim.start_netnsd()
+    procs_module.wait_for(lambda: not at.attached() and not at.namespaces_held(), 30, "the device's return")
+
+
+def test_repeated_detach_leaves_a_device_that_was_attached_again(at, netns):
+    """The detach of the second pod shows when both were repeated."""
+    with Netns() as second:
+        for n, namespace in enumerate((netns, second)):
+            at.prepare(f"c{n}", [result(f"dummy{n}")], pod_uid=f"pod-{n}")
+            at.attach(namespace, f"sandbox-{n}", f"pod-{n}")
+            at.dummy.failures["device.detach", f"dummy{n}"] = mprpc.Error("unavailable", "not now")
+    for n in (0, 1):
+        with pytest.raises(mprpc.Error):
+            at.detach(f"sandbox-{n}", f"pod-{n}")
+    at.attach(netns, "sandbox-0", "pod-0")
+    at.dummy.failures.clear()
+    at.statd.wait_log("devices detached from a sandbox that ends.*sandbox-1", 30)
+    assert at.attached() == [("dummy0", "sandbox-0", "dummy0")]
+
+
 def test_driver_that_takes_longer_than_the_runtime_waits(at, netns, rundir):
     """With the very nrihookd: a function comes back when its driver is done with it, and nothing has failed."""
     c = at.prepare("c1", [result("dummy0")])

@@ -772,6 +772,17 @@ def test_late_attach_without_an_answer_is_asked_for_again(node):
     wait_for(lambda: len(node.statd.syncs) >= 2, 10, "a second pod.sync")
 
 
+def test_detach_without_an_answer_is_followed_by_the_list_of_sandboxes(node):
+    """statd drops a call that it reads after its deadline, and no event follows a removal."""
+    path = node.netns.make("cni-1")
+    plugin = node.registered()
+    assert plugin.event(RUN, pod("a", path)) == (0, "")
+    node.statd.detach = Refusing("deadline")
+    assert plugin.event(REMOVE, pod("a")) == (0, "")
+    wait_for(lambda: len(node.statd.syncs) >= 2, 10, "a second pod.sync")
+    assert not node.statd.syncs[-1]
+
+
 def test_container_after_a_start_that_was_cut_off(node):
     """The runtime has lost patience and runs the sandbox; the attach came to nothing."""
     path = node.netns.make("cni-1")
