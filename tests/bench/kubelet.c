@@ -51,6 +51,7 @@ struct call {
 
 struct kubelet {
 	struct channel dra;
+	int watch; /* inotify; stays open as the kubelet's does: close(2) waits some 15 ms for an SRCU grace period */
 };
 
 /* --- HTTP/2 --------------------------------------------------------------------------------- */
@@ -256,9 +257,8 @@ static int try_connect(const char *path)
 }
 
 /* Connects as soon as something listens there. */
-static int wait_connect(const char *dir, const char *path)
+static int wait_connect(int watch, const char *dir, const char *path)
 {
-	cleanup_close int watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 	struct pollfd event = {.fd = watch, .events = POLLIN};
 	uint64_t until = now_ms() + WAIT_MS;
 	char names[4096];
@@ -301,7 +301,7 @@ static void run_register(void *ctx, char **words, size_t n UNUSED)
 	struct call info, notify;
 	size_t len;
 
-	channel_open(&channel, wait_connect(dir, path));
+	channel_open(&channel, wait_connect(kubelet->watch, dir, path));
 	call_init(&info, &channel, REGISTRATION "GetInfo", &nothing);
 	calls_run(&info, 1);
 	endpoint = endpoint_of(&info);
@@ -313,7 +313,7 @@ static void run_register(void *ctx, char **words, size_t n UNUSED)
 	channel_close(&channel);
 	call_fini(&info);
 	call_fini(&notify);
-	channel_open(&kubelet->dra, wait_connect(words[0], endpoint));
+	channel_open(&kubelet->dra, wait_connect(kubelet->watch, words[0], endpoint));
 }
 
 /* --- claims ------------------------------------------------------------------------------------- */
@@ -404,9 +404,10 @@ static const struct lines_command commands[] = {
 
 int main(void)
 {
-	struct kubelet kubelet = {.dra.fd = -1};
+	struct kubelet kubelet = {.dra.fd = -1, .watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK)};
 
 	lines_serve(commands, ARRAY_SIZE(commands), &kubelet);
 	channel_close(&kubelet.dra);
+	close_fd(&kubelet.watch);
 	return EXIT_SUCCESS;
 }
