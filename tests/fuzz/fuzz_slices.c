@@ -72,18 +72,34 @@ static void take_line(struct slice_mirror *mirror, const char *line, size_t len)
 	json_decref(object);
 }
 
+static bool passes_quickly(const json_t *device)
+{
+	const json_t *attributes = json_object_get(device, "attributes"), *capacity = json_object_get(device, "capacity");
+	const char *name = json_string_value(json_object_get(device, "name"));
+	cleanup_free struct packed *of_attributes = NULL, *of_capacity = NULL;
+
+	if (!name || (attributes && !json_is_object(attributes)) || (capacity && !json_is_object(capacity)))
+		return false; /* statd refuses such a record */
+	of_attributes = packed_new(attributes);
+	of_capacity = packed_new(capacity);
+	return slice_limits_pass(name, of_attributes, of_capacity, 0);
+}
+
 /* A device of a manager's, on its way to the server. */
 static void limit_device(const char *text, size_t len)
 {
 	json_t *device = json_loadb(text, len, JSON_REJECT_DUPLICATES, NULL);
 	char *note = NULL;
+	bool passes;
 	int outcome;
 
 	if (!json_is_object(device)) {
 		json_decref(device);
 		return;
 	}
+	passes = passes_quickly(device);
 	outcome = slice_limits_apply(device, &note);
+	assert(!passes || outcome == 0);
 	assert((outcome != 0) == (note != NULL));
 	assert(!note || strlen(note) <= SLICE_LIMITS_MAX_NOTE);
 	free(note);
