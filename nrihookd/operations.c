@@ -416,7 +416,7 @@ static void finish(struct operations *o, struct pod_op *op, const struct err *er
 	/* the runtime takes a sandbox down whose start has failed */
 	if (err && op->kind == POD_OP_RUN && answer_has_failure(&o->answers, op->kind))
 		op->pod->live = false;
-	if (err && (op->kind == POD_OP_LATE || !is_attach(op->kind)) && !is_decision(err))
+	if (err && op->kind == POD_OP_LATE && !is_decision(err))
 		o->on_unsettled(o->unsettled_ctx);
 	answer(&o->answers, op, err);
 }

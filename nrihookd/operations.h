@@ -21,7 +21,7 @@ struct operations {
 	struct record *record;
 	struct answers answers;
 	struct pods pods;
-	/* A late attach or a detach ended without an answer of statd's, and no runtime asks for it again. */
+	/* A late attach ended without an answer of statd's, and no runtime asks for it again. */
 	void (*on_unsettled)(void *ctx);
 	void *unsettled_ctx;
 	/* private */
@@ -31,7 +31,7 @@ struct operations {
 	void *idle_ctx;
 };
 
-/* All pointers are borrowed and must stay. on_unsettled is to be set before the first operation. */
+/* All pointers are borrowed and must stay. on_unsettled is to be set before the first late attach. */
 void operations_init(struct operations *o, uv_loop_t *loop, struct statd_client *statd,
 	const struct pod_netns *netns, struct record *record, struct answers answers);
 /* Carries out an operation that pods_op_add() has put into o->pods, as soon as it is its turn. */

@@ -8,14 +8,15 @@
  * statd runs or not.
  *
  * What statd answers is true of when it was asked. A sandbox that something was begun for in the
- * meantime goes by the outcome of that.
+ * meantime goes by the outcome of that. If it lacked devices statd is asked again, because a container may have
+ * passed without it.
  */
 #include "nrihookd/sync.h"
 
 #include "common/base/log.h"
 #include "common/base/util.h"
 
-#define RESYNC_MS 1000 /* after a late attach or a detach that had no answer: nobody else asks for it again */
+#define RESYNC_MS 1000 /* after a late attach that had no answer: nobody else asks for it again */
 
 static void on_synced(void *ctx, const struct err *err, const void *result, int *fds);
 
@@ -90,9 +91,9 @@ static void attach_late(struct sync *s, const char *sandbox_id, uint64_t begun)
 	struct err err = ERR_INIT;
 	struct pod_op *op;
 
-	if (!pod || !pod->asked)
+	if (!pod || !pod->live)
 		return;
-	if (is_replaced(s, pod, begun)) {
+	if (!pod->asked || is_replaced(s, pod, begun)) {
 		sync_later(s);
 		return;
 	}

@@ -41,13 +41,15 @@ struct statd_life {
 
 enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
 
-/* Detaches that had no answer and are repeated: flows/detach.c. After a restart the runtime's list replaces them. */
-struct due_detaches {
-	struct strmap due; /* sandbox ID -> pod UID */
+/* flows/repeat.c */
+struct repeats {
+	struct repeat *due;
 	uv_timer_t timer;
 	unsigned attempts;
+	uint64_t last_ms; /* now_ms() of the last one */
 };
 
+struct detach;
 struct release;
 struct waiting_prepare;
 struct run;
@@ -77,7 +79,8 @@ struct statd {
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
 	struct release *releases;
-	struct due_detaches detaches;
+	struct repeats repeats;
+	struct detach *waiting_detaches;
 	struct waiting_prepare *waiting_prepares;
 	struct run *runs;
 	struct sandbox *sandboxes;

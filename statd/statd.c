@@ -311,7 +311,7 @@ static void close_all(struct statd *s)
 	s->locks = NULL;
 	uv_close((uv_handle_t *)&s->restore_retry, NULL);
 	release_close(s);
-	detaches_close(s);
+	repeat_close(s);
 	prepares_close(s);
 	status_queue_close(&s->status);
 	publisher_close(&s->publisher);
@@ -337,7 +337,7 @@ void statd_start(struct statd *s)
 	s->locks = lockset_new(s->loop);
 	(void)uv_timer_init(s->loop, &s->restore_retry);
 	s->restore_retry.data = s;
-	detaches_init(s);
+	repeat_init(s);
 	status_queue_init(&s->status, s->loop, &s->store, on_settled, s);
 	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec,
 		s->cluster.access.server);

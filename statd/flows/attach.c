@@ -468,6 +468,15 @@ static void take_locks(struct attach *a)
 	locks_take(a->s->locks, &a->locks, on_locked, a);
 }
 
+/* An attach that waits for other locks has no place in the queue of its pod. When its caller gives up, the sandbox's detach may
+ * overtake it, and nothing would follow to detach the devices. */
+static int check_not_overtaken(const struct attach *a, struct err *err)
+{
+	if ((a->locks.names.n > 1 || a->rounds > 0) && rpc_call_left_ms(a->call) == 0)
+		return err_set(err, ERR_DEADLINE, "waited too long for another pod of the claim");
+	return 0;
+}
+
 static void on_locked(void *ctx)
 {
 	struct attach *a = ctx;
@@ -484,7 +493,7 @@ static void on_locked(void *ctx)
 		attach_fail(a, &err, NULL);
 		return;
 	}
-	if (attach_rows_collect(&pod, &a->keys, &a->n_there, &err) < 0 ||
+	if (check_not_overtaken(a, &err) < 0 || attach_rows_collect(&pod, &a->keys, &a->n_there, &err) < 0 ||
 		(a->keys.n > 0 &&
 			sandbox_put(&a->s->sandboxes, a->sandbox_id, a->netns_fd, &err) < 0))
 		attach_fail(a, &err, NULL);

@@ -27,6 +27,7 @@ struct audit {
 	struct device_audit_result found; /* own copy */
 	size_t at;
 	bool is_repeated; /* after another connection of the manager */
+	bool was_late;    /* the manager has not answered a call in time */
 	/* for an audit of one claim; otherwise claim_uid is NULL */
 	char *claim_uid;
 	struct err err; /* all failures */
@@ -47,6 +48,20 @@ static void known_claims(const struct statd *s, struct strlist *ret)
 		strlist_add(ret, s->broken.v[i]);
 }
 
+static void audit_again(struct statd *s, const char *manager)
+{
+	const enum peer_role role = peer_role_of_manager(manager);
+
+	if (s->audited[role] && peer_conn(&s->peers, role))
+		audit_manager(s, role);
+}
+
+static void failed(struct audit *a, const struct err *err)
+{
+	err_join(&a->err, err);
+	a->was_late |= err->kind == ERR_DEADLINE;
+}
+
 static void audit_end(struct audit *a)
 {
 	struct statd *s = a->s;
@@ -60,6 +75,8 @@ static void audit_end(struct audit *a)
 	}
 	if (!a->is_repeated)
 		s->audited[a->manager] = true;
+	if (a->was_late)
+		repeat_later(s, audit_again, manager_types[a->manager]->name);
 	free(a);
 	s->life->check_ready(s);
 	statd_job_end(s);
@@ -79,7 +96,7 @@ static void on_freed(
 				F("device", leftover->device->name), F("err", err->message)),
 			"a leftover could not be freed; check the device on the host");
 	if (err)
-		err_join(&a->err, err);
+		failed(a, err);
 	free_next(a);
 }
 
@@ -190,7 +207,7 @@ static void on_audited(void *ctx, const struct err *err, const void *result, int
 		rpc_conn_close(peer_conn(&a->s->peers, a->manager), "device.audit failed");
 	}
 	if (err)
-		err_join(&a->err, err);
+		failed(a, err);
 	else
 		rec_copy(api_method_info(API_DEVICE_AUDIT)->result, &a->found, result);
 	free_next(a);

@@ -20,12 +20,12 @@
  *
  * A runtime does not wait for a manager or for netnsd: it removes the sandbox, and then only
  * statd's descriptor keeps the namespace alive, with the device up and its addresses in use. So
- * a pod's detach that had no answer is repeated, with growing pauses.
+ * a pod's detach that had no answer is repeated (repeat.c).
  */
 #include <string.h>
+#include <utlist.h>
 
 #include "common/base/log.h"
-#include "common/kube/kube.h"
 #include "statd/claims/claim.h"
 #include "statd/flows/flows.h"
 #include "statd/flows/pod_sockets.h"
@@ -37,7 +37,7 @@ struct detach_rows_job {
 	struct strlist claims; /* whose records and status must be written */
 	size_t left;           /* keys[left-1] is next */
 	bool has_ended;        /* the runtime has reported the end of the sandbox */
-	const char *pod_uid;   /* borrowed from a pod's detach; NULL in other flows */
+	bool is_of_pod;        /* a pod's detach; other flows repeat theirs themselves */
 	struct pod_sockets sockets;
 	struct err err;
 	void (*done)(void *ctx, const struct err *err);
@@ -73,7 +73,7 @@ static void mark_detached(struct detach_rows_job *j, const char *key)
 	row_put(j->s, &row);
 }
 
-static void repeat_later(struct statd *s, const char *pod_uid, const char *sandbox_id);
+static void detach_again(struct statd *s, const char *sandbox_id);
 
 static void failed(struct detach_rows_job *j, const char *key, const struct err *err)
 {
@@ -83,8 +83,8 @@ static void failed(struct detach_rows_job *j, const char *key, const struct err 
 	(void)err_wrap(&wrapped, "detaching device %s", row ? row->device_name : key);
 	row_set_problem(j->s, key, &wrapped);
 	err_join(&j->err, &wrapped);
-	if (j->pod_uid && (err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE))
-		repeat_later(j->s, j->pod_uid, j->sandbox_id);
+	if (j->is_of_pod && (err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE))
+		repeat_later(j->s, detach_again, j->sandbox_id);
 }
 
 static void job_next(struct detach_rows_job *j);
@@ -169,7 +169,7 @@ static void on_sockets(void *ctx, const struct err *err)
 	job_next(j);
 }
 
-static void start(struct statd *s, const char *pod_uid, const char *sandbox_id, struct strlist *keys,
+static void start(struct statd *s, const char *sandbox_id, struct strlist *keys, bool is_of_pod,
 	void (*done)(void *ctx, const struct err *err), void *ctx)
 {
 	const int netns_fd = sandbox_netns(&s->sandboxes, sandbox_id);
@@ -178,8 +178,8 @@ static void start(struct statd *s, const char *pod_uid, const char *sandbox_id, 
 	*j = (struct detach_rows_job){.s = s,
 		.keys = *keys,
 		.left = keys->n,
-		.has_ended = pod_uid || (s->has_synced && !strlist_has(&s->live, sandbox_id)),
-		.pod_uid = pod_uid,
+		.has_ended = is_of_pod || (s->has_synced && !strlist_has(&s->live, sandbox_id)),
+		.is_of_pod = is_of_pod,
 		.done = done,
 		.ctx = ctx};
 	*keys = (struct strlist){0};
@@ -194,7 +194,7 @@ static void start(struct statd *s, const char *pod_uid, const char *sandbox_id, 
 void detach_rows(struct statd *s, const char *sandbox_id, struct strlist *keys,
 	void (*done)(void *ctx, const struct err *err), void *ctx)
 {
-	start(s, NULL, sandbox_id, keys, done, ctx);
+	start(s, sandbox_id, keys, false, done, ctx);
 }
 
 /* --- a pod's detach ----------------------------------------------------------------------- */
@@ -205,6 +205,7 @@ struct detach {
 	char *pod_uid, *sandbox_id;
 	bool is_repeated;
 	struct lock lock;
+	struct detach *prev, *next; /* while it has no caller and waits for the lock */
 };
 
 static void detach_end(struct detach *d, const struct err *err)
@@ -216,12 +217,7 @@ static void detach_end(struct detach *d, const struct err *err)
 		log_record(log_level_of(err),
 			FIELDS(F("pod", d->pod_uid), F("sandbox", d->sandbox_id),
 				F("err", err->message)),
-			"devices not detached from a sandbox that ends; tried again %s",
-			strmap_get(&s->detaches.due, d->sandbox_id)
-				? "soon"
-				: "when it is removed or its claim is unprepared");
-	if (s->detaches.due.n == 0)
-		s->detaches.attempts = 0;
+			"devices not detached from a sandbox that ends; tried again, at the latest when its claim is unprepared");
 	if (d->call && err)
 		rpc_reply_err(d->call, err);
 	else if (d->call)
@@ -245,7 +241,8 @@ static void on_rows_detached(void *ctx, const struct err *err)
 
 static bool is_to_be_detached(const struct detach *d, const struct alloc_row *row)
 {
-	if (d->is_repeated && !row->problem) /* it was attached again in the meantime */
+	/* a row without a problem was attached again in the meantime */
+	if (d->is_repeated && (!row->problem || d->s->stopping))
 		return false;
 	/* rows whose pod is unknown are also protected by this pod's lock */
 	return strcmp(row->pod_uid, d->pod_uid) == 0 || row_may_be_of(row, d->pod_uid);
@@ -258,13 +255,33 @@ static void on_locked(void *ctx)
 		d->s->tables.allocations, ALLOC_BY_SANDBOX, d->sandbox_id);
 	struct strlist keys = {0};
 
+	if (!d->call)
+		DL_DELETE(d->s->waiting_detaches, d);
 	for (; row; row = table_index_next(row, ALLOC_BY_SANDBOX))
 		if (is_to_be_detached(d, alloc_row_of(row)))
 			strlist_add(&keys, row->key);
 	if (keys.n == 0)
 		detach_end(d, NULL);
 	else
-		start(d->s, d->pod_uid, d->sandbox_id, &keys, on_rows_detached, d);
+		start(d->s, d->sandbox_id, &keys, true, on_rows_detached, d);
+}
+
+/* While a manager hangs, each detach holds the pod's lock for a deadline per device. Those without a caller must not
+ * pile up in front of the pod's other flows. */
+static void replace_waiting(struct detach *d)
+{
+	struct detach *old;
+
+	DL_FOREACH(d->s->waiting_detaches, old)
+	{
+		if (strcmp(old->sandbox_id, d->sandbox_id) == 0 && strcmp(old->pod_uid, d->pod_uid) == 0)
+			break;
+	}
+	if (!old)
+		return;
+	d->is_repeated &= old->is_repeated;
+	DL_DELETE(d->s->waiting_detaches, old);
+	detach_end(old, NULL);
 }
 
 static void detach_begin(struct statd *s, struct rpc_call *call, const struct pod_detach *pod, bool is_repeated)
@@ -275,6 +292,9 @@ static void detach_begin(struct statd *s, struct rpc_call *call, const struct po
 	d->pod_uid = xstrdup(pod->pod_uid);
 	d->sandbox_id = xstrdup(pod->sandbox_id);
 	statd_job_begin(s);
+	replace_waiting(d);
+	if (!call)
+		DL_APPEND(s->waiting_detaches, d);
 	lock_take(s->locks, &d->lock, "pod", d->pod_uid, on_locked, d);
 }
 
@@ -284,42 +304,12 @@ void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detac
 	detach_begin(s, call, pod, false);
 }
 
-/* --- detaches that had no answer ---------------------------------------------------------- */
-
-void detaches_repeat(struct statd *s)
+static void detach_again(struct statd *s, const char *sandbox_id)
 {
-	struct strmap due = s->detaches.due;
+	const struct table_row *at = table_index_first(s->tables.allocations, ALLOC_BY_SANDBOX, sandbox_id);
 
-	s->detaches.due = (struct strmap){0};
-	(void)uv_timer_stop(&s->detaches.timer);
-	for (size_t i = 0; i < due.n && !s->stopping; i++)
-		if (!strlist_has(&s->live, due.v[i].key))
-			detach_begin(s, NULL, &(struct pod_detach){due.v[i].value, due.v[i].key}, true);
-	strmap_fini(&due);
-}
-
-static void on_timer(uv_timer_t *timer)
-{
-	detaches_repeat(timer->data);
-}
-
-static void repeat_later(struct statd *s, const char *pod_uid, const char *sandbox_id)
-{
-	if (s->detaches.due.n == 0)
-		(void)uv_timer_start(&s->detaches.timer, on_timer, kube_backoff_ms(s->detaches.attempts++, 0), 0);
-	strmap_set(&s->detaches.due, sandbox_id, pod_uid);
-}
-
-void detaches_init(struct statd *s)
-{
-	(void)uv_timer_init(s->loop, &s->detaches.timer);
-	s->detaches.timer.data = s;
-}
-
-void detaches_close(struct statd *s)
-{
-	uv_close((uv_handle_t *)&s->detaches.timer, NULL);
-	strmap_fini(&s->detaches.due);
+	if (at && !strlist_has(&s->live, sandbox_id))
+		detach_begin(s, NULL, &(struct pod_detach){alloc_row_of(at)->pod_uid, alloc_row_of(at)->sandbox_id}, true);
 }
 
 /* --- comparison with the runtime ---------------------------------------------------------- */

@@ -347,13 +347,16 @@ void dhcp_release(struct statd *s, const struct strlist *keys, void (*done)(void
 
 struct keeping {
 	struct statd *s;
-	char *id, *address;
+	char *key, *id, *address;
 };
 
 static void keeping_end(struct keeping *k, const struct err *err)
 {
 	if (err)
 		LOG(WARN, FIELDS(F("err", err->message)), "the DHCP lease of %s, %s, is not renewed", k->id, k->address);
+	if (err && (err->kind == ERR_DEADLINE || err->kind == ERR_BUSY))
+		repeat_later(k->s, dhcp_keep, k->key);
+	free(k->key);
 	free(k->id);
 	free(k->address);
 	free(k);
@@ -387,7 +390,7 @@ void dhcp_keep(struct statd *s, const char *key)
 		return;
 	request.if_name = row->pod_if_name;
 	k = xcalloc(1, sizeof(*k));
-	*k = (struct keeping){.s = s, .id = row_address_id(row), .address = xstrdup(row->leased)};
+	*k = (struct keeping){.s = s, .key = xstrdup(key), .id = row_address_id(row), .address = xstrdup(row->leased)};
 	(void)rpc_start(s->loop, netnsd, API_NETNS_SOCKET, &request, &netns_fd, 0, on_pod_socket, k);
 }
 

@@ -46,10 +46,6 @@ void attach_start(
 	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, int *netns_fd);
 /* Detaches them when the sandbox ends. If call is NULL, failures are only logged. */
 void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detach *pod);
-/* Repeats the detaches that had no answer at once, because a manager has connected. */
-void detaches_repeat(struct statd *s);
-void detaches_init(struct statd *s);
-void detaches_close(struct statd *s);
 /* Compares the sandboxes of the runtime with the rows: detaches devices from sandboxes that
  * ended, and returns the sandboxes that lack devices. */
 void sync_pods(struct statd *s, const struct pod_sync *pods, struct pod_sync_result *ret);
@@ -123,6 +119,15 @@ void release_later(struct statd *s, const char *claim_uid, bool interrupted);
 /* Retries at once, because a manager has connected. */
 void release_now(struct statd *s);
 void release_close(struct statd *s);
+
+/* repeat.c: calls step once with a copy of key, after a pause that grows while steps keep failing. The step checks whether it
+ * is still needed. */
+typedef void repeat_step(struct statd *s, const char *key);
+void repeat_later(struct statd *s, repeat_step *step, const char *key);
+/* Ends the pause, because a daemon has connected. */
+void repeat_now(struct statd *s);
+void repeat_init(struct statd *s);
+void repeat_close(struct statd *s);
 
 /* run.c: devices for a command without Kubernetes. Takes ownership of *netns_fd. */
 void run_start(struct statd *s, struct rpc_call *call, const struct run_start *request, int *netns_fd);

@@ -64,12 +64,22 @@ static bool is_to_be_reclaimed(const struct appeared *a)
 	return row && row_is_in_a_sandbox(row) && str_equal(row->pod_uid, a->pod_uid);
 }
 
+static void reclaim_again(struct statd *s, const char *key)
+{
+	const struct alloc_row *row = table_get(s->tables.allocations, key);
+
+	if (row)
+		device_appeared(s, peer_role_of_manager(row->manager), row->device_name);
+}
+
 static void on_reclaimed(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	const struct device_reclaim_result *r = result;
 	struct appeared *a = ctx;
 	struct alloc_row row;
 
+	if (err && err->kind == ERR_DEADLINE)
+		repeat_later(a->s, reclaim_again, a->key);
 	/* ERR_BUSY: the device is in the sandbox, and another link has appeared */
 	if (!err && !r->not_found.v && is_to_be_reclaimed(a) && row_take(a->s, a->key, &row)) {
 		cleanup_free char *uid = xstrdup(row.claim_uid),

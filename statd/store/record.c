@@ -149,7 +149,8 @@ static int take_over_all(struct records *r, const struct identity *owner, struct
 
 	if (geteuid() != 0)
 		return 0;
-	if (for_each_entry(r->claims_fd, take_over, &copy, err) < 0)
+	if (for_each_entry(r->dir_fd, take_over, &copy, err) < 0 ||
+		for_each_entry(r->claims_fd, take_over, &copy, err) < 0)
 		return -1;
 	return for_each_entry(r->pods_fd, take_over, &copy, err);
 }

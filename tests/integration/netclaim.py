@@ -306,6 +306,12 @@ class MockManager:
     def close(self):
         self.peer.close()
 
+    def fail_once(self, method, device, error):
+        def fail():
+            del self.failures[method, device]
+            raise error
+        self.failures[method, device] = fail
+
     def asked(self, method):
         return [params for name, params in self.calls if name == method]
 

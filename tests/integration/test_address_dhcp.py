@@ -193,6 +193,19 @@ def test_restarts_while_a_pod_runs(node, server):
     wait_for(lambda: server.given() == {}, what=f"the return of {address}")
 
 
+def test_renewal_after_an_attach_without_an_answer(node, server):
+    server.start("--dhcp-option=58,3", "--dhcp-option=59,5", lease="2m")
+    node.prepare()
+    with Netns() as pod:
+        node.netnsd_dhcp.suspend()
+        node.attach(pod)
+        node.statd.wait_log("the DHCP lease of .* is not renewed")
+        before = server.count("DHCPACK")
+        node.netnsd_dhcp.resume()
+        wait_for(lambda: server.count("DHCPACK") > before, 10, "a renewal")
+        node.detach()
+
+
 def test_lease_is_lost(node, server):
     """The pod keeps its address, and the claim says what is wrong."""
     server.start("--dhcp-option=58,3", "--dhcp-option=59,4", "--dhcp-authoritative", lease="2m")

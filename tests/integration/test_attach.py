@@ -570,6 +570,24 @@ def test_sandbox_that_ends_while_netnsd_is_away(at, netns, end):
     procs_module.wait_for(lambda: not at.attached() and not at.namespaces_held(), 30, "the device's return")
 
 
+def test_detaches_without_a_caller_do_not_pile_up(at, netns):
+    """Each would hold the pod's lock for as long as the manager has to answer."""
+    at.prepare("c1", [result("dummy0")])
+    at.attach(netns)
+    released = threading.Event()
+
+    def hang():
+        released.wait(60)
+        raise mprpc.Error("internal", "it is stuck")
+    at.dummy.failures["device.detach", "dummy0"] = hang
+    for _ in range(10):
+        at.front.call("pod.sync", {"pods": []})
+    released.set()
+    with pytest.raises(mprpc.Error):
+        at.detach()
+    assert len(at.dummy.asked("device.detach")) <= 3
+
+
 def test_repeated_detach_leaves_a_device_that_was_attached_again(at, netns):
     """The detach of the second pod shows when both were repeated."""
     with Netns() as second:

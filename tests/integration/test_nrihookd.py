@@ -772,17 +772,6 @@ def test_late_attach_without_an_answer_is_asked_for_again(node):
     wait_for(lambda: len(node.statd.syncs) >= 2, 10, "a second pod.sync")
 
 
-def test_detach_without_an_answer_is_followed_by_the_list_of_sandboxes(node):
-    """statd drops a call that it reads after its deadline, and no event follows a removal."""
-    path = node.netns.make("cni-1")
-    plugin = node.registered()
-    assert plugin.event(RUN, pod("a", path)) == (0, "")
-    node.statd.detach = Refusing("deadline")
-    assert plugin.event(REMOVE, pod("a")) == (0, "")
-    wait_for(lambda: len(node.statd.syncs) >= 2, 10, "a second pod.sync")
-    assert not node.statd.syncs[-1]
-
-
 def test_container_after_a_start_that_was_cut_off(node):
     """The runtime has lost patience and runs the sandbox; the attach came to nothing."""
     path = node.netns.make("cni-1")
@@ -813,6 +802,23 @@ def test_answer_of_statd_that_is_out_of_date(node):
     # the next answer on the same connection comes after that one
     assert plugin.event(RUN, pod("b", path)) == (0, "")
     assert plugin.event(CREATE, pod("a", path))[0] == INTERNAL
+
+
+def test_container_that_passes_while_statd_is_asked(node):
+    """statd has not heard of it, and still lacks the sandbox's namespace."""
+    path = node.netns.make("cni-1")
+    plugin = node.registered()
+    assert plugin.event(RUN, pod("a", path)) == (0, "")
+    node.statd.wanted = {"uid-a"}
+    node.statd.attached.clear()
+    node.statd.sync_goes.clear()
+    node.runtime.stop()
+    node.runtime.listen()
+    plugin = node.again([pod("a", path)])
+    assert plugin.event(CREATE, pod("a", path)) == (0, "")
+    node.statd.wait_calls(("attach", "a"))
+    node.statd.sync_goes.set()
+    node.statd.wait_calls(("attach", "a"), ("attach", "a"))
 
 
 def test_missing_devices_that_a_newer_sandbox_was_given_meanwhile(node):

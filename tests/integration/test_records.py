@@ -101,6 +101,15 @@ def at(procs, rundir):
     setting.close()
 
 
+def test_records_of_another_user(at):
+    """As on a node that changes from the package to the DaemonSet."""
+    at.prepare("c1", [result("dummy0")])
+    at.netclaim.wait_status_written()
+    subprocess.run(["chown", "-R", "989:989", at.netclaim.state_dir], check=True)
+    at.kill_statd()
+    assert [row["DeviceName"] for row in at.netclaim.rows()] == ["dummy0"]
+
+
 # --- the claim's object changes --------------------------------------------------------------------
 
 
@@ -465,6 +474,22 @@ def test_changes_wait_for_an_attach_that_is_under_way(at, netns, what):
 # --- one claim, two pods ---------------------------------------------------------------------------
 
 
+def test_attach_that_the_end_of_its_sandbox_overtakes(at, netns):
+    """It waits for the first pod's detach until its caller has given up."""
+    at.prepare("c1", [result("dummy0")])
+    at.attach(netns)
+    released = threading.Event()
+    at.dummy.failures["device.detach", "dummy0"] = lambda: released.wait(60)
+    at.front.call("pod.sync", {"pods": []})
+    request = {"podUID": OTHER_POD, "sandboxID": "sandbox-2", "claims": ["default_c1"]}
+    with Netns() as second, open(second.path, "rb") as namespace, pytest.raises(TimeoutError):
+        at.front.call("pod.attach", request, [namespace.fileno()], timeout=0, about=[{"deadlineMs": 1}])
+    at.detach("sandbox-2", OTHER_POD)
+    released.set()
+    at.statd.wait_log("waited too long for another pod of the claim")
+    assert at.attached() == []
+
+
 def test_second_pod_of_a_shared_claim(at, netns):
     """The kubelet prepares it once. The second pod's container was given the claim all the same: it is
     refused while the first pod has the device, and gets it when that pod has ended."""
@@ -773,6 +798,14 @@ def test_link_that_appears_on_the_host(at, netns):
     assert len(at.dummy.asked("device.reclaim")) == 1 and at.namespaces_held() == []
     at.detach()
     assert at.dummy.asked("device.detach") == [], "the late end of the sandbox has nothing to do"
+
+
+def test_reclaim_without_an_answer_is_repeated(at, netns):
+    at.prepare("c1", [result("dummy0")])
+    at.attach(netns)
+    at.dummy.fail_once("device.reclaim", "dummy0", mprpc.Error("deadline", "too late"))
+    at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
+    procs_module.wait_for(lambda: at.attached() == [], what="the device's leaving its sandbox")
 
 
 def test_link_that_appears_and_is_in_its_sandbox(at, netns):

@@ -312,6 +312,17 @@ def test_search_for_leftovers_that_fails_is_repeated(netclaim):
     rx.close()
 
 
+@pytest.mark.parametrize("method, device, frees", [("device.audit", None, 1), ("device.free", "dummy0", 2)])
+def test_search_for_leftovers_without_an_answer_is_repeated(netclaim, method, device, frees):
+    _, dummy, rx = start(netclaim)
+    dummy.leftovers = [leftover("dummy0", "u1")]
+    dummy.fail_once(method, device, mprpc.Error("deadline", "too late"))
+    dummy.peer.notify("manager.appeared", {"name": "dummy0"})
+    procs_module.wait_for(lambda: len(dummy.asked("device.free")) == frees, what="the leftover's being freed")
+    dummy.close()
+    rx.close()
+
+
 def test_a_claim_that_is_being_prepared_is_no_leftover(netclaim):
     """A manager comes back when one device of a claim is set up and another one is about to be."""
     _, dummy, rx = start(netclaim)

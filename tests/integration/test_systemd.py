@@ -117,6 +117,15 @@ def test_a_pod_gets_its_device(started):
     assert "error" not in got["unprepared"] and got["rows"] == [] and got["left"] == []
 
 
+def test_state_that_a_daemonset_has_left(started):
+    """Its statd has another user ID, and the unit's has no capability to change an owner."""
+    started.run("systemctl", "stop", "netclaim-statd")
+    started.run("chown", "-R", "800:800", "/run/netclaim/state")
+    started.run("systemd-tmpfiles", "--create", "netclaim.conf")
+    started.run("systemctl", "start", "netclaim-statd")
+    wait_for(lambda: started.status().get("ready"), 10, "netclaim's being ready")
+
+
 @pytest.mark.parametrize("daemon", PROCESSES)
 def test_one_restarts_alone(started, daemon):
     def ends():
