@@ -203,7 +203,7 @@ int mp_scan(struct mp_scan *s, const void *data, size_t len, size_t max_bytes, s
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-static struct mp_value read_next(struct mp_cursor *c)
+struct mp_value mp_next_any(struct mp_cursor *c)
 {
 	struct mp_value v;
 	const int head = read_value(c->at, SIZE_MAX, &v);
@@ -213,27 +213,11 @@ static struct mp_value read_next(struct mp_cursor *c)
 	return v;
 }
 
-/* Most values are short texts. */
-struct mp_value mp_next(struct mp_cursor *c)
-{
-	const uint8_t *const p = c->at;
-
-	if ((*p & 0xe0) != 0xa0)
-		return read_next(c);
-	c->at += 1 + (*p & 0x1f);
-	return (struct mp_value){.type = MP_TEXT, .text = {(const char *)p + 1, *p & 0x1f}};
-}
-
 void mp_skip(struct mp_cursor *c)
 {
 	for (uint64_t left = 1; left > 0; left--) {
-		struct mp_value v;
+		const struct mp_value v = mp_next(c);
 
-		if ((*c->at & 0xe0) == 0xa0) { /* quickly past short texts */
-			c->at += 1 + (*c->at & 0x1f);
-			continue;
-		}
-		v = mp_next(c);
 		if (v.type == MP_LIST)
 			left += v.count;
 		else if (v.type == MP_MAP)
@@ -276,6 +260,7 @@ int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at)
 /* --- the second check --------------------------------------------------------------------- */
 
 #define SHOWN_KEY 64 /* bytes of a key that a message repeats */
+#define FEW_KEYS  32 /* comparing each with each is faster than sorting them */
 
 static int refuse(struct err *err, const struct mp_path *at, const char *why)
 {
@@ -292,17 +277,28 @@ static int compare_keys(const void *a, const void *b)
 	return memcmp(x->v, y->v, x->len);
 }
 
-/* Sorts them. */
+/* May sort them. NULL: there is none. */
+static const struct mp_text *find_repeated(struct mp_text *keys, size_t n)
+{
+	const bool are_few = n <= FEW_KEYS;
+
+	if (!are_few)
+		qsort(keys, n, sizeof(*keys), compare_keys);
+	for (size_t i = 1; i < n; i++)
+		for (size_t j = are_few ? 0 : i - 1; j < i; j++)
+			if (compare_keys(&keys[j], &keys[i]) == 0)
+				return &keys[i];
+	return NULL;
+}
+
 static int check_unique(struct mp_text *keys, size_t n, const struct mp_path *at, struct err *err)
 {
-	qsort(keys, n, sizeof(*keys), compare_keys);
-	for (size_t i = 1; i < n; i++)
-		if (compare_keys(&keys[i - 1], &keys[i]) == 0) {
-			(void)err_set(err, ERR_INVALID, "a map has the key \"%.*s\" twice",
-				(int)MIN(keys[i].len, SHOWN_KEY), keys[i].v);
-			return mp_wrap_path(err, "", at);
-		}
-	return 0;
+	const struct mp_text *key = find_repeated(keys, n);
+
+	if (!key)
+		return 0;
+	(void)err_set(err, ERR_INVALID, "a map has the key \"%.*s\" twice", (int)MIN(key->len, SHOWN_KEY), key->v);
+	return mp_wrap_path(err, "", at);
 }
 
 static int check_value(struct mp_cursor *c, const struct mp_path *at, struct err *err);
@@ -334,7 +330,7 @@ static int check_pair(
 
 static int check_map(struct mp_cursor *c, uint32_t n, const struct mp_path *at, struct err *err)
 {
-	struct mp_text few[16], *keys = n <= ARRAY_SIZE(few) ? few : xcalloc(n, sizeof(*keys));
+	struct mp_text few[FEW_KEYS], *keys = n <= ARRAY_SIZE(few) ? few : xcalloc(n, sizeof(*keys));
 	int r = 0;
 
 	for (uint32_t i = 0; r == 0 && i < n; i++)

@@ -80,9 +80,25 @@ static inline struct mp_cursor mp_cursor(const void *data)
 	return (struct mp_cursor){data};
 }
 
+/* For mp_next(). */
+struct mp_value mp_next_any(struct mp_cursor *c);
 /* Reads the next value. The elements of a list or map follow it, keys and values of a map
  * alternately. */
-struct mp_value mp_next(struct mp_cursor *c);
+static inline struct mp_value mp_next(struct mp_cursor *c)
+{
+	const uint8_t *const p = c->at;
+
+	/* most values are short texts and small maps */
+	if ((*p & 0xe0) == 0xa0) {
+		c->at += 1 + (*p & 0x1f);
+		return (struct mp_value){.type = MP_TEXT, .text = {(const char *)p + 1, *p & 0x1f}};
+	}
+	if ((*p & 0xf0) == 0x80) {
+		c->at++;
+		return (struct mp_value){.type = MP_MAP, .count = *p & 0x0f};
+	}
+	return mp_next_any(c);
+}
 /* Whether the next value is null. */
 static inline bool mp_is_null(struct mp_cursor c)
 {

@@ -28,6 +28,9 @@
  * ends earlier, whatever for, is not tried at once again: what ended it is likely to end the
  * next one, too. */
 #define USEFUL_MS 5000
+/* A manager sends nothing while it serves a call. If its inventory fits into the socket, statd reads it in that time. The
+ * kernel limits this to net.core.wmem_max and doubles it: socket(7). */
+#define SEND_BUFFER (1 << 20)
 
 static bool is_listed(const struct rpc_listen *def, const struct rpc_peer *peer)
 {
@@ -281,6 +284,7 @@ static int client_connect(const char *path, const struct rpc_listen *def, struct
 		return err_errno(err, errno, "making a socket");
 	if (!rpc_takes_fds(def))
 		rpc_refuse_fds(fd);
+	(void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &(const int){SEND_BUFFER}, sizeof(int));
 	if (connect(fd, (const struct sockaddr *)&address, sizeof(address)) < 0)
 		return err_errno(err, errno, "%s", path);
 	if (rpc_peer_of(fd, &peer, err) < 0)

@@ -79,6 +79,7 @@ static const struct {
 	{"empty containers", {0x92, 0x90, 0x80}, 3, "[[],{}]", NULL},
 	{"map whose key is a number", {0x81, 1, 1}, 3, NULL, "key is not a text"},
 	{"map with a key twice", {0x82, 0xa1, 'a', 1, 0xa1, 'a', 2}, 7, NULL, "twice"},
+	{"map with another key between", {0x83, 0xa1, 'a', 1, 0xa1, 'b', 2, 0xa1, 'a', 3}, 10, NULL, "twice"},
 	{"map whose key has a NUL", {0x81, 0xa1, 0, 1}, 4, NULL, "NUL"},
 	{"never used", {0xc1}, 1, NULL, "0xc1"},
 	{"binary", {0xc4, 1, 'x'}, 3, NULL, "0xc4"},
