@@ -28,7 +28,8 @@ option *--query-group* have.
 
 	For each process its state and since when, process ID, user ID, number of unanswered
 	calls, and details, with the reason if its last registration failed. The line _status_ shows for how many claims the status is not yet written to the API
-	server. The notes show other problems, such as an adapter that does not support the
+	server, the line _to repeat_ how many steps, such as a detach, wait for a daemon that has
+	not answered. The notes show other problems, such as an adapter that does not support the
 	configured number of virtual functions, a record that cannot be read, or why a
 	claim's status could not be written; a note of a device manager begins with its
 	name. With an API server it also counts the requests that statd has sent since its

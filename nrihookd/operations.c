@@ -346,7 +346,8 @@ static void on_handed_over(
 	struct pod_op *op = ctx;
 	const struct err first = op->err;
 
-	if (!err)
+	/* statd keeps the namespace of an attach that takes too long, too */
+	if (!err || (err->kind == ERR_DEADLINE && statd_client_conn(op->operations->statd)))
 		call_detach(op->operations, op);
 	else
 		end_call(op->operations, op, is_decision(err) ? &first : err, 0);

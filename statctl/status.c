@@ -38,6 +38,9 @@ static void show_head(const struct status_result *r, int64_t now)
 	if (r->status_due.v > 0)
 		output_field("status", TINT_NONE, "to be written: %" PRId64 " claim%s",
 			r->status_due.v, r->status_due.v > 1 ? "s" : "");
+	if (r->repeats_due.v > 0)
+		output_field("to repeat", TINT_NONE, "%" PRId64 " step%s that a daemon has not answered",
+			r->repeats_due.v, r->repeats_due.v > 1 ? "s" : "");
 }
 
 static void show_calls(const struct status_result *r)

@@ -405,6 +405,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 		.revision = {(int64_t)db_revision(s->tables.db), true},
 		.status_due = {(int64_t)status_queue_count(&s->status), true},
 		.attach_due = {count_attach_due(s), true},
+		.repeats_due = {(int64_t)repeat_count(s), true},
 	};
 
 	if (note)

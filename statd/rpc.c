@@ -91,8 +91,6 @@ static void serve_manager_hello(
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
 			restore_manager(s, role);
-		} else if (role == PEER_NETNSD) {
-			repeat_now(s);
 		} else if (role == PEER_IPAM_CNI) {
 			addresses_keep(s);
 			prepares_retry(s);

@@ -59,8 +59,7 @@ struct device {
 };
 extern const struct rec_desc rec_device;
 
-/* A device whose link a CNI plugin moves into the pod, called by Multus, and not netclaim. Multus finds it by
- * these two texts. */
+/* A device whose link a CNI plugin moves into the pod, called by Multus, and not netclaim. Multus finds it by these two texts. */
 #define MULTUS_RESOURCE_NAME "k8s.cni.cncf.io/resourceName" /* attributes of the published device */
 #define MULTUS_DEVICE_ID     "k8s.cni.cncf.io/deviceID"
 enum multus_contract {
@@ -494,6 +493,7 @@ struct status_result {
 	struct rec_int devices, allocations, revision;
 	struct rec_int status_due; /* claims whose status in the store is still to be written */
 	struct rec_int attach_due; /* prepared devices that their pod does not have yet */
+	struct rec_int repeats_due; /* steps that a daemon has not answered, and that statd repeats */
 	struct REC_LIST(struct status_peer) peers;
 	struct REC_LIST(struct status_calls) calls; /* to an API server, since the start */
 	const char *server; /* version of the API server; NULL: there is none, or it is unknown */

@@ -472,7 +472,9 @@ static void take_locks(struct attach *a)
  * overtake it, and nothing would follow to detach the devices. */
 static int check_not_overtaken(const struct attach *a, struct err *err)
 {
-	if ((a->locks.names.n > 1 || a->rounds > 0) && rpc_call_left_ms(a->call) == 0)
+	const bool is_awaited = rpc_call_is_local(a->call) || (rpc_call_conn(a->call) && rpc_call_left_ms(a->call) > 0);
+
+	if (!is_awaited && (a->locks.names.n > 1 || a->rounds > 0))
 		return err_set(err, ERR_DEADLINE, "waited too long for another pod of the claim");
 	return 0;
 }

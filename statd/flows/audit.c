@@ -52,7 +52,7 @@ static void audit_again(struct statd *s, const char *manager)
 {
 	const enum peer_role role = peer_role_of_manager(manager);
 
-	if (s->audited[role] && peer_conn(&s->peers, role))
+	if (s->audited[role])
 		audit_manager(s, role);
 }
 
@@ -76,7 +76,7 @@ static void audit_end(struct audit *a)
 	if (!a->is_repeated)
 		s->audited[a->manager] = true;
 	if (a->was_late)
-		repeat_later(s, audit_again, manager_types[a->manager]->name);
+		repeat_later(s, a->manager, audit_again, manager_types[a->manager]->name);
 	free(a);
 	s->life->check_ready(s);
 	statd_job_end(s);

@@ -38,6 +38,7 @@ struct detach_rows_job {
 	size_t left;           /* keys[left-1] is next */
 	bool has_ended;        /* the runtime has reported the end of the sandbox */
 	bool is_of_pod;        /* a pod's detach; other flows repeat theirs themselves */
+	enum peer_role asked;  /* the last one that was called */
 	struct pod_sockets sockets;
 	struct err err;
 	void (*done)(void *ctx, const struct err *err);
@@ -84,7 +85,7 @@ static void failed(struct detach_rows_job *j, const char *key, const struct err 
 	row_set_problem(j->s, key, &wrapped);
 	err_join(&j->err, &wrapped);
 	if (j->is_of_pod && (err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE))
-		repeat_later(j->s, detach_again, j->sandbox_id);
+		repeat_later(j->s, j->asked, detach_again, j->sandbox_id);
 }
 
 static void job_next(struct detach_rows_job *j);
@@ -133,6 +134,7 @@ static void call_detach(struct detach_rows_job *j, const struct alloc_row *row)
 	struct rpc_conn *manager = statd_manager(j->s, manager_type_parse(row->manager));
 	int fds[2];
 
+	j->asked = peer_role_of_manager(row->manager);
 	pod_sockets_get(&j->sockets, row, fds);
 	if (fds[0] < 0)
 		(void)rpc_start(j->s->loop, manager, API_DEVICE_RECLAIM, &alloc, NULL, 0,
@@ -180,6 +182,7 @@ static void start(struct statd *s, const char *sandbox_id, struct strlist *keys,
 		.left = keys->n,
 		.has_ended = is_of_pod || (s->has_synced && !strlist_has(&s->live, sandbox_id)),
 		.is_of_pod = is_of_pod,
+		.asked = PEER_NETNSD,
 		.done = done,
 		.ctx = ctx};
 	*keys = (struct strlist){0};
@@ -308,7 +311,10 @@ static void detach_again(struct statd *s, const char *sandbox_id)
 {
 	const struct table_row *at = table_index_first(s->tables.allocations, ALLOC_BY_SANDBOX, sandbox_id);
 
-	if (at && !strlist_has(&s->live, sandbox_id))
+	if (strlist_has(&s->live, sandbox_id))
+		return;
+	/* for each row, because some may not know their pod; those for the same pod replace each other */
+	for (; at; at = table_index_next(at, ALLOC_BY_SANDBOX))
 		detach_begin(s, NULL, &(struct pod_detach){alloc_row_of(at)->pod_uid, alloc_row_of(at)->sandbox_id}, true);
 }
 

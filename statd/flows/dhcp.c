@@ -350,12 +350,12 @@ struct keeping {
 	char *key, *id, *address;
 };
 
-static void keeping_end(struct keeping *k, const struct err *err)
+static void keeping_end(struct keeping *k, enum peer_role peer, const struct err *err)
 {
 	if (err)
 		LOG(WARN, FIELDS(F("err", err->message)), "the DHCP lease of %s, %s, is not renewed", k->id, k->address);
 	if (err && (err->kind == ERR_DEADLINE || err->kind == ERR_BUSY))
-		repeat_later(k->s, dhcp_keep, k->key);
+		repeat_later(k->s, peer, dhcp_keep, k->key);
 	free(k->key);
 	free(k->id);
 	free(k->address);
@@ -364,7 +364,7 @@ static void keeping_end(struct keeping *k, const struct err *err)
 
 static void on_kept(void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
 {
-	keeping_end(ctx, err);
+	keeping_end(ctx, PEER_IPAM_DHCP, err);
 }
 
 static void on_pod_socket(void *ctx, const struct err *err, const void *result UNUSED, int *fds)
@@ -373,7 +373,7 @@ static void on_pod_socket(void *ctx, const struct err *err, const void *result U
 	const struct address_leased request = {.id = k->id, .address = k->address};
 
 	if (err)
-		keeping_end(k, err);
+		keeping_end(k, PEER_NETNSD_DHCP, err);
 	else
 		(void)rpc_start(k->s->loop, peer_conn(&k->s->peers, PEER_IPAM_DHCP), API_ADDRESS_RENEW, &request, fds, 0, on_kept, k);
 }

@@ -120,12 +120,11 @@ void release_later(struct statd *s, const char *claim_uid, bool interrupted);
 void release_now(struct statd *s);
 void release_close(struct statd *s);
 
-/* repeat.c: calls step once with a copy of key, after a pause that grows while steps keep failing. The step checks whether it
- * is still needed. */
+/* repeat.c: calls step once with a copy of key, after a pause that grows while steps keep failing, and when the peer that
+ * had not answered is connected and idle. The step checks whether it is still needed. */
 typedef void repeat_step(struct statd *s, const char *key);
-void repeat_later(struct statd *s, repeat_step *step, const char *key);
-/* Ends the pause, because a daemon has connected. */
-void repeat_now(struct statd *s);
+void repeat_later(struct statd *s, enum peer_role peer, repeat_step *step, const char *key);
+size_t repeat_count(const struct statd *s);
 void repeat_init(struct statd *s);
 void repeat_close(struct statd *s);
 

@@ -17,6 +17,7 @@
 
 struct appeared {
 	struct statd *s;
+	enum peer_role manager;
 	char *key, *pod_uid;
 	struct lock lock;
 };
@@ -49,6 +50,7 @@ void device_appeared(struct statd *s, enum peer_role manager, const char *device
 		return;
 	a = xcalloc(1, sizeof(*a));
 	a->s = s;
+	a->manager = manager;
 	a->key = xstrdup(at->key);
 	a->pod_uid = xstrdup(alloc_row_of(at)->pod_uid);
 	statd_job_begin(s);
@@ -79,7 +81,7 @@ static void on_reclaimed(void *ctx, const struct err *err, const void *result, i
 	struct alloc_row row;
 
 	if (err && err->kind == ERR_DEADLINE)
-		repeat_later(a->s, reclaim_again, a->key);
+		repeat_later(a->s, a->manager, reclaim_again, a->key);
 	/* ERR_BUSY: the device is in the sandbox, and another link has appeared */
 	if (!err && !r->not_found.v && is_to_be_reclaimed(a) && row_take(a->s, a->key, &row)) {
 		cleanup_free char *uid = xstrdup(row.claim_uid),

@@ -16,23 +16,40 @@
 #define CALM_MS 60000 /* longer than any deadline: a failure after this time is a new one */
 
 struct repeat {
+	enum peer_role peer;
 	repeat_step *step;
 	char *key;
 	struct repeat *next;
 };
 
+/* Calls to a daemon that hangs would pile up, with their descriptors. Returns whether the step has begun. */
+static bool run_or_wait(struct statd *s, const struct repeat *r)
+{
+	const struct rpc_conn *conn = peer_conn(&s->peers, r->peer);
+
+	if (!conn || rpc_conn_pending(conn) > 0) {
+		repeat_later(s, r->peer, r->step, r->key);
+		return false;
+	}
+	r->step(s, r->key);
+	return true;
+}
+
 static void run_due(struct statd *s)
 {
 	struct repeat *due = take_ptr(s->repeats.due), *r, *tmp;
+	bool any = false;
 
-	(void)uv_timer_stop(&s->repeats.timer);
-	s->repeats.last_ms = now_ms();
 	LL_FOREACH_SAFE(due, r, tmp)
 	{
 		if (!s->stopping)
-			r->step(s, r->key);
+			any |= run_or_wait(s, r);
 		free(r->key);
 		free(r);
+	}
+	if (any) {
+		s->repeats.attempts++;
+		s->repeats.last_ms = now_ms();
 	}
 }
 
@@ -45,10 +62,10 @@ static void arm(struct repeats *all)
 {
 	if (now_ms() - all->last_ms > CALM_MS)
 		all->attempts = 0;
-	(void)uv_timer_start(&all->timer, on_timer, kube_backoff_ms(all->attempts++, 0), 0);
+	(void)uv_timer_start(&all->timer, on_timer, kube_backoff_ms(all->attempts, 0), 0);
 }
 
-void repeat_later(struct statd *s, repeat_step *step, const char *key)
+void repeat_later(struct statd *s, enum peer_role peer, repeat_step *step, const char *key)
 {
 	struct repeat **end = &s->repeats.due;
 
@@ -57,16 +74,19 @@ void repeat_later(struct statd *s, repeat_step *step, const char *key)
 	if (!*end)
 		arm(&s->repeats);
 	for (; *end; end = &(*end)->next)
-		if ((*end)->step == step && strcmp((*end)->key, key) == 0)
+		if ((*end)->peer == peer && (*end)->step == step && strcmp((*end)->key, key) == 0)
 			return;
 	*end = xcalloc(1, sizeof(**end));
-	**end = (struct repeat){.step = step, .key = xstrdup(key)};
+	**end = (struct repeat){.peer = peer, .step = step, .key = xstrdup(key)};
 }
 
-void repeat_now(struct statd *s)
+size_t repeat_count(const struct statd *s)
 {
-	s->repeats.attempts = 0;
-	run_due(s);
+	const struct repeat *r;
+	size_t n;
+
+	LL_COUNT(s->repeats.due, r, n);
+	return n;
 }
 
 void repeat_init(struct statd *s)

@@ -423,7 +423,6 @@ static void on_handed_over(
 		db_commit(h->s->tables.db);
 		audit_manager(h->s, h->manager);
 		release_now(h->s);
-		repeat_now(h->s);
 	}
 	strlist_fini(&h->keys);
 	free(h);

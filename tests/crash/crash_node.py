@@ -312,8 +312,8 @@ class Node(nc.Netclaim):
         status = self.status()
         peers = {peer["role"]: peer for peer in status["peers"]}
         states = {**WORKING, **dict.fromkeys(self.more_daemons, "connected"), self.manager.name: "published"}
-        return status["ready"] and all(peers[name]["state"] == state and not peers[name].get("pending")
-                                       for name, state in states.items())
+        return status["ready"] and not status.get("repeatsDue") and all(
+            peers[name]["state"] == state and not peers[name].get("pending") for name, state in states.items())
 
     def settle(self, condition=lambda: True):
         """Waits until everybody is at work, nothing is under way, and the condition holds."""

@@ -553,7 +553,8 @@ def test_detach_without_an_answer_is_repeated(at, netns, code):
     at.dummy.failures["device.detach", "dummy0"] = mprpc.Error(code, "not now")
     with pytest.raises(mprpc.Error, match="it is stuck.*not now"):
         at.detach()
-    procs_module.wait_for(lambda: len(at.dummy.asked("device.detach")) >= 4, 10, "a second try")
+    del at.dummy.failures["device.detach", "dummy1"]
+    procs_module.wait_for(lambda: len(at.attached()) == 1, 10, "a second try")
     at.dummy.failures.clear()
     procs_module.wait_for(lambda: not at.attached() and not at.namespaces_held(), 30, "the devices' return")
 
@@ -566,8 +567,26 @@ def test_sandbox_that_ends_while_netnsd_is_away(at, netns, end):
     with contextlib.suppress(mprpc.Error):
         end(at)
     at.statd.wait_log("devices not detached")
+    assert at.netclaim.status()["repeatsDue"] == 1
     at.netnsd = at.netclaim.start_netnsd()
     procs_module.wait_for(lambda: not at.attached() and not at.namespaces_held(), 30, "the device's return")
+
+
+def test_daemon_that_hangs_gets_no_more_calls(at, netns):
+    """Each has descriptors. The repeated search for leftovers shows when the detach was due."""
+    at.prepare("c1", [result("dummy0")])
+    at.attach(netns)
+    at.netnsd.suspend()
+    with pytest.raises(mprpc.Error, match="netnsd did not answer"):
+        at.detach()
+    at.sriov.failures["device.audit", None] = mprpc.Error("deadline", "too late")
+    at.sriov.peer.notify("manager.appeared", {"name": "vf0"})
+    procs_module.wait_for(lambda: len(at.sriov.asked("device.audit")) >= 4, 10, "two repetitions")
+    at.sriov.failures.clear()
+    pending = {peer["role"]: peer.get("pending") for peer in at.netclaim.status()["peers"]}
+    at.netnsd.resume()
+    assert pending["netnsd"] == 1
+    procs_module.wait_for(lambda: not at.attached(), 30, "the device's return")
 
 
 def test_detaches_without_a_caller_do_not_pile_up(at, netns):

@@ -426,6 +426,15 @@ def test_namespace_that_statd_does_not_take(node):
     assert plugin.event(STOP, pod("a", path)) == NOT_TAKEN_BACK
 
 
+def test_namespace_that_statd_takes_too_slowly(node):
+    path = node.netns.make("cni-1")
+    plugin = node.registered()
+    assert plugin.event(RUN, pod("a", path)) == (0, "")
+    node.statd.detach, node.statd.attach = Refusing("busy", ELSEWHERE, times=1), Refusing("deadline")
+    assert plugin.event(STOP, pod("a", path)) == (0, "")
+    assert node.statd.calls[-1] == ("detach", sandbox_id("a"))
+
+
 def test_namespace_that_is_gone_is_not_handed_over(node):
     path = node.netns.make("cni-1")
     plugin = node.registered()
