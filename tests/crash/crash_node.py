@@ -17,13 +17,12 @@ import link_wishes
 import mprpc
 import procs as procs_module
 import rpc_proxy
-from crash_runtime import Refused
+from crash_runtime import POLL_SECONDS, Refused, check_at
 
 WORKING = {"netnsd": "connected", "draplugind": "registered", "nrihookd": "registered"}  # and the manager
 
 KUBELET_SECONDS = 3  # this kubelet is not as patient as the real one
 SETTLE_SECONDS = 75  # the longest deadlines in netclaim are of 30 s, and one comes after another
-POLL_SECONDS = 0.01
 
 
 class Lost(AssertionError):
@@ -216,9 +215,7 @@ class Node(nc.Netclaim):
             if not self.kept_netns:
                 return
             fd, before = self.kept_netns
-            left = link_wishes.look(lambda *command: subprocess.run(
-                ["nsenter", f"--net=/proc/self/fd/{fd}", *command], pass_fds=[fd], check=True, capture_output=True,
-                text=True).stdout)
+            left = link_wishes.look(lambda *command: check_at(f"/proc/self/fd/{fd}", *command))
             self.let_go_of_netns()
         if left != before:
             raise Lost(f"the sandbox's namespace had\n{before}\nand has\n{left}")

@@ -4,6 +4,7 @@ does: without an answer in time it closes the connection and goes on as if the p
 plugin that connects is told which sandboxes there are; and what is refused is an error of the call.
 """
 import contextlib
+import ctypes
 import select
 import socket
 import subprocess
@@ -14,8 +15,10 @@ import fake_runtime
 import link_wishes
 import nri_wire as wire
 from netns import Netns
+from procs import IN_VM
 
-POLL_SECONDS = 0.01
+POLL_SECONDS = 0.1 if IN_VM else 0.01  # an emulated machine would do little else
+LIBC = ctypes.CDLL(None, use_errno=True)
 GONE = (wire.Violation, EOFError, OSError)
 
 
@@ -23,10 +26,24 @@ class Refused(Exception):
     """A call of kubelet's or the runtime's that failed; it is repeated."""
 
 
+def _enter(namespace):
+    if LIBC.setns(namespace.fileno(), 0) < 0:
+        raise OSError(ctypes.get_errno(), f"setns {namespace.name}")
+
+
+def check_at(path, *command):
+    """Runs a command in this network namespace; returns its output. Starting programs is most of a walk's time, so the
+    thread enters it, and not nsenter(1)."""
+    with open("/proc/thread-self/ns/net", "rb") as own, open(path, "rb") as other:
+        _enter(other)
+        try:
+            return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+        finally:
+            _enter(own)
+
+
 def check_inside(netns, *command):
-    # ip netns exec would mount a sysfs for each
-    return subprocess.run(["nsenter", f"--net={netns.path}", *command], check=True, capture_output=True,
-                          text=True).stdout
+    return check_at(netns.path, *command)
 
 
 class Sandbox:

@@ -11,7 +11,7 @@ stopped until its callers' deadlines have passed. The callers do what kubelet an
 the life goes on to its end, and then the world must be what it was before.
 
     crash_walk.py                          all of it
-    crash_walk.py --every 20 --offset 3    every twentieth walk, from the fourth on
+    crash_walk.py --every 20 --offset 3    the fourth of twenty parts
     crash_walk.py --only 'attach: device.attach' --daemon statd --fault kill
     crash_walk.py --containerd 21          attach and detach, with pods of a real containerd 2.1
     crash_walk.py --list                   what there is to be walked
@@ -38,6 +38,7 @@ import sys
 import tempfile
 import time
 import uuid
+import zlib
 
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
@@ -526,6 +527,11 @@ def cases_of(boundaries, daemons, faults):
     return [Case(boundary, daemon, fault) for boundary in boundaries for fault in faults for daemon in daemons]
 
 
+def share_of(cases, every, offset):
+    """By their names and not their places: each job finds the boundaries itself, and in an order of its own."""
+    return [case for case in cases if zlib.crc32(str(case).encode()) % every == offset]
+
+
 def evenly(cases, count):
     """So many of them, from the first to the last."""
     every = max(1, len(cases) // count)
@@ -560,8 +566,8 @@ def summary(boundaries, walks, failures, missed, seconds):
 
 def parse():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--every", type=int, default=1, metavar="N", help="only each Nth walk")
-    parser.add_argument("--offset", type=int, default=0, metavar="K", help="beginning with the Kth")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="only one of N parts")
+    parser.add_argument("--offset", type=int, default=0, metavar="K", help="this one, from 0")
     parser.add_argument("--jobs", type=int, default=1, metavar="J", help="so many nodes at a time")
     parser.add_argument("--fault", choices=FAULTS, action="append", help="only this one")
     parser.add_argument("--daemon", choices=sorted({*DAEMONS, managers.Sriov.name, managers.RxQueue.name}), action="append",
@@ -626,13 +632,13 @@ def walk(walker, options):
         print("\n".join(map(str, wanted)))
         return 0
     cases = cases_of(wanted, options.daemon or daemons_of(walker.manager), options.fault or FAULTS)
-    cases = cases[options.offset::options.every]
+    cases = share_of(cases, options.every, options.offset)
     failures, missed = walk_all(walker, cases, lambda text: print(text, flush=True))
     walker.close()
     for case, lost in failures:
         print(f"FAILED: {case}: {lost.splitlines()[0]}")
     print(summary(len(wanted), len(cases), len(failures), missed, time.monotonic() - started), flush=True)
-    return 1 if failures or not cases else 0
+    return 1 if failures or not wanted else 0
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 # crashwalk.sh [ARGS of crash_walk.py]: the crash walk where there are dummy links, on this machine or
 # else in the test VM; with --manager rxqueue always on this machine; with --manager sriov or leases in VMs, whose
 # adapters have virtual functions or queues to lease: a VM has one set of them and much to wait for, so several share
-# the walks (NETCLAIM_VMS=3). NETCLAIM_BUILD says which build. All of it takes
+# the walks (NETCLAIM_VMS=4). NETCLAIM_BUILD says which build. All of it takes
 # the better part of an hour in a VM without KVM, and more with virtual functions; --every and --offset take a part,
 # --containerd another runtime.
 set -euo pipefail
@@ -25,12 +25,12 @@ walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3 "$t
 if [[ " $*" = *" --manager"[=\ ]rxqueue* ]] || { ! $needs_adapter && unshare --net ip link add type dummy 2>/dev/null; }; then
 	exec "${walk[@]}"
 fi
-# in_vm COMMAND...
+# in_vm COMMAND...: with one processor for one job. Two would spin for each other whenever one waits for a real one.
 in_vm() {
 	local command status=0
 	command=$(mktemp)
 	printf 'exec %s\n' "${*@Q}" >"$command"
-	"$tests/vm/vmtest.sh" "$command" -t 21600 || status=$?
+	"$tests/vm/vmtest.sh" "$command" -t 21600 -q "-smp $((jobs > 1 ? 2 : 1))" || status=$?
 	rm -f "$command"
 	return $status
 }
@@ -39,7 +39,7 @@ if ! $needs_adapter || [[ " $*" = *" --every"* ]]; then
 	in_vm "${walk[@]}"
 	exit
 fi
-vms=${NETCLAIM_VMS:-3}
+vms=${NETCLAIM_VMS:-4}
 started=()
 for ((n = 0; n < vms; n++)); do
 	in_vm "${walk[@]}" --every "$vms" --offset "$n" > >(sed -u "s/^/vm $n: /") 2>&1 &

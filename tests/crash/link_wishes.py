@@ -11,15 +11,14 @@ Each device has addresses and tables of its own, so that those of one pod do not
 import functools
 import json
 import random
+import re
 import subprocess
 
 import pod_links
 
 MAC = "02:00:00:00:00:09"
-# Whether lo is up is the pod's matter. Of VRFs the kernel's own rules stay.
-LEFT = """(ip -o link; ip -o addr; for family in -4 -6; do
-ip $family rule; ip $family route show table all; ip $family neigh show nud all; ip $family neigh show proxy; done) |
-grep -vw -e lo -e l3mdev; true"""
+LEFT = ("link", "addr", "route show table all", "neigh show nud all", "neigh show proxy", "rule")  # of both families but the last
+NOT_LEFT = re.compile(r"\b(lo|l3mdev)\b")  # whether lo is up is the pod's matter; of VRFs the kernel's own rules stay
 
 
 @functools.cache
@@ -38,8 +37,8 @@ def options_of(number, name):
                       {f"addr show {name}": [{"addr_info": [{"local": f"{net}.2"}, {"local": f"{net6}:2"}]}]}),
         "routes": ({"interface": addresses, "routes": [{"destination": f"10.{70 + number}.0.0/16", "gateway": f"{net}.1"},
                                                        {"destination": f"fd{70 + number}::/64", "table": table}]},
-                   {f"route show table all dev {name}": [{"dst": f"10.{70 + number}.0.0/16", "gateway": f"{net}.1"}],
-                    f"-6 route show table all dev {name}": [{"dst": f"fd{70 + number}::/64", "table": str(table)}]}),
+                   {f"route show table all dev {name}": [{"dst": f"10.{70 + number}.0.0/16", "gateway": f"{net}.1"},
+                                                         {"dst": f"fd{70 + number}::/64", "table": str(table)}]}),
         "rules": ({"rules": [{"source": f"{net}.0/24", "table": table}, {"incoming": True, "priority": 500, "table": table}]},
                   {"rule show": [{"src": f"{net}.0", "table": str(table)}, {"priority": 500, "iif": name}]}),
         "neighbors": ({"interface": addresses, "neighbors": [{"destination": f"{net}.9", "hardwareAddr": MAC}]},
@@ -58,8 +57,15 @@ def merged(one, other):
     return one | {name: merged(one[name], value) if name in one else value for name, value in other.items()}
 
 
+def batch(options, commands):
+    """A script in which one ip(8) runs them all: an emulated machine takes a tenth of a second to start each. They run in
+    sorted order, because after "link" it shows no addresses any more."""
+    return "\n".join([f"ip {options} -batch - <<END", *sorted(commands), "END", ""])
+
+
 def look(check):
-    return check("sh", "-c", LEFT)
+    lines = check("sh", "-ec", batch("-o", LEFT) + "exec ip -6 rule").splitlines(keepends=True)
+    return "".join(line for line in lines if not NOT_LEFT.search(line))
 
 
 class Wishes:
@@ -78,13 +84,12 @@ class Wishes:
                 self.expected[arguments] = self.expected.get(arguments, []) + part
 
     def missing(self, check):
-        if not self.options:
-            return None
-        commands = "; echo ///; ".join(f"ip -d -j {arguments}" for arguments in self.expected)
-        answers = check("sh", "-c", f"{commands or ':'}; echo ///; ethtool -k {self.name}").split("///\n")
-        for (arguments, part), answer in zip(self.expected.items(), answers):
-            if not pod_links.has(json.loads(answer.strip() or "[]"), part):
-                return f"ip {arguments} says {answer.strip()}, not {part}"
-        if "features" in self.options and "generic-receive-offload: off" not in answers[-1]:
+        answers = check("sh", "-c", batch("-d -j", self.expected) + "true").splitlines() if self.expected else []
+        if len(answers) != len(self.expected):
+            return f"ip has not answered all of {list(self.expected)}: {answers}"
+        for (arguments, part), answer in zip(sorted(self.expected.items()), answers):
+            if not pod_links.has(json.loads(answer), part):
+                return f"ip {arguments} says {answer}, not {part}"
+        if "features" in self.options and "generic-receive-offload: off" not in check("ethtool", "-k", self.name):
             return f"{self.name} puts received packets together"
         return None

@@ -27,14 +27,14 @@ from typing import Callable
 
 import msgpack
 
-from procs import listen_as_statd
+from procs import IN_VM, listen_as_statd
 
 REQUEST, RESPONSE, NOTIFICATION = 0, 1, 2
 KINDS = {REQUEST: "request", RESPONSE: "response", NOTIFICATION: "notification"}
 MAX_FDS = 16
 SOCKETS = ("manager.sock", "front.sock")
 UP, DOWN = "to statd", "from statd"
-POLL_SECONDS = 0.02
+POLL_SECONDS = 0.2 if IN_VM else 0.02
 
 
 @dataclass(frozen=True)
