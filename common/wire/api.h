@@ -46,12 +46,12 @@ struct device {
 				      {"version": …} */
 	struct packed *capacity;   /* name -> {"value": …, "requestPolicy": …} */
 	struct rec_bool allow_multiple;
-	/* A claim gets a device or parts of it, never both. */
-	char *part_of;        /* name of the device that this one is a part of; NULL: none */
-	struct rec_int parts; /* the number of parts that it can have; unset: it is no such device */
 	/* how it was before its setup cannot be read from it afterwards: device.observe comes first, and
 	 * its answer is recorded */
 	struct rec_bool observe;
+	/* A claim gets a device or parts of it, never both. */
+	char *part_of;        /* name of the device that this one is a part of; NULL: none */
+	struct rec_int parts; /* the number of parts that it can have; unset: it is no such device */
 	/* attribute's name -> [text, …]: further values that pool filters find it by, as the
 	 * alternative names of an interface; not published */
 	struct packed *alternatives;
@@ -138,6 +138,7 @@ struct alloc_row {
 	/* Its setup has not been finished, or is to be undone: the device is held, and is not the
 	 * claim's to use. */
 	struct rec_bool unfinished;
+	struct rec_bool files_due; /* the files of the claim's containers lack something of this row, see tell.c */
 	struct rec_bool has_left;  /* it has been in a sandbox of pod_uid that has ended since */
 	struct rec_int left_ms;    /* wall clock: then */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
@@ -148,7 +149,6 @@ struct alloc_row {
 	struct rec_int attached_ms;
 	char *mac;
 	struct strlist addresses; /* "10.0.0.2/24" */
-	struct rec_bool files_due; /* the files of the claim's containers lack something of this, see tell.c */
 	/* Pods that may have it, by UID, where it is not known which one: pod_uid is "" then. */
 	struct strlist pods;
 	struct multus_device *multus; /* NULL: netclaim attaches it */

@@ -192,14 +192,26 @@ static size_t place(struct block *b, const void *data, size_t size, size_t align
 	return at;
 }
 
+/* All frozen copies share this for a record in which nothing is set, such as the parameters of many claims. */
+static const int64_t unset_record[32];
+
+static bool is_unset_record(const void *data, size_t size, size_t align)
+{
+	return align == STRUCT_ALIGN && size > 0 && size <= sizeof(unset_record) && memcmp(data, unset_record, size) == 0;
+}
+
 /* While the block is measured the original stands for its copy, and is not written to. */
 static void *copy_to_block(void *ctx, const void *data, size_t size, size_t align)
 {
 	struct block *b = ctx;
-	const size_t at = size ? place(b, data, size, align) : 0;
+	/* the first one is the block itself */
+	const bool is_shared = b->used > 0 && is_unset_record(data, size, align);
+	const size_t at = size && !is_shared ? place(b, data, size, align) : 0;
 
 	if (!b->bytes)
 		return (void *)(uintptr_t)data;
+	if (is_shared)
+		return (void *)(uintptr_t)unset_record;
 	return size ? memcpy(b->bytes + at, data, size) : NULL;
 }
 

@@ -10,10 +10,11 @@
 #include "common/base/util.h"
 
 struct sandbox {
-	char *id;
-	int netns_fd;
-	struct stat file; /* identifies the namespace */
 	UT_hash_handle hh;
+	dev_t dev; /* these two identify the namespace */
+	ino_t ino;
+	int netns_fd;
+	char id[];
 };
 
 static struct sandbox *find(struct sandbox *const *all, const char *id)
@@ -26,7 +27,7 @@ static struct sandbox *find(struct sandbox *const *all, const char *id)
 
 static bool is_netns_of(const struct sandbox *s, const struct stat *file)
 {
-	return s->file.st_dev == file->st_dev && s->file.st_ino == file->st_ino;
+	return s->dev == file->st_dev && s->ino == file->st_ino;
 }
 
 const char *sandbox_of_netns(struct sandbox *const *all, const char *id, int netns_fd)
@@ -58,10 +59,11 @@ int sandbox_put(struct sandbox **all, const char *id, int netns_fd, struct err *
 	fd = fcntl(netns_fd, F_DUPFD_CLOEXEC, 3);
 	if (fd < 0)
 		return err_errno(err, errno, "saving the network namespace of sandbox %s", id);
-	s = xcalloc(1, sizeof(*s));
-	s->id = xstrdup(id);
+	s = xcalloc(1, sizeof(*s) + strlen(id) + 1);
+	memcpy(s->id, id, strlen(id) + 1);
 	s->netns_fd = fd;
-	s->file = file;
+	s->dev = file.st_dev;
+	s->ino = file.st_ino;
 	HASH_ADD_KEYPTR(hh, *all, s->id, strlen(s->id), s);
 	return 0;
 }
@@ -82,7 +84,6 @@ static void drop(struct sandbox **all, struct sandbox *s)
 {
 	HASH_DEL(*all, s);
 	close_fd(&s->netns_fd);
-	free(s->id);
 	free(s);
 }
 

@@ -488,6 +488,20 @@ START_TEST(test_freeze_shares_what_is_the_same)
 }
 END_TEST
 
+START_TEST(test_freeze_shares_unset_records)
+{
+	static struct inner unset;
+	static const struct outer nothing, o = {.sub = &unset};
+	cleanup_free struct outer *one = rec_freeze(&rec_outer, &o, NULL, NULL);
+	cleanup_free struct outer *other = rec_freeze(&rec_outer, &o, NULL, NULL);
+	cleanup_free struct outer *own = rec_freeze(&rec_outer, &nothing, NULL, NULL);
+
+	ck_assert(rec_equal(&rec_outer, &o, one) && rec_equal(&rec_outer, &nothing, own));
+	ck_assert_ptr_eq(one->sub, other->sub);
+	ck_assert_ptr_ne(one->sub, &unset);
+}
+END_TEST
+
 START_TEST(test_modes)
 {
 	struct outer o;
@@ -620,6 +634,7 @@ int main(void)
 	tcase_add_loop_test(tc, test_merge, 0, COUNT(merges));
 	tcase_add_loop_test(tc, test_freeze, 0, COUNT(round_trips));
 	tcase_add_test(tc, test_freeze_shares_what_is_the_same);
+	tcase_add_test(tc, test_freeze_shares_unset_records);
 	tcase_add_test(tc, test_strict_in_any_case);
 	tcase_add_test(tc, test_modes);
 	tcase_add_test(tc, test_source);
