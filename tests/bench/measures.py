@@ -189,7 +189,7 @@ class Taken:
         self.held, self.peaks = {}, {}
 
     def look(self, node, state):
-        settle(node)
+        settle(node, 0.2)  # longer than statd waits before it publishes a change
         self.held[state] = samples(node)
 
     def peak(self, node, what):
@@ -271,11 +271,11 @@ def idle(report, chosen):
     report.table("idle", f"Idle for {chosen.idle} s, with one pod", ["", "wake-ups/s", "CPU us/s"], rows)
 
 
-def settle(node):
+def settle(node, seconds=procs_module.POLL_SECONDS):
     """Waits until nobody works any more: the last answer is out, and what follows it is not."""
     def look():
         before = node.cpu()
-        time.sleep(procs_module.POLL_SECONDS)
+        time.sleep(seconds)
         return before == node.cpu()
     procs_module.wait_for(look, 10, "the daemons' being idle")
 
