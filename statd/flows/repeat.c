@@ -19,20 +19,16 @@ struct repeat {
 	enum peer_role peer;
 	repeat_step *step;
 	char *key;
+	bool may_run;
 	struct repeat *next;
 };
 
-/* Calls to a daemon that hangs would pile up, with their descriptors. Returns whether the step has begun. */
-static bool run_or_wait(struct statd *s, const struct repeat *r)
+/* Calls to a daemon that hangs would pile up, with their descriptors. */
+static bool is_idle(const struct statd *s, enum peer_role peer)
 {
-	const struct rpc_conn *conn = peer_conn(&s->peers, r->peer);
+	const struct rpc_conn *conn = peer_conn(&s->peers, peer);
 
-	if (!conn || rpc_conn_pending(conn) > 0) {
-		repeat_later(s, r->peer, r->step, r->key);
-		return false;
-	}
-	r->step(s, r->key);
-	return true;
+	return conn && rpc_conn_pending(conn) == 0;
 }
 
 static void run_due(struct statd *s)
@@ -40,10 +36,18 @@ static void run_due(struct statd *s)
 	struct repeat *due = take_ptr(s->repeats.due), *r, *tmp;
 	bool any = false;
 
+	/* first for all, because a step makes its peer busy */
+	LL_FOREACH(due, r)
+	{
+		r->may_run = !s->stopping && is_idle(s, r->peer);
+		any |= r->may_run;
+	}
 	LL_FOREACH_SAFE(due, r, tmp)
 	{
-		if (!s->stopping)
-			any |= run_or_wait(s, r);
+		if (r->may_run)
+			r->step(s, r->key);
+		else
+			repeat_later(s, r->peer, r->step, r->key);
 		free(r->key);
 		free(r);
 	}

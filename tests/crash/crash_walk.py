@@ -560,7 +560,7 @@ def walk_all(walker, cases, say=print):
 
 
 def summary(boundaries, walks, failures, missed, seconds):
-    return (f"{boundaries} boundaries, {walks} walks, {walks - failures} with nothing lost, {failures} failures, "
+    return (f"{boundaries} boundaries, {walks} walks, {walks - failures - missed} with nothing lost, {failures} failures, "
             f"{missed} to boundaries that did not come, {seconds:.0f} s")
 
 
@@ -638,7 +638,7 @@ def walk(walker, options):
     for case, lost in failures:
         print(f"FAILED: {case}: {lost.splitlines()[0]}")
     print(summary(len(wanted), len(cases), len(failures), missed, time.monotonic() - started), flush=True)
-    return 1 if failures or not wanted else 0
+    return 1 if failures or not cases else 0
 
 
 if __name__ == "__main__":
