@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is measured. Each function measures one thing on nodes of its own and reports it."""
 import random
+import socket
 import subprocess
 import time
 
@@ -50,14 +51,25 @@ def cold_start(report, chosen):
 
 # --- latency
 
-def fill(node, count, netns):
-    """Prepares and attaches so many."""
-    claims = [node.claim(f"dummy{i}") for i in range(count)]
-    for claim in claims:
-        claim.prepare()
-        claim.run(netns)
+def run_pod(node, claim):
+    """In a network namespace of its own: statd refuses that of another pod."""
+    claim.run(node.netns(claim.pod_uid))
+
+
+def check_attached(node, count):
+    """The runtime gets no error from an attach that fails: the pod's containers would be refused instead."""
     node.wait_status_written()
-    return claims
+    left = sum(name.startswith("dummy") for _, name in socket.if_nameindex())
+    assert node.status()["allocations"] == count and not left, f"{left} of {count} devices are not in their pods"
+
+
+def fill(node, count):
+    """Prepares and attaches so many."""
+    for i in range(count):
+        claim = node.claim(f"dummy{i}")
+        claim.prepare()
+        run_pod(node, claim)
+    check_attached(node, count)
 
 
 def at_any_moment(call, *words):
@@ -143,7 +155,7 @@ def latency_at(report, chosen, existing, devices):
     with Node(devices, chosen.dir) as node:
         node.start()
         netns = node.netns("pod")
-        fill(node, existing, node.netns("others"))
+        fill(node, existing)
         spent = Spent(node)
         for _ in range(chosen.reps):
             bare_cycle(node, netns, bare)
@@ -232,15 +244,15 @@ def memory(report, chosen):
         taken.peak(node, f"burst of {chosen.burst}")
         for claim in claims[chosen.burst:]:
             claim.prepare()
-        netns = node.netns("pods")
         for claim in claims:
-            claim.run(netns)
+            run_pod(node, claim)
+        check_attached(node, chosen.many)
         taken.look(node, f"{chosen.many} alloc")
     with Node(MAX_DEVICES, chosen.dir) as node:
         node.start()
         taken.look(node, f"{MAX_DEVICES} dev")
         taken.peak(node, f"start, {MAX_DEVICES} dev")
-        fill(node, chosen.many, node.netns("pods"))
+        fill(node, chosen.many)
         taken.look(node, f"{MAX_DEVICES} dev {chosen.many} alloc")
         taken.peak(node, f"{chosen.many} alloc of {MAX_DEVICES}")
         node.restart_manager()
