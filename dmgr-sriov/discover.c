@@ -352,15 +352,20 @@ int sriov_restore(
 {
 	const struct vf_state *state = d->state;
 	struct sriov *s = ctx;
-	struct pci_vf *vf;
+	const struct pci_vf *found;
+	struct pci_vf vf;
 
 	look_once(s);
-	vf = pci_scan_find(&s->scan, state->addr);
-	if (vf)
-		look_complete(s, NULL, vf);
+	found = pci_scan_find(&s->scan, state->addr);
+	if (!found) {
+		vf_make_device(state, NULL, 0, ret);
+		return 0;
+	}
+	vf = *found;
+	look_complete(s, NULL, &vf);
 	/* Its event may have arrived without a connection to statd, which knows whether it was in a pod. */
-	if (vf && *vf->if_name)
+	if (*vf.if_name)
 		look_appeared(s, state->addr);
-	vf_make_device(state, vf, 0, ret);
+	vf_make_device(state, &vf, 0, ret);
 	return 0;
 }

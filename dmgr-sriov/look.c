@@ -4,6 +4,10 @@
  * function. If its link is where it was, as after an attach or detach by dmgr-sriov itself,
  * nothing else is done. A link that was away and is now on the host is reported, whether an
  * event or a look finds it, because its namespace has ended.
+ *
+ * Most of a look is the reading of each function in sysfs. For the first inventory that is done
+ * while statd starts, and a restore shares it with the inventory that follows. A scan is valid until
+ * the next uevent, and only for a moment: a script may write numa_node, of which there is no event.
  */
 #include "dmgr-sriov/look.h"
 
@@ -12,9 +16,11 @@
 
 #include "common/base/log.h"
 #include "common/netdev/link_reports.h"
+#include "common/netdev/reports.h"
 #include "dmgr-sriov/uevent.h"
 
 #define MAX_ALTERNATIVES 64 /* names of one link: an administrator gives a few */
+#define SCAN_VALID_MS    1000 /* longer than statd takes to start */
 
 /* --- names -------------------------------------------------------------------------------- */
 
@@ -339,6 +345,7 @@ bool sriov_woken(void *ctx)
 {
 	struct waking w = {.s = ctx};
 
+	look_end(w.s);
 	if (!uevent_drain(w.s->uevent_fd, on_event, &w))
 		w.matters = true;
 	if (!link_reports_drain(w.s->links_fd, on_link, &w))
@@ -354,14 +361,33 @@ void look_end(struct sriov *s)
 	s->has_scan = false;
 }
 
+void sriov_read_ahead(void *ctx)
+{
+	struct sriov *s = ctx;
+	struct err later; /* the first look fails in the same way, and reports it */
+
+	s->scan_ms = now_ms();
+	if (pci_scan(s->sys_fd, false, &s->scan, &later) < 0)
+		look_end(s);
+}
+
 int look_begin(struct sriov *s, struct err *err)
 {
+	struct pci_scan scan;
+	int rc;
+
+	if (reports_are_waiting(s->uevent_fd) || now_ms() - s->scan_ms > SCAN_VALID_MS)
+		look_end(s);
+	if (s->scan.n_vfs == 0)
+		s->scan_ms = now_ms();
+	rc = pci_scan_again(s->sys_fd, s->host.offers_physical, &s->scan, &scan, err);
 	look_end(s);
 	strlist_fini(&s->asked_drivers);
-	if (pci_scan(s->sys_fd, s->host.offers_physical, &s->scan, err) < 0) {
-		pci_scan_fini(&s->scan);
+	if (rc < 0) {
+		pci_scan_fini(&scan);
 		return err_wrap(err, "%s", s->sysfs_root);
 	}
+	s->scan = scan;
 	s->has_scan = true;
 	return 0;
 }

@@ -9,7 +9,8 @@
 #include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state.h"
 
-/* Reads sysfs into s->scan, which stays valid until look_end(). */
+/* Reads sysfs into s->scan, which stays valid until look_end(). Of a scan that is there already, it uses what is still
+ * valid. */
 int look_begin(struct sriov *s, struct err *err);
 /* Saves where all links are, for the next comparison and for events. */
 void look_see(struct sriov *s);

@@ -52,6 +52,7 @@ struct pf {
 	char addr[PCI_ADDR_SIZE];
 	struct pci_link link; /* its name is "": it is not on the host */
 	struct shared vfs;
+	bool has_virtfns; /* they are read when the first one is needed */
 	struct virtfn *virtfns;
 	size_t n_virtfns;
 	struct err why; /* why it cannot be read; ERR_NONE: it could */
@@ -87,18 +88,16 @@ static bool keep_virtfn(void *ctx, int dir, const char *name)
 	return true;
 }
 
-static int read_pf(int devices, struct pf *pf, struct err *err)
+static void read_virtfns(int devices, struct pf *pf)
 {
-	cleanup_close int device = sysfs_open_dir(devices, pf->addr, err);
-
-	if (device < 0)
-		return -1;
-	pci_link_read(device, &pf->link);
-	return sysfs_for_each(device, pf->addr, DT_UNKNOWN, keep_virtfn, pf, err);
+	if (!pf->has_virtfns && pf->why.kind == ERR_NONE)
+		(void)sysfs_for_each_in(devices, pf->addr, DT_UNKNOWN, keep_virtfn, pf, &pf->why);
+	pf->has_virtfns = true;
 }
 
 static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 {
+	cleanup_close int device = -1;
 	struct pf *pf;
 
 	for (size_t i = 0; i < list->n; i++)
@@ -108,9 +107,17 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 	pf = &list->v[list->n++];
 	*pf = (struct pf){.link = {.speed = -1, .mtu = -1}};
 	(void)snprintf(pf->addr, sizeof(pf->addr), "%s", addr);
-	if (read_pf(devices, pf, &pf->why) == 0)
-		err_clear(&pf->why);
+	device = sysfs_open_dir(devices, addr, &pf->why);
+	if (device >= 0)
+		pci_link_read(device, &pf->link);
 	return pf;
+}
+
+static void copy_pf_link(const struct pf *pf, struct pci_vf *to)
+{
+	memcpy(to->pf_name, pf->link.name, sizeof(to->pf_name));
+	to->link_speed = pf->link.speed;
+	to->pf_mtu = pf->link.mtu;
 }
 
 /* --- one virtual function ----------------------------------------------------------------- */
@@ -119,15 +126,14 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 
 static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
-	const struct pf *pf = get_pf(devices, pfs, vf->pf_addr);
+	struct pf *pf = get_pf(devices, pfs, vf->pf_addr);
 
+	read_virtfns(devices, pf);
 	if (pf->why.kind != ERR_NONE) {
 		*err = pf->why;
 		return err_wrap(err, "physical function %s", vf->pf_addr);
 	}
-	(void)snprintf(vf->pf_name, sizeof(vf->pf_name), "%s", pf->link.name);
-	vf->link_speed = pf->link.speed;
-	vf->pf_mtu = pf->link.mtu;
+	copy_pf_link(pf, vf);
 	for (size_t i = 0; i < pf->n_virtfns; i++) {
 		if (strcmp(pf->virtfns[i].addr, vf->addr) != 0)
 			continue;
@@ -277,9 +283,7 @@ static int read_physical(
 	read_surroundings(devices, device, &own, vf);
 	pf = get_pf(devices, pfs, addr);
 	memcpy(vf->if_name, pf->link.name, sizeof(vf->if_name));
-	memcpy(vf->pf_name, pf->link.name, sizeof(vf->pf_name));
-	vf->link_speed = pf->link.speed;
-	vf->pf_mtu = pf->link.mtu;
+	copy_pf_link(pf, vf);
 	return 0;
 }
 
@@ -345,10 +349,28 @@ bool pci_driver_has_no_link(const char *driver)
 
 struct scanning {
 	bool with_physical;
+	const struct pci_scan *earlier;
 	struct pf_list pfs;
 	struct pci_scan *to;
 	size_t max_vfs; /* allocated in it */
 };
+
+/* Takes a virtual function from the earlier scan, if that has all of it and its link: a driver whose probe fails before it has
+ * made one leaves without a uevent. Speed and MTU of the physical function change without one, too. */
+static bool reuse_vf(int devices, struct scanning *s, const char *addr, struct pci_vf *ret)
+{
+	const struct pci_vf *known = pci_scan_find(s->earlier, addr);
+	const struct pf *pf;
+
+	if (!known || known->why || !*known->if_name || pci_is_physical(known))
+		return false;
+	pf = get_pf(devices, &s->pfs, known->pf_addr);
+	if (pf->why.kind != ERR_NONE)
+		return false;
+	*ret = *known;
+	copy_pf_link(pf, ret);
+	return true;
+}
 
 static bool scan_one(void *ctx, int devices, const char *name)
 {
@@ -360,7 +382,7 @@ static bool scan_one(void *ctx, int devices, const char *name)
 	if (!pci_addr_ok(name))
 		return true;
 	(void)snprintf(vf.addr, sizeof(vf.addr), "%s", name);
-	rc = read_vf(devices, &s->pfs, name, &vf, &err);
+	rc = reuse_vf(devices, s, name, &vf) ? 0 : read_vf(devices, &s->pfs, name, &vf, &err);
 	if (rc > 0 && s->with_physical)
 		rc = read_physical(devices, &s->pfs, name, &vf, &err);
 	if (rc > 0)
@@ -383,8 +405,14 @@ static int compare_vfs(const void *a, const void *b)
 
 int pci_scan(int sys_fd, bool with_physical, struct pci_scan *ret, struct err *err)
 {
+	return pci_scan_again(sys_fd, with_physical, &(const struct pci_scan){0}, ret, err);
+}
+
+int pci_scan_again(int sys_fd, bool with_physical, const struct pci_scan *earlier,
+	struct pci_scan *ret, struct err *err)
+{
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
-	struct scanning s = {.with_physical = with_physical, .to = ret};
+	struct scanning s = {.with_physical = with_physical, .earlier = earlier, .to = ret};
 	int rc;
 
 	*ret = (struct pci_scan){0};
@@ -404,7 +432,7 @@ static int compare_addr(const void *addr, const void *vf)
 	return strcmp(addr, v->addr);
 }
 
-struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr)
+const struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr)
 {
 	if (!scan->n_vfs)
 		return NULL;

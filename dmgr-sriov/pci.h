@@ -39,9 +39,13 @@ struct pci_scan {
 
 /* with_physical: physical functions, too. *ret is for pci_scan_fini(). */
 int pci_scan(int sys_fd, bool with_physical, struct pci_scan *ret, struct err *err);
+/* The same in a fraction of the time, if the kernel has sent no uevent since the earlier scan began: its virtual functions
+ * that had a link are not read again. Physical functions and their links are. */
+int pci_scan_again(int sys_fd, bool with_physical, const struct pci_scan *earlier,
+	struct pci_scan *ret, struct err *err);
 void pci_scan_fini(struct pci_scan *scan);
 /* NULL: there was none of this address. */
-struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr);
+const struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr);
 /* One, as it is now. ERR_NOT_FOUND: it is no more, or no virtual function. */
 int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
 /* The same for a physical function. */

@@ -141,6 +141,7 @@ const struct manager_ops sriov_ops = {
 	.reads_sysfs = true,
 	.uses_prepared = true,
 	.open = sriov_open,
+	.read_ahead = sriov_read_ahead,
 	.configure = sriov_configure,
 	.discover = sriov_discover,
 	.watch = watch,

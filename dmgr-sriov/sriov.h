@@ -49,8 +49,9 @@ struct sriov {
 	struct sriov_config config;
 	bool has_waited;     /* the first inventory has waited for the drivers */
 
-	struct pci_scan scan;            /* of the running restore or inventory */
-	bool has_scan;
+	struct pci_scan scan; /* of the running restore or inventory; before the first, what was read ahead */
+	bool has_scan;        /* one of them is running */
+	uint64_t scan_ms;     /* now_ms() when the oldest part of it was read */
 	struct seen_vf *vfs; /* sorted by address */
 	size_t n_vfs;
 	struct seen_pf *pfs;
@@ -81,6 +82,7 @@ int sriov_discover(void *ctx, struct device_list *ret, struct err *err);
 manager_device_op sriov_restore;
 
 /* look.c */
+void sriov_read_ahead(void *ctx);
 bool sriov_woken(void *ctx);
 void sriov_take_appeared(void *ctx, struct strlist *ret);
 void sriov_settle(void *ctx, const char *device);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/manager/attributes.h"
+#include "common/wire/mp.h"
 
 /* --- attributes --------------------------------------------------------------------------- */
 
@@ -68,13 +69,19 @@ static struct packed *encode_state(
 /* Of the port, which all its functions share: nothing less can be promised of a single one. NULL: it has no link. */
 static struct packed *capacity_of(const struct pci_vf *vf)
 {
+	cleanup_buf struct buf object = BUF_INIT;
 	cleanup_free char *bits = NULL;
 
 	if (!vf || vf->link_speed <= 0)
 		return NULL;
 	bits = vf->link_speed % 1000 ? xasprintf("%" PRId64 "M", vf->link_speed)
 				     : xasprintf("%" PRId64 "G", vf->link_speed / 1000);
-	return packed_take(json_pack("{s:{s:s}}", "bandwidth", "value", bits));
+	mp_put_map(&object, 1);
+	mp_put_text(&object, "bandwidth");
+	mp_put_map(&object, 1);
+	mp_put_text(&object, "value");
+	mp_put_text(&object, bits);
+	return packed_of_bytes(object.data, object.len);
 }
 
 void vf_make_device(

@@ -408,6 +408,8 @@ static int run(struct manager *m)
 	statd_client_start(&m->statd, &m->loop);
 	daemon_status("waiting for statd");
 	daemon_ready(&m->daemon);
+	if (m->ops->read_ahead)
+		m->ops->read_ahead(m->ctx);
 	status = daemon_run(&m->daemon);
 	(void)uv_loop_close(&m->loop);
 	return status;

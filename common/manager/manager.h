@@ -67,6 +67,9 @@ struct manager_ops {
 	/* Called once, before the process is confined: opens the descriptors that the manager needs
 	 * later. sysfs_root is NULL unless reads_sysfs; it stays valid. NULL: nothing to open. */
 	int (*open)(void *ctx, const char *sysfs_root, struct err *err);
+	/* NULL, or called once when the process is confined, before it connects to statd: reads what
+	 * the first discover() needs, while statd is still starting. */
+	void (*read_ahead)(void *ctx);
 	/* config is the record that the type declares, borrowed. Called again after each connection
 	 * to statd, and when the configuration changes; prepared devices stay as they are. After a
 	 * failure the earlier configuration stays. Returns 1 if the process must start anew to

@@ -43,6 +43,7 @@ static void copy_text(char *to, size_t size, const struct nlattr *attr)
 
 void nl_format_mac(char out[static LINK_MAC_SIZE], const struct nlattr *attr)
 {
+	static const char digits[] = "0123456789abcdef";
 	const uint8_t *bytes;
 	size_t len;
 
@@ -50,9 +51,12 @@ void nl_format_mac(char out[static LINK_MAC_SIZE], const struct nlattr *attr)
 		return;
 	bytes = nla_data(attr);
 	len = MIN((size_t)nla_len(attr), (size_t)LINK_MAC_SIZE / 3);
-	for (size_t i = 0; i < len; i++)
-		(void)snprintf(
-			out + 3 * i, LINK_MAC_SIZE - 3 * i, "%02x%s", bytes[i], i + 1 < len ? ":" : "");
+	/* with snprintf() this is most of the time that reading a link takes */
+	for (size_t i = 0; i < len; i++) {
+		*out++ = digits[bytes[i] >> 4];
+		*out++ = digits[bytes[i] & 0xf];
+		*out++ = i + 1 < len ? ':' : '\0';
+	}
 }
 
 static void read_switch_id(char out[static LINK_SWITCH_SIZE], const struct nlattr *attr)
@@ -201,7 +205,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 /* Of the links that an answer brings, the first max that match. */
 struct harvest {
 	struct link_list links;
-	size_t max;
+	size_t max, allocated;
 	bool (*match)(const void *ctx, const struct link_info *link); /* NULL: any */
 	const void *match_ctx;
 };
@@ -217,7 +221,8 @@ static int on_link(struct nl_msg *msg, void *arg)
 		link_info_fini(&link);
 		return NL_OK;
 	}
-	h->links.v = xrealloc(h->links.v, h->links.n + 1, sizeof(link));
+	h->links.v = h->max == 1 ? xcalloc(1, sizeof(link))
+				 : array_grown(h->links.v, h->links.n, &h->allocated, sizeof(link));
 	h->links.v[h->links.n++] = link;
 	return NL_OK;
 }

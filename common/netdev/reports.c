@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <linux/netlink.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 int reports_open(int protocol, const char *what, struct err *err)
@@ -19,6 +20,13 @@ int reports_join(int fd, uint32_t groups, const char *what, struct err *err)
 	if (bind(fd, (const struct sockaddr *)&address, sizeof(address)) < 0)
 		return err_errno(err, errno, "binding a socket for %s", what);
 	return 0;
+}
+
+bool reports_are_waiting(int fd)
+{
+	struct pollfd waiting = {.fd = fd, .events = POLLIN};
+
+	return poll(&waiting, 1, 0) != 0;
 }
 
 bool reports_drain(

@@ -13,6 +13,8 @@
 int reports_open(int protocol, const char *what, struct err *err);
 /* Subscribes to these groups, one bit each. */
 int reports_join(int fd, uint32_t groups, const char *what, struct err *err);
+/* Whether a message has arrived, or was dropped, since the last reports_drain(). */
+bool reports_are_waiting(int fd);
 /* Calls each for every message from the kernel that has arrived, in the caller's buffer. Messages
  * from other processes are dropped. Returns false if the kernel has dropped messages, or if one was
  * larger than the buffer. Does nothing if fd is -1. */

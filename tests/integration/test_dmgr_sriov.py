@@ -337,6 +337,20 @@ def test_link_that_is_made_late(statd, start, tree, host):
     assert statd.appeared.empty()
 
 
+def test_functions_are_read_before_statd_is_there(statd, start, tree, host):
+    """And again if the kernel reports a change meanwhile."""
+    statd.stop()
+    net = tree.dir(VF0) / "net"
+    os.utime(net, (0, 0))
+    start().wait_log("cannot reach statd")
+    if not os.statvfs(net).f_flag & (os.ST_NOATIME | os.ST_NODIRATIME):
+        assert net.stat().st_atime > 0
+    tree.rename_netdev(VF0, "vf0", "renamed")
+    link_event(host, VF0, "renamed", "move")
+    statd.start()
+    assert statd.serve()[0][DEV0]["kernelIfName"] == "renamed"
+
+
 def test_largest_mtu_is_what_can_be_used(statd, start, tree, host, pod):
     """At most the physical function's, and known while the function is in a pod, also to a new process."""
     host.ip("link add vf8 type veth peer name vf8-peer")

@@ -199,11 +199,9 @@ static void prepare(const char *device, const char *addr, const char *if_name, c
 	rec_fini(&rec_device, &d);
 }
 
-static bool wakes_with(
-	const char *subsystem, const char *action, const char *path, const char *error)
+static void send_event(const char *subsystem, const char *action, const char *path, const char *error)
 {
 	struct buf text = {0};
-	bool matters;
 
 	buf_printf(&text, "%s@%s%cACTION=%s%cSUBSYSTEM=%s%cDEVPATH=%s", action, path, 0, action,
 		0, subsystem, 0, path);
@@ -211,8 +209,13 @@ static bool wakes_with(
 		buf_printf(&text, "%cERROR_EVENT=%s%cDEVICE_ONLINE=0", 0, error, 0);
 	ck_assert_int_eq(send(t.events, text.data, text.len, 0), (ssize_t)text.len);
 	buf_fini(&text);
-	matters = sriov_woken(&t.s);
-	return matters;
+}
+
+static bool wakes_with(
+	const char *subsystem, const char *action, const char *path, const char *error)
+{
+	send_event(subsystem, action, path, error);
+	return sriov_woken(&t.s);
 }
 
 static bool wakes(const char *subsystem, const char *action, const char *path)
@@ -237,6 +240,76 @@ static int64_t int_attribute(const struct device *device, const char *name)
 	json_decref(tree);
 	return n;
 }
+
+/* --- what was read ahead ------------------------------------------------------------------ */
+
+/* No kernel renames a link without an event: that shows which look has read the function. */
+START_TEST(first_look_alone_uses_what_was_read_ahead)
+{
+	sriov_read_ahead(&t.s);
+	rename_net(VF0, "no-such-link0", "renamed");
+	t.s.scan_ms = now_ms(); /* however slow this machine is */
+	look();
+	ck_assert_str_eq(find(DEV0)->kernel_if_name, "no-such-link0");
+	look();
+	ck_assert_str_eq(find(DEV0)->kernel_if_name, "renamed");
+}
+END_TEST
+
+/* 0: the event waits in its socket; 1: it has been read. */
+START_TEST(event_ends_what_was_read_ahead)
+{
+	sriov_read_ahead(&t.s);
+	rename_net(VF0, "no-such-link0", "renamed");
+	send_event("net", "move", "/devices/pci0000:00/" VF0 "/net/renamed", NULL);
+	if (_i)
+		(void)sriov_woken(&t.s);
+	look();
+	ck_assert_str_eq(find(DEV0)->kernel_if_name, "renamed");
+}
+END_TEST
+
+START_TEST(what_was_read_long_ago_is_read_again)
+{
+	sriov_read_ahead(&t.s);
+	put(VF0, "numa_node", "1\n");
+	t.s.scan_ms -= 60000;
+	look();
+	ck_assert_int_eq(int_attribute(find(DEV0), "numaNode"), 1);
+}
+END_TEST
+
+START_TEST(probe_that_fails_without_an_event)
+{
+	drop_net(VF0, "no-such-link0");
+	sriov_read_ahead(&t.s);
+	drop(VF0, "driver", 0);
+	look();
+	assert_note("virtual function " VF0 " is not offered: no driver is bound to it");
+}
+END_TEST
+
+START_TEST(port_is_read_again)
+{
+	sriov_read_ahead(&t.s);
+	put(PF, "net/pf0/speed", "25000\n");
+	look();
+	ck_assert_int_eq(int_attribute(find(DEV0), "linkSpeed"), 25000);
+	ck_assert_int_eq(int_attribute(find(DEV1), "linkSpeed"), 25000);
+}
+END_TEST
+
+START_TEST(what_was_not_read_ahead_is_read)
+{
+	drop(VF0, "driver", 0);
+	sriov_read_ahead(&t.s);
+	put_link(VF0, "driver", "../../drivers/igbvf");
+	put_vf(2, "0000:01:10.4", "igbvf", "new");
+	look();
+	ck_assert_uint_eq(t.found.devices.n, 3);
+	ck_assert_int_eq(int_attribute(find("0000-01-10-4"), "vfID"), 2);
+}
+END_TEST
 
 /* --- what events cost --------------------------------------------------------------------- */
 
@@ -655,6 +728,12 @@ static Suite *suite(void)
 	      *faults = tcase_create("faults");
 
 	tcase_add_checked_fixture(c, set_up, tear_down);
+	tcase_add_test(c, first_look_alone_uses_what_was_read_ahead);
+	tcase_add_loop_test(c, event_ends_what_was_read_ahead, 0, 2);
+	tcase_add_test(c, what_was_read_long_ago_is_read_again);
+	tcase_add_test(c, probe_that_fails_without_an_event);
+	tcase_add_test(c, port_is_read_again);
+	tcase_add_test(c, what_was_not_read_ahead_is_read);
 	tcase_add_test(c, which_events_cost_a_look);
 	tcase_add_test(c, own_moves_cost_none);
 	tcase_add_test(c, link_that_comes_back_by_itself_is_reported);

@@ -1208,8 +1208,8 @@ START_TEST(many_are_read_with_few_calls)
 	scan_ok(MANY, 0);
 	/* the device, net */
 	ck_assert_uint_le(calls.opens, 2 * MANY + 20);
-	/* as any other device, and for all of its own */
-	ck_assert_uint_eq(calls.opens_of_pf, 2);
+	/* as any other device, for its link, and for the list of its functions */
+	ck_assert_uint_eq(calls.opens_of_pf, 3);
 	for (unsigned i = 0; i < MANY; i++) {
 		ck_assert_uint_eq(t.scan.vfs[i].id, i);
 		ck_assert(i == 0 || strcmp(t.scan.vfs[i - 1].addr, t.scan.vfs[i].addr) < 0);
