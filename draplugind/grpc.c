@@ -190,10 +190,13 @@ static nghttp2_session *session_new(struct grpc_conn *conn)
 		{NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADERS},
 	};
 	nghttp2_session_callbacks *on;
+	nghttp2_option *options;
 	nghttp2_session *session;
 
-	if (nghttp2_session_callbacks_new(&on) < 0)
+	if (nghttp2_session_callbacks_new(&on) < 0 || nghttp2_option_new(&options) < 0)
 		out_of_memory();
+	/* they would be kept for the priorities of RFC 7540, which gRPC does not use */
+	nghttp2_option_set_no_closed_streams(options, 1);
 	nghttp2_session_callbacks_set_on_begin_headers_callback(on, on_begin_headers);
 	nghttp2_session_callbacks_set_on_header_callback(on, on_header);
 	nghttp2_session_callbacks_set_on_data_chunk_recv_callback(on, on_data_chunk);
@@ -203,12 +206,13 @@ static nghttp2_session *session_new(struct grpc_conn *conn)
 	nghttp2_session_callbacks_set_on_invalid_frame_recv_callback(on, on_invalid_frame);
 	nghttp2_session_callbacks_set_error_callback2(on, on_error);
 	/* the only failures of these are those of malloc(3) */
-	if (nghttp2_session_server_new(&session, on, conn) < 0 ||
+	if (nghttp2_session_server_new2(&session, on, conn, options) < 0 ||
 		nghttp2_submit_settings(
 			session, NGHTTP2_FLAG_NONE, settings, ARRAY_SIZE(settings)) < 0 ||
 		nghttp2_session_set_local_window_size(session, NGHTTP2_FLAG_NONE, 0, WINDOW) <
 			0)
 		out_of_memory();
+	nghttp2_option_del(options);
 	nghttp2_session_callbacks_del(on);
 	return session;
 }

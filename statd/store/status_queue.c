@@ -16,13 +16,14 @@
 #include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/kube/kube.h"
+#include "common/wire/mp.h"
 
 #define MANY_DUE 64 /* what so many took beside their claims' rows is worth giving back */
 
 struct status_entry {
 	struct status_queue *queue;
 	struct claim_ref claim;
-	json_t *devices; /* NULL: none are to be there */
+	char *devices; /* in MessagePack, a sixth of the tree; NULL: none are to be there */
 	struct claim_seen seen;
 	uint64_t due_ms;
 	unsigned attempts;
@@ -47,6 +48,18 @@ static struct status_entry *find(const struct status_queue *q, const char *uid)
 
 /* --- entries ------------------------------------------------------------------------------ */
 
+/* Takes the tree. NULL for NULL. */
+static char *devices_pack(json_t *devices)
+{
+	cleanup_buf struct buf bytes = BUF_INIT;
+
+	if (!devices)
+		return NULL;
+	mp_encode(devices, &bytes);
+	json_decref(devices);
+	return xmemdup0(bytes.data, bytes.len);
+}
+
 /* A second try meets another version of the claim. */
 static void forget_seen(struct status_entry *e)
 {
@@ -56,7 +69,7 @@ static void forget_seen(struct status_entry *e)
 
 static void entry_free(struct status_entry *e)
 {
-	json_decref(e->devices);
+	free(e->devices);
 	forget_seen(e);
 	free(e->claim.namespace);
 	free(e->claim.name);
@@ -94,7 +107,7 @@ static struct status_entry *entry_for(
 	struct status_entry *e = find(q, claim->uid);
 
 	if (e) {
-		json_decref(take_ptr(e->devices));
+		free(take_ptr(e->devices));
 		e->stale = e->under_way;
 		e->forgotten = false;
 		e->attempts = 0;
@@ -197,15 +210,18 @@ static void call(struct status_entry *e)
 	struct status_queue *q = e->queue;
 	struct store *store = *q->store;
 	const char *driver = store->driver_name;
+	struct mp_cursor packed = mp_cursor(e->devices);
+	json_t *devices = e->devices ? mp_tree(&packed) : NULL;
 
 	DL_DELETE(q->first, e);
 	e->under_way = true;
 	q->n_calls++;
-	if (e->devices)
+	if (devices)
 		store->ops->write_status(store, &e->claim,
-			e->seen.version ? &e->seen : NULL, driver, e->devices, on_called, e);
+			e->seen.version ? &e->seen : NULL, driver, devices, on_called, e);
 	else
 		store->ops->remove_status(store, &e->claim, driver, on_called, e);
+	json_decref(devices);
 	forget_seen(e);
 }
 
@@ -269,7 +285,7 @@ void status_queue_write(struct status_queue *q, const struct claim_ref *claim,
 {
 	struct status_entry *e = entry_for(q, claim, done ? 0 : delay_ms);
 
-	e->devices = devices;
+	e->devices = devices_pack(devices);
 	if (seen) {
 		forget_seen(e);
 		e->seen = *seen;
@@ -317,7 +333,7 @@ void status_queue_forget(struct status_queue *q, const char *claim_uid)
 	if (!e)
 		return;
 	if (e->under_way) {
-		json_decref(take_ptr(e->devices));
+		free(take_ptr(e->devices));
 		e->stale = false;
 		e->forgotten = true;
 		e->done = NULL;

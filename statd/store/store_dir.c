@@ -10,8 +10,8 @@
  * Only the part that concerns this driver is parsed (claim_mask.c), because another driver's
  * part may contain data that no JSON or YAML parser accepts.
  *
- * Files are small and on a local disk, so they are read and written at once; only the answer
- * waits for the event loop.
+ * Files are small and on a local disk, so nothing but the answer waits for the event loop. A single
+ * claim is read only then: a burst of prepares would have all its trees in memory together.
  */
 #include "statd/store/store.h"
 
@@ -19,6 +19,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <utlist.h>
 
 #include "common/base/file.h"
 #include "common/base/util.h"
@@ -52,77 +53,10 @@ struct answer {
 	void *ctx;
 	bool failed;
 	struct err err;
-	json_t *claims, *pods; /* claims: the claim itself for claim_cb */
+	char *namespace, *name; /* for claim_cb */
+	json_t *claims, *pods;  /* for listing */
 	struct strlist unreadable, problems;
 };
-
-/* --- answering ---------------------------------------------------------------------------- */
-
-static void answer_closed(uv_handle_t *handle)
-{
-	struct answer *a = handle->data;
-
-	json_decref(a->claims);
-	json_decref(a->pods);
-	strlist_fini(&a->unreadable);
-	strlist_fini(&a->problems);
-	free(a);
-}
-
-static void answer_listing(const struct answer *a)
-{
-	const json_t *claim;
-	size_t i;
-
-	json_array_foreach (a->claims, i, claim)
-		a->listing->claim(a->ctx, claim);
-	for (i = 0; i < a->unreadable.n; i++)
-		a->listing->unreadable(a->ctx, a->unreadable.v[i]);
-	for (i = 0; i < a->problems.n; i++)
-		a->listing->problem(a->ctx, a->problems.v[i]);
-	a->listing->done(a->ctx, a->failed ? &a->err : NULL);
-}
-
-static void answer_give(struct answer *a)
-{
-	const struct err *err = a->failed ? &a->err : NULL;
-
-	if (a->prev)
-		a->prev->next = a->next;
-	else
-		a->store->answers = a->next;
-	if (a->next)
-		a->next->prev = a->prev;
-	if (a->claim_cb)
-		a->claim_cb(a->ctx, err, err ? NULL : a->claims);
-	else if (a->listing)
-		answer_listing(a);
-	else
-		a->done_cb(a->ctx, err);
-	uv_close((uv_handle_t *)&a->timer, answer_closed);
-}
-
-static void on_answer_timer(uv_timer_t *timer)
-{
-	answer_give(timer->data);
-}
-
-static struct answer *answer_new(struct store *base, void *ctx)
-{
-	struct store_dir *s = container_of(base, struct store_dir, base);
-	struct answer *a = xcalloc(1, sizeof(*a));
-
-	a->store = s;
-	a->ctx = ctx;
-	a->next = s->answers;
-	if (a->next)
-		a->next->prev = a;
-	s->answers = a;
-	(void)uv_timer_init(s->loop, &a->timer);
-	a->timer.data = a;
-	(void)uv_timer_start(&a->timer, on_answer_timer, 0, 0);
-	return a;
-}
 
 /* --- files -------------------------------------------------------------------------------- */
 
@@ -330,16 +264,84 @@ static int load_claim(const struct store_dir *s, const char *namespace, const ch
 	return 0;
 }
 
+/* --- answering ---------------------------------------------------------------------------- */
+
+static void answer_closed(uv_handle_t *handle)
+{
+	struct answer *a = handle->data;
+
+	free(a->namespace);
+	free(a->name);
+	json_decref(a->claims);
+	json_decref(a->pods);
+	strlist_fini(&a->unreadable);
+	strlist_fini(&a->problems);
+	free(a);
+}
+
+static void answer_claim(const struct answer *a)
+{
+	cleanup_free char *file = NULL;
+	json_t *claim = NULL;
+	struct err err;
+	const int rc = load_claim(a->store, a->namespace, a->name, &file, &claim, &err);
+
+	a->claim_cb(a->ctx, rc < 0 ? &err : NULL, claim);
+	json_decref(claim);
+}
+
+static void answer_listing(const struct answer *a)
+{
+	const json_t *claim;
+	size_t i;
+
+	json_array_foreach (a->claims, i, claim)
+		a->listing->claim(a->ctx, claim);
+	for (i = 0; i < a->unreadable.n; i++)
+		a->listing->unreadable(a->ctx, a->unreadable.v[i]);
+	for (i = 0; i < a->problems.n; i++)
+		a->listing->problem(a->ctx, a->problems.v[i]);
+	a->listing->done(a->ctx, a->failed ? &a->err : NULL);
+}
+
+static void answer_give(uv_timer_t *timer)
+{
+	struct answer *a = timer->data;
+	const struct err *err = a->failed ? &a->err : NULL;
+
+	DL_DELETE(a->store->answers, a);
+	if (a->claim_cb)
+		answer_claim(a);
+	else if (a->listing)
+		answer_listing(a);
+	else
+		a->done_cb(a->ctx, err);
+	uv_close((uv_handle_t *)&a->timer, answer_closed);
+}
+
+static struct answer *answer_new(struct store *base, void *ctx)
+{
+	struct store_dir *s = container_of(base, struct store_dir, base);
+	struct answer *a = xcalloc(1, sizeof(*a));
+
+	*a = (struct answer){.store = s, .ctx = ctx};
+	DL_PREPEND(s->answers, a);
+	(void)uv_timer_init(s->loop, &a->timer);
+	a->timer.data = a;
+	(void)uv_timer_start(&a->timer, answer_give, 0, 0);
+	return a;
+}
+
 /* --- the operations ----------------------------------------------------------------------- */
 
 static void dir_get_claim(struct store *base, const char *namespace, const char *name,
 	store_claim_cb *cb, void *ctx)
 {
 	struct answer *a = answer_new(base, ctx);
-	cleanup_free char *file = NULL;
 
 	a->claim_cb = cb;
-	a->failed = load_claim(a->store, namespace, name, &file, &a->claims, &a->err) < 0;
+	a->namespace = xstrdup(namespace);
+	a->name = xstrdup(name);
 }
 
 static int write_json(
@@ -547,7 +549,7 @@ static void dir_free(struct store *base)
 	struct store_dir *s = container_of(base, struct store_dir, base);
 
 	while (s->answers)
-		answer_give(s->answers);
+		answer_give(&s->answers->timer);
 	close_fd(&s->fd);
 	free(s->path);
 	free(s->base.description);

@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import subprocess
 import tempfile
 import threading
 import time
@@ -391,3 +392,13 @@ def test_unused_libraries_take_no_memory(procs, rundir):
     with open(f"/proc/{statd.pid}/smaps", encoding="utf-8") as smaps:
         sizes = re.findall(r"/libcurl.*\n(?:.*\n)*?Rss: +(\d+) kB\n(?:.*\n)*?Anonymous: +(\d+) kB", smaps.read())
     assert {resident for resident, written in sizes if written == "0"} == {"0"}
+
+
+def test_gnutls_is_not_initialised():
+    """It comes with libcurl, and would report it."""
+    env = {**os.environ, "GNUTLS_DEBUG_LEVEL": "2"}
+    said = {program: subprocess.run([program, "--version"], env=env, check=True, capture_output=True, text=True).stderr
+            for program in ("curl", procs_module.BUILD / "statd", procs_module.BUILD / "operatord")}
+    if not said.pop("curl"):
+        pytest.skip("this machine's libcurl does not load GnuTLS")
+    assert not any(said.values())

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What statd's tables cost. The figures are of the C library's own account, so that they are the
+ * What statd's tables cost, and what waits beside them. The figures are of the C library's own account, so that they are the
  * same on every run; the limits are a quarter above what they are, for libraries that round
  * otherwise.
  */
 #include <check.h>
+#include <fcntl.h>
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/wire/mp.h"
+#include "draplugind/tree.h"
+#include "statd/claims/claim.h"
+#include "statd/store/status_queue.h"
 #include "statd/tables/inventory.h"
 #include "tests/unit/managers.h"
 #include "tests/unit/records.h"
@@ -29,6 +33,8 @@
 #define MAX_ALLOC_ROW   1330 /* such a device, two UIDs, a sandbox's id, and what its interface is like */
 #define MAX_VF_UNPACKED 640  /* a device of a message that was read */
 #define MAX_SAME_ROW    16   /* what telling the same again leaves behind */
+#define MAX_STATUS_DUE  1500 /* a claim whose status is not written yet, with such a device */
+#define MAX_CLAIM_ASKED 1100 /* a claim of a directory that a prepare waits for */
 
 static struct tables tables;
 
@@ -217,6 +223,75 @@ START_TEST(allocation_row)
 }
 END_TEST
 
+/* While the API server is away, that of every claim is. */
+START_TEST(status_that_is_due)
+{
+	struct store *no_store = NULL;
+	struct status_queue queue;
+	size_t before, bytes;
+	uv_loop_t loop;
+
+	for (unsigned i = 0; i < N_ALLOCS; i++)
+		insert_allocation(i);
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	status_queue_init(&queue, &loop, &no_store, NULL, NULL);
+	before = allocated();
+	for (const struct table_row *at = table_first(tables.allocations); at; at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		const struct claim_ref ref = {row->claim_namespace, row->claim_name, row->claim_uid};
+		json_t *devices;
+		struct err err;
+
+		ck_assert_int_eq(claim_status_entries(&row, 1, "driver.example.com", 0, &devices, &err), 0);
+		status_queue_write(&queue, &ref, NULL, devices, 0, NULL, NULL);
+	}
+	bytes = (allocated() - before) / N_ALLOCS;
+	ck_assert_msg(bytes <= MAX_STATUS_DUE, "a status that is due takes %zu bytes", bytes);
+	status_queue_close(&queue);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	status_queue_fini(&queue);
+	ck_assert_int_eq(uv_loop_close(&loop), 0);
+}
+END_TEST
+
+static void note_most(void *ctx, const struct err *err, const json_t *claim)
+{
+	size_t *most = ctx;
+	const size_t now = allocated();
+
+	ck_assert(!err && claim);
+	*most = MAX(*most, now);
+}
+
+START_TEST(claims_that_are_asked_for_at_once)
+{
+	json_t *claim = json_pack("{ss s{ss ss ss}}", "kind", "ResourceClaim", "metadata",
+		"namespace", "default", "name", "c1", "uid", "uid-1");
+	char directory[] = "/tmp/test_memory-XXXXXX", driver[] = "driver.example.com";
+	size_t before, most = 0, bytes;
+	struct store *store;
+	struct err err;
+	uv_loop_t loop;
+
+	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	ck_assert_ptr_nonnull(mkdtemp(directory));
+	store = store_dir_new(&loop, directory, &err);
+	ck_assert_ptr_nonnull(store);
+	store->driver_name = driver;
+	ck_assert_int_eq(store->ops->add_claim(store, claim, &err), 0);
+	json_decref(claim);
+	before = allocated();
+	for (unsigned i = 0; i < N_ALLOCS; i++)
+		store->ops->get_claim(store, "default", "c1", note_most, &most);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	bytes = (most - before) / N_ALLOCS;
+	ck_assert_msg(bytes <= MAX_CLAIM_ASKED, "a claim that is asked for takes %zu bytes", bytes);
+	store_free(store);
+	ck_assert_int_eq(uv_loop_close(&loop), 0);
+	ck_assert_int_eq(tree_remove(AT_FDCWD, directory, &err), 0);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite;
@@ -232,6 +307,8 @@ int main(void)
 	tcase_add_loop_test(tc, device_row, 0, ARRAY_SIZE(kinds));
 	tcase_add_test(tc, unpacked_device);
 	tcase_add_test(tc, allocation_row);
+	tcase_add_test(tc, status_that_is_due);
+	tcase_add_test(tc, claims_that_are_asked_for_at_once);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }

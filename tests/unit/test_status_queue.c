@@ -15,6 +15,7 @@ struct fake_store {
 	size_t n;
 	store_done_cb *cb;
 	void *ctx;
+	char written[256]; /* by the last write, as JSON */
 };
 
 static void note(struct store *store, const char *what, store_done_cb *cb, void *ctx)
@@ -29,8 +30,12 @@ static void note(struct store *store, const char *what, store_done_cb *cb, void 
 
 static void fake_write(struct store *store, const struct claim_ref *claim UNUSED,
 	const struct claim_seen *seen UNUSED, const char *driver_name UNUSED,
-	const json_t *devices UNUSED, store_done_cb *cb, void *ctx)
+	const json_t *devices, store_done_cb *cb, void *ctx)
 {
+	struct fake_store *fake = (struct fake_store *)store;
+	cleanup_free char *text = json_dumps(devices, JSON_COMPACT);
+
+	(void)snprintf(fake->written, sizeof(fake->written), "%s", text);
 	note(store, "write", cb, ctx);
 }
 
@@ -178,6 +183,20 @@ START_TEST(test_newest_wish_counts)
 }
 END_TEST
 
+START_TEST(test_each_try_writes_what_was_queued)
+{
+	static const char text[] = "[{\"z\":[-1,0.5,null,true,{}],\"a\":\"\xc3\xa4\\u0000b\"},{\"n\":9007199254740993}]";
+
+	status_queue_write(&s.status, &claim, NULL, json_loads(text, JSON_ALLOW_NUL, NULL), 0, NULL, NULL);
+	let_time_pass();
+	ck_assert_str_eq(fake.written, text);
+	*fake.written = '\0';
+	answer(ERR_UNAVAILABLE);
+	ck_assert_str_eq(fake.written, text);
+	answer(ERR_NONE);
+}
+END_TEST
+
 START_TEST(test_two_changes_at_once_are_one_write)
 {
 	status_queue_write(&s.status, &claim, NULL, json_array(), 0, NULL, NULL);
@@ -291,6 +310,7 @@ int main(void)
 	tcase_add_test(tcase, test_forgotten_with_something_newer);
 	tcase_add_test(tcase, test_wanted_again_after_it_was_forgotten);
 	tcase_add_test(tcase, test_newest_wish_counts);
+	tcase_add_test(tcase, test_each_try_writes_what_was_queued);
 	tcase_add_test(tcase, test_two_changes_at_once_are_one_write);
 	tcase_add_test(tcase, test_what_was_never_written_is_not_removed);
 	tcase_add_test(tcase, test_one_that_is_waited_for_does_not_wait);
