@@ -46,13 +46,9 @@ static const struct cli cli = {
 static int confine(
 	const struct draplugind *d, const struct draplugind_options *options, struct err *err)
 {
-	const struct privileges *p = &draplugind_privileges;
 	const struct file_place *places = PLACES(PLACE("runtime-dir", options->statd.runtime_dir));
 
-	landlock_make_dirs(p->files, p->n_files, places); /* as root, if it is */
-	if (privileges_drop(p, &d->user, err) < 0)
-		return -1;
-	return privileges_confine(p, places, err);
+	return privileges_drop_and_confine(&draplugind_privileges, &d->user, places, err);
 }
 
 int main(int argc, char **argv)

@@ -32,8 +32,9 @@ int main(int argc, char **argv)
 	struct ipam_dhcp d;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
-	if (ipam_dhcp_open(&d, &options, &err) < 0 || privileges_drop(&ipam_dhcp_privileges, &d.user, &err) < 0 ||
-		privileges_confine(&ipam_dhcp_privileges, PLACES(PLACE("runtime-dir", options.statd.runtime_dir)), &err) < 0)
+	if (ipam_dhcp_open(&d, &options, &err) < 0 ||
+		privileges_drop_and_confine(&ipam_dhcp_privileges, &d.user,
+			PLACES(PLACE("runtime-dir", options.statd.runtime_dir)), &err) < 0)
 		return daemon_cannot_start(&err);
 	return ipam_dhcp_run(&d);
 }

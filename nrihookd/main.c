@@ -68,15 +68,11 @@ static const struct cli cli = {
 static int confine(const struct nrihookd *d, struct err *err)
 {
 	const struct nrihookd_options *options = d->options;
-	const struct privileges *p = &nrihookd_privileges;
 	const struct file_place *places = PLACES(
 		PLACE("netns-dir", options->netns_dir ? options->netns_dir : POD_NETNS_DIR),
 		PLACE("runtime-dir", options->statd.runtime_dir));
 
-	landlock_make_dirs(p->files, p->n_files, places); /* as root, if it is */
-	if (privileges_drop(p, &d->user, err) < 0)
-		return -1;
-	return privileges_confine(p, places, err);
+	return privileges_drop_and_confine(&nrihookd_privileges, &d->user, places, err);
 }
 
 int main(int argc, char **argv)

@@ -59,6 +59,9 @@ int privileges_drop(const struct privileges *p, const struct identity *who, stru
  * system call is ERR_INTERNAL. Sanitized builds have neither rules nor filter, and log a
  * warning. */
 int privileges_confine(const struct privileges *p, const struct file_place *places, struct err *err);
+/* Both, for a process that changes its user: the directories of its rules are created first, while it may be root. */
+int privileges_drop_and_confine(const struct privileges *p, const struct identity *who,
+	const struct file_place *places, struct err *err);
 /* What privileges_confine() could not block on this kernel, as text for people; NULL:
  * nothing. */
 const char *privileges_left_open(void);

@@ -257,3 +257,12 @@ int privileges_confine(const struct privileges *p, const struct file_place *plac
 }
 
 #endif
+
+int privileges_drop_and_confine(const struct privileges *p, const struct identity *who,
+	const struct file_place *places, struct err *err)
+{
+	landlock_make_dirs(p->files, p->n_files, places);
+	if (privileges_drop(p, who, err) < 0)
+		return -1;
+	return privileges_confine(p, places, err);
+}

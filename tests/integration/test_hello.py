@@ -15,6 +15,7 @@ FRONT = {"driverName": "networkdriver.cilium.io", "nodeName": "n", "retryInterva
          "maxAttempts": 3, "ready": False}
 MANAGER = {"config": {}}
 SYSFS = "bus/pci/devices"
+CLIENTS = ("draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue", "ipam-cni", "ipam-dhcp")
 
 
 class Statd:
@@ -92,8 +93,13 @@ def restored(manager):
         return False
 
 
-@pytest.mark.parametrize("program", ["draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue",
-                                     "ipam-cni", "ipam-dhcp"])
+@pytest.mark.parametrize("program", CLIENTS)
+def test_start_before_the_runtime_directory_exists(procs, rundir, program):
+    process = procs.start(program, "--runtime-dir", rundir / "run", *arguments(program, rundir))
+    process.wait_log("cannot reach statd")
+
+
+@pytest.mark.parametrize("program", CLIENTS)
 def test_refused_hello(statd, procs, rundir, program):
     """The process lives, says why once and in its status, and comes back after pauses that grow."""
     supervisor = Supervisor(rundir / "notify.sock")
