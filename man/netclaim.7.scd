@@ -165,8 +165,8 @@ is removed afterwards.
 
 Three places record what is prepared. The record on the node (*netclaim-statd*(8), *FILES*)
 is authoritative, whatever happens to the claim object. The claim's status informs users,
-and serves the first start after a boot. The mark in an interface's alias only finds
-leftovers on the host.
+and serves the first start after a boot, for the pods of the node that have not ended. The
+mark in an interface's alias only finds leftovers on the host.
 
 # FAULTS OF DEVICES
 

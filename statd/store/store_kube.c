@@ -325,11 +325,14 @@ static void on_pods_listed(
 	listing_next(l);
 }
 
+/* Not of pods that have ended. The kubelet has unprepared their claims before it reported that (SyncTerminatingPod(),
+ * pkg/kubelet/kubelet.go), and does not do it again: what the status of such a claim still has would stay held for ever. */
 static void kube_list_claims(struct store *base, const struct store_listing *listing, void *ctx)
 {
 	struct store_kube *s = container_of(base, struct store_kube, base);
 	cleanup_free char *path = kube_path("v1", NULL, "pods", NULL, NULL);
-	cleanup_free char *selector = xasprintf("spec.nodeName=%s", s->node_name);
+	cleanup_free char *selector =
+		xasprintf("spec.nodeName=%s,status.phase!=Succeeded,status.phase!=Failed", s->node_name);
 	cleanup_buf struct buf query = BUF_INIT;
 	struct listing *l = xcalloc(1, sizeof(*l));
 

@@ -46,13 +46,13 @@ class Setting:
             finally:
                 os.close(fd)
 
-    def restart(self, managers=None, new_boot=False):
+    def restart(self, managers=None, new_boot=False, options=()):
         """new_boot: as after a restart of the node, by its records."""
         self.netclaim.wait_status_written()
         self.statd.kill()
         if new_boot:
             (self.netclaim.state_dir / "boot").write_text("11111111-2222-3333-4444-555555555555")
-        self.statd = self.netclaim.start_statd()
+        self.statd = self.netclaim.start_statd(*options)
         self.connect(managers)
         self.netclaim.wait_ready()
 
@@ -246,6 +246,28 @@ def test_dedicated_device_from_template_to_the_end(setting, cluster):
     assert netclaim.rows() == [] and netclaim.calls(mark) == []
 
 
+@pytest.mark.parametrize("phase, is_held", [("Running", True), ("Succeeded", False), ("Failed", False)])
+def test_boot_restores_no_claim_of_a_pod_that_has_ended(setting, cluster, phase, is_held):
+    """The claim of a template keeps its status until the controller deletes it, and that may have gone down with the node."""
+    netclaim = setting.netclaim
+    netclaim.template("one", "fast-net")
+    claim = netclaim.pod_with_claim("p1", "one")
+    setting.prepared(claim)
+    netclaim.wait_status_written()
+    if not is_held:
+        assert setting.unprepare(claim) == ""
+    controllers = cluster.processes["kube-controller-manager"]
+    controllers.suspend()
+    try:
+        pod = cluster.pod(netclaim.namespace, "p1")
+        pod["status"]["phase"] = phase
+        cluster.ok("PUT", f"/api/v1/namespaces/{netclaim.namespace}/pods/p1/status", pod)
+        setting.restart(new_boot=True)
+        assert netclaim.entries(claim) and len(netclaim.rows()) == is_held
+    finally:
+        controllers.resume()
+
+
 def test_claim_that_was_made_by_hand(setting, cluster):
     netclaim = setting.netclaim
     cluster.create({"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim",
@@ -426,6 +448,16 @@ def test_failure_is_an_event_of_the_claim(setting):
     setting.prepare(claim)
     setting.prepare(claim)
     assert len(netclaim.events("PrepareFailed")) == 1
+
+
+def test_parameter_that_is_ignored_is_an_event_of_the_claim(setting):
+    netclaim = setting.netclaim
+    setting.restart(options=["--unknown-parameters=warn"])
+    netclaim.template("mistyped", "fast-net", {"vlna": 7})
+    claim = netclaim.pod_with_claim("p1", "mistyped")
+    setting.prepared(claim)
+    event = netclaim.wait_event("ParameterIgnored")
+    assert event["regarding"]["uid"] == claim["metadata"]["uid"] and "vlna" in event["note"]
 
 
 def test_attach_that_fails_and_one_that_comes_late_are_events_of_the_pod(setting):

@@ -194,7 +194,7 @@ def test_what_another_driver_has_in_a_claim_stays_and_is_not_judged(setting, sto
     assert their_bytes() == ODD[odd]
     device, = setting.prepared(claim)
     assert their_bytes() == ODD[odd] and len(netclaim.entries(claim)) == 1
-    setting.restart()
+    setting.restart(new_boot=True)
     assert "cannot be restored" not in setting.statd.log
     assert [r["ClaimUID"] for r in netclaim.rows()] == [claim["metadata"]["uid"]]
     assert setting.prepared(claim) == [device]
@@ -209,7 +209,8 @@ def test_pod_that_cannot_be_decoded_whole(setting, cluster):  # noqa: F811
     device, = setting.prepared(claim)
     cluster.make_pod(netclaim.namespace, "odd", {}, spec={"nodeName": netclaim.node, "containers": [
         {"name": "c", "image": "none", "args": ["a\0b"]}]})
-    setting.restart()
+    setting.restart(new_boot=True)
+    assert [row["ClaimUID"] for row in netclaim.rows()] == [claim["metadata"]["uid"]]
     assert setting.prepared(claim) == [device]
 
 
@@ -292,7 +293,8 @@ def test_claim_that_cannot_be_read_stops_nothing_else(setting, store, cluster): 
     bad = netclaim.pod_with_claim("p2", "bad")
     answer, = setting.prepare(bad)
     assert "too big integer" in answer["error"]
-    setting.restart()
+    setting.restart(new_boot=True)
+    assert [row["ClaimUID"] for row in netclaim.rows()] == [good["metadata"]["uid"]]
     assert setting.prepared(good) == [device]
     listed = store.list()
     assert [line["claim"]["metadata"]["uid"] for line in listed if "claim" in line] == [good["metadata"]["uid"]]
