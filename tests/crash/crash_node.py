@@ -3,8 +3,10 @@
 that watches for whoever makes its sockets anew, and a look at everything that must be as it was."""
 import collections
 import contextlib
+import ctypes
 import json
 import os
+import socket
 import subprocess
 import threading
 import time
@@ -17,7 +19,7 @@ import link_wishes
 import mprpc
 import procs as procs_module
 import rpc_proxy
-from crash_runtime import POLL_SECONDS, Refused, check_at
+from crash_runtime import LIBC, POLL_SECONDS, Refused, check_at
 
 WORKING = {"netnsd": "connected", "draplugind": "registered", "nrihookd": "registered"}  # and the manager
 
@@ -129,6 +131,19 @@ class WatchingKubelet(kubelet_module.Kubelet):
             if "error" in entry:
                 raise Refused(entry["error"])
         return entries
+
+
+def peer_of(fd):
+    """The process at the other end; 0: it is no connection. Without a socket object: another thread may close it meanwhile."""
+    credentials = (ctypes.c_int * 3)()
+    LIBC.getsockopt(fd, socket.SOL_SOCKET, socket.SO_PEERCRED, credentials, ctypes.byref(ctypes.c_uint(ctypes.sizeof(credentials))))
+    return credentials[0]
+
+
+def own_connections_to(pid):
+    """How many connections this process has to that one, for which a child may have made the sockets."""
+    family = {pid, *procs_module.children_of(pid)}
+    return sum(peer_of(int(fd)) in family for fd in os.listdir("/proc/self/fd"))
 
 
 # --- netclaim -------------------------------------------------------------------------------------
@@ -265,7 +280,10 @@ class Node(nc.Netclaim):
         held = []
         with contextlib.suppress(FileNotFoundError):  # it has just been killed
             held = procs_module.paths_held_by(self.daemons[name].pid)
-        return dict(sorted(collections.Counter(path.split(":[")[0] for path in held).items()))
+        kinds = collections.Counter(path.split(":[")[0] for path in held)
+        if name == "draplugind":  # grpcio keeps a connection that it was making when its channel was closed
+            kinds["socket"] -= own_connections_to(self.daemons[name].pid)
+        return dict(sorted(kinds.items()))
 
     def steady_descriptors(self):
         """Those of all daemons, when the last question's connection has ended as well."""

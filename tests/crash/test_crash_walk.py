@@ -2,6 +2,7 @@
 """A sample of the crash walk, with a pod that has a whole port and another link; `make crashwalk` goes all of it, without
 ports unless CRASHWALK_ARGS="--manager ports". See crash_walk.py."""
 import os
+import socket
 
 import pytest
 
@@ -32,3 +33,13 @@ def test_nothing_is_lost(walker, fault, count):
     print(crash_walk.summary(len(boundaries), len(cases), len(failures), missed, 0))
     assert not failures, "\n".join(f"{case}: {lost}" for case, lost in failures)
     assert missed <= len(cases) // 10, "boundaries do not come"
+
+
+def test_connection_that_the_walk_has_left_open_is_no_leak(walker):
+    """As grpcio does when draplugind greets it late."""
+    if not walker.node:
+        walker.open()
+    with socket.socket(socket.AF_UNIX) as left:
+        left.connect(walker.node.watcher.registry_socket)
+        assert left.recv(1), "draplugind has accepted it"
+        walker.compare()
