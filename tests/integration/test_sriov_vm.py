@@ -406,6 +406,46 @@ def test_namespace_that_is_gone_before_anyone_asks(procs, rundir, functions):
         assert_as_before(before)
 
 
+def reserve_for_two(claim):
+    claim.object["status"]["reservedFor"].append({"resource": "pods", "name": "second", "uid": "pod-second"})
+    claim.write()
+
+
+def replace(claim):
+    claim.status_path.unlink()
+    claim.object["metadata"]["uid"] = str(uuid.uuid4())
+    claim.write()
+
+
+@pytest.mark.parametrize("change, driver", [(reserve_for_two, None), (replace, None), (replace, "vfio-pci")])
+def test_function_stays_held_whatever_becomes_of_its_claim(procs, rundir, functions, change, driver):
+    pf = sriovlib.pfs()[1]
+    with contextlib.ExitStack() as stack:
+        cycle = stack.enter_context(contextlib.closing(Cycle(procs, rundir)))
+        wait_links(functions)
+        addr = functions()[pf, 2]
+        if driver:
+            stack.callback(sriovlib.bind, addr, None)
+            sriovlib.bind(addr, driver)
+            cycle.restart("dmgr-sriov")
+        before = sriovlib.snapshot()
+        held, rival = cycle.hold(addr, 1001, "sriov0"), cycle.hold(addr, 7, "sriov0")
+        cycle.prepare(held)
+        if not driver:
+            cycle.attach(held)
+        cycle.node.wait_status_written()
+        change(held.claim)
+        cycle.restart("statd")
+        with pytest.raises(mprpc.Error, match=f"still held by claim {held.claim.uid}"):
+            cycle.front.call("claim.prepare", rival.claim.ref, [], 30)
+        assert vlan_of(pf, 2) == 1001
+        if not driver:
+            cycle.detach(held)
+        cycle.unprepare(held)
+        assert_as_before(before)
+    wait_links(functions)
+
+
 def test_status_that_is_lost_after_the_pod(procs, rundir, functions):
     """Neither the node's own record nor the status says how the port was; the audit takes the function out of
     the claim's VLAN all the same."""
@@ -864,7 +904,7 @@ def test_values_that_the_adapter_does_not_take_back(manager, functions):
             ip("link", "set", uplink, "mtu", 1500)
             assert manager.in_pod("device.detach", pod, prepared) == {}
         assert link_of(addr) == own
-        print(manager.process.log)
+        manager.process.wait_log("some of its settings could not be restored.*address is 02:00:00:00:00:33, was .*the kernel refuses")
         assert manager.call("device.free", prepared) == {}
         assert "ifalias" not in json.loads(ip("-j", "link", "show", own))[0]
     finally:

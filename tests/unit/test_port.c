@@ -158,6 +158,21 @@ START_TEST(the_port_is_the_claims_and_then_as_before)
 }
 END_TEST
 
+/* The function is not free before its port has left the claim's VLAN. */
+START_TEST(restoring_waits_for_the_physical_function)
+{
+	static const struct pci_vf orphan = {.addr = "0000:03:00.1"};
+	struct port_vlan before = {.id = {.v = 5, .set = true}, .qos = {.v = 3, .set = true}};
+	const struct vf_state state = {.port_vlan = &before};
+
+	look(CLAIMED, 0);
+	ck_assert_int_eq(port_restore(NULL, &claim, &orphan, &state, &err), -1);
+	ck_assert(err.kind == ERR_BUSY && !is_written);
+	ck_assert_int_eq(port_restore(NULL, &claim, &vf, &state, &err), 0);
+	ck_assert_uint_eq(port.vlan.id, 5);
+}
+END_TEST
+
 START_TEST(a_claim_without_vlan_leaves_the_port_alone)
 {
 	const struct vf_state state = {0};
@@ -375,6 +390,7 @@ int main(void)
 	tcase_add_loop_test(tc, what_the_port_had_is_recorded, 0, (int)ARRAY_SIZE(records));
 	tcase_add_loop_test(
 		tc, the_port_is_the_claims_and_then_as_before, 0, (int)ARRAY_SIZE(changes));
+	tcase_add_test(tc, restoring_waits_for_the_physical_function);
 	tcase_add_test(tc, a_claim_without_vlan_leaves_the_port_alone);
 	tcase_add_test(tc, an_adapter_that_shows_no_vlan_takes_none);
 	tcase_add_test(tc, each_setting_is_the_claims_and_then_as_before);
