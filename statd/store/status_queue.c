@@ -23,7 +23,7 @@
 struct status_entry {
 	struct status_queue *queue;
 	struct claim_ref claim;
-	char *devices; /* in MessagePack, a sixth of the tree; NULL: none are to be there */
+	char *devices; /* in MessagePack, a fraction of the tree; NULL: none are to be there */
 	struct claim_seen seen;
 	uint64_t due_ms;
 	unsigned attempts;
