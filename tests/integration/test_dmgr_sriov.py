@@ -341,10 +341,11 @@ def test_functions_are_read_before_statd_is_there(statd, start, tree, host):
     """And again if the kernel reports a change meanwhile."""
     statd.stop()
     net = tree.dir(VF0) / "net"
+    if os.statvfs(net).f_flag & (os.ST_NOATIME | os.ST_NODIRATIME):
+        pytest.skip("the file system of the tests does not record when a directory is read")
     os.utime(net, (0, 0))
     start().wait_log("cannot reach statd")
-    if not os.statvfs(net).f_flag & (os.ST_NOATIME | os.ST_NODIRATIME):
-        assert net.stat().st_atime > 0
+    assert net.stat().st_atime > 0
     tree.rename_netdev(VF0, "vf0", "renamed")
     link_event(host, VF0, "renamed", "move")
     statd.start()
