@@ -206,7 +206,7 @@ int draplugind_open(
 	*d = (struct draplugind){.options = options};
 	if (statd_client_open(&d->rpc.statd, &role, &options->statd, err) < 0)
 		return -1;
-	if (geteuid() == 0 && identity_parse(options->user, &d->user, err) < 0)
+	if (geteuid() == 0 && daemon_user_parse(options->user, &d->user, err) < 0)
 		return err_wrap(err, "--user");
 	d->user.joined = d->rpc.statd.statd.gid; /* front.sock is open to it */
 	if (options->kubelet_dir[0] != '/')

@@ -47,7 +47,7 @@ spec:
           type: spc_t # other types may not use the sockets of the kubelet and of the container runtime
       containers:
         - name: statd
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - statd
@@ -113,7 +113,7 @@ spec:
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
               readOnly: true
         - name: draplugind
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - draplugind
@@ -149,7 +149,7 @@ spec:
             - name: devinfo
               mountPath: /var/run/k8s.cni.cncf.io/devinfo/dp
         - name: nrihookd
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - nrihookd
@@ -191,7 +191,7 @@ spec:
               mountPropagation: HostToContainer # namespaces of pods are mounted here after the start
               readOnly: true
         - name: netnsd
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - netnsd
@@ -229,7 +229,7 @@ spec:
             - name: proc-sys-net # the container's own is read-only
               mountPath: /host/proc/sys/net
         - name: dmgr-dummy
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-dummy
@@ -262,7 +262,7 @@ spec:
               mountPath: /run/netclaim
               readOnly: true
         - name: dmgr-sriov
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-sriov
@@ -305,7 +305,7 @@ spec:
             - name: sys-devices
               mountPath: /host/sys/devices
         - name: dmgr-rxqueue
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-rxqueue

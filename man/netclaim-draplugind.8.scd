@@ -33,7 +33,8 @@ fails with the reason; the kubelet retries.
 
 *--user*=_USER_[:_GROUP_]
 	Run as this user, by name or number. The default is _netclaim-dra_. Has no effect
-	unless draplugind is started as root.
+	unless draplugind is started as root. If _netclaim-dra_ does not exist, draplugind logs a
+	warning and uses 801 as user and group ID, as in the container image.
 
 *--statd-user*=_USER_[:_GROUP_]
 	The user and group of *netclaim-statd*(8), by name or number; a statd of another user

@@ -63,7 +63,8 @@ runtime.
 
 *--user*=_USER_[:_GROUP_]
 	Run as this user, by name or number. The default is _netclaim-nri_. Has no effect
-	unless nrihookd is started as root.
+	unless nrihookd is started as root. If _netclaim-nri_ does not exist, nrihookd logs a
+	warning and uses 802 as user and group ID, as in the container image.
 
 *--statd-user*=_USER_[:_GROUP_]
 	The user and group of *netclaim-statd*(8), by name or number; a statd of another user

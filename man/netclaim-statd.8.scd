@@ -118,7 +118,8 @@ runs.
 *--draplugind-user*=_USER_[:_GROUP_], *--nrihookd-user*=_USER_[:_GROUP_]
 	The users of *netclaim-draplugind*(8) and *netclaim-nrihookd*(8), by name or number,
 	if they are not _netclaim-dra_ and _netclaim-nri_. Only these users, and root, can
-	connect in the role of that daemon.
+	connect in the role of that daemon. If _netclaim-dra_ or _netclaim-nri_ does not exist,
+	statd logs a warning and accepts the ID that the daemon then uses, 801 or 802.
 
 *--ipam-dhcp-user*=_USER_[:_GROUP_]
 	The same for *netclaim-ipam-dhcp*(8), if its user is not _netclaim-dhcp_.

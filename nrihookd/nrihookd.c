@@ -241,7 +241,7 @@ int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, st
 	*d = (struct nrihookd){.options = options, .netns = {.own = -1}};
 	if (statd_client_open(&d->statd, &role, &options->statd, err) < 0)
 		return -1;
-	if (geteuid() == 0 && identity_parse(options->user, &d->user, err) < 0)
+	if (geteuid() == 0 && daemon_user_parse(options->user, &d->user, err) < 0)
 		return err_wrap(err, "--user");
 	d->user.joined = d->statd.statd.gid; /* front.sock and the state directory are open to it */
 	d->connector = connector_start(options->nri_socket, err);

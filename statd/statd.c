@@ -146,14 +146,13 @@ static void expect_peers(struct statd *s)
 	expect_address_peers(s);
 }
 
-/* Without `given`, the usual name is used; if no such user exists, no user can have the
- * role. */
+/* Without `given`, the usual name is used; if that has no ID, no user can have the role. */
 static int find_user(struct statd *s, enum peer_role role, const char *given, const char *usual,
 	struct err *err)
 {
 	struct identity id;
 
-	if (identity_parse(given ? given : usual, &id, err) == 0)
+	if (daemon_user_parse(given ? given : usual, &id, err) == 0)
 		peer_set_user(&s->peers, role, id.uid);
 	else if (given)
 		return err_wrap(err, "--%s-user", peer_role_name(role));

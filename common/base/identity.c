@@ -7,6 +7,7 @@
 #include <pwd.h>
 #include <string.h>
 
+#include "common/base/log.h"
 #include "common/base/util.h"
 
 #define ID_MAX (UINT32_MAX - 1) /* -1 means "leave as it is" to the kernel */
@@ -83,4 +84,38 @@ int identity_parse(const char *text, struct identity *ret, struct err *err)
 	}
 	*ret = id;
 	return 0;
+}
+
+/* The IDs are those of image/mkimage.py; the group of each user has the same. */
+static const struct {
+	const char *name;
+	uid_t id;
+} optional_users[] = {{"netclaim-dra", 801}, {"netclaim-nri", 802}};
+
+static void warn_of_missing_user(const char *name, uid_t id)
+{
+	const struct passwd *owner = getpwuid(id);
+
+	LOG(WARN, NO_FIELDS,
+		"there is no user \"%s\", so ID %u is used%s%s: create it with \"useradd --system %s\" and restart netclaim",
+		name, id, owner ? ", which also belongs to " : "", owner ? owner->pw_name : "", name);
+}
+
+int daemon_user_parse(const char *text, struct identity *ret, struct err *err)
+{
+	if (identity_parse(text, ret, err) == 0)
+		return 0;
+	/* After another error the user may exist. Some name services set ENOENT for "no". */
+	if (err->kind != ERR_INVALID && err->kind != ERR_NOT_FOUND)
+		return -1;
+	for (size_t i = 0; i < ARRAY_SIZE(optional_users); i++) {
+		const uid_t id = optional_users[i].id;
+
+		if (strcmp(text, optional_users[i].name) != 0)
+			continue;
+		warn_of_missing_user(text, id);
+		*ret = (struct identity){.uid = id, .gid = id};
+		return 0;
+	}
+	return -1;
 }

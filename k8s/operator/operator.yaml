@@ -198,7 +198,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operatord
-          image: localhost/netclaim:0.1.0
+          image: localhost/netclaim:0.3.0
           imagePullPolicy: IfNotPresent
           command:
             - operatord

@@ -207,9 +207,6 @@ def test_top_lists_every_room():
 
 
 def test_news_is_of_this_version():
-    """What is not released yet may stand above it."""
     version = (ROOT / "VERSION").read_text().strip()
     headings = re.findall(r"^## (.*)$", (ROOT / "NEWS.md").read_text(), re.MULTILINE)
-    if headings[0].endswith(" (not released)"):
-        assert headings.pop(0) != f"{version} (not released)"
-    assert headings[0] == version
+    assert headings[0].removesuffix(" (not released)") == version
