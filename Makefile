@@ -2,7 +2,9 @@
 #
 #	make            build everything into build/release
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
-#	make check      install the dependencies, run every test (root)
+#	make check      install the dependencies, test every feature once (root, twenty minutes)
+#	make check-all  the same, then the other versions, the walks and the long tests (root, an hour more)
+#	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
 #	make install    into $(DESTDIR)$(PREFIX), with systemd units; keeps an existing configuration in /etc
 #	make image      a container image of all programs, in build/release; see image/README.md
@@ -69,7 +71,7 @@ HARDEN_PROBED := -fcf-protection=full -ftrivial-auto-var-init=zero -fzero-call-u
 CFLAGS_release := -O2 -fno-asynchronous-unwind-tables -fno-unwind-tables -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -ffunction-sections -fdata-sections
 LDFLAGS_release := -Wl,--gc-sections -Wl,-z,pack-relative-relocs
 CFLAGS_debug := -O1 -g3
-CFLAGS_asan := -O1 -fsanitize=address,undefined -fno-sanitize-recover=all -DNETCLAIM_SANITIZED
+CFLAGS_asan := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -DNETCLAIM_SANITIZED
 CFLAGS_cov := -O0 --coverage
 CFLAGS_fuzz := -O1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all \
 	-DNETCLAIM_SANITIZED
@@ -79,7 +81,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(notdir $(CC)).mk
-NEED_NO_COMPILER := attackwalk bench clean deb clustertest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check quick demo fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := attackwalk bench clean deb clustertest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all quick demo format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 -include $(PROBE)
 endif
@@ -201,7 +203,7 @@ $(O)/%.a:
 	$(Q)$(AR) rcs $@ $^
 
 # Generated headers are built first; the .d files list which object needs which.
-$(O)/obj/%.o: %.c Makefile | $(PB_H)
+$(O)/obj/%.o: %.c Makefile VERSION | $(PB_H)
 	@mkdir -p $(@D)
 	$(call say,CC)
 	$(Q)$(CC) $(CPPFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
@@ -273,14 +275,17 @@ $(NEW_MANAGER): $(O)/obj/tests/dmgr-ifb/type.o
 
 units: $(UNITS) $(TOOLS) $(ATTEMPTS) $(NEW_MANAGER) $(O)/tests/bench/dmgr-standin
 
-# needs clang and BUILD=fuzz; a fuzz target may define a function that replaces a module's
+# A fuzz target may define a function that replaces a module's. To search for inputs it needs clang and BUILD=fuzz; with
+# BUILD=asan it only runs the inputs that it is given.
+LIBFUZZER_fuzz = -fsanitize=fuzzer
+LIBFUZZER_asan = $(shell clang -print-runtime-dir)/libclang_rt.fuzzer-$(shell uname -m).a -lstdc++ -lm
 FUZZERS := $(patsubst tests/fuzz/%.c,$(O)/tests/fuzz/%,$(sort $(wildcard tests/fuzz/fuzz_*.c)))
 
 $(O)/tests/fuzz/fuzz_%: $(O)/obj/tests/fuzz/fuzz_%.o $(O)/obj/tests/fuzz/fuzz.o \
 		$(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
 	$(call say,LD)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -fsanitize=fuzzer -o $@ $(filter %.o,$^) -Wl,--start-group \
+	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(LIBFUZZER_$(BUILD)) -Wl,--start-group \
 		$(filter %.a,$^) -Wl,--end-group $(LIBS_everything)
 
 fuzzers: $(FUZZERS)
@@ -342,9 +347,9 @@ JOBS := $(shell nproc)
 BASE := HEAD
 
 # the other builds are made beside the first tests
-check: test-deps
+check check-all: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all units
-	tests/run all
+	tests/run $(if $(filter check,$@),check,all)
 
 quick: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all units
@@ -360,6 +365,9 @@ matrix: test-deps
 
 lint: test-deps
 	tests/run lint
+
+format: test-deps
+	/usr/bin/python3 -B tests/lint.py
 
 fuzz: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=fuzz CC=clang fuzzers
@@ -438,7 +446,7 @@ deb:
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: all attackwalk bench benches check clean clustertest crashwalk deb demo deps e2e e2e-short fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: all attackwalk bench benches check check-all clean clustertest crashwalk deb demo deps e2e e2e-short format fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

@@ -14,7 +14,10 @@ site=(mandoc python3-markdown scdoc)
 tests=(clang clang-tidy cppcheck check libsubunit-dev jq procps strace shellcheck codespell mandoc
 	python3-pytest python3-pytest-xdist python3-yaml python3-jsonschema git curl openssl python3-h2 nghttp2-server
 	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
-	lintian)
+	lintian clang-format-19 python3-mypy python3-venv)
+# what release 0.1.0 needs besides, which tests/compat builds
+tests+=(libnl-genl-3-dev libnl-route-3-dev libsmartcols-dev)
+ruff_version=0.17.8
 
 # promtool's package is that of the server, which would be started: only the tool is taken from it
 install_promtool() {
@@ -23,6 +26,16 @@ install_promtool() {
 	chmod 755 "$dir"
 	(cd "$dir" && apt-get -qq download prometheus >/dev/null 2>&1 && dpkg-deb -x prometheus_*.deb .)
 	install -m 755 "$dir/usr/bin/promtool" /usr/local/bin/promtool
+	rm -rf "$dir"
+}
+
+# Debian 12 has no ruff: the program is taken from its package at PyPI
+install_ruff() {
+	local dir
+	dir=$(mktemp -d)
+	/usr/bin/python3 -m venv "$dir"
+	"$dir/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: "ruff==$ruff_version"
+	install -m 755 "$dir/bin/ruff" /usr/local/bin/ruff
 	rm -rf "$dir"
 }
 
@@ -54,6 +67,9 @@ fi
 if [ "${1:-build}" = test ] && ! command -v promtool >/dev/null; then
 	need+=(promtool)
 fi
+if [ "${1:-build}" = test ] && [ "$(/usr/local/bin/ruff --version 2>/dev/null)" != "ruff $ruff_version" ]; then
+	need+=(ruff)
+fi
 [ ${#need[@]} -eq 0 ] && exit 0
 
 [ "$(id -u)" = 0 ] || { echo "packages.sh: these are missing and need root to install: ${need[*]}" >&2; exit 1; }
@@ -70,6 +86,10 @@ for i in "${!need[@]}"; do
 	promtool)
 		install_promtool
 		unset "need[i]" ;;
+	ruff)
+		needs_ruff=yes
+		unset "need[i]" ;;
 	esac
 done
 [ ${#need[@]} -eq 0 ] || apt-get -qq -y --no-install-recommends install "${need[@]}" >/dev/null
+[ -z "${needs_ruff:-}" ] || install_ruff

@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 
 import procs as procs_module
+import tiers
+from world import World
 
 
 # for a test with its fixtures; the longest take a sixth of it on an idle machine
@@ -31,11 +33,14 @@ def pytest_runtest_protocol(item):
 
 def pytest_addoption(parser):
     parser.addoption("--quick", action="store_true", help="skip tests that are marked as slow")
+    parser.addoption("--tier", choices=(tiers.CHECK, tiers.REST), help="only the tests of this tier of tiers.toml")
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items):
-    """Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
+def pytest_collection_modifyitems(config, items):
+    """Selects the tier. Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
+    if tier := config.getoption("tier"):
+        items[:] = [item for item in items if tiers.tier_of(tiers.name_of(item.nodeid), tiers.features()) == tier]
     for item in items:
         if "containerd" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.xdist_group("containerd"))
@@ -98,6 +103,20 @@ def procs(rundir, builddir):
     processes = procs_module.Processes(rundir, builddir)
     yield processes
     processes.finish()
+
+
+@pytest.fixture
+def world():
+    """A node with an uplink, a peer on its wire, and pods: lib/world.py."""
+    with World() as made:
+        yield made
+
+
+@pytest.fixture
+def machine(procs, rundir, world):
+    """netclaim on that node, with an adapter on the wire: lib/world_node.py. The test starts it."""
+    from world_node import Machine  # most tests do without grpc
+    return Machine(procs, rundir, world)
 
 
 @pytest.fixture(scope="module", params=os.environ.get("NETCLAIM_CONTAINERDS", "17 21").split(),

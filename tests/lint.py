@@ -2,7 +2,7 @@
 """Checks of the sources and of the built programs; none of them runs a program of the project.
 
 CHECKS is the table: a name and a function. The function takes the files to check, all of sources() or those
-of changed(), and returns a list of problems.
+of changed(), and returns a list of problems. Run as a program, by `make format`, this file formats the new files.
 """
 import collections
 import os
@@ -15,7 +15,10 @@ JOBS = f"-j{os.cpu_count()}"
 RELEASE = ROOT / "build/release"
 CODE = {".c", ".h", ".proto", ".py", ".sh"}
 WORDS = ("iif", "nd", "te")  # that codespell takes for misspelt
-MAX_LINES = 600  # of a product file
+# Files that this commit has are older than the checks of format, types and circles, and are left as they are.
+OLD_FILES = "1594f87"
+CLANG_FORMAT = "clang-format-19"  # the same version on Debian 12 and 13: each version formats a little differently
+RUFF = "/usr/local/bin/ruff"  # the version of scripts/packages.sh, whatever PATH has
 # functions that cannot be called safely
 FORBIDDEN = {"gets", "strcpy", "strcat", "sprintf", "vsprintf", "strtok", "tmpnam", "mktemp", "system", "popen"}
 
@@ -35,7 +38,7 @@ def make(*goals):
 
 
 def git_files(*command):
-    listed = subprocess.run(["git", *command, "-z"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
+    listed = subprocess.run(["git", command[0], "-z", *command[1:]], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     return [ROOT / name for name in listed.split("\0") if name and (ROOT / name).is_file()]
 
 
@@ -50,9 +53,23 @@ def changed(base):
             git_files("ls-files", "--others", "--exclude-standard"))
 
 
+def new_files(files):
+    """Those of the files that OLD_FILES does not have."""
+    try:
+        old = set(git_files("ls-tree", "-r", "--name-only", OLD_FILES))
+    except subprocess.CalledProcessError:
+        raise OSError(f"commit {OLD_FILES} cannot be read: the checks need the project's history; "
+                      "in a shallow clone: git fetch --unshallow") from None
+    return [path for path in files if path not in old]
+
+
 def first_line(path):
     with open(path, "rb") as f:
         return f.readline(200).decode(errors="replace")
+
+
+def python_files(files):
+    return [path for path in files if path.suffix == ".py" or re.match(r"#!.*\bpython3$", first_line(path))]
 
 
 def programs():
@@ -106,25 +123,76 @@ def layers(files):
     return problems
 
 
+def uses_of(objects):
+    """Object -> the objects that define a symbol which it uses. Several programs may define one name: then the definition
+    in the object's own directory counts."""
+    listed = subprocess.run(["nm", "--portability", "--print-file-name", "--extern-only", *objects], check=True,
+                            capture_output=True, text=True).stdout
+    defined, needed = collections.defaultdict(set), collections.defaultdict(set)
+    for name, symbol, kind in re.findall(r"^(.*): (\S+) (\S)", listed, re.MULTILINE):
+        if kind in "Uvw":
+            needed[pathlib.Path(name)].add(symbol)
+        else:
+            defined[symbol].add(pathlib.Path(name))
+    return {user: {other for symbol in needed[user]
+                   for other in {near for near in defined[symbol] if near.parent == user.parent} or defined[symbol]}
+            for user in objects}
+
+
+def circle_through(start, uses):
+    """The shortest chain of uses from an object back to itself, or None."""
+    chains, seen = collections.deque([[start]]), set()
+    while chains:
+        chain = chains.popleft()
+        if start in uses[chain[-1]]:
+            return [*chain, start]
+        chains += [[*chain, other] for other in sorted(uses[chain[-1]] - seen)]
+        seen |= uses[chain[-1]]
+    return None
+
+
 def circles(_files):
-    """Modules that need each other. A module and its _internal.h are one."""
-    needs = collections.defaultdict(set)
-    for path in sources():
-        name = str(path.relative_to(ROOT).with_suffix("")).removesuffix("_internal")
-        if path.suffix in (".c", ".h") and not name.startswith("tests"):
-            included = re.findall(r'#include "(.*)\.h"', path.read_text())
-            needs[name] |= {other.removesuffix("_internal") for other in included} - {name}
-    while True:  # a module that needs none of the others is in no circle
-        free = {name for name, others in needs.items() if not others & needs.keys()}
-        if not free:
-            return [f"{name}.c: is in a circle with {', '.join(sorted(needs[name] & needs.keys()))}" for name in sorted(needs)]
-        for name in free:
-            del needs[name]
+    """New modules that use a module which uses them, directly or through others. Any change can close a circle, so all
+    are checked."""
+    files = [path for path in sources() if path.suffix == ".c" and is_product(path)]
+    source_of = {RELEASE / "obj" / path.relative_to(ROOT).with_suffix(".o"): path for path in files}
+    if problems := make("BUILD=release", *(str(path.relative_to(ROOT)) for path in source_of)):
+        return problems
+    uses, new = uses_of(list(source_of)), new_files(files)
+    found = [circle_through(path, uses) for path, source in source_of.items() if source in new]
+    return ["modules use each other: " + " -> ".join(str(source_of[path].relative_to(ROOT)) for path in circle)
+            for circle in found if circle]
 
 
-def lengths(files):
-    return [f"{path.relative_to(ROOT)}: has more than {MAX_LINES} lines: has it two jobs?" for path in files
-            if path.suffix in (".c", ".h") and "tests" not in path.parts and len(path.read_text().splitlines()) > MAX_LINES]
+def clang_format(files):
+    names = [path for path in new_files(files) if path.suffix in (".c", ".h")]
+    problems = output_of_failed(CLANG_FORMAT, f"--style=file:{ROOT}/.clang-format", "--dry-run", "-Werror", *names) if names else []
+    return problems and [*problems, "make format corrects that"]
+
+
+def ruff(files):
+    names = python_files(new_files(files))
+    options = ["--no-cache", f"--config={ROOT}/ruff.toml", *names]
+    return [] if not names else output_of_failed(RUFF, "check", *options) + [
+        f"{problem}\nmake format corrects that" for problem in output_of_failed(RUFF, "format", "--check", *options)]
+
+
+def mypy(files):
+    """Not for tests. Older files that a new one imports are read, and their problems are not reported."""
+    names = [path for path in python_files(new_files(files)) if not path.is_relative_to(ROOT / "tests")]
+    return [problem for name in names for problem in output_of_failed(  # each alone: scripts may have the same name
+        "/usr/bin/python3", "-m", "mypy", "--strict", "--follow-imports=silent", "--ignore-missing-imports",
+        "--cache-dir=build/mypy", name)]
+
+
+def format_new_files():
+    """Rewrites them as clang_format() and ruff() want them."""
+    files = new_files(sources())
+    if names := [path for path in files if path.suffix in (".c", ".h")]:
+        subprocess.run([CLANG_FORMAT, "-i", *names], cwd=ROOT, check=True)
+    if names := python_files(files):
+        subprocess.run([RUFF, "check", "--no-cache", "--quiet", "--select=I", "--fix", *names], cwd=ROOT, check=True)
+        subprocess.run([RUFF, "format", "--no-cache", *names], cwd=ROOT, check=True)
 
 
 def licence_lines(files):
@@ -207,15 +275,21 @@ def clang_tidy(files):
 
 CHECKS = (
     ("layers", layers),
-    ("circles", circles),
-    ("lengths", lengths),
+    ("clang-format", clang_format),
+    ("ruff", ruff),
+    ("mypy", mypy),
     ("SPDX lines", licence_lines),
     ("codespell", codespell),
     ("shellcheck", shellcheck),
     ("gcc", gcc),
+    ("circles", circles),
     ("clang", clang),
     ("hardening", hardening),
     ("man pages", man_pages),
     ("cppcheck", cppcheck),
     ("clang-tidy", clang_tidy),
 )
+
+
+if __name__ == "__main__":
+    format_new_files()

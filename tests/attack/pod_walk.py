@@ -25,11 +25,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from world import Pod
 
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("integration", "crash", "model")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model")]
 
 import bpf
 import ethtool
@@ -205,7 +206,7 @@ class Box:
         self.claim = nc.Claim(node.netclaim, f"c{number}", [nc.result(device)], [nc.opaque(parameters)],
                              pod_uid=f"pod-{number}")
         self.ref = {"podUID": f"pod-{number}", "sandboxID": f"s{number}"}
-        self.netns = nsfd.Netns()
+        self.netns = Pod()
         self.process = None
         self.device = device
         self.number = number

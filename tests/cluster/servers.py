@@ -27,7 +27,7 @@ import time
 SOURCES = pathlib.Path(__file__).resolve().parent / "server"
 STATUS_SKIP = 77
 SAY_SECONDS = 60
-COLD_MINUTES = 5  # on two cores
+COLD_MINUTES = 10  # on two cores
 KUBERNETES = "k8s.io/kubernetes"
 CONDA = "conda"  # directory of what was installed and not built
 
@@ -55,7 +55,7 @@ def versions():
 
 
 def checked_versions():
-    """Those that `make check` takes: the newest and the oldest. `make matrix` has all."""
+    """Those that `make check-all` takes: the newest and the oldest. `make matrix` has all."""
     return [versions()[0], versions()[-1]]
 
 

@@ -11,6 +11,7 @@ import mprpc
 from cluster_netclaim import BOTH, CONFIGS, DUMMY, POOLS, ClusterNetclaim
 from nsfd import Netns
 from procs import wait_for
+from world import Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -81,7 +82,7 @@ def test_what_is_prepared_stays(node, killed):
     answer = node.prepared(claim)
     device = answer[0]["device_name"]
     others = {"dummy0", "dummy1", "dummy2"} - {device}
-    with Netns() as pod:
+    with Pod() as pod:
         assert node.attach(claim, pod) == 1
 
         def held():

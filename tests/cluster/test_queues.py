@@ -12,6 +12,7 @@ from netns import Netns
 from procs import wait_for
 from sriov_netclaim import OWN, ClaimsNetclaim
 from sysfs_tree import SysfsTree
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -50,7 +51,7 @@ def test_pods_get_a_queue_each_until_none_is_left(procs, rundir, cluster, host):
     netclaim.start_draplugind()
     netclaim.wait_peer("netnsd", "connected")
     netclaim.wait_peer("draplugind", "registering")
-    with Netns() as sandbox:  # its interface leases no queue, and that is in the status
+    with NamedPod() as sandbox:  # its interface leases no queue, and that is in the status
         fd = sandbox.open()
         pod = {"podUID": claims[0]["status"]["reservedFor"][0]["uid"], "sandboxID": "box"}
         netclaim.hook.call("pod.attach", pod, [fd])

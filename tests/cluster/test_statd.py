@@ -11,8 +11,8 @@ import pytest
 import netclaim as nc
 import mprpc
 from cluster_netclaim import BOTH, CONFIGS, DUMMY, POOLS, RESOURCE, ClusterNetclaim
-from netns import Netns
 from procs import BUILD, wait_for
+from world import NamedPod
 
 
 class Setting:
@@ -38,7 +38,7 @@ class Setting:
 
     def attach(self, claim):
         """Of the claim's pod, to a new namespace."""
-        with Netns() as netns:
+        with NamedPod() as netns:
             fd = netns.open()
             try:
                 pod = self.netclaim.cluster.claim(self.netclaim.namespace, claim["metadata"]["name"])["status"]["reservedFor"][0]
@@ -478,7 +478,7 @@ def test_attach_that_fails_and_one_that_comes_late_are_events_of_the_pod(setting
         finally:
             os.close(fd)
     failure = "device.attach", device["device_name"]
-    with Netns() as netns:
+    with NamedPod() as netns:
         setting.dummy.failures[failure] = mprpc.Error("internal", "the cable is out")
         with pytest.raises(mprpc.Error):
             attach()

@@ -110,11 +110,12 @@ write_configuration() {
 	local runc
 	runc=$(PATH=$root/usr/sbin:$root/usr/bin type -P runc)
 	mkdir -p "$state/cni" "$state/nri-plugins" "$state/nri-conf"
-	# no gateway and no masquerading: neither iptables nor nft is needed
+	# no masquerading: neither iptables nor nft is needed
 	cat >"$state/cni/10-lab.conflist" <<-END
 		{ "cniVersion": "0.4.0", "name": "lab", "plugins": [
-		  { "type": "bridge", "bridge": "labbr0", "isGateway": false, "ipMasq": false,
-		    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam", "subnet": "10.213.7.0/24" } } ] }
+		  { "type": "bridge", "bridge": "labbr0", "isDefaultGateway": true, "ipMasq": false,
+		    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam",
+		      "ranges": [ [ { "subnet": "10.213.7.0/24" } ], [ { "subnet": "fd00:213:7::/64" } ] ] } } ] }
 	END
 	# restrict_oom_score_adj: root without CAP_SYS_RESOURCE may not lower it
 	if [ "$version" -lt 21 ]; then

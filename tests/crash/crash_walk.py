@@ -43,7 +43,7 @@ import zlib
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("integration", "containerd", "crash")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "containerd", "crash")]
 
 import netclaim as nc
 import mprpc

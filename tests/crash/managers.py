@@ -21,6 +21,7 @@ import netdev_queues
 import procs
 import sriovlib
 from netclaim import STAND_IN  # noqa: F401 (also of those who import this module)
+from world import add_pod_network
 
 
 class Manager:
@@ -41,6 +42,7 @@ class Manager:
 
     def connect(self, netns):
         """Makes what the pod's network makes before the sandbox is reported."""
+        add_pod_network(netns)
 
     def disconnect(self, netns):
         """And deletes it."""
@@ -275,9 +277,6 @@ class RxQueue(Manager):
         check("ip", "link", "add", self.nic, "numrxqueues", str(self.queues), "type", "veth", "peer", "name", "wire")
         check("ip", "link", "set", self.nic, "up")
         check("ip", "link", "set", "wire", "up")  # without it there is no carrier, which is a fault
-
-    def connect(self, netns):
-        netns.ip("link", "add", "eth0", "type", "veth", "peer", "name", "other")
 
     @staticmethod
     def set_carrier(check, there):

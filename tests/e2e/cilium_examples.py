@@ -118,8 +118,8 @@ def check_queue(cluster):
     cluster.kubectl("apply", "-f", EXAMPLES / "queue.yaml")
     cluster.wait_ready("pod/rx-queue-app")
     device = metadata_of(cluster, "rx-queue-app", "rx-queue")
-    address = cluster.pod("default", "rx-queue-app")["status"]["podIP"]
-    assert device["networkData"]["interfaceName"] == "eth0" and device["networkData"]["ips"] == [f"{address}/24"]
+    ipv4, ipv6 = (entry["ip"] for entry in cluster.pod("default", "rx-queue-app")["status"]["podIPs"])
+    assert device["networkData"]["interfaceName"] == "eth0" and device["networkData"]["ips"] == [f"{ipv4}/24", f"{ipv6}/64"]
     assert device["attributes"]["rxQueueID"] == {"int": 1}
     _, result = claim_of(cluster, "rx-queue-app")
     row = jq(QUEUES, cluster.statedb())

@@ -87,7 +87,7 @@ def chart(cluster):
 def pods(cluster, chart):
     """A pod with a device of each kind; at the end they are deleted, and the node's links are as they were."""
     before = cluster.links()
-    names = list(device_pods.KINDS)
+    names = ["dummy", "vf"]
     device_pods.create(cluster, *names)
     yield names
     device_pods.delete(cluster, *names)

@@ -15,9 +15,11 @@ class Kind(NamedTuple):
     link: str
     sysctl: str
     value: str
+    vlan: int = 0
 
 
-KINDS = {"dummy": Kind("net1", "arp_filter", "1"), "vf": Kind("data0", "rp_filter", "2")}  # by name of the template
+KINDS = {"dummy": Kind("net1", "arp_filter", "1"), "vf": Kind("data0", "rp_filter", "2", 42),  # by name of the template
+         "other": Kind("data0", "rp_filter", "2", 43)}
 
 
 def create(cluster, *names):
@@ -38,7 +40,8 @@ def check(cluster, *names):
         assert "UP" in link and value == kind.value
         [request] = json.JSONDecoder().raw_decode(metadata)[0]["requests"]
         assert request["devices"][0]["networkData"]["interfaceName"] == kind.link
-    assert vlans(cluster) == [42] * sum(name.startswith("vf") for name in cluster.allocations())
+    kinds = [KINDS.get(name.partition("-")[0]) for name in cluster.allocations()]
+    assert sorted(vlans(cluster)) == sorted(kind.vlan for kind in kinds if kind and kind.vlan)
 
 
 def vlans(cluster):

@@ -19,6 +19,18 @@ keep() {
 	done &
 }
 
+# tests/run has the tests of the VM suite run in this boot, before the node uses the adapters
+if [ -e /mnt/job/first ]; then
+	status=0
+	bash /mnt/job/first >/mnt/job/first.log 2>&1 || status=$?
+	for adapter in eth1 eth2; do
+		echo 0 >/sys/class/net/$adapter/device/sriov_numvfs
+		ip link set $adapter down
+	done
+	echo $status >/mnt/job/first.status
+	rm /mnt/job/first
+fi
+
 mkdir -p /run/node /disk /etc/cni/net.d /etc/containerd/certs.d/_default
 mount /dev/vda /disk
 for directory in kubelet containerd cni; do
@@ -39,6 +51,7 @@ echo 1 >/proc/sys/net/ipv4/ip_forward # for pods
 ip link set eth1 name ens1f0
 ip link set eth2 name ens2f0
 ip link set ens1f0 up
+ip link set ens2f0 up
 # one whose receive queues can be leased
 if [ -e /sys/bus/netdevsim ]; then
 	echo "7 1 8" >/sys/bus/netdevsim/new_device
@@ -49,8 +62,9 @@ keep agent /usr/bin/python3 "$tests/agent.py" "${address%/*}"
 
 cat >/etc/cni/net.d/10-bridge.conflist <<-END
 	{ "cniVersion": "0.4.0", "name": "pods", "plugins": [
-	  { "type": "bridge", "bridge": "cni0", "isGateway": true,
-	    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam", "subnet": "10.213.7.0/24", "routes": [ { "dst": "0.0.0.0/0" } ] } } ] }
+	  { "type": "bridge", "bridge": "cni0", "isDefaultGateway": true,
+	    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam",
+	      "ranges": [ [ { "subnet": "10.213.7.0/24" } ], [ { "subnet": "fd00:213:7::/64" } ] ] } } ] }
 END
 # every image comes from there, whatever registry its name has
 echo "[host.\"http://$registry\"]" >/etc/containerd/certs.d/_default/hosts.toml

@@ -58,3 +58,24 @@ spec:
               vlan: 42
               interfaceSysctlIPv4:
                 rp_filter: "2"
+---
+# a function in another VLAN
+apiVersion: resource.k8s.io/v1
+kind: ResourceClaimTemplate
+metadata:
+  name: other
+spec:
+  spec:
+    devices:
+      requests:
+        - name: link
+          exactly:
+            deviceClassName: vf
+      config:
+        - opaque:
+            driver: networkdriver.cilium.io
+            parameters:
+              podIfName: data0
+              vlan: 43
+              interfaceSysctlIPv4:
+                rp_filter: "2"

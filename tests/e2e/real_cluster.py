@@ -35,6 +35,10 @@ BOOT_SECONDS = 200  # to a ready node: a third of it on an idle machine, without
 POD_SECONDS = 600  # to what is wanted of a pod: the kubelet repeats a step that failed after up to 90 s
 VM_SECONDS = 4 * 3600
 DISK_BYTES = 6 << 30
+# From 2816 MiB on, QEMU has memory above 4 GiB, and the firmware puts the registers of the virtual functions there, too:
+# their driver then never reaches the physical function, and they carry no packet.
+MEMORY_MIB = 2560
+FIRST_SECONDS = 1200  # for the script `first`, see node.sh
 
 
 def enter_own_network():
@@ -53,14 +57,15 @@ def make_image(directory):
 
 
 class RealCluster(Cluster):
-    """directory: for the files that the node shares, with its logs, and for its disk."""
+    """directory: for the files that the node shares, with its logs, and for its disk. NETCLAIM_E2E_JOB names another
+    directory for the shared files."""
 
     def __init__(self, directory, progress):
         super().__init__(VERSION, progress=progress, address=SERVICE, port=443, controllers=["*"],
                          feature_gates={"DRAConsumableCapacity": True},  # for receive queues; off before 1.36
                          flags=["--kubelet-preferred-address-types=InternalIP"])
-        self.job, self.disk = directory / "job", directory / "disk"
-        self.job.mkdir()
+        self.job, self.disk = pathlib.Path(os.environ.get("NETCLAIM_E2E_JOB", directory / "job")), directory / "disk"
+        self.job.mkdir(exist_ok=True)
         self.vm = self.registry = None
 
     @property
@@ -75,7 +80,7 @@ class RealCluster(Cluster):
 
     def start(self):
         enter_own_network()
-        self.registry = Registry((SERVICE, REGISTRY_PORT), make_image(self.job.parent))
+        self.registry = Registry((SERVICE, REGISTRY_PORT), make_image(self.disk.parent))
         super().start()
         try:
             self._write_node_files()
@@ -120,10 +125,11 @@ class RealCluster(Cluster):
 
     def power_on(self):
         """Returns when the node is ready."""
-        devices = ("-m 3G -netdev tap,id=node,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=node "
-                   f"-drive file={self.disk},if=virtio,format=raw,cache=unsafe")
+        devices = (f"-m {MEMORY_MIB} -netdev tap,id=node,ifname=tap0,script=no,downscript=no "
+                   f"-device virtio-net-pci,netdev=node -drive file={self.disk},if=virtio,format=raw,cache=unsafe")
         self.vm = Process("vm", ["setpriv", "--pdeathsig", "KILL", str(ROOT / "tests/vm/vmtest.sh"), str(HERE / "node.sh"),
                                  "-j", str(self.job), "-t", str(VM_SECONDS), "-q", devices], self.job / "vm.log")
+        wait_for(lambda: not (self.job / "first").exists() or not self.vm.running(), FIRST_SECONDS, "the end of the first script")
         wait_for(self._booted, BOOT_SECONDS, "a ready node")
 
     def power_off(self):

@@ -3,6 +3,7 @@
 import cilium_examples
 import device_pods
 import pytest
+from procs import wait_for
 from real_cluster import HERE
 
 pytestmark = pytest.mark.needs_root
@@ -28,6 +29,28 @@ def test_pods(cluster, documented):
 
     device_pods.delete(cluster, "dummy", "vf")
     assert cluster.links() == before
+
+
+def test_packets_stay_in_their_vlan(cluster, documented):
+    """Two pods are in VLAN 42. The third is in 43, and so is a link of the node's other adapter, on the same wire: it shows
+    that the third pod's function works."""
+    cluster.configure()
+    cluster.wait_applied()
+    addresses = {"vf-1": "10.9.0.1", "vf-2": "10.9.0.2", "other": "10.9.0.3"}
+    peer = "10.9.0.4"
+    device_pods.create(cluster, *addresses)
+    cluster.on_node(f"ip link add link ens2f0 name peer up type vlan id 43 && ip address add {peer}/24 dev peer")
+    for name, address in addresses.items():
+        cluster.in_pod(name, f"ip address add {address}/24 dev data0")
+
+    def reaches(name, address, count=1):
+        return "yes" in cluster.in_pod(name, f"ping -I data0 -c {count} -W 1 {address} >/dev/null && echo yes || true")
+    for name, address in ("vf-1", addresses["vf-2"]), ("vf-2", addresses["vf-1"]), ("other", peer):
+        wait_for(lambda name=name, address=address: reaches(name, address), 20, f"an answer of {address} to {name}")
+    for name, address in ("vf-1", addresses["other"]), ("other", addresses["vf-2"]), ("vf-1", peer):
+        assert not reaches(name, address, 2), f"{name} reaches {address}"
+    cluster.on_node("ip link delete peer")
+    device_pods.delete(cluster, *addresses)
 
 
 def check_apparmor(cluster):

@@ -10,13 +10,14 @@ FOREVER = 0xffffffff
 
 
 class Dhcpd:
-    """Serves on the link "port" of its namespace."""
+    """Serves on a link of a namespace; by default that is a new one, and connect() makes the link."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, netns=None, link="port"):
         self.leases = directory / "leases"
         self.log_path = directory / "dnsmasq.log"
         self.process = None
-        self.netns = Netns()
+        self.netns = netns or Netns()
+        self.link = link
 
     def connect(self, client):
         """Makes the link; its other end is "pod" in this namespace, down."""
@@ -30,9 +31,9 @@ class Dhcpd:
         return self
 
     def start(self, *more, addresses="10.8.0.10,10.8.0.99", lease="1h"):
-        argv = ["/usr/sbin/dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--port=0", "--interface=port", "--user=root",
-                f"--dhcp-range={addresses},255.255.255.0,{lease}", f"--dhcp-leasefile={self.leases}", "--pid-file=", "--no-ping",
-                "--log-dhcp", "--log-facility=-", *more]
+        argv = ["/usr/sbin/dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--port=0", f"--interface={self.link}",
+                "--user=root", f"--dhcp-range={addresses},255.255.255.0,{lease}", f"--dhcp-leasefile={self.leases}", "--pid-file=",
+                "--no-ping", "--log-dhcp", "--log-facility=-", *more]
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(self.netns.inside(*argv), stdout=log, stderr=log)
         wait_for(lambda: "sockets bound" in self.log() or "DHCP, IP range" in self.log(), 10, self.log)
@@ -58,4 +59,4 @@ class Dhcpd:
 
     def count(self, message):
         """How many of these messages it has received or sent."""
-        return self.log().count(f" {message}(port)")
+        return self.log().count(f" {message}({self.link})")

@@ -7,7 +7,7 @@ import pathlib
 import fake_runtime
 import netclaim as nc
 import nri_wire
-from netns import Netns
+from world import NamedPod
 
 POD_UID = "0d2f6c1e-8a43-4f7e-9a55-3f3c6f0a7b11"
 
@@ -31,7 +31,7 @@ def main():
     runtime = fake_runtime.Runtime("/run/nri/nri.sock").listen()
     plugin = runtime.accept()
     plugin.synchronize([])
-    with netclaim.kubelet() as kubelet, Netns() as netns:
+    with netclaim.kubelet() as kubelet, NamedPod() as netns:
         kubelet.register()
         netclaim.wait_peer("draplugind", "registered")
         claim = nc.Claim(netclaim, "c1", [nc.result("dummy0")], pod_uid=POD_UID, config=[
@@ -41,7 +41,7 @@ def main():
         sandbox = fake_runtime.pod("s1", netns=netns.path, uid=POD_UID, name="pod1")
         refusal = plugin.event(nri_wire.RUN, sandbox)
         links = json.loads(netns.ip("-j", "link"))
-        filtered = netns.sysctl("ipv4/conf/net1/arp_filter") if len(links) > 1 else None
+        filtered = netns.sysctl("ipv4/conf/net1/arp_filter") if len(links) > 2 else None
         plugin.event(nri_wire.STOP, sandbox)
         plugin.event(nri_wire.REMOVE, sandbox)
         unprepared = kubelet.unprepare([claim.ref])[claim.uid]

@@ -14,6 +14,7 @@ from dhcpd import Dhcpd
 from netclaim import opaque, result
 from nsfd import Netns
 from procs import wait_for
+from world import Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -145,7 +146,7 @@ def test_from_prepare_to_unprepare(node, server):
     address = node.prepare()
     assert server.given() == {node.id: address.removesuffix("/24")}
     assert [c["config"]["interface"].get("addresses") for c in node.manager.asked("device.setup")] == [None]
-    with Netns() as pod:
+    with Pod() as pod:
         node.attach(pod)
         before = server.count("DHCPACK")
         wait_for(lambda: server.count("DHCPACK") > before, 20, "a renewal")
@@ -182,7 +183,7 @@ def test_restarts_while_a_pod_runs(node, server):
     """The server is asked to confirm the address, without a new request for one."""
     server.start()
     address = node.prepare()
-    with Netns() as pod:
+    with Pod() as pod:
         node.attach(pod)
         node.dhcp.kill()
         node.start_ipam_dhcp()
@@ -196,7 +197,7 @@ def test_restarts_while_a_pod_runs(node, server):
 def test_renewal_after_an_attach_without_an_answer(node, server):
     server.start("--dhcp-option=58,3", "--dhcp-option=59,5", lease="2m")
     node.prepare()
-    with Netns() as pod:
+    with Pod() as pod:
         node.netnsd_dhcp.suspend()
         node.attach(pod)
         node.statd.wait_log("the DHCP lease of .* is not renewed")
@@ -210,7 +211,7 @@ def test_lease_is_lost(node, server):
     """The pod keeps its address, and the claim says what is wrong."""
     server.start("--dhcp-option=58,3", "--dhcp-option=59,4", "--dhcp-authoritative", lease="2m")
     node.prepare()
-    with Netns() as pod:
+    with Pod() as pod:
         node.attach(pod)
         server.stop()
         server.leases.unlink()
@@ -263,7 +264,7 @@ def test_pool_that_changes_while_pods_run(node, server):
     use(ranges=ranges)
     assert node.prepare() == "10.8.0.200/24"
     use(dhcp={})
-    with Netns() as pod:
+    with Pod() as pod:
         node.attach(pod)
         node.restart("ipam-dhcp")
         node.detach()

@@ -16,8 +16,8 @@ import mprpc
 import procs as procs_module
 from fake_runtime import Runtime, pod
 from netclaim import opaque, result
-from netns import Netns
 from nri_wire import REMOVE, RUN, STOP
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -125,7 +125,7 @@ def at(procs, rundir):
 
 @pytest.fixture
 def netns():
-    with Netns() as ns:
+    with NamedPod() as ns:
         yield ns
 
 
@@ -422,8 +422,7 @@ def test_two_managers_all_or_nothing(at, netns):
 
 def test_missing_link_is_made_again(at, netns):
     c = at.prepare("c1", [result("dummy0")])
-    assert c.status
-    status = c.status_path.read_bytes()
+    ready = conditions(c)["Ready"]
     at.dummy.failures["device.attach", "dummy0"] = mprpc.Error("not_found", "no such link")
     at.dummy.prepared = {"state": {"Name": "dummy0", "Again": True}}
     recover = at.dummy.peer.methods["device.recover"]
@@ -436,7 +435,8 @@ def test_missing_link_is_made_again(at, netns):
     asked, = at.dummy.asked("device.recover")
     assert asked["claimUID"] == c.uid
     assert at.netclaim.rows()[0]["PreparedDevice"] == {"Name": "dummy0", "Again": True}
-    assert c.status_path.read_bytes() == status, "the claim's status is left alone"
+    assert conditions(c)["NetworkReady"][:2] == ("True", "Attached") and conditions(c)["Ready"] == ready
+    assert c.status[0]["data"]["Dev"] == {"Name": "dummy0", "Again": True}
     at.statd.wait_log("allocated device link not found; re-creating on demand")
 
 
@@ -496,7 +496,7 @@ def test_a_function_without_a_link_that_cannot_be_set_up(at, netns):
 def test_new_sandbox_of_the_same_pod(at, netns):
     at.prepare("c1", [result("dummy0")])
     at.attach(netns, "sandbox-1")
-    with Netns() as second:
+    with NamedPod() as second:
         assert at.attach(second, "sandbox-2") == 1
         assert at.attached() == [("dummy0", "sandbox-2", "dummy0")]
         assert [d["sandboxID"] for d in at.dummy.asked("device.detach")] == ["sandbox-1"]
@@ -609,7 +609,7 @@ def test_detaches_without_a_caller_do_not_pile_up(at, netns):
 
 def test_repeated_detach_leaves_a_device_that_was_attached_again(at, netns):
     """The detach of the second pod shows when both were repeated."""
-    with Netns() as second:
+    with NamedPod() as second:
         for n, namespace in enumerate((netns, second)):
             at.prepare(f"c{n}", [result(f"dummy{n}")], pod_uid=f"pod-{n}")
             at.attach(namespace, f"sandbox-{n}", f"pod-{n}")
@@ -800,7 +800,7 @@ def test_device_that_was_there_before_is_looked_for_and_its_name_is_not(at, netn
     assert [call.get("mayBeThere", False) for call in at.dummy.asked("device.attach")] == [True, True]
     assert at.dummy.asked("device.check") == []
     at.restart_statd()
-    with Netns() as other:
+    with NamedPod() as other:
         assert at.attach(other, "sandbox-2") == 2
     assert [call.get("mayBeThere", False) for call in at.dummy.asked("device.attach")] == [False, False]
     assert [sorted(call["names"]) for call in at.dummy.asked("device.check")] == [["net1", "net2"]]

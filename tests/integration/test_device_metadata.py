@@ -9,9 +9,9 @@ import pytest
 import netclaim as nc
 import mprpc
 from netclaim import dedicated, opaque, result
-from netns import Netns
 from procs import wait_for
 from test_claims import Setting
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -26,7 +26,7 @@ class Pods(Setting):
         self.netclaim.wait_peer("netnsd", "connected")
 
     def attach(self, sandbox="sandbox-1", pod="pod-1"):
-        with Netns() as netns:
+        with NamedPod() as netns:
             fd = netns.open()
             try:
                 self.netclaim.hook.call("pod.attach", {"podUID": pod, "sandboxID": sandbox}, [fd])

@@ -8,8 +8,8 @@ import pytest
 
 import mprpc
 from dhcpd import SERVER, Dhcpd
-from nsfd import Netns
 from procs import wait_for
+from world import Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -59,7 +59,7 @@ def statd(procs, rundir):
 
 @pytest.fixture
 def pod():
-    with Netns() as netns:
+    with Pod() as netns:
         yield netns
 
 

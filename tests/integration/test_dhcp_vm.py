@@ -4,13 +4,15 @@ import concurrent.futures
 
 import pytest
 
+import mprpc
 import netclaim as nc
 import sriovlib
 from dhcpd import SERVER, Dhcpd
+from known_defects import raise_route_conflict, route_conflict
 from netclaim import opaque, result
-from nsfd import Netns
 from procs import wait_for
 from sriovlib import device_name, ip, link_of
+from world import Pod
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.needs_igb]
 
@@ -74,14 +76,20 @@ def node(procs, rundir, adapters):
     return Node(procs, rundir, adapters[0])
 
 
-def test_address_for_a_function(node, server):
+@pytest.mark.parametrize("router", ["", pytest.param(f",{SERVER}", marks=route_conflict)], ids=["no router", "router"])
+def test_address_for_a_function(node, server, router):
     before, name = sriovlib.snapshot(), link_of(node.addr)
-    server.start("--dhcp-option=58,5", "--dhcp-option=59,9", lease="2m")
+    server.start("--dhcp-option=58,5", "--dhcp-option=59,9", f"--dhcp-option=option:router{router}", lease="2m")
     node.prepare()
     address, = server.given().values()
     assert link_of(node.addr) == name
-    with Netns() as pod:
-        node.hook.call("pod.attach", {"podUID": "pod-1", "sandboxID": "sandbox-1"}, [pod.fd])
+    with Pod() as pod:
+        try:
+            node.hook.call("pod.attach", {"podUID": "pod-1", "sandboxID": "sandbox-1"}, [pod.fd])
+        except mprpc.Error as e:
+            node.hook.call("claim.unprepare", node.claim.ref, timeout=60)  # the next test has the same function
+            raise_route_conflict(e.message)
+            raise
         assert f"inet {address}/24" in pod.ip("address show lan0")
         wait_for(lambda: sriovlib.reaches(pod.inside(), SERVER), 20, "an answer of the server")
         acknowledged = server.count("DHCPACK")

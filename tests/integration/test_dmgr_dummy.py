@@ -13,6 +13,7 @@ import pod_links
 from netclaim import STAND_IN
 from nsfd import Netns
 from procs import wait_for
+from world import POD_LINKS, Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -71,8 +72,7 @@ def host():
 
 @pytest.fixture
 def pod():
-    with Netns() as netns:
-        netns.ip("link add eth0 type veth peer name peer")
+    with Pod() as netns:
         yield netns
 
 
@@ -289,9 +289,9 @@ def test_a_claims_life(statd, manager, host, pod, kind):
 @pytest.mark.usefixtures("kind")
 def test_it_dies_with_the_pod_and_is_recovered(statd, manager, host):
     statd.call("device.setup", alloc())
-    with Netns() as pod:
+    with Pod() as pod:
         statd.attach(pod)
-    with Netns() as pod:
+    with Pod() as pod:
         with socket.socket(fileno=pod.open_socket()) as sock:
             statd.refused("not_found", "device.attach", attachment(), [pod.fd, sock.fileno()])
         assert without_number(statd.call("device.recover", alloc())["device"]) == device()
@@ -333,7 +333,7 @@ def test_link_whose_mark_the_pod_has_overwritten_is_detached(statd, manager, hos
         if rename:
             pod.ip("link set net1 down name its")
         assert statd.call("device.detach", params, [pod.fd, sock.fileno()]) == {}
-        assert set(pod.links()) == {"lo", "eth0", "peer", "pods"}
+        assert set(pod.links()) == {*POD_LINKS, "pods"}
         assert statd.call("device.detach", params, [pod.fd, sock.fileno()]) == {}
     manager.wait_log("device is not in the sandbox any more")
 
@@ -373,14 +373,14 @@ def test_link_that_took_another_number_in_the_pod_is_known_by_its_name(statd, ma
         statd.call("device.attach", params, [pod.fd, sock.fileno()])
         pod.run("ip", "link", "set", "net1", "alias", "mine")
         assert statd.call("device.detach", params, [pod.fd, sock.fileno()]) == {}
-    assert set(pod.links()) == {"lo", "eth0", "peer"}
+    assert set(pod.links()) == POD_LINKS
 
 
 @pytest.mark.usefixtures("kind")
 def test_reclaim_of_a_link_that_ended_with_its_namespace(statd, manager, host):
     statd.call("device.setup", alloc())
     assert statd.call("device.reclaim", alloc()) == {} and "dummy0" in host.links()
-    with Netns() as pod:
+    with Pod() as pod:
         statd.attach(pod)
     assert statd.call("device.reclaim", alloc()) == {"notFound": True}
     assert statd.call("device.free", alloc()) == {}
@@ -391,7 +391,7 @@ def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, manager, host,
     statd.call("device.setup", alloc())
     with socket.socket(fileno=pod.open_socket()) as sock:
         statd.refused("conflict", "device.attach", attachment(if_name="eth0"), [pod.fd, sock.fileno()])
-    assert "dummy0" in host.links() and set(pod.links()) == {"lo", "eth0", "peer"}
+    assert "dummy0" in host.links() and set(pod.links()) == POD_LINKS
     statd.attach(pod)
 
 

@@ -17,6 +17,7 @@ from netns import Netns
 from pod_links import network_data
 from procs import BUILD, wait_for
 from sysfs_tree import SysfsTree
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -267,9 +268,7 @@ def test_pod_whose_interface_leases_no_queue(node):
     node.start_netnsd(via=node.via)
     node.wait_peer("netnsd", "connected")
     sandbox = {"podUID": "pod-1", "sandboxID": "s1"}
-    with Netns() as pod:
-        pod.ip("link", "add", "eth0", "type", "veth", "peer", "name", "other")
-        pod.ip("addr", "add", "10.1.2.3/24", "dev", "eth0")
+    with NamedPod() as pod:
         a, b = (node.claim(name, SHARES[n], config=[opaque({"interfaceSysctlIPv4": {"arp_filter": "1"}})])
                 for n, name in enumerate("ab"))
         fd = pod.open()
@@ -286,7 +285,7 @@ def test_pod_whose_interface_leases_no_queue(node):
         assert pod.sysctl("ipv4/conf/eth0/arp_filter") == "1"
         shown = network_data(pod.ip("-j", "addr"), "eth0")
         for claim, queue in (a, 7), (b, 6):
-            assert claim.status[0]["networkData"] == shown and shown["ips"] == ["10.1.2.3/24"]
+            assert claim.status[0]["networkData"] == shown and shown["ips"] == [f"{pod.addresses[0]}/32", f"{pod.addresses[1]}/128"]
             message = claim.status[0]["conditions"][0]["message"]
             assert message.startswith(f"leasing RX queue nic0/{queue} to eth0: "), message
         files = list(node.plugin_dir.glob("dra-device-metadata/*/*/*.json"))

@@ -22,6 +22,7 @@ import pod_links
 from nsfd import Netns
 from procs import STRETCH, children_of, patient, wait_for
 from sysfs_tree import SysfsTree
+from world import POD_LINKS, Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -122,8 +123,7 @@ def host():
 
 @pytest.fixture
 def pod():
-    with Netns() as netns:
-        netns.ip("link add eth0 type veth peer name peer")
+    with Pod() as netns:
         yield netns
 
 
@@ -831,7 +831,7 @@ def test_a_claims_life(statd, host, pod, vf0):
     spoil(pod, mark())
     pod.ip("link set spoilt up")
     assert statd.detach(pod, prepared) == {}
-    assert set(pod.links()) == {"lo", "eth0", "peer"}
+    assert set(pod.links()) == POD_LINKS
     assert host.state() == {**before, "ifalias": mark()}
     assert statd.detach(pod, prepared) == {}
     assert statd.call("device.free", prepared) == {}
@@ -960,7 +960,7 @@ def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, host, pod, vf0
     prepared = statd.setup(vf0)
     after_setup = host.state()
     statd.attach(pod, prepared, if_name="eth0", refused="conflict")
-    assert set(pod.links()) == {"lo", "eth0", "peer"}
+    assert set(pod.links()) == POD_LINKS
     assert {**host.state(), "ifalias": None} == {**after_setup, "ifalias": None}
     assert statd.attach(pod, prepared)["ifName"] == "net1"
 

@@ -6,7 +6,7 @@ n-th call of a kind fail. Kubelet, runtime and supervisor do what they always do
 ended. The step must succeed then, the pod never runs without its devices, and at the end nothing is left: no row,
 record, file or descriptor, and no device that two have had.
 
-`make check` takes every SAMPLE-th fault; NETCLAIM_FAULTS=all in the environment takes all, in some minutes."""
+The suite takes every SAMPLE-th fault; NETCLAIM_FAULTS=all in the environment takes all, in some minutes."""
 import collections
 import contextlib
 import errno
@@ -29,11 +29,11 @@ import test_draplugind
 from fake_runtime import Runtime, pod
 from netclaim import opaque, result
 from kubelet import CLAIMS_REQUEST, PREPARE_RESPONSE, UNPREPARE_RESPONSE, Client, checked, dra_path
-from netns import Netns
 from nri_wire import CREATE, REMOVE, RUN, STOP, Violation
 from procs import wait_for
 from test_draplugind import UID, UID2
 from test_killed_anywhere import DEVICES, LOST, Kernel, Manager
+from world import NamedPod
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root, pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")]
 
@@ -315,7 +315,7 @@ def node(procs, rundir):
 
 @pytest.fixture
 def netns():
-    with Netns() as ns:
+    with NamedPod() as ns:
         ns.ip("link", "add", "net1", "type", "veth", "peer", "name", "other")  # that has the sysctl
         yield ns
 

@@ -17,7 +17,7 @@ PROGRAMS = sorted(path.parent.name for path in ROOT.glob("*/main.c"))
 MAX_MIB = 10
 KIND = "application/vnd.oci.image"
 
-pytestmark = [pytest.mark.slow,
+pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("image"),  # one process makes the image that they share
               pytest.mark.skipif("asan" in BUILD.name, reason="the image is made of the release build")]
 
 

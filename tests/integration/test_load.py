@@ -24,6 +24,7 @@ import procs as procs_module
 from fake_runtime import Runtime, pod
 from netclaim import result
 from netns import Netns
+from world import NamedPod
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
 
@@ -107,7 +108,7 @@ def busy(state_dir, procs, rundir):
 def namespaces():
     """One for each sandbox."""
     with contextlib.ExitStack() as stack:
-        yield [stack.enter_context(Netns()) for _ in range(CLAIMS)]
+        yield [stack.enter_context(NamedPod()) for _ in range(CLAIMS)]
 
 
 def in_parallel(count, work):
@@ -348,7 +349,7 @@ def test_real_links(procs, rundir, pytestconfig):
     count = 48
     kind = "ifb" if pytestconfig.why_no_dummy else "dummy"
     with Netns() as host, contextlib.ExitStack() as stack:
-        pods = [stack.enter_context(Netns()) for _ in range(count)]
+        pods = [stack.enter_context(NamedPod()) for _ in range(count)]
         netclaim = nc.Netclaim(procs, rundir, nc.config({"dummy": {"enabled": True, "count": count}},
                                                 [{"name": "all", "filter": {}}]))
         via = ["nsenter", f"--net={host.path}", "--"]
@@ -371,7 +372,7 @@ def test_real_links(procs, rundir, pytestconfig):
         assert not left, f"{len(left)} are refused for ever"
         assert host.ip("-d", "-j", "link") == before
         for number, pod in enumerate(pods):
-            assert {link["ifname"] for link in json.loads(pod.ip("-j", "link"))} == {"lo", f"dummy{number}"}
+            assert {link["ifname"] for link in json.loads(pod.ip("-j", "link"))} == {"lo", "eth0", f"dummy{number}"}
         peaks = {process.name: round(peak_mib(process), 1) for process in daemons}
         print(f"peaks of memory, MiB: {peaks}")
         assert max(peaks.values()) <= MEMORY_MIB
@@ -381,7 +382,7 @@ def test_real_links(procs, rundir, pytestconfig):
         in_parallel(count, lambda n: front.call("claim.unprepare", claims[n].ref, timeout=40))
         front.close()
         assert host.ip("-d", "-j", "link") == before
-        assert all([link["ifname"] for link in json.loads(pod.ip("-j", "link"))] == ["lo"] for pod in pods)
+        assert all([link["ifname"] for link in json.loads(pod.ip("-j", "link"))] == ["lo", "eth0"] for pod in pods)
         assert netclaim.rows() == [] and netclaim.files_left() == []
 
 

@@ -19,8 +19,8 @@ import netclaim as nc
 import mprpc
 from netclaim import result
 from kubetool import write_kubeconfig
-from netns import Netns
 from procs import ROOT, paths_held_by, wait_for
+from world import NamedPod
 
 POD = "pod-1"
 PID = os.getpid()
@@ -99,7 +99,7 @@ def test_claims_and_pods(netclaim, manager, front):
     claim = nc.Claim(netclaim, "c1", [result("dummy0")])
     front.call("claim.prepare", claim.ref)
     fails("not_found", front.call, "claim.prepare", {**claim.ref, "name": "c2"})
-    with Netns() as netns, open(netns.path, "rb") as namespace:
+    with NamedPod() as netns, open(netns.path, "rb") as namespace:
         manager.failures["device.attach", "dummy0"] = mprpc.Error("busy", "not now")
         fails("busy", front.call, "pod.attach", pod, [namespace.fileno()])
         del manager.failures["device.attach", "dummy0"]

@@ -9,10 +9,10 @@ import netclaim as nc
 import mprpc
 import sriovlib
 from netclaim import opaque, result
-from netns import Netns
 from procs import wait_for
 from sriovlib import device_name, ip, link_of
 from test_sriov_vm import Node, assert_as_before, configuration, functions, wait_links  # noqa: F401 (a fixture)
+from world import NamedPod
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.needs_igb]
 
@@ -54,7 +54,7 @@ def test_function_that_was_left_by_its_cni_plugin(node, functions):  # noqa: F81
     node.hook.call("claim.prepare", claim.ref)
     assert sriovlib.vlan_of(pf, INDEX) == 7 and link_of(addr)
 
-    with Netns() as netns:
+    with NamedPod() as netns:
         add(pf, addr, netns)
         held = netns.open()
     try:

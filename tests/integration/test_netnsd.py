@@ -11,8 +11,8 @@ import threading
 import pytest
 
 import mprpc
-from nsfd import Netns
 from procs import STRETCH, children_of, wait_for
+from world import Pod
 
 pytestmark = pytest.mark.needs_root
 
@@ -76,7 +76,7 @@ def netnsd(statd, procs, rundir):
 @pytest.fixture
 def pod():
     """A pod's namespace with a link net1, and one whose name has a dot."""
-    with Netns() as netns:
+    with Pod() as netns:
         netns.ip("link add net1 type veth peer name peer")
         netns.ip("link add net1.100 type bridge")
         yield netns
@@ -241,7 +241,7 @@ def test_other_descriptors_are_refused(statd, netnsd, path, why):
 
 
 def test_namespace_of_a_user_namespace_is_served(statd, netnsd):
-    with Netns(of_user=True) as pod:
+    with Pod(of_user=True) as pod:
         pod.ip("link add net1 type bridge")
         statd.sysctl(pod.fd, "net1", ("ipv4", "arp_filter", "1"))
         assert pod.sysctl("ipv4/conf/net1/arp_filter") == "1"

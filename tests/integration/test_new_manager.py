@@ -12,6 +12,7 @@ import procs as procs_module
 from netclaim import result
 from netns import Netns
 from test_attach import LookingManager
+from world import POD_LINKS, NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -68,7 +69,7 @@ class Node(nc.Netclaim):
 def links(netns):
     """Name -> (kind, alias)."""
     return {link["ifname"]: (link.get("linkinfo", {}).get("info_kind"), link.get("ifalias"))
-            for link in json.loads(netns.ip("-d", "-j", "link")) if link["ifname"] != "lo"}
+            for link in json.loads(netns.ip("-d", "-j", "link")) if link["ifname"] not in POD_LINKS}
 
 
 @pytest.fixture
@@ -79,7 +80,7 @@ def host():
 
 @pytest.fixture
 def pod():
-    with Netns() as netns:
+    with NamedPod() as netns:
         yield netns
 
 

@@ -18,8 +18,8 @@ import netclaim as nc
 import mprpc
 import procs as procs_module
 from netclaim import opaque, result
-from netns import Netns
 from test_attach import POD, Setting, netns  # noqa: F401 (a fixture)
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -482,7 +482,7 @@ def test_attach_that_the_end_of_its_sandbox_overtakes(at, netns):
     at.dummy.failures["device.detach", "dummy0"] = lambda: released.wait(60)
     at.front.call("pod.sync", {"pods": []})
     request = {"podUID": OTHER_POD, "sandboxID": "sandbox-2", "claims": ["default_c1"]}
-    with Netns() as second, open(second.path, "rb") as namespace, pytest.raises(TimeoutError):
+    with NamedPod() as second, open(second.path, "rb") as namespace, pytest.raises(TimeoutError):
         at.front.call("pod.attach", request, [namespace.fileno()], timeout=0, about=[{"deadlineMs": 1}])
     at.detach("sandbox-2", OTHER_POD)
     released.set()
@@ -494,7 +494,7 @@ def test_second_pod_of_a_shared_claim(at, netns):
     """The kubelet prepares it once. The second pod's container was given the claim all the same: it is
     refused while the first pod has the device, and gets it when that pod has ended."""
     c = at.prepare("c1", [result("dummy0")])
-    with Netns() as second:
+    with NamedPod() as second:
         with pytest.raises(mprpc.Error, match=f"conflict.*claim default/c1 is prepared for pod {POD}.*resourceClaimTemplateName"):
             at.attach_with(second, ["default_c1"])
         at.attach(netns)
@@ -741,7 +741,7 @@ def test_sandbox_of_which_nothing_is_known_is_not_over(restarted, netns):
     at, listed = restarted, {"pods": [{"podUID": POD, "sandboxID": "sandbox-1"}]}
     for _ in ("before the runtime has said what it has", "it has this one"):
         assert "sandbox sandbox-1 may still be running" in at.refused(at.claim, "unprepare")
-        with Netns() as newer:
+        with NamedPod() as newer:
             with pytest.raises(mprpc.Error, match="sandbox sandbox-1 may still be running"):
                 at.attach(newer, "sandbox-2")
         assert at.attached() == [("dummy0", "sandbox-1", "dummy0")] and at.frees() == []
@@ -826,7 +826,7 @@ def test_sandbox_id_with_another_namespace(at, netns):
     with pytest.raises(mprpc.Error):
         at.attach(netns)
     assert at.attached() == [("dummy0", "sandbox-1", "dummy0")]
-    with Netns() as other, pytest.raises(mprpc.Error, match="known with another network namespace"):
+    with NamedPod() as other, pytest.raises(mprpc.Error, match="known with another network namespace"):
         at.attach(other)
 
 

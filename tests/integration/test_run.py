@@ -13,6 +13,7 @@ import mprpc
 import procs as procs_module
 from netns import Netns
 from procs import wait_for
+from world import NamedPod
 
 pytestmark = pytest.mark.needs_root
 
@@ -191,7 +192,7 @@ def test_both_end_before_statd_is_back(host):
 
 def test_a_namespace_is_held(host):
     """For a service or a container that is started in it."""
-    with Netns() as netns:
+    with NamedPod() as netns:
         process = subprocess.Popen(host.argv("--claim", host.claim(), "--netns", netns.path), stderr=subprocess.PIPE, text=True)
         host.started.append(process)
         assert process.stderr.readline() == "netclaim-run: net1 is dummy0 of pool try-out\n"

@@ -93,13 +93,39 @@ def test_what_failed_beside_others_runs_once_more(rundir, monkeypatch):
         return runner.pytest_results(name, junit, runner.run(
             runner.pytest_command(junit, "-c", tests / "pytest.ini", "-p", "no:cacheprovider", *(nodes or [tests])),
             rundir / "log", 60, shown=False))
-    monkeypatch.setattr(runner, "SUITES", {"x": [("x", suite, runner.BUILD)]})
-    results = runner.run_lane(runner.SUITES["x"])
+    monkeypatch.setattr(runner, "BY_NAME", {"x": ("x", suite, runner.BUILD)})
+    results = runner.run_lane([runner.BY_NAME["x"]])
     assert counts(results) == (1, 2, 0)
     runner.run_again(results)
     assert calls == [[], [f"{tests}/test_x.py::test_slow", f"{tests}/test_x.py::test_broken"]]
-    assert counts(results) == (2, 1, 0)
-    assert [result.name for result in results if result.passed_alone()] == ["test_x.test_slow"]
+    assert counts(results) == (1, 2, 0), "a test that passes only alone has failed"
+    assert [result.alone for result in results] == [runner.PASSED, runner.FAILED, ""]
+
+
+def test_expected_failure_is_listed_with_its_reason(rundir, capfd):
+    junit = rundir / "junit.xml"
+    junit.write_text('<testsuite><testcase classname="f" name="a@group"><skipped type="pytest.xfail" message="why"/></testcase></testsuite>')
+    result, = runner.pytest_results("integration", junit, 0)
+    runner.list_skipped([result])
+    assert result.name == "f.a" and "EXPECTED FAILURE: why" in capfd.readouterr().out
+
+
+FEATURE = runner.tiers.Feature("x", moved=["f.test_*", "g.test_a[old-*]"], stays=["f.test_one", "g.test_a[new-1]"])
+
+
+@pytest.mark.parametrize("test, tier", (
+    ("f.test_one", "check"), ("f.test_one[any]", "check"), ("f.test_one_more", "rest"), ("g.test_a[old-1]", "rest"),
+    ("g.test_a[other]", "check"), ("h.test_that_is_new", "check")))
+def test_tier_of_a_test(test, tier):
+    assert runner.tiers.tier_of(test, [FEATURE]) == tier
+
+
+@pytest.mark.parametrize("outcome, expected", ((runner.PASSED, (1, 0, 0)), (runner.SKIPPED, (0, 1, 0)), (None, (0, 1, 0))))
+def test_feature_must_have_a_test_in_the_first_tier(monkeypatch, outcome, expected):
+    monkeypatch.setattr(runner.tiers, "features", lambda: [FEATURE])
+    results = [runner.Result("integration", "f.test_one", runner.PASSED)]
+    results += [runner.Result("integration", "g.test_a[new-1]", outcome)] if outcome else []
+    assert counts(runner.features_without_a_test("check", results)) == expected
 
 
 def test_output_of_suites_that_run_together_is_shown_in_one_piece(monkeypatch, capfd):
@@ -148,7 +174,7 @@ def test_that_waits_for_ever_fails_alone(rundir):
     tests = procs.ROOT / "tests"
     done = subprocess.run(
         ["/usr/bin/python3", "-m", "pytest", "-c", "/dev/null", "-p", "no:cacheprovider", "-p", "conftest", rundir],
-        env={"PYTHONPATH": f"{tests}:{tests}/integration", "NETCLAIM_TEST_SECONDS": "1", "PATH": "/usr/bin:/usr/sbin",
+        env={"PYTHONPATH": f"{tests}:{tests}/integration:{tests}/lib", "NETCLAIM_TEST_SECONDS": "1", "PATH": "/usr/bin:/usr/sbin",
              "PYTHONDONTWRITEBYTECODE": "1"},
         capture_output=True, text=True, check=False, timeout=60)
     assert "1 failed, 1 passed" in done.stdout, done.stdout + done.stderr

@@ -25,9 +25,9 @@ import nsfd
 import pod_links
 import sriovlib
 from netclaim import opaque, result
-from netns import Netns
 from procs import wait_for
 from sriovlib import device_name, ip, link_of, vlan_of
+from world import POD_LINKS, NamedPod, Pod
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.needs_igb]
 
@@ -342,7 +342,7 @@ def test_whole_port(procs, rundir, functions):
     port, pod = claim(pf, "port0"), {"podUID": "pod-port0", "sandboxID": "box"}
     try:
         node.hook.call("claim.prepare", port.ref)
-        with nsfd.Netns() as netns:
+        with Pod() as netns:
             wait_for(lambda: attach(netns), 60, "the port in the pod")
             assert "UP" in netns.links()["port0"]["flags"] and link_of(pf) is None
             netns.ip("link set port0 vf 2 vlan 77")
@@ -628,11 +628,11 @@ def test_options_of_the_link(manager, dressed_alone, options):
     pod_links.dress_routing(ip_text, name, 1)
     before = sriovlib.snapshot(), pod_links.routing(ip_text, name)
     prepared = manager.setup(dressed_alone, **config)
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         manager.in_pod("device.attach", pod, prepared)
         pod_links.check(pod.ip, expected)
         manager.in_pod("device.detach", pod, prepared)
-        assert set(pod.links()) == {"lo"}
+        assert set(pod.links()) == POD_LINKS
     manager.call("device.free", prepared)
     assert_as_before(before[0])
     assert pod_links.routing(ip_text, name) == before[1]
@@ -673,7 +673,7 @@ def test_reclaim_of_what_the_kernel_returned(manager, dressed_alone, name, alias
     before = sriovlib.snapshot()
     own = link_of(addr)
     prepared = manager.setup(addr, vlan=1001)
-    pod = nsfd.Netns()
+    pod = Pod()
     manager.in_pod("device.attach", pod, prepared)
     assert manager.refused("busy", "device.reclaim", prepared).startswith(f"the link of virtual function {addr} is not on")
     pod.run("ip", "link", "set", "net1", "down")
@@ -705,7 +705,7 @@ def test_detach_marks_anew_whatever_the_pod_has_written(manager, dressed_alone, 
     before = sriovlib.snapshot()
     own = link_of(addr)
     prepared = manager.setup(addr, vlan=1001)
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         manager.in_pod("device.attach", pod, prepared)
         pod.run("ip", "link", "set", "net1", "alias", alias)
         assert manager.in_pod("device.detach", pod, prepared) == {}
@@ -730,7 +730,7 @@ def test_options_of_port_and_driver(manager, functions, config, port, driver):
              "the wire: without it igb takes no rate")
     before, driver_before = sriovlib.snapshot(), ethtool.read_all(link_of(addr))
     prepared = manager.setup(addr, **config)
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         for _ in range(2):
             manager.in_pod("device.attach", pod, prepared)
             shown = json.loads(ip("-d", "-j", "link", "show", link_of(pf)))[0]["vfinfo_list"][2]
@@ -779,7 +779,7 @@ def test_what_a_pod_leaves_on_its_function_does_not_reach_the_next(manager, dres
     own = link_of(addr)
     before, tc_before, driver_before = sriovlib.snapshot(), tc_state(own), ethtool.read_all(own)
     prepared = manager.setup(addr)
-    pod = nsfd.Netns()
+    pod = Pod()
     manager.in_pod("device.attach", pod, prepared)
     bpf_in(pod, "xdp", "net1", "generic")
     if bpf.has_tcx():
@@ -809,7 +809,7 @@ def test_program_that_a_process_holds_does_not_protect_the_others(manager, dress
     if not bpf.has_tcx():
         pytest.skip("before Linux 6.6 no process can hold a program of tc")
     own, prepared = link_of(dressed_alone), manager.setup(dressed_alone)
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         manager.in_pod("device.attach", pod, prepared)
         bpf_in(pod, "tcx", "net1", "egress")
         with subprocess.Popen(pod.inside("/usr/bin/python3", bpf.__file__, "tcx-held", "net1", "ingress"),
@@ -833,7 +833,7 @@ def test_function_that_is_reset_has_nothing_of_its_pods(procs, rundir, functions
     own, before = link_of(addr), without_numbers(sriovlib.snapshot())
     threaded = pathlib.Path("/sys/class/net") / own / "threaded"
     prepared = manager.setup(addr, vlan=1001)
-    with nsfd.Netns() as pod, nsfd.Netns() as other:
+    with Pod() as pod, nsfd.Netns() as other:
         manager.in_pod("device.attach", pod, prepared)
         pod.run("unshare", "--mount", "sh", "-c", "mount -t sysfs sysfs /sys && echo 1 >/sys/class/net/net1/threaded")
         if state == "hidden":
@@ -864,7 +864,7 @@ def test_pod_does_not_choose_the_vlan_of_the_next(manager, functions, next_one):
     pf, addr = sriovlib.pfs()[0], functions()[sriovlib.pfs()[0], 2]
     before = sriovlib.snapshot()
     prepared = manager.setup(addr, vlan=1001)
-    pod = nsfd.Netns()
+    pod = Pod()
     manager.in_pod("device.attach", pod, prepared)
     mark = f"netclaim:{prepared['claimUID']}:{device_name(addr)}"
     pod.run("ip", "link", "set", "net1", "down")
@@ -896,7 +896,7 @@ def test_values_that_the_adapter_does_not_take_back(manager, functions):
     ip("link", "set", own, "mtu", 9000)
     try:
         prepared = manager.setup(addr)
-        with nsfd.Netns() as pod:
+        with Pod() as pod:
             manager.in_pod("device.attach", pod, prepared)
             pod.ip("link set net1 mtu 1400")
             ip("link", "set", uplink, "vf", 3, "mac", "02:00:00:00:00:33")  # the function's own is refused from now on
@@ -976,7 +976,7 @@ def test_link_whose_namespace_ends_is_reported(led, functions):
     before = sriovlib.snapshot()
     prepared = led.run().setup(addr, vlan=1001)
     device = led.devices[device_name(addr)]
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         led.move("device.attach", pod, prepared)
         led.move("device.detach", pod, prepared)
         led.move("device.attach", pod, prepared)
@@ -1121,7 +1121,7 @@ def test_names_that_no_message_can_hold(led, functions):
     before = sriovlib.snapshot()
     prepared = led.run().setup(addr)
     devices = dict(led.devices)
-    with nsfd.Netns() as pod:
+    with Pod() as pod:
         led.move("device.attach", pod, prepared)
         pod.ip("link set net1 down")
         subprocess.run(pod.inside("ip", "link", "set", "net1", "name") + [b"eth\xe9"], check=True)
@@ -1364,7 +1364,7 @@ class Cycle:
         config = {"podIfName": if_name} | ({} if vlan is None else {"vlan": vlan}) | (options or {})
         claim = nc.Claim(self.node, f"c{number}", [result(device_name(addr))], config=[opaque(config)],
                         pod_uid=f"pod-{number}")
-        self.held.append(Held(addr, claim, Netns(), f"s{number}"))
+        self.held.append(Held(addr, claim, NamedPod(), f"s{number}"))
         return self.held[-1]
 
     def ask(self, method, params, fds=(), killing=None, delay=0.0, when_done=lambda: None):

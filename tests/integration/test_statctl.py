@@ -23,8 +23,8 @@ import yaml
 
 import netclaim as nc
 import mprpc
-from netns import Netns
 from procs import ROOT, patient, wait_for
+from world import NamedPod
 
 SHARE = "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa"
 POD = "pod-1"
@@ -695,7 +695,7 @@ def test_attached_in_every_view(setting):
     setting.complete().prepare_both()
     setting.netclaim.start_netnsd()
     setting.netclaim.wait_peer("netnsd", "connected")
-    with Lines(setting.statctl, "watch", "allocations") as lines, Netns() as netns:
+    with Lines(setting.statctl, "watch", "allocations") as lines, NamedPod() as netns:
         lines.next(2)
         fd = netns.open()
         setting.front.call("pod.attach", {"podUID": POD, "sandboxID": "box-1"}, [fd])

@@ -290,7 +290,7 @@ static json_t *random_selector(void)
 	return json_pack("{so so}", "matchLabels", labels, "matchExpressions", expressions);
 }
 
-START_TEST(test_random_clusters)
+static void check_random_cluster(uint32_t seed)
 {
 	static const char *const times[] = {
 		"2026-01-01T00:00:00Z", "2026-01-01T00:00:01Z", "2026-01-02T00:00:00Z"};
@@ -298,7 +298,7 @@ START_TEST(test_random_clusters)
 	bool conflicting[MAX_CONFIGS];
 	size_t owner[MAX_NODES];
 
-	state = (uint32_t)_i;
+	state = seed;
 	c->n_nodes = below(MAX_NODES + 1);
 	c->n_configs = below(MAX_CONFIGS + 1);
 	for (size_t i = 0; i < c->n_nodes; i++)
@@ -311,11 +311,19 @@ START_TEST(test_random_clusters)
 	decide(c);
 	slow_plan(c, owner, conflicting);
 	for (size_t i = 0; i < c->n_nodes; i++)
-		ck_assert_uint_eq(c->nodes[i].owner, owner[i]);
+		ck_assert_msg(c->nodes[i].owner == owner[i], "seed %u: owner of node %zu", seed, i);
 	for (size_t i = 0; i < c->n_configs; i++)
-		ck_assert_int_eq(c->configs[i].contested != PLAN_NONE, conflicting[i]);
+		ck_assert_msg((c->configs[i].contested != PLAN_NONE) == conflicting[i],
+			"seed %u: conflict of configuration %zu", seed, i);
 	cluster_fini(c);
 	free(c);
+}
+
+/* One test for all seeds: each test is a process, and a search for leaks when it ends. */
+START_TEST(test_random_clusters)
+{
+	for (uint32_t seed = 0; seed < 2000; seed++)
+		check_random_cluster(seed);
 }
 END_TEST
 
@@ -326,7 +334,7 @@ int main(void)
 
 	tcase_add_loop_test(tests, test_selector, 0, ARRAY_SIZE(selector_cases));
 	tcase_add_loop_test(tests, test_plan, 0, ARRAY_SIZE(plan_cases));
-	tcase_add_loop_test(tests, test_random_clusters, 0, 2000);
+	tcase_add_test(tests, test_random_clusters);
 	suite_add_tcase(suite, tests);
 	return unit_run(suite);
 }

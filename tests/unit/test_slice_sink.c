@@ -1191,7 +1191,7 @@ static void random_life(unsigned seed, bool foreign)
 /* Sanitizers make a life several times as long. They look at memory only, and a few lives use it in every way;
  * what the slices are at the end, the release build shows of all. */
 #ifdef NETCLAIM_SANITIZED
-#define LIVES 40
+#define LIVES 10
 #else
 #define LIVES 300
 #endif

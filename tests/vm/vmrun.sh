@@ -81,6 +81,7 @@ status=0
 # Without huge pages: khugepaged has the lowest priority, and while other tasks keep it from running in the middle of its work, mounts
 # and control groups wait for it, half a minute each.
 parameters="console=ttyS0 panic=-1 quiet mitigations=off no_timer_check intel_iommu=on random.trust_cpu=on transparent_hugepage=never"
+parameters+=" init_on_alloc=0" # clearing each page is slow under emulation
 # Before other work on this machine: an emulated processor that waits for a real one loses time. The scheduler first divides the
 # processors among sessions (sched_autogroup_enabled), so nice alone has no effect on other sessions.
 [ "$(ps -o sid= $$ | tr -d ' ')" != $$ ] || echo -10 2>/dev/null >"/proc/$$/autogroup" || true

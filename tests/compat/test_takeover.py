@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a release has prepared, attached and stored is taken over whole by the build under test."""
+
+import pathlib
+import shutil
+
+import pytest
+
+import interfaces
+import pod_links
+from nri_wire import CREATE, REMOVE, RUN, STOP
+from procs import wait_for
+from releases import COMMITS
+from updated_node import TABLES, VF, Pod, UpdatedNode
+
+pytestmark = pytest.mark.needs_root
+
+SHARE = {"share": "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa", "capacity": {"rxQueues": "1"}}
+RECORDED_TIMES = (".ReadySince", ".AttachedSince")  # a status does not have them
+FROM_POOL = {"podIfName": "net1", "interface": {"addressPool": "lan"}}
+
+
+@pytest.fixture
+def node(procs, rundir, world, old, pytestconfig):
+    made = UpdatedNode(procs, rundir, world, old, "ifb" if pytestconfig.why_no_dummy else "dummy")
+    yield made
+    made.client.close()
+
+
+def is_up(name):
+    return [(f"link show {name}", [{"flags": ["UP"]}])]
+
+
+def make_pods(node):
+    """Pods that run at the update, with each kind of device that the release has, and a pod that
+    is only prepared."""
+    sysctl = {"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}}
+    function, expected = {}, []
+    if node.has_address_pools:  # the release that has these also has the options of links
+        function, expected = pod_links.together(["mtu", "routes", "rules", "neighbors"])
+    running = [
+        Pod(node, "dummy0", sysctl, is_up("net1")),
+        Pod(node, "0000-01-10-0", function | {"podIfName": "net1"}, expected + is_up("net1")),
+        Pod(node, "0000-01-10-2", {}),
+    ]
+    if node.has_address_pools:
+        address = [("addr show net1", [{"addr_info": [{"local": "10.30.0.1"}]}])]
+        running.append(Pod(node, "dummy2", FROM_POOL, address))
+    if node.has_queues:
+        running.append(Pod(node, "nic0", {}, **SHARE))
+    return running, Pod(node, "dummy1", {"podIfName": "net2"}, is_up("net2"))
+
+
+def check_nothing_is_handed_out_twice(node, running):
+    for pod in running:
+        if pod.device != "nic0":
+            assert pod.device in node.prepare(Pod(node, pod.device, {})).get("error", "")
+    others = [Pod(node, "dummy3", FROM_POOL)] if node.has_address_pools else []
+    if node.has_queues:
+        others.append(Pod(node, "nic0", {}, **SHARE | {"share": SHARE["share"][:-1] + "b"}))
+    for other in others:
+        assert "error" not in node.prepare(other)
+    rows = node.rows()
+    addresses = [
+        row["Config"]["interface"]["addresses"][0]["address"]
+        for row in rows
+        if row["Config"].get("interface", {}).get("addressPool")
+    ]
+    queues = [
+        row["PreparedDevice"]["physicalQueueID"] for row in rows if row["Manager"] == "rxQueue"
+    ]
+    assert len(set(addresses)) == 2 * node.has_address_pools
+    assert len(set(queues)) == 2 * node.has_queues
+    for other in others:
+        node.unprepare(other)
+
+
+def end_pods(node, pods):
+    for pod in pods:
+        node.event(STOP, pod)
+        node.event(REMOVE, pod)
+        wait_for(lambda pod=pod: not pod.given_links(), what=f"the detach of {pod.device}")
+    node.sysfs.add_netdev(VF, "vf0")
+    for pod in pods:
+        node.unprepare(pod)
+
+
+@pytest.mark.parametrize(
+    "old, by_records",
+    [("0.1.0", False), *((version, by) for version in [*COMMITS][1:] for by in (True, False))],
+    indirect=["old"],
+    ids={True: "records", False: "status of the claims"}.get,
+)
+def test_claims_are_taken_over(node, old, new, by_records):
+    """Each of the two stored formats is enough; 0.1.0 has no records."""
+    running, waiting = make_pods(node)
+    pods = [*running, waiting]
+    host = node.host_links()
+    node.start(old)
+    answers = {pod: node.prepare(pod) for pod in pods}
+    assert [answer["error"] for answer in answers.values() if "error" in answer] == []
+    for pod in running:
+        node.event(RUN, pod)
+        pod.check()
+    node.sysfs.remove_netdev(VF, "vf0")  # as the kernel does when the link leaves
+    shown, links = node.shown(pods), {pod: pod.given_links() for pod in pods}
+    node.stop()
+    if not by_records:
+        shutil.rmtree(node.state_dir, ignore_errors=True)
+        shown = {fact: value for fact, value in shown.items() if not fact.endswith(RECORDED_TIMES)}
+
+    node.start(new, running)
+
+    def changes():
+        return interfaces.broken(shown, node.shown(pods))
+
+    wait_for(lambda: not changes(), 5, lambda: "\n".join(changes()) + "\nthe output of before")
+    for command in TABLES:
+        node.statctl(old, command)  # raises an error if it cannot read the new statd's answer
+    for pod in pods:
+        assert pod.given_links() == links[pod]
+        before, again = (
+            interfaces.leaves(a, pod.device) for a in (answers[pod], node.prepare(pod))
+        )
+        assert interfaces.broken(before, again) == []
+    check_nothing_is_handed_out_twice(node, running)
+    node.event(RUN, waiting)
+    for pod in pods:
+        pod.check()
+        mounts = node.mounts(pod)
+        assert mounts and all(pathlib.Path(mount).exists() for mount in mounts)
+        node.event(CREATE, pod, mounts)
+    assert running[0].netns.sysctl("ipv4/conf/net1/arp_filter") == "1"
+
+    end_pods(node, pods)
+    wait_for(lambda: node.rows() == [], what=node.rows)
+    wait_for(lambda: node.host_links() == host, what=lambda: f"{host}, not {node.host_links()}")
+    assert node.files_left() == [] and node.records() == {}
+
+
+@pytest.mark.parametrize("old", ["0.1.0"], indirect=True)
+@pytest.mark.parametrize("taken", [False, True], ids=["free IDs", "ID of another user"])
+def test_daemons_start_without_their_users(node, new, taken):
+    """They take the IDs of the image, and statd accepts them."""
+    if taken:
+        with open(node.directory / "passwd", "a", encoding="utf-8") as passwd:
+            passwd.write("backup:x:801:801::/:/bin/false\n")
+    node.start(new)
+    daemons = {process.name: process for process in node.daemons}
+    for name, user, number in (
+        ("draplugind", "netclaim-dra", 801),
+        ("nrihookd", "netclaim-nri", 802),
+    ):
+        status = pathlib.Path(f"/proc/{daemons[name].pid}/status").read_text()
+        assert all(f"{line}:" + f"\t{number}" * 4 + "\n" in status for line in ("Uid", "Gid"))
+        owner = ", which also belongs to backup" if taken and number == 801 else ""
+        warning = f'there is no user "{user}", so ID {number} is used{owner}: create it with'
+        assert warning in daemons[name].log and warning in daemons["statd"].log
