@@ -5,6 +5,7 @@ CHECKS is the table: a name and a function. The function takes the files to chec
 of changed(), and returns a list of problems. Run as a program, by `make format`, this file formats the new files.
 """
 import collections
+import hashlib
 import os
 import pathlib
 import re
@@ -82,6 +83,40 @@ def is_product(path):
 
 def c_files(files, wanted=lambda path: True):
     return [str(path.relative_to(ROOT)) for path in files if path.suffix == ".c" and wanted(path)]
+
+
+def cache():
+    home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
+    return pathlib.Path(os.environ.get("NETCLAIM_CACHE") or pathlib.Path(home) / "netclaim") / "lint"
+
+
+def unless_passed(tool, settings, names, check):
+    """Calls check with those of the C files that have not passed this tool before, in any checkout. A result holds while
+    the file, the headers that it includes, its object, the tool's version and the files of its settings stay the same."""
+    objects = {name: RELEASE / "obj" / pathlib.Path(name).with_suffix(".o") for name in names}
+    common = subprocess.run([tool, "--version"], check=True, capture_output=True).stdout
+    common += b"".join((ROOT / name).read_bytes() for name in ("Makefile", "tests/lint.py", *settings))
+
+    def stamp_of(name):
+        """None for a file that the release build does not compile: its headers are not known."""
+        if not objects[name].exists():
+            return None
+        inputs = objects[name].with_suffix(".d").read_text().replace("\\\n", " ").partition("\n")[0].split()[1:]
+        digest = hashlib.sha256(common + objects[name].read_bytes())
+        for path in inputs:
+            digest.update(hashlib.sha256((ROOT / path).read_bytes()).digest())
+        return cache() / f"{tool}-{digest.hexdigest()}"
+    built = [str(path.relative_to(ROOT)) for path in objects.values() if path.exists()]
+    if built and (problems := make("BUILD=release", *built)):
+        return problems
+    stamps = {name: stamp_of(name) for name in names}
+    due = [name for name, stamp in stamps.items() if not stamp or not stamp.exists()]
+    if due and (problems := check(due)):
+        return problems
+    cache().mkdir(parents=True, exist_ok=True)
+    for stamp in filter(None, stamps.values()):
+        stamp.touch()
+    return []
 
 
 # --- the checks -----------------------------------------------------------------------------------
@@ -223,7 +258,7 @@ def gcc(_files):
 
 def clang(files):
     """The other compiler's warnings."""
-    return make("CC=clang", "syntax", f"FILES={' '.join(c_files(files))}")
+    return unless_passed("clang", [], c_files(files), lambda names: make("CC=clang", "syntax", f"FILES={' '.join(names)}"))
 
 
 def hardening(_files):
@@ -260,17 +295,16 @@ def man_pages(_files):
 
 
 def cppcheck(files):
-    names = c_files(files, is_product)
     headers = [f"--include=/usr/include/{name}" for name in ("uthash.h", "utlist.h", "jansson.h")]
-    return [] if not names else output_of_failed(
+    return unless_passed("cppcheck", ["tests/cppcheck.suppress"], c_files(files, is_product), lambda names: output_of_failed(
         "cppcheck", "-q", JOBS, "--std=c11", "--enable=warning,performance,portability", "--error-exitcode=1",
         "--suppressions-list=tests/cppcheck.suppress", "-D_GNU_SOURCE", '-DNETCLAIM_VERSION=""', "-I.",
-        *headers, *names)
+        *headers, *names))
 
 
 def clang_tidy(files):
-    return make("BUILD=release", *(f"build/release/obj/{name.removesuffix('.c')}.tidy"
-                                   for name in c_files(files, is_product)))
+    return unless_passed("clang-tidy", [".clang-tidy"], c_files(files, is_product), lambda names: make(
+        "BUILD=release", *(f"build/release/obj/{name.removesuffix('.c')}.tidy" for name in names)))
 
 
 CHECKS = (

@@ -25,7 +25,6 @@ import subprocess
 import sys
 import tempfile
 import time
-from world import Pod
 
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
@@ -42,6 +41,7 @@ import pod_inside
 import procs as procs_module
 import sriovlib
 from model_walk import shorten
+from world import Pod
 
 STEPS = 40
 # detach: the runtime reports it while its processes live; die: they have ended before; unprepare: nobody reports it;

@@ -44,7 +44,10 @@ class ClaimsNetclaim(ClusterNetclaim):
         """The devices that the scheduler has decided for; empty: it finds none."""
         results = self.decision(name)
         if not results:
-            assert "cannot allocate all claims" in self.cluster.why_pending(self.namespace, name)
+            why = self.cluster.why_pending(self.namespace, name)
+            if not why:  # the scheduler has tried again meanwhile, with success
+                return self.allocated(name)
+            assert "cannot allocate all claims" in why
         return [result["device"] for result in results]
 
     def delete_claim(self, name):

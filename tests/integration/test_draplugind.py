@@ -844,7 +844,7 @@ def test_hundreds_of_calls_at_once_leave_nothing_open(node):
     futures = [kubelet.start_unprepare([c]) for c in claims]
     for c, future in zip(claims, futures):
         assert future.result()["claims"] == {c["uid"]: {}}
-    assert count_fds(node.process) == before
+    wait_for(lambda: count_fds(node.process) <= before, what="the descriptors of before")
     assert files_below(node.cdi_dir) == [node.cdi_path().name]
 
 

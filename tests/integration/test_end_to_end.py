@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import uuid
+from collections import Counter
 
 import pytest
 
@@ -154,7 +155,9 @@ def test_a_pod_with_a_claim(world):
     world.remove()
     world.unprepare()
     assert_nothing_left(world, links)
-    procs_module.wait_for(lambda: node.descriptors() == descriptors, 5, f"{descriptors}, not {node.descriptors()}")
+    # one that was about to be closed may be among those of before
+    procs_module.wait_for(lambda: all(Counter(held) <= Counter(descriptors[name]) for name, held in node.descriptors().items()), 5,
+                          lambda: f"{descriptors}, not {node.descriptors()}")
 
 
 @pytest.mark.needs_dummy

@@ -111,4 +111,4 @@ def test_attack(node, attack):  # noqa: F811
         wait_asleep(node.process)
     assert most_memory(pid) - memory < (MAX_GROWTH_OF_MESSAGES if "message" in attack else MAX_GROWTH)
     held.go.set()
-    wait_for(lambda: count_fds(node.process) == descriptors, what="its connection being closed")
+    wait_for(lambda: count_fds(node.process) <= descriptors, what="its connection being closed")

@@ -9,7 +9,7 @@ import pytest
 
 from procs import ROOT
 
-MAKEFILE = "build/release/obj/%.o: %.c\n\tmkdir -p $(@D)\n\tgcc -c -o $@ $<\n"
+MAKEFILE = "build/release/obj/%.o: %.c\n\tmkdir -p $(@D)\n\tgcc -MMD -c -o $@ $<\n"
 UNFORMATTED = "int  answer(void) { return 42; }\n"
 UNUSED_IMPORT = "import os\n"
 UNTYPED = "def twice(value):\n    return 2 * value\n"
@@ -96,6 +96,31 @@ def test_circle_is_found_without_any_include(project):
     (project.root / "build/release/obj/tool/pong.o").unlink()  # its time may be that of the change
     circle = "tool/new.c -> tool/ping.c -> tool/pong.c -> tool/new.c"
     assert project.problems("circles") == f"modules use each other: {circle}"
+
+
+def test_result_is_kept_until_an_input_changes(project, monkeypatch):
+    monkeypatch.setenv("NETCLAIM_CACHE", str(project.root / "build/cache"))
+    project.write("tool/new.h", "/* one */\n")
+    project.write("tool/new.c", '#include "new.h"\n')
+    project.write("settings", "")
+    names = ["tool/main.c", "tool/new.c"]
+    assert project.problems("circles") == ""  # builds the objects
+
+    def checked(*problems):
+        asked = []
+        found = project.lint.unless_passed(
+            "gcc", ["settings"], names, lambda due: asked.extend(due) or list(problems)
+        )
+        assert found == list(problems)
+        return asked
+
+    assert checked("a problem") == names
+    assert checked() == names, "a failure is not kept"
+    assert checked() == []
+    project.write("tool/new.h", "/* two */\n")
+    assert checked() == ["tool/new.c"]
+    project.write("settings", "stricter")
+    assert checked() == names
 
 
 def test_missing_history_is_explained(project):

@@ -80,6 +80,11 @@ class Busy:
     def descriptors(self):
         return {process.name: len(os.listdir(f"/proc/{process.pid}/fd")) for process in self.daemons}
 
+    def wait_descriptors(self, before):
+        """Until no daemon has more. It may have fewer: a connection that the test had closed may have been counted."""
+        procs_module.wait_for(lambda: all(count <= before[name] for name, count in self.descriptors().items()),
+                              what=lambda: f"the descriptors {before}, not {self.descriptors()},")
+
     def assert_bounded(self):
         peaks = {process.name: round(peak_mib(process), 1) for process in self.daemons}
         print(f"peaks of memory, MiB: {peaks}")
@@ -183,7 +188,7 @@ def test_claims_through_the_kubelet(busy):
             assert future.result()["claims"][claim.uid].get("error") is None
         assert busy.netclaim.rows() == [] and busy.netclaim.files_left() == []
         busy.assert_bounded()
-        procs_module.wait_for(lambda: busy.descriptors() == before, what="the descriptors of before")
+        busy.wait_descriptors(before)
 
 
 def test_calls_with_many_claims(busy):
@@ -295,7 +300,7 @@ def test_sandboxes_by_pod_attach(busy, namespaces, seconds):
         lambda: front.call("pod.detach", {"podUID": pods[n], "sandboxID": f"s{n}"}, timeout=30)))
     in_parallel(CLAIMS, lambda n: front.call("claim.unprepare", claims[n].ref, timeout=40))
     assert busy.netclaim.rows() == [] and busy.netclaim.files_left() == []
-    procs_module.wait_for(lambda: busy.descriptors() == before, what="the descriptors of before")
+    busy.wait_descriptors(before)
     front.close()
 
 
@@ -336,11 +341,12 @@ def test_sandboxes_by_the_hook(busy, rundir, namespaces):
         assert set(codes) <= {0, UNAVAILABLE}
         if codes[-1]:  # there was no time for it: the kubelet's next try
             assert plugin.event(wire.REMOVE, told)[0] == 0
-    assert all("SandboxID" not in row for row in busy.netclaim.rows())
+    # a detach that takes longer than the runtime waits goes on after the answer
+    procs_module.wait_for(lambda: all("SandboxID" not in row for row in busy.netclaim.rows()), 20, "the last detach")
     in_parallel(CLAIMS, lambda n: kubelet.call("claim.unprepare", claims[n].ref, timeout=40))
     assert busy.netclaim.rows() == [] and busy.netclaim.files_left() == []
     kubelet.close()
-    procs_module.wait_for(lambda: busy.descriptors() == before, what="the descriptors of before")
+    busy.wait_descriptors(before)
     runtime.stop()
 
 

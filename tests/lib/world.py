@@ -30,6 +30,7 @@ PEER = ("10.8.0.1", "fd00:8::1")  # on the wire, in a /24 and a /64
 OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default route leads there
 
 POD_LINKS = {"lo", "eth0"}
+FIRST_INDEX = 1_000_000  # of the pairs of eth0: above those of all other links
 
 _pod_numbers = itertools.count()
 
@@ -68,9 +69,11 @@ def add_pod_network(pod, node=None):
     number = next(_pod_numbers) % (250 * 250)
     own = (f"10.244.{1 + number // 250}.{1 + number % 250}", f"fd00:244::1:{number:x}")
     end = f"pod{number}"
+    # Cilium makes the pair on the node, so no link that moves into the pod has the index of eth0.
+    index = FIRST_INDEX + 2 * number
     configure(
         node,
-        f"link add {end} type veth peer name eth0 netns {pod.path}",
+        f"link add {end} index {index} type veth peer name eth0 index {index + 1} netns {pod.path}",
         *_addresses(end, POD_GATEWAY, (32, 128)),
         f"address add fe80::1/64 dev {end} nodad",  # for neighbor discovery when it forwards
         *(f"route add {address} dev {end}" for address in own),
