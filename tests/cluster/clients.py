@@ -3,7 +3,7 @@
 """helm and kustomize, for the tests of what k8s/ installs: those of this machine, or of conda-forge if there is micromamba, or built
 from the Go modules that client/go.mod names. They are kept beside the servers, and so are the programs of other directories here.
 
-  clients.py        build them, unless they are there
+  clients.py [DIRECTORY...]    build them, and the programs of these directories, unless they are there
 
 Ends with 77 where they cannot be had: without a Go toolchain, or their modules.
 """
@@ -71,6 +71,7 @@ def program(name):
     path = servers.cache() / f"{name}-{digest.hexdigest()[:12]}"
     if path.exists():
         return path
+    servers.say(f"building tests/cluster/{name}, a minute or two the first time")
     command, environment = servers.go_command(), servers.environment()
     listed = subprocess.run([command, "list", "-deps", "."], cwd=sources, env=environment, capture_output=True, text=True, check=False)
     if listed.returncode != 0:
@@ -84,6 +85,8 @@ def program(name):
 def main():
     try:
         build()
+        for name in sys.argv[1:]:
+            program(name)
     except servers.Unavailable as e:
         servers.say(str(e))
         sys.exit(servers.STATUS_SKIP)

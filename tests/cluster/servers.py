@@ -134,7 +134,7 @@ def compile_to(version, path, total):
     started = time.monotonic()
     objects = path.parent / "go-build"
     # a compiler with memory to spare collects less garbage
-    env = environment(GOCACHE=str(objects), GOGC="400")
+    env = environment(GOCACHE=str(objects), GOGC="off", GOMEMLIMIT="1500MiB")
     argv = [go_command(), "build", "-v", *go_flags(version), "-ldflags", linker_flags(version), "-o", str(path), "."]
     with subprocess.Popen(argv, cwd=SOURCES, env=env, stdin=subprocess.DEVNULL,
                           stderr=subprocess.PIPE, text=True) as process:
