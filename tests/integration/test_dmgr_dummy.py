@@ -367,13 +367,13 @@ def test_link_whose_mark_the_pod_has_overwritten_is_still_there(statd, manager, 
 def test_link_that_took_another_number_in_the_pod_is_known_by_its_name(statd, manager, host, pod):
     prepared = alloc(device=statd.call("device.setup", alloc())["device"])
     number = prepared["device"]["state"]["IfIndex"]
-    assert number in [link["ifindex"] for link in pod.links().values()]
+    pod.ip(f"link add taker index {number} type bridge")
     with socket.socket(fileno=pod.open_socket()) as sock:
         params = {**attachment(), "allocation": prepared}
         statd.call("device.attach", params, [pod.fd, sock.fileno()])
         pod.run("ip", "link", "set", "net1", "alias", "mine")
         assert statd.call("device.detach", params, [pod.fd, sock.fileno()]) == {}
-    assert set(pod.links()) == POD_LINKS
+    assert set(pod.links()) == {*POD_LINKS, "taker"}
 
 
 @pytest.mark.usefixtures("kind")
