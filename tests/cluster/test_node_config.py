@@ -47,6 +47,7 @@ class Node(ClusterNetclaim):
         wait_for(lambda: not self.published(), 60, "the end of all offers")
 
     def attach(self, claim, pod):
+        self.wait_peer("netnsd", "connected")  # statd is ready without it
         uid = claim["status"]["reservedFor"][0]["uid"]
         return self.hook.call("pod.attach", {"podUID": uid, "sandboxID": "sandbox-1"}, [pod.fd])["devices"]
 

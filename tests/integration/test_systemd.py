@@ -114,7 +114,7 @@ def test_a_pod_gets_its_device(started):
                                  ROOT / "tests/integration/pod_on_node.py"))
     assert "error" not in got["prepared"] and len(got["files"]) > 1
     assert got["refusal"][0] == 0, got["refusal"]
-    assert got["links"] == ["lo", "eth0", "net1"] and got["arp_filter"] == "1"
+    assert sorted(got["links"]) == ["eth0", "lo", "net1"] and got["arp_filter"] == "1"
     assert "error" not in got["unprepared"] and got["rows"] == [] and got["left"] == []
 
 
