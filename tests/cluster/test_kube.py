@@ -11,7 +11,7 @@ import yaml
 
 import faults
 from kubetool import Failed, KubeTool, write_kubeconfig
-from procs import STRETCH, patient, wait_for
+from procs import STRETCH, wait_for
 
 MAPS = "/api/v1/namespaces/{}/configmaps"
 ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
@@ -162,8 +162,7 @@ def test_who_may_not_is_told_so(start, cluster, namespace, maps):
 def test_many_calls_go_by_one_connection(start, cluster, tunnel, maps):
     cluster.ok("POST", maps, config_map("one"))
     with start(tunnel.url) as tool:
-        # a call's deadline includes its time in the queue, which depends on the server's speed
-        for told in tool.start_many(1000, "get", f"{maps}/one", timeoutMs=patient(100) * 1000):
+        for told in tool.start_many(1000, "get", f"{maps}/one"):
             assert told.answer()["metadata"]["name"] == "one"
         assert tunnel.connections == 1 and tool.threads() == 1
 

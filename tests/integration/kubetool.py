@@ -152,7 +152,9 @@ class KubeTool:
         return told
 
     def start_many(self, number, do, path, **more):
-        """All in one write: they are under way at once."""
+        """All in one write: they are under way at once. A call's deadline includes its time in the queue, which depends on
+        this machine's speed, so by default it is long."""
+        more.setdefault("timeoutMs", 300_000)
         told = [Told(self, next(self.numbers)) for _ in range(number)]
         with self.lock:
             self.told.update({one.number: one for one in told})

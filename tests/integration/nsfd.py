@@ -8,10 +8,7 @@ import socket
 import struct
 import subprocess
 
-from procs import wait_for
-
 CLONE_NEWNET = 0x40000000
-CLONE_NEWUSER = 0x10000000
 SIOCGSKNS = 0x894C
 NETLINK_KOBJECT_UEVENT = 15
 NLMSG_MIN_TYPE = 0x10
@@ -29,31 +26,11 @@ class Netns:
     """A new network namespace; of_user: owned by a new user namespace, as a user-namespaced pod's."""
 
     def __init__(self, of_user=False):
-        self.why = None
-        try:
-            self.fd = wait_for(lambda: self._make(of_user), 10, "a new namespace")
-        except AssertionError as e:
-            raise AssertionError(f"no namespace could be made: {self.why}") from e
-
-    def _make(self, of_user):
-        """A descriptor, or None and self.why. A busy machine may refuse a user namespace for a moment, with EINVAL."""
-        ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        pid = os.fork()
-        if pid == 0:
-            try:
-                unshare(CLONE_NEWNET | (CLONE_NEWUSER if of_user else 0))
-                fd = os.open("/proc/self/ns/net", os.O_RDONLY)
-                socket.send_fds(theirs, [b"x"], [fd])
-            except OSError as e:
-                theirs.send(str(e).encode())
-            finally:
-                os._exit(0)
-        theirs.close()
-        why, fds, _, _ = socket.recv_fds(ours, 200, 1)
-        os.waitpid(pid, 0)
-        ours.close()
-        self.why = why.decode() or "its process ended"
-        return fds[0] if fds else None
+        # By a program: a child of fork() may have threads of grpcio's, and the kernel gives it no user namespace then.
+        argv = ["unshare", "--net", *(["--user"] if of_user else []), "sh", "-c", "echo; read -r _"]
+        with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+            assert holder.stdout.readline(), "no namespace could be made"
+            self.fd = os.open(f"/proc/{holder.pid}/ns/net", os.O_RDONLY)
 
     def __enter__(self):
         return self
