@@ -162,7 +162,7 @@ def test_who_may_not_is_told_so(start, cluster, namespace, maps):
 def test_many_calls_go_by_one_connection(start, cluster, tunnel, maps):
     cluster.ok("POST", maps, config_map("one"))
     with start(tunnel.url) as tool:
-        for told in tool.start_many(1000, "get", f"{maps}/one"):
+        for told in tool.start_many(1000, "request", f"{maps}/one", method="GET"):
             assert told.answer()["metadata"]["name"] == "one"
         assert tunnel.connections == 1 and tool.threads() == 1
 

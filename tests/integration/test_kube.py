@@ -977,7 +977,7 @@ def test_http2(http2, start):
         return True
     server = http2(sixteen_at_once)
     with start(server) as tool:
-        for told in tool.start_many(208, "get", "/x"):
+        for told in tool.start_many(208, "request", "/x", method="GET"):
             assert told.answer() == {"path": "/x"}
         assert server.connections == 1 and server.most_at_once <= 32
         assert server.requests[0][2][":authority"] == f"127.0.0.1:{server.port}"
@@ -987,7 +987,7 @@ def test_http2(http2, start):
 def test_a_server_of_few_streams(http2, start):
     server = http2(limit=2)
     with start(server) as tool:
-        for told in tool.start_many(100, "get", "/x"):
+        for told in tool.start_many(100, "request", "/x", method="GET"):
             assert told.answer() == {"path": "/x"}
         assert server.most_at_once <= 2 or server.connections <= 16
 
@@ -1057,7 +1057,7 @@ def test_another_implementation(certificate, start, rundir):
             wait_for(listens, what="nghttpd")
             with start(None, url=f"https://127.0.0.1:{port}") as tool:
                 assert len(tool.get("/api/thing")["text"]) == 300_000
-                for told in tool.start_many(64, "get", "/api/thing"):
+                for told in tool.start_many(64, "request", "/api/thing", method="GET"):
                     assert len(told.answer(patient(60))["text"]) == 300_000
                 assert failed(lambda: tool.get("/api/none")).status == 404
                 # answers that were large are not kept
