@@ -153,7 +153,7 @@ class KubeTool:
 
     def start_many(self, number, do, path, **more):
         """All in one write: they are under way at once. A call's deadline includes its time in the queue, which depends on
-        this machine's speed, so by default it is long; only "request" takes one."""
+        this machine's speed, so the default is long. Only the command "request" uses this deadline."""
         more.setdefault("timeoutMs", 300_000)
         told = [Told(self, next(self.numbers)) for _ in range(number)]
         with self.lock:

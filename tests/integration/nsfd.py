@@ -26,7 +26,7 @@ class Netns:
     """A new network namespace; of_user: owned by a new user namespace, as a user-namespaced pod's."""
 
     def __init__(self, of_user=False):
-        # By a program: a child of fork() may have threads of grpcio's, and the kernel gives it no user namespace then.
+        # Not by fork(): grpcio may start threads in the child, and a process with threads cannot make a user namespace.
         argv = ["unshare", "--net", *(["--user"] if of_user else []), "sh", "-c", "echo; read -r _"]
         with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
             assert holder.stdout.readline(), "no namespace could be made"
