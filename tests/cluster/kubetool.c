@@ -265,6 +265,7 @@ static void run(struct tool *tool, const json_t *command)
 	struct job *job;
 
 	assert(name);
+	assert(strcmp(name, "request") == 0 || !json_object_get(command, "timeoutMs"));
 	if (strcmp(name, "stop") == 0) {
 		stop_id(tool, id);
 		return;

@@ -368,7 +368,7 @@ def test_a_connection_that_is_dead_is_not_used_again(start, cluster, tunnel, map
         assert tunnel.connections == 1
         tunnel.freeze()
         silent = refused(lambda: tool.request("GET", f"{maps}/one", timeoutMs=1000))
-        assert silent.kind == "deadline" and "within 1.0 s" in silent.message
+        assert silent.kind == "deadline" and "no answer of" in silent.message
         # calls that follow go by a new one, and so does the watch
         wait_for(lambda: tunnel.connections == 2, what="a second connection")
         tunnel.thaw()

@@ -40,8 +40,8 @@ class Statd:
         self.server = mprpc.Server(rundir / "front.sock", {
             "front.hello": self._hello,
             "front.state": lambda peer, params, fds: self.states.append(params),
-            "pod.attach": self._attach,
-            "pod.detach": self._detach,
+            "pod.attach": mprpc.OnArrival(self._attach),
+            "pod.detach": mprpc.OnArrival(self._detach),
             "pod.sync": self._sync,
             "pod.check": self._check,
         })
@@ -67,24 +67,29 @@ class Statd:
     def _attach(self, peer, params, fds):
         inode = os.fstat(fds[0]).st_ino
         os.close(fds[0])
+        attach = self.attach  # a test may replace it as soon as it sees the call
         with self._lock:
-            self.calls.append(("attach", params["sandboxID"]))
             self.claims.append(params.pop("claims", []))
             self.attaches.append({**params, "inode": inode})
             self.busy += 1
             self.busiest = max(self.busiest, self.busy)
-        try:
-            result = self.attach(params)
-        finally:
-            with self._lock:
-                self.busy -= 1
-        self.attached.add(params["sandboxID"])
-        return result
+            self.calls.append(("attach", params["sandboxID"]))
+
+        def rest():
+            try:
+                result = attach(params)
+            finally:
+                with self._lock:
+                    self.busy -= 1
+            self.attached.add(params["sandboxID"])
+            return result
+        return rest
 
     def _detach(self, peer, params, fds):
-        self.calls.append(("detach", params["sandboxID"]))
+        detach = self.detach
         self.attached.discard(params["sandboxID"])
-        return self.detach(params)
+        self.calls.append(("detach", params["sandboxID"]))
+        return lambda: detach(params)
 
     def _sync(self, peer, params, fds):
         listed = [(ref["podUID"], ref["sandboxID"]) for ref in params.get("pods", [])]

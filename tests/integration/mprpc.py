@@ -62,6 +62,14 @@ class _Pending:
         self.fds = []
 
 
+class OnArrival:
+    """A handler in two parts. begin runs in the reader, so in the order in which requests arrive, and must not wait. It returns
+    a function without arguments, which runs beside other requests and returns the result."""
+
+    def __init__(self, begin):
+        self.begin = begin
+
+
 class Peer:
     """One connection. methods is a dict of handlers. Requests are served side by side; those of a method in
     in_turn begin when the one of such a method before them has ended."""
@@ -167,7 +175,7 @@ class Peer:
             self.seen.append((method, params[0] if params else {}))
             before = self._before if method in self.in_turn else None
             thread = threading.Thread(target=self._serve, daemon=True,
-                                      args=(before, ident, method, params[0] if params else {}, fds))
+                                      args=(before, ident, method, self._begin(method, params[0] if params else {}, fds)))
             if method in self.in_turn:
                 self._before = thread
             thread.start()
@@ -188,13 +196,20 @@ class Peer:
             pending.error = Error("internal", str(error))
         pending.done.set()
 
-    def _serve(self, before, ident, method, params, fds):
+    def _begin(self, method, params, fds):
+        """Returns what is left to do for a request."""
+        def whole():
+            if method not in self.methods:
+                raise Error("not_found", f"there is no method {method}")
+            return self.methods[method](self, params, fds)
+        handler = self.methods.get(method)
+        return handler.begin(self, params, fds) if isinstance(handler, OnArrival) else whole
+
+    def _serve(self, before, ident, method, rest):
         if before:
             before.join()
         try:
-            if method not in self.methods:
-                raise Error("not_found", f"there is no method {method}")
-            answer = self.methods[method](self, params, fds)
+            answer = rest()
             result, out = answer if isinstance(answer, tuple) else (answer, ())
             self._send([RESPONSE, ident, None, result if result is not None else {}], out)
         except Error as e:

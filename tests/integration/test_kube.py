@@ -14,7 +14,7 @@ import time
 import pytest
 
 from kubetool import Failed, KubeTool, write_kubeconfig
-from procs import BUILD, STRETCH, patient, wait_for
+from procs import BUILD, patient, wait_for
 
 h2 = pytest.importorskip("h2.connection", reason="needs python3-h2")
 import h2.config  # noqa: E402  pylint: disable=wrong-import-position
@@ -270,8 +270,10 @@ def test_a_call_has_its_time(http1, start):
     with start(server) as tool:
         began = time.monotonic()
         error = failed(lambda: tool.request("GET", "/x", timeoutMs=300))
-        assert error.kind == "deadline" and error.message == f"GET /x: no answer of {server.url} within 0.3 s"
-        assert 0.25 < time.monotonic() - began < 5 * STRETCH
+        said = re.fullmatch(rf"GET /x: no answer of {re.escape(server.url)} within ([\d.]+) s", error.message)
+        assert error.kind == "deadline" and said, error.message
+        # the message has the time that has passed, to a tenth of a second; the default deadline is 10 s
+        assert 0.3 <= float(said[1]) <= time.monotonic() - began + 0.1 < 9
     gate.set()
 
 

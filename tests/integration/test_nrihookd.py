@@ -496,8 +496,8 @@ def test_short_budget(node):
     path = node.netns.make("cni-1")
     plugin = node.registered()
     node.statd.attach = Held({"devices": 1})
-    stream = plugin.send_event(RUN, pod("a", path), timeout=0.2)
     begun = time.monotonic()
+    stream = plugin.send_event(RUN, pod("a", path), timeout=0.2)
     code, _ = plugin.wait_event(stream)
     assert code == UNAVAILABLE
     assert time.monotonic() - begun >= 0.09

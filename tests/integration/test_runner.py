@@ -4,7 +4,6 @@ import importlib.machinery
 import importlib.util
 import re
 import subprocess
-import sys
 import threading
 
 import pytest
@@ -15,7 +14,6 @@ import procs
 def load(path):
     loader = importlib.machinery.SourceFileLoader("runner", str(path))
     module = importlib.util.module_from_spec(importlib.util.spec_from_loader("runner", loader))
-    sys.modules["runner"] = module  # its dataclass looks itself up
     loader.exec_module(module)
     return module
 
@@ -45,12 +43,12 @@ def test_check_program(rundir, tap, script, expected):
     log = rundir / "tap"
     if tap is not None:
         log.write_text(tap)
-    status = runner.run(["sh", "-c", script], rundir / "output", 10, shown=False)
-    assert counts(runner.read_tap("unit", "test_x", log, status)) == expected
+    status = runner.suites.run(["sh", "-c", script], rundir / "output", 10, shown=False)
+    assert counts(runner.suites.read_tap("unit", "test_x", log, status)) == expected
 
 
 def test_program_that_hangs_is_killed_with_its_children(rundir):
-    status = runner.run(["sh", "-c", "echo $$; sleep 60 & wait"], rundir / "output", 0.5, shown=False)
+    status = runner.suites.run(["sh", "-c", "echo $$; sleep 60 & wait"], rundir / "output", 3, shown=False)
     assert status is None
     session = int((rundir / "output").read_text())
     procs.wait_for(lambda: not procs.session_members({session}), what="the end of the session")
@@ -73,7 +71,7 @@ def test_pytest_run(rundir, xml, status, expected):
     junit = rundir / "junit.xml"
     if xml is not None:
         junit.write_text(xml)
-    assert counts(runner.pytest_results("integration", junit, status)) == expected
+    assert counts(runner.suites.pytest_results("integration", junit, status)) == expected
 
 
 def test_what_failed_beside_others_runs_once_more(rundir, monkeypatch):
@@ -84,14 +82,14 @@ def test_what_failed_beside_others_runs_once_more(rundir, monkeypatch):
     (tests / "test_x.py").write_text("import pathlib\n\nSEEN = pathlib.Path(__file__).with_suffix('.seen')\n\n\n"
                                      "def test_slow():\n    was = SEEN.exists()\n    SEEN.touch()\n    assert was\n\n\n"
                                      "def test_broken():\n    assert False\n\n\ndef test_good():\n    pass\n")
-    monkeypatch.setattr(runner, "TESTS", tests)
+    monkeypatch.setattr(runner.suites, "TESTS", tests)
     calls = []
 
     def suite(name, _build, nodes=()):
         calls.append(list(nodes))
         junit = rundir / f"{name}.xml"
-        return runner.pytest_results(name, junit, runner.run(
-            runner.pytest_command(junit, "-c", tests / "pytest.ini", "-p", "no:cacheprovider", *(nodes or [tests])),
+        return runner.suites.pytest_results(name, junit, runner.suites.run(
+            runner.suites.pytest_command(junit, "-c", tests / "pytest.ini", "-p", "no:cacheprovider", *(nodes or [tests])),
             rundir / "log", 60, shown=False))
     monkeypatch.setattr(runner, "BY_NAME", {"x": ("x", suite, runner.BUILD)})
     results = runner.run_lane([runner.BY_NAME["x"]])
@@ -105,7 +103,7 @@ def test_what_failed_beside_others_runs_once_more(rundir, monkeypatch):
 def test_expected_failure_is_listed_with_its_reason(rundir, capfd):
     junit = rundir / "junit.xml"
     junit.write_text('<testsuite><testcase classname="f" name="a@group"><skipped type="pytest.xfail" message="why"/></testcase></testsuite>')
-    result, = runner.pytest_results("integration", junit, 0)
+    result, = runner.suites.pytest_results("integration", junit, 0)
     runner.list_skipped([result])
     assert result.name == "f.a" and "EXPECTED FAILURE: why" in capfd.readouterr().out
 

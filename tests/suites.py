@@ -1,0 +1,555 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The suites that tests/run schedules: how each is started, and how its results are read.
+
+A suite is a function of its name and of the build's directory that returns a list of Result.
+"""
+
+import concurrent.futures
+import functools
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+from dataclasses import dataclass
+from xml.etree import ElementTree
+
+import lint
+from cluster import servers
+from lib import tiers
+
+ROOT = lint.ROOT
+TESTS = ROOT / "tests"
+NEWEST = servers.versions()[0]  # of Kubernetes
+PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
+# begins the reason of a test that has failed by a known defect; it counts as skipped
+EXPECTED = "expected failure: "
+STATUS_STILL = 123  # of the test VM: see vmrun.sh
+STATUS_SKIP = 77  # of the project's scripts: this machine lacks what the test needs
+
+PROCESSORS = os.cpu_count()
+# of pytest, each with the daemons under test; they wait three quarters of their time
+WORKERS = 2 * PROCESSORS
+CONTROL_PLANES = 2  # of the cluster suite, each for a process of pytest
+
+BUILD_SECONDS = 1200
+# for one program, if it hangs outside its tests: each of those has a limit of its own
+UNIT_SECONDS = 1200
+PYTEST_SECONDS = 2400
+VM_SECONDS = 4200
+CLUSTER_BUILD_SECONDS = 3000  # of the servers, one version; 20 minutes beside the test VM
+CLUSTER_SECONDS = 2400  # one version
+E2E_SECONDS = 2400
+E2E_LONG_SECONDS = 4 * 3600
+
+# directories of the integration suite
+PARTS = ("integration", "compat", "model", "attack", "crash")
+SANITIZED_PARTS = ("integration", "compat", "model", "attack")
+# tests that can run only there, or that this machine's kernel may be unable to run
+IN_VM = "in_vm or needs_dummy or needs_igb"
+
+# Passed to the VM: tests/README.md. A pod takes most of a minute there, and the integration suite
+# has all containerds.
+VM_VARIABLES = {
+    "NETCLAIM_CYCLES": None,
+    "NETCLAIM_SEED": None,
+    "NETCLAIM_TEST_SECONDS": None,
+    "NETCLAIM_CONTAINERDS": "21",
+}
+
+ENVIRONMENT = {
+    "PYTHONDONTWRITEBYTECODE": "",
+    # the VM finds there what this machine has compiled
+    "PYTHONPYCACHEPREFIX": str(ROOT / "build/pycache"),
+    "PYTHONUNBUFFERED": "1",
+    "ASAN_OPTIONS": "strict_string_checks=1:detect_stack_use_after_return=1:"
+    "check_initialization_order=1:strict_init_order=1",
+    "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1",
+}
+
+
+@dataclass
+class Result:
+    suite: str
+    name: str
+    outcome: str
+    detail: str = ""
+    node: str = ""  # by which its suite finds it: the name of pytest, or the unit test's program
+    alone: str = ""  # the outcome of a second run, if it has failed
+
+
+kept = threading.local()  # lines: the output of a suite that runs beside others, until it has ended
+
+
+def show(line):
+    """Prints a line, which is bytes, now or when the suite has ended."""
+    if hasattr(kept, "lines"):
+        kept.lines.append(line)
+        return
+    sys.stdout.buffer.write(line)
+    sys.stdout.buffer.flush()
+
+
+def say(text=""):
+    show(f"{text}\n".encode())
+
+
+def directory_of(suite):
+    """An empty directory for the suite's files."""
+    path = ROOT / "build/test" / suite
+    shutil.rmtree(path, ignore_errors=True)
+    path.mkdir(parents=True)
+    return path
+
+
+def run(argv, log, seconds, env=None, shown=True):
+    """Runs a program; its output goes into the file log and, if shown, to the terminal. Returns its
+    exit status, or None if it ran longer than these seconds: then its whole session is killed."""
+    process = subprocess.Popen(
+        [str(arg) for arg in argv],
+        cwd=ROOT,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        env={**os.environ, **ENVIRONMENT, **(env or {})},
+        start_new_session=True,
+    )
+    late = threading.Event()
+
+    def kill():
+        late.set()
+        os.killpg(process.pid, signal.SIGKILL)
+
+    timer = threading.Timer(seconds, kill)
+    timer.start()
+    try:
+        with open(log, "wb") as f:
+            for line in process.stdout:
+                f.write(line)
+                if shown:
+                    show(line)
+        status = process.wait()
+    finally:
+        timer.cancel()
+    return None if late.is_set() else status
+
+
+def how_it_ended(status):
+    if status is None:
+        return "took too long and was killed"
+    if status < 0:
+        return f"was ended by signal {-status} ({signal.strsignal(-status)})"
+    return f"ended with status {status}"
+
+
+# --- suites ---------------------------------------------------------------------------------------
+
+
+def build_with(*goals):
+    """A suite that builds what those after it need."""
+
+    def build_suite(suite, build):
+        status = run(
+            ["make", "--no-print-directory", f"-j{PROCESSORS}", f"BUILD={build.name}", *goals],
+            directory_of(suite) / "output.log",
+            BUILD_SECONDS,
+        )
+        return [
+            Result(
+                suite,
+                "make",
+                PASSED if status == 0 else FAILED,
+                how_it_ended(status) if status != 0 else "",
+            )
+        ]
+
+    return build_suite
+
+
+def read_tap(suite, program, tap, status):
+    """The results of one Check program, from its log in the Test Anything Protocol and its
+    status."""
+    results = []
+    planned = None
+    for line in tap.read_text(errors="replace").splitlines() if tap.exists() else ():
+        if line.startswith("1.."):
+            planned = int(line[3:].split()[0])
+        elif match := re.match(r"(not )?ok \d+ - [^:]*:(.*?): (.*)", line):
+            outcome = FAILED if match[1] else PASSED
+            results.append(Result(suite, f"{program}:{match[2]}", outcome, match[3]))
+    failed = any(result.outcome == FAILED for result in results)
+    if planned != len(results):
+        results.append(
+            Result(
+                suite,
+                program,
+                FAILED,
+                f"reported {len(results)} tests, not {planned}, and " + how_it_ended(status),
+            )
+        )
+    elif (status != 0) != failed or not results:
+        results.append(
+            Result(
+                suite, program, FAILED, f"reported {len(results)} tests and {how_it_ended(status)}"
+            )
+        )
+    return results
+
+
+def unit(suite, build, directory, source):
+    """Runs one Check program. Returns its output and its results."""
+    program, started = source.stem, time.monotonic()
+    tap, log, binary = (
+        directory / f"{program}.tap",
+        directory / f"{program}.log",
+        build / "tests/unit" / program,
+    )
+    if not binary.exists():
+        return "", [Result(suite, program, FAILED, f"{binary} is not built")]
+    status = run(
+        [binary],
+        log,
+        UNIT_SECONDS,
+        {"CK_TAP_LOG_FILE_NAME": str(tap), "CK_VERBOSITY": "silent"},
+        shown=False,
+    )
+    output = log.read_text(errors="replace")
+    if status == STATUS_SKIP:
+        return f"{program}: skipped, {output.strip()}", [
+            Result(suite, program, SKIPPED, output.strip())
+        ]
+    results = read_tap(suite, program, tap, status)
+    failed = [result for result in results if result.outcome == FAILED]
+    for result in failed:
+        result.node = program
+    counts = f"{len(results) - len(failed)} passed, {len(failed)} failed"
+    text = f"{program}: {counts} ({time.monotonic() - started:.1f} s)"
+    return f"{text}\n{output}" if failed else text, results
+
+
+def units(suite, build, nodes=()):
+    directory, results = directory_of(suite), []
+    sources = [
+        path
+        for path in sorted((TESTS / "unit").glob("test_*.c"))
+        if not nodes or path.stem in nodes
+    ]
+    with concurrent.futures.ThreadPoolExecutor(PROCESSORS) as pool:
+        for text, of_program in pool.map(functools.partial(unit, suite, build, directory), sources):
+            say(text)
+            results += of_program
+    return results
+
+
+def read_junit(suite, path):
+    outcomes = {}
+    for case in ElementTree.parse(path).iter("testcase"):
+        place = case.get("classname")
+        test = re.sub(r"@\w+$", "", case.get("name"))  # without the group of pytest-xdist
+        name, node = f"{place}.{test}", f"{TESTS}/{place.replace('.', '/')}.py::{test}"
+        result = Result(suite, name, PASSED)
+        for child in case:
+            if child.tag in ("failure", "error"):
+                result = Result(suite, name, FAILED, child.get("message") or "failed", node)
+            elif child.tag == "skipped":
+                kind = EXPECTED if child.get("type") == "pytest.xfail" else ""
+                result = Result(suite, name, SKIPPED, kind + (child.get("message") or ""))
+        # the error of a teardown is an entry of its own beside that of the test
+        if name not in outcomes or result.outcome == FAILED:
+            outcomes[name] = result
+    return list(outcomes.values())
+
+
+def pytest_command(junit, *arguments):
+    return [
+        "/usr/bin/python3",
+        "-m",
+        "pytest",
+        "-v",
+        "--tb=short",
+        "--color=no",
+        "--durations=5",
+        f"--junit-xml={junit}",
+        *arguments,
+    ]
+
+
+def pytest_results(suite, junit, status):
+    """A run of pytest that did not come to its end has failed, whatever its results say."""
+    try:
+        results = read_junit(suite, junit)
+    except (FileNotFoundError, ElementTree.ParseError) as e:
+        return [
+            Result(suite, "pytest", FAILED, f"left no results ({e}) and {how_it_ended(status)}")
+        ]
+    failed = any(result.outcome == FAILED for result in results)
+    if status not in (0, 1) or (status == 1) != failed:
+        results.append(Result(suite, "pytest", FAILED, how_it_ended(status)))
+    return results
+
+
+def of_tier(tier):
+    """Options of pytest; without a tier it runs all tests."""
+    return [f"--tier={tier}"] if tier else []
+
+
+def integration(suite, build, more=(), parts=PARTS, nodes=(), tier=None):
+    directory = directory_of(suite)
+    junit = directory / "junit.xml"
+    # -q: when it is verbose, pytest-xdist 3.1 may run tests in another thread than the first, which
+    # gets the signals
+    tests = (
+        ["-n0", *nodes]
+        if nodes
+        else [f"-n{WORKERS}", "--dist=loadgroup", *(TESTS / name for name in parts)]
+    )
+    status = run(
+        pytest_command(junit, "-q", *more, *of_tier(tier), *tests),
+        directory / "output.log",
+        PYTEST_SECONDS,
+        {"NETCLAIM_BUILD": str(build)},
+    )
+    return pytest_results(suite, junit, status)
+
+
+def write_vm_script(path, build, selection):
+    """A script for the VM that runs this selection of pytest's, and leaves junit.xml in the VM's
+    job directory."""
+    environment = " ".join(f"{name}='{value}'" for name, value in ENVIRONMENT.items())
+    environment += "".join(
+        f" {name}='{value}'"
+        for name, default in VM_VARIABLES.items()
+        if (value := os.environ.get(name, default))
+    )
+    argv = pytest_command("/mnt/job/junit.xml", *selection)
+    path.write_text(
+        f"cd '{ROOT}' || exit\nexec env {environment} NETCLAIM_BUILD='{build}' {shlex.join(argv)}\n"
+    )
+
+
+def in_vm(suite, build, selection, parameters="", options=()):
+    """Runs this selection of pytest's in a VM whose kernel has these parameters; options are those
+    of vmtest.sh."""
+    directory = directory_of(suite)
+    command = directory / "command"
+    write_vm_script(command, build, selection)
+    log = directory / "vmtest.log"
+    for _ in range(2):
+        status = run(
+            [TESTS / "vm/vmtest.sh", *options, command, "-j", directory, "-t", VM_SECONDS],
+            log,
+            VM_SECONDS + 300,
+            {"NETCLAIM_VM_PARAMETERS": parameters},
+        )
+        if status != STATUS_STILL:
+            break
+    if status == STATUS_SKIP:
+        reason = log.read_text(errors="replace").strip().splitlines()[-1]
+        return [Result(suite, "vmtest.sh", SKIPPED, reason)]
+    return pytest_results(suite, directory / "junit.xml", status)
+
+
+def selection_for_vm(build, tier):
+    """Names only the files that have tests for the VM: to read all of them would take it
+    minutes."""
+    options = ["-m", IN_VM, *of_tier(tier)]
+    listed = subprocess.run(
+        [
+            "/usr/bin/python3",
+            "-m",
+            "pytest",
+            "--collect-only",
+            "-qq",
+            *options,
+            *(TESTS / part for part in ("vm", *PARTS)),
+        ],
+        cwd=ROOT,
+        env={**os.environ, **ENVIRONMENT, "NETCLAIM_BUILD": str(build)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if listed.returncode != 0:
+        raise RuntimeError(
+            f"the tests for the VM cannot be listed:\n{listed.stdout}{listed.stderr}"
+        )
+    return [
+        *options,
+        *(f"tests/{name}" for name in re.findall(r"^(\S+\.py): \d+$", listed.stdout, re.MULTILINE)),
+    ]
+
+
+def vm(suite, build, nodes=(), tier=None):
+    # the VM has no network
+    log = directory_of(suite).with_suffix(".fetch.log")
+    status = run([TESTS / "containerd/lab.sh", "fetch"], log, PYTEST_SECONDS)
+    if status not in (0, STATUS_SKIP):
+        return [Result(suite, "lab.sh fetch", FAILED, how_it_ended(status))]
+    return in_vm(suite, build, nodes or selection_for_vm(build, tier))
+
+
+def vm_without_landlock(suite, build, nodes=()):
+    """The confinement of a daemon on a kernel without Landlock."""
+    return in_vm(
+        suite,
+        build,
+        nodes or ["-rP", "-k", "taken_over", "tests/integration/test_privileges.py"],
+        "lsm=capability",
+    )
+
+
+def vm_with_netdevsim(suite, build, nodes=()):
+    """A physical function with more virtual functions than a current kernel simulates."""
+    return in_vm(suite, build, nodes or ["tests/vm/many_functions.py"], options=["--netdevsim"])
+
+
+def missing(suite, directory, name, *build):
+    """Runs a script that builds what tests need, unless it is built already. Returns a result if it
+    is not there: skipped if this machine cannot get the sources, else failed."""
+    log = directory / f"build-{name}.log"
+    status = run(build, log, CLUSTER_BUILD_SECONDS)
+    if status == 0:
+        return []
+    reason = " ".join(log.read_text(errors="replace").strip().splitlines()[-1:])
+    return [
+        Result(
+            suite,
+            name,
+            SKIPPED if status == STATUS_SKIP else FAILED,
+            reason or how_it_ended(status),
+        )
+    ]
+
+
+def cluster_tests(suite, build, version, nodes=(), tier=None):
+    directory = ROOT / "build/test" / suite
+    junit = directory / f"junit-{version}.xml"
+    tests = nodes or ["-q", f"-n{CONTROL_PLANES}", TESTS / "cluster"]
+    status = run(
+        pytest_command(junit, *of_tier(tier), *tests),
+        directory / f"output-{version}.log",
+        CLUSTER_SECONDS,
+        {"NETCLAIM_BUILD": str(build), "NETCLAIM_CLUSTER_VERSIONS": version},
+    )
+    return pytest_results(suite, junit, status)
+
+
+def cluster(suite, build, nodes=(), tier=None, version=NEWEST):
+    """Runs the tests with the servers of one version of Kubernetes."""
+    directory = directory_of(suite)
+    if problem := missing(suite, directory, version, servers.__file__, "build", version):
+        return problem
+    return missing(suite, directory, "clients", TESTS / "cluster/clients.py") + cluster_tests(
+        suite, build, version, nodes=nodes, tier=tier
+    )
+
+
+def e2e(
+    suite,
+    build,
+    tests=TESTS / "e2e/test_pods.py",
+    seconds=E2E_SECONDS,
+    nodes=(),
+    version=None,
+    first=None,
+):
+    """Pods on a node with a kubelet. first: a selection of pytest's that runs in the node's VM
+    before the kubelet starts."""
+    directory, version = directory_of(suite), version or NEWEST
+    if problem := missing(suite, directory, version, servers.__file__, "build", version):
+        return problem
+    junit, job = directory / "junit.xml", directory / "job"
+    job.mkdir()
+    if first:
+        write_vm_script(job / "first", build, first)
+    status = run(
+        pytest_command(junit, "-rP", *(nodes or [tests])),
+        directory / "output.log",
+        seconds,
+        {
+            "NETCLAIM_BUILD": str(build),
+            "NETCLAIM_TEST_SECONDS": str(E2E_SECONDS),
+            "NETCLAIM_E2E_VERSION": version,
+            "NETCLAIM_E2E_JOB": str(job),
+        },
+    )
+    return pytest_results(suite, junit, status)
+
+
+def vm_and_node(suite, build):
+    """The first tier of the suite vm, then e2e-short, in one boot of the VM."""
+    results = e2e("e2e-short", build, first=selection_for_vm(build, tiers.CHECK))
+    job = ROOT / "build/test/e2e-short/job"
+    # this machine has no kubelet or no tap device, but perhaps a VM
+    if all(result.outcome == SKIPPED for result in results):
+        return results + vm("vm", build, tier=tiers.CHECK)
+    if (job / "first.log").exists():
+        show((job / "first.log").read_bytes())
+    if not (job / "first.status").exists():
+        return [
+            *results,
+            Result(suite, "vm", FAILED, "the tests in the VM did not come to their end"),
+        ]
+    return results + pytest_results(
+        "vm", job / "junit.xml", int((job / "first.status").read_text())
+    )
+
+
+def e2e_long(suite, build):
+    """All of these tests: hours on a busy machine."""
+    results = missing(suite, directory_of(suite), "clients", TESTS / "cluster/clients.py")
+    return results + e2e(suite, build, TESTS / "e2e", E2E_LONG_SECONDS)
+
+
+def linters(suite, _build, base=None):
+    """Checks all files, or those that differ from the revision base."""
+    results = []
+    files = lint.sources() if base is None else lint.changed(base)
+    for name, check in lint.CHECKS:
+        started = time.monotonic()
+        try:
+            problems = check(files)
+        except (OSError, subprocess.SubprocessError) as e:
+            problems = [str(e)]
+        say(f"{name}: {'FAILED' if problems else 'ok'} ({time.monotonic() - started:.1f} s)")
+        for problem in problems:
+            say(problem)
+        results.append(
+            Result(suite, name, FAILED if problems else PASSED, "; ".join(problems)[:200])
+        )
+    return results
+
+
+def seeds(suite, build):
+    """Runs each fuzz target over its seeds, once: a defect that was found before is found again."""
+    directory = directory_of(suite)
+    results = []
+    for source in sorted((TESTS / "fuzz").glob("fuzz_*.c")):
+        program, log = source.stem, directory / f"{source.stem}.log"
+        binary = build / "tests/fuzz" / program
+        files = sorted((TESTS / "fuzz/seeds" / program.removeprefix("fuzz_")).glob("*"))
+        if not binary.exists() or not files:
+            results.append(
+                Result(
+                    suite, program, FAILED, f"{binary} is not built" if files else "has no seeds"
+                )
+            )
+            continue
+        status = run(
+            [binary, f"-artifact_prefix={directory}/", *files], log, UNIT_SECONDS, shown=False
+        )
+        output = log.read_text(errors="replace")
+        done = output.count("\nExecuted ")
+        say(f"{program}: {done} of {len(files)} seeds")
+        if status == 0 and done == len(files):
+            results.append(Result(suite, program, PASSED))
+        else:
+            say(output)
+            results.append(
+                Result(suite, program, FAILED, f"{how_it_ended(status)} after {done} seeds")
+            )
+    return results
