@@ -307,7 +307,7 @@ def test_the_client_ends_while_calls_are_under_way(http1, start):
     gate = threading.Event()
     server = http1(lambda *_: gate.wait(30))
     with start(server) as tool:
-        told = tool.start_many(40, "get", "/x")
+        told = tool.start_many(40, "request", "/x", method="GET")
         wait_for(lambda: server.requests, what="a request")
         tool.popen.stdin.close()
         for one in told:
