@@ -98,8 +98,9 @@ def test_program_behind_a_wrapper_gets_the_signal(processes, via):
 
 def test_program_behind_a_wrapper_is_not_its_passing_child(processes, rundir, monkeypatch):
     """A wrapper that turns into a shell at the wrong moment: between the looks at its name and at its children."""
-    gate = rundir / "gate"
+    gate, second = rundir / "gate", rundir / "second"  # two: a reader of the first may find the end of its writer
     os.mkfifo(gate)
+    os.mkfifo(second)
     children_of = procs_module.children_of
 
     def late(pid):
@@ -107,10 +108,10 @@ def test_program_behind_a_wrapper_is_not_its_passing_child(processes, rundir, mo
             gate.write_text("go on\n")
         return procs_module.wait_for(lambda: children_of(pid), what="the shell's child")
     monkeypatch.setattr(procs_module, "children_of", late)
-    becomes_shell = f"read go < {gate}; exec sh -c '(read go < {gate}; exit 0); exec \"$@\"' sh \"$@\""
+    becomes_shell = f"read go < {gate}; exec sh -c '(read go < {second}; exit 0); exec \"$@\"' sh \"$@\""
     process = shell(processes, "echo started; exec sleep 60", via=("sh", "-c", becomes_shell, "sh"))
     assert process.pid == process.popen.pid
-    gate.write_text("go on\n")
+    second.write_text("go on\n")
     process.wait_log("started")
     process.kill()
     processes.finish()
