@@ -21,7 +21,6 @@
 #include <unistd.h>
 
 #include "common/base/child.h"
-#include "common/base/daemon.h"
 #include "common/base/log.h"
 #include "dmgr-sriov/pci_pf.h"
 #include "dmgr-sriov/sandbox.h"
@@ -111,7 +110,6 @@ static int run_child(int fd, void *ctx)
 		LOG(ERROR, FIELDS(F("err", err.message)), "cannot create virtual functions");
 		return 1;
 	}
-	daemon_settle();
 	return serve(fd, *sys_fd);
 }
 

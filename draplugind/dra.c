@@ -7,7 +7,8 @@
  *	prepare:    statd, then metadata file, CDI specification, answer; or the files while statd's
  *	            managers work, when statd has said what its answer will be. They are begun before,
  *	            while statd reads the claim
- *	unprepare:  statd, then CDI specification, metadata file, answer
+ *	unprepare:  CDI specification and metadata file while statd's managers work, then answer. If the
+ *	            claim keeps devices, statd has the files written again
  *
  * So a specification never names a file that is not there, and the kubelet never hears of a
  * device whose specification is not in place. A claim whose files cannot be written is not
@@ -59,7 +60,7 @@ struct work {
 	char *error;            /* NULL: all is well */
 	struct claim_prepare_result prepared;
 	struct answer *answers; /* one for each prepared device */
-	bool ahead;             /* the files were written before statd's answer */
+	bool ahead;             /* the files were written, or removed, before statd's answer */
 };
 
 /* What is different between preparing and unpreparing. */
@@ -270,6 +271,15 @@ void dra_expect(struct dra *dra, const struct claim_expected *expected)
 	work->ahead = true;
 }
 
+int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err *err)
+{
+	struct work *work = first_work(dra, changed->claim->uid);
+
+	if (work && work->batch->task->method == API_CLAIM_UNPREPARE)
+		work->ahead = false;
+	return files_write(dra->files, changed->claim, changed->prepared, err);
+}
+
 static int write_files(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
@@ -296,7 +306,7 @@ static int drop_prepared(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
 	(void)result;
-	return files_remove(dra->files, &work->claim, err);
+	return work->ahead ? 0 : files_remove(dra->files, &work->claim, err);
 }
 
 static void on_statd(void *ctx, const struct err *failure, const void *result, int *fds)
@@ -310,10 +320,8 @@ static void on_statd(void *ctx, const struct err *failure, const void *result, i
 	(void)fds;
 	if (failure) {
 		work_fail(work, failure);
-		if (work->ahead)
-			files_failed = files_remove(dra->files, &work->claim, &err) < 0;
-		else if (batch->task->method == API_CLAIM_PREPARE)
-			files_failed = files_cancel(dra->files, &work->claim, &err) < 0;
+		if (batch->task->method == API_CLAIM_PREPARE)
+			files_failed = (work->ahead ? files_remove : files_cancel)(dra->files, &work->claim, &err) < 0;
 	} else {
 		files_failed = batch->task->files(dra, work, result, &err) < 0;
 		if (files_failed)
@@ -328,12 +336,15 @@ static void work_start(struct work *work)
 {
 	const struct batch *batch = work->batch;
 	uint64_t left_ms = grpc_call_left_ms(batch->call);
+	struct err ignored;
 
 	dra_rpc_call(batch->dra->rpc, batch->task->method, &work->claim,
 		left_ms - MIN(left_ms / 2, (uint64_t)ANSWER_MS), on_statd, work);
-	/* this process would only wait now */
+	/* this process would only wait now; what fails here is tried again after the answer */
 	if (batch->task->method == API_CLAIM_PREPARE)
 		files_expect(batch->dra->files, &work->claim);
+	else if (statd_client_conn(&batch->dra->rpc->statd))
+		work->ahead = files_remove(batch->dra->files, &work->claim, &ignored) == 0;
 }
 
 /* --- requests -------------------------------------------------------------------------------- */

@@ -137,7 +137,7 @@ static void on_changed(void *ctx, struct rpc_call *call, const void *request, in
 
 	if (!d->configured)
 		(void)err_set(&err, ERR_UNAVAILABLE, "the driver has no name yet");
-	else if (files_write(&d->files, changed->claim, changed->prepared, &err) == 0)
+	else if (dra_rewrite(&d->dra, changed, &err) == 0)
 		err_clear(&err);
 	if (err.kind == ERR_NONE)
 		rpc_reply(call, &none, NULL);

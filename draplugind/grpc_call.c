@@ -17,16 +17,12 @@
 
 #include <pb_decode.h>
 #include <pb_encode.h>
-#include <malloc.h>
 #include <string.h>
 #include <utlist.h>
 
 #include "common/base/log.h"
 
 #define MAX_BUFFERED (4 * GRPC_MAX_MESSAGE) /* unfinished requests of one server together */
-/* A burst has at least so many calls at once, and is over when only the streams are left that stay open. */
-#define BURST_CALLS   32
-#define LASTING_CALLS 2
 
 /* --- ownership ------------------------------------------------------------------------------- */
 
@@ -39,7 +35,6 @@ struct grpc_call *grpc_call_new(struct grpc_conn *conn, int32_t stream_id)
 	call->began_ms = now_ms();
 	call->deadline_ms = UINT64_MAX;
 	DL_APPEND(conn->calls, call);
-	conn->has_burst |= ++conn->n_calls >= BURST_CALLS;
 	return call;
 }
 
@@ -56,22 +51,12 @@ static void call_drop_request(struct grpc_call *call)
 	buf_fini(&call->request);
 }
 
-/* The memory of a burst lies between what is still in use, where free() does not return it to the kernel. */
-static void count_ended(struct grpc_conn *conn)
-{
-	if (--conn->n_calls > LASTING_CALLS || !conn->has_burst)
-		return;
-	conn->has_burst = false;
-	(void)malloc_trim(0);
-}
-
 void grpc_call_detach(struct grpc_call *call)
 {
 	void *ctx = call->conn->server->ctx;
 
 	call_drop_request(call);
 	DL_DELETE(call->conn->calls, call);
-	count_ended(call->conn);
 	call->conn = NULL;
 	if (call->held && call->method->ended) {
 		call->method->ended(ctx, call);

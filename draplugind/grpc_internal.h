@@ -29,8 +29,6 @@ struct grpc_conn {
 	uv_pipe_t pipe;
 	nghttp2_session *session;
 	struct grpc_call *calls;
-	size_t n_calls;
-	bool has_burst; /* many calls came at once, and have not all ended yet */
 	bool receiving; /* inside nghttp2_session_mem_recv() */
 };
 

@@ -9,7 +9,6 @@
 #include "draplugind/health.h"
 
 #include <assert.h>
-#include <malloc.h>
 #include <string.h>
 
 #include "common/base/log.h"
@@ -92,7 +91,6 @@ static void report(struct health *h)
 static void on_timer(uv_timer_t *timer)
 {
 	report(timer->data);
-	(void)malloc_trim(0); /* the list of all devices is the largest thing that this process handles */
 }
 
 /* --- watchers ----------------------------------------------------------------------------- */

@@ -27,6 +27,17 @@ with the reason if that fails. As long as nrihookd runs, a pod with a prepared c
 therefore runs no container without its devices. For pods that are known to have all their
 devices nrihookd answers from memory, even while *netclaim-statd*(8) is down.
 
+An attach that takes longer than the runtime waits, 2 seconds by default, is no failure. The
+sandbox starts, the attach goes on, and the second check refuses the containers until it has
+ended. They start at the kubelet's next try after that.
+
+A sandbox of gVisor or Kata Containers has a network stack of its own, which takes the
+interfaces of the namespace only while the sandbox starts. containerd 2 and CRI-O ask NRI
+plugins after that, so nrihookd refuses such a pod if it has a device that must be attached,
+and the claim's condition _NetworkReady_ has the reason. containerd 1.7 asks before the start:
+there the devices are attached, if that takes no longer than the runtime waits. See
+*--sandboxed-handlers*.
+
 Pods without a claim never wait for *netclaim-statd*(8). statd records the pods that have a
 claim in its state directory, before the kubelet may start them, and nrihookd looks them up
 there. If nrihookd cannot search the directory, or it is not the one that statd uses, the
@@ -96,6 +107,11 @@ runtime.
 	containers are refused as described above. *log*: the pod starts without its
 	devices, and an error in the log has the pod, the sandbox and the reason. The
 	default is _refuse_.
+
+*--sandboxed-handlers*=_PATTERN_[,_PATTERN_]...
+	The handlers of the runtime classes whose sandboxes have a network stack of their own,
+	as patterns of the shell. The default is _runsc\*,gvisor\*,kata\*_. An empty value
+	matches no handler.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.

@@ -24,7 +24,9 @@ claims, each independently.
 At startup statd waits for the configuration, reads from its state directory what was
 prepared before (on the first start after a boot from the claims' status), and then listens.
 *statctl status* shows at any time what statd waits for, such as the API server, the Node or
-the configuration. It is ready when every device manager that the configuration enables has
+the configuration. If the API server does not answer and the state directory is of this boot,
+statd starts from its records and its last configuration: it attaches, detaches and frees
+devices, and prepares new claims when the server is back. It is ready when every device manager that the configuration enables has
 sent its inventory; only then does the driver register with the kubelet and the container
 runtime. A second statd does not start in the same runtime directory while the first one
 runs.
@@ -98,6 +100,15 @@ runs.
 	seconds. The default is 30. The maximum is 35, because the kubelet waits 45. With 0
 	a prepare is refused at once.
 
+*--withdraw-after*=_SECONDS_
+	When *netclaim-draplugind*(8) has not been registered with the kubelet for this time,
+	the node offers no devices, so that the scheduler sends it no pod that cannot start.
+	When *netclaim-nrihookd*(8) has not been registered with the container runtime for
+	this time, it offers only devices that need no attach: functions on vfio-pci, and
+	those that Multus attaches. After a start statd changes no ResourceSlice until both
+	are registered or this time has passed. The default is 30, as in the kubelet's own
+	rule. With 0 the devices are always offered. Has no effect with *--claims-dir*.
+
 *--status-delay*=_MILLISECONDS_
 	How long the status of a prepared claim is not written yet, so that one write also has
 	what the pod's sandbox gets a moment later: the interface with its addresses. When the
@@ -157,7 +168,7 @@ Configuration
 Claims
 	statd reads a claim when the kubelet asks for its preparation. It writes what is
 	prepared to _status.devices_ of the claim with a JSON patch; everything else in the
-	claim, and the entries of other drivers, stay unchanged to the byte and cannot make
+	claim, and the entries of other drivers and other nodes, stay unchanged to the byte and cannot make
 	a claim unreadable. If the part for this driver is invalid, statd reports the place
 	and the reason, and other claims are not affected. statd retries a call for some
 	seconds if the server is busy or unreachable; then the kubelet gets the reason and
@@ -173,7 +184,8 @@ ResourceSlices
 
 Events
 	statd reports these as an Event of the claim or pod: a preparation or an attachment
-	that failed, a parameter that was ignored, an attachment that came late, and a
+	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,
+	_AttachWaiting_), a parameter that was ignored, an attachment that came late, and a
 	leftover that was freed. Each is sent at most once in five minutes, and at most 20
 	at once.
 

@@ -299,8 +299,8 @@ _spec.devices.requests_
 _status.allocation.devices.results_
 	The allocated devices. Only those with the name of this driver in _driver_ are used:
 	_request_, _pool_ (the node), _device_, and for a shared device _shareID_ and
-	_consumedCapacity_. _tolerations_, _bindingConditions_ and
-	_bindingFailureConditions_ belong to the scheduler and are allowed. A device with
+	_consumedCapacity_. _tolerations_, _bindingConditions_,
+	_bindingFailureConditions_ and _consumedCounters_ belong to the scheduler and are allowed. A device with
 	_adminAccess_ is only seen, see *Monitors*. _skipNodeOperations_ is for the kubelet; it must not leave out the
 	unprepare alone.
 

@@ -271,7 +271,8 @@ state of each process.
 *a device is still held*
 	A claim was not unprepared, or its device could not be freed: *statctl allocations*
 	shows the claim and the reason. A device that an unfinished preparation left (state
-	_preparing_) is freed as soon as its manager can do it.
+	_releasing_) is freed as soon as its manager can do it. If the claim no longer has the
+	device and no pod uses it, it is freed when another claim needs it.
 
 *a claim is held by a pod that has ended*
 	The kubelet unprepares a claim when the pod has left the node, which can take as

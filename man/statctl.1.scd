@@ -40,21 +40,23 @@ option *--query-group* have.
 
 *devices* [_NAME_]...
 	The inventory of the device managers: name of the device in the ResourceSlice, type
-	of its manager, logical pool, interface on the host, and state: _free_, _preparing_,
-	_prepared_ for a claim, _attaching_, _attached_ to a pod, _detached_, or _releasing_.
+	of its manager, logical pool, interface on the host, and state: _free_, or that of its
+	allocation, see *allocations*.
 	*-o wide* adds physical function, PCI address, driver, NUMA node, health, claim and
 	pod. Free devices in no pool are one line for each manager, with the reason; *-o wide*
 	lists them, too. The health is _ok_, or what is wrong, see *netclaim*(7).
 
 *allocations* [_DEVICE_]...
 	The devices that claims hold: device (and share, after a slash), pool, claim, pod,
-	state, and the name of the interface in the pod. *-o wide* adds the UIDs and what the
-	claim asks for. A device is _preparing_ from when it is reserved for the claim until
-	all devices of the claim are set up; if it stays so, a preparation has failed, and
-	the device is freed as soon as its manager can do it. _attaching_: it is moving into
-	the pod. _detached_: the pod's sandbox has ended, and the claim still holds the device.
-	_releasing_: its settings from before the claim are being restored. The last
-	failure of an allocation is shown below the table.
+	state, the name of the interface in the pod, and since when it has that state. *-o wide*
+	adds the UIDs and what the claim asks for. A device is _preparing_ from when it is
+	reserved for the claim until all devices of the claim are set up and _prepared_. It is
+	_attaching_ while it moves into the pod, then _attached_, and _detaching_ while it
+	returns to the host. _detached_: it is prepared, and the pod's sandbox has ended.
+	_releasing_: its settings from before the claim are being restored; if it stays so, the
+	device is freed as soon as its manager can do it. _held_: after a boot only the claim's
+	status names it, and the next prepare sets it up again. The last failure of an
+	allocation is shown below the table.
 
 *monitors* [_DEVICE_]...
 	The devices that claims with _adminAccess_ see without holding them: device, claim, pod
@@ -70,8 +72,8 @@ option *--query-group* have.
 	it.
 
 *explain* [_NAME_]
-	Where a device, claim or pod stands: being prepared, prepared, being attached,
-	attached, or being given back; since when, what it waits for, the last error, and the
+	Where a device, claim or pod stands: its state, as for *allocations*;
+	since when, what it waits for, the last error, and the
 	command that shows more; of a device also what is wrong with it. A pod's claims are explained with it. Claims and pods are
 	named as in *--claim* and *--pod*. statd remembers the time and the last error of the
 	last 128 claims and pods until it exits.

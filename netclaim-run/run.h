@@ -3,7 +3,7 @@
 
 /*
  * The life of one command with devices. statd gives the devices back when the connection of this
- * process ends (statd/flows/run.c).
+ * process ends (statd/goals/run.c).
  */
 
 #include "common/wire/api.h"

@@ -8,6 +8,9 @@
  *	the runtime leaks (release.h)   stands     refused
  *	--on-attach-failure=log         stands     run
  *
+ * An attach that is only slow is no failure: the sandbox stands with every runtime, and its containers are refused until
+ * the attach has ended. To refuse the sandbox would undo the work, and each new try would take as long.
+ *
  * What the runtime does not learn is in the log, with what becomes of the pod.
  */
 #include "nrihookd/answer.h"
@@ -37,9 +40,9 @@ static const struct {
 		": tried again when the claim is unprepared"},
 };
 
-static const char *consequence(const struct answers *a, enum pod_op_kind kind)
+static const char *consequence(const struct answers *a, enum pod_op_kind kind, bool stands)
 {
-	if (answer_has_failure(a, kind))
+	if (answer_has_failure(a, kind) && !stands)
 		return kinds[kind].refused;
 	return a->log_only ? kinds[kind].ignored : kinds[kind].deferred;
 }
@@ -50,6 +53,7 @@ void answer_configured(struct answers *a, const char *name, const char *version)
 {
 	const char *what = "its sandbox is refused, and its containers";
 
+	a->is_early = release_asks_before_start(name, version);
 	a->defer = release_leaks_refused(name, version);
 	if (a->log_only)
 		what = "it runs without them, as --on-attach-failure says";
@@ -104,6 +108,11 @@ static bool is_detaching(const struct pod_op *op)
 	return op->kind == POD_OP_STOP && op->call && op->err.kind == ERR_NONE;
 }
 
+static bool is_attaching(const struct pod_op *op)
+{
+	return op->kind != POD_OP_STOP && op->kind != POD_OP_REMOVE && op->call && op->err.kind == ERR_NONE;
+}
+
 void answer_when_due(struct answers *a, struct pod_op *op, uint64_t now)
 {
 	/* one that waits reports the trouble of the one that it waits for */
@@ -117,8 +126,19 @@ void answer_when_due(struct answers *a, struct pod_op *op, uint64_t now)
 		answer(a, op, NULL);
 		return;
 	}
+	/* a sandbox with a network stack of its own would start without the interfaces that come later */
+	if (op->kind == POD_OP_RUN && is_attaching(op) && !op->pod->has_own_stack) {
+		LOG(WARN, POD_FIELDS(op->pod, ""), "the attach takes longer than the runtime waits; it goes on%s",
+			a->log_only ? "" : ", and the pod's containers wait for it");
+		op->stands = true;
+		answer(a, op, NULL);
+		return;
+	}
 	if (err.kind == ERR_NONE)
-		(void)err_set(&err, ERR_DEADLINE, "it is not done within the runtime's time");
+		(void)err_set(&err, ERR_DEADLINE, "it is not done within the runtime's time%s",
+			op->kind == POD_OP_CREATE && is_attaching(op->pod->ops)
+				? "; it goes on, and the container starts at the kubelet's next try after that"
+				: "");
 	answer(a, op, &err);
 }
 
@@ -126,7 +146,7 @@ void answer_not_taken(struct answers *a, enum pod_op_kind kind, const struct nri
 	uint64_t ticket, const struct err *err)
 {
 	LOG(ERROR, FIELDS(F("pod", reported->uid), F("err", err->message)),
-		"an event of the runtime's is not taken%s", consequence(a, kind));
+		"an event of the runtime's is not taken%s", consequence(a, kind, false));
 	runtime_reply(a->runtime, ticket, answer_has_failure(a, kind) ? err : NULL);
 }
 
@@ -140,7 +160,7 @@ void answer_log(
 
 	if (err)
 		log_record(is_detach ? log_level_of(err) : LOG_ERROR, POD_FIELDS(op->pod, err->message),
-			"%s failed%s", what, consequence(a, op->kind));
+			"%s failed%s", what, consequence(a, op->kind, op->stands));
 	else if (devices > 0)
 		LOG(INFO, POD_FIELDS(op->pod, ""), "%s: %lld devices", what, (long long)devices);
 	else

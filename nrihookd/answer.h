@@ -12,6 +12,7 @@ struct answers {
 	struct runtime *runtime; /* borrowed */
 	bool log_only;           /* an attach that fails stops nothing */
 	bool defer;              /* this runtime must not learn that a sandbox failed */
+	bool is_early;           /* this runtime asks before it starts the sandbox's process */
 };
 
 /* For LOG(); err may be "". */

@@ -56,6 +56,13 @@ static const struct cli_option cli_options[] = {
 		.doc = "what becomes of a pod whose devices cannot be attached",
 		.choices = "refuse|log",
 	},
+	{
+		.name = "sandboxed-handlers",
+		.type = CLI_TEXT,
+		.offset = offsetof(struct nrihookd_options, sandboxed_handlers),
+		.arg = "PATTERN,...",
+		.doc = "runtime handlers whose sandboxes have a network stack of their own",
+	},
 };
 
 static const struct cli cli = {
@@ -85,6 +92,7 @@ int main(int argc, char **argv)
 		.nri_socket = RUNTIME_SOCKET,
 		.nri_index = "00",
 		.on_attach_failure = "refuse",
+		.sandboxed_handlers = "runsc*,gvisor*,kata*",
 	};
 	struct nrihookd d;
 	struct err err;

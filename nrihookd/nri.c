@@ -297,6 +297,8 @@ static struct nri_pod pod_of(const nri_pb_pod_sandbox_t *from)
 		.uid = text_or_empty(from->uid),
 		.name = text_or_empty(from->name),
 		.namespace = text_or_empty(from->namespace),
+		.has_namespaces = from->linux.namespaces_count > 0,
+		.handler = text_or_empty(from->runtime_handler),
 		.pid = from->pid,
 	};
 

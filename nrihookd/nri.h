@@ -33,6 +33,8 @@ struct nri_pod {
 	const char *id; /* of the sandbox */
 	const char *uid, *name, *namespace;
 	const char *netns_path; /* NULL: it has none of its own, or the event lacks it */
+	bool has_namespaces;    /* the runtime has listed any, so it would have listed that of the network */
+	const char *handler;    /* of its runtime class; "": the default */
 	uint32_t pid;           /* 0: dead, or a runtime without a process for the sandbox */
 	/* NRI_CREATE: what claim_of() returned for the container's mounts, each once. A container
 	 * with more than CLAIMS_MAX is refused. */

@@ -11,6 +11,7 @@
  */
 #include "nrihookd/nrihookd.h"
 
+#include <fnmatch.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
@@ -89,15 +90,36 @@ static void on_list_begin(void *ctx)
  * none when the process does not answer it in time. */
 static bool is_live(const struct nrihookd *d, const struct nri_pod *listed)
 {
-	struct err ignored;
+	struct err err = ERR_INIT;
 	cleanup_close int fd = -1;
 
 	if (listed->pid != 0)
 		return true;
 	if (pod_netns_is_host(&d->netns, listed->netns_path))
 		return !d->lists_pids;
-	fd = pod_netns_open(&d->netns, listed->netns_path, &ignored);
-	return fd >= 0;
+	fd = pod_netns_open(&d->netns, listed->netns_path, &err);
+	return fd >= 0 || err.kind != ERR_NOT_FOUND;
+}
+
+/* patterns: of the shell, separated by commas. */
+static bool matches_any(const char *patterns, const char *text)
+{
+	while (*patterns) {
+		const size_t len = strcspn(patterns, ",");
+		cleanup_free char *pattern = xmemdup0(patterns, len);
+
+		if (len > 0 && fnmatch(pattern, text, 0) == 0)
+			return true;
+		patterns += len + (patterns[len] == ',');
+	}
+	return false;
+}
+
+static void note_network(const struct nrihookd *d, struct pod *pod, const struct nri_pod *reported)
+{
+	pod->host_network = pod_netns_is_host(&d->netns, pod->netns_path);
+	pod->lacks_netns = !pod->netns_path && !reported->has_namespaces;
+	pod->has_own_stack = matches_any(d->options->sandboxed_handlers, reported->handler);
 }
 
 static void on_list_pod(void *ctx, const struct nri_pod *listed)
@@ -112,7 +134,7 @@ static void on_list_pod(void *ctx, const struct nri_pod *listed)
 	pod = pods_put(pods, listed, &err);
 	if (pod) {
 		if (!pod->ops)
-			pod->host_network = pod_netns_is_host(&d->netns, pod->netns_path);
+			note_network(d, pod, listed);
 		pods_listed(pods, pod, is_live(d, listed));
 	} else if (d->n_left_out++ == 0) {
 		LOG(WARN, FIELDS(F("pod", listed->uid), F("err", err.message)),
@@ -162,7 +184,7 @@ static struct pod_op *add_operation(
 		strlist_fini(&pod->claims);
 	}
 	if (kind == POD_OP_RUN || kind == POD_OP_CREATE) {
-		pod->host_network = pod_netns_is_host(&d->netns, pod->netns_path);
+		note_network(d, pod, reported);
 		pod->known = pod->live = true;
 	}
 	return op;

@@ -22,6 +22,7 @@ struct nrihookd_options {
 	const char *nri_index;
 	const char *netns_dir; /* NULL: the runtime's paths are ours */
 	const char *on_attach_failure;
+	const char *sandboxed_handlers;
 };
 
 struct nrihookd {

@@ -7,8 +7,8 @@
  * Silence is the one answer that must not happen: a runtime that waits in vain closes the
  * connection and starts the pod without its devices. So each event is answered a little before
  * its budget is spent, with what is known then, also when it still waits in a queue. The work
- * goes on after that. A detach is answered with success and completes in the background; an attach
- * that completes too late is undone by the stop that the runtime sends after an error.
+ * goes on after that. An attach or a detach that statd is working on is answered with success and
+ * completes in the background.
  *
  * The devices of a pod are checked twice: when its sandbox starts, and for each of its containers
  * (answer.h has which of them are refused). For a container an attach is tried once more. It holds up
@@ -30,12 +30,14 @@
  */
 #include "nrihookd/operations.h"
 
+#include <string.h>
 #include <utlist.h>
 
 #include "common/base/util.h"
 #include "nrihookd/claims.h"
 
 #define RETRY_MS 20
+#define TRY_MS   1800 /* for which an operation is repeated, unless the runtime sets its time */
 #define LATE_AT_ONCE 16 /* each has a descriptor in flight, which the kernel counts */
 
 /* The steps of an operation, in their order. */
@@ -78,20 +80,27 @@ static void run_queue(struct operations *o, struct pod_op *first)
 /* --- trying ------------------------------------------------------------------------------- */
 
 /* Whether another sandbox of the pod has started since: the devices are that one's. */
-static bool is_overtaken(const struct operations *o, const struct pod_op *op)
+static bool is_overtaken(const struct pod_op *op)
 {
 	const struct pod *other;
 
-	for (other = o->pods.by_id; other; other = other->hh.next)
-		if (other->live && other->started > op->begun && str_equal(other->uid, op->pod->uid))
+	for (other = op->pod->twin; other != op->pod; other = other->twin)
+		if (other->live && other->started > op->begun)
 			return true;
 	return false;
 }
 
-/* While this process stops, whether nothing waits for the operation. */
+/* Whether nothing waits for the operation, and it is in the way: of this process's stop, or of the detach that ends an
+ * attach. */
 static bool is_left_to_statd(const struct operations *o, const struct pod_op *op)
 {
-	return is_stopping(o) && !op->answer_by_ms;
+	const struct pod_op *later = op->next;
+
+	if (op->answer_by_ms)
+		return false;
+	while (later && is_attach(later->kind))
+		later = later->next;
+	return is_stopping(o) || (is_attach(op->kind) && later);
 }
 
 /* A late attach is of no use to a sandbox that has stopped, and nobody waits for it. One that
@@ -104,7 +113,7 @@ static bool is_moot(struct operations *o, const struct pod_op *op)
 		return false;
 	if (!op->pod->live)
 		return true;
-	if (!is_overtaken(o, op))
+	if (!is_overtaken(op))
 		return false;
 	o->on_unsettled(o->unsettled_ctx);
 	return true;
@@ -124,7 +133,7 @@ static void begin(struct pod_op *op, uint64_t now)
 	if (op->kind == POD_OP_REMOVE)
 		op->pod->known = false;
 	if (!op->give_up_ms)
-		op->give_up_ms = now + api_method_info(API_POD_ATTACH)->deadline_ms;
+		op->give_up_ms = now + TRY_MS;
 }
 
 /* There is no statd to ask. Negative when it has been away for so long that waiting for it
@@ -155,8 +164,11 @@ static bool attempt(struct operations *o, struct pod_op *op)
 	op->retry_ms = now + RETRY_MS;
 	if (is_moot(o, op))
 		return true;
-	if (awaits_its_turn(o, op))
+	if (awaits_its_turn(o, op)) {
+		op->retry_ms = 0;
+		pods_park(&o->pods, op->pod, true);
 		return false;
+	}
 	begin(op, now);
 	decided = decide(o, op, now, &err);
 	if (decided != 0) {
@@ -204,11 +216,12 @@ static bool is_known_done(const struct operations *o, const struct pod_op *op)
 	return true;
 }
 
-/* Whether a pod on the host's network is known to have a claim of ours. */
+/* Whether a pod that may be on the host's network is known to have a claim of ours. */
 static bool host_network_matters(const struct operations *o, const struct pod_op *op)
 {
-	return is_attach(op->kind) && (!claims_has(&op->pod->claims, &op->claims) ||
-					      record_find(o->record, op->pod->uid) == RECORD_HAS);
+	if (!is_attach(op->kind) && !op->pod->lacks_netns)
+		return false;
+	return !claims_has(&op->pod->claims, &op->claims) || record_find(o->record, op->pod->uid) == RECORD_HAS;
 }
 
 /* Positive when nothing is to be done, 0 when statd is needed; negative and err when there is
@@ -238,9 +251,9 @@ static void call_statd(struct operations *o, struct pod_op *op, enum api_method 
 {
 	const uint64_t now = now_ms(), left_ms = op->give_up_ms > now ? op->give_up_ms - now : 1;
 
-	/* a detach that has begun has the time of its method */
+	/* an attach or a detach that has begun has the time of its method */
 	op->call = rpc_start(o->loop, statd_client_conn(o->statd), method, request, netns_fd,
-		is_attach(op->kind) ? left_ms : 0, done, op);
+		method == API_POD_CHECK ? left_ms : 0, done, op);
 }
 
 /* Whether statd has decided, and not only failed to answer. */
@@ -264,6 +277,9 @@ static void not_in_place(const struct pod_op *op)
 
 static int open_netns(const struct operations *o, const struct pod *pod, struct err *err)
 {
+	if (pod->lacks_netns)
+		return err_set(err, ERR_INVALID,
+			"the runtime does not say which network namespace the sandbox has; delete the pod, so that it gets a new sandbox");
 	if (pod->host_network)
 		return err_set(err, ERR_INVALID,
 			"the pod is on the host's network (hostNetwork: true), and a claimed device cannot be moved into it");
@@ -272,12 +288,16 @@ static int open_netns(const struct operations *o, const struct pod *pod, struct 
 
 static void call_attach(struct operations *o, struct pod_op *op, int netns_fd, rpc_done_cb *done)
 {
+	const char *path = op->pod->netns_path;
+	const bool is_sealed = op->pod->has_own_stack && !(op->kind == POD_OP_RUN && o->answers.is_early);
 	const struct pod_attach request = {
 		.pod_uid = op->pod->uid,
 		.sandbox_id = op->pod->sandbox_id,
 		.pod_name = op->pod->name,
 		.pod_namespace = op->pod->namespace,
 		.claims = op->claims,
+		.netns_path = strlen(path) <= NETNS_PATH_MAX && utf8_valid(path, strlen(path)) ? path : NULL,
+		.sealed = {is_sealed, is_sealed},
 	};
 
 	if (op->kind == POD_OP_LATE)
@@ -391,13 +411,18 @@ static void call_detach(struct operations *o, struct pod_op *op)
 
 /* --- the end of an operation -------------------------------------------------------------- */
 
+static void forget_call(struct operations *o, struct pod_op *op)
+{
+	op->call = NULL;
+	if (op->kind == POD_OP_LATE)
+		o->late_calls--;
+}
+
 static void end_call(struct operations *o, struct pod_op *op, const struct err *err, int64_t devices)
 {
 	const uint64_t retry_ms = now_ms() + RETRY_MS;
 
-	op->call = NULL;
-	if (op->kind == POD_OP_LATE)
-		o->late_calls--;
+	forget_call(o, op);
 	/* in a moment it may be available again: statd or a manager restarts */
 	if (err && err->kind == ERR_UNAVAILABLE && retry_ms < op->give_up_ms) {
 		op->err = *err;
@@ -415,7 +440,7 @@ static void finish(struct operations *o, struct pod_op *op, const struct err *er
 {
 	answer_log(&o->answers, op, err, devices);
 	/* the runtime takes a sandbox down whose start has failed */
-	if (err && op->kind == POD_OP_RUN && answer_has_failure(&o->answers, op->kind))
+	if (err && op->kind == POD_OP_RUN && !op->stands && answer_has_failure(&o->answers, op->kind))
 		op->pod->live = false;
 	if (err && op->kind == POD_OP_LATE && !is_decision(err))
 		o->on_unsettled(o->unsettled_ctx);
@@ -424,6 +449,11 @@ static void finish(struct operations *o, struct pod_op *op, const struct err *er
 
 /* --- the clock ---------------------------------------------------------------------------- */
 
+static bool may_unpark(const struct operations *o)
+{
+	return o->pods.parked && (o->late_calls < LATE_AT_ONCE || is_stopping(o));
+}
+
 static void on_clock(uv_timer_t *timer)
 {
 	struct operations *o = timer->data;
@@ -431,6 +461,11 @@ static void on_clock(uv_timer_t *timer)
 	struct pod *pod, *tmp;
 	struct pod_op *op;
 
+	while (may_unpark(o)) {
+		pod = o->pods.parked;
+		pods_park(&o->pods, pod, false);
+		run_queue(o, pod->ops);
+	}
 	if (is_stopping(o) && !o->pods.busy) {
 		o->on_idle(o->idle_ctx);
 		return;
@@ -442,8 +477,11 @@ static void on_clock(uv_timer_t *timer)
 			answer_when_due(&o->answers, op, now);
 		}
 		/* statd completes the call alone */
-		if (pod->ops->call && is_left_to_statd(o, pod->ops))
-			rpc_cancel(take_ptr(pod->ops->call));
+		if (pod->ops->call && is_left_to_statd(o, pod->ops)) {
+			rpc_cancel(pod->ops->call);
+			forget_call(o, pod->ops);
+			pod->ops->retry_ms = now;
+		}
 		if (!pod->ops->call && now >= pod->ops->retry_ms)
 			run_queue(o, pod->ops);
 	}
@@ -454,7 +492,7 @@ static void on_clock(uv_timer_t *timer)
 static void arm(struct operations *o)
 {
 	const uint64_t now = now_ms();
-	uint64_t next = is_stopping(o) && !o->pods.busy ? now : UINT64_MAX;
+	uint64_t next = (is_stopping(o) && !o->pods.busy) || may_unpark(o) ? now : UINT64_MAX;
 	const struct pod *pod;
 	const struct pod_op *op;
 
@@ -467,6 +505,8 @@ static void arm(struct operations *o)
 		}
 		if (!pod->ops->call)
 			next = MIN(next, pod->ops->retry_ms);
+		else if (is_left_to_statd(o, pod->ops))
+			next = now;
 	}
 	if (next == UINT64_MAX)
 		(void)uv_timer_stop(&o->clock);

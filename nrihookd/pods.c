@@ -24,8 +24,36 @@ bool pods_is_kubernetes(const struct nri_pod *reported)
 	       (!*reported->namespace || check_dns_subdomain(reported->namespace, &ignored) == 0);
 }
 
+static void join_twins(struct pods *pods, struct pod *pod)
+{
+	struct pod *first;
+
+	HASH_FIND(by_uid, pods->by_uid, pod->uid, strlen(pod->uid), first);
+	pod->twin = first ? first->twin : pod;
+	if (first)
+		first->twin = pod;
+	else
+		HASH_ADD_KEYPTR(by_uid, pods->by_uid, pod->uid, strlen(pod->uid), pod);
+}
+
+static void leave_twins(struct pods *pods, struct pod *pod)
+{
+	struct pod *before = pod, *first;
+
+	while (before->twin != pod)
+		before = before->twin;
+	before->twin = pod->twin;
+	HASH_FIND(by_uid, pods->by_uid, pod->uid, strlen(pod->uid), first);
+	if (first != pod)
+		return;
+	HASH_DELETE(by_uid, pods->by_uid, pod);
+	if (before != pod)
+		HASH_ADD_KEYPTR(by_uid, pods->by_uid, before->uid, strlen(before->uid), before);
+}
+
 static void pod_free(struct pods *pods, struct pod *pod)
 {
+	leave_twins(pods, pod);
 	HASH_DEL(pods->by_id, pod);
 	free(pod->sandbox_id);
 	free(pod->uid);
@@ -92,7 +120,12 @@ struct pod *pods_put(struct pods *pods, const struct nri_pod *reported, struct e
 		pod = pod_new(pods, reported->id, err);
 	if (!pod)
 		return NULL;
-	update(&pod->uid, reported->uid);
+	if (!str_equal(pod->uid, reported->uid)) {
+		if (pod->uid)
+			leave_twins(pods, pod);
+		update(&pod->uid, reported->uid);
+		join_twins(pods, pod);
+	}
 	update(&pod->name, reported->name);
 	update(&pod->namespace, reported->namespace);
 	update(&pod->netns_path, reported->netns_path);
@@ -135,6 +168,17 @@ void pods_list_end(struct pods *pods)
 
 /* --- operations --------------------------------------------------------------------------- */
 
+void pods_park(struct pods *pods, struct pod *pod, bool is_parked)
+{
+	struct pod **from = is_parked ? &pods->busy : &pods->parked, **to = is_parked ? &pods->parked : &pods->busy;
+
+	if (pod->is_parked == is_parked)
+		return;
+	DL_DELETE(*from, pod);
+	DL_APPEND(*to, pod);
+	pod->is_parked = is_parked;
+}
+
 struct pod_op *pods_op_add(
 	struct pods *pods, struct pod *pod, enum pod_op_kind kind, struct err *err)
 {
@@ -153,6 +197,7 @@ struct pod_op *pods_op_add(
 		pod->started = op->begun;
 	if (!pod->ops)
 		DL_APPEND(pods->busy, pod);
+	pods_park(pods, pod, false);
 	DL_APPEND(pod->ops, op);
 	pods->n_ops++;
 	return op;

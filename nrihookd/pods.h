@@ -51,6 +51,7 @@ struct pod_op {
 	/* towards the runtime */
 	uint64_t ticket;       /* for nri_reply() */
 	uint64_t answer_by_ms; /* 0: nobody waits, or not any more */
+	bool stands;           /* POD_OP_RUN: the runtime has gone on before its end */
 	/* towards statd */
 	uint64_t give_up_ms;      /* 0 until the work begins */
 	uint64_t retry_ms;        /* when to try again, while no call is under way */
@@ -65,7 +66,10 @@ struct pod {
 	char *netns_path;  /* NULL: not known */
 	bool known;        /* started or listed, and not removed */
 	bool live;         /* and not stopped */
-	bool host_network; /* it is known to have no network namespace of its own */
+	bool host_network; /* it has no network namespace of its own, as far as is known */
+	bool lacks_netns;  /* the runtime has not said which namespaces it has */
+	bool has_own_stack; /* of the network: gVisor, Kata */
+	bool is_parked;    /* its late attach waits for its turn */
 	bool involved;     /* statd was asked to attach to it, or named it: it is asked again */
 	enum pod_devices devices;
 	struct strlist claims; /* whose devices are in place, as statd has confirmed */
@@ -74,8 +78,9 @@ struct pod {
 	uint64_t begun;        /* the number of the last operation that was begun for it */
 	uint64_t started;      /* of its start; 0: it was listed, or has none yet */
 	struct pod_op *ops;
-	struct pod *prev, *next; /* in pods.busy, while there are ops */
-	UT_hash_handle hh;
+	struct pod *prev, *next; /* in pods.busy or pods.parked, while there are ops */
+	struct pod *twin;        /* the next sandbox of the same pod, in a ring */
+	UT_hash_handle hh, by_uid;
 };
 
 /* Whether the names are such as Kubernetes allows. All others have no claims, whatever they are called. */
@@ -83,7 +88,8 @@ bool pods_is_kubernetes(const struct nri_pod *reported);
 
 struct pods {
 	struct pod *by_id;
-	struct pod *busy;
+	struct pod *by_uid; /* one sandbox of each pod */
+	struct pod *busy, *parked;
 	size_t n_ops;
 	unsigned list;  /* counts the lists that runtimes sent */
 	bool listed;    /* and one of them was whole */
@@ -109,6 +115,8 @@ void pods_list_end(struct pods *pods);
 /* Puts an operation at the end of its sandbox's queue. NULL: ERR_BUSY. */
 struct pod_op *pods_op_add(
 	struct pods *pods, struct pod *pod, enum pod_op_kind kind, struct err *err);
+/* Moves a sandbox from busy to parked, or back. */
+void pods_park(struct pods *pods, struct pod *pod, bool is_parked);
 /* Frees the first operation of its sandbox's queue. The next one, or NULL, and then the sandbox
  * may have been forgotten. */
 struct pod_op *pods_op_done(struct pods *pods, struct pod_op *op);

@@ -30,20 +30,34 @@ static const struct {
 	{2, 3, 3},
 };
 
-bool release_leaks_refused(const char *runtime, const char *version)
+/* Reads major, minor and patch. Returns whether it is a version. */
+static bool parse_version(const char *version, unsigned long numbers[static 3])
 {
-	unsigned long numbers[3] = {0}; /* major, minor, patch */
 	size_t n = 0;
 	char *end;
 
-	if (strcasecmp(runtime, "containerd") != 0)
-		return false;
 	version += *version == 'v';
-	for (; n < ARRAY_SIZE(numbers) && isdigit((unsigned char)*version); n++) {
+	for (; n < 3 && isdigit((unsigned char)*version); n++) {
 		numbers[n] = strtoul(version, &end, 10);
 		version = end + (*end == '.');
 	}
-	if (n < 2 || numbers[0] == 0)
+	return n >= 2 && numbers[0] != 0;
+}
+
+bool release_asks_before_start(const char *runtime, const char *version)
+{
+	unsigned long numbers[3] = {0};
+
+	return strcasecmp(runtime, "containerd") == 0 && parse_version(version, numbers) && numbers[0] == 1;
+}
+
+bool release_leaks_refused(const char *runtime, const char *version)
+{
+	unsigned long numbers[3] = {0};
+
+	if (strcasecmp(runtime, "containerd") != 0)
+		return false;
+	if (!parse_version(version, numbers))
 		return true;
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
 		if (numbers[0] == lines[i].major && numbers[1] == lines[i].minor)

@@ -45,16 +45,21 @@ void sync_pods(struct sync *s)
 	s->begun = o->pods.begun;
 	refs = request.pods.v = xcalloc(HASH_COUNT(o->pods.by_id), sizeof(*refs));
 	for (struct pod *pod = o->pods.by_id; pod; pod = pod->hh.next) {
-		const bool is_sent = pod->live && !pod->host_network && !has_ended(s, pod);
+		const bool is_sent = pod->live && (pod->lacks_netns || (!pod->host_network && !has_ended(s, pod)));
 
 		pod->asked = is_sent && !pod->ops;
 		if (is_sent)
 			refs[request.pods.n++] =
-				(struct pod_ref){.pod_uid = pod->uid, .sandbox_id = pod->sandbox_id};
+				(struct pod_ref){.pod_uid = pod->uid,
+					.sandbox_id = pod->sandbox_id,
+					.lacks_netns = {pod->lacks_netns, pod->lacks_netns}};
+		else if (pod->live && pod->host_network)
+			strlist_add(&request.host_pods, pod->uid);
 	}
 	s->call = rpc_start(
 		o->loop, statd_client_conn(o->statd), API_POD_SYNC, &request, NULL, 0, on_synced, s);
 	free(refs);
+	strlist_fini(&request.host_pods);
 }
 
 static void on_clock(uv_timer_t *timer)
@@ -76,9 +81,8 @@ static bool is_replaced(const struct sync *s, const struct pod *pod, uint64_t be
 {
 	const struct pod *other;
 
-	for (other = s->operations->pods.by_id; other; other = other->hh.next)
-		if (other != pod && other->live && str_equal(other->uid, pod->uid) &&
-			other->begun <= begun && (other->ops || other->begun > s->begun))
+	for (other = pod->twin; other != pod; other = other->twin)
+		if (other->live && other->begun <= begun && (other->ops || other->begun > s->begun))
 			return true;
 	return false;
 }
@@ -107,6 +111,19 @@ static void attach_late(struct sync *s, const char *sandbox_id, uint64_t begun)
 		LOG(ERROR, POD_FIELDS(pod, err.message), "no late attach");
 }
 
+/* containerd from 2.3 on reports no namespaces of sandboxes that an earlier release has made. */
+static void take_paths(struct sync *s, const struct strmap *paths)
+{
+	for (size_t i = 0; i < paths->n; i++) {
+		struct pod *pod = pods_get(&s->operations->pods, paths->v[i].key);
+
+		if (!pod || !pod->lacks_netns)
+			continue;
+		pod->netns_path = xstrdup(paths->v[i].value);
+		pod->lacks_netns = pod->host_network = false;
+	}
+}
+
 static void on_synced(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	const struct pod_sync_result *missing = result;
@@ -124,6 +141,7 @@ static void on_synced(void *ctx, const struct err *err, const void *result, int 
 		sync_later(s);
 		return;
 	}
+	take_paths(s, &missing->netns_paths);
 	for (struct pod *pod = s->operations->pods.by_id; pod; pod = pod->hh.next)
 		if (pod->asked)
 			pod->devices = DEVICES_IN_PLACE;

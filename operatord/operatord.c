@@ -84,7 +84,6 @@ static void on_synced(void *ctx, const char *resource_version)
 	world_synced(&o->world, watched->source, resource_version);
 	if (!was_synced && world_is_synced(&o->world))
 		LOG(INFO, NO_FIELDS, "nodes and configurations are known");
-	daemon_settle();
 	decide_soon(o);
 }
 

@@ -3,35 +3,32 @@
 
 #include "statctl/commands.h"
 
-static bool is_being_attached(const struct alloc_row *a)
-{
-	return str_equal(a->problem, ALLOC_BEING_ATTACHED);
-}
-
-static bool is_being_freed(const struct alloc_row *a)
-{
-	return str_equal(a->problem, ALLOC_BEING_FREED);
-}
-
 enum alloc_state alloc_state(const struct alloc_row *a)
 {
-	if (a->sandbox_id)
-		return is_being_attached(a) ? ALLOC_ATTACHING : ALLOC_ATTACHED;
-	if (!a->unfinished.v && a->multus)
+	switch (alloc_row_state(a)) {
+	case STATE_HELD: return ALLOC_HELD;
+	case STATE_PREPARING: return ALLOC_PREPARING;
+	case STATE_ATTACHING: return ALLOC_ATTACHING;
+	case STATE_ATTACHED: return ALLOC_ATTACHED;
+	case STATE_DETACHING: return ALLOC_DETACHING;
+	case STATE_RELEASING: return ALLOC_RELEASING;
+	case STATE_PREPARED: break;
+	}
+	if (a->multus)
 		return ALLOC_MULTUS;
-	if (!a->unfinished.v)
-		return a->has_left.v ? ALLOC_DETACHED : ALLOC_PREPARED;
-	return is_being_freed(a) ? ALLOC_RELEASING : ALLOC_PREPARING;
+	return a->has_left.v ? ALLOC_DETACHED : ALLOC_PREPARED;
 }
 
 const char *alloc_state_name(enum alloc_state state)
 {
 	static const char *const names[ALLOC_STATE_MAX] = {
+		[ALLOC_HELD] = "held",
 		[ALLOC_PREPARING] = "preparing",
 		[ALLOC_RELEASING] = "releasing",
 		[ALLOC_PREPARED] = "prepared",
 		[ALLOC_DETACHED] = "detached",
 		[ALLOC_MULTUS] = "attached by Multus",
+		[ALLOC_DETACHING] = "detaching",
 		[ALLOC_ATTACHING] = "attaching",
 		[ALLOC_ATTACHED] = "attached",
 	};
@@ -39,14 +36,9 @@ const char *alloc_state_name(enum alloc_state state)
 	return names[state];
 }
 
-const char *alloc_problem(const struct alloc_row *a)
-{
-	return is_being_attached(a) || is_being_freed(a) ? NULL : a->problem;
-}
-
 enum tint alloc_tint(const struct alloc_row *a)
 {
-	if (alloc_problem(a))
+	if (alloc_row_problem(a))
 		return TINT_BAD;
 	return alloc_state(a) == ALLOC_ATTACHED ? TINT_GOOD : TINT_NONE;
 }
@@ -102,6 +94,16 @@ static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf 
 	return alloc_tint(row);
 }
 
+static enum tint cell_since(const void *row, const void *ctx UNUSED, struct buf *out)
+{
+	const struct alloc_row *a = row;
+	char time[RFC3339_SIZE];
+
+	if (a->state_ms.set)
+		buf_puts(out, rfc3339_format(a->state_ms.v, false, time));
+	return TINT_NONE;
+}
+
 #define TEXT_CELL(function, member)                                                            \
 	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
 	{                                                                                      \
@@ -152,6 +154,7 @@ static const struct output_column columns[] = {
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
 	{.heading = "STATE", .cell = cell_state},
 	{.heading = "IN-POD", .cell = cell_in_pod},
+	{.heading = "SINCE", .cell = cell_since},
 	{.heading = "MANAGER", .cell = cell_manager, .wide = true},
 	{.heading = "CLAIM-UID", .cell = cell_claim_uid, .is_name = true, .wide = true},
 	{.heading = "POD-UID", .cell = cell_pod_uid, .is_name = true, .wide = true},
@@ -163,7 +166,7 @@ static const struct output_column columns[] = {
 static void show_problems(const struct table_list_result *rows)
 {
 	for (size_t i = 0; i < rows->allocations.n; i++) {
-		const char *problem = alloc_problem(&rows->allocations.v[i]);
+		const char *problem = alloc_row_problem(&rows->allocations.v[i]);
 		cleanup_buf struct buf device = BUF_INIT;
 
 		alloc_device(&rows->allocations.v[i], &device);

@@ -103,20 +103,21 @@ int filter_check(const struct request *request, const char *what, const struct o
 
 /* --- presentation of rows, in the table and for watchers -------------------------------------- */
 
+/* The stored states, and two kinds of STATE_PREPARED. */
 enum alloc_state {
-	ALLOC_PREPARING, /* or still held because it could not be freed yet */
+	ALLOC_HELD,
+	ALLOC_PREPARING,
 	ALLOC_RELEASING,
 	ALLOC_PREPARED,
 	ALLOC_DETACHED, /* still prepared, but its sandbox has ended */
 	ALLOC_MULTUS, /* prepared; a CNI plugin moves its link, and statd does not know when */
+	ALLOC_DETACHING,
 	ALLOC_ATTACHING,
 	ALLOC_ATTACHED,
 	ALLOC_STATE_MAX
 };
 enum alloc_state alloc_state(const struct alloc_row *a);
 const char *alloc_state_name(enum alloc_state state);
-/* The last failure; NULL: none. */
-const char *alloc_problem(const struct alloc_row *a);
 enum tint alloc_tint(const struct alloc_row *a);
 /* Append "device", or "device/share" as in the row's key; "namespace/name" of claim and pod, or the UID
  * if the name is unknown. */

@@ -22,11 +22,13 @@ struct facts {
 static const struct {
 	const char *step, *waits;
 } steps[ALLOC_STATE_MAX] = {
-	[ALLOC_PREPARING] = {"being prepared for the claim", "the device manager to set up the device, or to free it after a failure"},
+	[ALLOC_HELD] = {"held for the claim, and not set up since the node's records were made", "the kubelet to prepare the claim again"},
+	[ALLOC_PREPARING] = {"being prepared for the claim", "the device manager to set up the device"},
 	[ALLOC_RELEASING] = {"being given back", "the device manager to restore the device"},
 	[ALLOC_PREPARED] = {"prepared", "the container runtime to start the pod's sandbox"},
 	[ALLOC_DETACHED] = {"back from the pod, whose sandbox has ended", "the kubelet to unprepare the claim, or to start the pod again"},
 	[ALLOC_MULTUS] = {"prepared; Multus attaches it to the pod", NULL},
+	[ALLOC_DETACHING] = {"being detached from the pod", "the device manager and netnsd"},
 	[ALLOC_ATTACHING] = {"being attached to the pod", "the device manager and netnsd"},
 	[ALLOC_ATTACHED] = {"attached to the pod", NULL},
 };
@@ -79,12 +81,12 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 	output_field("device", TINT_NONE, "%s%s%s", device.data, a->pod_if_name ? ", in the pod " : "",
 		a->pod_if_name ? a->pod_if_name : "");
 	output_field("step", alloc_tint(a), "%s", steps[alloc_state(a)].step);
-	if (e && e->changed_ms.set)
-		show_time("since", e->changed_ms.v, f);
+	if (a->state_ms.set || (e && e->changed_ms.set))
+		show_time("since", a->state_ms.set ? a->state_ms.v : e->changed_ms.v, f);
 	if (waits)
 		output_field("waits for", TINT_NONE, "%s", waits);
-	if (alloc_problem(a))
-		output_field("problem", TINT_BAD, "%s", alloc_problem(a));
+	if (alloc_row_problem(a))
+		output_field("problem", TINT_BAD, "%s", alloc_row_problem(a));
 	if (a->note)
 		output_field("note", TINT_NONE, "%s", a->note);
 }

@@ -47,8 +47,8 @@ static void print_allocation(const struct table_event *e)
 
 	if (a->sandbox_id)
 		buf_printf(&text, " interface=%s sandbox=%s", a->pod_if_name, a->sandbox_id);
-	if (alloc_problem(a))
-		buf_printf(&text, " problem=\"%s\"", alloc_problem(a));
+	if (alloc_row_problem(a))
+		buf_printf(&text, " problem=\"%s\"", alloc_row_problem(a));
 	output_line(alloc_tint(a), "%-7s allocation %s", table_op_names[e->op.v], text.data);
 }
 

@@ -10,6 +10,9 @@
  * succeeds: while a cluster starts, the server may be down, the node not registered and the
  * configuration not created yet. The status shows what statd waits for.
  *
+ * A statd that restarts during an outage of the server still has pods to serve. So after the first failure it starts from
+ * its records and its last configuration, if those are of this boot. It publishes when it has read all three.
+ *
  * The first valid configuration is used to start, and each later one while statd works
  * (config_object.c).
  */
@@ -55,7 +58,38 @@ static void wait_for(struct cluster *c, const char *fmt, ...)
 	va_start(ap, fmt);
 	buf_vprintf(&text, fmt, ap);
 	va_end(ap);
-	c->owner->waiting(c->ctx, text.data);
+	free(c->waits_for);
+	c->waits_for = buf_take(&text);
+	if (!c->is_complete)
+		c->owner->waiting(c->ctx, c->waits_for);
+}
+
+static void complete(struct cluster *c)
+{
+	if (c->is_complete)
+		return;
+	c->is_complete = true;
+	c->owner->complete(c->ctx);
+}
+
+static void connected(struct cluster *c)
+{
+	if (c->is_connected || !c->is_complete)
+		return;
+	c->is_connected = true;
+	c->owner->connected(c->ctx);
+}
+
+static void start_alone(struct cluster *c)
+{
+	if (c->is_complete || c->stopped || !c->owner->has_records(c->ctx))
+		return;
+	if (c->options->config)
+		complete(c);
+	else
+		config_object_use_saved(&c->object);
+	if (c->is_complete)
+		LOG(WARN, NO_FIELDS, "starting from the node's records, without the API server");
 }
 
 static void failed(struct cluster *c, const char *what, const struct kube_error *error)
@@ -63,6 +97,7 @@ static void failed(struct cluster *c, const char *what, const struct kube_error 
 		LOG(WARN, FIELDS(F("err", error->err.message)), "cannot read %s; retrying", what);
 	wait_for(c, "%s: %s", what, error->err.message);
 	retry_in(c, kube_backoff_ms(c->attempts++, error->retry_after_ms));
+	start_alone(c);
 }
 
 /* --- VERSION ------------------------------------------------------------------------------ */
@@ -126,8 +161,7 @@ static void on_accepted(void *ctx, struct node_config *config)
 		return;
 	}
 	*c->config = *config;
-	c->is_complete = true;
-	c->owner->complete(c->ctx);
+	complete(c);
 }
 
 static void on_no_config(void *ctx, const char *what)
@@ -135,21 +169,29 @@ static void on_no_config(void *ctx, const char *what)
 	wait_for(ctx, "%s", what);
 }
 
+static void on_unreadable(void *ctx, const char *what)
+{
+	wait_for(ctx, "%s", what);
+	start_alone(ctx);
+}
+
 static void on_object_changed(void *ctx)
 {
+	connected(ctx);
 	cluster_state_changed(ctx);
 }
 
 static const struct config_object_owner object_owner = {
 	.accepted = on_accepted,
 	.waiting = on_no_config,
+	.unreadable = on_unreadable,
 	.changed = on_object_changed,
 };
 
 static void watch_config(struct cluster *c)
 {
 	config_status_open(&c->status, c->loop, &c->object, c->owner->judge, c->ctx);
-	config_object_watch(&c->object, c->kube, c->options->node_name, c->state_fd, &object_owner, c);
+	config_object_watch(&c->object);
 }
 
 /* --- NODE --------------------------------------------------------------------------------- */
@@ -170,6 +212,7 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 			node_name(c));
 		wait_for(c, "a Node named %s: is this the node's name?", node_name(c));
 		retry_in(c, kube_backoff_ms(c->attempts++, error->retry_after_ms));
+		start_alone(c);
 		return;
 	}
 	if (error) {
@@ -178,10 +221,12 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 	}
 	c->attempts = 0;
 	c->node_uid = xstrdup(uid ? uid : "");
-	if (c->options->config)
-		c->owner->complete(c->ctx);
-	else
+	if (!c->options->config) {
 		watch_config(c);
+		return;
+	}
+	complete(c);
+	connected(c);
 }
 
 /* Reads only the UID, because any program can add annotations of any form. */
@@ -239,7 +284,8 @@ void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
 	(void)uv_timer_init(loop, &c->retry);
 	c->retry.data = c;
 	if (!c->access.server) {
-		c->owner->complete(c->ctx);
+		complete(c);
+		connected(c);
 		return;
 	}
 	c->kube = kube_new(c->loop, &c->access, &err);
@@ -248,6 +294,7 @@ void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
 		c->owner->failed(c->ctx);
 		return;
 	}
+	config_object_init(&c->object, c->kube, c->options->node_name, c->state_fd, &object_owner, c);
 	wait_for(c, "the API server %s", c->access.description);
 	ask_version(c);
 }
@@ -275,6 +322,7 @@ void cluster_close(struct cluster *c)
 void cluster_fini(struct cluster *c)
 {
 	config_object_fini(&c->object);
+	free(c->waits_for);
 	free(c->version);
 	free(c->node_uid);
 	kube_access_fini(&c->access);

@@ -16,9 +16,12 @@
 
 /* Callbacks that report the progress; each receives ctx. */
 struct cluster_owner {
-	/* Everything that the start needs is known; without an API server this is called at
-	 * once. */
+	/* The configuration is known. Without an API server this is called at once. */
 	void (*complete)(void *ctx);
+	/* So is all that publishing needs. Called once, after complete(). */
+	void (*connected)(void *ctx);
+	/* Whether the node's records suffice to start while the API server does not answer. */
+	bool (*has_records)(void *ctx);
 	/* what: a description of what cluster.c waits for, for people. */
 	void (*waiting)(void *ctx, const char *what);
 	/* A permanent error: the API server cannot be used. */
@@ -46,7 +49,8 @@ struct cluster {
 	int state_fd;      /* the state directory, borrowed */
 	struct config_object object; /* unless the configuration is a file */
 	struct config_status status;
-	bool is_complete;
+	char *waits_for; /* for people; NULL: nothing yet */
+	bool is_complete, is_connected;
 };
 
 /* The privileged phase: determines how to connect to the API server, if the options require

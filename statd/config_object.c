@@ -90,9 +90,8 @@ static void use(struct config_object *o, struct node_config *config)
 	o->owner->accepted(o->ctx, config);
 }
 
-static void use_saved(struct config_object *o)
+void config_object_use_saved(struct config_object *o)
 {
-	cleanup_free char *what = xasprintf("a valid " CONFIG_KIND ": %s", o->refused);
 	struct node_config saved;
 	struct err err;
 
@@ -103,16 +102,19 @@ static void use_saved(struct config_object *o)
 	}
 	if (err.sys != ENOENT)
 		LOG(WARN, FIELDS(F("err", err.message)), "the saved configuration cannot be used");
-	o->owner->waiting(o->ctx, what);
 }
 
 static void refuse(struct config_object *o, const struct err *why)
 {
+	cleanup_free char *what = xasprintf("a valid " CONFIG_KIND ": %s", why->message);
+
 	o->refused = xstrdup(why->message);
 	LOG(ERROR, FIELDS(F("err", why->message)), "invalid configuration%s",
 		o->is_used ? "; the last accepted one stays in use" : "");
 	if (!o->is_used)
-		use_saved(o);
+		config_object_use_saved(o);
+	if (!o->is_used)
+		o->owner->waiting(o->ctx, what);
 }
 
 /* spec is taken. */
@@ -153,6 +155,7 @@ static void take_object(struct config_object *o, const json_t *object)
 	if (!spec)
 		spec = xstrdup("");
 	o->is_idle = false;
+	o->is_read = true;
 	free(o->uid);
 	o->uid = xstrdup(uid ? uid : "");
 	o->generation = json_integer_value(json_object_get(meta, "generation"));
@@ -166,12 +169,13 @@ static void take_object(struct config_object *o, const json_t *object)
 
 static void missing(struct config_object *o)
 {
-	const bool was_there = o->uid != NULL;
+	const bool was_there = o->uid || !o->is_read;
 	cleanup_free char *what = NULL;
 	struct node_config saved;
 	struct err err;
 
 	forget_object(o);
+	o->is_read = true;
 	if (o->is_used && !was_there)
 		return;
 	if (load_saved(o, true, &saved, &err) == 0) {
@@ -192,7 +196,7 @@ static void missing(struct config_object *o)
 
 char *config_object_note(const struct config_object *o)
 {
-	if (!o->is_used)
+	if (!o->is_used || !o->is_read)
 		return NULL;
 	if (!o->uid)
 		return xstrdup("the node's " CONFIG_KIND " was deleted: the node offers no devices, and claims keep theirs");
@@ -241,13 +245,13 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 
 	LOG(WARN, FIELDS(F("err", error->err.message)),
 		"cannot watch the node's configuration; retrying");
-	if (o->is_used)
+	if (o->is_used && o->is_read)
 		return;
 	if (error->status == 404)
 		what = xstrdup("the kind " CONFIG_KIND ", which the API server does not know: apply netclaim's CustomResourceDefinitions");
 	else
 		what = xasprintf("the node's " CONFIG_KIND ": %s", error->err.message);
-	o->owner->waiting(o->ctx, what);
+	(o->is_read ? o->owner->waiting : o->owner->unreadable)(o->ctx, what);
 }
 
 static const struct kube_watch_ops watch_ops = {
@@ -257,21 +261,25 @@ static const struct kube_watch_ops watch_ops = {
 	.failed = on_failed,
 };
 
-void config_object_watch(struct config_object *o, struct kube *kube, const char *node_name,
+void config_object_init(struct config_object *o, struct kube *kube, const char *node_name,
 	int state_fd, const struct config_object_owner *owner, void *ctx)
 {
-	cleanup_free char *path =
-		kube_path(CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, NULL, NULL);
-	cleanup_free char *selector = xasprintf("metadata.name=%s", node_name);
-	cleanup_buf struct buf query = BUF_INIT;
-
 	*o = (struct config_object){.kube = kube,
 		.node_name = node_name,
 		.state_fd = state_fd,
 		.owner = owner,
 		.ctx = ctx};
+}
+
+void config_object_watch(struct config_object *o)
+{
+	cleanup_free char *path =
+		kube_path(CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, NULL, NULL);
+	cleanup_free char *selector = xasprintf("metadata.name=%s", o->node_name);
+	cleanup_buf struct buf query = BUF_INIT;
+
 	kube_query(&query, "fieldSelector", selector);
-	o->watch = kube_watch_new(kube, path, query.data, 1, &watch_ops, o);
+	o->watch = kube_watch_new(o->kube, path, query.data, 1, &watch_ops, o);
 }
 
 void config_object_close(struct config_object *o)

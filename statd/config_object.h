@@ -18,6 +18,8 @@ struct config_object_owner {
 	void (*accepted)(void *ctx, struct node_config *config);
 	/* There is no configuration to start with. what: a description of what is missing. */
 	void (*waiting)(void *ctx, const char *what);
+	/* The server does not answer, and has not since the start. what: as above. */
+	void (*unreadable)(void *ctx, const char *what);
 	/* The object has changed. Called after accepted(). */
 	void (*changed)(void *ctx);
 };
@@ -30,6 +32,7 @@ struct config_object {
 	void *ctx;
 	struct kube_watch *watch;
 	bool is_used; /* a configuration was accepted */
+	bool is_read; /* the server has said whether the object exists */
 	bool is_idle; /* there is none, and there was none before */
 
 	/* the object; uid is NULL if it does not exist */
@@ -41,8 +44,11 @@ struct config_object {
 	bool is_listed; /* it has occurred in the running list */
 };
 
-void config_object_watch(struct config_object *o, struct kube *kube, const char *node_name,
+void config_object_init(struct config_object *o, struct kube *kube, const char *node_name,
 	int state_fd, const struct config_object_owner *owner, void *ctx);
+/* Passes the configuration on that was accepted last, if one is saved. */
+void config_object_use_saved(struct config_object *o);
+void config_object_watch(struct config_object *o);
 void config_object_close(struct config_object *o);
 void config_object_fini(struct config_object *o);
 

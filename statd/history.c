@@ -65,15 +65,6 @@ void history_claim_error(struct history *h, const struct claim_ref *ref, const s
 		error);
 }
 
-/* What statctl shows as the state of an allocation. */
-static bool is_same_step(const struct alloc_row *a, const struct alloc_row *b)
-{
-	return a->unfinished.v == b->unfinished.v && !a->sandbox_id == !b->sandbox_id &&
-	       str_equal(a->problem, ALLOC_BEING_ATTACHED) ==
-		       str_equal(b->problem, ALLOC_BEING_ATTACHED) &&
-	       str_equal(a->problem, ALLOC_BEING_FREED) == str_equal(b->problem, ALLOC_BEING_FREED);
-}
-
 void history_changed(struct history *h, const struct table_commit *commit)
 {
 	for (size_t i = 0; i < commit->n_changes; i++) {
@@ -87,7 +78,7 @@ void history_changed(struct history *h, const struct table_commit *commit)
 			.pod_uid = row->pod_uid,
 		};
 
-		if (row->claim_uid && !(old && new && is_same_step(old, new)))
+		if (row->claim_uid && !(old && new && old->state.v == new->state.v))
 			entry_of(h, &who)->changed_ms = (struct rec_int){wall_ms(), true};
 	}
 }

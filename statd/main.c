@@ -54,6 +54,13 @@ static const struct cli_option options_table[] = {
 		.doc = "how long a claim's status waits for the pod's sandbox, so that one write has both",
 		.min = 0,
 		.max = STATUS_ATTACH_MAX_MS},
+	{.name = "withdraw-after",
+		.type = CLI_UINT,
+		.offset = offsetof(struct statd_options, withdraw_after_s),
+		.arg = "SECONDS",
+		.doc = "offer no devices when the kubelet or the runtime is without netclaim for so long; 0: always offer them",
+		.min = 0,
+		.max = WITHDRAW_AFTER_MAX_S},
 	{.name = "wait-for-status",
 		.type = CLI_FLAG,
 		.offset = offsetof(struct statd_options, wait_for_status),
@@ -107,6 +114,7 @@ int main(int argc, char **argv)
 		.unknown_parameters = "refuse",
 		.prepare_wait_s = PREPARE_WAIT_S,
 		.status_delay_ms = STATUS_ATTACH_MS,
+		.withdraw_after_s = WITHDRAW_AFTER_S,
 	};
 	const struct privileges *privileges;
 	struct identity who = {0};

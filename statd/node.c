@@ -27,10 +27,3 @@ void statd_wait_for(struct statd *s, const char *fmt, ...)
 	s->waiting = buf_take(&text);
 	daemon_status("waiting for %s", s->waiting);
 }
-
-struct rpc_conn *statd_manager(const struct statd *s, const struct manager_type *manager)
-{
-	if (!manager)
-		return NULL;
-	return peer_conn(&s->peers, peer_role_of_manager(manager->name));
-}

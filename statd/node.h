@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The root struct: all state of statd. The flows receive a pointer to it. statd.h has the
+ * The root struct: all state of statd. The goals receive a pointer to it. statd.h has the
  * functions that start and stop it.
  */
 
@@ -13,8 +13,10 @@
 #include "statd/claims/claim_addresses.h"
 #include "statd/cluster.h"
 #include "statd/config/config.h"
+#include "statd/goals/types.h"
 #include "statd/history.h"
 #include "statd/metrics/metrics.h"
+#include "statd/offer.h"
 #include "statd/options.h"
 #include "statd/peers.h"
 #include "statd/slices/publisher.h"
@@ -23,35 +25,23 @@
 #include "statd/store/record.h"
 #include "statd/store/status_queue.h"
 #include "statd/store/store.h"
-#include "statd/tables/lock.h"
 #include "statd/tables/sandbox_table.h"
 #include "statd/tables/schema.h"
 
 struct statd;
 
-/* Callbacks from the flows to statd.c. */
+/* Callbacks from the goals to statd.c. */
 struct statd_life {
 	/* The allocations are restored: start serving. */
 	void (*restored)(struct statd *s);
 	/* A manager has completed its start: statd may be ready now. */
 	void (*check_ready)(struct statd *s);
-	/* The last flow has ended while statd is stopping. */
+	/* The last job has ended while statd is stopping. */
 	void (*idle)(struct statd *s);
 };
 
 enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
 
-/* flows/repeat.c */
-struct repeats {
-	struct repeat *due;
-	uv_timer_t timer;
-	unsigned attempts;
-	uint64_t last_ms; /* now_ms() of the last one */
-};
-
-struct detach;
-struct release;
-struct waiting_prepare;
 struct run;
 struct metrics_endpoint;
 
@@ -60,7 +50,7 @@ struct statd {
 	struct daemon daemon;
 	const struct statd_options *options;
 	struct node_config config;
-	bool configured; /* config is valid, store and sink exist */
+	bool configured; /* config is valid, and store exists */
 	/* what of a changed configuration is not applied, see reconfigure.c */
 	char *wanted_driver; /* another driverName; NULL: none */
 	char *refusals[MANAGERS_MAX]; /* by role: why a manager refuses its section, or NULL */
@@ -71,35 +61,28 @@ struct statd {
 	struct tables tables;
 	struct table_watch *watches[2];
 	struct store *store;
-	struct slice_sink *sink;
-	struct lockset *locks;
+	struct slice_sink *sink; /* NULL: the API server has not answered yet */
+	struct goals goals;
 	struct records records;
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
-	struct release *releases;
-	struct repeats repeats;
-	struct detach *waiting_detaches;
-	struct waiting_prepare *waiting_prepares;
 	struct run *runs;
-	struct sandbox *sandboxes;
-	struct strlist late; /* sandboxes that ran without their devices at the last sync */
-	struct strlist live; /* sandboxes of the runtime that rows name; see has_synced */
+	struct sandboxes sandboxes;
 	struct peers peers;
+	struct rpc_conn *sleepers[MANAGERS_MAX]; /* by role: of a manager that is not enabled, or NULL */
 	int socket_fds[SOCKET_MAX]; /* until the sockets are served */
 	struct rpc_server *servers[SOCKET_MAX];
 	struct query_watch *query_watches;
 	int64_t started_ms; /* wall clock */
-	size_t n_jobs;      /* running flows; a stop waits for them */
+	size_t n_jobs;      /* goals that are queued or run, and other work; a stop waits for them */
 	bool ready;         /* both tables are initialised, and the fronts are notified */
-	bool has_synced;    /* the runtime has listed its sandboxes since our start */
 	bool stopping;
 	const struct statd_life *life;
 
 	/* restoring */
-	uv_timer_t restore_retry;
-	unsigned restore_attempts;
+	struct retry restore_retry;
 	struct strlist from_status; /* claims that are not recorded yet */
 	struct strmap unprepared; /* UID -> namespace/name: allocated to a pod, not prepared */
 	/* The store has an unreadable claim. A mark in the kernel may belong to it, so
@@ -108,18 +91,16 @@ struct statd {
 	bool audited[MANAGERS_MAX]; /* by role */
 
 	struct publisher publisher;
+	struct offer offer;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
 };
 
-/* Call these at the beginning and the end of each flow, so that a stop can wait for it. */
+/* Call these at the beginning and the end of each job, so that a stop can wait for it. */
 void statd_job_begin(struct statd *s);
 void statd_job_end(struct statd *s);
 
 /* Sets the description of what the start waits for. */
 void statd_wait_for(struct statd *s, const char *fmt, ...)
 	__attribute__((format(printf, 2, 3)));
-
-/* The connection to the manager of this type, or NULL, with which rpc_start() fails. */
-struct rpc_conn *statd_manager(const struct statd *s, const struct manager_type *manager);

@@ -13,6 +13,10 @@
 #define STATUS_ATTACH_MS     1000
 #define STATUS_ATTACH_MAX_MS 60000
 
+/* As the kubelet's own delay before it deletes the slices of a driver. */
+#define WITHDRAW_AFTER_S     30
+#define WITHDRAW_AFTER_MAX_S 3600
+
 struct statd_options {
 	struct daemon_options base;
 	const char *config;     /* NULL: read it from the API server */
@@ -26,6 +30,7 @@ struct statd_options {
 	bool check;           /* only check the configuration and the claims */
 	int64_t prepare_wait_s; /* the longest wait of a prepare for what is on its way */
 	int64_t status_delay_ms; /* how long the status of a claim waits for the pod's sandbox */
+	int64_t withdraw_after_s; /* how long a front may be away before devices are not offered; 0: for ever */
 	bool wait_for_status; /* answer a prepare after the claim's status is written */
 	const char *manager_group, *front_group, *query_group;
 	const char *metrics_address; /* NULL: no metrics are served */

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
-#include "statd/flows/flows.h"
+#include "statd/goals/rows.h"
 #include "statd/reconfigure.h"
 #include "statd/slices/publish.h"
 
@@ -203,10 +203,13 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 /* A later publication that is in progress does not count: the scheduler has the earlier slices. */
 static void add_missing_slices(const struct statd *s, struct strlist *missing)
 {
-	const struct slice_sink_status *status = &s->sink->status;
+	const struct slice_sink_status *status = s->sink ? &s->sink->status : NULL;
 	cleanup_free char *text = slice_sink_describe(s->sink);
 
-	if (status->state == SLICE_SINK_FAILING)
+	if (!status)
+		add_sentence(missing, "statd works from the node's records, and cannot prepare new claims: waiting for %s",
+			s->cluster.waits_for);
+	else if (status->state == SLICE_SINK_FAILING)
 		add_sentence(missing, "the devices are not published: %s", text);
 	else if (status->state != SLICE_SINK_PUBLISHED && status->generation == 0)
 		add_sentence(missing, "the devices are not published yet");
@@ -370,11 +373,8 @@ static int64_t count_attach_due(const struct statd *s)
 
 	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
 		const struct alloc_row *row = alloc_row_of(at);
-		/* the row names the sandbox before the attach, which holds the lock, has ended */
-		const bool is_attached =
-			row_is_in_a_sandbox(row) && !row->problem && !lock_is_held(s->locks, "pod", row->pod_uid);
 
-		n += !is_attached && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
+		n += row->state.v != STATE_ATTACHED && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
 	}
 	return n;
 }
@@ -405,7 +405,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 		.revision = {(int64_t)db_revision(s->tables.db), true},
 		.status_due = {(int64_t)status_queue_count(&s->status), true},
 		.attach_due = {count_attach_due(s), true},
-		.repeats_due = {(int64_t)repeat_count(s), true},
+		.repeats_due = {(int64_t)retries_count_unanswered(&s->goals.retries), true},
 	};
 
 	if (note)

@@ -143,6 +143,8 @@ static void configure_manager(struct statd *s, enum peer_role manager)
 static void enable_manager(struct statd *s, enum peer_role manager)
 {
 	peer_expect(&s->peers, manager);
+	if (s->sleepers[manager])
+		rpc_conn_close(take_ptr(s->sleepers[manager]), "the manager is enabled now");
 	if (!peer_conn(&s->peers, manager))
 		peer_set_state(&s->peers, manager, "missing",
 			"it has not connected since it was enabled: is its service or container running?");

@@ -10,7 +10,12 @@
 #include <unistd.h>
 
 #include "common/base/log.h"
-#include "statd/flows/flows.h"
+#include "statd/goals/addresses.h"
+#include "statd/goals/handover.h"
+#include "statd/goals/requests.h"
+#include "statd/goals/run.h"
+#include "statd/goals/sandboxes.h"
+#include "statd/goals/settle.h"
 #include "statd/health.h"
 #include "statd/node.h"
 #include "statd/query.h"
@@ -49,8 +54,12 @@ static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 
 	if (peer_disconnected(&s->peers, conn, reason) != PEER_NONE) {
 		cluster_state_changed(&s->cluster);
+		offer_update(s);
 		return;
 	}
+	for (int m = 0; manager_types[m]; m++)
+		if (s->sleepers[m] == conn)
+			s->sleepers[m] = NULL;
 	run_disconnected(s, conn);
 	query_forget(s, conn);
 }
@@ -65,6 +74,23 @@ static void on_answered(
 
 /* --- manager.sock ------------------------------------------------------------------------- */
 
+/* A manager that gets ERR_UNAVAILABLE keeps its connection and waits until statd closes it (reconfigure.c). Only one process
+ * can wait for each role; another one is refused, and tries again by itself. */
+static void let_sleep(struct statd *s, enum peer_role role, struct rpc_call *call)
+{
+	struct rpc_conn *conn = rpc_call_conn(call), *other = s->sleepers[role];
+	struct err err;
+
+	if (peer_check_user(&s->peers, role, conn, &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	if (!other || !rpc_conn_is_alive(other))
+		s->sleepers[role] = conn;
+	refuse(call, s->sleepers[role] == conn ? ERR_UNAVAILABLE : ERR_CONFLICT,
+		"this manager is not enabled in spec.deviceManagerConfigs of the configuration");
+}
+
 static void serve_manager_hello(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
@@ -78,8 +104,7 @@ static void serve_manager_hello(
 	if (role == PEER_NONE) {
 		refuse(call, ERR_INVALID, "there is no manager of this type");
 	} else if (role < PEER_NETNSD && !manager_is_wanted(s, role)) {
-		refuse(call, ERR_UNAVAILABLE,
-			"this manager is not enabled in spec.deviceManagerConfigs of the configuration");
+		let_sleep(s, role, call);
 	} else if (peer_connected(&s->peers, role, rpc_call_conn(call), &err) < 0) {
 		rpc_reply_err(call, &err);
 	} else {
@@ -90,14 +115,14 @@ static void serve_manager_hello(
 		rpc_reply(call, &result, NULL);
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
-			restore_manager(s, role);
+			handover_start(s, role);
 		} else if (role == PEER_IPAM_CNI) {
 			addresses_keep(s);
-			prepares_retry(s);
 		} else if (role == PEER_NETNSD_DHCP) {
-			dhcp_keep_all(s);
-			prepares_retry(s);
+			settle_leases(s);
 		}
+		if (role >= PEER_NETNSD) /* a manager cannot serve yet */
+			retries_wake(&s->goals.retries, WAKE_PEER);
 		cluster_state_changed(&s->cluster);
 	}
 	json_decref(none);
@@ -130,7 +155,7 @@ static void serve_manager_devices(
 	s->life->check_ready(s);
 	db_commit(s->tables.db);
 	rpc_reply(call, &none, NULL);
-	prepares_retry(s);
+	retries_wake(&s->goals.retries, WAKE_PEER);
 }
 
 static void serve_manager_appeared(
@@ -141,7 +166,7 @@ static void serve_manager_appeared(
 	enum peer_role role = peer_role_of_conn(&s->peers, rpc_call_conn(call));
 
 	if (role != PEER_NONE && role < PEER_NETNSD && !s->stopping)
-		device_appeared(s, role, device->name);
+		handover_appeared(s, role, device->name);
 }
 
 static const struct rpc_service manager_services[] = {
@@ -188,12 +213,12 @@ static void serve_front_hello(
 	rpc_reply(call, &result, NULL);
 	if (role == PEER_DRAPLUGIND) {
 		health_tell_anew(s);
-		claims_tell_missed(s);
+		settle_files(s);
 	}
-	if (role == PEER_IPAM_DHCP) {
-		dhcp_keep_all(s);
-		prepares_retry(s);
-	}
+	if (role == PEER_IPAM_DHCP)
+		settle_leases(s);
+	retries_wake(&s->goals.retries, WAKE_PEER);
+	offer_update(s);
 }
 
 static void serve_front_state(
@@ -207,8 +232,9 @@ static void serve_front_state(
 		return;
 	peer_set_state(&s->peers, role, state->state, state->detail);
 	if (peer_is_registered(&s->peers.peer[role]))
-		prepares_retry(s);
+		retries_wake(&s->goals.retries, WAKE_PEER);
 	cluster_state_changed(&s->cluster);
+	offer_update(s);
 }
 
 /* Whether to serve a call that changes something: it must come from the process that the method
@@ -239,7 +265,7 @@ static void serve_claim_prepare(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	if (working(ctx, call, API_CLAIM_PREPARE))
-		prepare_start(ctx, call, request, NULL);
+		prepare_start(ctx, call, request);
 }
 
 static void serve_claim_unprepare(
@@ -251,8 +277,12 @@ static void serve_claim_unprepare(
 
 static void serve_pod_attach(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	if (working(ctx, call, API_POD_ATTACH))
-		attach_start(ctx, call, request, &fds[0]);
+	const struct pod_attach *pod = request;
+
+	if (!working(ctx, call, API_POD_ATTACH))
+		return;
+	pod_is_present(ctx, pod->pod_uid);
+	attach_start(ctx, call, pod, &fds[0]);
 }
 
 static void serve_pod_detach(
@@ -269,19 +299,21 @@ static void serve_pod_sync(
 
 	if (!working(ctx, call, API_POD_SYNC))
 		return;
-	sync_pods(ctx, request, &result);
+	pods_sync(ctx, request, &result);
 	rpc_reply(call, &result, NULL);
-	strlist_fini(&result.sandbox_ids);
+	rec_fini(api_method_info(API_POD_SYNC)->result, &result);
 }
 
 static void serve_pod_check(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
+	const struct pod_ref *pod = request;
 	struct pod_check_result result;
 
 	if (!working(ctx, call, API_POD_CHECK))
 		return;
-	pod_check(ctx, request, &result);
+	pod_is_present(ctx, pod->pod_uid);
+	pod_check(ctx, pod, &result);
 	rpc_reply(call, &result, NULL);
 }
 
@@ -324,7 +356,7 @@ static void serve_address_lost(
 	struct statd *s = ctx;
 
 	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_IPAM_DHCP && !s->stopping)
-		dhcp_lost(s, request);
+		addresses_lost(s, request);
 }
 
 static const struct rpc_service front_services[] = {

@@ -132,7 +132,8 @@ static void count_rows(const struct scraping *to)
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 
 		tally->n[TALLY_ALLOCATIONS]++;
-		tally->n[TALLY_PROBLEMS] += row->problem != NULL;
+		tally->n[TALLY_PROBLEMS] += row->problem || row->state.v == STATE_ATTACHING ||
+					    row->state.v == STATE_RELEASING;
 	}
 }
 

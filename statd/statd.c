@@ -5,7 +5,7 @@
  *	open:   configuration file, claims directory, access to the API server ─▶ sockets bound
  *	start:  queries served ─▶ configured ─▶ allocations restored ─▶ all sockets served
  *		─▶ managers publish ─▶ ready ─▶ fronts register
- *	stop:   no new work ─▶ flows end ─▶ everything closed
+ *	stop:   no new work ─▶ goals end ─▶ everything closed
  */
 #include "statd/statd.h"
 
@@ -17,7 +17,10 @@
 #include "common/base/log.h"
 #include "common/wire/process.h"
 #include "statd/features.h"
-#include "statd/flows/flows.h"
+#include "statd/goals/audit.h"
+#include "statd/goals/restore.h"
+#include "statd/goals/run.h"
+#include "statd/goals/runner.h"
 #include "statd/health.h"
 #include "statd/judge.h"
 #include "statd/query.h"
@@ -64,7 +67,7 @@ static void check_ready(struct statd *s)
 	rpc_notify(peer_conn(&s->peers, PEER_DRAPLUGIND), API_FRONT_READY, &none);
 	rpc_notify(peer_conn(&s->peers, PEER_NRIHOOKD), API_FRONT_READY, &none);
 	rpc_notify(peer_conn(&s->peers, PEER_IPAM_DHCP), API_FRONT_READY, &none);
-	publisher_open(&s->publisher, s->sink);
+	offer_update(s);
 	run_adopt(s);
 }
 
@@ -239,25 +242,41 @@ static int open_sink(struct statd *s, struct err *err)
 static void on_complete(void *ctx)
 {
 	struct statd *s = ctx;
-	struct err err;
 
 	reconfigure_begin(s);
 	expect_peers(s);
 	if (!s->store)
 		s->store = store_kube_new(s->loop, s->cluster.kube, s->config.node_name);
 	s->store->driver_name = s->config.spec.driver_name;
+	s->events.kube = s->cluster.kube;
+	s->events.driver_name = s->config.spec.driver_name;
+	s->events.node_name = s->config.node_name;
+	s->configured = true;
+	statd_wait_for(s, "the allocations, which are being read from the store");
+	restore_begin(s);
+}
+
+static void on_connected(void *ctx)
+{
+	struct statd *s = ctx;
+	struct err err;
+
+	if (s->stopping)
+		return;
 	if (open_sink(s, &err) < 0) {
 		LOG(ERROR, FIELDS(F("err", err.message)), "cannot publish ResourceSlices");
 		daemon_fail(&s->daemon);
 		return;
 	}
-	s->events.kube = s->cluster.kube;
-	s->events.driver_name = s->config.spec.driver_name;
-	s->events.node_name = s->config.node_name;
-	s->configured = true;
 	features_ask(s);
-	statd_wait_for(s, "the allocations, which are being read from the store");
-	restore_begin(s);
+	offer_update(s);
+}
+
+static bool has_records(void *ctx)
+{
+	struct statd *s = ctx;
+
+	return records_are_current(&s->records);
 }
 
 static void on_waiting(void *ctx, const char *what)
@@ -274,6 +293,8 @@ static void on_no_cluster(void *ctx)
 
 static const struct cluster_owner cluster_owner = {
 	.complete = on_complete,
+	.connected = on_connected,
+	.has_records = has_records,
 	.waiting = on_waiting,
 	.failed = on_no_cluster,
 	.reconfigure = reconfigure,
@@ -306,13 +327,9 @@ static void close_all(struct statd *s)
 	run_close(s);
 	metrics_endpoint_close(s->metrics_endpoint);
 	s->metrics_endpoint = NULL;
-	lockset_free(s->locks);
-	s->locks = NULL;
-	uv_close((uv_handle_t *)&s->restore_retry, NULL);
-	release_close(s);
-	repeat_close(s);
-	prepares_close(s);
+	queue_close(s);
 	status_queue_close(&s->status);
+	offer_close(s);
 	publisher_close(&s->publisher);
 	store_free(s->store);
 	s->store = NULL;
@@ -323,7 +340,7 @@ static void close_all(struct statd *s)
 
 static void on_settled(void *ctx, const char *claim_uid)
 {
-	record_save_or_log(ctx, claim_uid);
+	record_write_or_log(ctx, claim_uid);
 }
 
 void statd_start(struct statd *s)
@@ -333,13 +350,10 @@ void statd_start(struct statd *s)
 
 	s->life = &life;
 	admit_peers(s);
-	s->locks = lockset_new(s->loop);
-	(void)uv_timer_init(s->loop, &s->restore_retry);
-	s->restore_retry.data = s;
-	repeat_init(s);
+	queue_init(s, runner_run);
 	status_queue_init(&s->status, s->loop, &s->store, on_settled, s);
-	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec,
-		s->cluster.access.server);
+	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec);
+	offer_init(s);
 	s->publisher.changed = health_tell;
 	s->publisher.changed_ctx = s;
 	s->publisher.limited = on_limited;
@@ -357,7 +371,7 @@ void statd_stop(void *ctx)
 	struct statd *s = ctx;
 
 	s->stopping = true;
-	(void)uv_timer_stop(&s->restore_retry);
+	retries_stop(&s->goals.retries);
 	cluster_stop(&s->cluster);
 	publisher_stop(&s->publisher);
 	s->events.kube = NULL;
@@ -376,8 +390,6 @@ void statd_fini(struct statd *s)
 	strmap_fini(&s->broken_devices);
 	strmap_fini(&s->address_turns.last);
 	strlist_fini(&s->from_status);
-	strlist_fini(&s->late);
-	strlist_fini(&s->live);
 	free(s->waiting);
 	history_fini(&s->history);
 	cluster_fini(&s->cluster);

@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "common/base/daemon.h"
 #include "common/base/log.h"
 #include "common/base/util.h"
 
@@ -43,7 +42,6 @@ int child_settle(int fd)
 
 	if ((fd != first && dup2(fd, first) < 0) || close_range((unsigned)first + 1, ~0U, 0) < 0)
 		return -1;
-	daemon_settle();
 	return first;
 }
 

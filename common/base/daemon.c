@@ -15,7 +15,8 @@
  * handled, and the watchdog still pinged, because completing the running work may take longer
  * than its period.
  *
- * Without a watchdog there is no timer: an idle daemon does not wake up.
+ * Memory that is freed between blocks in use stays with the process until malloc_trim(). That is called here only, when the
+ * loop has done some work and then rests. Apart from that and the watchdog there is no timer: an idle daemon does not wake up.
  */
 #include "common/base/daemon.h"
 
@@ -23,12 +24,10 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <jansson.h>
-#include <link.h>
 #include <malloc.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -40,6 +39,9 @@
 #define LISTEN_FDS_MAX   64 /* our units pass three */
 #define STATUS_MAX       512
 #define LARGE_BYTES      (128 << 10) /* an allocation; free memory at the end of the heap */
+#define TRIM_WORK_NS     1000000 /* of processor time: less work frees too little */
+#define TRIM_REST_MS     250
+#define TRIM_LATEST_MS   10000 /* after the work, if the loop never rests */
 
 static struct {
 	int notify_fd;
@@ -181,41 +183,11 @@ void daemon_notify(const char *assignments)
 	notify_with(assignments, 0);
 }
 
-/* Drops the pages of one loaded object that are never written to. From the last segment to the first (they are in
- * ascending order, elf(5)): the first has these headers, and reading them again would map 64 KiB of each library. */
-static int drop_clean_pages(struct dl_phdr_info *object, size_t size UNUSED, void *ctx UNUSED)
-{
-	const uintptr_t mask = (uintptr_t)getpagesize() - 1;
-	uintptr_t next = UINTPTR_MAX; /* the first page of the following segment */
-
-	for (size_t i = object->dlpi_phnum; i-- > 0;) {
-		const ElfW(Phdr) part = object->dlpi_phdr[i];
-		const uintptr_t begin = object->dlpi_addr + part.p_vaddr;
-		const uintptr_t from = begin & ~mask, to = MIN((begin + part.p_memsz + mask) & ~mask, next);
-
-		if (part.p_type != PT_LOAD)
-			continue;
-		if (!(part.p_flags & PF_W) && to > from)
-			(void)madvise((void *)from, to - from, MADV_DONTNEED);
-		if (part.p_offset == 0)
-			break; /* other kinds of headers come before it */
-		next = from;
-	}
-	return 0;
-}
-
-void daemon_settle(void)
-{
-	(void)malloc_trim(0);
-	(void)dl_iterate_phdr(drop_clean_pages, NULL);
-}
-
 void daemon_ready(struct daemon *d)
 {
 	if (d->ready)
 		return;
 	d->ready = true;
-	daemon_settle(); /* frees what startup needed */
 	/* may block: the one notification that must not be lost */
 	notify_with("READY=1", 0);
 	LOG(INFO, NO_FIELDS, "ready");
@@ -338,6 +310,47 @@ static void on_watchdog(uv_timer_t *handle)
 	notify_with("WATCHDOG=1", MSG_DONTWAIT);
 }
 
+static uint64_t processor_ns(void)
+{
+	struct timespec time;
+
+	(void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+	return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
+}
+
+static void on_rest(uv_timer_t *handle)
+{
+	struct daemon *d = handle->data;
+
+	(void)malloc_trim(0);
+	d->trimmed_ns = processor_ns();
+}
+
+/* Before the loop waits. */
+static void on_iteration(uv_prepare_t *handle)
+{
+	struct daemon *d = handle->data;
+	const uint64_t now = uv_now(d->loop);
+
+	if (!uv_is_active(as_handle(&d->rest))) {
+		if (processor_ns() - d->trimmed_ns < TRIM_WORK_NS)
+			return;
+		d->worked_ms = now;
+	}
+	if (now - d->worked_ms < TRIM_LATEST_MS)
+		(void)uv_timer_start(&d->rest, on_rest, TRIM_REST_MS, 0);
+}
+
+static void watch_work(struct daemon *d)
+{
+	(void)uv_timer_init(d->loop, &d->rest);
+	(void)uv_prepare_init(d->loop, &d->iteration);
+	d->rest.data = d->iteration.data = d;
+	(void)uv_prepare_start(&d->iteration, on_iteration);
+	uv_unref(as_handle(&d->rest));
+	uv_unref(as_handle(&d->iteration));
+}
+
 static void watch_signal(struct daemon *d, uv_signal_t *handle, uv_signal_cb on, int signum)
 {
 	int r = uv_signal_init(d->loop, handle);
@@ -356,6 +369,7 @@ void daemon_init(struct daemon *d, uv_loop_t *loop, void (*stop)(void *ctx), voi
 	watch_signal(d, &d->sigterm, on_signal, SIGTERM);
 	watch_signal(d, &d->sigint, on_signal, SIGINT);
 	watch_signal(d, &d->sighup, on_hangup, SIGHUP);
+	watch_work(d);
 	if (!systemd.watchdog_ms)
 		return;
 	(void)uv_timer_init(loop, &d->watchdog);
@@ -376,6 +390,8 @@ int daemon_run(struct daemon *d)
 	uv_close(as_handle(&d->sigterm), NULL);
 	uv_close(as_handle(&d->sigint), NULL);
 	uv_close(as_handle(&d->sighup), NULL);
+	uv_close(as_handle(&d->iteration), NULL);
+	uv_close(as_handle(&d->rest), NULL);
 	if (systemd.watchdog_ms)
 		uv_close(as_handle(&d->watchdog), NULL);
 	(void)uv_run(d->loop, UV_RUN_DEFAULT);

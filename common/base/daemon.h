@@ -50,6 +50,10 @@ struct daemon {
 	/* private */
 	uv_signal_t sigterm, sigint, sighup;
 	uv_timer_t watchdog;
+	uv_prepare_t iteration;
+	uv_timer_t rest;     /* returns free memory to the kernel */
+	uint64_t worked_ms;  /* loop time when it was first started */
+	uint64_t trimmed_ns; /* processor time when it last ran */
 	bool ready, stopping;
 	int status;
 };
@@ -65,10 +69,6 @@ int daemon_run(struct daemon *d);
 void daemon_fail(struct daemon *d);
 /* Sends READY=1 to systemd (sd_notify(3)), once. */
 void daemon_ready(struct daemon *d);
-/* Returns unused memory to the kernel: free heap memory, and pages of programs and libraries,
- * which are read from the page cache again when needed. Call it after rare, large operations
- * such as startup: most pages that a library maps at startup are never used again. */
-void daemon_settle(void);
 /* For a program that is no daemon: takes NOTIFY_SOCKET out of the environment, and sends one of the
  * assignments of sd_notify(3). */
 void daemon_find_systemd(void);

@@ -28,12 +28,8 @@
 #include "common/kube/kube_internal.h"
 
 #include <assert.h>
-#include <malloc.h>
 #include <string.h>
 #include <utlist.h>
-
-/* What less calls at once leave behind in the heap is not worth the walk through it. */
-#define MANY_CALLS 128
 
 static void pump(struct kube *kube);
 static void on_progress(void *ctx);
@@ -143,11 +139,6 @@ static void complete(struct kube_transfer *t, struct kube_error *error)
 	t->ops->done(t, error);
 	if (!kube->closing)
 		pump(kube);
-	if (kube->n_calls > 0)
-		return;
-	if (kube->most_calls >= MANY_CALLS)
-		(void)malloc_trim(0);
-	kube->most_calls = 0;
 }
 
 /* For watches this is an end like any other: they go on where they were. */
@@ -298,7 +289,6 @@ void kube_transfer_start(struct kube_transfer *t)
 		refuse(t, &err);
 		return;
 	}
-	kube->most_calls = MAX(kube->most_calls, kube->n_calls);
 	pump(kube);
 }
 

@@ -180,3 +180,5 @@ const struct kube_counts *kube_counts(const struct kube *kube);
  * from 0. Never less than the server asks for, up to two minutes. For callers that repeat by
  * themselves. */
 uint64_t kube_backoff_ms(unsigned attempt, unsigned retry_after_ms);
+/* A random pause of up to a second before a list that all nodes may ask for at the same moment. */
+uint64_t kube_list_jitter_ms(void);

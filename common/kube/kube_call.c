@@ -25,7 +25,6 @@ static void call_free(struct kube_call *call)
 static void call_done(struct kube_transfer *t, const struct kube_error *error)
 {
 	struct kube_call *call = call_of(t);
-	size_t size = t->answer.len;
 	struct kube_error no_json;
 	json_t *object = NULL;
 
@@ -42,7 +41,6 @@ static void call_done(struct kube_transfer *t, const struct kube_error *error)
 	call->cb(call->ctx, error, object);
 	json_decref(object);
 	call_free(call);
-	kube_give_back(size);
 }
 
 static const struct kube_transfer_ops call_ops = {.done = call_done};

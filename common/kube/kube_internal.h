@@ -143,7 +143,6 @@ struct kube {
 	struct kube_watch *watches;
 	struct kube_list *reporting; /* the list that calls back with its objects; NULL: none does */
 	size_t n_calls, n_on_wire;
-	size_t most_calls; /* at once, since there were none */
 	struct kube_counts counts;
 	uv_timer_t timer;  /* the next deadline */
 	uint64_t timer_ms; /* that it is set to, 0: none */
@@ -159,11 +158,6 @@ struct kube {
 
 int kube_wire_init(struct kube *kube, struct err *err);
 void kube_wire_fini(struct kube *kube);
-
-/* An answer of this size was parsed, and the tree is freed: what it took goes back to the system
- * if it was much. A tree takes several times its text, and the process may never need as much
- * again. */
-void kube_give_back(size_t answer_bytes);
 
 void kube_watch_abandon(struct kube_watch *watch);
 

@@ -256,7 +256,6 @@ static void list_done(struct kube_transfer *t, const struct kube_error *error)
 {
 	struct kube_list *list = container_of(t, struct kube_list, t);
 	bool was_too_long = t->too_long;
-	size_t size = t->answer.len;
 	struct kube_error wrong;
 	struct page page = {0};
 
@@ -272,7 +271,6 @@ static void list_done(struct kube_transfer *t, const struct kube_error *error)
 		page_came(list, &page);
 	}
 	page_fini(&page);
-	kube_give_back(size);
 }
 
 static const struct kube_transfer_ops list_ops = {.done = list_done};

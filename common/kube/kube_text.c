@@ -72,6 +72,13 @@ uint64_t kube_random_below(uint64_t n)
 	return random % n;
 }
 
+#define LIST_JITTER_MS 1000
+
+uint64_t kube_list_jitter_ms(void)
+{
+	return kube_random_below(LIST_JITTER_MS);
+}
+
 uint64_t kube_backoff_ms(unsigned attempt, unsigned retry_after_ms)
 {
 	uint64_t wait_ms = BACKOFF_MAX_MS;

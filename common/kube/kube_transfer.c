@@ -2,11 +2,7 @@
 /* A transfer without the wire: what is asked, and the tree of what was answered. */
 #include "common/kube/kube_internal.h"
 
-#include <malloc.h>
 #include <string.h>
-
-/* What less leaves behind in the heap is not worth the walk through it. */
-#define LARGE_ANSWER (64u << 10)
 
 void kube_transfer_init(struct kube_transfer *t, struct kube *kube,
 	const struct kube_transfer_ops *ops, const struct kube_request *request,
@@ -72,10 +68,4 @@ json_t *kube_transfer_json(const struct kube_transfer *t, struct kube_error *ret
 	ret->status = t->status;
 	kube_error_wrap(t, ret);
 	return NULL;
-}
-
-void kube_give_back(size_t answer_bytes)
-{
-	if (answer_bytes >= LARGE_ANSWER)
-		(void)malloc_trim(0);
 }

@@ -157,8 +157,8 @@ static void start_over(struct kube_watch *w, const struct kube_error *error)
 	forget_version(w);
 	if (w->from_list)
 		fail(w, error);
-	else
-		proceed(w);
+	else /* after a restart of the server the watches of all nodes come here at once */
+		(void)uv_timer_start(&w->timer, on_timer, kube_list_jitter_ms(), 0);
 }
 
 /* A server whose data was restored from an older copy has not reached our version yet. It refuses the watch, in several
@@ -276,7 +276,6 @@ static void on_line(struct kube_watch *w, const char *line, size_t len)
 	else
 		fail_with(w, ERR_INTERNAL, "a line of the watch is no JSON");
 	json_decref(tree);
-	kube_give_back(len);
 }
 
 static void on_lines(struct kube_transfer *t)

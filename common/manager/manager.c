@@ -17,7 +17,6 @@
  */
 #include "common/manager/manager_internal.h"
 
-#include <malloc.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -65,7 +64,6 @@ static void on_published(
 		return;
 	}
 	statd_client_succeeded(&m->statd);
-	(void)malloc_trim(0); /* seldom, and the inventory was most of what was used */
 	LOG(INFO, NO_FIELDS, "serving %zu devices", m->n_names);
 	daemon_status("serving %zu devices", m->n_names);
 }

@@ -6,7 +6,6 @@
 #include "common/manager/manager_internal.h"
 
 #include <linux/netlink.h>
-#include <malloc.h>
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
@@ -34,10 +33,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	struct manager *m = timer->data;
 	struct err err = ERR_INIT;
 
-	if (m->ops->tidy(m->ctx, &err) == 0) {
-		(void)malloc_trim(0); /* a thousand devices freed at once had left a MiB */
+	if (m->ops->tidy(m->ctx, &err) == 0)
 		return;
-	}
 	LOG(ERROR, FIELDS(F("err", err.message)),
 		"links of freed devices could not be deleted; retrying");
 	(void)uv_timer_start(&m->tidy, manager_on_tidy, RETRY_MS, 0);

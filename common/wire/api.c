@@ -334,6 +334,10 @@ FIELDS_OF(pod_attach_fields){
 		NULL, "for messages"),
 	REC_STRLIST(struct pod_attach, claims, "claims", REC_OPTIONAL, MAX_POD_CLAIMS,
 		check_claim_dir, "claims of its containers"),
+	REC_STR(struct pod_attach, netns_path, "netnsPath", REC_OPTIONAL, NETNS_PATH_MAX, NULL,
+		"of the namespace; stored for pod.sync"),
+	REC_BOOL(struct pod_attach, sealed, "sealed", REC_OPTIONAL,
+		"its runtime takes no further interface: fail unless all devices are there"),
 };
 static REC_DESC(rec_pod_attach, struct pod_attach, "pod", pod_attach_fields, NULL,
 	"a sandbox that starts");
@@ -407,12 +411,16 @@ FIELDS_OF(pod_ref_fields){
 		"its sandbox"),
 	REC_STRLIST(struct pod_ref, claims, "claims", REC_OPTIONAL, MAX_POD_CLAIMS,
 		check_claim_dir, "claims of the container that is being created"),
+	REC_BOOL(struct pod_ref, lacks_netns, "lacksNetns", REC_OPTIONAL,
+		"the runtime does not say which network namespace it has"),
 };
 static REC_DESC(rec_pod_ref, struct pod_ref, "pod", pod_ref_fields, NULL, "a live sandbox");
 
 FIELDS_OF(pod_sync_fields){
 	REC_RECS(struct pod_sync, pods, "pods", REC_OPTIONAL, MAX_PODS, struct pod_ref,
 		&rec_pod_ref, "every live sandbox with a network namespace of its own"),
+	REC_STRLIST(struct pod_sync, host_pods, "hostPods", REC_OPTIONAL, MAX_PODS, check_uid,
+		"UIDs of the live pods on the host's network"),
 };
 static REC_DESC(
 	rec_pod_sync, struct pod_sync, "pods", pod_sync_fields, NULL, "all running sandboxes of the runtime");
@@ -420,16 +428,17 @@ static REC_DESC(
 FIELDS_OF(pod_sync_result_fields){
 	REC_STRLIST(struct pod_sync_result, sandbox_ids, "sandboxIDs", REC_OPTIONAL, MAX_PODS,
 		check_sandbox_id, "to be attached now"),
+	REC_STRMAP(struct pod_sync_result, netns_paths, "netnsPaths", REC_OPTIONAL, MAX_PODS, NULL,
+		"stored paths of the sandboxes that lack one"),
 };
 static REC_DESC(rec_pod_sync_result, struct pod_sync_result, "pods wanted",
 	pod_sync_result_fields, NULL, "those that have allocations");
 
 /* --- methods ------------------------------------------------------------------------------ */
 
-/* Deadlines: a manager's call may wait for a busy kernel (making links, moving them), so
- * seconds; what a pod's start waits for must fit the 2 s of the runtime (the NRI default), so those are
- * shorter. A detach has its time: nrihookd answers the runtime that it is under way. The kubelet gives
- * 45 s to a whole prepare. */
+/* Deadlines: a manager's call may wait for a slow adapter, so it has seconds; they begin when the manager is free
+ * (statd/goals/queue.c). An attach and a detach outlast the 2 s of the runtime (the NRI default): nrihookd answers the
+ * runtime that they are under way. The kubelet gives 45 s to a whole prepare. */
 static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_MANAGER_HELLO] = {"manager.hello", "manager", "statd", &rec_manager_hello,
 		&rec_manager_hello_result, 10000, 0, 0, true,
@@ -445,20 +454,20 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		&rec_restore_result, 30000, 0, 0, true,
 		"rebuilds the devices that were prepared before a restart; changes nothing in the kernel"},
 	[API_DEVICE_OBSERVE] = {"device.observe", "statd", "manager", &rec_device_alloc,
-		&rec_device_result, 1500, 0, 0, true,
+		&rec_device_result, 10000, 0, 0, true,
 		"returns the device with its settings before the setup; changes nothing in the kernel"},
 	[API_DEVICE_SETUP] = {"device.setup", "statd", "manager", &rec_device_alloc,
 		&rec_device_result, 10000, 0, 0, true, "prepares a device for an allocation"},
 	[API_DEVICE_RECOVER] = {"device.recover", "statd", "manager", &rec_device_alloc,
-		&rec_device_result, 1500, 0, 0, true,
+		&rec_device_result, 10000, 0, 0, true,
 		"creates a prepared device again that no longer exists"},
 	[API_DEVICE_FREE] = {"device.free", "statd", "manager", &rec_device_alloc, &rec_empty,
 		10000, 0, 0, true, "undoes device.setup"},
 	[API_DEVICE_CHECK] = {"device.check", "statd", "manager", &rec_name_list, &rec_empty,
-		1500, 1, 0, true,
+		10000, 1, 0, true,
 		"fails if an interface name exists in the pod; receives a rtnetlink socket of its namespace"},
 	[API_DEVICE_ATTACH] = {"device.attach", "statd", "manager", &rec_device_attach,
-		&rec_device_attach_result, 1500, 2, 0, true,
+		&rec_device_attach_result, 10000, 2, 0, true,
 		"moves the device into the pod; receives the network namespace and a netlink socket of it"},
 	[API_DEVICE_DETACH] = {"device.detach", "statd", "manager", &rec_device_attach,
 		&rec_empty, 10000, 2, 0, true, "returns the device from the pod to the host and restores its settings"},
@@ -497,7 +506,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_CLAIM_UNPREPARE] = {"claim.unprepare", "draplugind", "statd", &rec_claim_ref,
 		&rec_empty, 40000, 0, 0, true, "frees the devices of a claim: NodeUnprepareResources"},
 	[API_POD_ATTACH] = {"pod.attach", "nrihookd", "statd", &rec_pod_attach,
-		&rec_pod_attach_result, 1800, 1, 0, true,
+		&rec_pod_attach_result, 30000, 1, 0, true,
 		"attaches the pod's devices to its sandbox; receives the network namespace"},
 	[API_POD_DETACH] = {"pod.detach", "nrihookd", "statd", &rec_pod_detach, &rec_empty,
 		30000, 0, 0, true, "detaches the devices of a sandbox"},

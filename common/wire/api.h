@@ -8,6 +8,7 @@
  * deadlines and the list of methods in the documentation (`statctl --methods`).
  */
 
+#include "common/wire/allocation_state.h"
 #include "common/wire/link_options.h"
 #include "common/wire/rec.h"
 
@@ -112,10 +113,7 @@ extern const struct rec_desc rec_device_row;         /* all */
 extern const struct rec_desc rec_device_row_statedb; /* the columns of the Cilium Network Driver */
 
 /* TABLE_ALLOCATIONS */
-/* The problem of a row whose device is about to be moved into the sandbox that it names. */
-#define ALLOC_BEING_ATTACHED "it is being attached"
-/* The problem of a row whose device is about to be freed; the row is unfinished meanwhile. */
-#define ALLOC_BEING_FREED "it is being given back"
+#define NETNS_PATH_MAX 255 /* a longer one is not stored */
 struct alloc_row {
 	char *device_name;
 	char *manager;
@@ -133,12 +131,16 @@ struct alloc_row {
 	char *dra_pool;    /* result.pool: the node */
 	char *sandbox_id;  /* set while attached */
 	char *pod_if_name; /* its name in that sandbox */
-	char *problem;     /* last failure of attach, detach or free, or one of those above */
+	char *netns_path;  /* of that sandbox, for nrihookd; NULL: unknown */
+	char *problem;     /* last failure of attach, detach or free; it is only shown */
 	struct device *prepared;
-	/* Its setup has not been finished, or is to be undone: the device is held, and is not the
-	 * claim's to use. */
-	struct rec_bool unfinished;
-	struct rec_bool files_due; /* the files of the claim's containers lack something of this row, see tell.c */
+	struct REC_ENUM_OF(enum allocation_state) state;
+	struct rec_int state_ms;    /* wall clock: in this state since */
+	struct rec_bool unfinished; /* state_is_unfinished() */
+	struct rec_bool not_restored; /* its manager cannot restore it; problem says why */
+	struct rec_bool lease_lost;   /* its address has no DHCP lease; note says why */
+	struct rec_bool pod_absent;   /* the runtime has listed no sandbox of its pod, and started none since */
+	struct rec_bool files_due; /* the files of the claim's containers lack something of this row */
 	struct rec_bool has_left;  /* it has been in a sandbox of pod_uid that has ended since */
 	struct rec_int left_ms;    /* wall clock: then */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
@@ -377,6 +379,8 @@ struct devices_health {
 struct pod_attach {
 	const char *pod_uid, *sandbox_id, *pod_name, *pod_namespace;
 	struct strlist claims; /* claims of ours that its containers were given, as in pod_ref */
+	const char *netns_path; /* as the runtime names the namespace; statd only stores it */
+	struct rec_bool sealed; /* the sandbox has its own network stack, which takes no further interface */
 };
 struct pod_attach_result {
 	struct rec_int devices; /* that are in the sandbox now */
@@ -414,13 +418,16 @@ struct pod_ref {
 	/* Claims of ours that the container at hand was given, by the directory of their metadata
 	 * files: "<namespace>_<name>", or the UID where that is too long. */
 	struct strlist claims;
+	struct rec_bool lacks_netns; /* pod.sync: the runtime does not say which namespace it has */
 };
 struct pod_sync {
 	struct REC_LIST(struct pod_ref)
 		pods; /* every live sandbox with a network namespace of its own */
+	struct strlist host_pods; /* UIDs of the pods on the host's network */
 };
 struct pod_sync_result {
 	struct strlist sandbox_ids; /* of those that have allocations: attach these now */
+	struct strmap netns_paths;  /* sandbox ID -> path, of those that lack it and had one when they were attached */
 };
 
 struct table_list {

@@ -209,7 +209,7 @@ struct rpc_pending *rpc_start(uv_loop_t *loop, struct rpc_conn *conn, enum api_m
 {
 	const struct api_method_info *info = api_method_info(method);
 	struct rpc_pending *p = xcalloc(1, sizeof(*p));
-	cleanup_rpc_message struct buf message = BUF_INIT;
+	cleanup_buf struct buf message = BUF_INIT;
 	struct err err;
 
 	*p = (struct rpc_pending){.method = method, .cb = cb, .ctx = ctx};
@@ -262,7 +262,7 @@ void rpc_cancel(struct rpc_pending *p)
 
 void rpc_notify(struct rpc_conn *conn, enum api_method method, const void *params)
 {
-	cleanup_rpc_message struct buf message = BUF_INIT;
+	cleanup_buf struct buf message = BUF_INIT;
 	struct err err;
 
 	if (!conn)
@@ -401,7 +401,7 @@ static void report_answer(const struct rpc_call *call, enum err_kind result)
 
 static void send_error(struct rpc_conn *conn, uint32_t id, const struct err *err)
 {
-	cleanup_rpc_message struct buf message = BUF_INIT;
+	cleanup_buf struct buf message = BUF_INIT;
 
 	rpc_put_error(&message, id, err);
 	rpc_stream_send(&conn->stream, &message, NULL, 0);
@@ -410,7 +410,7 @@ static void send_error(struct rpc_conn *conn, uint32_t id, const struct err *err
 void rpc_reply(struct rpc_call *call, const void *result, const int *fds)
 {
 	const struct api_method_info *info = api_method_info(call->method);
-	cleanup_rpc_message struct buf message = BUF_INIT;
+	cleanup_buf struct buf message = BUF_INIT;
 	struct err err;
 
 	if (call->local)

@@ -71,8 +71,8 @@ void rpc_reply_err(struct rpc_call *call, const struct err *err);
 /* Frees the call without an answer. The caller gets an error when the connection ends. */
 void rpc_call_drop(struct rpc_call *call);
 
-/* A call of this process to itself, so that a flow that answers a peer can also be a step of another
- * flow. It has no connection, and its answer has no descriptors. cb is called once, as by rpc_start(),
+/* A call of this process to itself, so that a goal that answers a peer can also be a part of other
+ * work. It has no connection, and its answer has no descriptors. cb is called once, as by rpc_start(),
  * or with ERR_UNAVAILABLE if the call is dropped. */
 struct rpc_call *rpc_call_local(
 	uv_loop_t *loop, enum api_method method, rpc_done_cb *cb, void *ctx);

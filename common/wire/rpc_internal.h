@@ -113,9 +113,6 @@ int rpc_stream_take(struct rpc_stream *s, size_t n, int fds[static RPC_MAX_FDS])
 /* Takes the bytes; fds are borrowed. */
 void rpc_stream_send(struct rpc_stream *s, struct buf *message, const int *fds, size_t n_fds);
 
-/* Frees the bytes of a message, whose place may be worth giving back. */
-void rpc_message_fini(struct buf *message);
-#define cleanup_rpc_message __attribute__((cleanup(rpc_message_fini)))
 
 /* Closes descriptors that a peer has sent. */
 void rpc_close_received(int *fds, size_t n);

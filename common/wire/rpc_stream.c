@@ -18,7 +18,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <malloc.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -30,7 +29,6 @@
 /* At a time: as much again as there is of a message already. */
 #define READ_BYTES_MIN ((size_t)16 << 10)
 #define READ_BYTES_MAX ((size_t)256 << 10) /* about what the kernel keeps for a socket */
-#define LONG_MESSAGE   ((size_t)128 << 10)
 
 #define MAX_SENT_FDS 253 /* with one message: SCM_MAX_FD of the kernel's include/net/scm.h */
 
@@ -157,21 +155,6 @@ void rpc_stream_fail(struct rpc_stream *s, const char *fmt, ...)
 	rpc_stream_break(s, reason);
 }
 
-/* Long messages are seldom, and what they took is in the middle of much else. */
-static void give_back(size_t message_len)
-{
-	if (message_len >= LONG_MESSAGE)
-		(void)malloc_trim(0);
-}
-
-void rpc_message_fini(struct buf *message)
-{
-	const size_t len = message->len;
-
-	buf_fini(message);
-	give_back(len);
-}
-
 /* A buffer grows by doubling. A message that waits takes no more than its bytes. */
 static void trim(struct buf *message)
 {
@@ -189,7 +172,7 @@ static void out_free(struct out_message *m)
 {
 	for (size_t i = 0; i < m->n_fds; i++)
 		close_fd(&m->fds[i]);
-	rpc_message_fini(&m->bytes);
+	buf_fini(&m->bytes);
 	free(m);
 }
 
@@ -396,13 +379,9 @@ static bool is_whole(struct rpc_stream *s)
 static void parse_in(struct rpc_stream *s)
 {
 	while (s->in.len > 0 && !s->broken) {
-		size_t len;
-
 		if (!is_whole(s))
 			return;
-		len = s->scan.at;
 		s->on_message(s, mp_cursor(s->in.data));
-		give_back(len);
 	}
 	if (s->n_in_fds > 0 && !s->broken)
 		rpc_stream_fail(s, "it sent descriptors that belong to no message");

@@ -108,6 +108,9 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 		return; /* closing, or the connection ended */
 	if (err) {
 		statd_client_failed(c, "statd refuses us", err);
+		/* a manager that is not enabled sleeps: statd closes the connection when that changes */
+		if (!c->role->is_front && err->kind == ERR_UNAVAILABLE)
+			(void)uv_timer_stop(&c->retry);
 		return;
 	}
 	c->state = STATD_KNOWN;

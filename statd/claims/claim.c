@@ -53,6 +53,8 @@ static const struct rec_field result_fields[] = {
 		"access to a device that another claim may hold"),
 	REC_STRLIST(struct claim_result, skipped, "skipNodeOperations", REC_OPTIONAL, CLAIM_MAX_RESULTS,
 		NULL, "calls of the driver that the kubelet leaves out"),
+	REC_TREE(struct claim_result, consumed_counters, "consumedCounters", REC_OPTIONAL,
+		"for the scheduler"),
 	REC_TREE(struct claim_result, tolerations, "tolerations", REC_OPTIONAL,
 		"for the scheduler"),
 	REC_TREE(struct claim_result, binding_conditions, "bindingConditions", REC_OPTIONAL,
@@ -217,11 +219,15 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 {
 	json_t *list = json_array();
 
-	add_row_condition(list, row, "Ready", true, "Ready",
-		row->note     ? row->note
-		: row->multus ? "Device is ready, and attached by Multus"
-			      : "Device is ready",
-		&row->ready_ms, now);
+	if (row->state.set && row->state.v == STATE_HELD)
+		add_row_condition(list, row, "Ready", false, "NotPrepared",
+			row->problem ? row->problem : "The device is held, and not set up again yet", &row->state_ms, now);
+	else
+		add_row_condition(list, row, "Ready", true, "Ready",
+			row->note     ? row->note
+			: row->multus ? "Device is ready, and attached by Multus"
+				      : "Device is ready",
+			&row->ready_ms, now);
 	if (!has_interface)
 		return list;
 	if (row->attached_ms.set)
@@ -303,7 +309,7 @@ void plan_row(const struct plan *plan, const struct plan_item *item, struct allo
 		.prepared_device = packed_copy(item->prepared->state),
 		.logical_pool = xstrdup_opt(item->logical_pool),
 		.pod_uid = xstrdup(plan->pod_uid),
-		.pod_name = xstrdup(plan->claim->status->reserved_for.v[0].name),
+		.pod_name = xstrdup(plan->pod_name),
 		.claim_uid = xstrdup(meta->uid),
 		.config = xcalloc(1, sizeof(struct device_config)),
 		.share_id = xstrdup_opt(r->share_id),
@@ -312,7 +318,6 @@ void plan_row(const struct plan *plan, const struct plan_item *item, struct allo
 		.request = xstrdup(r->request),
 		.dra_pool = xstrdup(r->pool),
 		.prepared = xcalloc(1, sizeof(struct device)),
-		.unfinished = {true, true},
 		.multus = multus_copy(item->multus),
 		.generation = {meta->generation.v, meta->generation.v != 0},
 	};
@@ -331,7 +336,7 @@ const struct alloc_row **plan_rows(const struct plan *plan, const struct tables 
 	for (size_t i = 0; i < plan->n_items; i++) {
 		rows[i] = row_of(
 			tables, plan->claim->metadata->uid, plan->items[i].result);
-		assert(rows[i]); /* the claim's lock was held since the row was inserted */
+		assert(rows[i]); /* only the claim's own goal deletes its rows */
 	}
 	return rows;
 }
@@ -525,13 +530,14 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 	return 0;
 }
 
-static bool has_result(const struct claim *claim, const char *driver_name)
+static bool has_result(const struct claim *claim, const char *driver_name, const char *node_name)
 {
 	const json_t *result;
 	size_t i;
 
 	json_array_foreach (results_of(claim), i, result)
-		if (strcmp(text_at(result, "driver"), driver_name) == 0)
+		if (strcmp(text_at(result, "driver"), driver_name) == 0 &&
+			strcmp(text_at(result, "pool"), node_name) == 0)
 			return !claim_only_monitors(claim, driver_name);
 	return false;
 }
@@ -549,7 +555,8 @@ bool claim_restore(const struct claim *claim, const char *driver_name,
 		struct alloc_row row = {0};
 		struct err err;
 
-		if (strcmp(d->driver, driver_name) != 0 || claim_monitors(claim, d))
+		if (strcmp(d->driver, driver_name) != 0 || strcmp(d->pool, config->node_name) != 0 ||
+			claim_monitors(claim, d))
 			continue;
 		any = true;
 		if (restore_device(claim, d, config, &row, &err) < 0) {
@@ -561,5 +568,5 @@ bool claim_restore(const struct claim *claim, const char *driver_name,
 		}
 		add(ctx, &row);
 	}
-	return !any && claim->status->reserved_for.n > 0 && has_result(claim, driver_name);
+	return !any && claim->status->reserved_for.n > 0 && has_result(claim, driver_name, config->node_name);
 }

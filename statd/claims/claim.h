@@ -28,7 +28,7 @@ struct claim_result {
 	struct rec_bool admin_access;
 	struct strlist skipped; /* what the kubelet does not call the driver for */
 	/* allowed, but not used by a driver */
-	json_t *tolerations, *binding_conditions, *binding_failure_conditions;
+	json_t *consumed_counters, *tolerations, *binding_conditions, *binding_failure_conditions;
 };
 struct claim_opaque {
 	char *driver;
@@ -105,7 +105,7 @@ struct plan_item {
 
 struct plan {
 	const struct claim *claim;
-	const char *pod_uid;          /* borrowed from the claim */
+	const char *pod_uid, *pod_name; /* borrowed from the claim */
 	struct claim_result *results; /* those of this driver, in the order of the allocation */
 	struct plan_item *items;      /* one for each result */
 	size_t n_items;
@@ -128,7 +128,8 @@ struct plan_rules {
 };
 
 /* Checks the claim and determines what to do. It must have the requested UID, be allocated, and
- * be reserved for one pod, or for any number if it holds no device. Each result of this driver must be for this node and have no unknown
+ * be reserved for one pod. It may be reserved for more if it is prepared for one of them already, or has only adminAccess.
+ * Each result of this driver must be for this node and have no unknown
  * fields. The parameters, devices and shares must be valid, unless they are already prepared,
  * and no other claim may hold the devices. Changes nothing. On failure err names request,
  * device and field, and *ret contains only stale, if the claim's results could be read. The
@@ -145,8 +146,7 @@ const char *row_if_name(const struct alloc_row *row);
  * The caller frees it. */
 char *row_network(const struct alloc_row *row);
 
-/* Fills ret, which must be zeroed, with the row for one item that is to be set up. The row is
- * marked as unfinished. */
+/* Fills ret, which must be zeroed, with the row for one item that is to be set up, without a state. */
 void plan_row(const struct plan *plan, const struct plan_item *item, struct alloc_row *ret);
 /* The rows of all items, in their order, after they were inserted into the table. The caller
  * frees the list; the rows are borrowed. */
@@ -171,7 +171,7 @@ void monitor_status_entries(const struct tables *tables, const char *claim_uid, 
 
 /* --- restoring ---------------------------------------------------------------------------- */
 
-/* Creates the rows for the devices that the claim's status lists as prepared, and passes each
+/* Creates the rows for the devices of this node that the claim's status lists as prepared, and passes each
  * to add(), which takes ownership. If the claim is not reserved for exactly one pod, the rows
  * have no pod, but all candidates. Passes each error to fail() and continues with the next
  * device. Returns whether the claim is reserved and has results of this driver, but no entry in

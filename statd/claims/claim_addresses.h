@@ -24,7 +24,7 @@ struct address_use {
 
 /* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, from
  * its first range with a free one. Does nothing if they name none. Of a pool with a plugin it gives only the routes,
- * because the plugin is asked later (flows/addresses.c). ERR_INVALID: there is no such pool, or the
+ * because the plugin is asked later (goals/step_address.c). ERR_INVALID: there is no such pool, or the
  * interface has as many addresses as it can have. ERR_BUSY: no address is free. */
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);

@@ -45,31 +45,54 @@ static int check_identity(const struct claim *claim, const char *uid, struct err
 	return 0;
 }
 
-static int check_consumer(const struct claim_consumer *c, struct err *err)
+static int check_consumer(const struct claim_consumer *c, size_t at, struct err *err)
 {
 	if (c->api_group && *c->api_group)
 		return err_set(err, ERR_INVALID,
-			"status.reservedFor[0].apiGroup: is %.64s; devices are prepared for pods only, whose apiGroup is empty",
-			c->api_group);
+			"status.reservedFor[%zu].apiGroup: is %.64s; devices are prepared for pods only, whose apiGroup is empty",
+			at, c->api_group);
 	if (c->resource && strcmp(c->resource, "pods") != 0)
 		return err_set(err, ERR_INVALID,
-			"status.reservedFor[0].resource: is %.64s; devices are prepared for pods only",
-			c->resource);
+			"status.reservedFor[%zu].resource: is %.64s; devices are prepared for pods only",
+			at, c->resource);
 	return 0;
 }
 
-static int check_consumers(const struct claim *claim, const char *driver_name, struct err *err)
+/* The index of the consumer that has the claim's devices already; the number of consumers if there is none. A claim's status
+ * does not say which pod that is, but the scheduler appends to the list, so the first one came first. */
+static size_t find_user(const struct making *m)
 {
-	size_t n = claim->status->reserved_for.n;
+	const struct claim_status *status = m->claim->status;
+	const struct alloc_row *row =
+		alloc_row_of(table_index_first(m->tables->allocations, ALLOC_BY_CLAIM, m->claim->metadata->uid));
+	size_t at = 0;
+
+	while (at < status->reserved_for.n &&
+		!(row && (str_equal(row->pod_uid, status->reserved_for.v[at].uid) ||
+				 (!*row->pod_uid && strlist_has(&row->pods, status->reserved_for.v[at].uid)))))
+		at++;
+	return at;
+}
+
+/* A second pod that waits for the claim must not keep the first one from being prepared again. */
+static int choose_pod(const struct making *m, struct err *err)
+{
+	const struct claim_status *status = m->claim->status;
+	const size_t n = status->reserved_for.n;
+	size_t at = 0;
 
 	if (n == 0)
 		return err_set(err, ERR_INVALID,
 			"unexpected input: status.reservedFor: the claim is reserved for 0 consumers, must be for exactly one pod");
-	if (n > 1 && !claim_only_monitors(claim, driver_name))
+	if (n > 1 && !claim_only_monitors(m->claim, m->rules->driver_name))
+		at = find_user(m);
+	if (at == n)
 		return err_set(err, ERR_INVALID,
 			"unexpected input: status.reservedFor: the claim is reserved for %zu consumers, must be for exactly one pod: use resourceClaimTemplateName instead of resourceClaimName to give each pod its own claim",
 			n);
-	return check_consumer(&claim->status->reserved_for.v[0], err);
+	m->plan->pod_uid = status->reserved_for.v[at].uid;
+	m->plan->pod_name = status->reserved_for.v[at].name;
+	return check_consumer(&status->reserved_for.v[at], at, err);
 }
 
 /* The name becomes part of a path in the container. */
@@ -82,11 +105,11 @@ static int check_pod_claim_name(const struct claim *claim, struct err *err)
 	return 0;
 }
 
-static int check_claim(const struct claim *claim, const char *uid, const char *driver_name, struct err *err)
+static int check_claim(const struct making *m, const char *uid, struct err *err)
 {
-	if (check_identity(claim, uid, err) < 0 || check_consumers(claim, driver_name, err) < 0)
+	if (check_identity(m->claim, uid, err) < 0 || choose_pod(m, err) < 0)
 		return -1;
-	return check_pod_claim_name(claim, err);
+	return check_pod_claim_name(m->claim, err);
 }
 
 /* --- devices that are already prepared ---------------------------------------------------- */
@@ -248,7 +271,6 @@ static int check_size(
 static int check_not_taken(
 	const struct making *m, const struct claim_result *result, struct err *err)
 {
-	const struct claim_consumer *pod = &m->claim->status->reserved_for.v[0];
 	const struct table_row *row =
 		table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, result->device);
 
@@ -265,10 +287,10 @@ static int check_not_taken(
 			return err_set(err, ERR_BUSY,
 				"device %s is being prepared for claim %s, or released by it",
 				result->device, a->claim_uid);
-		if (strcmp(a->pod_uid, pod->uid) == 0)
+		if (strcmp(a->pod_uid, m->plan->pod_uid) == 0)
 			return err_set(err, ERR_CONFLICT,
 				"device %s is already allocated for pod %s by another claim (%s)",
-				result->device, pod->name, a->claim_uid);
+				result->device, m->plan->pod_name, a->claim_uid);
 		return err_set(err, ERR_BUSY, /* the scheduler knows that it is free, so it soon will be */
 			"device %s is still held by claim %s of pod %s", result->device,
 			a->claim_uid, a->pod_uid);
@@ -441,6 +463,11 @@ static int check_beside(const struct making *m, size_t at, struct err *err)
 
 /* --- the plan ---------------------------------------------------------------------------- */
 
+static int refuse_missing(const struct plan_item *item, struct err *err)
+{
+	return err_set(err, ERR_NOT_FOUND, "device not found: %s is not in the inventory of this node", item->result->device);
+}
+
 /* Checks a device that is to be set up. */
 static int check_fresh(const struct making *m, size_t at, struct err *err)
 {
@@ -450,9 +477,7 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 	if (check_not_taken(m, item->result, err) < 0)
 		return -1;
 	if (!row)
-		return err_set(err, ERR_NOT_FOUND,
-			"device not found: %s is not in the inventory of this node",
-			item->result->device);
+		return refuse_missing(item, err);
 	item->manager = manager_type_parse(row->manager);
 	if (check_share(item->result, row->device, err) < 0 ||
 		check_no_overlap(m, at, row->device, err) < 0 ||
@@ -475,6 +500,11 @@ static int check_item(const struct making *m, size_t at, struct err *err)
 		return plan_item_error(item, err);
 	if (!item->reuse && check_fresh(m, at, err) < 0)
 		return plan_item_error(item, err);
+	if (item->reuse && item->reuse->state.set && item->reuse->state.v == STATE_HELD &&
+		!device_row_get(m->tables, item->result->device)) {
+		(void)refuse_missing(item, err);
+		return plan_item_error(item, err);
+	}
 	return 0;
 }
 
@@ -482,7 +512,6 @@ static int make(struct making *m, struct err *err)
 {
 	struct plan *plan = m->plan;
 
-	plan->pod_uid = m->claim->status->reserved_for.v[0].uid;
 	if (allocation_read_results(plan, m->rules, err) < 0)
 		return -1;
 	take_rows(m);
@@ -515,7 +544,7 @@ int plan_make(const struct tables *tables, const struct plan_rules *rules,
 	int outcome;
 
 	*ret = (struct plan){.claim = claim};
-	if (check_claim(claim, uid, rules->driver_name, err) < 0)
+	if (check_claim(&m, uid, err) < 0)
 		return -1;
 	outcome = make(&m, err);
 	own_configs_fini(&m.configs);

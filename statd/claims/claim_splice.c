@@ -31,6 +31,7 @@ enum {
 	META_UID = 5,
 	STATUS_DEVICES = 4,
 	DEVICE_DRIVER = 1,
+	DEVICE_POOL = 2,
 };
 
 /* --- parsing ------------------------------------------------------------------------------ */
@@ -185,7 +186,7 @@ static int broken(struct err *err)
 		"the API server's answer is not a ResourceClaim in binary form");
 }
 
-static int splice_status(struct bytes status, const char *driver_name, const json_t *devices,
+static int splice_status(struct bytes status, const struct splice_owner *owner, const json_t *devices,
 	struct buf *ret, struct err *err)
 {
 	const json_t *entry;
@@ -195,7 +196,8 @@ static int splice_status(struct bytes status, const char *driver_name, const jso
 
 	while ((outcome = next_field(&status, &f)) > 0)
 		if (f.tag != STATUS_DEVICES ||
-			!is_text(find_field(f.inside, DEVICE_DRIVER), driver_name))
+			!is_text(find_field(f.inside, DEVICE_DRIVER), owner->driver) ||
+			!is_text(find_field(f.inside, DEVICE_POOL), owner->pool))
 			buf_put(ret, f.whole.data, f.whole.len);
 	if (outcome < 0)
 		return broken(err);
@@ -204,7 +206,7 @@ static int splice_status(struct bytes status, const char *driver_name, const jso
 	return 0;
 }
 
-static int splice_claim(struct bytes claim, const char *uid, const char *driver_name,
+static int splice_claim(struct bytes claim, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err)
 {
 	cleanup_buf struct buf status = BUF_INIT;
@@ -213,7 +215,7 @@ static int splice_claim(struct bytes claim, const char *uid, const char *driver_
 
 	if (!is_text(find_field(find_field(claim, CLAIM_METADATA), META_UID), uid))
 		return err_set(err, ERR_CONFLICT, "it was replaced meanwhile");
-	if (splice_status(find_field(claim, CLAIM_STATUS), driver_name, devices, &status, err) <
+	if (splice_status(find_field(claim, CLAIM_STATUS), owner, devices, &status, err) <
 		0)
 		return -1;
 	while ((outcome = next_field(&claim, &f)) > 0)
@@ -225,7 +227,7 @@ static int splice_claim(struct bytes claim, const char *uid, const char *driver_
 	return 0;
 }
 
-int claim_splice(const void *object, size_t len, const char *uid, const char *driver_name,
+int claim_splice(const void *object, size_t len, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err)
 {
 	struct bytes envelope = {(const uint8_t *)object + sizeof(magic), len - sizeof(magic)};
@@ -235,7 +237,7 @@ int claim_splice(const void *object, size_t len, const char *uid, const char *dr
 
 	if (len < sizeof(magic) || memcmp(object, magic, sizeof(magic)) != 0)
 		return broken(err);
-	if (splice_claim(find_field(envelope, UNKNOWN_RAW), uid, driver_name, devices, &claim,
+	if (splice_claim(find_field(envelope, UNKNOWN_RAW), uid, owner, devices, &claim,
 		    err) < 0)
 		return -1;
 	buf_put(ret, magic, sizeof(magic));

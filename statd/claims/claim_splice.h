@@ -13,8 +13,13 @@
 
 #define CLAIM_BINARY "application/vnd.kubernetes.protobuf"
 
+/* Whose entries are replaced. */
+struct splice_owner {
+	const char *driver, *pool;
+};
+
 /* object is a ResourceClaim as the server sent it. Writes it to ret, which is empty, with
- * `devices` (in the form of JSON) in place of all entries of the driver in status.devices.
+ * `devices` (in the form of JSON) in place of all entries of the owner in status.devices.
  * ERR_CONFLICT if the UID differs; ERR_INVALID if it is not such an object. */
-int claim_splice(const void *object, size_t len, const char *uid, const char *driver_name,
+int claim_splice(const void *object, size_t len, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err);

@@ -26,3 +26,12 @@ int check_manager_type(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "unknown device manager type: \"%s\" (known: %s)",
 		shown, known.data);
 }
+
+bool device_needs_attach(const struct manager_type *manager, const struct device *device)
+{
+	if (!manager)
+		return false;
+	/* A device that another driver has, like vfio-pci, has no link to move. One that its manager
+	 * has not rebuilt yet has no attributes either, and may have a link. */
+	return !manager->moves_link || !device->attributes || device->kernel_if_name;
+}

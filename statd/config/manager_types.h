@@ -3,6 +3,7 @@
 
 /* The types of device managers, by number and by name. */
 
+#include "common/wire/api.h"
 #include "common/wire/manager_type.h"
 
 #define MANAGERS_MAX 16
@@ -14,3 +15,5 @@ extern const struct manager_type *const manager_types[MANAGERS_MAX + 1];
 const struct manager_type *manager_type_parse(const char *name);
 /* The same as a check of a field (common/wire/rec.h). */
 int check_manager_type(const char *text, struct err *err);
+/* Whether the manager has to do something in the pod for this device, such as moving its link. */
+bool device_needs_attach(const struct manager_type *manager, const struct device *device);

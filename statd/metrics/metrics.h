@@ -7,7 +7,7 @@
  * What is counted, and where:
  *
  *	calls of the kubelet and the runtime   here, by result and with their duration; rpc.c reports
- *	                                       each answer, so that the flows need not count
+ *	                                       each answer, so that the goals need not count
  *	what an audit, a restore or the        here: one call of metrics_difference() beside the
  *	runtime finds to be different          message for the log
  *	slices, connections, API requests      slice_sink.h, peers.h, kube_count.h: for statctl as well

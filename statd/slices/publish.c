@@ -265,6 +265,20 @@ static void mind_flaw(const struct flaw *flaw, struct placement *ret)
 	free(placed);
 }
 
+static bool needs_runtime(const struct device_row *row, const struct multus_device *multus)
+{
+	return !multus && device_needs_attach(manager_type_parse(row->manager), row->device);
+}
+
+/* The publisher logs this once for all devices. */
+static void mind_fronts(const struct flaws *flaws, const struct device_row *row, struct placement *ret)
+{
+	if (!ret->pool || !(flaws->no_kubelet || (flaws->no_runtime && needs_runtime(row, ret->multus))))
+		return;
+	hide(ret, xstrdup(flaws->no_kubelet ? PUBLISH_NO_KUBELET : PUBLISH_NO_RUNTIME));
+	ret->level = LOG_DEBUG;
+}
+
 /* Without regard to its parts, or to the device that it is a part of. */
 static void place_alone(const struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const struct device_row *row, struct placement *ret)
@@ -278,6 +292,7 @@ static void place_alone(const struct tables *tables, const struct pool_list *poo
 	else
 		place_free(pools, row, ret);
 	mind_flaw(flaw_of(flaws, row->name), ret);
+	mind_fronts(flaws, row, ret);
 }
 
 static bool is_hidden(const struct tables *tables, const struct pool_list *pools,
@@ -496,6 +511,14 @@ const struct table_row *publish_first(const struct tables *tables)
 const struct table_row *publish_next(const struct table_row *row)
 {
 	return offered(table_next(row));
+}
+
+bool publish_needs_runtime(const struct tables *tables)
+{
+	for (const struct table_row *at = publish_first(tables); at; at = publish_next(at))
+		if (needs_runtime(device_row_of(at), device_row_of(at)->multus))
+			return true;
+	return false;
 }
 
 bool publish_has_counters(const struct device_row *row)

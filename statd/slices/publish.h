@@ -20,9 +20,13 @@ struct flaws {
 	uint64_t checked; /* devices that changed after this revision must be checked */
 	/* The API server does not keep counters, so that the scheduler might give away a device and parts of it. */
 	bool no_counters;
+	/* Pods could not get any device, or none that must be attached (statd/offer.c). */
+	bool no_kubelet, no_runtime;
 };
 #define PUBLISH_NO_COUNTERS                                                                    \
 	"the API server does not keep counters: it needs Kubernetes 1.35 or later, with the feature gate DRAPartitionableDevices"
+#define PUBLISH_NO_KUBELET "draplugind is not registered with the kubelet, so no pod could get the device"
+#define PUBLISH_NO_RUNTIME "nrihookd is not registered with the container runtime, so no pod could get the device"
 void flaws_fini(struct flaws *flaws);
 /* Hides a device that the API server refuses, until the device changes. */
 void flaws_refuse(struct flaws *flaws, const struct device_row *row, const char *why);
@@ -58,6 +62,8 @@ void publish_annotate_device(struct tables *tables, const struct pool_list *pool
 /* Iterate over the offered devices, according to the columns, in the order of their names. */
 const struct table_row *publish_first(const struct tables *tables);
 const struct table_row *publish_next(const struct table_row *row);
+/* Whether a pod needs nrihookd for any offered device. */
+bool publish_needs_runtime(const struct tables *tables);
 /* Whether slices declare counters for the device: it is offered, and so are its parts. */
 bool publish_has_counters(const struct device_row *row);
 /* These counters, an object of spec.sharedCounters; the caller frees it. */

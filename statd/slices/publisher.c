@@ -5,19 +5,12 @@
  * between two steps of a claim would delay every claim. Only insertions and deletions of
  * allocations matter, and updates that report a device that could not be freed, each only for its device. The sink
  * is notified if the devices table has changed since the last time.
- *
- * After a time without changes, unused memory is returned to the kernel. With an API server that
- * is much, because its libraries need megabytes that are rarely used again.
  */
 #include "statd/slices/publisher.h"
 
-#include <malloc.h>
-
-#include "common/base/daemon.h"
 #include "statd/slices/faults.h"
 
 #define MOMENT_MS 50 /* longer than a claim takes, shorter than a scheduler's round */
-#define QUIET_MS  2000
 
 #define MAX_TOUCHED 256 /* for more, all are looked at */
 
@@ -84,17 +77,9 @@ static bool on_no_counters(void *ctx)
 	return true;
 }
 
-static void on_quiet(uv_timer_t *timer UNUSED)
-{
-	daemon_settle();
-}
-
 static void on_timer(uv_timer_t *timer)
 {
 	struct publisher *p = timer->data;
-
-	if (p->has_server)
-		(void)uv_timer_start(&p->quiet, on_quiet, QUIET_MS, 0);
 
 	/* may change the devices table, and so wake us once more */
 	annotate_touched(p);
@@ -104,7 +89,6 @@ static void on_timer(uv_timer_t *timer)
 	slice_sink_update(p->sink);
 	if (p->changed)
 		p->changed(p->changed_ctx);
-	(void)malloc_trim(0); /* both have gone through all devices */
 }
 
 static void wake(struct publisher *p)
@@ -114,17 +98,15 @@ static void wake(struct publisher *p)
 }
 
 void publisher_init(struct publisher *p, uv_loop_t *loop, struct tables *tables,
-	const struct node_config_spec *spec, bool has_server)
+	const struct node_config_spec *spec)
 {
 	*p = (struct publisher){
 		.tables = tables,
 		.spec = spec,
-		.has_server = has_server,
 		.sent = UINT64_MAX,
 	};
 	(void)uv_timer_init(loop, &p->timer);
 	p->timer.data = p;
-	(void)uv_timer_init(loop, &p->quiet);
 }
 
 void publisher_open(struct publisher *p, struct slice_sink *sink)
@@ -181,17 +163,35 @@ void publisher_spec_changed(struct publisher *p)
 	wake(p);
 }
 
+static void log_withheld(bool was, bool is, const char *why, const char *front)
+{
+	if (is && !was)
+		LOG(WARN, FIELDS(F("err", why)), "devices are withdrawn from the scheduler");
+	if (was && !is)
+		LOG(INFO, FIELDS(F("peer", front)), "devices are offered again");
+}
+
+void publisher_withhold(struct publisher *p, bool no_kubelet, bool no_runtime)
+{
+	if (p->stopped || (p->flaws.no_kubelet == no_kubelet && p->flaws.no_runtime == no_runtime))
+		return;
+	log_withheld(p->flaws.no_kubelet, no_kubelet, PUBLISH_NO_KUBELET, "draplugind");
+	log_withheld(p->flaws.no_runtime, no_runtime, PUBLISH_NO_RUNTIME, "nrihookd");
+	p->flaws.no_kubelet = no_kubelet;
+	p->flaws.no_runtime = no_runtime;
+	annotate_all(p);
+	wake(p);
+}
+
 void publisher_stop(struct publisher *p)
 {
 	p->stopped = true;
 	(void)uv_timer_stop(&p->timer);
-	(void)uv_timer_stop(&p->quiet);
 }
 
 void publisher_close(struct publisher *p)
 {
 	uv_close((uv_handle_t *)&p->timer, NULL);
-	uv_close((uv_handle_t *)&p->quiet, NULL);
 	flaws_fini(&p->flaws);
 	strlist_fini(&p->touched);
 }

@@ -16,12 +16,11 @@ struct publisher {
 	struct tables *tables;
 	const struct node_config_spec *spec;
 	struct slice_sink *sink; /* NULL: publication has not started */
-	bool has_server, stopped;
+	bool stopped;
 	uv_timer_t timer;
 	struct strlist touched; /* devices whose allocations were inserted or deleted */
 	uint64_t sent; /* revision of the devices table when the sink was last notified; UINT64_MAX:
 		        * never */
-	uv_timer_t quiet; /* expires after a time without changes */
 	struct flaws flaws;
 	void (*changed)(void *ctx); /* the devices table has changed a moment ago; NULL: none */
 	void *changed_ctx;
@@ -32,11 +31,13 @@ struct publisher {
 
 /* All pointers are borrowed. */
 void publisher_init(struct publisher *p, uv_loop_t *loop, struct tables *tables,
-	const struct node_config_spec *spec, bool has_server);
+	const struct node_config_spec *spec);
 /* Call this for each transaction of both tables. */
 void publisher_changed(struct publisher *p, const struct table_commit *commit);
 /* Call this when spec has been replaced, at the same address. */
 void publisher_spec_changed(struct publisher *p);
+/* Sets the flaws of these names. */
+void publisher_withhold(struct publisher *p, bool no_kubelet, bool no_runtime);
 /* Starts publication to this sink. Both tables must be complete. */
 void publisher_open(struct publisher *p, struct slice_sink *sink);
 /* Stops notifying the sink. */

@@ -25,14 +25,13 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/base/daemon.h"
 #include "common/base/log.h"
 #include "statd/slices/slice_form.h"
 #include "statd/slices/slice_pace.h"
 #include "statd/slices/slice_plan.h"
 
-/* A slice of 64 devices is some 45 kB of JSON, and many times that as a tree. */
-#define PAGE_SIZE          4
+/* All slices of a node, because only a first page uses the server's index. They are decoded one at a time. */
+#define PAGE_SIZE          500
 #define REFUSED_CHANGED_MS 1000 /* until the next attempt when what was refused has changed */
 #define CONFLICTS_SILENT   2    /* failures in a row before a conflict is reported */
 
@@ -428,8 +427,6 @@ static void finish(struct sink_kube *s)
 	s->bump = (struct slice_bump){0};
 	s->pace.failures = 0;
 	drop_plan(s);
-	/* trees of some slices were megabytes for a moment */
-	daemon_settle();
 	set_published(s);
 	if (s->mirror.overflow)
 		start_watch(s);

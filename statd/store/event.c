@@ -27,6 +27,8 @@ static const struct {
 	[EVENT_ATTACH_INCOMPLETE] = {"AttachIncomplete", "Warning", "Attach"},
 	[EVENT_LEASE_LOST] = {"LeaseLost", "Warning", "Renew"},
 	[EVENT_LEFTOVER_FREED] = {"LeftoverFreed", "Warning", "Free"},
+	[EVENT_PREPARE_WAITS] = {"PrepareWaiting", "Normal", "Prepare"},
+	[EVENT_ATTACH_WAITS] = {"AttachWaiting", "Normal", "Attach"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

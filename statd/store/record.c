@@ -49,6 +49,16 @@ static const struct rec_field record_fields[] = {
 		struct monitor_row, &rec_monitor_row, "what it sees without holding it"),
 };
 
+static bool state_fits(const struct alloc_row *row)
+{
+	const enum allocation_state state = row->state.v;
+	const bool needs_sandbox = state == STATE_ATTACHING || state == STATE_ATTACHED || state == STATE_DETACHING;
+
+	if (!row->state.set || row->unfinished.v != state_is_unfinished(state))
+		return false;
+	return row->unfinished.v || needs_sandbox == (row->sandbox_id && *row->sandbox_id);
+}
+
 static int check_record(const void *rec, struct err *err)
 {
 	const struct claim_record *record = rec;
@@ -68,6 +78,8 @@ static int check_record(const void *rec, struct err *err)
 			!manager_type_parse(row->manager))
 			return err_set(err, ERR_INVALID,
 				"devices[%zu]: lacks its prepared device, pod or claim", i);
+		if (record->version.v > 1 && !state_fits(row))
+			return err_set(err, ERR_INVALID, "devices[%zu].State: is missing, or contradicts the other fields", i);
 	}
 	for (size_t i = 0; i < record->monitors.n; i++)
 		if (strcmp(record->monitors.v[i].claim_uid, record->uid) != 0)
@@ -388,6 +400,14 @@ static int is_of_this_boot(struct records *r, bool *ret_other, struct err *err)
 		return err->sys && err->sys != ENOENT ? -1 : 0;
 	*ret_other = strncmp(id.data, r->boot_id, BOOT_ID_SIZE - 1) != 0;
 	return !*ret_other;
+}
+
+bool records_are_current(struct records *r)
+{
+	struct err ignored;
+	bool other;
+
+	return is_of_this_boot(r, &other, &ignored) > 0;
 }
 
 int records_read(struct records *r, const struct records_visitor *v, void *ctx, struct err *err)

@@ -29,7 +29,7 @@
 #include "common/base/privileges.h"
 #include "common/wire/api.h"
 
-#define RECORD_VERSION 1
+#define RECORD_VERSION 2 /* 1 has no states: alloc_row_migrate() */
 /* 32 devices with the largest state, attributes and capacity of an RPC record need far less. */
 #define RECORD_MAX     (2u << 20)
 #define BOOT_ID_SIZE   37 /* a UUID: drivers/char/random.c */
@@ -69,6 +69,8 @@ struct records_visitor {
 		const struct err *err);
 };
 int records_read(struct records *r, const struct records_visitor *v, void *ctx, struct err *err);
+/* Whether the directory has all allocations of this boot. Can be called before records_read(). */
+bool records_are_current(struct records *r);
 int records_set_complete(struct records *r, struct err *err);
 
 /* Writes a new version of the claim's record. */

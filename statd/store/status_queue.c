@@ -9,7 +9,6 @@
  */
 #include "statd/store/status_queue.h"
 
-#include <malloc.h>
 #include <string.h>
 #include <utlist.h>
 
@@ -17,8 +16,6 @@
 #include "common/base/log.h"
 #include "common/kube/kube.h"
 #include "common/wire/mp.h"
-
-#define MANY_DUE 64 /* what so many took beside their claims' rows is worth giving back */
 
 struct status_entry {
 	struct status_queue *queue;
@@ -119,7 +116,6 @@ static struct status_entry *entry_for(
 		e->claim = (struct claim_ref){xstrdup(claim->namespace), xstrdup(claim->name),
 			xstrdup(claim->uid)};
 		HASH_ADD_KEYPTR(hh, q->by_uid, e->claim.uid, strlen(e->claim.uid), e);
-		q->n_most = MAX(q->n_most, status_queue_count(q));
 	}
 	e->due_ms = now_ms() + delay_ms;
 	if (!e->under_way)
@@ -128,15 +124,6 @@ static struct status_entry *entry_for(
 }
 
 /* --- ends --------------------------------------------------------------------------------- */
-
-/* A burst of claims has come to its end. */
-static void queue_drained(struct status_queue *q)
-{
-	free(take_ptr(q->trouble));
-	if (q->n_most >= MANY_DUE)
-		(void)malloc_trim(0);
-	q->n_most = 0;
-}
 
 /* The claim's status is as it should be, or there is no such claim any more. */
 static void settle(struct status_entry *e, const struct err *err)
@@ -154,7 +141,7 @@ static void settle(struct status_entry *e, const struct err *err)
 	else
 		q->settled(q->ctx, uid);
 	if (!q->by_uid)
-		queue_drained(q);
+		free(take_ptr(q->trouble));
 }
 
 static void try_later(struct status_entry *e, const struct err *err)
@@ -195,7 +182,7 @@ static void on_called(void *ctx, const struct err *err)
 		settle(e, err);
 	} else if (err->kind == ERR_NOT_FOUND || err->kind == ERR_CONFLICT) {
 		LOG(INFO, FIELDS(F("claim", e->claim.uid), F("err", err->message)),
-			"claim does not exist any more; its status is not written");
+			"claim does not exist any more, or not on this node; its status is not written");
 		settle(e, NULL);
 	} else {
 		try_later(e, err);

@@ -40,7 +40,6 @@ struct status_queue {
 	uv_timer_t timer;
 	size_t n_calls;
 	uint64_t called_ms; /* when the last call for any claim ended; 0: none has */
-	size_t n_most; /* maximum number due at the same time, since the queue was last empty */
 	bool closing;
 	char *trouble; /* the last failure, for users; NULL: none */
 };

@@ -39,7 +39,7 @@ struct store_listing {
 /* The properties of a claim, when it was read, that are needed to write its status. */
 struct claim_seen {
 	char *version;          /* NULL: it was not read */
-	struct strlist drivers; /* of the entries in status.devices, in their order */
+	struct strlist drivers; /* of the entries in status.devices, in their order; "" for those of other pools */
 	uint64_t read_ms;       /* now_ms() when the read began */
 };
 
@@ -50,7 +50,7 @@ struct store_ops {
 	 * those of other drivers unchanged, byte for byte. seen is from a recent read of the claim,
 	 * and saves another one; NULL: the claim is read first. All arguments are borrowed for the
 	 * call. ERR_NOT_FOUND: the claim no longer exists. ERR_CONFLICT: another claim has its
-	 * name. Both are final; temporary problems have other kinds. */
+	 * name, or it is allocated elsewhere. Both are final; temporary problems have other kinds. */
 	void (*write_status)(struct store *store, const struct claim_ref *claim,
 		const struct claim_seen *seen, const char *driver_name, const json_t *devices,
 		store_done_cb *cb, void *ctx);

@@ -26,8 +26,9 @@
 
 /* One try. Two rounds of these, a read and a write, are what a prepare takes at the most. */
 #define TRY_MS         5000
-/* A pod is some kilobytes, tens of them with long annotations. */
-#define PODS_A_PAGE    25
+/* Only for a first page does the server use its index of pods by node; for a later one it goes through the cluster's
+ * (k8s.io/apiserver, cacher/watch_cache.go). A page that is too long is asked for again in halves. */
+#define PODS_A_PAGE    500
 /* The connection takes as many at once. */
 #define CLAIMS_AT_ONCE KUBE_MAX_PARALLEL
 /* Claims of one node's pods: 1000 pods are beyond what any kubelet is run with, 32 claims each

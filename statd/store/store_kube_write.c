@@ -6,6 +6,9 @@
  *	   ▲             ├─ the claim has changed ──▶ READ ──▶ PATCH
  *	   │             └─ it has parameters that JSON would change ──▶ READ as bytes ──▶ PUT
  *
+ * Only entries of this driver and this node's pool are ours. After a failover another node has the claim: then nothing is
+ * written, and that is final.
+ *
  * The JSON patch removes this driver's entries and adds the new ones, on the condition that the
  * claim has not changed since it was read. It changes nothing else. That is important, because
  * status.allocation is immutable and contains opaque parameters, which the server compares as
@@ -22,7 +25,7 @@
  * created.
  *
  * A removal begins with a patch as well, because the claim nearly always has one entry of this driver,
- * which is the first. A test of the entry's driver takes the place of the version. What is left after
+ * which is the first. A test of the entry's driver and pool takes the place of the version. What is left after
  * that is known from the answer.
  *
  * A patch can be sent twice, because the second one finds another version of the object. If the
@@ -73,18 +76,20 @@ static struct op *write_op(struct write *w, const char *method, const char *subr
 
 /* --- what the server says ----------------------------------------------------------------- */
 
-static bool is_entry_of(const json_t *entry, const char *driver_name)
+/* entry: of status.devices, or a result of the allocation. */
+static bool is_ours(const struct write *w, const json_t *entry)
 {
-	return str_equal(json_string_value(json_object_get(entry, "driver")), driver_name);
+	return str_equal(json_string_value(json_object_get(entry, "driver")), w->driver_name) &&
+	       str_equal(json_string_value(json_object_get(entry, "pool")), w->store->node_name);
 }
 
-static bool has_entry_of(const json_t *devices, const char *driver_name)
+static bool has_ours(const struct write *w, const json_t *devices)
 {
 	const json_t *entry;
 	size_t i;
 
 	json_array_foreach (devices, i, entry)
-		if (is_entry_of(entry, driver_name))
+		if (is_ours(w, entry))
 			return true;
 	return false;
 }
@@ -94,8 +99,8 @@ static int check_kept(const struct write *w, const json_t *answer, struct err *e
 {
 	const json_t *kept = json_object_get(json_object_get(answer, "status"), "devices");
 
-	if (!answer || !has_entry_of(w->devices, w->driver_name) ||
-		has_entry_of(kept, w->driver_name))
+	if (!answer || !has_ours(w, w->devices) ||
+		has_ours(w, kept))
 		return 0;
 	return err_set(err, ERR_UNAVAILABLE,
 		"the API server has dropped status.devices, without which a restart would lose "
@@ -274,10 +279,25 @@ static bool is_written(const struct write *w, const json_t *devices)
 	size_t i, n = 0;
 
 	json_array_foreach (devices, i, entry)
-		if (is_entry_of(entry, w->driver_name) &&
+		if (is_ours(w, entry) &&
 			!same_entry(json_array_get(w->devices, n++), entry))
 			return false;
 	return n == json_array_size(w->devices);
+}
+
+static bool is_allocated_here(const struct write *w, const json_t *claim)
+{
+	const json_t *allocation = json_object_get(json_object_get(claim, "status"), "allocation");
+
+	return has_ours(w, json_object_get(json_object_get(allocation, "devices"), "results"));
+}
+
+static void write_elsewhere(struct write *w)
+{
+	struct err err;
+
+	(void)err_set(&err, ERR_CONFLICT, "claim %s/%s is no longer allocated on this node", w->ref.namespace, w->ref.name);
+	write_failed(w, &err);
 }
 
 static void on_read(struct op *op, const struct err *err, const struct op_answer *answer)
@@ -301,9 +321,13 @@ static void on_read(struct op *op, const struct err *err, const struct op_answer
 		write_end(w, NULL);
 		return;
 	}
+	if (!w->removing && !is_allocated_here(w, answer->object)) {
+		write_elsewhere(w);
+		return;
+	}
 	seen.version = xstrdup_opt(json_string_value(json_object_get(meta, "resourceVersion")));
 	json_array_foreach (devices, i, entry)
-		strlist_add(&seen.drivers, is_entry_of(entry, w->driver_name) ? w->driver_name : "");
+		strlist_add(&seen.drivers, is_ours(w, entry) ? w->driver_name : "");
 	start_patch(w, &seen);
 	free(seen.version);
 	strlist_fini(&seen.drivers);
@@ -320,7 +344,7 @@ static void on_bytes_read(struct op *op, const struct err *err, const struct op_
 		write_failed(w, err);
 		return;
 	}
-	if (claim_splice(answer->bytes, answer->len, w->ref.uid, w->driver_name, w->devices,
+	if (claim_splice(answer->bytes, answer->len, w->ref.uid, &(struct splice_owner){w->driver_name, w->store->node_name}, w->devices,
 		    &bytes, &mine) < 0) {
 		(void)err_wrap(&mine, "claim %s/%s", w->ref.namespace, w->ref.name);
 		buf_fini(&bytes);
@@ -383,6 +407,7 @@ static void start_remove_first(struct write *w)
 	op->body = json_array();
 	patch_test(op->body, "/metadata/uid", w->ref.uid);
 	patch_test(op->body, "/status/devices/0/driver", w->driver_name);
+	patch_test(op->body, "/status/devices/0/pool", w->store->node_name);
 	patch_add(op->body, "remove", xstrdup("/status/devices/0"), NULL);
 	op->done = on_first_removed;
 	op_try(op);

@@ -1,104 +1,100 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/tables/sandbox_table.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/hash.h"
 #include "common/base/util.h"
 
-struct sandbox {
-	UT_hash_handle hh;
-	dev_t dev; /* these two identify the namespace */
-	ino_t ino;
-	int netns_fd;
-	char id[];
-};
-
-static struct sandbox *find(struct sandbox *const *all, const char *id)
+struct sandbox *sandbox_find(const struct sandboxes *all, const char *id)
 {
 	struct sandbox *s;
 
-	HASH_FIND_STR(*all, id, s);
+	HASH_FIND_STR(all->by_id, id, s);
 	return s;
 }
 
-static bool is_netns_of(const struct sandbox *s, const struct stat *file)
+struct sandbox *sandbox_get(struct sandboxes *all, const char *id)
 {
-	return s->dev == file->st_dev && s->ino == file->st_ino;
+	struct sandbox *s = sandbox_find(all, id);
+
+	if (s)
+		return s;
+	s = xcalloc(1, sizeof(*s) + strlen(id) + 1);
+	memcpy(s->id, id, strlen(id) + 1);
+	s->netns_fd = -1;
+	HASH_ADD_KEYPTR(hh, all->by_id, s->id, strlen(s->id), s);
+	return s;
 }
 
-const char *sandbox_of_netns(struct sandbox *const *all, const char *id, int netns_fd)
+const char *sandbox_of_netns(const struct sandboxes *all, const char *id, int netns_fd)
 {
-	const struct sandbox *s;
+	struct sandbox *s, wanted;
 	struct stat file;
 
 	if (fstat(netns_fd, &file) < 0)
 		return NULL;
-	for (s = *all; s; s = s->hh.next)
-		if (is_netns_of(s, &file) && strcmp(s->id, id) != 0)
-			return s->id;
-	return NULL;
+	memset(&wanted.netns, 0, sizeof(wanted.netns)); /* padding is a part of the key */
+	wanted.netns.dev = file.st_dev;
+	wanted.netns.ino = file.st_ino;
+	HASH_FIND(by_netns, all->by_netns, &wanted.netns, sizeof(wanted.netns), s);
+	return s && strcmp(s->id, id) != 0 ? s->id : NULL;
 }
 
-int sandbox_put(struct sandbox **all, const char *id, int netns_fd, struct err *err)
+int sandbox_put(struct sandboxes *all, const char *id, int netns_fd, struct err *err)
 {
-	struct sandbox *s = find(all, id);
+	struct sandbox *s = sandbox_find(all, id);
 	struct stat file;
 	int fd;
 
 	if (fstat(netns_fd, &file) < 0)
 		return err_errno(err, errno, "the network namespace of sandbox %s", id);
-	if (s && is_netns_of(s, &file))
+	if (s && s->netns_fd >= 0 && s->netns.dev == file.st_dev && s->netns.ino == file.st_ino)
 		return 0;
-	if (s)
+	if (s && s->netns_fd >= 0)
 		return err_set(err, ERR_CONFLICT,
 			"sandbox %s is known with another network namespace", id);
 	fd = fcntl(netns_fd, F_DUPFD_CLOEXEC, 3);
 	if (fd < 0)
 		return err_errno(err, errno, "saving the network namespace of sandbox %s", id);
-	s = xcalloc(1, sizeof(*s) + strlen(id) + 1);
-	memcpy(s->id, id, strlen(id) + 1);
+	s = sandbox_get(all, id);
 	s->netns_fd = fd;
-	s->dev = file.st_dev;
-	s->ino = file.st_ino;
-	HASH_ADD_KEYPTR(hh, *all, s->id, strlen(s->id), s);
+	s->netns.dev = file.st_dev;
+	s->netns.ino = file.st_ino;
+	HASH_ADD(by_netns, all->by_netns, netns, sizeof(s->netns), s);
 	return 0;
 }
 
-bool sandbox_is_known(struct sandbox *const *all, const char *id)
+int sandbox_netns(const struct sandboxes *all, const char *id)
 {
-	return find(all, id) != NULL;
-}
-
-int sandbox_netns(struct sandbox *const *all, const char *id)
-{
-	const struct sandbox *s = find(all, id);
+	const struct sandbox *s = sandbox_find(all, id);
 
 	return s ? s->netns_fd : -1;
 }
 
-static void drop(struct sandbox **all, struct sandbox *s)
+void sandbox_close(struct sandboxes *all, struct sandbox *sandbox)
 {
-	HASH_DEL(*all, s);
-	close_fd(&s->netns_fd);
-	free(s);
+	if (sandbox->netns_fd < 0)
+		return;
+	assert(all->by_netns);
+	HASH_DELETE(by_netns, all->by_netns, sandbox);
+	close_fd(&sandbox->netns_fd);
 }
 
-void sandbox_drop(struct sandbox **all, const char *id)
+void sandbox_drop(struct sandboxes *all, struct sandbox *sandbox)
 {
-	struct sandbox *s = find(all, id);
-
-	if (s)
-		drop(all, s);
+	sandbox_close(all, sandbox);
+	HASH_DEL(all->by_id, sandbox);
+	free(sandbox);
 }
 
-void sandbox_drop_all(struct sandbox **all)
+void sandbox_drop_all(struct sandboxes *all)
 {
 	struct sandbox *s, *tmp;
 
-	HASH_ITER (hh, *all, s, tmp)
-		drop(all, s);
+	HASH_ITER (hh, all->by_id, s, tmp)
+		sandbox_drop(all, s);
 }

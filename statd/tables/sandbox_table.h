@@ -2,28 +2,53 @@
 #pragma once
 
 /*
- * The sandboxes with devices of netclaim, and a descriptor of each one's network namespace. An
- * open descriptor keeps the namespace alive, so it is closed when the sandbox has no device any
- * more.
+ * The sandboxes that have devices of netclaim or are to get some: of pods, of commands and of DHCP
+ * exchanges. An open descriptor keeps a network namespace alive, so it is closed when the sandbox
+ * has no device any more.
  */
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "common/base/err.h"
+#include "common/base/hash.h"
 
-struct sandbox;
+struct goal;
 
-/* Saves a duplicate of the descriptor. If the sandbox is known, it must have the same
- * namespace, otherwise ERR_CONFLICT: as long as it has a device its namespace cannot change. If
+struct sandbox {
+	UT_hash_handle hh, by_netns;
+	struct {
+		dev_t dev;
+		ino_t ino;
+	} netns;
+	/* -1: unknown, as after a restart. It is used without a duplicate: returning a device must not
+	 * fail because no descriptor is free. */
+	int netns_fd;
+	bool has_ended; /* the runtime has reported that, or has left it out of its list */
+	bool is_late;   /* it ran without its devices when the runtime listed it */
+	struct goal *attaches; /* that have not ended */
+	char id[];
+};
+
+struct sandboxes {
+	struct sandbox *by_id, *by_netns;
+};
+
+/* NULL: there is none. */
+struct sandbox *sandbox_find(const struct sandboxes *all, const char *id);
+/* Adds it, without a namespace, if there is none. */
+struct sandbox *sandbox_get(struct sandboxes *all, const char *id);
+/* Saves a duplicate of the descriptor. If the sandbox has a namespace it must be the same one,
+ * otherwise ERR_CONFLICT: as long as it has a device its namespace cannot change. If
  * duplicating fails, that is an error too, because without the descriptor no device could be
  * returned to the host. */
-int sandbox_put(struct sandbox **all, const char *id, int netns_fd, struct err *err);
+int sandbox_put(struct sandboxes *all, const char *id, int netns_fd, struct err *err);
 /* The ID of another sandbox with the same namespace, borrowed, or NULL. */
-const char *sandbox_of_netns(struct sandbox *const *all, const char *id, int netns_fd);
-bool sandbox_is_known(struct sandbox *const *all, const char *id);
-/* The descriptor, borrowed as long as a row names the sandbox; -1 if it is unknown. It is not
- * duplicated: returning a device must not fail because no descriptor is free. */
-int sandbox_netns(struct sandbox *const *all, const char *id);
+const char *sandbox_of_netns(const struct sandboxes *all, const char *id, int netns_fd);
+/* The descriptor, borrowed as long as a row names the sandbox; -1 if it is unknown. */
+int sandbox_netns(const struct sandboxes *all, const char *id);
+/* Closes its namespace, if that is open. */
+void sandbox_close(struct sandboxes *all, struct sandbox *sandbox);
 /* Deletes the sandbox and closes its namespace. */
-void sandbox_drop(struct sandbox **all, const char *id);
-void sandbox_drop_all(struct sandbox **all);
+void sandbox_drop(struct sandboxes *all, struct sandbox *sandbox);
+void sandbox_drop_all(struct sandboxes *all);

@@ -16,14 +16,12 @@
 #include "statd/tables/table.h"
 
 #include <assert.h>
-#include <malloc.h>
 #include <string.h>
 #include <utlist.h>
 
 #include "statd/tables/row_order.h"
 
 #define ROWS_A_BLOCK 64
-#define MANY_RECS    256 /* freed at once: worth returning the memory to the kernel */
 
 /* pub is the part that callers see. */
 struct row {
@@ -203,7 +201,6 @@ static void tell_round(struct db *db)
 {
 	const uint64_t revision = db->revision;
 	struct table *table;
-	size_t buried = 0;
 
 	db->changed = false;
 	LL_FOREACH(db->tables, table)
@@ -217,12 +214,9 @@ static void tell_round(struct db *db)
 	}
 	LL_FOREACH(db->tables, table)
 	{
-		buried += table->reported.n_dead_recs;
 		batch_fini(&table->reported);
 		sweep_watches(table);
 	}
-	if (buried >= MANY_RECS)
-		(void)malloc_trim(0);
 }
 
 void db_begin(struct db *db)

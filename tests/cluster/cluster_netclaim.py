@@ -64,9 +64,10 @@ class ClusterNetclaim(nc.Netclaim):
         the role of nrihookd."""
         waits = () if "--prepare-wait" in more else ("--prepare-wait", "0")
         at_once = () if "--status-delay" in more else ("--status-delay", "20")
+        always = () if "--withdraw-after" in more else ("--withdraw-after", "0")  # most tests have no kubelet
         statd = self.procs.start("statd", "--kubeconfig", self.kubeconfig, "--node-name", self.node,
                                  "--runtime-dir", self.runtime_dir, "--user", nc.STATD_USER,
-                                 "--log-level", "debug", *waits, *at_once, *more)
+                                 "--log-level", "debug", *waits, *at_once, *always, *more)
         statd.wait_log("restored what was prepared" if ready else ": ready$", 30)
         if ready:
             self.as_nrihookd()

@@ -582,12 +582,15 @@ def test_a_namespace_named_as_that_of_commands(setting, cluster):
         assert setting.unprepare(claim) == ""
 
 
-def test_server_that_is_down_at_the_start_is_waited_for(setting, cluster):
+def test_server_that_is_down_after_a_boot_is_waited_for(setting, cluster):
+    """Only the claims' status says then what is held."""
     netclaim = setting.netclaim
     netclaim.template("one", "fast-net")
     claim = netclaim.pod_with_claim("p1", "one")
     assert setting.prepared(claim)
+    netclaim.wait_status_written()
     setting.statd.kill()
+    (netclaim.state_dir / "boot").write_text("11111111-2222-3333-4444-555555555555")
     cluster.kill_apiserver()
     try:
         setting.statd = netclaim.start_statd(ready=False)

@@ -7,8 +7,8 @@
 #   lab.sh in VERSION CMD... run a command inside
 #   lab.sh cri VERSION ...   talk to it as a kubelet, see cri.py --help
 #   lab.sh ctr VERSION ...   containerd's own client
-#   lab.sh ctd-stop|ctd-kill|ctd-start VERSION
-#                            end containerd alone, by SIGTERM or SIGKILL; start it again
+#   lab.sh ctd-stop|ctd-kill|ctd-start VERSION [NEWER]
+#                            end containerd alone, by SIGTERM or SIGKILL; start it again, or a newer one
 #   lab.sh down VERSION      end everything inside
 #
 # VERSION is 17, or one of 20 to 24. Debian has 1.7 and 2.1; the others are built from their Go modules.
@@ -237,6 +237,6 @@ cri) inside "$here/cri.py" "$@" ;;
 ctr) ctr "$@" ;;
 ctd-stop) end_containerd TERM ;;
 ctd-kill) end_containerd KILL ;;
-ctd-start) start_containerd ;;
+ctd-start) root=$programs/${1:-$version} && start_containerd ;;
 *) usage ;;
 esac

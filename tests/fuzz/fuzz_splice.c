@@ -13,6 +13,8 @@
 #define UID    "25b17560-3e63-4c7c-8051-825cc7202291"
 #define DRIVER "networkdriver.cilium.io"
 
+static const struct splice_owner owner = {DRIVER, "worker-1"};
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	json_t *devices = json_pack("[{ss ss ss s[{ss ss}] s{ss} s{ss}}]", "driver", DRIVER, "pool",
@@ -21,11 +23,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct buf once = BUF_INIT, twice = BUF_INIT;
 	struct err err = ERR_INIT;
 
-	if (claim_splice(data, size, UID, DRIVER, devices, &once, &err) < 0) {
+	if (claim_splice(data, size, UID, &owner, devices, &once, &err) < 0) {
 		assert(err.kind == ERR_INVALID || err.kind == ERR_CONFLICT);
 	} else {
 		int again =
-			claim_splice(once.data, once.len, UID, DRIVER, devices, &twice, &err);
+			claim_splice(once.data, once.len, UID, &owner, devices, &twice, &err);
 
 		assert(again == 0);
 		assert(once.len == twice.len && memcmp(once.data, twice.data, once.len) == 0);

@@ -107,8 +107,9 @@ class Lab:
     def kill_runtime(self):
         self.script("ctd-kill")
 
-    def start_runtime(self):
-        self.script("ctd-start")
+    def start_runtime(self, *newer):
+        """newer: a version that takes over the pods, as after an update of the package."""
+        self.script("ctd-start", *newer)
         self.connect()
 
     @property

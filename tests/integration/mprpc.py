@@ -99,17 +99,24 @@ class Peer:
 
     def call_fds(self, method, params=None, fds=(), timeout=30, about=()):
         """(result, descriptors), the caller's to close. Ours stay ours."""
+        return self.send_call(method, params, fds, timeout, about)()
+
+    def send_call(self, method, params=None, fds=(), timeout=30, about=()):
+        """Returns a function that waits for what call_fds() returns."""
         pending = _Pending(method)
         ident = next(self._ids)
         self._pending[ident] = pending
         self._send([REQUEST, ident, method, [params or {}, *about]], fds)
         if self.closed.is_set():
             self._fail_pending()
-        if not pending.done.wait(timeout):
-            raise TimeoutError(f"{method} was not answered within {timeout} s")
-        if pending.error is not None:
-            raise pending.error
-        return pending.result, pending.fds
+
+        def wait():
+            if not pending.done.wait(timeout):
+                raise TimeoutError(f"{method} was not answered within {timeout} s")
+            if pending.error is not None:
+                raise pending.error
+            return pending.result, pending.fds
+        return wait
 
     def notify(self, method, params=None):
         self._send([NOTIFICATION, method, [params or {}]])

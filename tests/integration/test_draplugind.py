@@ -447,15 +447,16 @@ def test_one_claims_failure_is_that_claims(node):
     assert files_below(node.cdi_dir) == [node.cdi_path(UID2).name]
 
 
-def test_a_failed_unprepare_keeps_the_files_for_the_next(node):
+def test_the_files_are_removed_while_statd_frees(node):
+    """After a failure statd has them written again, which test_converge.py shows."""
     kubelet = node.registered()
     kubelet.prepare([C1])
 
     def unprepare(ref):
+        wait_for(lambda: not node.metadata_path().exists() and not node.cdi_path().exists(), what="their end")
         raise mprpc.Error("busy", "link is in use")
     node.statd.unprepare = unprepare
     assert kubelet.unprepare([C1]) == {UID: {"error": "link is in use"}}
-    assert node.metadata_path().exists() and node.cdi_path().exists()
     node.statd.unprepare = lambda ref: {}
     assert kubelet.unprepare([C1]) == {UID: {}}
     assert files_below(node.cdi_dir) == []

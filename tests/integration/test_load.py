@@ -7,7 +7,6 @@ import contextlib
 import json
 import os
 import pathlib
-import re
 import subprocess
 import tempfile
 import threading
@@ -33,7 +32,6 @@ CLAIMS = 50 if SANITIZED else 500  # a sanitized process takes ten times as long
 CLAIMS_OF_A_CALL = 128  # that draplugind takes: a pod has at most so many
 UNAVAILABLE = 14  # google.rpc.Code
 RUNTIME_SECONDS = 2.0 * procs_module.STRETCH  # that a container runtime waits for an answer
-ATTACH_SECONDS = 1.5  # that statd waits for a manager
 
 # The high-water mark of each daemon's memory under this load, in MiB: a process that has just started has
 # 2 to 4, and each of 500 claims takes statd about 12 KB with its rows and calls. A sanitizer keeps what was
@@ -240,20 +238,14 @@ def test_claims_of_a_manager_that_hangs(busy):
 
 
 class OneAtATime:
-    """A kernel that takes its time for each move; as with managers proper, what has waited behind others
-    for longer than its caller does is refused."""
+    """A kernel that takes its time for each move."""
 
     def __init__(self, inner, seconds):
         self.inner, self.seconds = inner, seconds
         self.lock = threading.Lock()
 
     def __call__(self, *args):
-        deadline = time.monotonic() + ATTACH_SECONDS
         with self.lock:
-            if time.monotonic() > deadline:
-                for fd in args[2]:
-                    os.close(fd)
-                raise mprpc.Error("deadline", "waited behind other calls for too long")
             threading.Event().wait(self.seconds)
         return self.inner(*args)
 
@@ -273,24 +265,11 @@ def test_sandboxes_by_pod_attach(busy, namespaces, seconds):
         fd = namespaces[number].open()
         try:
             return front.call("pod.attach", {"podUID": pods[number], "sandboxID": f"s{number}"}, [fd], 30)
-        except mprpc.Error as e:
-            return e
         finally:
             os.close(fd)
-    left = list(range(CLAIMS))
-    refused = 0
     started = time.monotonic()
-    for _ in range(ROUNDS):  # what was refused for want of time is asked for again, as a kubelet does
-        results = in_parallel(len(left), lambda n, left=left: attach(left[n]))
-        errors = [(number, r) for number, r in zip(left, results) if isinstance(r, mprpc.Error)]
-        assert all(e.code == "deadline" for _, e in errors), errors[0]
-        left = [number for number, _ in errors]
-        refused += len(errors)
-        if not left:
-            break
-    assert not left, f"{len(left)} are refused for ever"
-    print(f"{CLAIMS} sandboxes attached in {time.monotonic() - started:.2f} s, {refused} tries refused")
-    assert refused or not seconds, "a slow kernel cannot do all of it in time"
+    assert [answer and answer["devices"] for answer in in_parallel(CLAIMS, attach)] == [1] * CLAIMS
+    print(f"{CLAIMS} sandboxes attached in {time.monotonic() - started:.2f} s")
     rows = busy.netclaim.rows()
     assert sorted(row["SandboxID"] for row in rows) == sorted(f"s{n}" for n in range(CLAIMS))
     assert all(row["PodUID"] == pods[int(row["SandboxID"][1:])] for row in rows)
@@ -332,6 +311,8 @@ def test_sandboxes_by_the_hook(busy, rundir, namespaces):
     assert len(refused) < CLAIMS
     for told in refused:  # there was no time for them: the kubelet's next try, one after the other
         assert plugin.event(wire.RUN, told)[0] == 0
+    # an attach that takes longer than the runtime waits goes on after the answer
+    procs_module.wait_for(lambda: all(row["State"] == "attached" for row in busy.netclaim.rows()), 20, "the last attach")
     assert sorted(row["SandboxID"] for row in busy.netclaim.rows()) == sorted(told["id"] for told in sandboxes)
     busy.assert_bounded()
 
@@ -390,15 +371,6 @@ def test_real_links(procs, rundir, pytestconfig):
         assert host.ip("-d", "-j", "link") == before
         assert all([link["ifname"] for link in json.loads(pod.ip("-j", "link"))] == ["lo", "eth0"] for pod in pods)
         assert netclaim.rows() == [] and netclaim.files_left() == []
-
-
-@pytest.mark.skipif("asan" in procs_module.BUILD.name, reason="the sanitizers read the libraries")
-def test_unused_libraries_take_no_memory(procs, rundir):
-    """libcurl brings some thirty. Without an API server none of its code and constants stay mapped."""
-    statd = nc.Netclaim(procs, rundir).start_statd()
-    with open(f"/proc/{statd.pid}/smaps", encoding="utf-8") as smaps:
-        sizes = re.findall(r"/libcurl.*\n(?:.*\n)*?Rss: +(\d+) kB\n(?:.*\n)*?Anonymous: +(\d+) kB", smaps.read())
-    assert {resident for resident, written in sizes if written == "0"} == {"0"}
 
 
 def test_gnutls_is_not_initialised():

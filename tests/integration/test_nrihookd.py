@@ -84,7 +84,7 @@ import pbmini as pb
 from fake_runtime import VERSIONS, Runtime, pod
 from hook_statd import DRIVER, Held, Refusing, Statd, sandbox_id
 from nri_wire import CREATE, REMOVE, RUN, STOP
-from procs import NRI_USER, ROOT, STRETCH, bound, children_of, paths_held_by, wait_for
+from procs import ROOT, STRETCH, bound, children_of, paths_held_by, wait_for
 
 pytestmark = pytest.mark.needs_root
 
@@ -203,7 +203,7 @@ def test_pod(node, style):
     assert plugin.event(RUN, pod("a", path)) == (0, "")
     [attach] = node.statd.attaches
     assert attach == {"podUID": "uid-a", "sandboxID": sandbox_id("a"), "podName": "pod-a",
-                      "podNamespace": "default", "inode": os.stat(path).st_ino}
+                      "podNamespace": "default", "netnsPath": str(path), "inode": os.stat(path).st_ino}
     # what containerd 1.7 sends about a sandbox that stops
     assert plugin.event(STOP, pod("a", pid=0)) == (0, "")
     assert plugin.event(REMOVE, pod("a", pid=0)) == (0, "")
@@ -459,17 +459,18 @@ def test_unavailable_is_tried_again(node):
 
 @pytest.mark.parametrize("style", STYLES)
 def test_statd_does_not_answer(node, style):
-    """The runtime gets an error while it still listens, and the connection is kept."""
+    """The runtime gets each answer while it still listens. The sandbox stands, and its containers wait."""
     path = node.netns.make("cni-1")
     plugin = node.registered(style)
     held = node.statd.attach = Held({"devices": 1})
     begun = time.monotonic()
-    code, text = plugin.event(RUN, pod("a", path))
-    took = time.monotonic() - begun
+    assert plugin.event(RUN, pod("a", path)) == (0, "")
+    assert BUDGET / 2 < time.monotonic() - begun < BUDGET
+    code, text = plugin.event(CREATE, pod("a", path))
     assert code == UNAVAILABLE
-    assert text.startswith("attach of the devices of pod default/pod-a: ")
-    assert BUDGET / 2 < took < BUDGET
+    assert text.startswith("attach of the devices of pod default/pod-a: ") and "it goes on" in text
     held.go.set()
+    assert plugin.event(CREATE, pod("a", path)) == (0, "")
     assert plugin.event(STOP, pod("a", path)) == (0, "")
     node.statd.wait_calls(("attach", "a"), ("detach", "a"))
 
@@ -498,8 +499,7 @@ def test_short_budget(node):
     node.statd.attach = Held({"devices": 1})
     begun = time.monotonic()
     stream = plugin.send_event(RUN, pod("a", path), timeout=0.2)
-    code, _ = plugin.wait_event(stream)
-    assert code == UNAVAILABLE
+    assert plugin.wait_event(stream) == (0, "")
     assert time.monotonic() - begun >= 0.09
     node.statd.attach.go.set()
 
@@ -531,15 +531,14 @@ def test_events_without_waiting(node):
 
 
 def test_stop_behind_a_start_that_hangs(node):
-    """Each is answered in time, and the detach is made, though late."""
+    """Each is answered in time. The detach does not wait for the attach: it is what stops it."""
     path = node.netns.make("cni-1")
     plugin = node.registered()
     held = node.statd.attach = Held({"devices": 1})
     streams = [plugin.send_event(event, pod("a", path)) for event in (RUN, STOP, REMOVE)]
-    codes = [plugin.wait_event(stream)[0] for stream in streams]
-    assert codes[0] == UNAVAILABLE
-    held.go.set()
+    assert [plugin.wait_event(stream) for stream in streams][0] == (0, "")
     node.statd.wait_calls(("attach", "a"), ("detach", "a"), ("detach", "a"))
+    held.go.set()
 
 
 def test_start_twice(node):
@@ -772,12 +771,9 @@ def test_late_attach_without_an_answer_is_asked_for_again(node):
     """No other event follows: the runtime has listed its sandboxes, and the pod's containers run."""
     path = node.netns.make("cni-1")
     node.statd.wanted = {"uid-a"}
-    held = node.statd.attach = Held({"devices": 1})
+    node.statd.attach = Refusing("deadline", "dmgr-dummy did not answer device.attach in time", times=1)
     node.registered(pods=[pod("a", path)])
     node.process.wait_log("late attach failed.*sandbox=a0", 10)
-    assert len(node.statd.syncs) == 1
-    node.statd.attach = lambda params: {"devices": 1}
-    held.go.set()
     wait_for(lambda: len(node.statd.syncs) >= 2, 10, "a second pod.sync")
 
 
@@ -1463,10 +1459,13 @@ def test_descriptors_of_others_are_on_their_way(node):
 def test_descriptors_of_others_are_more_than_its_limit(node):
     """Those of a pod with its user, for one. A sandbox fails, and the connection to statd stays."""
     path = node.netns.make("cni-1")
-    plugin = node.registered()
+    user = 64998  # of its own: the sandboxes of the tests that run beside this one would fail, too
+    node.runtime.listen()
+    node.start("--user", f"{user}:{user}")
+    plugin = node.again()
     ours, theirs = socket.socketpair()
     with ours, theirs:
-        os.setresuid(int(NRI_USER.split(":")[0]), 0, 0)  # the kernel counts by the real user
+        os.setresuid(user, 0, 0)  # the kernel counts by the real user
         try:
             for _ in range(42):
                 socket.send_fds(ours, [b"x"], [0] * 50)

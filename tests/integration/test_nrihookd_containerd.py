@@ -70,7 +70,7 @@ def test_pod(hooked):
     pod = hooked.lab.pod("p1", uid="aaaaaaaa-0000-0000-0000-000000000001")
     [attach] = hooked.statd.attaches
     assert attach == {"podUID": pod.uid, "sandboxID": pod.id, "podName": "p1", "podNamespace": "default",
-                      "inode": hooked.inode(pod)}
+                      "netnsPath": pod.netns(), "inode": hooked.inode(pod)}
     pod.stop()
     pod.remove()
     assert hooked.statd.calls == [("attach", pod.id), ("detach", pod.id), ("detach", pod.id)]

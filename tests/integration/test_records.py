@@ -361,7 +361,7 @@ def test_device_in_two_records(at):
     at.statd.kill()
     for uid in "00000000-0000-4000-8000-000000000000", "ffffffff-ffff-4fff-8fff-ffffffffffff":  # read before, and after
         other = json.loads(json.dumps(record).replace(c.uid, uid))
-        other["devices"][0]["Unfinished"] = True
+        other["devices"][0].update(State="preparing", Unfinished=True)
         path.with_name(f"{uid}.json").write_text(json.dumps(other))
         path.with_name(f"{uid}.json").chmod(0o600)
         os.chown(path.with_name(f"{uid}.json"), *map(int, nc.STATD_USER.split(":")))
@@ -486,7 +486,7 @@ def test_attach_that_the_end_of_its_sandbox_overtakes(at, netns):
         at.front.call("pod.attach", request, [namespace.fileno()], timeout=0, about=[{"deadlineMs": 1}])
     at.detach("sandbox-2", OTHER_POD)
     released.set()
-    at.statd.wait_log("waited too long for another pod of the claim")
+    at.statd.wait_log("the sandbox has ended before its devices were attached")
     assert at.attached() == []
 
 
@@ -1226,7 +1226,7 @@ def test_status_of_a_claim_whose_next_preparation_was_interrupted(at):
     path = at.netclaim.state_dir / "claims" / f"{c.uid}.json"
     record = nc.read_record(path)
     record["statusDue"] = True
-    [d for d in record["devices"] if d["DeviceName"] == "vf0"][0]["Unfinished"] = True
+    [d for d in record["devices"] if d["DeviceName"] == "vf0"][0].update(State="preparing", Unfinished=True)
     path.write_text(json.dumps(record))
     c.status_path.unlink()
     at.statd = at.netclaim.start_statd()
@@ -1281,7 +1281,7 @@ def test_sandbox_with_rows_of_which_the_pod_is_not_known(at, how):
     for claim, change in ((a, {"PodUID": "", "Pods": [POD, OTHER_POD]}), (b, {})):
         path = at.netclaim.state_dir / "claims" / f"{claim.uid}.json"
         record = nc.read_record(path)
-        record["devices"][0].update(SandboxID="sandbox-1", PodIfName=record["devices"][0]["DeviceName"], **change)
+        record["devices"][0].update(State="attached", SandboxID="sandbox-1", PodIfName=record["devices"][0]["DeviceName"], **change)
         path.write_text(json.dumps(record))
     at.statd = at.netclaim.start_statd()
     at.connect()

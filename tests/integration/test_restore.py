@@ -2,8 +2,8 @@
 """What statd knows after a start: allocations from the claims' status, inventory from the managers,
 and no work before both. The directory of claims is what another statd, or an API server's copy,
 would have left."""
-import contextlib
 import json
+import threading
 
 import pytest
 
@@ -296,16 +296,19 @@ def test_leftover_that_cannot_be_freed(netclaim):
 
 def test_search_for_leftovers_that_fails_is_repeated(netclaim):
     """The links changed all the time."""
+    is_calm = threading.Event()
+
     class Busy(nc.MockManager):
-        def _audit(self, _):
-            raise mprpc.Error("busy", "they changed during each of 16 tries")
+        def _audit(self, params):
+            if not is_calm.is_set():
+                raise mprpc.Error("busy", "they changed during each of 16 tries")
+            return super()._audit(params)
     statd = netclaim.start_statd()
     rx = nc.MockManager(netclaim, "rxQueue", [])
-    with contextlib.suppress(ConnectionError, mprpc.Error):
-        Busy(netclaim, "dummy", [nc.dedicated("dummy0")])
-    statd.wait_log("device.audit failed")
+    dummy = Busy(netclaim, "dummy", [nc.dedicated("dummy0")], leftovers=[leftover("dummy0", "u1")])
+    statd.wait_log("could not search for leftovers")
     assert not netclaim.status()["ready"]
-    dummy = nc.MockManager(netclaim, "dummy", [nc.dedicated("dummy0")], leftovers=[leftover("dummy0", "u1")])
+    is_calm.set()
     netclaim.wait_ready()
     assert len(dummy.asked("device.free")) == 1
     dummy.close()

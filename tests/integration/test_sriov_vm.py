@@ -1492,3 +1492,38 @@ def test_kills_at_random(procs, rundir, functions):
         assert cycle.node.rows() == []
         assert_as_before(before)
         assert drivers == {addr: ethtool.read_all(link_of(addr)) for addr in functions().values()}
+
+
+def test_function_on_vfio_pci_has_its_vlan_after_a_boot(procs, rundir, functions):
+    """It has no attach, so the kubelet's second prepare is the only call that can set its port again."""
+    node = Node(procs, rundir)
+    node.start_all()
+    wait_links(functions)
+    pf = sriovlib.pfs()[1]
+    addr = functions()[pf, 3]
+
+    def prepare(claimed=None):
+        node.start("draplugind")
+        kubelet = node.kubelet()
+        kubelet.register(60)
+        claimed = claimed or Claimed(node, kubelet, addr, {"vlan": 1001})
+        claimed.kubelet = kubelet
+        return claimed.prepare()
+    sriovlib.bind(addr, "vfio-pci")
+    try:
+        wait_for(lambda: node.slice_devices()[device_name(addr)]["driver"] == "vfio-pci", 60, "the new driver")
+        claimed = prepare()
+        assert vlan_of(pf, 3) == 1001 and claimed.claim.status
+        claimed.kubelet.close()
+        for daemon in reversed(node.daemons.values()):
+            daemon.stop(60)
+        (node.state_dir / "boot").write_text("11111111-2222-3333-4444-555555555555")
+        ip("link", "set", link_of(pf), "vf", 3, "vlan", 0)  # as the adapter starts
+        node.start_all()
+        prepare(claimed)
+        assert vlan_of(pf, 3) == 1001
+        claimed.unprepare()
+        claimed.kubelet.close()
+        assert not vlan_of(pf, 3)
+    finally:
+        sriovlib.bind(addr, None)

@@ -434,20 +434,25 @@ def test_allocations(setting):
     with pytest.raises(mprpc.Error):
         setting.front.call("claim.unprepare", claim.ref)
     header, dummy, share, problem = setting.statctl.ok("allocations").splitlines()
-    assert header.split() == ["DEVICE", "POOL", "CLAIM", "POD", "STATE", "IN-POD"]
-    assert dummy.split() == ["dummy0", "fast-net", "default/c1", POD_NAME, "prepared", "-"]
-    assert share.split() == [f"eth0/{SHARE}", "rx-queue-pool", "default/c2", POD_NAME, "prepared", "-"]
+    assert header.split() == ["DEVICE", "POOL", "CLAIM", "POD", "STATE", "IN-POD", "SINCE"]
+    since = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(r["StateSince"] // 1000)) for r in setting.netclaim.rows()]
+    assert dummy.split() == ["dummy0", "fast-net", "default/c1", POD_NAME, "prepared", "-", since[0]]
+    assert share.split() == [f"eth0/{SHARE}", "rx-queue-pool", "default/c2", POD_NAME, "prepared", "-", since[1]]
     assert problem.startswith("dummy0: ") and problem.endswith("no way to free it")
     assert setting.statctl.json("allocations") == setting.netclaim.query("table.list", {"table": nc.ALLOCATIONS})
 
 
 @pytest.mark.parametrize("more, state, problem", [
+    *(({"State": state}, state, None) for state in ("held", "preparing", "prepared", "releasing")),
+    *(({"State": state, "SandboxID": "box-1", "PodIfName": "net1", "Problem": "it hangs"}, state, "it hangs")
+      for state in ("attaching", "attached", "detaching")),
+    # of a statd of release 0.2.0
     ({"Unfinished": True}, "preparing", None),
     ({"Unfinished": True, "Problem": "no way to free it"}, "preparing", "no way to free it"),
     ({}, "prepared", None),
     ({"SandboxID": "box-1", "PodIfName": "net1", "Problem": "it is being attached"}, "attaching", None),
     ({"SandboxID": "box-1", "PodIfName": "net1"}, "attached", None),
-    ({"SandboxID": "box-1", "PodIfName": "net1", "Problem": "it does not leave"}, "attached", "it does not leave"),
+    ({"SandboxID": "box-1", "PodIfName": "net1", "Problem": "no route"}, "attaching", "no route"),
 ])
 def test_state(fake, statctl, more, state, problem):
     """The same in every view. What is on its way is no problem."""
@@ -455,7 +460,7 @@ def test_state(fake, statctl, more, state, problem):
     fake.methods["table.watch"] = fake.methods["table.list"]
     assert statctl.ok("devices").splitlines()[1].split() == ["dummy0", "dummy", "-", "-", state]
     _, shown, *below = statctl.ok("allocations").splitlines()
-    assert shown.split()[-2:] == [state, more.get("PodIfName", "-")]
+    assert shown.split()[-3:] == [state, more.get("PodIfName", "-"), "-"]
     assert below == ([f"dummy0: {problem}"] if problem else [])
     with Lines(statctl, "watch") as lines:
         told = lines.next(2)[1]
@@ -526,7 +531,7 @@ def test_wide(fake, statctl):
     assert statctl.ok("--no-headers", "-o", "wide", "devices").split() == [
         "vf", "dummy", "fast-net", "ens1f0v0", "prepared", "ens1f0", "0000:03:00.1", "iavf", "1", "ok", *users]
     assert statctl.ok("--no-headers", "-o", "wide", "allocations").split() == [
-        "vf", "fast-net", *users, "prepared", "-", "dummy", "uid-1", UID, "podIfName=net1", "vlan=7",
+        "vf", "fast-net", *users, "prepared", "-", "-", "dummy", "uid-1", UID, "podIfName=net1", "vlan=7",
         "interfaceSysctlIPv4.arp_filter=1", "interface.mtu=9000", "interface.addresses=[{\"address\":\"10.0.0.2/24\"}]"]
 
 
@@ -700,13 +705,13 @@ def test_attached_in_every_view(setting):
         fd = netns.open()
         setting.front.call("pod.attach", {"podUID": POD, "sandboxID": "box-1"}, [fd])
         os.close(fd)
-        assert [line for line in lines.next(4) if " dummy0 " in line] == [
+        assert [line for line in lines.next(6) if " dummy0 " in line] == [
             f"update  allocation dummy0 state={state} claim=default/c1 pod={POD_NAME} interface=net1 sandbox=box-1"
-            for state in ("attaching", "attached")]
+            for state in ("attaching", "attaching", "attached")]  # the second has what the manager has answered
         assert "dummy0  dummy    fast-net       dummy0     attached\n" in setting.statctl.ok("devices")
-        assert setting.statctl.ok("allocations").splitlines()[1].split()[-2:] == ["attached", "net1"]
+        assert setting.statctl.ok("allocations").splitlines()[1].split()[-3:-1] == ["attached", "net1"]
         setting.front.call("pod.detach", {"podUID": POD, "sandboxID": "box-1"})
-        assert f"update  allocation dummy0 state=detached claim=default/c1 pod={POD_NAME}" in lines.next(2)
+        assert f"update  allocation dummy0 state=detached claim=default/c1 pod={POD_NAME}" in lines.next(4)
 
 
 def test_watch_json(setting):
@@ -969,7 +974,7 @@ def test_narrow_terminal(fake, statctl):
     narrow = shown(110)
     assert len(narrow) == 3 and max(map(len, narrow)) <= 110
     assert narrow[1].split() == [
-        "dummy0", "fast-net", "default/claim-of-a-pod-5xk7p", UID[:8], "attached", "net1"]
+        "dummy0", "fast-net", "default/claim-of-a-pod-5xk7p", UID[:8], "attached", "net1", "-"]
     assert re.search(" storage-\\S*\N{HORIZONTAL ELLIPSIS}\\S*-name ", narrow[2])
     assert shown(200, env={"COLUMNS": "110"}) == narrow
     tiny = shown(20)  # runs over
@@ -1120,7 +1125,7 @@ def test_methods(statctl):
     assert lines[0].split() == ["METHOD", "FROM", "TO", "DEADLINE-MS", "FDS-IN", "FDS-OUT", "WHAT"]
     assert [line.split()[0] for line in lines[1:]] == declared
     by_name = {line.split()[0]: line.split(maxsplit=6)[1:] for line in lines[1:]}
-    assert by_name["device.attach"][:5] == ["statd", "manager", "1500", "2", "0"]
+    assert by_name["device.attach"][:5] == ["statd", "manager", "10000", "2", "0"]
     assert by_name["front.state"][2] == "-"
     methods = statctl.json("--methods")
     assert list(methods) == declared

@@ -29,8 +29,8 @@ class Defect:
 
 DEFECTS = (
     Defect("reserved-for-two", "after a restart a claim that is not reserved for exactly one pod is forgotten", (
-        ("statd/flows/restore.c", "if (s->records.complete && s->broken.n == 0) {", "if (false) {"),
-        ("statd/flows/restore.c", "	if (!is_to_be_restored(s, claim.metadata->uid)) {", """
+        ("statd/goals/restore.c", "if (s->records.complete && s->broken.n == 0) {", "if (false) {"),
+        ("statd/goals/restore.c", "	if (!is_to_be_restored(s, claim.metadata->uid)) {", """
 	while (claim.status && claim.status->reserved_for.n != 1 &&
 		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim.metadata->uid)) {
 		cleanup_free char *key = xstrdup(
@@ -38,8 +38,9 @@ DEFECTS = (
 		(void)table_delete(s->tables.allocations, key);
 	}
 	if (!is_to_be_restored(s, claim.metadata->uid)) {"""))),
-    Defect("pod-without-its-lock", "a claim follows its new pod without the lock of the one before", (
-        ("statd/flows/prepare.c", "	add_pod_locks(p->s, p->ref.uid, &p->pods);\n", ""),)),
+    Defect("out-of-turn", "a claim follows its new pod while its devices still leave the one before", (
+        ("statd/goals/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
+        ("statd/goals/queue.c", "		assert(claim->queue == turn);\n", ""))),
     Defect("allocated-anew", "a claim that is allocated anew keeps its earlier devices for ever", (
         ("statd/claims/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
     Defect("known-by-its-object", "after a restart the API's objects alone say what is prepared", (

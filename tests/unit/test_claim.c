@@ -706,7 +706,7 @@ START_TEST(test_network_in_the_binary_form)
 	cleanup_buf struct buf written = BUF_INIT;
 	struct err err = ERR_INIT;
 
-	ck_assert_msg(claim_splice(object, sizeof(object) - 1, "uid-1", DRIVER, devices, &written, &err) == 0, "%s",
+	ck_assert_msg(claim_splice(object, sizeof(object) - 1, "uid-1", &(struct splice_owner){DRIVER, "worker-1"}, devices, &written, &err) == 0, "%s",
 		err.message);
 	ck_assert_ptr_nonnull(memmem(written.data, written.len, network, sizeof(network) - 1));
 	json_decref(devices);

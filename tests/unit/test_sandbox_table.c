@@ -19,28 +19,31 @@ static int open_file(const char *path)
 
 START_TEST(test_kept_until_dropped)
 {
-	struct sandbox *all = NULL;
+	struct sandboxes all = {0};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null");
 	int kept;
 
-	ck_assert(!sandbox_is_known(&all, "a"));
+	ck_assert(!sandbox_find(&all, "a"));
 	ck_assert_int_eq(sandbox_netns(&all, "a"), -1);
 	ck_assert_int_eq(sandbox_put(&all, "a", fd, &err), 0);
 	ck_assert_int_eq(sandbox_put(&all, "a", fd, &err), 0);
-	ck_assert(sandbox_is_known(&all, "a"));
+	ck_assert(sandbox_find(&all, "a"));
 	kept = sandbox_netns(&all, "a");
 	ck_assert_int_ge(kept, 0);
 	ck_assert_int_ne(kept, fd);
 	ck_assert_int_eq(sandbox_netns(&all, "a"), kept);
-	sandbox_drop(&all, "a");
-	ck_assert(!sandbox_is_known(&all, "a"));
+	ck_assert_str_eq(sandbox_of_netns(&all, "b", fd), "a");
+	ck_assert(!sandbox_of_netns(&all, "a", fd));
+	sandbox_drop(&all, sandbox_find(&all, "a"));
+	ck_assert(!sandbox_of_netns(&all, "b", fd));
+	ck_assert(!sandbox_find(&all, "a"));
 }
 END_TEST
 
 START_TEST(test_another_namespace_of_one_id)
 {
-	struct sandbox *all = NULL;
+	struct sandboxes all = {0};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null"), other = open_file("/dev/zero");
 
@@ -55,7 +58,7 @@ END_TEST
 /* What cannot be kept is not taken for kept: its device could never come back. */
 START_TEST(test_no_descriptor_is_left)
 {
-	struct sandbox *all = NULL;
+	struct sandboxes all = {0};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null");
 	struct rlimit limit;
@@ -65,7 +68,7 @@ START_TEST(test_no_descriptor_is_left)
 	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &limit), 0);
 	ck_assert_int_eq(sandbox_put(&all, "a", fd, &err), -1);
 	ck_assert_int_eq(err.sys, EMFILE);
-	ck_assert(!sandbox_is_known(&all, "a"));
+	ck_assert(!sandbox_find(&all, "a"));
 }
 END_TEST
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "common/base/util.h"
-#include "statd/flows/flows.h"
+#include "statd/goals/persist.h"
 #include "tests/unit/unit.h"
 
 /* The calls that were made, in order. */
@@ -59,7 +59,7 @@ static enum err_kind done_with;
 
 static void on_settled(void *ctx UNUSED, const char *claim_uid)
 {
-	record_save_or_log(&s, claim_uid);
+	record_write_or_log(&s, claim_uid);
 }
 
 static void set_up(void)

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/claims/claim_results.h"
+
+#include "statd/claims/claim_internal.h"
+
+static bool is_of_node(const json_t *result, const char *driver_name, const char *node_name)
+{
+	return strcmp(text_at(result, "driver"), driver_name) == 0 &&
+	       strcmp(text_at(result, "pool"), node_name) == 0;
+}
+
+void claim_list_devices(const struct claim *claim, const char *driver_name,
+	const char *node_name, struct strlist *ret)
+{
+	const json_t *result;
+	size_t i;
+
+	json_array_foreach (results_of(claim), i, result)
+		if (is_of_node(result, driver_name, node_name))
+			strlist_add(ret, text_at(result, "device"));
+}
+
+bool claim_has_device(const struct claim *claim, const char *driver_name, const char *node_name,
+	const struct alloc_row *row)
+{
+	const json_t *result;
+	size_t i;
+
+	json_array_foreach (results_of(claim), i, result)
+		if (is_of_node(result, driver_name, node_name) &&
+			strcmp(text_at(result, "device"), row->device_name) == 0 &&
+			same_share(text_at(result, "shareID"), row->share_id))
+			return true;
+	return false;
+}

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The goal of an attach: all devices of the pod are in its sandbox, or none of the new ones.
+ *
+ *	CHOOSE ─▶ leave an older sandbox ─▶ check names ─▶ attach each ─▶ files ─▶ COMMIT ─▶ answer
+ *	                       └────────────────┴───────────────┴───────────┴─▶ UNDO: detach ─▶ answer
+ *
+ * It is the goal of all claims of the pod at once. It takes as long as the hardware needs: nrihookd
+ * lets the sandbox stand meanwhile and holds its containers back. The end of the sandbox stops it.
+ *
+ * An undo detaches the devices that this goal has moved. If a manager did not answer, it may still
+ * attach its device, so that one counts as moved. A device that was attached before, like all after a
+ * restart of statd, stays, because the pod may be using it.
+ *
+ * A second call for the same sandbox finds all rows attached and does nothing. If devices are in
+ * another sandbox of the pod, which was replaced and whose end is reported late or never, they are
+ * detached from that one first.
+ */
+#include "statd/goals/requests.h"
+
+#include <linux/nsfs.h>
+#include <sched.h>
+#include <sys/ioctl.h>
+#include <utlist.h>
+
+#include "common/base/log.h"
+#include "common/wire/claim_files.h"
+#include "statd/goals/attach_rows.h"
+#include "statd/goals/settle.h"
+
+#define MAX_CLAIMS 256 /* in a reply: api.c */
+
+struct attach {
+	struct goal goal;
+	struct attach_pod pod; /* own copies */
+	char *pod_namespace;   /* NULL: unknown */
+	size_t n_there;        /* devices that were attached already */
+};
+
+static struct attach *attach_of(struct goal *g)
+{
+	return container_of(g, struct attach, goal);
+}
+
+static void send_event(const struct attach *at, enum event_reason reason, const char *note)
+{
+	event_pod(&at->goal.s->events, at->pod_namespace, at->pod.name, at->pod.uid, reason,
+		note);
+}
+
+/* --- CHOOSE ------------------------------------------------------------------------------- */
+
+/* Returns whether the goal has each claim that concerns the pod. A goal that was before it in the
+ * queues may have added one. */
+static bool has_all_claims(struct attach *at)
+{
+	struct strlist claims = {0};
+	size_t n_missing = 0;
+
+	attach_rows_claims(at->goal.s, &at->pod, &claims);
+	for (size_t i = 0; i < claims.n; i++)
+		n_missing += !queue_claim_of(&at->goal, claims.v[i]);
+	strlist_fini(&claims);
+	return n_missing == 0;
+}
+
+static void enter_queues(struct attach *at)
+{
+	struct strlist claims = {0};
+
+	attach_rows_claims(at->goal.s, &at->pod, &claims);
+	for (size_t i = 0; i < claims.n; i++)
+		(void)queue_add_claim(&at->goal, claims.v[i]);
+	strlist_fini(&claims);
+	queue_enter(&at->goal);
+}
+
+static void choose(struct goal *g)
+{
+	struct attach *at = attach_of(g);
+	struct err err;
+
+	if (!has_all_claims(at)) {
+		g->due |= DUE(STEP_CHOOSE);
+		goal_wait(g);
+		queue_leave(g);
+		enter_queues(at);
+		statd_job_end(g->s);
+		return;
+	}
+	g->sandbox->has_ended = false;
+	if (attach_rows_choose(g, &at->pod, &at->n_there, &err) < 0)
+		goal_fail(g, &err);
+	close_fd(&at->pod.netns_fd);
+}
+
+/* --- COMMIT, UNDO ------------------------------------------------------------------------- */
+
+static void set_attached(struct goal *g, struct allocation *a)
+{
+	const struct attach *at = attach_of(g);
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row.state.v = STATE_ATTACHED;
+	row_set_problem(&row, NULL);
+	free(row.netns_path);
+	row.netns_path = xstrdup_opt(at->pod.netns_path);
+	if (!*row.pod_uid) /* now the pod is known */
+		row_set_pod(&row, at->pod.uid, at->pod.name);
+	if (a->is_incomplete)
+		send_event(at, EVENT_ATTACH_INCOMPLETE, row.note);
+	if (row.leased)
+		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
+	(void)allocation_put(g, a, &row);
+	a->aim = AIM_NONE;
+}
+
+static void commit(struct goal *g)
+{
+	db_begin(g->s->tables.db);
+	FOR_EACH_ALLOCATION (a, g)
+		if (a->aim == AIM_ATTACHED)
+			set_attached(g, a);
+	db_commit(g->s->tables.db);
+}
+
+/* A device that stays in the sandbox and may lack something is attaching, so that the next call
+ * completes it and no container starts before. */
+static void undo_allocation(struct goal *g, struct allocation *a)
+{
+	const unsigned rest =
+		DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP) | DUE(STEP_FILES);
+	const bool is_complete = !a->has_failed && !(a->due & rest);
+	struct alloc_row row;
+
+	if (a->aim != AIM_ATTACHED ||
+		!str_equal(allocation_row(g, a)->sandbox_id, g->sandbox->id)) {
+		a->aim = AIM_NONE;
+	} else if (a->is_moved) {
+		a->aim = AIM_HOST;
+	} else if (is_complete) {
+		set_attached(g, a);
+	} else {
+		allocation_take(g, a, &row);
+		row.state.v = a->was_there || a->is_there ? STATE_ATTACHING : a->before;
+		if (row.state.v != STATE_ATTACHING)
+			row_set_sandbox(&row, NULL, NULL);
+		(void)allocation_put(g, a, &row);
+		a->aim = AIM_NONE;
+	}
+}
+
+/* The row of the device that has failed shows the error, or else the first row. */
+static void show_problem(struct goal *g)
+{
+	struct allocation *shown = NULL;
+
+	FOR_EACH_ALLOCATION (a, g)
+		if (a->has_failed || (!shown && a->aim == AIM_ATTACHED))
+			shown = a;
+	if (!shown)
+		return;
+	shown->has_failed = true;
+	if (allocation_set_problem(g, shown, &g->cause))
+		allocation_changes_status(shown, STATUS_DELAY_MS);
+}
+
+static void undo(struct goal *g)
+{
+	show_problem(g);
+	FOR_EACH_ALLOCATION (a, g)
+		undo_allocation(g, a);
+	/* the undo waits for a daemon that hangs */
+	if (g->cause.kind == ERR_DEADLINE)
+		rpc_reply_err(take_ptr(g->call), &g->cause);
+}
+
+/* --- the end ------------------------------------------------------------------------------ */
+
+static void refuse(struct attach *at, const struct err *err)
+{
+	struct goal *g = &at->goal;
+	const struct history_entry who = {.namespace = at->pod_namespace,
+		.pod_name = at->pod.name,
+		.pod_uid = at->pod.uid};
+
+	if (g->err.kind != ERR_NONE)
+		LOG(WARN, FIELDS(F("pod", at->pod.uid), F("err", g->err.message)),
+			"a device that was attached before the failure stays in the sandbox");
+	LOG(ERROR,
+		FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id),
+			F("err", err->message)),
+		"devices not attached");
+	send_event(at, EVENT_ATTACH_FAILED, err->message);
+	history_error(&g->s->history, &who, err->message);
+	if (g->call)
+		rpc_reply_err(g->call, err);
+}
+
+/* Lists the claims of which the pod has all devices. nrihookd then needs no call for a container
+ * with such a claim. */
+static void list_claims(const struct attach *at, struct strlist *ret)
+{
+	FOR_EACH_ROW (row_at, at->goal.s, ALLOC_BY_POD, at->pod.uid) {
+		const struct alloc_row *row = alloc_row_of(row_at);
+		cleanup_free char *claim =
+			claim_files_dir(row->claim_namespace, row->claim_name, row->claim_uid);
+
+		if (ret->n < MAX_CLAIMS && !strlist_has(ret, claim))
+			strlist_add(ret, claim);
+	}
+}
+
+static void answer(struct attach *at, bool was_late)
+{
+	const struct goal *g = &at->goal;
+	struct pod_attach_result result = {.devices = {(int64_t)at->n_there, true}};
+	bool has_moved = false;
+	char count[24];
+
+	FOR_EACH_ALLOCATION (a, g) {
+		result.devices.v += a->is_there;
+		has_moved |= a->is_moved;
+	}
+	list_claims(at, &result.claims);
+	(void)snprintf(count, sizeof(count), "%zu", g->allocations.n);
+	if (g->allocations.n)
+		LOG(INFO,
+			FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id),
+				F("devices", count)),
+			"devices attached");
+	if (has_moved && was_late)
+		send_event(at, EVENT_ATTACHED_LATE,
+			"containers of this pod were running before its device was attached");
+	rpc_reply(g->call, &result, NULL);
+	strlist_fini(&result.claims);
+}
+
+static void end(struct goal *g)
+{
+	struct attach *at = attach_of(g);
+	const struct err *err = goal_error(g);
+	const bool was_late = g->sandbox->is_late;
+
+	g->sandbox->is_late &= err != NULL;
+	LL_DELETE2(g->sandbox->attaches, g, next_of_sandbox);
+	g->sandbox = NULL;
+	sandbox_drop_unused(g->s, at->pod.sandbox_id);
+	close_fd(&at->pod.netns_fd);
+	if (err)
+		refuse(at, err);
+	else
+		answer(at, was_late);
+	goal_fini(g);
+	strlist_fini(&at->pod.claims);
+	free(at->pod.uid);
+	free(at->pod.name);
+	free(at->pod.netns_path);
+	free(at->pod.sandbox_id);
+	free(at->pod_namespace);
+	free(at);
+}
+
+static void on_alarm(struct retry *alarm)
+{
+	struct attach *at = container_of(alarm, struct attach, goal.retry);
+	cleanup_free char *what = goal_describe(&at->goal), *note = NULL;
+
+	note = xasprintf(
+		"its containers start when its devices are attached; waiting for %s", what);
+	LOG(INFO, FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id)),
+		"the attach takes long; waiting for %s", what);
+	if (!at->goal.sandbox->is_late)
+		send_event(at, EVENT_ATTACH_WAITS, note);
+}
+
+static int check_netns(int fd, struct err *err)
+{
+	const int type = ioctl(fd, NS_GET_NSTYPE);
+
+	if (type < 0)
+		return err_set(
+			err, ERR_INVALID, "the descriptor in the call is not a namespace");
+	if (type != CLONE_NEWNET)
+		return err_set(err, ERR_INVALID,
+			"the descriptor in the call is not a network namespace");
+	return 0;
+}
+
+void attach_start(
+	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, int *netns_fd)
+{
+	static const struct goal_type type = {.is_urgent = true,
+		.choose = choose,
+		.commit = commit,
+		.undo = undo,
+		.end = end};
+	struct attach *at;
+	struct goal *g;
+	struct err err;
+
+	if (check_netns(*netns_fd, &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	at = xcalloc(1, sizeof(*at));
+	g = &at->goal;
+	goal_init(g, &type, s, call, DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_UNDO));
+	at->pod = (struct attach_pod){
+		.uid = xstrdup(pod->pod_uid),
+		.name = xstrdup_opt(pod->pod_name),
+		.sandbox_id = xstrdup(pod->sandbox_id),
+		.netns_fd = take_fd(netns_fd),
+		.netns_path = xstrdup_opt(pod->netns_path),
+		.is_sealed = pod->sealed.v,
+	};
+	for (size_t i = 0; i < pod->claims.n; i++)
+		strlist_add(&at->pod.claims, pod->claims.v[i]);
+	at->pod_namespace = xstrdup_opt(pod->pod_namespace);
+	g->sandbox = sandbox_get(&s->sandboxes, pod->sandbox_id);
+	LL_PREPEND2(g->sandbox->attaches, g, next_of_sandbox);
+	g->retry = (struct retry){.run = on_alarm};
+	retry_in(&s->goals.retries, &g->retry, REPORT_WAIT_MS);
+	enter_queues(at);
+}

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * If several pods use a claim, the kubelet prepares it for the first of them only. The others are
+ * recognised by the claims of their containers. A device can be in one pod at a time: while it is in
+ * the first pod, or being attached to it, the others are refused. When that pod's sandbox has ended,
+ * the next pod that asks gets the device.
+ */
+#include "statd/goals/attach_rows.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+#include "statd/goals/steps.h"
+
+/* Adds the keys of the rows of a container's claim. Usually the claim is the pod's own: then the
+ * table is not searched, and nothing is added. Returns whether the claim has any row. */
+static bool find_in_other_pods(
+	const struct statd *s, const char *pod_uid, const char *claim, struct strlist *ret)
+{
+	const size_t n_before = ret->n;
+
+	if (claim_is_of_pod(s, claim, pod_uid))
+		return true;
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at))
+		if (row_is_of_claim(alloc_row_of(at), claim))
+			strlist_add(ret, at->key);
+	return ret->n > n_before;
+}
+
+/* Adds the keys of the pod's own rows, and of rows whose pod is unknown and may be this one. */
+static void find_own(const struct statd *s, const char *pod_uid, struct strlist *ret)
+{
+	FOR_EACH_ROW (at, s, ALLOC_BY_POD, pod_uid)
+		strlist_add(ret, at->key);
+	FOR_EACH_ROW (at, s, ALLOC_BY_POD, POD_UNKNOWN)
+		if (row_may_be_of(alloc_row_of(at), pod_uid))
+			strlist_add(ret, at->key);
+}
+
+static const struct alloc_row *row_at(
+	const struct statd *s, const struct strlist *keys, size_t i)
+{
+	return table_get(s->tables.allocations, keys->v[i]);
+}
+
+void attach_rows_claims(
+	const struct statd *s, const struct attach_pod *pod, struct strlist *ret)
+{
+	struct strlist keys = {0};
+
+	find_own(s, pod->uid, &keys);
+	for (size_t i = 0; i < pod->claims.n; i++)
+		(void)find_in_other_pods(s, pod->uid, pod->claims.v[i], &keys);
+	for (size_t i = 0; i < keys.n; i++)
+		strlist_add(ret, row_at(s, &keys, i)->claim_uid);
+	strlist_fini(&keys);
+}
+
+/* --- claims of other pods ----------------------------------------------------------------- */
+
+static int check_can_have(
+	const struct attach_pod *pod, const struct alloc_row *row, struct err *err)
+{
+	if (row->unfinished.v)
+		return err_set(err, ERR_UNAVAILABLE, "claim %s/%s is being prepared",
+			row->claim_namespace, row->claim_name);
+	if (row_may_be_of(row, pod->uid) || (row->has_left.v && !row_is_in_a_sandbox(row)))
+		return 0;
+	return err_set(err, ERR_CONFLICT,
+		"device %s of claim %s/%s %s pod %s, and can be in one pod at a time; use "
+		"resourceClaimTemplateName to give each pod its own claim",
+		row->device_name, row->claim_namespace, row->claim_name,
+		row_is_in_a_sandbox(row) ? "is in" : "is prepared for",
+		*row->pod_uid ? row->pod_uid : "(unknown)");
+}
+
+static int transfer(
+	struct goal *g, const struct attach_pod *pod, const char *key, struct err *err)
+{
+	struct allocation *a = goal_add(g, key, AIM_NONE);
+	cleanup_free char *before = xstrdup(allocation_row(g, a)->pod_uid);
+	struct alloc_row row;
+
+	if (!*before) /* it gets its pod when it is attached */
+		return 0;
+	if (records_pod_add(&g->s->records, pod->uid, err) < 0)
+		return -1;
+	LOG(INFO, FIELDS(F("claim", a->claim->uid), F("pod", pod->uid)),
+		"transferring the claim's device to this pod, because pod %s has ended",
+		before);
+	allocation_take(g, a, &row);
+	row_set_pod(&row, pod->uid, pod->name);
+	(void)allocation_put(g, a, &row);
+	record_check_pod(g->s, before);
+	return 0;
+}
+
+static int take_claims(struct goal *g, const struct attach_pod *pod, struct err *err)
+{
+	struct strlist keys = {0};
+	int rc = 0;
+
+	for (size_t i = 0; rc == 0 && i < pod->claims.n; i++)
+		if (!find_in_other_pods(g->s, pod->uid, pod->claims.v[i], &keys))
+			rc = err_set(err, ERR_CONFLICT,
+				"a container of the pod has claim %s, of which nothing is "
+				"prepared on this node; delete the pod, so that the claim is "
+				"prepared again",
+				pod->claims.v[i]);
+	for (size_t i = 0; rc == 0 && i < keys.n; i++)
+		rc = check_can_have(pod, row_at(g->s, &keys, i), err);
+	for (size_t i = 0; rc == 0 && i < keys.n; i++)
+		rc = transfer(g, pod, keys.v[i], err);
+	goal_drop_allocations(g);
+	strlist_fini(&keys);
+	return rc;
+}
+
+/* --- the pod's own rows ------------------------------------------------------------------- */
+
+static bool moves_link(const struct alloc_row *row)
+{
+	return manager_type_parse(row->manager)->moves_link;
+}
+
+/* Receive queues may be for the same interface. */
+static int check_name(const struct goal *g, const struct alloc_row *row, struct err *err)
+{
+	const char *name = plan_if_name(row->config, row->prepared);
+
+	if (!name)
+		return err_set(err, ERR_INTERNAL, "device %s has no name for the pod",
+			row->device_name);
+	FOR_EACH_ALLOCATION (a, g) {
+		const struct alloc_row *other = allocation_row(g, a);
+
+		if (moves_link(row) && moves_link(other) &&
+			str_equal(plan_if_name(other->config, other->prepared), name))
+			return err_set(err, ERR_INVALID,
+				NAMES_ARE_INVALID
+				": two devices of the pod need the name \"%s\"",
+				name);
+	}
+	return 0;
+}
+
+/* The name of a device that was attached before is not checked: its link may have that name, but no
+ * mark any more. */
+static int add_row(struct goal *g, const char *key, size_t *ret_there, struct err *err)
+{
+	const struct alloc_row *row = table_get(g->s->tables.allocations, key);
+	struct allocation *a;
+
+	if (!row_needs_attach(row))
+		return 0;
+	if (row->unfinished.v)
+		return err_set(err, ERR_UNAVAILABLE,
+			"device %s of claim %s/%s is held, but not prepared", row->device_name,
+			row->claim_namespace, row->claim_name);
+	if (row_is_attached(g->s, row, g->sandbox->id)) {
+		++*ret_there;
+		return 0;
+	}
+	if (check_name(g, row, err) < 0)
+		return -1;
+	a = goal_add(g, key, AIM_ATTACHED);
+	a->was_there = str_equal(row->sandbox_id, g->sandbox->id);
+	a->due = DUE(STEP_ATTACH) | (moves_link(row) && !a->was_there ? DUE(STEP_CHECK) : 0);
+	if (row_is_in_a_sandbox(row) && !a->was_there)
+		LOG(INFO, FIELDS(F("pod", row->pod_uid), F("sandbox", row->sandbox_id)),
+			"a new sandbox replaces this one; detaching its devices first");
+	return 0;
+}
+
+/* Refuses the namespace of another pod's sandbox, which a faulty runtime may report: the device
+ * would be moved into that pod. */
+static int check_is_own(const struct statd *s, const struct attach_pod *pod, struct err *err)
+{
+	const char *other = sandbox_of_netns(&s->sandboxes, pod->sandbox_id, pod->netns_fd);
+
+	if (!other)
+		return 0;
+	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, other) {
+		const struct alloc_row *row = alloc_row_of(at);
+
+		if (*row->pod_uid && strcmp(row->pod_uid, pod->uid) != 0)
+			return err_set(err, ERR_CONFLICT,
+				"the sandbox has the network namespace of pod %s, which "
+				"contains its device %s",
+				row->pod_uid, row->device_name);
+	}
+	return 0;
+}
+
+/* A sealed sandbox would not see a link that is moved into its namespace. The device's row shows that. */
+static int check_is_open(struct goal *g, const struct attach_pod *pod, struct err *err)
+{
+	FOR_EACH_ALLOCATION (a, g) {
+		if (!pod->is_sealed || (a->was_there && a->before == STATE_ATTACHED))
+			continue;
+		(void)err_set(err, ERR_INVALID,
+			"device %s: the pod's runtime class (gVisor or Kata) takes interfaces "
+			"only while its sandbox starts, and this runtime asks netclaim "
+			"afterwards; run the pod with another runtime class",
+			allocation_row(g, a)->device_name);
+		if (allocation_set_problem(g, a, err))
+			allocation_changes_status(a, STATUS_DELAY_MS);
+		return -1;
+	}
+	return 0;
+}
+
+int attach_rows_choose(
+	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err)
+{
+	struct strlist keys = {0};
+	int rc = take_claims(g, pod, err);
+
+	find_own(g->s, pod->uid, &keys);
+	for (size_t i = 0; rc == 0 && i < keys.n; i++)
+		rc = add_row(g, keys.v[i], ret_there, err);
+	strlist_fini(&keys);
+	if (rc < 0 || g->allocations.n == 0) {
+		goal_drop_allocations(g);
+		return rc;
+	}
+	if (check_is_open(g, pod, err) == 0 && check_is_own(g->s, pod, err) == 0 &&
+		sandbox_put(&g->s->sandboxes, pod->sandbox_id, pod->netns_fd, err) == 0)
+		return 0;
+	goal_drop_allocations(g);
+	return -1;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Determines the devices for a sandbox; a part of attach.c. */
+
+#include "statd/goals/goal.h"
+
+struct attach_pod {
+	char *uid, *sandbox_id;
+	char *name;            /* NULL: unknown */
+	struct strlist claims; /* of its containers: api.h, struct pod_ref */
+	int netns_fd;
+	char *netns_path; /* NULL: unknown */
+	bool is_sealed;   /* api.h, struct pod_attach */
+};
+
+/* Adds the UIDs of the claims that are the pod's or may become so; one may occur several times. */
+void attach_rows_claims(
+	const struct statd *s, const struct attach_pod *pod, struct strlist *ret);
+
+/* Transfers to the pod the devices that it can have from its containers' claims, adds the pod's rows
+ * that are to be attached to the goal, and saves the namespace. *ret_there counts the devices that
+ * are in the sandbox already. Fails if a device belongs to another pod or is not prepared, if two
+ * have the same name, or if the namespace is another pod's. */
+int attach_rows_choose(
+	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err);

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The goal of a detach: the sandbox has none of its pod's devices. It is the goal of all claims that
+ * have a device there.
+ *
+ * The sandbox ID decides: a late or repeated detach of an old sandbox changes only rows that still
+ * name it, never a device of a newer sandbox or claim.
+ */
+#include "statd/goals/requests.h"
+
+#include <string.h>
+
+#include "statd/goals/sandboxes.h"
+#include "statd/goals/settle.h"
+
+struct detach {
+	struct goal goal;
+	char *pod_uid, *sandbox_id;
+};
+
+static struct detach *detach_of(struct goal *g)
+{
+	return container_of(g, struct detach, goal);
+}
+
+static bool is_of_pod(const struct alloc_row *row, const char *pod_uid)
+{
+	return strcmp(row->pod_uid, pod_uid) == 0 || row_may_be_of(row, pod_uid);
+}
+
+/* A row of another claim names the sandbox only because of a later attach. */
+static void choose(struct goal *g)
+{
+	const struct detach *d = detach_of(g);
+
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_SANDBOX, d->sandbox_id)
+		if (is_of_pod(alloc_row_of(at), d->pod_uid) &&
+			queue_claim_of(g, alloc_row_of(at)->claim_uid))
+			(void)goal_add(g, at->key, AIM_HOST);
+}
+
+static void end(struct goal *g)
+{
+	struct detach *d = detach_of(g);
+	const struct err *err = goal_error(g);
+	const struct empty none = {0};
+
+	if (g->allocations.n > 0)
+		log_detached(d->pod_uid, d->sandbox_id, err);
+	if (err)
+		rpc_reply_err(g->call, err);
+	else
+		rpc_reply(g->call, &none, NULL);
+	goal_fini(g);
+	free(d->pod_uid);
+	free(d->sandbox_id);
+	free(d);
+}
+
+void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detach *pod)
+{
+	static const struct goal_type type = {.choose = choose, .end = end};
+	struct detach *d = xcalloc(1, sizeof(*d));
+	const bool has_rows = table_index_first(s->tables.allocations, ALLOC_BY_SANDBOX,
+				      pod->sandbox_id) != NULL;
+
+	goal_init(&d->goal, &type, s, call, DUE(STEP_CHOOSE));
+	d->pod_uid = xstrdup(pod->pod_uid);
+	d->sandbox_id = xstrdup(pod->sandbox_id);
+	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, pod->sandbox_id)
+		if (is_of_pod(alloc_row_of(at), pod->pod_uid))
+			(void)queue_add_claim(&d->goal, alloc_row_of(at)->claim_uid);
+	if (d->goal.turns || !has_rows) /* else it is another pod's sandbox */
+		sandbox_end(s, pod->sandbox_id);
+	queue_enter(&d->goal);
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a manager and statd tell each other of prepared devices, outside of any goal.
+ *
+ * A manager that connects receives all its rows before any other call, and returns the devices with
+ * names and attributes: a row from a claim's status has only the manager's state. If it cannot
+ * restore a device, the row stays, with the reason: a row is deleted only after its device was freed.
+ */
+#include "statd/goals/handover.h"
+
+#include "common/base/log.h"
+#include "statd/goals/audit.h"
+#include "statd/goals/settle.h"
+
+struct handover {
+	struct statd *s;
+	enum peer_role manager;
+	struct strlist keys; /* of the rows that were sent, in order */
+};
+
+/* problem NULL: the device is restored. The failure of a step stays in the row. */
+static void set_restore_problem(struct alloc_row *row, const char *problem)
+{
+	if (row->problem && !row->not_restored.v)
+		return;
+	row_set_problem(row, problem);
+	row->not_restored = (struct rec_bool){problem != NULL, problem != NULL};
+}
+
+static void apply_verdict(struct statd *s, const char *key, const struct restore_verdict *v)
+{
+	struct alloc_row row;
+
+	if (!row_take(s, key, &row))
+		return;
+	if (v->device) {
+		const struct rec_bool observe = row.prepared->observe;
+
+		rec_fini(&rec_device, row.prepared);
+		rec_copy(&rec_device, row.prepared, v->device);
+		row.prepared->observe = observe; /* still to be done, or never */
+		set_restore_problem(&row, NULL);
+	} else {
+		struct err problem;
+
+		(void)err_set(&problem, ERR_INTERNAL, "its manager cannot restore it: %s",
+			v->error ? v->error : "no reason given");
+		set_restore_problem(&row, problem.message);
+		metrics_difference(&s->metrics, DIFFERENCE_NOT_RESTORED);
+		LOG(ERROR,
+			FIELDS(F("claim", row.claim_uid), F("device", row.device_name),
+				F("err", v->error)),
+			"failed to restore allocated device");
+	}
+	if (row.unfinished.v)
+		(void)settle_soon(s, row.claim_uid);
+	(void)row_put(s, &row);
+}
+
+/* Disconnects the manager. It reconnects and receives its devices again. */
+static void start_over(struct statd *s, enum peer_role manager, const char *why)
+{
+	struct rpc_conn *conn = peer_conn(&s->peers, manager);
+
+	if (conn)
+		rpc_conn_close(conn, why);
+}
+
+static void on_handed_over(
+	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	const struct restore_result *r = result;
+	struct handover *h = ctx;
+
+	if (h->s->stopping) {
+		LOG(DEBUG, NO_FIELDS, "the next statd restores the manager's devices");
+	} else if (err) {
+		LOG(ERROR,
+			FIELDS(F("manager", manager_types[h->manager]->name),
+				F("err", err->message)),
+			"the manager did not restore its prepared devices");
+		/* without them it must not be used */
+		start_over(h->s, h->manager, "device.restore failed");
+	} else if (r->verdicts.n != h->keys.n) {
+		LOG(ERROR, FIELDS(F("manager", manager_types[h->manager]->name)),
+			"the manager's answer to device.restore has another number of devices");
+		start_over(h->s, h->manager, "invalid answer to device.restore");
+	} else {
+		db_begin(h->s->tables.db);
+		for (size_t i = 0; i < h->keys.n; i++)
+			apply_verdict(h->s, h->keys.v[i], &r->verdicts.v[i]);
+		db_commit(h->s->tables.db);
+		audit_manager(h->s, h->manager);
+		retries_wake(&h->s->goals.retries, WAKE_PEER);
+	}
+	strlist_fini(&h->keys);
+	free(h);
+}
+
+void handover_start(struct statd *s, enum peer_role manager)
+{
+	const struct table_row *row = table_first(s->tables.allocations);
+	struct handover *h = xcalloc(1, sizeof(*h));
+	struct alloc_list list = {0};
+
+	h->s = s;
+	h->manager = manager;
+	list.allocations.v =
+		xcalloc(table_count(s->tables.allocations), sizeof(*list.allocations.v));
+	for (; row; row = table_next(row)) {
+		const struct alloc_row *a = alloc_row_of(row);
+
+		if (manager_type_parse(a->manager) != manager_types[manager])
+			continue;
+		list.allocations.v[list.allocations.n++] = row_alloc(a);
+		strlist_add(&h->keys, row->key);
+	}
+	(void)rpc_start(s->loop, peer_conn(&s->peers, manager), API_DEVICE_RESTORE, &list, NULL,
+		0, on_handed_over, h);
+	free(list.allocations.v);
+}
+
+void handover_appeared(struct statd *s, enum peer_role manager, const char *device)
+{
+	const struct table_row *at =
+		table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device);
+
+	if (!at && s->audited[manager])
+		audit_manager(s, manager);
+	else if (at && row_is_in_a_sandbox(alloc_row_of(at)) &&
+		 str_equal(alloc_row_of(at)->manager, manager_types[manager]->name))
+		settle_appeared(s, at);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Frees devices whose claims no longer have them, when another claim needs them. */
+
+#include "statd/claims/claim.h"
+#include "statd/goals/goal.h"
+
+/* Adds the keys of rows that no pod uses and that may be in the way of this claim, one for each
+ * other claim. */
+void holders_find(const struct statd *s, const struct claim *claim, struct strlist *ret);
+/* STEP_HOLDER: reads the claim of the last key, and removes the key. Devices that this claim no
+ * longer has are freed in the background. */
+void holders_check(struct goal *g, struct strlist *keys);

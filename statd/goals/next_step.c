@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each allocation names its own next step and the phase of that step. The earliest phase wins.
+ * So all devices leave their sandboxes before the first is freed, and all names are checked
+ * before the first device moves. Within a phase the first allocation wins and completes the
+ * phase before the next one begins. Devices leave a sandbox in the reverse order.
+ *
+ * After a failure nothing more is set up or attached, but detaching and freeing go on: one device
+ * that is stuck does not keep the others.
+ */
+#include "statd/goals/next_step.h"
+
+#include <assert.h>
+
+enum phase {
+	PHASE_LEAVE,
+	PHASE_BEGIN_FREE,
+	PHASE_ADDRESS,
+	PHASE_SETUP,
+	PHASE_DHCP,
+	PHASE_FREE,
+	PHASE_DELETE,
+	PHASE_CHECK,
+	PHASE_BEGIN_ATTACH,
+	PHASE_ATTACH,
+	PHASE_FILES,
+	PHASE_NONE,
+};
+
+struct wish {
+	enum phase phase;
+	enum goal_step step;
+};
+
+static const struct wish nothing = {PHASE_NONE, STEP_END};
+
+static_assert(STEP_END < 8 * sizeof(unsigned), "a set of steps is an unsigned");
+
+/* The first step from first to last that is due, or nothing. */
+static struct wish first_due(
+	unsigned due, enum phase phase, enum goal_step first, enum goal_step last)
+{
+	for (unsigned step = first; step <= last; step++)
+		if (due & DUE(step))
+			return (struct wish){phase, (enum goal_step)step};
+	return nothing;
+}
+
+static struct wish leave(const struct allocation_view *a)
+{
+	if (!a->has_namespace)
+		return (struct wish){PHASE_LEAVE, STEP_RECLAIM};
+	return (struct wish){PHASE_LEAVE, a->has_socket ? STEP_DETACH : STEP_SOCKET};
+}
+
+static struct wish dhcp(const struct goal_view *goal, const struct allocation_view *a)
+{
+	const struct wish wish = first_due(a->due, PHASE_DHCP, STEP_VISIT, STEP_RENEW);
+
+	if (wish.step == STEP_VISIT_ATTACH && !a->has_socket)
+		return (struct wish){PHASE_DHCP, STEP_SOCKET};
+	if (wish.step >= STEP_LEASE && wish.step <= STEP_RENEW && !goal->has_packet_socket)
+		return (struct wish){PHASE_DHCP, STEP_PACKET_SOCKET};
+	return wish;
+}
+
+static struct wish toward_prepared(
+	const struct goal_view *goal, const struct allocation_view *a)
+{
+	const struct wish setup = first_due(a->due, PHASE_SETUP, STEP_OBSERVE, STEP_RECOVER);
+
+	if (a->place != PLACE_HOST && (goal->has_failed || !(a->due & DUE(STEP_LEASE))))
+		return leave(a);
+	if (goal->has_failed)
+		return nothing;
+	if (a->due & DUE(STEP_ADDRESS))
+		return (struct wish){PHASE_ADDRESS, STEP_ADDRESS};
+	return setup.phase != PHASE_NONE ? setup : dhcp(goal, a);
+}
+
+static struct wish toward_attached(
+	const struct goal_view *goal, const struct allocation_view *a)
+{
+	if (a->place == PLACE_OTHER)
+		return leave(a);
+	if (goal->has_failed)
+		return nothing;
+	if (!a->has_socket)
+		return (struct wish){PHASE_CHECK, STEP_SOCKET};
+	if (a->due & DUE(STEP_CHECK))
+		return (struct wish){PHASE_CHECK, STEP_CHECK};
+	if (a->place == PLACE_HOST || a->state == STATE_DETACHING)
+		return (struct wish){PHASE_BEGIN_ATTACH, STEP_BEGIN_ATTACH};
+	if (a->due & DUE(STEP_RECOVER))
+		return (struct wish){PHASE_ATTACH, STEP_RECOVER};
+	if (a->due & (DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP)))
+		return first_due(a->due, PHASE_ATTACH, STEP_ATTACH, STEP_UP);
+	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
+}
+
+static struct wish toward_free(const struct goal_view *goal, const struct allocation_view *a)
+{
+	const struct wish release = dhcp(goal, a);
+
+	if (a->place != PLACE_HOST && !(a->due & DUE(STEP_RELEASE)))
+		return leave(a);
+	if (a->state != STATE_RELEASING)
+		return (struct wish){PHASE_BEGIN_FREE, STEP_BEGIN_FREE};
+	if (release.phase != PHASE_NONE)
+		return release;
+	if (a->due & DUE(STEP_FREE))
+		return (struct wish){PHASE_FREE, STEP_FREE};
+	return (struct wish){PHASE_DELETE, STEP_DELETE};
+}
+
+static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
+{
+	if (a->due & DUE(STEP_RECLAIM))
+		return (struct wish){PHASE_LEAVE, STEP_RECLAIM};
+	if (a->due & DUE(STEP_RENEW))
+		return dhcp(goal, a);
+	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
+}
+
+static struct wish wish_of(const struct goal_view *goal, const struct allocation_view *a)
+{
+	switch (a->aim) {
+	case AIM_KEEP: return keep(goal, a);
+	case AIM_PREPARED: return toward_prepared(goal, a);
+	case AIM_ATTACHED: return toward_attached(goal, a);
+	case AIM_HOST: return a->place == PLACE_HOST ? nothing : leave(a);
+	case AIM_FREE: return toward_free(goal, a);
+	case AIM_NONE: break;
+	}
+	return nothing;
+}
+
+static enum goal_step step_of_goal(const struct goal_view *goal)
+{
+	const unsigned always = DUE(STEP_LEFTOVER) | DUE(STEP_AUDIT);
+	const unsigned after_failure = DUE(STEP_HOLDER) | DUE(STEP_UNDO);
+	const unsigned allowed = goal->has_failed ? always | after_failure : ~after_failure;
+
+	return first_due(goal->due & allowed, PHASE_NONE, FIRST_STEP_OF_GOAL, STEP_UNDO).step;
+}
+
+struct next next_step(const struct goal_view *goal)
+{
+	struct wish best = nothing;
+	size_t at = 0;
+
+	for (size_t i = 0; i < goal->n_allocations; i++) {
+		const struct wish wish = wish_of(goal, &goal->allocations[i]);
+
+		if (wish.phase < best.phase || wish.phase == PHASE_LEAVE) {
+			best = wish;
+			at = i;
+		}
+	}
+	if (best.phase != PHASE_NONE)
+		return (struct next){best.step, at};
+	return (struct next){step_of_goal(goal), 0};
+}
+
+#define TO(state) (1u << STATE_##state)
+
+bool state_may_follow(enum allocation_state from, enum allocation_state to)
+{
+	static const unsigned followers[] = {
+		[STATE_HELD] = TO(PREPARED) | TO(ATTACHING) | TO(RELEASING),
+		[STATE_PREPARING] = TO(PREPARED) | TO(RELEASING),
+		[STATE_PREPARED] = TO(ATTACHING) | TO(RELEASING),
+		[STATE_ATTACHING] = TO(ATTACHED) | TO(DETACHING) | TO(PREPARED) | TO(HELD),
+		[STATE_ATTACHED] = TO(ATTACHING) | TO(DETACHING) | TO(PREPARED),
+		[STATE_DETACHING] = TO(PREPARED) | TO(ATTACHING),
+		[STATE_RELEASING] = TO(PREPARED) | TO(HELD),
+	};
+
+	return followers[from] & (1u << to);
+}

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The rules of a claim's life, as pure functions: which state may follow which, and which step
+ * brings a goal's allocations nearer to it. docs/architecture.md has both as pictures.
+ */
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "common/wire/allocation_state.h"
+
+/* Where a goal wants an allocation to be. */
+enum aim {
+	AIM_NONE,     /* the goal has finished with it, or has given it up */
+	AIM_KEEP,     /* where it is; only the steps that are due */
+	AIM_PREPARED, /* set up, with its addresses */
+	AIM_ATTACHED, /* in the goal's sandbox */
+	AIM_HOST,     /* in no sandbox */
+	AIM_FREE,     /* restored, and its row deleted */
+};
+
+/* Where a device may be. */
+enum place {
+	PLACE_HOST,
+	PLACE_SANDBOX, /* the goal's own */
+	PLACE_OTHER,   /* another sandbox, or the namespace of a DHCP exchange */
+};
+
+/* A step is one call to a peer, or one change of the tables. */
+enum goal_step {
+	/* of an allocation */
+	STEP_SOCKET, /* open a netlink socket in the sandbox */
+	STEP_DETACH, /* return the device to the host */
+	STEP_RECLAIM, /* the same if the namespace is unknown: the kernel must have returned it */
+	STEP_BEGIN_FREE,
+	STEP_ADDRESS, /* from a plugin */
+	STEP_OBSERVE,
+	STEP_SETUP,
+	STEP_RECOVER, /* set up again what was prepared and is lost */
+	STEP_VISIT,   /* create the namespace of a DHCP exchange */
+	STEP_VISIT_ATTACH,
+	STEP_PACKET_SOCKET,
+	STEP_LEASE,
+	STEP_RELEASE,
+	STEP_RENEW,
+	STEP_FREE,
+	STEP_DELETE,
+	STEP_CHECK, /* whether the pod has an interface of the same name */
+	STEP_BEGIN_ATTACH,
+	STEP_ATTACH,
+	STEP_SYSCTL,
+	STEP_UP,
+	STEP_FILES,
+	/* of the goal as a whole, in their order */
+	STEP_READ,   /* the claim's object */
+	STEP_CHOOSE, /* the allocations and their aims */
+	STEP_LEFTOVER,
+	STEP_AUDIT,
+	STEP_COMMIT,
+	STEP_STATUS, /* wait until the claim's status is written */
+	STEP_HOLDER, /* read the object of a claim that holds a wanted device */
+	STEP_UNDO,
+	STEP_END,
+};
+#define FIRST_STEP_OF_GOAL STEP_READ
+
+/* A set of steps. */
+#define DUE(step) (1u << (step))
+
+struct allocation_view {
+	enum allocation_state state;
+	enum aim aim;
+	enum place place;
+	unsigned due;
+	/* Of the sandbox in which the device may be, or else of the goal's. */
+	bool has_namespace, has_socket;
+};
+
+struct goal_view {
+	const struct allocation_view *allocations;
+	size_t n_allocations;
+	unsigned due;
+	bool has_failed;
+	bool has_packet_socket;
+};
+
+struct next {
+	enum goal_step step;
+	size_t at; /* index of the allocation, for a step of one */
+};
+
+struct next next_step(const struct goal_view *goal);
+
+/* Whether an allocation may change from one state to another one. */
+bool state_may_follow(enum allocation_state from, enum allocation_state to);

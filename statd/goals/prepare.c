@@ -1,0 +1,532 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The goal of a prepare: all devices of the claim's allocation are set up, or none of the new ones.
+ *
+ *	READ ─▶ CHOOSE ─▶ addresses, setup, leases ─▶ COMMIT ─▶ answer ─▶ status
+ *	         ▲  │                 │
+ *	         └─ free or detach    └─▶ UNDO: free ─▶ answer, or another try
+ *	            what is stale
+ *
+ * The whole claim is checked first. Devices that are no longer allocated to it are freed; then the
+ * plan is made again, because another claim may have taken a device meanwhile. Then the rows are
+ * inserted: from now on no other claim gets the devices. The claim's status, for users and the next
+ * boot, is written after the answer, unless --wait-for-status is set.
+ *
+ * An undo frees the devices that this goal has set up, in reverse order, and those that an earlier
+ * one has left unfinished. A manager that did not answer may still complete the setup, so its
+ * device is freed, too.
+ *
+ * After a refusal the kubelet tries again only after 60 to 90 s. So for a cause that passes, such as
+ * a device that an earlier claim still holds or a daemon that restarts, the call waits and the whole
+ * goal is tried again. A later call for the same claim ends that.
+ */
+#include "statd/goals/requests.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/goals/goal.h"
+#include "statd/goals/holder.h"
+#include "statd/goals/monitor.h"
+#include "statd/goals/prepare_rows.h"
+
+#define FIRST_STEPS (DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_UNDO))
+
+struct prepare {
+	struct goal goal;
+	struct claim_ref ref; /* own copies */
+	uint64_t since_ms;    /* when the call arrived */
+	struct retry alarm;
+	char *waits_for; /* why the last try failed; NULL: this is the first */
+	/* of one try */
+	struct prepare_try {
+		struct claim claim;
+		uint64_t read_ms; /* when reading the claim began */
+		struct plan plan;
+		struct strlist holders; /* keys of rows that are in its way */
+		size_t n_new;
+		bool has_stale; /* it has freed or detached devices that it may no longer have */
+		bool is_planned;   /* nothing is stale any more */
+		bool is_announced; /* to draplugind */
+		bool is_marked;    /* the claim's pods */
+		bool owes_status;  /* the claim's status is in the queue, but not its content */
+	} try;
+};
+
+static struct prepare *prepare_of(struct goal *g)
+{
+	return container_of(g, struct prepare, goal);
+}
+
+static void try_fini(struct prepare_try *try)
+{
+	strlist_fini(&try->holders);
+	plan_fini(&try->plan);
+	rec_fini(&rec_claim, &try->claim);
+	*try = (struct prepare_try){0};
+}
+
+static void prepare_free(struct prepare *p)
+{
+	(void)retry_cancel(&p->goal.s->goals.retries, &p->alarm);
+	goal_fini(&p->goal);
+	try_fini(&p->try);
+	free(p->waits_for);
+	free(p->ref.namespace);
+	free(p->ref.name);
+	free(p->ref.uid);
+	free(p);
+}
+
+/* --- READ, CHOOSE ------------------------------------------------------------------------- */
+
+static void on_claim_read(void *ctx, const struct err *err, const json_t *object)
+{
+	struct prepare *p = ctx;
+	struct err invalid;
+
+	if (err)
+		goal_fail(&p->goal, err);
+	else if (claim_decode(object, &p->try.claim, &invalid) < 0)
+		goal_fail(&p->goal, &invalid);
+	goal_resume(&p->goal);
+}
+
+static bool is_replaced(const struct prepare *p)
+{
+	return goal_claim(&p->goal)->request != &p->goal;
+}
+
+static void read_claim(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+	struct err err;
+
+	if (p->waits_for && (is_replaced(p) || !rpc_call_conn(g->call))) {
+		(void)err_set(&err, ERR_UNAVAILABLE, "%s", p->waits_for);
+		goal_fail(g, &err);
+		return;
+	}
+	p->try.read_ms = now_ms();
+	goal_wait(g);
+	g->s->store->ops->get_claim(
+		g->s->store, p->ref.namespace, p->ref.name, on_claim_read, p);
+}
+
+static int make_plan(struct prepare *p, struct err *err)
+{
+	struct statd *s = p->goal.s;
+	struct plan *plan = &p->try.plan;
+	const struct plan_rules rules = {
+		.driver_name = s->config.spec.driver_name,
+		.pools = &s->config.spec.pools,
+		.node_name = s->config.node_name,
+		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
+	};
+	int rc;
+
+	plan_fini(plan);
+	rc = plan_make(&s->tables, &rules, &p->try.claim, p->ref.uid, plan, err);
+	for (size_t i = 0; plan->stale.n == 0 && i < plan->warnings.n; i++) {
+		LOG(WARN, FIELDS(F("claim", p->ref.uid), F("err", plan->warnings.v[i])),
+			"a parameter of the claim is ignored");
+		event_claim(&s->events, &p->ref, EVENT_PARAMETER_IGNORED, plan->warnings.v[i]);
+	}
+	return rc;
+}
+
+/* First frees devices that are no longer allocated, also for a claim that is refused. Then detaches
+ * those that are in another pod's sandbox. Returns whether there are any. */
+static bool choose_stale(struct prepare *p)
+{
+	const struct plan *plan = &p->try.plan;
+	struct goal *g = &p->goal;
+
+	for (size_t i = 0; i < plan->stale.n; i++)
+		(void)goal_add(g, plan->stale.v[i], AIM_FREE);
+	if (plan->stale.n > 0) {
+		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("pod", plan->pod_uid)),
+			"freeing %zu devices of an earlier allocation or an earlier try",
+			plan->stale.n);
+		return true;
+	}
+	for (size_t i = 0; i < plan->n_items; i++) {
+		const struct alloc_row *row = plan->items[i].reuse;
+		cleanup_buf struct buf key = BUF_INIT;
+
+		if (row && row_is_in_a_sandbox(row) && strcmp(row->pod_uid, plan->pod_uid) != 0)
+			(void)goal_add(g, row_key(row, &key), AIM_HOST);
+	}
+	if (g->allocations.n > 0)
+		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("pod", plan->pod_uid)),
+			"the claim is reserved for another pod now; detaching its devices from "
+			"the earlier one");
+	return g->allocations.n > 0;
+}
+
+static void choose(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+	struct prepare_try *try = &p->try;
+	struct err err;
+	const int rc = make_plan(p, &err);
+
+	goal_drop_allocations(g);
+	if (choose_stale(p)) {
+		try->has_stale = true;
+		g->due |= DUE(STEP_CHOOSE);
+		return;
+	}
+	try->is_planned = true;
+	if (rc < 0 || prepare_rows_resolve(g, &try->plan, &err) < 0) {
+		goal_fail(g, &err);
+		if (err.kind == ERR_BUSY || err.kind == ERR_CONFLICT)
+			holders_find(g->s, &try->claim, &try->holders);
+		if (try->holders.n > 0)
+			g->due |= DUE(STEP_HOLDER);
+		return;
+	}
+	try->n_new = prepare_rows_put(g, &try->plan);
+	g->due |= DUE(STEP_COMMIT);
+}
+
+static void check_holders(struct goal *g)
+{
+	holders_check(g, &prepare_of(g)->try.holders);
+}
+
+/* While the manager sets up the first device, draplugind writes its files and the pods are marked.
+ * If marking them fails, so will the commit. */
+static void announce(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+	struct claim_prepare_result result;
+	const struct claim_expected expected = {.uid = p->ref.uid, .prepared = &result};
+	struct err ignored;
+
+	if (p->try.is_announced || (g->now.step != STEP_OBSERVE && g->now.step != STEP_SETUP))
+		return;
+	p->try.is_announced = true;
+	if (p->try.n_new == p->try.plan.n_items && rpc_call_conn(g->call)) {
+		plan_result(&p->try.plan, &g->s->tables, &result);
+		rpc_notify(rpc_call_conn(g->call), API_CLAIM_EXPECTED, &expected);
+		rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &result);
+	}
+	p->try.is_marked = record_mark_pods(g->s, p->ref.uid, &ignored) == 0;
+}
+
+/* --- COMMIT, STATUS ----------------------------------------------------------------------- */
+
+/* The status has exactly the plan's devices for this driver, as they are now. */
+static bool status_is_complete(const struct prepare *p)
+{
+	const struct claim_status *status = p->try.claim.status;
+	const struct plan *plan = &p->try.plan;
+	size_t n_ours = 0;
+
+	if (plan->n_monitors > 0 || p->try.has_stale)
+		return false;
+	for (size_t i = 0; i < plan->n_items; i++) {
+		const struct plan_item *item = &plan->items[i];
+
+		if (!item->in_status || !item->reuse || item->reuse->state.v == STATE_HELD)
+			return false;
+	}
+	for (size_t i = 0; i < status->devices.n; i++)
+		n_ours += strcmp(status->devices.v[i].driver,
+				  p->goal.s->config.spec.driver_name) == 0;
+	return n_ours == plan->n_items;
+}
+
+/* A device that does not fit into the claim's status could not be restored after a boot. */
+static int check_status(const struct prepare *p, struct err *err)
+{
+	cleanup_free const struct alloc_row **rows =
+		plan_rows(&p->try.plan, &p->goal.s->tables);
+
+	for (size_t i = 0; i < p->try.plan.n_items; i++)
+		if (claim_data_check(rows[i], err) < 0)
+			return -1;
+	return 0;
+}
+
+/* Does not fail after check_status(). */
+static json_t *make_status(const struct prepare *p)
+{
+	const struct statd *s = p->goal.s;
+	const char *driver = s->config.spec.driver_name;
+	cleanup_free const struct alloc_row **rows = plan_rows(&p->try.plan, &s->tables);
+	json_t *devices = NULL;
+	struct err err;
+	const int rc = claim_status_entries(
+		rows, p->try.plan.n_items, driver, wall_ms(), &devices, &err);
+
+	assert(rc == 0);
+	(void)rc;
+	monitor_status_entries(&s->tables, p->ref.uid, driver, devices);
+	return devices;
+}
+
+/* An attach changes the status again: one write then has both changes. */
+static unsigned status_delay_ms(const struct prepare *p)
+{
+	FOR_EACH_ROW (at, p->goal.s, ALLOC_BY_CLAIM, p->ref.uid)
+		if (row_needs_attach(alloc_row_of(at)))
+			return (unsigned)p->goal.s->options->status_delay_ms;
+	return STATUS_DELAY_MS;
+}
+
+/* The status is queued before the record is written, which says that it is due. Its content can wait
+ * until the kubelet has its answer. */
+static void queue_status(struct prepare *p)
+{
+	const struct claim_status *status = p->try.claim.status;
+	struct claim_seen seen = {
+		.version = xstrdup_opt(p->try.claim.metadata->resource_version),
+		.read_ms = p->try.read_ms,
+	};
+
+	for (size_t i = 0; i < status->devices.n; i++)
+		strlist_add(&seen.drivers,
+			str_equal(status->devices.v[i].pool, p->goal.s->config.node_name)
+				? status->devices.v[i].driver
+				: "");
+	status_queue_write(
+		&p->goal.s->status, &p->ref, &seen, NULL, status_delay_ms(p), NULL, NULL);
+	goal_claim(&p->goal)->is_record_due = true;
+	goal_claim(&p->goal)->is_status_due = false;
+}
+
+static void commit(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+	const bool is_due = !status_is_complete(p);
+	struct err err;
+
+	if ((is_due && check_status(p, &err) < 0) ||
+		(!p->try.is_marked && record_mark_pods(g->s, p->ref.uid, &err) < 0)) {
+		goal_fail(g, &err);
+		return;
+	}
+	db_begin(g->s->tables.db);
+	FOR_EACH_ALLOCATION (a, g)
+		if (a->aim == AIM_PREPARED)
+			allocation_set_state(g, a, STATE_PREPARED);
+	db_commit(g->s->tables.db);
+	monitors_put(g->s, &p->try.plan);
+	if (is_due)
+		queue_status(p);
+	if (goal_record(g, &err) < 0) {
+		if (is_due)
+			status_queue_forget(&g->s->status, p->ref.uid);
+		goal_fail(g, &err);
+	} else if (is_due && g->s->options->wait_for_status) {
+		g->due |= DUE(STEP_STATUS);
+	} else {
+		p->try.owes_status = is_due;
+	}
+}
+
+static void on_status_written(void *ctx, const struct err *err)
+{
+	struct prepare *p = ctx;
+	struct err wrapped;
+
+	if (err) {
+		wrapped = *err;
+		(void)err_wrap(&wrapped, "failed to update claim %s/%s status",
+			p->ref.namespace, p->ref.name);
+		goal_fail(&p->goal, &wrapped);
+	}
+	goal_claim(&p->goal)->is_record_due = true;
+	goal_resume(&p->goal);
+}
+
+static void write_status(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+
+	goal_wait(g);
+	status_queue_write(
+		&g->s->status, &p->ref, NULL, make_status(p), 0, on_status_written, p);
+}
+
+/* --- UNDO --------------------------------------------------------------------------------- */
+
+static void refuse(struct prepare *p, const struct err *why)
+{
+	struct statd *s = p->goal.s;
+	struct err err = *why;
+
+	(void)err_wrap(&err, "preparing claim %s/%s", p->ref.namespace, p->ref.name);
+	LOG(WARN,
+		FIELDS(F("claim", p->ref.uid), F("pod", p->try.plan.pod_uid),
+			F("err", err.message)),
+		"claim not prepared");
+	event_claim(&s->events, &p->ref, EVENT_PREPARE_FAILED, err.message);
+	history_claim_error(&s->history, &p->ref, &p->try.claim, err.message);
+	rpc_reply_err(take_ptr(p->goal.call), &err);
+}
+
+static void undo_allocation(struct goal *g, struct allocation *a)
+{
+	if (a->before != STATE_PREPARING) {
+		/* a held device that cannot be set up again is not ready */
+		if (a->has_failed && allocation_set_problem(g, a, &g->cause))
+			allocation_changes_status(a, STATUS_DELAY_MS);
+		a->aim = AIM_NONE;
+		return;
+	}
+	allocation_set_state(g, a, STATE_RELEASING);
+	a->aim = AIM_FREE;
+	a->due = a->is_touched || !a->is_new ? DUE(STEP_FREE) : 0;
+	if (allocation_row(g, a)->leased)
+		a->due |= DUE(STEP_VISIT);
+}
+
+static void undo(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+	struct allocation *v = g->allocations.v;
+
+	if (p->try.has_stale && !p->try.is_planned) {
+		(void)err_wrap(&g->cause,
+			"a device of an earlier allocation or an earlier try is not free yet");
+		goal_drop_allocations(g);
+	}
+	FOR_EACH_ALLOCATION (a, g)
+		undo_allocation(g, a);
+	for (size_t i = 0, n = g->allocations.n; i < n / 2; i++) {
+		const struct allocation first = v[i];
+
+		v[i] = v[n - 1 - i];
+		v[n - 1 - i] = first;
+	}
+	/* the undo waits for a manager that hangs */
+	if (g->cause.kind == ERR_DEADLINE)
+		refuse(p, &g->cause);
+}
+
+/* --- the end ------------------------------------------------------------------------------ */
+
+static void answer(struct prepare *p)
+{
+	struct statd *s = p->goal.s;
+	struct claim_prepare_result result;
+	char count[24];
+
+	plan_result(&p->try.plan, &s->tables, &result);
+	rpc_reply(take_ptr(p->goal.call), &result, NULL);
+	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &result);
+	if (p->try.owes_status)
+		status_queue_write(&s->status, &p->ref, NULL, make_status(p),
+			status_delay_ms(p), NULL, NULL);
+	(void)snprintf(count, sizeof(count), "%zu", p->try.n_new);
+	LOG(INFO,
+		FIELDS(F("claim", p->ref.uid), F("pod", p->try.plan.pod_uid),
+			F("devices", count)),
+		p->try.n_new + p->try.plan.n_monitors ? "claim prepared"
+						      : "claim was prepared already");
+}
+
+static void try_later(struct prepare *p, const struct err *why, uint64_t left_ms)
+{
+	struct goal *g = &p->goal;
+
+	if (!p->waits_for) {
+		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("err", why->message)),
+			"claim %s/%s cannot be prepared yet; waiting", p->ref.namespace,
+			p->ref.name);
+		history_claim_error(&g->s->history, &p->ref, NULL, why->message);
+	}
+	free(p->waits_for);
+	p->waits_for = xstrdup(why->message);
+	try_fini(&p->try);
+	goal_reset(g, FIRST_STEPS);
+	retry_later(&g->s->goals.retries, &g->retry, PEER_NONE, left_ms);
+}
+
+/* Returns whether the goal waits for another try. */
+static bool end_with_error(struct prepare *p, const struct err *err)
+{
+	struct goal *g = &p->goal;
+	const uint64_t limit_ms = (uint64_t)g->s->options->prepare_wait_s * 1000;
+	const uint64_t waited_ms = now_ms() - p->since_ms;
+	const bool passes = err->kind == ERR_BUSY || err->kind == ERR_UNAVAILABLE;
+	struct err replaced;
+
+	if (passes && !rpc_call_is_local(g->call) &&
+		(g->s->stopping || !rpc_call_conn(g->call))) {
+		rpc_call_drop(take_ptr(g->call)); /* draplugind repeats it to the next statd */
+	} else if (!passes || rpc_call_is_local(g->call) || waited_ms >= limit_ms) {
+		refuse(p, err);
+	} else if (is_replaced(p)) {
+		(void)err_set(&replaced, ERR_CONFLICT,
+			"a later call for the same claim has replaced this one");
+		rpc_reply_err(take_ptr(g->call), &replaced);
+	} else {
+		try_later(p, err, limit_ms - waited_ms);
+		return true;
+	}
+	return false;
+}
+
+static void end(struct goal *g)
+{
+	struct prepare *p = prepare_of(g);
+
+	if (g->err.kind != ERR_NONE)
+		LOG(WARN, FIELDS(F("claim", p->ref.uid), F("err", g->err.message)),
+			"failed to free device during rollback; trying again");
+	if (!goal_has_failed(g))
+		answer(p);
+	else if (g->call && end_with_error(p, &g->cause))
+		return;
+	prepare_free(p);
+}
+
+static void on_alarm(struct retry *alarm)
+{
+	struct prepare *p = container_of(alarm, struct prepare, alarm);
+	cleanup_free char *what = goal_describe(&p->goal), *note = NULL;
+
+	if (p->waits_for)
+		note = xasprintf("the claim cannot be prepared yet: %s", p->waits_for);
+	else
+		note = xasprintf("the claim is being prepared; waiting for %s", what);
+	event_claim(&p->goal.s->events, &p->ref, EVENT_PREPARE_WAITS, note);
+}
+
+static void drop(struct retry *retry)
+{
+	struct prepare *p = container_of(retry, struct prepare, goal.retry);
+
+	rpc_call_drop(p->goal.call); /* draplugind repeats it to the next statd */
+	prepare_free(p);
+}
+
+void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_ref *ref)
+{
+	static const struct goal_type type = {
+		.read = read_claim,
+		.choose = choose,
+		.meanwhile = announce,
+		.commit = commit,
+		.status = write_status,
+		.holder = check_holders,
+		.undo = undo,
+		.end = end,
+	};
+	struct prepare *p = xcalloc(1, sizeof(*p));
+
+	goal_init(&p->goal, &type, s, call, FIRST_STEPS);
+	p->goal.retry.wakes |= WAKE_DEVICE;
+	p->goal.retry.drop = drop;
+	p->ref = (struct claim_ref){
+		xstrdup(ref->namespace), xstrdup(ref->name), xstrdup(ref->uid)};
+	p->since_ms = now_ms();
+	p->alarm.run = on_alarm;
+	retry_in(&s->goals.retries, &p->alarm, REPORT_WAIT_MS);
+	goal_request(&p->goal, ref->uid);
+}

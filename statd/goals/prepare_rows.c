@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/goals/prepare_rows.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "statd/goals/addresses.h"
+
+/* given: addresses that this call has given to other devices. */
+static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item *item,
+	struct strlist *given, struct err *err)
+{
+	const struct address_use use = {.replaced = item->unfinished, .given = given};
+	const struct device_row *row = device_row_get(&s->tables, item->result->device);
+	const char *holder = strmap_get(&s->broken_devices, item->result->device);
+	const struct pool *pool;
+
+	if (holder && strlist_has(&s->broken, holder) && strcmp(holder, claim_uid) != 0)
+		return err_set(err, ERR_CONFLICT,
+			"device %s is held by claim %s, whose record cannot be read",
+			item->result->device, holder);
+	if (!row)
+		return err_set(err, ERR_NOT_FOUND, "device %s is no longer in the inventory",
+			item->result->device);
+	if (claim_take_addresses(&s->config.spec.address_pools, &s->tables, &use,
+		    &s->address_turns, &item->config, err) < 0)
+		return -1;
+	pool = pool_resolve(&s->config.spec.pools, item->manager, row->device, NULL);
+	free(item->logical_pool);
+	item->logical_pool = xstrdup(pool ? pool->name : "");
+	item->prepared = xcalloc(1, sizeof(*item->prepared));
+	/* only this state says how to restore an unfinished device, until it is set up again */
+	rec_copy(&rec_device, item->prepared,
+		item->unfinished ? item->unfinished->prepared : row->device);
+	return 0;
+}
+
+static int check_who_attaches(
+	const struct goal *g, const struct plan_item *item, struct err *err)
+{
+	const struct alloc_row *row = item->reuse;
+	const bool needs_attach =
+		row ? !row_is_in_a_sandbox(row) && row_needs_attach(row)
+		    : !item->multus && device_needs_attach(item->manager, item->prepared);
+
+	/* statd itself attaches the devices of a command */
+	if (rpc_call_is_local(g->call) && item->multus)
+		return err_set(err, ERR_INVALID,
+			"device %s is attached by Multus, which a command does not have: use a "
+			"pool without \"attach: multus\"",
+			item->result->device);
+	if (rpc_call_is_local(g->call) || !needs_attach ||
+		peer_is_registered(&g->s->peers.peer[PEER_NRIHOOKD]))
+		return 0;
+	return err_set(err, ERR_UNAVAILABLE,
+		"nrihookd is not registered with the container runtime, so the pod would start "
+		"without device %s",
+		item->result->device);
+}
+
+int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err)
+{
+	struct strlist given = {0};
+	int rc = 0;
+
+	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
+		if (!plan->items[i].reuse)
+			rc = resolve_item(
+				g->s, plan->claim->metadata->uid, &plan->items[i], &given, err);
+	strlist_fini(&given);
+	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
+		rc = check_who_attaches(g, &plan->items[i], err);
+	return rc;
+}
+
+/* A device that an earlier goal has left unfinished is set up again, under its present key. */
+static void insert_row(struct goal *g, const struct plan *plan, const struct plan_item *item)
+{
+	cleanup_buf struct buf key = BUF_INIT, old = BUF_INIT;
+	struct table *table = g->s->tables.allocations;
+	struct allocation *a;
+	struct alloc_row row;
+	struct err err;
+	unsigned due = DUE(STEP_SETUP);
+	int rc;
+
+	if (item->unfinished)
+		(void)table_delete(table, row_key(item->unfinished, &old));
+	plan_row(plan, item, &row);
+	row_enter_state(&row, STATE_PREPARING);
+	if (row_address_pool(g->s, &row))
+		due |= DUE(STEP_ADDRESS);
+	if (row.prepared->observe.v)
+		due |= DUE(STEP_OBSERVE);
+	(void)row_key(&row, &key);
+	rc = table_insert(table, &row, &err);
+	assert(rc == 0); /* the plan has checked that no claim holds the device */
+	(void)rc;
+	a = goal_add(g, key.data, AIM_PREPARED);
+	a->due = due;
+	a->is_new = !item->unfinished;
+	a->claim->is_record_due = true;
+}
+
+/* A held device is set up again. If it has a link and its pod may be running, as after the loss of
+ * the state directory, the link may be in that pod: then the attach does this. */
+static void reuse_row(struct goal *g, const struct plan *plan, const struct plan_item *item,
+	struct strlist *ret_pods)
+{
+	const bool is_held = item->reuse->state.v == STATE_HELD;
+	cleanup_buf struct buf key = BUF_INIT;
+	struct allocation *a =
+		goal_add(g, row_key(item->reuse, &key), is_held ? AIM_PREPARED : AIM_NONE);
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (is_held && (row.pod_absent.v || !row_needs_attach(&row)))
+		a->due = DUE(STEP_RECOVER);
+	if (is_held && !row.not_restored.v)
+		row_set_problem(&row, NULL);
+	row.pod_absent = (struct rec_bool){0};
+	if (strcmp(row.pod_uid, plan->pod_uid) != 0) {
+		strlist_add(ret_pods, row.pod_uid);
+		row_set_pod(&row, plan->pod_uid, plan->pod_name);
+		row.has_left = (struct rec_bool){0};
+	}
+	for (size_t i = 0; i < row.pods.n; i++)
+		strlist_add(ret_pods, row.pods.v[i]);
+	strlist_fini(&row.pods);
+	(void)allocation_put(g, a, &row);
+}
+
+size_t prepare_rows_put(struct goal *g, const struct plan *plan)
+{
+	struct strlist pods_before = {0};
+	size_t n_new = 0;
+
+	db_begin(g->s->tables.db);
+	for (size_t i = 0; i < plan->n_items; i++) {
+		n_new += !plan->items[i].reuse;
+		if (plan->items[i].reuse)
+			reuse_row(g, plan, &plan->items[i], &pods_before);
+		else
+			insert_row(g, plan, &plan->items[i]);
+	}
+	db_commit(g->s->tables.db);
+	for (size_t i = 0; i < pods_before.n; i++)
+		record_check_pod(g->s, pods_before.v[i]);
+	strlist_fini(&pods_before);
+	return n_new;
+}

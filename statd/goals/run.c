@@ -1,0 +1,498 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Devices for a command, on a host without Kubernetes: netclaim-run asks for them.
+ *
+ *	run.start:                     ALLOCATE ─▶ PREPARE ×n ─▶ ATTACH ─▶ answer
+ *	run.end, or its connection ends: DETACH ─▶ UNPREPARE ×n ─▶ claims removed
+ *
+ * To the goals the command is a pod. Its connection stands for it: when netclaim-run ends, however
+ * it ends, the devices are given back, and that is repeated until it succeeds. When statd ends the command
+ * keeps its devices: the next statd finds them in its records and waits for netclaim-run, which connects
+ * again and repeats its run.start.
+ */
+#include "statd/goals/run.h"
+
+#include <string.h>
+#include <utlist.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_allocate.h"
+#include "statd/goals/requests.h"
+#include "statd/goals/rows.h"
+
+#define MAX_RUNS  256
+#define RETURN_MS 20000 /* for netclaim-run, after a restart of statd */
+
+struct run {
+	struct run *prev, *next;
+	struct statd *s;
+	struct rpc_conn *conn; /* NULL: the command has ended, or has not connected again */
+	struct rpc_call *call; /* run.start or run.end, until it is answered */
+	char *name, *uid;
+	struct strlist claims;  /* names, which are also their UIDs */
+	struct strlist devices; /* that were chosen */
+	struct run_result result;
+	int netns_fd;
+	size_t at; /* claim that is being prepared or unprepared */
+	bool busy, ending;
+	bool is_running;    /* the command, with the devices of an earlier statd */
+	struct retry retry; /* gives the devices back */
+};
+
+static void give_back(struct run *run);
+
+/* --- the list ----------------------------------------------------------------------------- */
+
+/* Only where claims are files: in a cluster a user may name a namespace like ours. */
+static bool serves_runs(const struct statd *s)
+{
+	return s->store->ops->add_claim != NULL;
+}
+
+static struct claim_ref claim_at(const struct run *run, size_t i)
+{
+	static char namespace[] = RUN_NAMESPACE;
+
+	return (struct claim_ref){namespace, run->claims.v[i], run->claims.v[i]};
+}
+
+static void on_retry(struct retry *retry)
+{
+	give_back(container_of(retry, struct run, retry));
+}
+
+static struct run *run_new(struct statd *s, const char *name, const char *uid)
+{
+	struct run *run = xcalloc(1, sizeof(*run));
+
+	*run = (struct run){.s = s, .netns_fd = -1};
+	run->name = xstrdup(name);
+	run->uid = xstrdup(uid);
+	run->retry.run = on_retry;
+	DL_APPEND(s->runs, run);
+	return run;
+}
+
+static void run_free(struct run *run)
+{
+	DL_DELETE(run->s->runs, run);
+	(void)retry_cancel(&run->s->goals.retries, &run->retry);
+	rec_fini(api_method_info(API_RUN_START)->result, &run->result);
+	strlist_fini(&run->claims);
+	strlist_fini(&run->devices);
+	close_fd(&run->netns_fd);
+	free(run->name);
+	free(run->uid);
+	free(run);
+}
+
+static struct run *find_run(const struct statd *s, const char *uid)
+{
+	struct run *run;
+
+	DL_FOREACH(s->runs, run)
+	{
+		if (strcmp(run->uid, uid) == 0)
+			return run;
+	}
+	return NULL;
+}
+
+static struct run *run_of_conn(const struct statd *s, const struct rpc_conn *conn)
+{
+	struct run *run;
+
+	DL_FOREACH(s->runs, run)
+	{
+		if (conn && run->conn == conn)
+			return run;
+	}
+	return NULL;
+}
+
+/* While a run is busy statd does not close it. */
+static void set_busy(struct run *run)
+{
+	run->busy = true;
+	statd_job_begin(run->s);
+}
+
+/* The run may be freed afterwards, because statd was waiting for it. */
+static void set_idle(struct run *run)
+{
+	run->busy = false;
+	statd_job_end(run->s);
+}
+
+/* --- giving back -------------------------------------------------------------------------- */
+
+static void returned(struct run *run)
+{
+	struct statd *s = run->s;
+	struct empty none = {0};
+
+	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
+		"a command has ended; its devices are back");
+	if (run->call)
+		rpc_reply(take_ptr(run->call), &none, NULL);
+	run_free(run);
+	statd_job_end(s);
+}
+
+static void try_later(struct run *run, const struct err *err)
+{
+	LOG(WARN, FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
+		"a command has ended, but a device cannot be freed yet; trying again");
+	if (run->call)
+		rpc_reply_err(take_ptr(run->call), err);
+	retry_later(&run->s->goals.retries, &run->retry, PEER_NONE, RETRY_NO_LIMIT);
+	set_idle(run);
+}
+
+static void unprepare_next(struct run *run);
+
+static void on_unprepared(
+	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	struct run *run = ctx;
+	const struct claim_ref claim = claim_at(run, run->at);
+
+	if (err) {
+		try_later(run, err);
+		return;
+	}
+	run->s->store->ops->drop_claim(run->s->store, &claim);
+	run->at++;
+	unprepare_next(run);
+}
+
+static void unprepare_next(struct run *run)
+{
+	struct claim_ref claim;
+
+	if (run->at == run->claims.n) {
+		returned(run);
+		return;
+	}
+	claim = claim_at(run, run->at);
+	unprepare_start(run->s,
+		rpc_call_local(run->s->loop, API_CLAIM_UNPREPARE, on_unprepared, run), &claim);
+}
+
+static void on_detached(
+	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	struct run *run = ctx;
+
+	if (err)
+		try_later(run, err);
+	else
+		unprepare_next(run);
+}
+
+static void give_back(struct run *run)
+{
+	run->ending = true;
+	if (run->busy || run->s->stopping)
+		return;
+	set_busy(run);
+	run->at = 0;
+	(void)retry_cancel(&run->s->goals.retries, &run->retry);
+	detach_start(run->s, rpc_call_local(run->s->loop, API_POD_DETACH, on_detached, run),
+		&(struct pod_detach){run->uid, run->uid});
+}
+
+/* --- starting ----------------------------------------------------------------------------- */
+
+/* What was not in time for the look at a running command's devices, such as netnsd, may be when netclaim-run asks again. */
+static void keep(struct run *run, const struct err *err)
+{
+	LOG(WARN, FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
+		"a command keeps its devices, which cannot be checked yet");
+	rpc_reply_err(take_ptr(run->call), err);
+	set_idle(run);
+}
+
+/* What the run has got so far is given back. */
+static void start_failed(struct run *run, const struct err *err)
+{
+	if (run->is_running && !run->ending) {
+		keep(run, err);
+		return;
+	}
+	LOG(WARN, FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
+		"a command does not get its devices");
+	if (run->call)
+		rpc_reply_err(take_ptr(run->call), err);
+	run->ending = true;
+	run->busy = false;
+	give_back(run);
+	statd_job_end(run->s);
+}
+
+/* The command may have ended during a step, or statd may be stopping: the next statd continues. */
+static bool is_over(struct run *run)
+{
+	struct err err;
+
+	if (run->s->stopping) {
+		rpc_call_drop(take_ptr(run->call));
+		set_idle(run);
+		return true;
+	}
+	if (!run->ending)
+		return false;
+	(void)err_set(&err, ERR_UNAVAILABLE, "the command has ended");
+	start_failed(run, &err);
+	return true;
+}
+
+static void on_attached(
+	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	struct run *run = ctx;
+
+	if (err) {
+		start_failed(run, err);
+		return;
+	}
+	if (is_over(run))
+		return;
+	strlist_fini(&run->devices); /* they have rows now */
+	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
+		"a command has its devices");
+	rpc_reply(take_ptr(run->call), &run->result, NULL);
+	set_idle(run);
+}
+
+static void attach(struct run *run)
+{
+	const struct pod_attach pod = {.pod_uid = run->uid,
+		.sandbox_id = run->uid,
+		.pod_name = run->name,
+		.pod_namespace = RUN_NAMESPACE};
+
+	attach_start(run->s, rpc_call_local(run->s->loop, API_POD_ATTACH, on_attached, run),
+		&pod, &run->netns_fd);
+}
+
+static void prepare_next(struct run *run);
+
+static void take_devices(struct run *run, const struct claim_prepare_result *prepared)
+{
+	struct claim_prepare_result copy;
+
+	rec_copy(api_method_info(API_CLAIM_PREPARE)->result, &copy, prepared);
+	run->result.devices.v = xrealloc(run->result.devices.v,
+		run->result.devices.n + copy.devices.n, sizeof(*copy.devices.v));
+	for (size_t i = 0; i < copy.devices.n; i++)
+		run->result.devices.v[run->result.devices.n++] = copy.devices.v[i];
+	free(copy.devices.v); /* its elements have moved */
+	free(copy.pod_claim_name);
+}
+
+static void on_prepared(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	struct run *run = ctx;
+
+	if (err) {
+		start_failed(run, err);
+		return;
+	}
+	if (is_over(run))
+		return;
+	take_devices(run, result);
+	run->at++;
+	prepare_next(run);
+}
+
+static void prepare_next(struct run *run)
+{
+	struct claim_ref claim;
+
+	if (run->at == run->claims.n) {
+		attach(run);
+		return;
+	}
+	claim = claim_at(run, run->at);
+	prepare_start(run->s, rpc_call_local(run->s->loop, API_CLAIM_PREPARE, on_prepared, run),
+		&claim);
+}
+
+static void collect_chosen(const struct statd *s, struct strlist *ret)
+{
+	struct run *run;
+
+	DL_FOREACH(s->runs, run)
+	{
+		for (size_t i = 0; i < run->devices.n; i++)
+			strlist_add(ret, run->devices.v[i]);
+	}
+}
+
+/* Devices of claims whose records cannot be read. */
+static void collect_broken(const struct statd *s, struct strlist *ret)
+{
+	for (size_t i = 0; i < s->broken_devices.n; i++)
+		if (strlist_has(&s->broken, s->broken_devices.v[i].value))
+			strlist_add(ret, s->broken_devices.v[i].key);
+}
+
+/* A claim that has devices already keeps them: netclaim-run has connected again. */
+static int allocate(struct run *run, const struct run_start *request, struct err *err)
+{
+	struct statd *s = run->s;
+	struct strlist taken = {0};
+	const struct allocate_rules rules = {
+		.driver_name = s->config.spec.driver_name,
+		.node_name = s->config.node_name,
+		.tables = &s->tables,
+		.taken = &taken,
+	};
+	int r = 0;
+
+	collect_chosen(s, &taken);
+	collect_broken(s, &taken);
+	for (size_t i = 0; r == 0 && i < request->claims.n; i++) {
+		cleanup_free char *name = xasprintf("%s-%zu", run->uid, i);
+		const struct allocate_owner owner = {RUN_NAMESPACE, run->name, run->uid, name};
+		json_t *claim;
+
+		if (!strlist_has(&run->claims, name))
+			strlist_add(&run->claims, name);
+		if (table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, name))
+			continue;
+		r = claim_allocate(
+			&rules, &owner, &request->claims.v[i], &claim, &run->devices, err);
+		if (r < 0)
+			break;
+		r = s->store->ops->add_claim(s->store, claim, err);
+		json_decref(claim);
+		for (size_t d = 0; d < run->devices.n; d++)
+			strlist_add(&taken, run->devices.v[d]);
+	}
+	strlist_fini(&taken);
+	return r;
+}
+
+static int check_start(const struct statd *s, const struct run *run,
+	const struct rpc_conn *conn, struct err *err)
+{
+	size_t n = 0;
+	const struct run *r;
+
+	if (!serves_runs(s))
+		return err_set(err, ERR_CONFLICT,
+			"this node takes its claims from a cluster: start a pod there");
+	if (run_of_conn(s, conn) && run_of_conn(s, conn) != run)
+		return err_set(err, ERR_CONFLICT, "the connection has another command already");
+	if (run && (run->ending || run->busy || (run->conn && run->conn != conn)))
+		return err_set(err, ERR_BUSY, "a command with this UID is there already");
+	DL_COUNT(s->runs, r, n);
+	if (!run && n >= MAX_RUNS)
+		return err_set(err, ERR_BUSY, "%d commands have devices already", MAX_RUNS);
+	return 0;
+}
+
+void run_start(
+	struct statd *s, struct rpc_call *call, const struct run_start *request, int *netns_fd)
+{
+	struct run *run = find_run(s, request->uid);
+	struct err err;
+
+	if (check_start(s, run, rpc_call_conn(call), &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	if (!run)
+		run = run_new(s, request->name, request->uid);
+	(void)retry_cancel(&run->s->goals.retries, &run->retry);
+	run->conn = rpc_call_conn(call);
+	run->call = call;
+	close_fd(&run->netns_fd);
+	run->netns_fd = take_fd(netns_fd);
+	rec_fini(api_method_info(API_RUN_START)->result, &run->result);
+	run->at = 0;
+	set_busy(run);
+	if (allocate(run, request, &err) < 0)
+		start_failed(run, &err);
+	else
+		prepare_next(run);
+}
+
+void run_end(struct statd *s, struct rpc_call *call, const struct run_end *request)
+{
+	struct run *run = run_of_conn(s, rpc_call_conn(call));
+	struct empty none = {0};
+
+	if (!run && request->uid) /* after a restart, before its run.start was repeated */
+		run = find_run(s, request->uid);
+	if (!run) {
+		rpc_reply(call, &none, NULL);
+		return;
+	}
+	if (run->call) {
+		struct err err;
+
+		(void)err_set(&err, ERR_BUSY, "run.start is not answered yet");
+		rpc_reply_err(call, &err);
+		return;
+	}
+	run->call = call;
+	give_back(run);
+}
+
+/* --- the process and its connection ------------------------------------------------------- */
+
+void run_disconnected(struct statd *s, const struct rpc_conn *conn)
+{
+	struct run *run = run_of_conn(s, conn);
+
+	if (!run)
+		return;
+	run->conn = NULL;
+	if (!s->stopping)
+		give_back(run);
+}
+
+void run_adopt(struct statd *s)
+{
+	const struct table_row *at = table_first(s->tables.allocations);
+
+	if (!serves_runs(s))
+		return;
+	for (; at; at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		struct run *run = find_run(s, row->pod_uid);
+
+		if (!row_is_of_command(s, row))
+			continue;
+		if (!run) {
+			run = run_new(s, "unknown", row->pod_uid);
+			LOG(INFO, FIELDS(F("pod", row->pod_uid)),
+				"a command has devices; waiting for its netclaim-run");
+		}
+		run->is_running |= row_is_in_a_sandbox(row);
+		if (!strlist_has(&run->claims, row->claim_uid))
+			strlist_add(&run->claims, row->claim_uid);
+		retry_in(&s->goals.retries, &run->retry, RETURN_MS);
+	}
+	/* chosen, but not prepared: netclaim-run asks again */
+	for (size_t i = 0; i < s->unprepared.n; i++) {
+		char *uid = s->unprepared.v[i].key;
+		const struct claim_ref claim = {(char *)(uintptr_t)RUN_NAMESPACE, uid, uid};
+
+		if (str_has_prefix(s->unprepared.v[i].value, RUN_NAMESPACE "/"))
+			s->store->ops->drop_claim(s->store, &claim);
+	}
+}
+
+void run_close(struct statd *s)
+{
+	struct run *run, *tmp;
+
+	DL_FOREACH_SAFE(s->runs, run, tmp)
+	{
+		run_free(run);
+	}
+}

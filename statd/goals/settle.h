@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The goal without a caller: a claim finishes what nobody will ask for again. */
+
+#include "statd/goals/goal.h"
+
+/* Has the claim settle as soon as its other goals allow. The caller may add chores to the result. */
+struct node_claim *settle_soon(struct statd *s, const char *claim_uid);
+/* For the runner: has the claims of a goal that has ended settle later, if they must. */
+void settle_after(struct goal *g);
+
+/* draplugind has connected: has it write the files that are due. */
+void settle_files(struct statd *s);
+/* ipam-dhcp or its netnsd has connected: has the leases of all pods renewed. */
+void settle_leases(struct statd *s);
+/* The link of this row's device has appeared on the host. */
+void settle_appeared(struct statd *s, const struct table_row *at);
+
+/* Logs the result of detaching the devices of a sandbox that has ended. */
+void log_detached(const char *pod_uid, const char *sandbox_id, const struct err *err);

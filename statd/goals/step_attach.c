@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that move a device into a sandbox.
+ *
+ *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ SYSCTL ─▶ UP
+ *	                   ▲  │ missing
+ *	                   │  ▼
+ *	                  RECOVER
+ *
+ * Before a device moves, its manager checks its name in the pod, including alternative names. Links
+ * with the mark of the pod's own claims are ignored, because an interrupted attach may have moved
+ * them already. A device without sysctls is up when it is attached. A device with sysctls stays
+ * down until they are set, so that it is never active with other settings.
+ */
+#include "statd/goals/steps.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+
+/* what: the step that failed; NULL: the manager's message names it. */
+static void attach_failed(
+	struct goal *g, struct allocation *a, const struct err *err, const char *what)
+{
+	struct err wrapped = *err;
+
+	if (what)
+		(void)err_wrap(&wrapped, "%s", what);
+	(void)err_wrap(&wrapped, "device %s", allocation_row(g, a)->device_name);
+	a->has_failed = true;
+	goal_fail(g, &wrapped);
+}
+
+/* --- CHECK, BEGIN ------------------------------------------------------------------------- */
+
+static void on_checked(struct goal *g, struct allocation *a UNUSED, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	struct err wrapped;
+
+	if (!err)
+		return;
+	wrapped = *err;
+	(void)err_wrap(&wrapped, g->is_unsure || err->kind == ERR_UNAVAILABLE
+					 ? "checking the names of the pod's interfaces"
+					 : NAMES_ARE_INVALID);
+	goal_fail(g, &wrapped);
+}
+
+/* One call checks all devices of the same manager. */
+void step_check(struct goal *g, struct allocation *first)
+{
+	const enum peer_role manager = allocation_manager(g, first);
+	struct name_list request = {0};
+	int fds[2];
+
+	FOR_EACH_ALLOCATION (a, g) {
+		const struct alloc_row *row = allocation_row(g, a);
+
+		if (a == first ||
+			(a->due & DUE(STEP_CHECK) && allocation_manager(g, a) == manager)) {
+			strlist_add(&request.names, plan_if_name(row->config, row->prepared));
+			a->due &= ~DUE(STEP_CHECK);
+		}
+		if (!strlist_has(&request.claim_uids, row->claim_uid))
+			strlist_add(&request.claim_uids, row->claim_uid);
+	}
+	allocation_fds(g, first, fds);
+	goal_call(g, manager, API_DEVICE_CHECK, &request, &fds[1], on_checked);
+	strlist_fini(&request.names);
+	strlist_fini(&request.claim_uids);
+}
+
+/* All rows name the sandbox, and are recorded so, before the first device moves. */
+void step_begin_attach(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (!row_is_in_a_sandbox(&row))
+		row_set_sandbox(&row, g->sandbox->id, plan_if_name(row.config, row.prepared));
+	row.state.v = STATE_ATTACHING;
+	(void)allocation_put(g, a, &row);
+}
+
+/* --- ATTACH, UP --------------------------------------------------------------------------- */
+
+static size_t count_sysctls(const struct device_config *c)
+{
+	return c ? c->sysctl_ipv4.n + c->sysctl_ipv6.n + c->neigh_ipv4.n + c->neigh_ipv6.n : 0;
+}
+
+static bool has_all(const struct strlist *list, const struct strlist *of)
+{
+	size_t i = 0;
+
+	while (i < of->n && strlist_has(list, of->v[i]))
+		i++;
+	return i == of->n;
+}
+
+/* Takes the addresses of the interface. Returns whether the claim's status changes. */
+static bool take_network(struct alloc_row *row, const struct device_attach_result *r)
+{
+	cleanup_free char *before = NULL, *now = NULL;
+
+	if (row->attached_ms.set && str_equal(row->mac, r->mac) &&
+		has_all(&row->addresses, &r->addresses) &&
+		has_all(&r->addresses, &row->addresses))
+		return false;
+	before = row_network(row);
+	if (!row->attached_ms.set)
+		row->attached_ms = (struct rec_int){wall_ms(), true};
+	free(row->mac);
+	row->mac = xstrdup_opt(r->mac);
+	strlist_fini(&row->addresses);
+	for (size_t i = 0; i < r->addresses.n; i++)
+		strlist_add(&row->addresses, r->addresses.v[i]);
+	now = row_network(row);
+	/* the files may have what was in an earlier sandbox */
+	if (row->has_left.v || strcmp(before, now) != 0)
+		row->files_due = (struct rec_bool){true, true};
+	return true;
+}
+
+/* Takes what the manager knows of the device only now. A manager does not repeat its note when the
+ * call is repeated, unless it returns the device. Returns whether the claim's status changes. */
+static bool take_device(struct alloc_row *row, const struct device_attach_result *r)
+{
+	const bool is_other =
+		r->device && !packed_equal(row->prepared_device, r->device->state);
+	const bool has_news = (r->device || r->note) && !str_equal(row->note, r->note);
+
+	if (is_other)
+		row->files_due = (struct rec_bool){true, true};
+	if (r->device)
+		row_set_prepared(row, r->device);
+	if (has_news) {
+		free(row->note);
+		row->note = xstrdup_opt(r->note);
+	}
+	return is_other || has_news;
+}
+
+static void take_answer(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	struct alloc_row row;
+	bool is_other;
+
+	allocation_take(g, a, &row);
+	row_set_sandbox(&row, g->sandbox->id, r->if_name);
+	is_other = take_device(&row, r);
+	if (take_network(&row, r) || is_other)
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	a->is_incomplete |= is_other && r->device && row.note;
+	row.has_left = (struct rec_bool){0};
+	if (row.files_due.v && !row_is_of_command(g->s, &row))
+		a->due |= DUE(STEP_FILES);
+	(void)allocation_put(g, a, &row);
+}
+
+static void call_attach(
+	struct goal *g, struct allocation *a, bool keep_down, step_answer_fn *on_answer)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	/* its manager then finds the link there, even if the pod has changed its name and mark */
+	const bool may_be_there = a->was_there || a->is_there;
+	struct device_alloc alloc = row_alloc(row);
+	const struct device_attach request = {
+		.allocation = &alloc,
+		.if_name = plan_if_name(row->config, row->prepared),
+		.sandbox_id = g->sandbox->id,
+		.keep_down = {keep_down, keep_down},
+		.may_be_there = {may_be_there, may_be_there},
+	};
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
+}
+
+static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (a->is_recovered || !*row->pod_uid) {
+		attach_failed(g, a, err, "still not found after re-creating it on demand");
+		return;
+	}
+	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
+		"allocated device link not found; re-creating on demand");
+	a->due |= DUE(STEP_RECOVER) | DUE(STEP_ATTACH);
+}
+
+/* A device that was in the sandbox before stays if the goal fails: the pod may be using it. */
+static void on_attached(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_attach_result *r = result;
+
+	if (err && err->kind == ERR_NOT_FOUND) {
+		link_is_missing(g, a, err);
+		return;
+	}
+	a->is_there = !err || g->is_unsure;
+	a->is_moved = a->is_there && !a->was_there && !(r && r->was_there.v);
+	if (err) {
+		attach_failed(g, a, err, NULL);
+		return;
+	}
+	take_answer(g, a, r);
+	if (count_sysctls(allocation_row(g, a)->config) == 0)
+		return;
+	a->due |= DUE(STEP_SYSCTL);
+	/* an interrupted attach may have left it down */
+	if (!r->was_there.v || a->before != STATE_ATTACHED)
+		a->due |= DUE(STEP_UP);
+}
+
+void step_attach(struct goal *g, struct allocation *a)
+{
+	call_attach(g, a, count_sysctls(allocation_row(g, a)->config) > 0, on_attached);
+}
+
+static void on_up(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	if (err)
+		attach_failed(g, a, err, NULL);
+	else
+		take_answer(g, a, result);
+}
+
+void step_up(struct goal *g, struct allocation *a)
+{
+	call_attach(g, a, false, on_up);
+}
+
+/* --- SYSCTL ------------------------------------------------------------------------------- */
+
+/* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
+#define LAST_SYSCTL "disable_ipv6"
+
+static void add_settings(struct netns_sysctl *request, enum sysctl_family family,
+	const struct strmap *map, bool last)
+{
+	for (size_t i = 0; i < map->n; i++)
+		if (last == (family == SYSCTL_IPV6 && strcmp(map->v[i].key, LAST_SYSCTL) == 0))
+			request->settings.v[request->settings.n++] = (struct sysctl_setting){
+				{family, true}, map->v[i].key, map->v[i].value};
+}
+
+static void on_sysctls_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	if (err)
+		attach_failed(g, a, err, "failed to apply sysctl settings");
+}
+
+void step_sysctl(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct device_config *c = row->config;
+	struct netns_sysctl request = {.if_name = row->pod_if_name};
+
+	request.settings.v = xcalloc(count_sysctls(c), sizeof(*request.settings.v));
+	add_settings(&request, SYSCTL_IPV4, &c->sysctl_ipv4, false);
+	add_settings(&request, SYSCTL_IPV6, &c->sysctl_ipv6, false);
+	add_settings(&request, SYSCTL_NEIGH_IPV4, &c->neigh_ipv4, false);
+	add_settings(&request, SYSCTL_NEIGH_IPV6, &c->neigh_ipv6, false);
+	add_settings(&request, SYSCTL_IPV6, &c->sysctl_ipv6, true);
+	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, &g->sandbox->netns_fd,
+		on_sysctls_set);
+	free(request.settings.v);
+}

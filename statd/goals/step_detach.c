@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that return a device from a sandbox to the host.
+ *
+ * The namespace is the descriptor that the attach has saved: when the runtime reports the end of a
+ * sandbox, the path may no longer exist. After a restart statd has no descriptor until the sandbox
+ * is attached again, and never gets one if the sandbox has ended. In that case the kernel must have
+ * returned the device to the host, and its manager restores the settings (device.reclaim). If it
+ * is not on the host, it is still in a namespace, and the step fails. A device that is deleted with
+ * its namespace does not return. For such a device it matters whether the sandbox has ended, and
+ * only the runtime knows that.
+ */
+#include "statd/goals/steps.h"
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+#include "statd/goals/addresses.h"
+
+/* The namespace of a DHCP exchange leaves no trace in the row. */
+static void leave_sandbox(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+	cleanup_free char *sandbox_id = xstrdup(allocation_row(g, a)->sandbox_id);
+
+	allocation_take(g, a, &row);
+	row_set_sandbox(&row, NULL, NULL);
+	if (!a->has_failed)
+		row_set_problem(&row, NULL);
+	if (!row.unfinished.v) {
+		free(take_ptr(row.mac));
+		strlist_fini(&row.addresses);
+		row.attached_ms = (struct rec_int){0};
+		row.has_left = (struct rec_bool){true, true};
+		row.left_ms = (struct rec_int){wall_ms(), true};
+		row.state.v = a->before = STATE_PREPARED;
+		/* usually the kubelet unprepares the claim first, and this status is never written */
+		allocation_changes_status(a, (unsigned)g->s->options->status_delay_ms);
+	}
+	(void)allocation_put(g, a, &row);
+	if (!table_index_first(g->s->tables.allocations, ALLOC_BY_SANDBOX, sandbox_id))
+		goal_close_sockets(g); /* they keep the namespace alive, too */
+	sandbox_drop_unused(g->s, sandbox_id);
+}
+
+void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	struct err wrapped = *err;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (row.unfinished.v) {
+		(void)err_wrap(&wrapped,
+			"device %s does not return from the namespace for DHCP",
+			row.device_name);
+	} else {
+		(void)err_wrap(&wrapped, "detaching device %s", row.device_name);
+		row.state.v = STATE_DETACHING;
+	}
+	if (!a->has_failed) /* else the row shows why its attach was undone */
+		row_set_problem(&row, wrapped.message);
+	if (a->aim == AIM_FREE)
+		row_set_not_clean(&row, &wrapped);
+	(void)allocation_put(g, a, &row);
+	a->aim = AIM_NONE;
+	goal_fail(g, &wrapped);
+}
+
+static void on_detached(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	if (err)
+		detach_failed(g, a, err);
+	else
+		leave_sandbox(g, a);
+}
+
+/* The record need not have this state: after a restart an attached device is looked for anyway. */
+static const struct alloc_row *begin_detach(struct goal *g, struct allocation *a)
+{
+	if (!allocation_row(g, a)->unfinished.v)
+		allocation_set_state(g, a, STATE_DETACHING);
+	return allocation_row(g, a);
+}
+
+void step_detach(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = begin_detach(g, a);
+	struct device_alloc alloc = row_alloc(row);
+	struct device_attach request = {.allocation = &alloc,
+		.if_name = row->pod_if_name,
+		.sandbox_id = row->sandbox_id};
+	struct bare_config bare;
+	int fds[2];
+
+	if (!request.if_name)
+		request.if_name = plan_if_name(row->config, row->prepared);
+	if (!request.if_name)
+		request.if_name = row->device_name;
+	if (row->unfinished.v)
+		alloc.config = config_without_addresses(row->config, &bare);
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_DETACH, &request, fds, on_detached);
+}
+
+/* The namespace of a DHCP exchange ends with the process that has it. */
+static bool has_ended(const struct statd *s, const struct alloc_row *row)
+{
+	const struct sandbox *sandbox = sandbox_find(&s->sandboxes, row->sandbox_id);
+
+	return row->unfinished.v || (sandbox && sandbox->has_ended);
+}
+
+static void on_reclaimed(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_reclaim_result *reclaimed = result;
+	const struct alloc_row *row = allocation_row(g, a);
+	struct err unknown;
+
+	if (err || !reclaimed->not_found.v || has_ended(g->s, row)) {
+		on_detached(g, a, err, NULL, NULL);
+		return;
+	}
+	(void)err_set(&unknown, ERR_BUSY,
+		"sandbox %s may still be running: its devices stay held until nrihookd passes "
+		"its namespace or reports its end",
+		row->sandbox_id);
+	detach_failed(g, a, &unknown);
+}
+
+/* A link has appeared on the host. If the manager is busy, that was another link, and the device is
+ * still in its sandbox. */
+static void on_looked_for(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_reclaim_result *reclaimed = result;
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (err && err->kind == ERR_DEADLINE)
+		strlist_add(&a->claim->appeared, a->key);
+	if (err || reclaimed->not_found.v)
+		return;
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
+		"the kernel has returned the device to the host, because its sandbox has "
+		"ended");
+	a->due &= ~DUE(STEP_RENEW);
+	leave_sandbox(g, a);
+}
+
+void step_reclaim(struct goal *g, struct allocation *a)
+{
+	struct device_alloc alloc;
+
+	if (a->aim != AIM_KEEP)
+		(void)begin_detach(g, a);
+	alloc = row_alloc(allocation_row(g, a));
+	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL,
+		a->aim == AIM_KEEP ? on_looked_for : on_reclaimed);
+}

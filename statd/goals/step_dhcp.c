@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps for addresses from DHCP servers, by ipam-dhcp.
+ *
+ * A server sees a device's link, so the link must be up before the pod exists. On the host that
+ * would connect the host to the pod's network. So the link visits a sandbox of its own, a new
+ * namespace that has nothing else, and leaves it like any other sandbox:
+ *
+ *	VISIT ─▶ SOCKET ─▶ VISIT_ATTACH ─▶ PACKET_SOCKET ─▶ LEASE or RELEASE ─▶ DETACH
+ *
+ * LEASE follows the setup, which decides the link's MAC address and VLAN. RELEASE precedes the
+ * free. While the pod runs, ipam-dhcp has a socket in the pod's namespace (RENEW). Only the first
+ * depends on the pool: the row has the address, whatever the configuration says later.
+ *
+ * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
+ * does too, and the device is freed.
+ */
+#include "statd/goals/steps.h"
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+#include "statd/goals/addresses.h"
+
+#define DUE_OF_DHCP                                                                            \
+	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_LEASE) | DUE(STEP_RELEASE) | DUE(STEP_RENEW))
+
+int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
+{
+	static const enum peer_role needed[] = {PEER_IPAM_DHCP, PEER_NETNSD_DHCP};
+	const char *pool = row->config->interface->address_pool;
+
+	if (!manager_type_parse(row->manager)->moves_link || !row_needs_attach(row))
+		return err_set(err, ERR_INVALID,
+			"address pool %s has DHCP, for which device %s has no link of its own",
+			pool, row->device_name);
+	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
+		if (!peer_conn(&s->peers, needed[i]))
+			return err_set(err, ERR_UNAVAILABLE,
+				"address pool %s needs %s, which is not connected", pool,
+				peer_role_name(needed[i]));
+	return 0;
+}
+
+static void forget_lease(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	free(take_ptr(row.leased));
+	(void)allocation_put(g, a, &row);
+}
+
+static void renewal_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *id = row_address_id(row);
+
+	LOG(WARN, FIELDS(F("err", err->message)), "the DHCP lease of %s, %s, is not renewed",
+		id, row->leased);
+	/* a daemon that has ended gets all leases when it connects again */
+	if (err->kind != ERR_DEADLINE && err->kind != ERR_BUSY)
+		return;
+	a->claim->chores |= DUE(STEP_RENEW);
+	g->silent = g->peer;
+}
+
+void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	a->due &= ~DUE_OF_DHCP;
+	if (a->aim == AIM_PREPARED) {
+		goal_fail(g, err);
+	} else if (a->aim == AIM_KEEP) {
+		renewal_failed(g, a, err);
+	} else {
+		LOG(INFO,
+			FIELDS(F("device", allocation_row(g, a)->device_name),
+				F("err", err->message)),
+			"the address is not given back to its DHCP server; its lease ends "
+			"later");
+		forget_lease(g, a);
+	}
+}
+
+/* --- the visit ---------------------------------------------------------------------------- */
+
+static void set_sandbox(struct goal *g, struct allocation *a, const char *sandbox_id)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row_set_sandbox(
+		&row, sandbox_id, sandbox_id ? plan_if_name(row.config, row.prepared) : NULL);
+	(void)allocation_put(g, a, &row);
+}
+
+static int enter(struct goal *g, struct allocation *a, int netns_fd, struct err *err)
+{
+	cleanup_free char *sandbox_id = xasprintf("dhcp.%s", a->claim->uid);
+
+	if (sandbox_put(&g->s->sandboxes, sandbox_id, netns_fd, err) < 0)
+		return -1;
+	set_sandbox(g, a, sandbox_id);
+	if (goal_record(g, err) == 0)
+		return 0;
+	set_sandbox(g, a, NULL);
+	sandbox_drop_unused(g->s, sandbox_id);
+	return -1;
+}
+
+static void on_namespace(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds)
+{
+	struct err failure;
+
+	if (err)
+		dhcp_failed(g, a, err);
+	else if (enter(g, a, fds[0], &failure) < 0)
+		dhcp_failed(g, a, &failure);
+	else
+		a->due |= DUE(STEP_VISIT_ATTACH) |
+			  DUE(a->aim == AIM_FREE ? STEP_RELEASE : STEP_LEASE);
+}
+
+void step_visit(struct goal *g, struct allocation *a)
+{
+	const struct empty nothing = {0};
+	struct err err;
+
+	if (dhcp_check(g->s, allocation_row(g, a), &err) < 0)
+		dhcp_failed(g, a, &err);
+	else
+		goal_call(g, PEER_NETNSD_DHCP, API_NETNS_CREATE, &nothing, NULL, on_namespace);
+}
+
+static void on_attached(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_attach_result *attached = result;
+	struct alloc_row row;
+
+	if (err) {
+		dhcp_failed(g, a, err);
+		return;
+	}
+	allocation_take(g, a, &row);
+	row_set_sandbox(&row, row.sandbox_id, attached->if_name);
+	(void)allocation_put(g, a, &row);
+}
+
+void step_visit_attach(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	struct device_alloc alloc = row_alloc(row);
+	const struct device_attach request = {.allocation = &alloc,
+		.if_name = row->pod_if_name,
+		.sandbox_id = row->sandbox_id};
+	struct bare_config bare;
+	int fds[2];
+
+	alloc.config = config_without_addresses(row->config, &bare);
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_attached);
+}
+
+/* --- the server --------------------------------------------------------------------------- */
+
+static void on_packet_socket(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds)
+{
+	if (err)
+		dhcp_failed(g, a, err);
+	else
+		g->sockets.packet_fd = take_fd(&fds[0]);
+}
+
+void step_packet_socket(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct netns_socket request = {
+		.protocol = {NETNS_DHCP, true}, .if_name = row->pod_if_name};
+	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
+
+	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
+}
+
+static void take_lease(
+	struct goal *g, struct allocation *a, const struct address_result *result)
+{
+	struct alloc_row row;
+	struct err err;
+
+	allocation_take(g, a, &row);
+	if (config_add_addresses(row.config, result, &err) < 0)
+		goal_fail(g, &err);
+	else
+		row.leased = xstrdup(result->addresses.v[0]);
+	(void)allocation_put(g, a, &row);
+}
+
+static void on_asked(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	struct err wrapped;
+
+	if (err) {
+		wrapped = *err;
+		(void)err_wrap(&wrapped, "address pool %s",
+			allocation_row(g, a)->config->interface->address_pool);
+		dhcp_failed(g, a, &wrapped);
+	} else if (g->now.step == STEP_LEASE) {
+		take_lease(g, a, result);
+	} else if (g->now.step == STEP_RELEASE) {
+		forget_lease(g, a);
+	}
+}
+
+static void ask(struct goal *g, const struct allocation *a, enum api_method method)
+{
+	cleanup_free char *id = row_address_id(allocation_row(g, a));
+	const struct address_device device = {.id = id};
+	const struct address_leased leased = {
+		.id = id, .address = allocation_row(g, a)->leased};
+	const void *request = method == API_ADDRESS_LEASE ? (const void *)&device : &leased;
+
+	goal_call(g, PEER_IPAM_DHCP, method, request, &g->sockets.packet_fd, on_asked);
+	close_fd(&g->sockets.packet_fd);
+}
+
+void step_lease(struct goal *g, struct allocation *a)
+{
+	ask(g, a, API_ADDRESS_LEASE);
+}
+
+void step_release(struct goal *g, struct allocation *a)
+{
+	ask(g, a, API_ADDRESS_RELEASE);
+}
+
+void step_renew(struct goal *g, struct allocation *a)
+{
+	ask(g, a, API_ADDRESS_RENEW);
+}

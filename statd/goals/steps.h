@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The steps of an allocation (next_step.h), by the files that have them. The runner has removed
+ * the step from those that are due before it calls the function. */
+
+#include "statd/goals/goal.h"
+
+/* step_setup.c: on the host. A step for all does the same to each allocation that is as far. */
+step_fn step_observe, step_setup, step_recover, step_free;
+step_fn step_begin_free, step_delete; /* for all */
+
+/* step_attach.c: into a sandbox */
+step_fn step_check, step_begin_attach, step_attach, step_sysctl, step_up;
+#define NAMES_ARE_INVALID "pod interface allocations is invalid"
+
+/* step_detach.c: out of a sandbox */
+step_fn step_detach, step_reclaim;
+/* Gives the allocation up: its device stays in its sandbox. */
+void detach_failed(struct goal *g, struct allocation *a, const struct err *err);
+
+/* step_socket.c */
+step_fn step_socket;
+
+/* step_files.c */
+step_fn step_files;
+
+/* step_address.c: pools whose addresses come from a plugin */
+step_fn step_address;
+
+/* step_dhcp.c */
+step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
+/* Fails unless the device of this row can have an address from its DHCP pool now. */
+int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
+/* Ends the allocation's exchange with a DHCP server. */
+void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
+
+/* The sandbox in which the device may be, or else the goal's; NULL: neither. */
+static inline const char *allocation_sandbox(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (row_is_in_a_sandbox(row))
+		return row->sandbox_id;
+	return g->sandbox ? g->sandbox->id : NULL;
+}
+
+/* The namespace and the netlink socket for the allocation's manager, borrowed; -1: not open. */
+static inline void allocation_fds(
+	const struct goal *g, const struct allocation *a, int ret[static 2])
+{
+	const char *sandbox_id = allocation_sandbox(g, a);
+	const struct manager_type *manager = manager_type_parse(allocation_row(g, a)->manager);
+
+	ret[0] = ret[1] = -1;
+	if (sandbox_id)
+		ret[0] = sandbox_netns(&g->s->sandboxes, sandbox_id);
+	if (sandbox_id && str_equal(sandbox_id, g->sockets.sandbox_id))
+		ret[1] = g->sockets.fds[manager->socket];
+}
