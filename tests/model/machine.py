@@ -34,6 +34,7 @@ class Claim:
     devices: tuple
     pods: tuple
     legible: bool = True
+    elsewhere: bool = False  # its devices are another node's, which have the same names
 
 
 @dataclass(frozen=True)
@@ -48,6 +49,7 @@ class Row:
     leaving: bool = False  # it could not be freed at once, and is in the background
     stuck: bool = False  # its manager cannot free it
     unclean: object = False  # it was to be freed and was not, which is a fault; UNSURE: it may have been
+    held: bool = False  # since a boot, after which only the kubelet has called: its prepare must set it up again
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,7 @@ class Sandbox:
     listed: bool = True  # by the runtime; else it has ended without a word
     late: bool = False  # its pod was given devices, or another sandbox, when it was there already
     ending: bool = False  # its namespace has no name any more: only who has it open holds it
+    bare: bool = False  # the runtime no longer says which namespaces it has
 
 
 @dataclass(frozen=True)
@@ -112,8 +115,24 @@ def status_suffices(world, uid):
     """Whether what is prepared could be restored from the claim's status, if its record were lost."""
     claim, rows = world.claims.get(name_of(uid)), world.rows_of(uid=uid)
     return world.legible and all(c.legible for c in world.claims.values()) and claim and claim.uid == uid and \
-        uid not in world.vague and set(claim.devices) == set(rows) and \
+        uid not in world.vague and set(claim.devices) == set(rows) and not claim.elsewhere and \
         all((row.pod,) == claim.pods and row.at in (HOST, row.sandbox) for row in rows.values())
+
+
+def has_device(world, uid, device):
+    """Whether the claim's object may still have the device on this node."""
+    claim = world.claims.get(name_of(uid))
+    return claim and (not claim.legible or claim.uid == uid and not claim.elsewhere and device in claim.devices)
+
+
+def may_boot(world):
+    """Whether it can be said what the claims' status has. Only links that end with the boot are simulated."""
+    def is_plain(claim):
+        rows = world.rows_of(uid=claim.uid)
+        return claim.legible and claim.uid not in world.vague and (not rows or claim.elsewhere or status_suffices(world, claim.uid))
+    return not (world.physical or world.n_queues or world.by_cni or world.commands or world.broken) and world.legible and \
+        all(map(is_plain, world.claims.values())) and \
+        not any(row.leaving or row.stuck or is_a_commands(row) or row.at.startswith(BEYOND) for row in world.rows.values())
 
 
 def functions_of(world, port):
@@ -270,6 +289,8 @@ def attach(world, label):
                                 **made_anew(w, device))
             yield from ((REFUSED, v) for v in between(w, back))
     yield from chain(in_turn(world, older, detach), give)
+    if box.bare and any(row.sandbox != label or row.unclean for row in rows.values()):
+        yield REFUSED, world  # only the record of an attached device has the namespace's path
     if any(row.uid in world.broken for row in rows.values()):
         yield from ((answer, world) for answer in (OK, REFUSED))
 
@@ -326,7 +347,7 @@ def publish(world, uid, devices, pods, **_addresses):
 
 
 def edit(world, name, **changes):
-    """Reserved for other pods, allocated anew, torn, or whole again."""
+    """Reserved for other pods, allocated anew on this node or on another one, torn, or whole again."""
     claim = world.claims.get(name)
     if not claim:
         yield SKIPPED, world
@@ -368,10 +389,30 @@ def prepare(world, uid):
         if held:
             yield OK, world
         return
-    if not claim or claim.uid != uid or len(claim.pods) != 1:
+    pods = claim.pods if claim and claim.uid == uid and not claim.elsewhere else ()
+    if len(pods) > 1:  # the others wait for the pod that has its devices
+        pods = [pod for pod in pods if any(row.pod == pod for row in held.values())]
+    if len(pods) != 1 or uid in world.broken:
         yield REFUSED, world
-        return
-    pod, = claim.pods
+    for pod in pods:
+        yield from prepare_for(world, claim, pod)
+
+
+def evict(world, uid, devices):
+    """Frees what the claims in the way of these devices have lost, and no pod uses."""
+    def is_unused(row):
+        return row.uid != uid and not (row.sandbox or world.by_cni or is_a_commands(row))
+    near = {*devices, *map(world.parts.get, devices), *(part for d in devices for part in functions_of(world, d))}
+    holders = {row.uid for d, row in world.rows.items() if is_unused(row) and (world.n_queues or d in near)}
+    lost = [d for d, row in world.rows.items() if row.uid in holders and is_unused(row) and not has_device(world, row.uid, d)]
+    for _, w in in_turn(world, lost, release):
+        for device in lost:
+            w = w.written(world.rows[device].uid)
+        yield w
+
+
+def prepare_for(world, claim, pod):
+    uid, held = claim.uid, world.rows_of(uid=claim.uid)
     surplus = [d for d in held if d not in claim.devices]
     moving = [d for d, r in held.items() if d in claim.devices and r.pod != pod]
 
@@ -383,11 +424,18 @@ def prepare(world, uid):
                 v = v.row(device, pod=pod, fresh=True)
             yield answer, late(v, {held[d].pod for d in moving})
 
-    def set_up(w):
+    def set_up(w, may_evict=True):
         fresh = [d for d in claim.devices if d not in w.rows_of(uid=uid)]
         if not are_free(w, fresh) or w.n_queues and len(w.rows) + len(fresh) > w.n_queues:
-            yield REFUSED, w
+            if not may_evict or w.broken or w.rows_of(leaving=True):
+                yield REFUSED, w
+            for v in evict(w, uid, claim.devices) if may_evict else ():
+                yield from set_up(v, False)
             return
+        if w.absent.intersection(w.rows_of(uid=uid)):  # refused if it is only held
+            yield REFUSED, w
+        for device in w.rows_of(uid=uid, held=True):
+            w = w.row(device, at=HOST, held=False)
         if fresh or moving:
             w = late(w, {pod})
         again = w.rows_of(uid=uid, leaving=True)  # unless it was not being freed
@@ -404,8 +452,6 @@ def prepare(world, uid):
     yield from found
     # what it may let go of before it is refused is not said
     yield from ((REFUSED, v) for answer, w in found if answer == REFUSED for v in between(world, w))
-    if uid in world.broken:
-        yield REFUSED, world
 
 
 def unprepare(world, uid):
@@ -443,6 +489,22 @@ def run(world, pod, sandbox):
     for answer, w in attach(there, sandbox):
         yield answer, w if answer == OK else w.put("sandboxes", sandbox, None)
     yield from ((UNASKED, w) for w in synchronize(there))
+
+
+def slow(world, pod, sandbox):
+    """RunPodSandbox, with a manager that takes longer than the runtime waits. The sandbox stands, whatever becomes of
+    the attach."""
+    for answer, w in run(world, pod, sandbox):
+        yield answer, w
+        if answer == REFUSED:
+            yield from ((OK, v) for _, v in attach(late(world, {pod}).put("sandboxes", sandbox, Sandbox(pod, late=True)), sandbox))
+
+
+def update(world):
+    """The runtime is updated, and omits the namespaces of the sandboxes that exist."""
+    for label, box in world.sandboxes.items():
+        world = world.put("sandboxes", label, replace(box, bare=True))
+    yield from restart(world, "nrihookd")
 
 
 def create(world, sandbox, claims=()):
@@ -624,6 +686,13 @@ def restart(world, daemon, **_how):
             yield OK, w
 
 
+def boot(world):
+    """The node starts again. Its sandboxes and links have ended, and it holds what the claims' status says of it."""
+    rows = {device: Row(row.uid, row.pod, GONE, held=True) for device, row in world.rows.items()
+            if has_device(world, row.uid, device)}
+    yield OK, replace(world, rows=rows, sandboxes={})
+
+
 def without(world, step):
     """A sandbox or a container starts while statd is away, which comes back afterwards. Pods without a device
     are not kept waiting for it."""
@@ -686,8 +755,10 @@ def in_vain(world, step):
         yield from not_returned(world, step)
     for answer, w in after(world, step) if step["do"] == "prepare" else ():
         if answer == OK:  # what it has set up is undone, what it has let go of is not
-            held = replace(w, rows={d: row for d, row in w.rows.items() if d in world.rows})
+            held = replace(w, rows={d: row for d, row in w.rows.items() if d in world.rows_of(uid=row.uid)})
             yield from ((REFUSED, v) for v in between(world, held))
+            for device in set(world.rows) - set(held.rows):  # its free goes on
+                yield REFUSED, world.row(device, leaving=True)
     for answer, w in after(world, step) if step["do"] == "stop" else ():
         if answer == OK:
             there = late(replace(w, sandboxes=world.sandboxes), {world.sandboxes[step["sandbox"]].pod})
@@ -769,7 +840,7 @@ def interrupted(world, step, daemon, at):
 
 STEPS = {f.__name__: f for f in (publish, edit, entry, delete, api, written, prepare, unprepare, rescue, run, create, stop,
                                  vanish, launch, finish, returned, spoil, bury, jam, carrier, offer, functions, cni,
-                                 restart, without, damage, starved, during, interrupted)}
+                                 slow, update, boot, restart, without, damage, starved, during, interrupted)}
 HINDERED = {"starved", "during", "interrupted"}  # steps that something gets in the way of
 
 
@@ -804,6 +875,8 @@ def after(world, step):
     """Every (answer, world) that is right."""
     arguments = {key: value for key, value in step.items() if key != "do"}
     hindered = step["do"] in HINDERED
+    if step["do"] not in ("publish", "edit", "entry", "delete", "api", "prepare", "unprepare"):
+        world = replace(world, rows={device: replace(row, held=False) for device, row in world.rows.items()})
     for before in with_background(doubtful(world) if hindered else world):  # all at once: each would double the worlds
         for answer, w in STEPS[step["do"]](before, **arguments):
             w = doubtful(w) if hindered else w
@@ -855,7 +928,7 @@ def view(world, devices):
             places[device] = frozenset({None, row.at})
     status = {}
     for claim in world.claims.values():
-        if world.legible and claim.legible and claim.uid not in world.vague | world.broken:
+        if world.legible and claim.legible and not claim.elsewhere and claim.uid not in world.vague | world.broken:
             status[claim.uid] = sorted(world.rows_of(uid=claim.uid))
     held = world.rows.values()
     records = {"claims": sorted({row.uid for row in held}), "pods": [] if world.by_cni else sorted({row.pod for row in held})}

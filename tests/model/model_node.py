@@ -36,6 +36,8 @@ from netns import Netns
 
 BEGIN_SECONDS = 0.15  # in which a call that meets no lock is done, on an idle machine
 HELD_SECONDS = 1.0  # a message is held no longer, so that its deadline does not pass
+SHORT_SECONDS = 0.4  # that the runtime waits for an attach that is held back
+OTHER_NODE = "another-node"
 RETURNED_SECONDS = 60  # by then statd does not wait for a netclaim-run any more, and has tried often enough
 WRITTEN_SECONDS = 10  # by then the status of claims is written, when statd has just started
 MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "empty": "", "plain": "uplink of rack 7"}
@@ -57,10 +59,10 @@ class NotHere(Exception):
 
 class Plan:
     """What happens at the at-th message from now on: action is called, and if hold is set the message
-    and all behind it on its way wait until let_go."""
+    and all behind it on its way wait until let_go. method: only its requests count."""
 
-    def __init__(self, at, action=None, hold=False):
-        self.at, self.action, self.hold = at, action, hold
+    def __init__(self, at, action=None, hold=False, method=None):
+        self.at, self.action, self.hold, self.method = at, action, hold, method
         self.came = threading.Event()
         self.acted = threading.Event()
         self.over = threading.Event()
@@ -99,7 +101,7 @@ class HoldingProxy(rpc_proxy.Proxy):
         if way in self.waiting:
             self.waiting[way].append((connection, message, raw))
             return
-        if plan and not plan.came.is_set():
+        if plan and not plan.came.is_set() and plan.method in (None, message[-2]):
             plan.at -= 1
             if plan.at < 0:
                 plan.came.set()
@@ -159,14 +161,14 @@ class Pods(FakePods):
             return self._ask_held(event, box, **more)
 
     def _ask_held(self, event, box, **more):
-        said = self._ask(lambda plugin: plugin.event(event, box.told, **more))
+        said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
         if said is None:
             return UNASKED, "; ".join(self.drops[-1:])
         return (REFUSED if said[0] else OK), said[1]
 
-    def start(self, box):
+    def start(self, box, **more):
         with self.lock:
-            answer, text = self._ask_held(wire.RUN, box)
+            answer, text = self._ask_held(wire.RUN, box, **more)
             if answer == REFUSED:
                 self._ask_held(wire.STOP, box)
                 self._ask_held(wire.REMOVE, box)
@@ -301,12 +303,13 @@ class Machine:
         sysctls = sysctls if number % 2 == 0 else {}
         return link_wishes.merged({"podIfName": name, **sysctls, **self.manager.parameters(number)}, wishes.parameters)
 
-    def do_edit(self, name, devices=None, pods=None, legible=None):
+    def do_edit(self, name, devices=None, pods=None, legible=None, elsewhere=False):
         claim = self.claims.get(name)
         if not claim:
             return SKIPPED, ""
         status = claim.object["status"]
         label = self.label(claim.uid)
+        elsewhere = elsewhere or self.is_elsewhere(claim)
         if devices is not None or pods is not None:
             old = status
             devices = devices or self.device_labels(status["allocation"]["devices"]["results"])
@@ -319,8 +322,14 @@ class Machine:
                 claim.object["status"]["devices"] = old["devices"]
         if legible is not None:
             claim.torn = not legible
+        for result in claim.object["status"]["allocation"]["devices"]["results"] if elsewhere else ():
+            result["pool"] = OTHER_NODE
         self.write(claim)
         return OK, ""
+
+    @staticmethod
+    def is_elsewhere(claim):
+        return claim.object["status"]["allocation"]["devices"]["results"][0]["pool"] == OTHER_NODE
 
     def do_entry(self, name):
         claim = self.claims.get(name)
@@ -424,12 +433,45 @@ class Machine:
             return SKIPPED, ""
         return (OK if (self.plugin.add if command == "ADD" else self.plugin.delete)(device, box) else SKIPPED), ""
 
-    def do_run(self, pod, sandbox):
+    def do_slow(self, pod, sandbox):
+        plan = Plan(0, hold=True, method="device.attach")
+        self.node.proxy.follow(plan)
+        answer = self.do_run(pod, sandbox, timeout=SHORT_SECONDS)
+        self.node.proxy.follow(None)
+        plan.let_go()
+        return answer
+
+    def do_update(self):
+        with self.pods.lock:
+            for box in self.boxes.values():
+                box.told["linux"] = {}
+        return self.do_restart("nrihookd")
+
+    def do_boot(self):
+        """The other node has written the status of the claims that it has."""
+        with self.node.changing:
+            for name in reversed(self.node.names):
+                self.node.daemons[name].kill()
+            for box in self.boxes.values():
+                self.pods.forget(box)
+                box.leave()
+            self.boxes = {label: box for label, box in self.boxes.items() if box.other}
+            for link in self.devices_of(self.node.all_links(self.pods.check)).values():
+                self.pods.check("ip", "link", "delete", link["ifname"])
+            for claim in self.claims.values():
+                if self.is_elsewhere(claim) and claim.status_path.exists():
+                    claim.status_path.write_text(claim.status_path.read_text().replace(nc.NODE, OTHER_NODE))
+            (self.state_dir / "boot").write_text(str(uuid.uuid4()))
+            for name in self.node.names:
+                self.node.start(name)
+        return OK, ""
+
+    def do_run(self, pod, sandbox, **more):
         if sandbox in self.boxes:
             return SKIPPED, ""
         box = Box(sandbox, self.real(pod), self.manager)
         self.labels[box.id] = sandbox
-        answer, text = self.pods.start(box)
+        answer, text = self.pods.start(box, **more)
         if answer == REFUSED:
             box.close()
             self.ended.append(box)

@@ -112,6 +112,7 @@ class Chooser:
             yield 2, "replace", lambda: self.publish(world, pick(prepared))
             yield 3, "reserve", lambda: {"do": "edit", "name": pick(prepared), "pods": self.pods()}
             yield 5, "allocate", lambda: {"do": "edit", "name": pick(prepared), "devices": self.some_devices(world)}
+            yield 0.7, "elsewhere", lambda: {"do": "edit", "name": pick(prepared), "elsewhere": True}
             yield 0.5, "tear", lambda: {"do": "edit", "name": pick(names), "legible": False}
             yield 0.7, "entry", lambda: {"do": "entry", "name": pick(names)}
             yield 2, "delete", lambda: {"do": "delete", "name": pick(prepared)}
@@ -132,6 +133,10 @@ class Chooser:
             with_rows = sorted({row.pod for row in world.rows.values()} & {*PODS} - {world.sandboxes[b].pod for b in listed})
             yield 6, "run", lambda: self.run(pick(with_rows or PODS))
             yield 0.5, "run", lambda: self.run(pick(PODS))
+            if with_rows:
+                yield 1, "slow", lambda: self.run(pick(with_rows)) | {"do": "slow"}
+        if held and model.may_boot(world):
+            yield 2, "boot", lambda: {"do": "boot"}
         yield 2, "command", lambda: self.launch(world)
         if world.commands:
             yield 2, "command", lambda: {"do": "finish", "command": pick(sorted(world.commands)),
@@ -144,6 +149,7 @@ class Chooser:
             yield 4, "stop", lambda: {"do": "stop", "sandbox": pick(listed), "early": pick((False, True))}
             yield 1, "vanish", lambda: {"do": "vanish", "sandbox": pick(listed)}
         if attached:
+            yield 1, "update", lambda: {"do": "update"}
             yield 2, "spoil", lambda: {"do": "spoil", "device": pick(attached),
                                        "how": pick(("rename", "rename", "mac", "mtu", "move", "delete"))}
             yield 1, "mark", lambda: {"do": "spoil", "device": pick(attached), "how": "mark",
