@@ -242,6 +242,8 @@ static void on_conn_closed(uv_handle_t *handle)
 	DL_DELETE(server->conns, conn);
 	server->n_conns--;
 	free(conn);
+	if (server->listener && !server->n_conns && server->on_unused)
+		server->on_unused(server->unused_ctx);
 	server_release(server);
 }
 
@@ -429,6 +431,17 @@ struct grpc_server *grpc_server_new(
 	(void)uv_timer_init(loop, &server->drain);
 	server->drain.data = server;
 	return server;
+}
+
+bool grpc_server_has_clients(const struct grpc_server *server)
+{
+	return server->n_conns > 0;
+}
+
+void grpc_server_watch(struct grpc_server *server, void (*on_unused)(void *ctx), void *ctx)
+{
+	server->on_unused = on_unused;
+	server->unused_ctx = ctx;
 }
 
 static void on_drained(uv_timer_t *timer)

@@ -52,6 +52,10 @@ struct grpc_server *grpc_server_new(
  * answered; then, or after 30 s whatever happens, the connections are closed. */
 void grpc_server_free(struct grpc_server *server);
 
+bool grpc_server_has_clients(const struct grpc_server *server);
+/* on_unused is called whenever the last connection has ended, until grpc_server_free(). */
+void grpc_server_watch(struct grpc_server *server, void (*on_unused)(void *ctx), void *ctx);
+
 /* Milliseconds until the caller stops waiting; UINT64_MAX when it named no deadline. */
 uint64_t grpc_call_left_ms(const struct grpc_call *call);
 

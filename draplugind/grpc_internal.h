@@ -18,6 +18,8 @@ struct grpc_server {
 	void *ctx;
 	struct grpc_conn *conns; /* who spoke last is the last */
 	size_t n_conns;
+	void (*on_unused)(void *ctx); /* may be NULL */
+	void *unused_ctx;
 	size_t buffered; /* bytes of requests that are not complete */
 	uint64_t complained_ms;
 	unsigned complaints; /* not logged since */

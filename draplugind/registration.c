@@ -14,8 +14,9 @@
  * it succeeds. The attempts go on: a kubelet may start much later than its node's other daemons.
  *
  * A kubelet that restarts reads the directory and calls again. The sockets stay while statd restarts.
- * If one is deleted, the kubelet deregisters the driver: so they are looked at now and then, and made
- * again.
+ * If one is deleted, the kubelet deregisters the driver and closes its connection
+ * (DRAPluginManager.remove), or cannot connect again. So while it has no connection the sockets are
+ * looked at now and then, and made again.
  */
 #include "draplugind/registration.h"
 
@@ -211,6 +212,8 @@ static void look(struct registration *r)
 {
 	struct err err;
 
+	if (grpc_server_has_clients(r->endpoints[FILES_DRA].server))
+		return;
 	if (!is_deleted(r, FILES_REGISTRY, &err) && !is_deleted(r, FILES_DRA, &err)) {
 		(void)uv_timer_start(&r->timer, on_timer, LOOK_MS, 0);
 		return;
@@ -233,11 +236,20 @@ static void on_timer(uv_timer_t *timer)
 		attempt(r);
 }
 
+static void on_unused(void *ctx)
+{
+	struct registration *r = ctx;
+
+	if (r->phase == REGISTRATION_DONE)
+		(void)uv_timer_start(&r->timer, on_timer, 0, 0);
+}
+
 static void become_registered(struct registration *r)
 {
 	if (r->phase != REGISTRATION_TRYING && r->phase != REGISTRATION_DONE)
 		return;
 	(void)uv_timer_start(&r->timer, on_timer, LOOK_MS, 0);
+	grpc_server_watch(r->endpoints[FILES_DRA].server, on_unused, r);
 	r->phase = REGISTRATION_DONE;
 	LOG(INFO, FIELDS(F("socket", r->endpoints[FILES_DRA].path)),
 		"registered with the kubelet");

@@ -14,22 +14,25 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "integration"))
+sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
 import measures  # noqa: E402
 import node as node_module  # noqa: E402
+import release_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
+ALL = {**measures.ALL, "release": release_measures.release}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 
 
 def arguments():
     parser = argparse.ArgumentParser(description=__doc__, prog="bench.py")
-    parser.add_argument("--only", metavar="A,B", default=",".join(measures.ALL),
-                        help=f"of {','.join(measures.ALL)}; without leak unless --cycles is given")
+    parser.add_argument("--only", metavar="A,B", default=",".join(ALL),
+                        help=f"of {','.join(ALL)}; without leak unless --cycles is given")
     parser.add_argument("--runs", type=int, default=20, metavar="N", help="cold starts (20)")
     parser.add_argument("--reps", type=int, default=500, metavar="N", help="calls of each kind (500)")
     parser.add_argument("--many", type=int, default=1000, metavar="N",
@@ -55,8 +58,8 @@ def arguments():
         chosen.restores, chosen.claims, chosen.starts = 1, 3, 2
     chosen.only = chosen.only.split(",")
     for name in chosen.only:
-        if name not in measures.ALL:
-            parser.error(f"--only: {name} is none of {','.join(measures.ALL)}")
+        if name not in ALL:
+            parser.error(f"--only: {name} is none of {','.join(ALL)}")
     if not 2 <= chosen.many < MAX_DEVICES or not 1 <= chosen.burst <= chosen.many:
         parser.error(f"--many is 2 to {MAX_DEVICES - 1}, and --burst no more than that")
     return chosen
@@ -92,7 +95,7 @@ def main():
     report = Report(node_module.machine(chosen.dir))
     for name in chosen.only:
         if name != "leak" or chosen.cycles:
-            measures.ALL[name](report, chosen)
+            ALL[name](report, chosen)
     if chosen.json:
         pathlib.Path(chosen.json).write_text(json.dumps(report.figures, indent=2) + "\n")
     return 0

@@ -117,14 +117,15 @@ class Node(nc.Netclaim):
 
     source      statd's options instead of a file of configuration and a directory of claims
     sysfs_root  the devices are virtual functions that are found there, instead of dummy links
+    build       the directory of the daemons
     """
 
-    def __init__(self, devices=0, directory=None, source=(), sysfs_root=None):
+    def __init__(self, devices=0, directory=None, source=(), sysfs_root=None, build=procs_module.BUILD):
         self.root = pathlib.Path(tempfile.mkdtemp(prefix="netclaim-bench-", dir=directory))
         section, kind = ("sriov", "sr-iov") if sysfs_root else ("dummy", "dummy")
         self.managers = {section: {"enabled": True, **({} if sysfs_root else {"count": devices})}}
         self.pools = [{"name": "fast-net", "filter": {"deviceManagers": [kind]}}]
-        super().__init__(procs_module.Processes(self.root), self.root, nc.config(self.managers, self.pools))
+        super().__init__(procs_module.Processes(self.root, build), self.root, nc.config(self.managers, self.pools))
         self.memory = tempfile.TemporaryDirectory(prefix="netclaim-bench-", dir=procs_module.MEMORY)
         os.chmod(self.memory.name, 0o755)
         # a cycle ends when the status is written
@@ -298,7 +299,7 @@ def family(pid):
 
 
 class Sample:
-    """The kernel's figures of one daemon; pss and private with its children's. Sizes are KiB."""
+    """The kernel's figures of one daemon; pss, private, anonymous and switches with its children's. Sizes are KiB."""
 
     def __init__(self, pid):
         proc = pathlib.Path(f"/proc/{pid}")
@@ -306,11 +307,12 @@ class Sample:
         status = self._fields(proc / "status")
         self.pss = sum(rollup["Pss"] for rollup in rollups)
         self.private = sum(rollup["Private_Clean"] + rollup["Private_Dirty"] for rollup in rollups)
+        self.anonymous = sum(rollup["Pss_Anon"] for rollup in rollups)
         self.rss = status["VmRSS"]
         self.peak = status["VmHWM"]
         self.descriptors = len(os.listdir(proc / "fd"))
         self.switches = sum(self._fields(task / "status")["voluntary_ctxt_switches"]
-                            for task in (proc / "task").iterdir())
+                            for each in family(pid) for task in (each / "task").iterdir())
 
     @staticmethod
     def _fields(path):

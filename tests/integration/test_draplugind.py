@@ -224,11 +224,12 @@ def test_waits_for_a_statd_that_comes_later(node):
 
 @pytest.mark.parametrize("deleted", ["registry_socket", "dra_socket"])
 def test_registers_again_when_a_socket_was_deleted(node, deleted):
-    """The kubelet deregisters the driver then."""
+    """The kubelet deregisters the driver then, or finds out when it connects again."""
     kubelet = node.registered()
     node.statd.wait_state("registered")
     before = identity(kubelet.registry_socket)
     os.unlink(kubelet.registry_socket if deleted == "registry_socket" else node.dra_socket)
+    kubelet.close()
     wait_for(lambda: os.path.exists(kubelet.registry_socket) and identity(kubelet.registry_socket) != before, 30,
              "another socket")
     kubelet.register()
