@@ -320,8 +320,10 @@ static void on_statd(void *ctx, const struct err *failure, const void *result, i
 	(void)fds;
 	if (failure) {
 		work_fail(work, failure);
-		if (batch->task->method == API_CLAIM_PREPARE)
-			files_failed = (work->ahead ? files_remove : files_cancel)(dra->files, &work->claim, &err) < 0;
+		if (batch->task->method == API_CLAIM_PREPARE && work->ahead)
+			files_failed = files_remove(dra->files, &work->claim, &err) < 0;
+		else if (batch->task->method == API_CLAIM_PREPARE)
+			files_failed = files_cancel(dra->files, &work->claim, &err) < 0;
 	} else {
 		files_failed = batch->task->files(dra, work, result, &err) < 0;
 		if (files_failed)

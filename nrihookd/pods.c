@@ -197,7 +197,8 @@ struct pod_op *pods_op_add(
 		pod->started = op->begun;
 	if (!pod->ops)
 		DL_APPEND(pods->busy, pod);
-	pods_park(pods, pod, false);
+	else
+		pods_park(pods, pod, false);
 	DL_APPEND(pod->ops, op);
 	pods->n_ops++;
 	return op;

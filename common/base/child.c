@@ -2,6 +2,7 @@
 #include "common/base/child.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdint.h>
 #include <string.h>
@@ -42,6 +43,7 @@ int child_settle(int fd)
 
 	if ((fd != first && dup2(fd, first) < 0) || close_range((unsigned)first + 1, ~0U, 0) < 0)
 		return -1;
+	(void)malloc_trim(0); /* what its parent has freed; a child has no loop that would do this */
 	return first;
 }
 

@@ -15,7 +15,7 @@
  * handled, and the watchdog still pinged, because completing the running work may take longer
  * than its period.
  *
- * Memory that is freed between blocks in use stays with the process until malloc_trim(). That is called here only, when the
+ * Memory that is freed between blocks in use stays with the process until malloc_trim(). A daemon calls it here only, when the
  * loop has done some work and then rests. Apart from that and the watchdog there is no timer: an idle daemon does not wake up.
  */
 #include "common/base/daemon.h"

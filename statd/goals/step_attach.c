@@ -205,7 +205,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 		return;
 	}
 	a->is_there = !err || g->is_unsure;
-	a->is_moved = a->is_there && !a->was_there && !(r && r->was_there.v);
+	a->is_moved = a->is_there && !a->was_there && (err || !r->was_there.v);
 	if (err) {
 		attach_failed(g, a, err, NULL);
 		return;

@@ -9,13 +9,13 @@ from collections import defaultdict
 
 import fake_runtime
 import procs
-from sysfs_tree import SysfsTree
 import releases
 from claims_measures import Bench
 from cluster_measures import Running, source_of
 from measures import at_any_moment, settle
 from node import Node, Sample, cpu_of, family, journaled
 from report import median
+from sysfs_tree import SysfsTree
 
 TURNS = 4
 FEW = 8
