@@ -120,7 +120,6 @@ void retries_wake(struct retries *all, enum wake event)
 	}
 	if (!any)
 		return;
-	// cppcheck-suppress nullPointer ; inside the macro, which checks for that
 	DL_SORT(all->waiting, compare_times);
 	arm(all);
 }
