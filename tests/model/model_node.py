@@ -799,11 +799,14 @@ class Machine:
 
     def see_faults(self):
         """Each is in the table, and a taint of the device that is offered."""
-        faults = {f"{row['Name']} {fault['fault']}" for row in self.node.rows(nc.DEVICES) for fault in row.get("Faults", ())}
+        unclean = {row["DeviceName"] for row in self.node.rows() if "NotClean" in row}
+        devices = self.node.rows(nc.DEVICES)
+        faults = {f"{row['Name']} {fault['fault']}" for row in devices for fault in row.get("Faults", ())}
+        due = {f"{row['Name']} not-clean": "not in the table yet" for row in devices if row["Name"] in unclean}
         taints = {f"{device['name']} {taint['key'].partition('/')[2]}" for device in self.published("devices")
                   for taint in device.get("taints", ())}
-        return {key: True if key in faults & taints else "no taint" if key in faults else "only a taint"
-                for key in faults | taints}
+        return due | {key: True if key in faults & taints else "no taint" if key in faults else "only a taint"
+                      for key in faults | taints}
 
     def see(self):
         rows = self.see_rows()
