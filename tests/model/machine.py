@@ -426,6 +426,9 @@ def prepare_for(world, claim, pod):
 
     def set_up(w, may_evict=True):
         fresh = [d for d in claim.devices if d not in w.rows_of(uid=uid)]
+        if len(claim.pods) > 1 and not w.rows_of(uid=uid):  # it was allocated anew, so no pod is the first
+            yield REFUSED, w
+            return
         if not are_free(w, fresh) or w.n_queues and len(w.rows) + len(fresh) > w.n_queues:
             if not may_evict or w.broken or w.rows_of(leaving=True):
                 yield REFUSED, w
