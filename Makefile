@@ -230,7 +230,7 @@ wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(1))
 comma := ,
 WRAP_dummy := $(call wrap,nl_link_get nl_link_get_by_index nl_link_find nl_link_find_all nl_link_add \
 	nl_link_del nl_link_del_group nl_link_set_alias_and_group)
-WRAP_nrihookd := $(call wrap,now_ms uv_timer_start uv_timer_stop statd_client_conn rpc_start record_find \
+WRAP_nrihookd := $(call wrap,now_ms uv_timer_start uv_timer_stop statd_client_conn rpc_start rpc_cancel record_find \
 	pod_netns_open runtime_reply runtime_answer_list)
 WRAP_link_table := $(call wrap,nl_link_get nl_link_find_all)
 WRAP_link_move := $(call wrap,nl_link_set_name nl_link_set_number nl_link_set_mac nl_link_set_broadcast \

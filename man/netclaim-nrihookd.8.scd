@@ -108,10 +108,10 @@ runtime.
 	devices, and an error in the log has the pod, the sandbox and the reason. The
 	default is _refuse_.
 
-*--sandboxed-handlers*=_PATTERN_[,_PATTERN_]...
+*--sandboxed-handlers*=_PATTERNS_
 	The handlers of the runtime classes whose sandboxes have a network stack of their own,
-	as patterns of the shell. The default is _runsc\*,gvisor\*,kata\*_. An empty value
-	matches no handler.
+	as patterns of the shell, separated by commas. An empty value matches no handler. The
+	default is _runsc\*,gvisor\*,kata\*_.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.

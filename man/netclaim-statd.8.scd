@@ -106,8 +106,8 @@ runs.
 	When *netclaim-nrihookd*(8) has not been registered with the container runtime for
 	this time, it offers only devices that need no attach: functions on vfio-pci, and
 	those that Multus attaches. After a start statd changes no ResourceSlice until both
-	are registered or this time has passed. The default is 30, as in the kubelet's own
-	rule. With 0 the devices are always offered. Has no effect with *--claims-dir*.
+	are registered or this time has passed. The default is 30. The kubelet waits as
+	long before it deletes a driver's slices. With 0 the devices are always offered. Has no effect with *--claims-dir*.
 
 *--status-delay*=_MILLISECONDS_
 	How long the status of a prepared claim is not written yet, so that one write also has

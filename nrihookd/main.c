@@ -60,7 +60,7 @@ static const struct cli_option cli_options[] = {
 		.name = "sandboxed-handlers",
 		.type = CLI_TEXT,
 		.offset = offsetof(struct nrihookd_options, sandboxed_handlers),
-		.arg = "PATTERN,...",
+		.arg = "PATTERNS",
 		.doc = "runtime handlers whose sandboxes have a network stack of their own",
 	},
 };

@@ -599,7 +599,7 @@ START_TEST(test_nothing_is_stale_of_what_is_not_understood)
 {
 	static const struct parts parts[] = {
 		{.results = NET ", " RESULT("b", "dummy1", ", 'future': 1")},
-		{.reserved = POD("pod-1") ", " POD("pod-2")},
+		{.reserved = POD("pod-2") ", " POD("pod-3")},
 		{.api_version = "resource.k8s.io/v2"},
 	};
 	struct err err = ERR_INIT;
@@ -817,7 +817,7 @@ START_TEST(test_restore_is_lenient)
 		"{'allocation': {'devices': {'results': [7, " OTHERS("gpu") ", "
 		RESULT("net", "dummy0", ", 'adminAccess': true, 'future': 1")
 		"], 'config': 7}}, 'reservedFor': [{'resource': 'jobs', 'name': 'j', 'uid': 'j'}],"
-		" 'devices': [{'driver': '" DRIVER "', 'pool': 'worker-9', 'device': 'dummy0', "
+		" 'devices': [{'driver': '" DRIVER "', 'pool': '" NODE "', 'device': 'dummy0', "
 		"'data': {'Manager': 'dummy', 'Dev': {}, 'Future': 1, 'Config': {'mtu': 9000, "
 		"'podIfName': 'net1', 'interfaceSysctlIPv4': {'net.ipv4.conf.net1.a': '1'}}}}]}}";
 	json_t *config_tree = tree_of(config_text), *tree = tree_of(claim_text);

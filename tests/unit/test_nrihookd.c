@@ -33,7 +33,7 @@ static struct {
 	bool list_is_late;      /* for the runtime */
 	unsigned n_opened_then; /* when the list was answered */
 	struct call call; /* the last one */
-	unsigned n_calls;
+	unsigned n_calls, n_cancelled;
 	unsigned n_answers;
 	struct err answer; /* the last one; ERR_NONE: success */
 
@@ -48,6 +48,7 @@ int __wrap_uv_timer_stop(uv_timer_t *timer);
 struct rpc_conn *__wrap_statd_client_conn(const struct statd_client *c);
 struct rpc_pending *__wrap_rpc_start(uv_loop_t *loop, struct rpc_conn *conn, enum api_method method,
 	const void *request, const int *fds, uint64_t deadline_ms, rpc_done_cb *cb, void *ctx);
+void __wrap_rpc_cancel(struct rpc_pending *pending);
 enum record_answer __wrap_record_find(struct record *r, const char *pod_uid);
 int __wrap_pod_netns_open(const struct pod_netns *n, const char *path, struct err *err);
 void __wrap_runtime_reply(struct runtime *r, uint64_t ticket, const struct err *err);
@@ -92,6 +93,11 @@ struct rpc_pending *__wrap_rpc_start(uv_loop_t *loop UNUSED, struct rpc_conn *co
 	return (struct rpc_pending *)&t;
 }
 
+void __wrap_rpc_cancel(struct rpc_pending *pending UNUSED)
+{
+	t.n_cancelled++;
+}
+
 enum record_answer __wrap_record_find(struct record *r UNUSED, const char *pod_uid UNUSED)
 {
 	return t.record_says;
@@ -119,7 +125,7 @@ bool __wrap_runtime_answer_list(struct runtime *r UNUSED)
 
 static void set_up(void)
 {
-	static const struct nrihookd_options options = {.kubelet_dir = "/var/lib/kubelet"};
+	static const struct nrihookd_options options = {.kubelet_dir = "/var/lib/kubelet", .sandboxed_handlers = ""};
 
 	memset(&t, 0, sizeof(t));
 	t.now = 1000000;
@@ -146,7 +152,7 @@ static void tear_down(void)
 static void event_of(enum nri_event event, const char *sandbox_id, const char *netns_path)
 {
 	const struct nri_pod pod = {.id = sandbox_id, .uid = "pod-1", .name = "web", .namespace = "default",
-		.netns_path = netns_path, .pid = 1};
+		.netns_path = netns_path, .has_namespaces = true, .handler = "", .pid = 1};
 
 	nrihookd_events.nri.pod_event(&t.d, event, &pod, 0, BUDGET_MS);
 }
@@ -284,12 +290,15 @@ START_TEST(answer_comes_before_the_runtime_gives_up)
 	pass_ms(answer_within_ms(BUDGET_MS) - 1);
 	assert_answers(0, ERR_NONE);
 	pass_ms(1);
-	assert_answers(1, ERR_DEADLINE);
+	assert_answers(1, ERR_NONE); /* the sandbox stands, and its containers wait */
+	event(NRI_CREATE);
+	pass_ms(answer_within_ms(BUDGET_MS));
+	assert_answers(2, ERR_DEADLINE);
 	statd_answers(ERR_NONE); /* too late to be answered a second time */
-	assert_answers(1, ERR_DEADLINE);
+	assert_answers(2, ERR_DEADLINE);
 	event(NRI_CREATE);
 	assert_calls(1, API_POD_ATTACH, "a");
-	assert_answers(2, ERR_NONE);
+	assert_answers(3, ERR_NONE);
 }
 END_TEST
 
@@ -361,9 +370,8 @@ START_TEST(detach_that_has_not_begun_is_not_under_way)
 	event(NRI_RUN);
 	event(NRI_STOP);
 	pass_ms(answer_within_ms(BUDGET_MS));
-	assert_calls(1, API_POD_ATTACH, "a");
 	assert_answers(2, ERR_DEADLINE);
-	statd_answers(ERR_NONE);
+	ck_assert_uint_eq(t.n_cancelled, 1); /* the detach is what stops the attach */
 	assert_calls(2, API_POD_DETACH, "a");
 	statd_answers(ERR_NONE);
 }
@@ -410,7 +418,7 @@ START_TEST(listed_sandbox_without_its_devices_gets_them_late)
 	static char id[] = "a";
 	char *missing[] = {id};
 	const struct pod_sync_result result = {.sandbox_ids = {.v = missing, .n = 1}};
-	const struct nri_pod pod = {.id = "a", .uid = "pod-1", .name = "web", .namespace = "default",
+	const struct nri_pod pod = {.id = "a", .uid = "pod-1", .name = "web", .namespace = "default", .handler = "",
 		.netns_path = NETNS, .pid = 1};
 
 	nrihookd_events.nri.sync_begin(&t.d);
@@ -431,7 +439,7 @@ END_TEST
 /* An old runtime waits for 2 s, and then it has dropped us. */
 START_TEST(list_is_answered_before_namespaces_are_opened)
 {
-	const struct nri_pod pod = {.id = "a", .uid = "pod-1", .name = "web", .namespace = "default",
+	const struct nri_pod pod = {.id = "a", .uid = "pod-1", .name = "web", .namespace = "default", .handler = "",
 		.netns_path = NETNS, .pid = 1};
 
 	t.list_is_late = _i;
