@@ -181,7 +181,8 @@ static void choose(struct goal *g)
 	try->is_planned = true;
 	if (rc < 0 || prepare_rows_resolve(g, &try->plan, &err) < 0) {
 		goal_fail(g, &err);
-		if (err.kind == ERR_BUSY || err.kind == ERR_CONFLICT)
+		if ((err.kind == ERR_BUSY || err.kind == ERR_CONFLICT) &&
+			str_equal(try->claim.metadata->uid, p->ref.uid))
 			holders_find(g->s, &try->claim, &try->holders);
 		if (try->holders.n > 0)
 			g->due |= DUE(STEP_HOLDER);
