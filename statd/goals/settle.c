@@ -16,6 +16,8 @@
 
 #include "common/base/log.h"
 
+#define DHCP_PAUSES 3
+
 struct settle {
 	struct goal goal;
 	char *pod_uid, *sandbox_id; /* of a sandbox that has ended; NULL: none */
@@ -40,6 +42,17 @@ static bool can_renew(const struct statd *s, const struct alloc_row *row)
 {
 	return row->leased && row_is_attached(s, row, row->sandbox_id) &&
 	       peer_conn(&s->peers, PEER_NETNSD_DHCP) && peer_conn(&s->peers, PEER_IPAM_DHCP);
+}
+
+/* After a restart the daemons connect in any order. A free that begins without those of DHCP
+ * cannot give its lease back, so it waits for them for some seconds. */
+static bool waits_for_dhcp(const struct goal *g, const struct alloc_row *row)
+{
+	const struct peers *peers = &g->s->peers;
+
+	return row->leased && g->retry.attempts < DHCP_PAUSES &&
+	       !(peer_conn(peers, PEER_NETNSD) && peer_conn(peers, PEER_NETNSD_DHCP) &&
+		       peer_conn(peers, PEER_IPAM_DHCP));
 }
 
 /* The files of a command that netclaim-run has started are its own affair. */
@@ -73,6 +86,8 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	const struct alloc_row *row = alloc_row_of(at);
 	unsigned due = 0;
 
+	if (row->unfinished.v && waits_for_dhcp(g, row))
+		return;
 	if (row->unfinished.v) {
 		report_interrupted(st, row);
 		st->has_unfinished = true;

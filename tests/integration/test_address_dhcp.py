@@ -74,7 +74,7 @@ class Node(nc.Netclaim):
         config["spec"]["addressPools"] = [{"name": "lan", "dhcp": {}}]
         self.configure(config)
         self.statd = self.manager = None
-        self.start_netnsd()
+        self.netnsd = self.start_netnsd()
         self.netnsd_dhcp = self.start_netnsd_dhcp()
         self.dhcp = self.start_ipam_dhcp()
         self.start_all()
@@ -274,6 +274,22 @@ def test_pool_that_changes_while_pods_run(node, server):
     use(ranges=ranges)
     node.unprepare()
     wait_for(lambda: server.given() == {}, what="the address's return")
+
+
+def test_interrupted_free_waits_for_the_daemons_of_its_lease(node, server):
+    """After the restart netnsd is the last that connects."""
+    server.start()
+    node.prepare()
+    node.netnsd.suspend()
+    node.hook.send_call("claim.unprepare", node.claim.ref)
+    wait_for(lambda: node.rows()[0].get("SandboxID"), what="the namespace for DHCP")
+    node.statd.kill()
+    node.manager.end()
+    node.statd = node.start_statd()
+    node.manager = LinkManager(node, node.host)
+    node.wait_ready()
+    node.netnsd.resume()
+    wait_for(lambda: node.rows() == [] and server.given() == {}, what="the address's return")
 
 
 def test_killed_at_random(node, server):
