@@ -289,6 +289,8 @@ def attach(world, label):
                                 **made_anew(w, device))
             yield from ((REFUSED, v) for v in between(w, back))
     yield from chain(in_turn(world, older, detach), give)
+    if any(row.leaving for row in rows.values()):
+        yield REFUSED, world
     if box.bare and any(row.sandbox != label or row.unclean for row in rows.values()):
         yield REFUSED, world  # only the record of an attached device has the namespace's path
     if any(row.uid in world.broken for row in rows.values()):
@@ -760,8 +762,9 @@ def in_vain(world, step):
         if answer == OK:  # what it has set up is undone, what it has let go of is not
             held = replace(w, rows={d: row for d, row in w.rows.items() if d in world.rows_of(uid=row.uid)})
             yield from ((REFUSED, v) for v in between(world, held))
-            for device in set(world.rows) - set(held.rows):  # its free goes on
-                yield REFUSED, world.row(device, leaving=True)
+    for device, row in world.rows_of(sandbox=None).items() if step["do"] == "prepare" else ():
+        if not is_a_commands(row) and not has_device(world, row.uid, device):  # its free has begun, and goes on
+            yield REFUSED, world.row(device, leaving=True)
     for answer, w in after(world, step) if step["do"] == "stop" else ():
         if answer == OK:
             there = late(replace(w, sandboxes=world.sandboxes), {world.sandboxes[step["sandbox"]].pod})

@@ -117,7 +117,8 @@ class HoldingProxy(rpc_proxy.Proxy):
 
     def _pass(self, connection, way, message, raw):
         if message[0] == rpc_proxy.REQUEST and message[2] == "device.free" and message[3][0]["device"]["name"] in self.jammed:
-            way.source.sendall(msgpack.packb([rpc_proxy.RESPONSE, message[1], JAMMED, None]))
+            with contextlib.suppress(ConnectionError):  # statd was killed at this message
+                way.source.sendall(msgpack.packb([rpc_proxy.RESPONSE, message[1], JAMMED, None]))
         else:
             super()._message(connection, way, message, raw)
 
