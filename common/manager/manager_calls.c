@@ -228,16 +228,6 @@ static int serve_attach(struct manager *m, const void *request, const int *fds, 
 	return rc;
 }
 
-/* The name that the link got in the pod. Its rules keep that when the pod renames the link. */
-static const char *first_name(const struct device_attach *a)
-{
-	const struct device_config *config = a->allocation->config;
-
-	if (config && config->pod_if_name)
-		return config->pod_if_name;
-	return a->allocation->device->if_name ? a->allocation->device->if_name : a->if_name;
-}
-
 static int serve_detach(struct manager *m, const void *request, const int *fds,
 	void *result UNUSED, struct err *err)
 {
@@ -249,7 +239,7 @@ static int serve_detach(struct manager *m, const void *request, const int *fds,
 		return -1;
 	rc = m->ops->detach(m->ctx, &mv.device, request, &mv.ends, err);
 	if (rc >= 0 && mv.pod.sock)
-		link_setup_clean(&mv.pod, a->allocation->config, first_name(a));
+		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
 	settle(m, &mv.device);
 	return rc;
 }

@@ -92,7 +92,8 @@ void step_detach(struct goal *g, struct allocation *a)
 	struct bare_config bare;
 	int fds[2];
 
-	if (!request.if_name)
+	/* a link's rules have its first name, also when the pod has renamed it */
+	if (!request.if_name || manager_type_parse(row->manager)->moves_link)
 		request.if_name = plan_if_name(row->config, row->prepared);
 	if (!request.if_name)
 		request.if_name = row->device_name;

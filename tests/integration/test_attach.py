@@ -93,8 +93,10 @@ class Setting:
         return [(r["DeviceName"], r["SandboxID"], r["PodIfName"]) for r in self.netclaim.rows() if "SandboxID" in r]
 
     def descriptors_of_statd(self):
-        """What they are; sockets without their numbers, for a query's is open a moment longer than it."""
-        return [n for n in procs_module.paths_held_by(self.statd.pid) if not n.startswith("socket:")]
+        """What they are; no sockets, for a query's is open a moment longer than it, and no slices or status, which
+        statd writes at a time of its own."""
+        return [n for n in procs_module.paths_held_by(self.statd.pid)
+                if not n.startswith("socket:") and not n.startswith(f"{self.netclaim.claims_dir}/")]
 
     def namespaces_held(self):
         return [d for d in self.descriptors_of_statd() if d.startswith("net:[")]
