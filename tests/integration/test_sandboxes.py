@@ -4,6 +4,8 @@ ship, with a simulated runtime and manager."""
 
 import array
 import contextlib
+import os
+import signal
 import subprocess
 
 import pytest
@@ -187,7 +189,11 @@ def test_restart_is_linear_in_pods(node, rundir):
             assert node.plugin.event(RUN, sandbox) == (0, "")
         node.wait_status_written()
         before = so_far()
+        # if it were back before netnsd and the manager, each attach would be tried twice
+        os.kill(node.hookd.pid, signal.SIGSTOP)
         node.restart_statd()
+        node.wait_ready()
+        os.kill(node.hookd.pid, signal.SIGCONT)
         wait_for(lambda: len(node.manager.asked("device.attach")) == len(sandboxes), 30)
         assert node.plugin.event(CREATE, sandboxes[-1]) == (0, "")
         return so_far() - before
@@ -197,4 +203,4 @@ def test_restart_is_linear_in_pods(node, rundir):
         sandboxes = [pod(f"{i}x", path) for i, path in enumerate(paths)]
         few, many = restart_with(sandboxes[:100]), restart_with(sandboxes)
     print(f"comparisons: {few} with 100 pods, {many} with 400")
-    assert 0 < many < 5 * few
+    assert 0 < many < 6 * few  # with binary searches 5.2 times; a square would be 16

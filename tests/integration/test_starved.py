@@ -30,11 +30,11 @@ def limit(pid, what, soft, hard):
 
 
 @contextlib.contextmanager
-def starved(process):
-    """It can open nothing more."""
+def starved(process, at_most=None):
+    """It can open nothing more; with at_most, not even after it has closed a higher descriptor."""
     limits = re.search(r"Max open files +(\d+) +(\d+)", pathlib.Path(f"/proc/{process.pid}/limits").read_text())
     used = set(map(int, os.listdir(f"/proc/{process.pid}/fd")))
-    limit(process.pid, "nofile", next(n for n in itertools.count() if n not in used), limits[2])
+    limit(process.pid, "nofile", at_most or next(n for n in itertools.count() if n not in used), limits[2])
     try:
         yield
     finally:
@@ -85,8 +85,7 @@ def test_connections_to_statd(at):  # noqa: F811
 def test_descriptor_of_a_message(at, netns):  # noqa: F811
     """The namespace of a sandbox does not arrive: the pod is refused, and attached at the next try."""
     at.prepare("c1", [result("dummy0")])
-    wait_asleep(at.statd)  # what it opened for the claim is closed
-    with starved(at.statd):
+    with starved(at.statd, at_most=3):
         with pytest.raises(mprpc.Error, match="unavailable"):
             at.attach(netns)
         at.statd.wait_log("no descriptor is left for one that it sends")

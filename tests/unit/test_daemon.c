@@ -327,6 +327,7 @@ START_TEST(without_watchdog_no_timer)
 	ck_assert_int_eq(uv_loop_init(&loop), 0);
 	daemon_init(&d, &loop, stop_nothing, NULL);
 	(void)uv_run(&loop, UV_RUN_NOWAIT);
+	(void)uv_timer_stop(&d.rest); /* it runs once, if the start has taken a millisecond */
 	ck_assert_int_eq(uv_backend_timeout(&loop), -1);
 	assert_told_nothing(fd);
 	daemon_fail(&d);
