@@ -46,7 +46,8 @@ SIGTERM. A service or container that uses this namespace has them meanwhile.
 
 *--wait*=_SECONDS_
 	How long to wait for statd and its managers when they are not ready yet. The default
-	is 30.
+	is 30. Once statd is at work on the devices, its answer is awaited: a DHCP lease can take
+	38 seconds.
 
 *--runtime-dir*=_DIR_
 	Where statd's sockets are. The default is _/run/netclaim_.

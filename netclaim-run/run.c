@@ -30,7 +30,7 @@ struct runner {
 	uv_signal_t signals[5];
 	uv_timer_t retry, patience;
 	struct err last; /* why there are no devices yet */
-	bool has_devices, ending;
+	bool is_asking, has_devices, ending;
 	int status;
 };
 
@@ -101,9 +101,11 @@ static void ask(struct runner *r)
 {
 	struct rpc_conn *conn = rpc_client_conn(r->client);
 
-	if (conn && !r->ending)
-		(void)rpc_start(&r->loop, conn, API_RUN_START, r->request, &r->child.netns_fd, 0,
-			on_started, r);
+	if (!conn || r->ending)
+		return;
+	r->is_asking = true;
+	(void)rpc_start(
+		&r->loop, conn, API_RUN_START, r->request, &r->child.netns_fd, 0, on_started, r);
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -116,10 +118,12 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 	const struct run_result *got = result;
 	cleanup_buf struct buf names = BUF_INIT;
 	struct runner *r = ctx;
+	const bool is_patient = uv_is_active((uv_handle_t *)&r->patience);
 
+	r->is_asking = false;
 	if (r->ending)
 		return;
-	if (err && (err->kind == ERR_UNAVAILABLE || r->has_devices)) {
+	if (err && ((err->kind == ERR_UNAVAILABLE && is_patient) || r->has_devices)) {
 		r->last = *err;
 		(void)uv_timer_start(&r->retry, on_retry, RETRY_MS, 0);
 		return;
@@ -153,6 +157,8 @@ static void on_patience(uv_timer_t *timer)
 {
 	struct runner *r = timer->data;
 
+	if (r->is_asking)
+		return; /* statd is at work, on a DHCP lease for example: its answer decides */
 	if (r->last.kind == ERR_NONE)
 		(void)err_set(&r->last, ERR_UNAVAILABLE,
 			"cannot reach statd in %s: is it running ('systemctl status netclaim-statd')?",
