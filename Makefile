@@ -90,7 +90,7 @@ MSGPACK := $(shell pkg-config --exists msgpack-c 2>/dev/null && echo msgpack-c |
 pc-cflags = $(shell pkg-config --cflags $(1) 2>/dev/null)
 pc-libs = $(shell pkg-config --libs $(1) 2>/dev/null)
 
-PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-3.0 libcap-ng \
+PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-route-3.0 libcap-ng \
 	libseccomp libcurl libcares $(MSGPACK)
 # no warnings for headers of libraries
 PC_CFLAGS := $(patsubst -I%,-isystem %,$(call pc-cflags,$(PKGS_ALL)))
@@ -137,7 +137,7 @@ PARTS_statctl := multus
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_wire := $(call pc-libs,jansson $(MSGPACK))
-LIBS_netdev := $(call pc-libs,libnl-3.0)
+LIBS_netdev := $(call pc-libs,libnl-route-3.0)
 LIBS_kube := $(call pc-libs,yaml-0.1 libcurl libcares) -lprotobuf-nanopb
 LIBS_draplugind := $(call pc-libs,libnghttp2) -lprotobuf-nanopb
 LIBS_nrihookd := -lprotobuf-nanopb
@@ -291,12 +291,12 @@ $(O)/tests/fuzz/fuzz_%: $(O)/obj/tests/fuzz/fuzz_%.o $(O)/obj/tests/fuzz/fuzz.o 
 fuzzers: $(FUZZERS)
 
 # peers for the benchmarks, and a dmgr-dummy that uses a kind of link which more kernels support
-BENCH := $(addprefix $(O)/tests/bench/,api bare dmgr-standin kubelet plan runtime)
+BENCH := $(addprefix $(O)/tests/bench/,api bare division dmgr-standin kubelet plan runtime)
 
 $(O)/tests/bench/dmgr-standin: $(O)/obj/tests/bench/standin.o $(O)/dmgr-dummy.a
 $(addprefix $(O)/tests/bench/,api bare kubelet runtime): $(O)/tests/bench/%: \
 	$(O)/obj/tests/bench/%.o $(O)/obj/tests/bench/lines.o $(O)/obj/tests/bench/wire.o
-$(O)/tests/bench/plan: $(O)/obj/tests/bench/plan.o $(O)/operatord.a
+$(addprefix $(O)/tests/bench/,division plan): $(O)/tests/bench/%: $(O)/obj/tests/bench/%.o $(O)/operatord.a
 $(O)/tests/bench/dmgr-standin: LDFLAGS += $(call wrap,nl_link_move nl_link_move_up)
 benches: $(BENCH)
 $(BENCH): $(COMMON)

@@ -264,7 +264,7 @@ static int discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 			ret->devices.n++;
 		} else {
 			(void)err_wrap(&why, "RX queue interface %s", iface->if_name);
-			manager_note(&r->host, ret, LOG_WARN, why.message);
+			manager_lack(&r->host, ret, LOG_WARN, why.message);
 		}
 		n_ports += ports[n_ports].ifindex > 0;
 	}

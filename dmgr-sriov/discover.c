@@ -324,8 +324,10 @@ static int make_functions(struct sriov *s, struct strlist *notes)
 int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct sriov *s = ctx;
-	const int left = make_functions(s, &ret->notes);
+	const int left = make_functions(s, &ret->lacks);
 
+	for (size_t i = 0; i < ret->lacks.n; i++)
+		strlist_add(&ret->notes, ret->lacks.v[i]);
 	if (look_begin(s, err) < 0)
 		return -1;
 	look_see(s);

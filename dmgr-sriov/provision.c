@@ -294,6 +294,8 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 		tell(p, LOG_INFO, text);
 		return;
 	}
+	if (iface->count == 0) /* the default: it asks for nothing */
+		return;
 	text = xasprintf(
 		"has %u virtual functions, which are left as they are, not %u as "
 		"configured; to have them made anew, remove them while no pod uses one: "

@@ -5,7 +5,8 @@
  * refuse that. An IPAM plugin enters no namespace, except that named dhcp.
  *
  * CNI_CONTAINERID and CNI_IFNAME identify what was taken. They never change for a device of a claim, so that DEL
- * finds it whatever happened in between.
+ * finds it whatever happened in between. CNI_IFNAME is the device's name in the pod, because some plugins know an
+ * address by the pod's name and that one.
  */
 #include "ipam-cni/cni.h"
 
@@ -63,7 +64,7 @@ void cni_add_environment(const char *command, const struct address_take *take, c
 	put_arg(&args, "K8S_POD_INFRA_CONTAINER_ID", take->id);
 	add(to, "CNI_COMMAND", command);
 	add(to, "CNI_CONTAINERID", take->id);
-	add(to, "CNI_IFNAME", "net1");
+	add(to, "CNI_IFNAME", take->if_name ? take->if_name : "net1");
 	add(to, "CNI_NETNS", "/proc/1/ns/net");
 	add(to, "CNI_NETNS_OVERRIDE", "1");
 	add(to, "CNI_ARGS", args.data);
@@ -78,7 +79,7 @@ struct cni_ip {
 };
 struct cni_route {
 	char *destination, *gateway;
-	struct rec_int mtu, adv_mss, priority, table;
+	struct rec_int mtu, adv_mss, priority, table, scope;
 };
 struct cni_answer {
 	struct rec_int code; /* of an error */
@@ -100,6 +101,7 @@ FIELDS_OF(cni_route_fields){
 	REC_INT(struct cni_route, adv_mss, "advmss", REC_OPTIONAL, 0, INT64_MAX, "TCP segment size to announce"),
 	REC_INT(struct cni_route, priority, "priority", REC_OPTIONAL, 0, INT64_MAX, "metric"),
 	REC_INT(struct cni_route, table, "table", REC_OPTIONAL, 0, INT64_MAX, "routing table"),
+	REC_INT(struct cni_route, scope, "scope", REC_OPTIONAL, 0, INT64_MAX, "253: the destination is on the link"),
 };
 static REC_DESC(rec_route, struct cni_route, "a route", cni_route_fields, NULL, "route");
 
@@ -148,7 +150,7 @@ static int parse(const struct buf *output, struct cni_answer *ret, struct err *e
 /* A route without a gateway has that of the addresses of its family, as the plugins of CNI's own project make it. */
 static const char *gateway_of(const struct cni_answer *answer, const struct cni_route *route)
 {
-	if (route->gateway)
+	if (route->gateway || route->scope.v != 0)
 		return route->gateway;
 	for (size_t i = 0; i < answer->ips.n; i++) {
 		const struct cni_ip *ip = &answer->ips.v[i];
@@ -161,8 +163,11 @@ static const char *gateway_of(const struct cni_answer *answer, const struct cni_
 
 static void convert(const struct cni_answer *answer, struct address_result *ret)
 {
-	for (size_t i = 0; i < answer->ips.n; i++)
+	for (size_t i = 0; i < answer->ips.n; i++) {
 		strlist_add(&ret->addresses, answer->ips.v[i].address);
+		if (answer->ips.v[i].gateway)
+			strlist_add(&ret->gateways, answer->ips.v[i].gateway);
+	}
 	ret->routes.v = xcalloc(answer->routes.n, sizeof(*ret->routes.v));
 	for (size_t i = 0; i < answer->routes.n; i++) {
 		const struct cni_route *route = &answer->routes.v[i];
@@ -174,6 +179,7 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 			.adv_mss = {route->adv_mss.v, route->adv_mss.v != 0},
 			.metric = {route->priority.v, route->priority.v != 0},
 			.table = {route->table.v, route->table.v != 0},
+			.scope = {route->scope.v, route->scope.v != 0},
 		};
 	}
 }
@@ -221,4 +227,16 @@ int cni_check_deleted(const struct buf *output, struct err *err)
 		return -1;
 	rec_fini(&rec_answer, &answer);
 	return 0;
+}
+
+int cni_read_failure(const struct buf *output, int status, struct err *err)
+{
+	struct cni_answer answer = {0};
+
+	if (output->len == 0)
+		return err_set(err, ERR_INTERNAL, "it has ended with status %d and no reason", status);
+	if (parse(output, &answer, err) < 0)
+		return err->kind == ERR_BUSY ? -1 : err_wrap(err, "it has ended with status %d", status);
+	rec_fini(&rec_answer, &answer);
+	return err_set(err, ERR_INTERNAL, "it has ended with status %d, although it has printed a result", status);
 }

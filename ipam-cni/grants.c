@@ -24,7 +24,9 @@
 
 #define SUFFIX         ".json"
 #define MAX_FILE       (256u << 10) /* more than the settings, addresses and routes of a request can be */
-#define MAX_RUNNING    16           /* a plugin may need some 10 MB */
+/* A plugin may need some 10 MB. One that hangs leaves room for those of other pools. */
+#define MAX_OF_POOL    16
+#define MAX_RUNNING    48
 #define PAUSE_FIRST_MS 200
 #define PAUSE_MAX_MS   60000
 
@@ -289,16 +291,36 @@ static void start(struct grant *grant)
 		ended(grant, &err, NULL);
 }
 
+static size_t count_pool(const char *const *pools, size_t n, const char *pool)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < n; i++)
+		count += strcmp(pools[i], pool) == 0;
+	return count;
+}
+
+/* A pod waits for ADD, and none for DEL. */
 static struct grant *next_due(const struct grants *g)
 {
-	struct grant *grant;
+	const char *running[MAX_RUNNING];
+	struct grant *grant, *found = NULL;
+	size_t n = 0;
 
 	DL_FOREACH(g->list, grant)
 	{
-		if (grant->is_due && !grant->running)
-			return grant;
+		if (grant->running && n < MAX_RUNNING)
+			running[n++] = grant->record.take->pool;
 	}
-	return NULL;
+	DL_FOREACH(g->list, grant)
+	{
+		if (!grant->is_due || grant->running || count_pool(running, n, grant->record.take->pool) >= MAX_OF_POOL)
+			continue;
+		if (grant->call || grant->next_call)
+			return grant;
+		found = found ? found : grant;
+	}
+	return found;
 }
 
 static void call_plugins(struct grants *g)

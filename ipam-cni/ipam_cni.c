@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipam-cni/ipam_cni.h"
 
+#include <sys/stat.h>
+
 #include "common/base/log.h"
 
 /* --- serving ------------------------------------------------------------------------------ */
@@ -19,8 +21,37 @@ static void on_keep(void *ctx, struct rpc_call *call UNUSED, const void *request
 	grants_keep(&c->grants, request);
 }
 
+static bool is_installed(const struct ipam_cni *c, const char *type)
+{
+	for (size_t i = 0; i < c->plugin_dirs->n; i++) {
+		cleanup_free char *path = xasprintf("%s/%s", c->plugin_dirs->v[i], type);
+		struct stat st;
+
+		if (stat(path, &st) == 0)
+			return S_ISREG(st.st_mode) && (st.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH));
+	}
+	return false;
+}
+
+static void on_plugins(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
+{
+	const struct strlist *types = &((const struct address_plugins *)request)->types;
+	struct address_plugins_result result = {0};
+	const struct ipam_cni *c = ctx;
+
+	for (size_t i = 0; i < types->n && result.lacks.n < DEVICE_LIST_MAX_NOTES; i++) {
+		cleanup_free char *text = xasprintf("the plugin %s of an address pool is no program in %.1024s", types->v[i], c->path);
+
+		if (!is_installed(c, types->v[i]))
+			strlist_add(&result.lacks, text);
+	}
+	rpc_reply(call, &result, NULL);
+	strlist_fini(&result.lacks);
+}
+
 static const struct rpc_service services[] = {
 	{API_ADDRESS_TAKE, on_take},
+	{API_ADDRESS_PLUGINS, on_plugins},
 	{API_ADDRESS_KEEP, on_keep},
 };
 
@@ -53,6 +84,7 @@ int ipam_cni_open(struct ipam_cni *c, const struct ipam_cni_options *options, st
 	*c = (struct ipam_cni){0};
 	if (statd_client_open(&c->statd, &role, &options->statd, err) < 0)
 		return -1;
+	c->plugin_dirs = &options->dirs.plugins;
 	c->path = join(&options->dirs.plugins);
 	c->grants = (struct grants){.path = c->path, .launcher = launcher_start(&options->dirs, &c->statd.own, err)};
 	return c->grants.launcher < 0 ? -1 : grants_open(&c->grants, options->records_dir, err);

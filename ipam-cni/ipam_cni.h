@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The daemon: connects to statd and serves address.take and address.keep on that connection. */
+/* The daemon: connects to statd and serves the address methods on that connection. */
 
 #include "common/base/daemon.h"
 #include "common/wire/statd_client.h"
@@ -21,6 +21,7 @@ struct ipam_cni {
 	struct daemon daemon;
 	struct grants grants;
 	uv_poll_t launcher; /* for its end */
+	const struct strlist *plugin_dirs;
 	char *path;
 };
 

@@ -41,8 +41,8 @@ static int check_end(struct plugin *p, struct err *err)
 		return err_set(err, ERR_INTERNAL, "it has printed more than %u bytes", CNI_MAX_OUTPUT);
 	if (WIFSIGNALED(end.status))
 		return err_set(err, ERR_INTERNAL, "it was ended by signal %d", WTERMSIG(end.status));
-	if (WEXITSTATUS(end.status) != 0 && p->output.len == 0)
-		return err_set(err, ERR_INTERNAL, "it has ended with status %d and no reason", WEXITSTATUS(end.status));
+	if (WEXITSTATUS(end.status) != 0)
+		return cni_read_failure(&p->output, WEXITSTATUS(end.status), err);
 	return 0;
 }
 

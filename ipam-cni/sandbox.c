@@ -16,5 +16,5 @@ const struct privileges ipam_cni_privileges = {
 	.n_syscalls = ARRAY_SIZE(syscalls),
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	.max_fds = 64, /* a connection, and a socket for each plugin that runs */
+	.max_fds = 128, /* a connection, and a socket for each plugin that runs */
 };

@@ -7,6 +7,8 @@
  *	    │  └── NAK, no answer ─┘                   │
  *	    └───────────── NAK, the lease has ended ───┘
  *
+ * An ACK for an address that another device has leads through DECLINING back to SELECTING.
+ *
  * In BOUND the time alone decides what is sent: nothing before renew_s, then requests to the server of the lease, from
  * rebind_s on to all servers.
  */
@@ -19,6 +21,11 @@
 #define NEVER             UINT64_MAX
 #define FIRST_PAUSE_MS    4000 /* RFC 2131, 4.1: doubled each time, up to 64 s, and up to 1 s more or less */
 #define MAX_DOUBLINGS     4
+/* While a pod waits, the pauses begin and end lower. A switch with spanning tree forwards nothing for 30 s after a port
+ * comes up, and with the usual ones the next DISCOVER would be sent after a minute. */
+#define HASTY_PAUSE_MS    2000
+#define HASTY_DOUBLINGS   1
+#define DECLINE_PAUSE_MS  10000 /* RFC 2131, 3.1 */
 #define MAX_REQUESTS      3     /* for one offer */
 #define MIN_RENEW_PAUSE_S 60 /* RFC 2131, 4.4.5 */
 
@@ -33,8 +40,10 @@ static uint32_t random_bits(void)
 	return bits;
 }
 
-static uint64_t pause_ms(unsigned tries)
+static uint64_t pause_ms(const struct client *c, unsigned tries)
 {
+	if (!c->is_in_use)
+		return (uint64_t)(HASTY_PAUSE_MS << MIN(tries, HASTY_DOUBLINGS)) - random_bits() % 500;
 	return (uint64_t)(FIRST_PAUSE_MS << MIN(tries, MAX_DOUBLINGS)) - 1000 + random_bits() % 2000;
 }
 
@@ -86,7 +95,8 @@ static enum client_news discover(struct client *c, uint64_t now_ms, struct reque
 {
 	*ret = request_of(c, DHCP_DISCOVER, now_ms);
 	ret->wanted = c->wanted;
-	c->due_ms = now_ms + pause_ms(c->tries++);
+	c->seconds = ret->seconds;
+	c->due_ms = now_ms + pause_ms(c, c->tries++);
 	return CLIENT_SENDS;
 }
 
@@ -103,9 +113,21 @@ static enum client_news ask_for_address(struct client *c, uint64_t now_ms, struc
 	*ret = request_of(c, DHCP_REQUEST, now_ms);
 	ret->wanted = c->lease.address;
 	ret->server = c->lease.server;
+	if (c->lease.server.s_addr)
+		ret->seconds = c->seconds;
 	if (c->tries == 0)
 		c->leased_ms = now_ms; /* the server's clock starts later */
-	c->due_ms = now_ms + pause_ms(c->tries++);
+	c->due_ms = now_ms + pause_ms(c, c->tries++);
+	return CLIENT_SENDS;
+}
+
+/* The server then does not offer the address again. */
+static enum client_news decline(struct client *c, uint64_t now_ms, struct request *ret)
+{
+	*ret = (struct request){
+		.type = DHCP_DECLINE, .exchange = c->exchange, .wanted = c->lease.address, .server = c->lease.server};
+	c->wanted = (struct in_addr){0};
+	select_anew(c, now_ms + DECLINE_PAUSE_MS);
 	return CLIENT_SENDS;
 }
 
@@ -143,6 +165,8 @@ enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *
 	if (now_ms < c->due_ms)
 		return CLIENT_NO_NEWS;
 	*ret_to = everyone;
+	if (c->state == CLIENT_DECLINING)
+		return decline(c, now_ms, ret);
 	if (c->state == CLIENT_SELECTING)
 		news = discover(c, now_ms, ret);
 	else if (c->state == CLIENT_REQUESTING)
@@ -192,10 +216,26 @@ static void take_offer(struct client *c, const struct lease *lease, uint64_t now
 	enter(c, CLIENT_REQUESTING, now_ms);
 }
 
+static bool is_taken(struct client *c, const struct lease *lease)
+{
+	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
+	struct ip ip;
+
+	if (c->is_in_use || !c->taken || !ip_parse(text_of(lease->address, address), &ip) || !ip_set_has(c->taken, ip))
+		return false;
+	(void)err_set(&c->problem, ERR_BUSY, "DHCP server %s has given %s, which another device has already",
+		text_of(lease->server, server), address);
+	return true;
+}
+
 static enum client_news take_lease(struct client *c, const struct lease *lease, uint64_t now_ms)
 {
 	if (!is_same(lease->address, c->lease.address))
 		return CLIENT_NO_NEWS;
+	if (is_taken(c, lease)) {
+		enter(c, CLIENT_DECLINING, now_ms);
+		return CLIENT_NO_NEWS;
+	}
 	if (c->state == CLIENT_BOUND)
 		c->leased_ms = c->since_ms;
 	c->lease = *lease;
@@ -219,7 +259,7 @@ static enum client_news take_refusal(struct client *c, const struct answer *answ
 	select_anew(c, now_ms);
 	if (had_lease)
 		return CLIENT_LOST;
-	c->due_ms = now_ms + pause_ms(c->tries);
+	c->due_ms = now_ms + pause_ms(c, c->tries);
 	return CLIENT_NO_NEWS;
 }
 

@@ -6,12 +6,14 @@
  * changes. Times are of any clock that does not jump, in milliseconds.
  */
 
+#include "common/wire/ip_set.h"
 #include "ipam-dhcp/message.h"
 
 enum client_state {
 	CLIENT_SELECTING,  /* waits for an offer */
 	CLIENT_REQUESTING, /* has asked for an address: for what was offered, or for what it had */
 	CLIENT_BOUND,      /* has the lease, and renews it when it is time */
+	CLIENT_DECLINING,  /* was given an address that another device has */
 };
 
 struct client {
@@ -19,12 +21,14 @@ struct client {
 	enum client_state state;
 	/* The address is in use, and cannot be replaced by another one. */
 	bool is_in_use;
+	const struct ip_set *taken; /* addresses of other devices, borrowed; NULL: none */
 	struct in_addr wanted; /* earlier address, or 0 */
 	struct lease lease;    /* requested, or had */
 	uint64_t leased_ms;    /* its times count from then */
 
 	uint32_t exchange;
 	uint64_t since_ms; /* when the exchange began */
+	uint16_t seconds;  /* "secs" of the last DISCOVER, which a REQUEST for its offer repeats: RFC 2131, 3.1 */
 	uint64_t due_ms;   /* when to call client_wake() */
 	unsigned tries;
 	bool has_asked; /* an answer is expected */

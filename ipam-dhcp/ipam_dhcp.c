@@ -7,26 +7,23 @@
 
 static void on_lease(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const struct address_device *device = request;
 	struct ipam_dhcp *d = ctx;
 
-	leases_take(&d->leases, device->id, &fds[0], call);
+	leases_take(&d->leases, request, &fds[0], call);
 }
 
 static void on_renew(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const struct address_leased *r = request;
 	struct ipam_dhcp *d = ctx;
 
-	leases_renew(&d->leases, r->id, r->address, &fds[0], call);
+	leases_renew(&d->leases, request, &fds[0], call);
 }
 
 static void on_release(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const struct address_leased *r = request;
 	struct ipam_dhcp *d = ctx;
 
-	leases_release(&d->leases, r->id, r->address, &fds[0], call);
+	leases_release(&d->leases, request, &fds[0], call);
 }
 
 static void on_keep(void *ctx, struct rpc_call *call UNUSED, const void *request, int *fds UNUSED)

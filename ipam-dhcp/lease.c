@@ -44,7 +44,7 @@ void lease_result(const struct lease *lease, struct address_result *ret)
 {
 	cleanup_free char *address = prefix_of(lease->address, lease->length);
 
-	*ret = (struct address_result){0};
+	*ret = (struct address_result){.mtu = {lease->mtu, lease->mtu != 0}};
 	strlist_add(&ret->addresses, address);
 	ret->routes.v = xcalloc(lease->n_routes, sizeof(*ret->routes.v));
 	for (size_t i = 0; i < lease->n_routes; i++)

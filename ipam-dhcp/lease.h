@@ -21,8 +21,10 @@ struct lease {
 	struct in_addr address, server;
 	uint8_t length; /* of the subnet's prefix */
 	uint32_t seconds, renew_s, rebind_s; /* renew_s <= rebind_s <= seconds */
+	uint16_t mtu;                        /* 0: the server names none */
 	struct lease_route routes[MAX_LINK_ROUTES];
 	size_t n_routes;
+	bool has_bad_routes; /* the option with routes is damaged, and was ignored */
 };
 
 /* Fills *ret with the address and the routes, as statd gets them; the caller frees it by its record. */

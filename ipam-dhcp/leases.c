@@ -8,15 +8,14 @@
  */
 #include "ipam-dhcp/leases.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 #include <utlist.h>
 
 #include "common/base/log.h"
 
-/* Three requests, RFC 2131's pauses between them, and some time for the last answer. statd repeats it once within the time
- * of a prepare. */
-#define TAKE_MS 15000
+/* Beyond the 30 s in which a switch with spanning tree forwards nothing: one more pause, and the 3 s for which a server
+ * may ping the address before it offers it. claim.prepare has 40 s. */
+#define TAKE_MS 38000
 /* For a release, whose link is new in its namespace and may lose the first packets. */
 #define CONFIRM_MS    800
 #define CONFIRM_TRIES 3
@@ -109,7 +108,9 @@ static void answer(struct device_lease *d, const struct err *err)
 		rpc_reply_err(call, err);
 		return;
 	}
-	lease_result(session_lease(d->session), &result);
+	session_result(d->session, &result);
+	if (session_lease(d->session)->has_bad_routes)
+		LOG(WARN, NO_FIELDS, "%s: the routes of the DHCP server (option 121) are not valid, and are ignored", d->id);
 	LOG(INFO, NO_FIELDS, "%s has %s for %u s", d->id, result.addresses.v[0], session_lease(d->session)->seconds);
 	rpc_reply(call, &result, NULL);
 	rec_fini(&rec_address_result, &result);
@@ -176,68 +177,47 @@ static void refuse(struct device_lease *d)
 	answer(d, &err);
 }
 
-void leases_take(struct leases *l, const char *id, int *fd, struct rpc_call *call)
+void leases_take(struct leases *l, const struct address_device *request, int *fd, struct rpc_call *call)
 {
-	struct device_lease *d = find_or_add(l, id);
+	struct device_lease *d = find_or_add(l, request->id);
 	struct err err;
 
 	if (d->call)
 		refuse(d);
 	d->call = call;
 	(void)uv_timer_start(&d->deadline, on_deadline, TAKE_MS, 0);
-	if (session_begin(d->session, fd, &err) < 0)
+	if (session_begin(d->session, fd, request, &err) < 0)
 		answer(d, &err);
 }
 
-static int parse_address(const char *text, struct in_addr *ret, struct err *err)
+void leases_renew(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call)
 {
-	cleanup_free char *address = xmemdup0(text, strcspn(text, "/"));
-
-	if (inet_pton(AF_INET, address, ret) == 1)
-		return 0;
-	return err_set(err, ERR_INVALID, "%s is no address of IPv4", text);
-}
-
-void leases_renew(struct leases *l, const char *id, const char *address, int *fd, struct rpc_call *call)
-{
+	struct device_lease *d = find_or_add(l, request->id);
 	const struct empty nothing = {0};
-	struct device_lease *d;
-	struct in_addr own;
 	struct err err;
 
-	if (parse_address(address, &own, &err) < 0) {
-		rpc_reply_err(call, &err);
-		return;
-	}
-	d = find_or_add(l, id);
 	if (d->call)
 		refuse(d);
-	if (session_keep(d->session, fd, own, &err) < 0)
+	if (session_keep(d->session, fd, request, &err) < 0)
 		rpc_reply_err(call, &err);
 	else
 		rpc_reply(call, &nothing, NULL);
 }
 
-void leases_release(struct leases *l, const char *id, const char *address, int *fd, struct rpc_call *call)
+void leases_release(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call)
 {
-	struct device_lease *d;
-	struct in_addr own;
+	struct device_lease *d = find(l, request->id);
 	struct err err;
 
-	if (parse_address(address, &own, &err) < 0) {
-		rpc_reply_err(call, &err);
-		return;
-	}
-	d = find(l, id);
 	if (d && d->call)
 		refuse(d);
 	if (d)
 		forget(d);
-	d = find_or_add(l, id);
+	d = find_or_add(l, request->id);
 	d->call = call;
 	d->asked = 1;
 	(void)uv_timer_start(&d->deadline, on_deadline, CONFIRM_MS, CONFIRM_MS);
-	if (session_keep(d->session, fd, own, &err) < 0)
+	if (session_keep(d->session, fd, request, &err) < 0)
 		end_release(d, &err);
 }
 

@@ -3,7 +3,7 @@
 
 /*
  * The leases of this node, one for each device that statd names. Nothing of them is on a disk: a server knows a device by
- * its ID, and confirms the address that statd names after a restart.
+ * its client identifier, and confirms the address that statd names after a restart.
  */
 
 #include "common/wire/rpc.h"
@@ -20,11 +20,11 @@ struct leases {
 };
 
 /* Each answers the call, and takes the packet socket in *fd. Get an address: while the device is prepared. */
-void leases_take(struct leases *l, const char *id, int *fd, struct rpc_call *call);
-/* Keep its lease: while the device is in a pod. address: "10.0.0.2/24". */
-void leases_renew(struct leases *l, const char *id, const char *address, int *fd, struct rpc_call *call);
+void leases_take(struct leases *l, const struct address_device *request, int *fd, struct rpc_call *call);
+/* Keep its lease: while the device is in a pod. */
+void leases_renew(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call);
 /* End its lease: the device is to be freed. */
-void leases_release(struct leases *l, const char *id, const char *address, int *fd, struct rpc_call *call);
+void leases_release(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call);
 /* Forgets devices that are not in use. Their leases end by themselves. */
 void leases_keep(struct leases *l, const struct address_keep *keep);
 /* statd has gone, and with it what it knows of the pods' namespaces. An open socket would keep one alive from which a

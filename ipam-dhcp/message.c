@@ -14,6 +14,7 @@
 enum { BOOT_REQUEST = 1, BOOT_REPLY };
 #define ETHERNET    1
 #define COOKIE      0x63825363
+#define MIN_MTU     576 /* RFC 2132 allows 68, with which not even a DHCP message would arrive whole */
 #define MIN_MESSAGE 300 /* some relays drop a shorter one: RFC 1542, 2.1 */
 
 /* RFC 2131, 2 */
@@ -33,6 +34,7 @@ enum option {
 	PAD = 0,
 	SUBNET_MASK = 1,
 	ROUTERS = 3,
+	INTERFACE_MTU = 26,
 	WANTED_ADDRESS = 50,
 	LEASE_TIME = 51,
 	OVERLOAD = 52,
@@ -66,7 +68,7 @@ static void put_address(struct buf *to, enum option code, struct in_addr address
 }
 
 /* A text has type 0, by which servers do not take it for a MAC address: RFC 2132, 9.14. */
-static void put_client_id(struct buf *to, const char *text)
+static void put_text_id(struct buf *to, const char *text)
 {
 	char value[1 + MAX_CLIENT_ID + 1] = {0};
 
@@ -74,11 +76,23 @@ static void put_client_id(struct buf *to, const char *text)
 	put_option(to, CLIENT_ID, value, 1 + strlen(value + 1));
 }
 
+/* Type 255, the IAID and a DUID (RFC 4361, 6.1), here that of a link-layer address (RFC 8415, 11.4). The next pod with
+ * this MAC address is the same client then, so a lease that was not released does not block its reservation. */
+static void put_node_id(struct buf *to, const struct client_id *id)
+{
+	uint8_t value[9 + MAC_SIZE] = {255, [6] = 3, [8] = ETHERNET};
+	const uint32_t iaid = htonl(id->iaid);
+
+	memcpy(value + 1, &iaid, sizeof(iaid));
+	memcpy(value + 9, id->duid_mac, MAC_SIZE);
+	put_option(to, CLIENT_ID, value, sizeof(value));
+}
+
 void request_put(const struct request *request, const struct client_id *id, struct buf *to)
 {
 	/* RFC 3442: the routes before the routers */
 	static const uint8_t wanted[] = {
-		SUBNET_MASK, ROUTES, ROUTERS, LEASE_TIME, SERVER, RENEWAL_TIME, REBINDING_TIME};
+		SUBNET_MASK, ROUTES, ROUTERS, INTERFACE_MTU, LEASE_TIME, SERVER, RENEWAL_TIME, REBINDING_TIME};
 	static const char vendor[] = "netclaim";
 	static const uint8_t max_size[] = {PACKET_MAX >> 8, PACKET_MAX & 0xff};
 	static const uint8_t padding[MIN_MESSAGE] = {0};
@@ -97,10 +111,13 @@ void request_put(const struct request *request, const struct client_id *id, stru
 	memcpy(head.mac, id->mac, MAC_SIZE);
 	buf_put(to, &head, sizeof(head));
 	put_option(to, MESSAGE_TYPE, &type, sizeof(type));
-	put_client_id(to, id->text);
+	if (id->text)
+		put_text_id(to, id->text);
+	else
+		put_node_id(to, id);
 	put_address(to, WANTED_ADDRESS, request->wanted);
 	put_address(to, SERVER, request->server);
-	if (request->type != DHCP_RELEASE) {
+	if (request->type != DHCP_RELEASE && request->type != DHCP_DECLINE) {
 		put_option(to, MAX_SIZE, max_size, sizeof(max_size));
 		put_option(to, VENDOR_CLASS, vendor, sizeof(vendor) - 1);
 		put_option(to, WANTED_OPTIONS, wanted, sizeof(wanted));
@@ -193,11 +210,16 @@ static bool is_of_a_host(struct in_addr address)
 	return number >> 24 != 0 && number >> 24 != IN_LOOPBACKNET && number >> 24 < 224;
 }
 
-/* Returns -1 if the mask is no prefix, or is missing. */
+/* Returns -1 if the mask is no prefix. A server need not send one: then it is that of the address's class (RFC 791). */
 static int get_length(const struct options *o, uint8_t *ret)
 {
 	const struct in_addr mask = get_address(o, SUBNET_MASK);
+	const uint32_t address = ntohl(o->head.given.s_addr);
 
+	if (!mask.s_addr) {
+		*ret = IN_CLASSA(address) ? 8 : IN_CLASSB(address) ? 16 : 24;
+		return 0;
+	}
 	for (uint8_t length = 1; length <= 32; length++)
 		if (lease_mask(length).s_addr == mask.s_addr) {
 			*ret = length;
@@ -206,7 +228,7 @@ static int get_length(const struct options *o, uint8_t *ret)
 	return -1;
 }
 
-/* The server's times if they are in order, else those of RFC 2131, 4.4.5. */
+/* Each of the server's times if it is in order, else that of RFC 2131, 4.4.5, as far as the other allows. */
 static void get_times(const struct options *o, struct lease *ret)
 {
 	ret->seconds = get_seconds(o, LEASE_TIME);
@@ -214,10 +236,26 @@ static void get_times(const struct options *o, struct lease *ret)
 	ret->rebind_s = get_seconds(o, REBINDING_TIME);
 	if (ret->seconds == LEASE_FOREVER) {
 		ret->renew_s = ret->rebind_s = LEASE_FOREVER;
-	} else if (!ret->renew_s || ret->renew_s > ret->rebind_s || ret->rebind_s > ret->seconds) {
-		ret->renew_s = ret->seconds / 2;
-		ret->rebind_s = ret->seconds - ret->seconds / 8;
+		return;
 	}
+	if (ret->rebind_s > ret->seconds || (ret->rebind_s && ret->rebind_s < ret->renew_s))
+		ret->rebind_s = ret->renew_s = 0;
+	if (ret->renew_s >= ret->seconds)
+		ret->renew_s = 0;
+	if (!ret->rebind_s)
+		ret->rebind_s = MAX(ret->seconds - ret->seconds / 8, ret->renew_s);
+	if (!ret->renew_s)
+		ret->renew_s = MIN(ret->seconds / 2, ret->rebind_s);
+}
+
+static uint16_t get_mtu(const struct options *o)
+{
+	struct value value;
+	unsigned mtu;
+
+	get_value(o, INTERFACE_MTU, &value);
+	mtu = value.len == 2 ? (unsigned)value.data[0] << 8 | value.data[1] : 0;
+	return mtu >= MIN_MTU ? (uint16_t)mtu : 0;
 }
 
 /* Each is the length of the destination's prefix, only those of its bytes that matter, and a gateway: RFC 3442.
@@ -243,18 +281,19 @@ static int parse_routes(const struct value *value, struct lease *ret)
 	return 0;
 }
 
-/* A server that sends routes has put that to the router among them. */
-static int get_routes(const struct options *o, struct lease *ret)
+/* A server that sends routes has put that to the router among them. If they are damaged, the address is still good. */
+static void get_routes(const struct options *o, struct lease *ret)
 {
 	const struct in_addr router = get_address(o, ROUTERS);
 	struct value value;
 
 	get_value(o, ROUTES, &value);
-	if (value.len > 0)
-		return parse_routes(&value, ret);
+	if (value.len > 0 && parse_routes(&value, ret) == 0)
+		return;
+	ret->has_bad_routes = value.len > 0;
+	ret->n_routes = 0;
 	if (is_of_a_host(router))
 		ret->routes[ret->n_routes++] = (struct lease_route){.gateway = router};
-	return 0;
 }
 
 static int get_lease(const struct options *o, struct lease *ret, struct err *err)
@@ -267,8 +306,8 @@ static int get_lease(const struct options *o, struct lease *ret, struct err *err
 		return err_set(err, ERR_INVALID, "there is no valid subnet mask");
 	if (ret->seconds < MIN_LEASE_S)
 		return err_set(err, ERR_INVALID, "a lease of %u seconds is too short", ret->seconds);
-	if (get_routes(o, ret) < 0)
-		return err_set(err, ERR_INVALID, "the routes are not valid");
+	get_routes(o, ret);
+	ret->mtu = get_mtu(o);
 	return 0;
 }
 

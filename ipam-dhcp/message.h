@@ -18,7 +18,11 @@ enum message_type {
 /* By which servers know a client. */
 struct client_id {
 	uint8_t mac[MAC_SIZE];
-	const char *text; /* up to MAX_CLIENT_ID bytes; it decides which address the client gets */
+	/* The client identifier decides which address the client gets. It is this text of up to MAX_CLIENT_ID bytes, or,
+	 * if that is NULL, of the form of RFC 4361. */
+	const char *text;
+	uint32_t iaid;
+	uint8_t duid_mac[MAC_SIZE]; /* that the link had when it got its lease */
 };
 #define MAX_CLIENT_ID 254
 

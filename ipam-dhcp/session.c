@@ -6,10 +6,12 @@
  */
 #include "ipam-dhcp/session.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/if_packet.h>
 #include <net/ethernet.h>
 #include <net/if_arp.h>
+#include <netinet/ether.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -26,6 +28,7 @@ struct session {
 	uv_loop_t *loop;
 	char *id;
 	struct client client;
+	struct ip_set taken;
 	uint8_t server_mac[MAC_SIZE]; /* or of the relay that it answers through */
 	uv_timer_t timer;
 	uv_poll_t *poll; /* NULL: there is no socket */
@@ -50,6 +53,7 @@ static void on_timer_closed(uv_handle_t *timer)
 {
 	struct session *s = timer->data;
 
+	ip_set_fini(&s->taken);
 	free(s->id);
 	free(s);
 }
@@ -76,6 +80,15 @@ void session_close(struct session *s)
 const struct lease *session_lease(const struct session *s)
 {
 	return s->client.state == CLIENT_BOUND ? &s->client.lease : NULL;
+}
+
+void session_result(const struct session *s, struct address_result *ret)
+{
+	const uint8_t *mac = s->client.id.duid_mac;
+
+	lease_result(&s->client.lease, ret);
+	if (!s->client.id.text)
+		ret->client_mac = xasprintf("%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
 int session_problem(const struct session *s, struct err *err)
@@ -291,23 +304,53 @@ static int watch(struct session *s, struct err *err)
 	return 0;
 }
 
-int session_begin(struct session *s, int *fd, struct err *err)
+static void use_node_id(struct client_id *id, const struct rec_int *iaid, const uint8_t mac[static MAC_SIZE])
+{
+	id->text = NULL;
+	id->iaid = (uint32_t)iaid->v;
+	memcpy(id->duid_mac, mac, MAC_SIZE);
+}
+
+static void set_taken(struct session *s, const struct strlist *addresses)
+{
+	struct ip ip;
+
+	ip_set_fini(&s->taken);
+	for (size_t i = 0; i < addresses->n; i++)
+		if (ip_parse(addresses->v[i], &ip))
+			ip_set_append(&s->taken, (struct ip_span){ip, ip});
+	ip_set_sort(&s->taken);
+}
+
+int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err)
 {
 	struct client_id id;
 
 	if (take_socket(s, fd, &id, err) < 0)
 		return -1;
+	if (request->iaid.set)
+		use_node_id(&id, &request->iaid, id.mac);
+	set_taken(s, &request->taken);
 	client_start(&s->client, &id, s->client.wanted, false, now_ms());
+	s->client.taken = &s->taken;
 	return watch(s, err);
 }
 
-int session_keep(struct session *s, int *fd, struct in_addr address, struct err *err)
+int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err)
 {
+	cleanup_free char *text = xmemdup0(request->address, strcspn(request->address, "/"));
 	const struct lease *lease = session_lease(s);
+	struct in_addr address;
+	struct ether_addr mac;
 	struct client_id id;
 
+	if (inet_pton(AF_INET, text, &address) != 1)
+		return err_set(err, ERR_INVALID, "%s is no address of IPv4", request->address);
 	if (take_socket(s, fd, &id, err) < 0)
 		return -1;
+	if (request->client_mac && ether_aton_r(request->client_mac, &mac))
+		use_node_id(&id, &request->iaid, mac.ether_addr_octet);
+	ip_set_fini(&s->taken);
 	if (!lease || lease->address.s_addr != address.s_addr)
 		client_start(&s->client, &id, address, true, now_ms());
 	s->client.is_in_use = true;

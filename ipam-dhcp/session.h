@@ -18,16 +18,16 @@ struct session_events {
 	void (*lost)(void *ctx);   /* the lease has ended; session_problem() says why */
 };
 
-/* id: by which servers know the client. */
+/* id: of the device. */
 struct session *session_new(uv_loop_t *loop, const char *id, const struct session_events *events, void *ctx);
 /* Closes the socket, too. */
 void session_free(struct session *s);
 
 /* Both take a packet socket (AF_PACKET, SOCK_DGRAM) that is bound to the device's link, and ownership of *fd; an earlier
  * socket is closed. Get a new lease, with the earlier address if the server agrees. */
-int session_begin(struct session *s, int *fd, struct err *err);
+int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
 /* Keep the lease of this address while a pod uses it. */
-int session_keep(struct session *s, int *fd, struct in_addr address, struct err *err);
+int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err);
 /* Sends the last request again, before its time. */
 void session_repeat(struct session *s);
 /* Ends the lease through the session's socket, which is closed. */
@@ -36,5 +36,7 @@ void session_close(struct session *s);
 
 /* NULL: there is none. */
 const struct lease *session_lease(const struct session *s);
+/* Fills *ret with the lease, which must exist, as statd gets it. */
+void session_result(const struct session *s, struct address_result *ret);
 /* Why there is none; returns -1. */
 int session_problem(const struct session *s, struct err *err);

@@ -52,7 +52,7 @@ spec:
     # the fields by type, in lower case: their names are not case-sensitive
     - name: texts
       expression: >-
-        ["apiversion", "kind", "podifname"]
+        ["apiversion", "kind", "podifname", "ipv4addr", "ipv6addr"]
     - name: integers
       expression: >-
         ["vlan"]

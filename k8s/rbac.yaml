@@ -17,7 +17,8 @@ metadata:
     app.kubernetes.io/name: netclaim
 rules:
   # configuration: statd waits for the object with the node's name, and then watches it
-  # (list and watch, both with fieldSelector=metadata.name=NODE)
+  # (list and watch, both with fieldSelector=metadata.name=NODE). If it was made by hand and has address
+  # ranges, statd also lists those of the other nodes, to report an overlap
   - apiGroups:
       - cilium.io
     resources:

@@ -20,7 +20,12 @@ given back when it runs again. It repeats a DEL that fails until it succeeds.
 
 A plugin can be any program that works as CNI specification 1.0.0 says and needs no network
 namespace: *host-local*, *static* and *whereabouts* do, *dhcp* does not. It must remember
-its addresses over a reboot: do not set _dataDir_ of host-local to a directory in _/run_.
+its addresses over a reboot: do not set _dataDir_ of host-local to a directory in _/run_. The
+reconciler of whereabouts must not run in the cluster: see _reconcilerDisabled_ in *netclaim*(5).
+
+_CNI\_IFNAME_ is the name of the interface in the pod. A call fails if the plugin exits with another
+status than 0, prints no valid result, or needs more than 15 seconds. An address that another
+device of the node has in the same VLAN is given back, and the claim waits for another one.
 
 # OPTIONS
 

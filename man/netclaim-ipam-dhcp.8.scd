@@ -10,10 +10,10 @@ netclaim-ipam-dhcp - get IP addresses for netclaim from DHCP servers
 
 # DESCRIPTION
 
-*ipam-dhcp* gets addresses for the address pools of a node that have _dhcp_ (in
-_spec.addressPools_, see *netclaim*(5)). It asks the servers in the network of a claim's device
+*ipam-dhcp* gets addresses for claims with _addressing: DHCP_ or with an address pool that has
+_dhcp_, see *netclaim*(5). It asks the servers in the network of a claim's device
 when the claim is prepared, renews the lease while the pod runs, and gives the address back when
-the claim is unprepared. Nodes without such a pool do not need it. On the others a second
+the claim is unprepared. Nodes without such claims do not need it. On the others a second
 *netclaim-netnsd*(8), which _netclaim-ipam-dhcp.service_ starts, opens its sockets.
 
 If ipam-dhcp is not running, claims that need it wait, and pods end as usual: their leases end
@@ -21,8 +21,13 @@ by themselves. If a lease cannot be renewed, the pod keeps the address and gets 
 _LeaseLost_.
 
 A server sees the MAC address of the device, the vendor class _netclaim_, and a client
-identifier that consists of a zero byte, the claim's UID, a dot and the device. It gives the
-same device of a claim the same address again.
+identifier as in RFC 4361: its IAID is the VLAN, its DUID the MAC address. A lease from release
+0.2.0 keeps its identifier, which has the claim's UID and the device.
+
+Servers are asked for up to 38 seconds, at most 5 seconds apart, so a switch port with spanning
+tree gets its lease. An address that another device of the node has in the same VLAN is declined.
+Of an answer, the address, the subnet mask, the lease times, the routes or the router, and the
+MTU are used.
 
 # OPTIONS
 

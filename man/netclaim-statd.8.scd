@@ -213,8 +213,13 @@ is one of these:
 
 *Degraded*
 	Something that a pod with a claim needs is missing, such as a device manager that the
-	configuration enables and that does not run; or a device manager refuses its section
-	and continues with the earlier one.
+	configuration enables and that does not run; a device manager refuses its section
+	and continues with the earlier one; or a part of the configuration has no effect, such as
+	an interface that does not exist, functions that could not be created, or an IPAM plugin
+	that is not installed.
+
+*AddressesExhausted*
+	The operator has no part of an address pool's ranges left for this node.
 
 *RestartNeeded*
 	_driverName_ has changed. Restart netclaim on the node.
@@ -222,6 +227,10 @@ is one of these:
 *DrainNeeded*
 	_driverName_ has changed while devices are prepared under the old name, which the
 	driver keeps until then, also after a restart. Drain the node, then restart netclaim.
+
+While the ranges of an address pool overlap with those of another node, there is a third
+condition, *AddressesUnique*, which is _False_ and names that node. statd looks when the ranges
+change, and every 30 seconds as long as they overlap.
 
 _observedGeneration_ is the _metadata.generation_ that the conditions are about. With Cilium's
 own definition of the object, which has no status, only the log and *statctl status* have

@@ -162,8 +162,10 @@ filters.
 ## Address pools
 
 A claim gets an address from a pool that its parameter _interface.addressPool_ names, and
-keeps it as long as its device. A pool has a unique _name_, a list of _ranges_, and _routes_
-in the form of the parameter of that name, for claims without _routes_ of their own. A range
+keeps it as long as its device. A pool has a unique _name_, one of _ranges_, _ipam_ and _dhcp_, and
+_routes_ in the form of the parameter of that name, for claims without _routes_ of their own.
+
+_ranges_ is a list of up to 64. A range
 has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
 all of the subnet), and a _gateway_, which no pod gets. Of each family that the ranges have,
 a pod gets one address, from the first range with a free one. Addresses that claims name
@@ -181,7 +183,21 @@ themselves are not given to others.
           gateway: 10.20.0.1
 ```
 
-The ranges of two nodes must not overlap: each node gives addresses for itself.
+Each node gives addresses for itself, so the ranges of two NodeConfigs must not overlap.
+*netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. A pool with
+ranges can also have
+
+_addressesPerNode_
+	How many addresses of each family the operator gives each node, 1 to 65536. By default a
+	node's part grows with its use.
+
+_nodeLocal_
+	If _true_, each node has a network of its own: the ranges are not divided, and an
+	overlap is not reported.
+
+_withoutPart_
+	Set by the operator in a NodeConfig: the subnets of which it has no address left for
+	the node.
 
 Instead of _ranges_ a pool can have _ipam_, which is the object of that name in a network
 configuration of CNI: the _type_ of an IPAM plugin and the plugin's settings. The node must run
@@ -190,13 +206,17 @@ gets the plugin's routes if neither its claim nor the pool has routes.
 
 ```
   addressPools:
-    - name: cluster-wide
+    - name: lab
       ipam:
-        type: whereabouts
-        range: 10.30.0.0/16
+        type: host-local
+        subnet: 10.30.0.0/24
 ```
 
 With _ipam_, the name of the pool consists of letters, digits, '.', '\_' and '-'.
+
+A pool with the plugin whereabouts gives no address unless it has _reconcilerDisabled: true_. Set
+that only if the reconciler of whereabouts does not run in the cluster: it frees all addresses
+that Multus has not reported, and so gives those of running pods to other pods.
 
 Or a pool has _dhcp_, an empty object. Then a pod gets its address from a DHCP server in the
 network of its device, and the routes that the server sends if neither its claim nor the pool
@@ -336,7 +356,7 @@ the claim report the request, the device and the field of an error. statd refuse
   different values for one field;
 - parameters that exclude each other: _qos_ or _802.1ad_ without a VLAN, IPv6 with an MTU
   below 1280, a route whose source is not an address of the interface, or whose gateway is in
-  none of its subnets without _onLink_;
+  none of its subnets without _onLink_, _sourceRouting_ without an address;
 - an address that two devices of a pod would have, or one VRF with two tables;
 - an interface name that two devices would have in the pod, in this claim or in all claims
   of the pod; a device without _podIfName_ has its own name;
@@ -395,6 +415,9 @@ _podIfName_
 	underscores; not _lo_, _all_ or _default_, and not beginning with _cilium\__. The
 	default is the device's own name.
 
+_ipv4Addr_, _ipv6Addr_
+	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.
+
 _vlan_
 	The 802.1Q VLAN of an SR-IOV virtual function, 0 to 4094; 0 means none. Without it
 	the function's VLAN is not changed. Refused for any other device.
@@ -404,6 +427,12 @@ _interfaceSysctlIPv4_, _interfaceSysctlIPv6_
 	a string. They are written in the pod before the interface is brought up. Use only
 	the part after the interface name: _arp\_filter_, not
 	_net.ipv4.conf.net1.arp\_filter_.
+
+	For an interface with addresses netclaim sets these, unless they are given here:
+	_arp\_notify_ and _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if it is to have no
+	default route; with IPv6 _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_ and
+	_accept\_dad_; with SLAAC _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_;
+	with _sourceRouting_ _arp\_ignore_ and _arp\_announce_.
 
 _neighborSysctlIPv4_, _neighborSysctlIPv6_
 	The same for _net.ipv4.neigh.INTERFACE_ and _net.ipv6.neigh.INTERFACE_, such as
@@ -417,7 +446,8 @@ _interface_
 	The interface in the pod, as *ip-link*(8) and *ip-address*(8) set it; see *Interface*.
 
 _routes_
-	Up to 64 routes by the interface; see *Routing*.
+	Up to 64 routes by the interface; see *Routing*. Without the field the interface has the
+	routes that come with its addresses; _[]_ means none.
 
 _rules_
 	Up to 32 rules of the pod's policy routing; see *Routing*.
@@ -466,9 +496,11 @@ _addrGenMode_
 	_random_.
 
 _addressing_
-	_Static_: the interface has the _addresses_ of the list. _Inherit_: it has the
-	addresses, routes and neighbors that it had on the host. _Inherit_ and _addresses_
-	exclude each other.
+	Where the addresses come from. _Static_, the default: from _addresses_ and _addressPool_.
+	_DHCP_: also from a server, *netclaim-ipam-dhcp*(8), instead of a pool. _SLAAC_: also from a
+	router's advertisement, for which the pod's containers wait up to 20 seconds. _Inherit_: the
+	interface has the addresses, routes and neighbors that it had on the host. _Unnumbered_: it has
+	none, and ignores routers. The last two exclude _addresses_ and _addressPool_.
 
 _addresses_
 	Up to 16 IP addresses. Each is a text like _10.0.0.2/24_, or a map with the following
@@ -487,7 +519,8 @@ _addresses[].metric_
 	The metric of the route to the address's subnet.
 
 _addresses[].noDAD_
-	For IPv6: use the address at once, without looking for another host that has it.
+	For IPv6: use the address at once, without looking for another host that has it. Otherwise
+	the pod's containers wait a second for that, and do not start if there is one.
 
 _addresses[].noPrefixRoute_
 	Add no route to the address's subnet.
@@ -499,6 +532,20 @@ _addresses[].validLifetime_, _addresses[].preferredLifetime_
 _addressPool_
 	The address pool of the node's configuration from which the interface gets an address
 	of each family, beside those of _addresses_.
+
+_dhcp_
+	_true_ is short for _addressing: DHCP_.
+
+_defaultRoute_
+	What the interface's default route is to the pod's own. _Fallback_: it has a higher
+	metric. _Preferred_: it is used instead. _None_: it is left out. With the first two, the
+	_gateway_ of a pool or plugin is the default route if no other is given.
+
+_sourceRouting_
+	Whether packets from the interface's addresses leave by it, whatever the main table says:
+	for several interfaces in one subnet. The interface gets the table 10000 plus its index,
+	with its subnets and routes, and a rule for each address. Not with _vrf_, _SLAAC_ or
+	_Unnumbered_.
 
 _vrf_
 	The VRF (virtual routing and forwarding) that the interface belongs to.
@@ -530,6 +577,11 @@ _arpIgnore_, _arpAnnounce_
 
 Routes, rules and neighbors are in the pod's network namespace. They are set when the
 interface is up and has its addresses, as *ip-route*(8), *ip-rule*(8) and *ip-neighbour*(8) do it.
+
+No route of the pod is changed. A route from a pool, a plugin, a DHCP server or the host gets a higher
+metric than the pod's other routes to its destination. So does a route of the claim whose metric is
+taken, if it is a default route or the other route is another device's; any other conflict refuses
+the pod.
 
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.

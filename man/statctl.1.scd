@@ -124,7 +124,7 @@ option *--query-group* have.
 	number of documents, or JSON. The command checks ResourceClaims,
 	ResourceClaimTemplates, DeviceClasses, CiliumNetworkDriverNodeConfigs and
 	CiliumNetworkDriverClusterConfigs (but not their node selectors), and passes over all
-	others.
+	others. Address ranges that two NodeConfigs in the files share are a mistake.
 
 	For each request it shows what the parameters of its DeviceClass and of the claim do
 	together; the class must be in one of the files. Parameters in the form of another

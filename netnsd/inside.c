@@ -327,7 +327,7 @@ static int write_sysctls(const struct sysctl_job *job, struct err *err)
 	for (size_t i = 0; i < job->sysctls->settings.n; i++) {
 		const struct sysctl_setting *s = &job->sysctls->settings.v[i];
 
-		if (write_setting(job, s, err) < 0)
+		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
 			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
 				job->sysctls->if_name, s->leaf, s->value);
 	}

@@ -16,6 +16,11 @@
 
 #define MAX_DOCUMENTS 4096 /* of one file */
 
+struct node_ranges {
+	const char *name;
+	struct ip_set ranges;
+};
+
 struct checking {
 	const struct request *request;
 	struct doc **docs;
@@ -25,6 +30,9 @@ struct checking {
 	json_t *objects; /* the result for -o json and -o yaml */
 	size_t n_objects;
 	bool is_unreadable; /* a file */
+	struct node_ranges *nodes; /* the NodeConfigs so far */
+	size_t n_nodes;
+	struct ip_set ranges; /* of all of these */
 };
 
 /* --- files ------------------------------------------------------------------------------------ */
@@ -159,7 +167,7 @@ static json_t *encode_requests(const struct examined *e)
 		describe(r, &words);
 		(void)json_array_append_new(list,
 			json_pack("{ss* ss so ss*}", "name", r->name, "does", words.data, "parameters",
-				rec_encode(&rec_device_config, &r->config), "unknownClass", r->unknown_class));
+				rec_encode(&rec_parameters, &r->config), "unknownClass", r->unknown_class));
 	}
 	return list;
 }
@@ -221,13 +229,61 @@ static void complete_places(
 	}
 }
 
-static void check_node(const struct doc *doc, const json_t *object, const char *path, struct strlist *mistakes)
+static void check_config(const struct doc *doc, const json_t *object, struct strlist *mistakes)
 {
+	const json_t *pools = json_object_get(json_object_get(object, "spec"), "addressPools");
 	struct node_config config;
 	struct err err;
 
-	if (config_decode(object, doc, NULL, &config, &err) == 0)
-		config_fini(&config);
+	if (config_decode(object, doc, NULL, &config, &err) < 0)
+		return;
+	for (size_t i = 0; i < config.spec.address_pools.pools.n; i++) {
+		cleanup_free char *text = NULL;
+
+		if (address_pool_check_safe(&config.spec.address_pools.pools.v[i], &err) == 0)
+			continue;
+		text = xasprintf("%s:%u: spec.addressPools[%zu].ipam: %s", doc_name(doc),
+			doc_line(doc, json_array_get(pools, i)), i, err.message);
+		strlist_add(mistakes, text);
+	}
+	config_fini(&config);
+}
+
+static void report_overlap(const struct checking *c, const struct doc *doc, const struct node_ranges *node,
+	struct strlist *mistakes)
+{
+	for (size_t i = 0; i < c->n_nodes; i++) {
+		cleanup_ip_set struct ip_set both = ip_set_common(&node->ranges, &c->nodes[i].ranges);
+		cleanup_free char *text = NULL;
+		char span[IP_SPAN_TEXT_SIZE];
+
+		if (both.n == 0 || strcmp(node->name, c->nodes[i].name) == 0)
+			continue;
+		text = xasprintf("%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
+			doc_name(doc), c->nodes[i].name, ip_span_format(&both.v[0], span));
+		strlist_add(mistakes, text);
+		return;
+	}
+}
+
+static void check_overlap(struct checking *c, const struct doc *doc, const json_t *object, struct strlist *mistakes)
+{
+	const struct node_ranges node = {.name = text_at(json_object_get(object, "metadata"), "name"),
+		.ranges = address_ranges_of_spec(json_object_get(object, "spec"))};
+	cleanup_ip_set struct ip_set both = ip_set_common(&node.ranges, &c->ranges);
+
+	if (both.n > 0)
+		report_overlap(c, doc, &node, mistakes);
+	ip_set_add(&c->ranges, &node.ranges);
+	c->nodes = xrealloc(c->nodes, c->n_nodes + 1, sizeof(node));
+	c->nodes[c->n_nodes++] = node;
+}
+
+static void check_node(
+	struct checking *c, const struct doc *doc, const json_t *object, const char *path, struct strlist *mistakes)
+{
+	check_config(doc, object, mistakes);
+	check_overlap(c, doc, object, mistakes);
 	complete_places(doc, object, path, false, mistakes);
 }
 
@@ -236,11 +292,8 @@ static void check_group(const struct doc *doc, const json_t *object, const char 
 {
 	json_t *of_node = json_pack("{sO* ss s{ss} sO*}", "apiVersion", json_object_get(object, "apiVersion"), "kind",
 		CONFIG_KIND, "metadata", "name", "any", "spec", json_object_get(json_object_get(object, "spec"), "spec"));
-	struct node_config config;
-	struct err err;
 
-	if (config_decode(of_node, doc, NULL, &config, &err) == 0)
-		config_fini(&config);
+	check_config(doc, of_node, mistakes);
 	complete_places(doc, object, path, true, mistakes);
 	json_decref(of_node);
 }
@@ -254,7 +307,7 @@ static void check_object(struct checking *c, struct doc *doc, const json_t *obje
 
 	doc_collect(doc, &mistakes);
 	if (strcmp(kind, CONFIG_KIND) == 0)
-		check_node(doc, object, path, &mistakes);
+		check_node(c, doc, object, path, &mistakes);
 	else if (strcmp(kind, "CiliumNetworkDriverClusterConfig") == 0)
 		check_group(doc, object, path, &mistakes);
 	else if (str_has_prefix(version, "resource.k8s.io/") && has_parameters(kind))
@@ -344,6 +397,10 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 		fputs("statctl: the files have no object that netclaim reads\n", stderr);
 		status = EXIT_USAGE;
 	}
+	for (size_t i = 0; i < c.n_nodes; i++)
+		ip_set_fini(&c.nodes[i].ranges);
+	free(c.nodes);
+	ip_set_fini(&c.ranges);
 	json_decref(c.classes);
 	json_decref(c.objects);
 	strlist_fini(&c.mistakes);

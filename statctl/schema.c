@@ -120,7 +120,7 @@ static json_t *of_record(const struct rec_desc *desc)
 /* The record, and the names of its form, which may be left out. */
 static json_t *of_parameters(void)
 {
-	json_t *schema = of_record(&rec_device_config);
+	json_t *schema = of_record(&rec_parameters);
 	json_t *fields = json_object_get(schema, "properties");
 	json_t *all = json_pack("{s{ss ss ss} s{ss ss ss}}", "apiVersion", "type", "string", "const",
 		PARAMETERS_API_VERSION, "description", "version of this form; only together with kind", "kind", "type",

@@ -177,7 +177,15 @@ static void on_unreadable(void *ctx, const char *what)
 
 static void on_object_changed(void *ctx)
 {
-	connected(ctx);
+	struct cluster *c = ctx;
+
+	connected(c);
+	range_overlap_set(&c->overlap, &c->object.ranges);
+	cluster_state_changed(c);
+}
+
+static void on_overlap_changed(void *ctx)
+{
 	cluster_state_changed(ctx);
 }
 
@@ -191,6 +199,7 @@ static const struct config_object_owner object_owner = {
 static void watch_config(struct cluster *c)
 {
 	config_status_open(&c->status, c->loop, &c->object, c->owner->judge, c->ctx);
+	range_overlap_open(&c->overlap, c->loop, c->kube, c->object.node_name, on_overlap_changed, c);
 	config_object_watch(&c->object);
 }
 
@@ -310,6 +319,7 @@ void cluster_stop(struct cluster *c)
 	(void)uv_timer_stop(&c->retry);
 	config_object_close(&c->object);
 	config_status_close(&c->status);
+	range_overlap_close(&c->overlap);
 }
 
 void cluster_close(struct cluster *c)

@@ -13,6 +13,7 @@
 #include "statd/config_object.h"
 #include "statd/config_status.h"
 #include "statd/options.h"
+#include "statd/range_overlap.h"
 
 /* Callbacks that report the progress; each receives ctx. */
 struct cluster_owner {
@@ -49,6 +50,7 @@ struct cluster {
 	int state_fd;      /* the state directory, borrowed */
 	struct config_object object; /* unless the configuration is a file */
 	struct config_status status;
+	struct range_overlap overlap;
 	char *waits_for; /* for people; NULL: nothing yet */
 	bool is_complete, is_connected;
 };

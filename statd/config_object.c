@@ -12,6 +12,7 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
+#include "common/kube/node_config.h"
 
 #define SAVED_FILE      "config.json"
 #define SAVED_MODE      0644
@@ -144,6 +145,7 @@ static void forget_object(struct config_object *o)
 	free(take_ptr(o->refused));
 	json_decref(o->status);
 	o->status = NULL;
+	ip_set_fini(&o->ranges);
 }
 
 static void take_object(struct config_object *o, const json_t *object)
@@ -159,6 +161,10 @@ static void take_object(struct config_object *o, const json_t *object)
 	free(o->uid);
 	o->uid = xstrdup(uid ? uid : "");
 	o->generation = json_integer_value(json_object_get(meta, "generation"));
+	o->is_operators = is_written_by_operator(object);
+	ip_set_fini(&o->ranges);
+	if (!o->is_operators)
+		o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
 	json_decref(o->status);
 	o->status = json_deep_copy(json_object_get(object, "status"));
 	if (o->spec && strcmp(o->spec, spec) == 0)

@@ -41,6 +41,8 @@ struct config_object {
 	json_t *status; /* or NULL */
 	char *spec;	/* as text */
 	char *refused;	/* why the spec is not used; NULL: it is */
+	bool is_operators; /* operatord has written it */
+	struct ip_set ranges; /* of its address pools, unless operatord has divided them */
 	bool is_listed; /* it has occurred in the running list */
 };
 

@@ -47,6 +47,8 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 		free(take_ptr(r->trouble));
 		json_decref(r->object->status);
 		r->object->status = json_deep_copy(json_object_get(object, "status"));
+		if (r->sends_in_use && !json_object_get(r->object->status, STATUS_IN_USE))
+			r->no_in_use = r->object->generation;
 		config_status_changed(r);
 	} else if (error->status == 404) {
 		r->no_status = r->object->generation;
@@ -68,6 +70,9 @@ static void write_status(struct config_status *r, json_t *status)
 		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
 	json_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
 
+	r->sends_in_use = json_object_get(status, STATUS_IN_USE) != NULL;
+	if (!r->sends_in_use && json_object_get(o->status, STATUS_IN_USE))
+		(void)json_object_set_new(status, STATUS_IN_USE, json_null()); /* deletes an earlier list */
 	r->call = kube_start(o->kube,
 		&(struct kube_request){.method = "PATCH",
 			.path = path,
@@ -100,6 +105,8 @@ static void look(struct config_status *r)
 		return;
 	if (!v.refused)
 		r->judge(r->ctx, &v);
+	if (r->no_in_use == o->generation)
+		json_decref(take_ptr(v.in_use));
 	settled = is_settled(r, &v);
 	if (settled)
 		status = verdict_status(&v, o->status, wall_ms());
@@ -108,6 +115,7 @@ static void look(struct config_status *r)
 	if (status)
 		write_status(r, status);
 	free(v.message);
+	json_decref(v.in_use);
 }
 
 void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_object *object,
@@ -120,7 +128,10 @@ void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_
 
 void config_status_changed(struct config_status *r)
 {
-	if (r->is_open && r->attempts == 0)
+	const bool is_soon = r->is_open && uv_is_active((const uv_handle_t *)&r->timer) &&
+			     uv_timer_get_due_in(&r->timer) <= MOMENT_MS;
+
+	if (r->attempts == 0 && !is_soon)
 		look_in(r, MOMENT_MS);
 }
 

@@ -21,18 +21,55 @@ static char *join(const struct strlist *sentences)
 	return buf_take(&text);
 }
 
+static void add_lacks_of_peers(const struct statd *s, struct strlist *to)
+{
+	for (int role = 0; role < PEER_ROLE_MAX; role++) {
+		const struct strlist *lacks = &s->peers.peer[role].lacks;
+
+		for (size_t i = 0; i < lacks->n; i++) {
+			cleanup_free char *text = xasprintf("%s: %s", peer_role_name((enum peer_role)role), lacks->v[i]);
+
+			strlist_add(to, text);
+		}
+	}
+}
+
+/* The operator gives an address to another node if it is not in this list. So there is none unless all claims are known. */
+static json_t *addresses_in_use(const struct statd *s)
+{
+	cleanup_ip_set struct ip_set in_use = {0};
+	char text[IP_SPAN_TEXT_SIZE];
+	json_t *list;
+
+	if (!s->cluster.object.is_operators || !s->ready || s->has_unreadable || s->broken.n > 0)
+		return NULL;
+	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
+	list = json_array();
+	for (size_t i = 0; i < in_use.n; i++)
+		(void)json_array_append_new(list, json_string(ip_span_format(&in_use.v[i], text)));
+	return list;
+}
+
 void judge(void *ctx, struct verdict *ret)
 {
 	const struct statd *s = ctx;
 	struct strlist lacks = {0};
+	size_t n_lasting;
 
 	reconfigure_notes(s, &lacks);
-	ret->may_pass = lacks.n == 0;
-	if (ret->may_pass)
-		query_missing(s, &lacks);
+	n_lasting = lacks.n;
+	add_lacks_of_peers(s, &lacks);
+	query_missing(s, &lacks);
 	if (lacks.n > 0 || !s->ready) {
-		ret->reason = reason_of(s, !ret->may_pass);
-		ret->message = join(&lacks);
+		ret->reason = reason_of(s, n_lasting > 0);
+		ret->may_pass = n_lasting == 0;
 	}
+	reconfigure_pool_notes(s, address_pool_check_part, &lacks);
+	if (lacks.n > 0 && !ret->reason)
+		ret->reason = REASON_NO_ADDRESSES;
+	if (ret->reason)
+		ret->message = join(&lacks);
+	ret->overlap = s->cluster.overlap.message;
+	ret->in_use = addresses_in_use(s);
 	strlist_fini(&lacks);
 }

@@ -66,6 +66,7 @@ struct statd {
 	struct records records;
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;
+	struct retry plugins_retry; /* while a plugin of an address pool is not installed */
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
 	struct run *runs;

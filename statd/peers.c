@@ -91,6 +91,7 @@ static void peer_fini(struct peer *p)
 	free(p->failure);
 	free(p->left_open);
 	strlist_fini(&p->notes);
+	strlist_fini(&p->lacks);
 }
 
 void peers_fini(struct peers *peers)
@@ -174,6 +175,7 @@ int peer_connected(
 	p->n_connections += old != conn;
 	p->conn = conn;
 	strlist_fini(&p->notes);
+	strlist_fini(&p->lacks);
 	peer_set_state(peers, role, "connected", NULL);
 	LOG(INFO, FIELDS(F("peer", peer_role_name(role))), "connected");
 	if (old && old != conn)
@@ -187,13 +189,18 @@ void peer_set_left_open(struct peers *peers, enum peer_role role, const char *le
 	peers->peer[role].left_open = xstrdup_opt(left_open);
 }
 
-void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes)
+static void replace(struct strlist *to, const struct strlist *from)
 {
-	struct strlist *to = &peers->peer[role].notes;
-
 	strlist_fini(to);
-	for (size_t i = 0; i < notes->n; i++)
-		strlist_add(to, notes->v[i]);
+	for (size_t i = 0; i < from->n; i++)
+		strlist_add(to, from->v[i]);
+}
+
+void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
+	const struct strlist *lacks)
+{
+	replace(&peers->peer[role].notes, notes);
+	replace(&peers->peer[role].lacks, lacks);
 }
 
 enum peer_role peer_role_of_conn(const struct peers *peers, const struct rpc_conn *conn)
@@ -213,6 +220,7 @@ enum peer_role peer_disconnected(
 		return PEER_NONE;
 	peers->peer[role].conn = NULL;
 	strlist_fini(&peers->peer[role].notes);
+	strlist_fini(&peers->peer[role].lacks);
 	peer_set_state(peers, role, "missing", reason);
 	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", reason)), "disconnected");
 	return role;

@@ -30,7 +30,9 @@ struct peer {
 	char *failure; /* why the last registration failed; NULL: it did not, or has succeeded since */
 	int64_t since_ms;     /* wall clock of the last change of state */
 	struct strlist notes; /* from a manager's last inventory */
+	struct strlist lacks; /* those of them that name a part of the configuration which is not in effect */
 	char *left_open;      /* what the kernel cannot restrict for this process, or NULL */
+	bool probes;          /* a manager that serves device.probe */
 	gid_t group;          /* a process of root must have this group for the role */
 	uint64_t n_connections; /* since the start of statd */
 	bool has_user;        /* the user uid can have the role, too */
@@ -72,7 +74,8 @@ bool peer_is_registered(const struct peer *peer);
 /* Saves what the kernel cannot restrict for the peer, from its hello; NULL: nothing. */
 void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open);
 /* Replaces the peer's notes. They are deleted when it disconnects. */
-void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes);
+void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
+	const struct strlist *lacks);
 /* Returns the role that the connection had, or PEER_NONE. */
 enum peer_role peer_disconnected(
 	struct peers *peers, const struct rpc_conn *conn, const char *reason);

@@ -411,6 +411,9 @@ void query_status(struct statd *s, struct rpc_call *call)
 	if (note)
 		strlist_add(&r.notes, note);
 	reconfigure_notes(s, &r.notes);
+	reconfigure_pool_notes(s, address_pool_check_part, &r.notes);
+	if (s->cluster.overlap.message)
+		strlist_add(&r.notes, s->cluster.overlap.message);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);
 	add_left_open(s, &r.left_open);

@@ -22,6 +22,7 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/wire/check.h"
+#include "statd/goals/addresses.h"
 #include "statd/tables/inventory.h"
 
 #define DRIVER_FILE "driver" /* in the state directory: the driver's name */
@@ -156,6 +157,7 @@ static void disable_manager(struct statd *s, enum peer_role manager)
 
 	s->peers.peer[manager].expected = false;
 	free(take_ptr(s->refusals[manager]));
+	peer_set_notes(&s->peers, manager, &none.notes, &none.lacks);
 	inventory_report(&s->tables, manager_types[manager], &none);
 	s->life->check_ready(s);
 }
@@ -223,6 +225,7 @@ void reconfigure(void *ctx, struct node_config *next)
 	for (int m = 0; manager_types[m]; m++)
 		change_manager(s, (enum peer_role)m, &before);
 	expect_address_peers(s);
+	addresses_check_plugins(s);
 	if (draplugind && !same_registration(&before.spec, &s->config.spec))
 		rpc_conn_close(draplugind, "its settings have changed");
 	config_fini(&before);
@@ -260,6 +263,27 @@ static void add_refusals(const struct statd *s, struct strlist *to)
 	}
 }
 
+void reconfigure_pool_notes(const struct statd *s,
+	int (*check)(const struct address_pool *pool, struct err *err), struct strlist *to)
+{
+	struct err err;
+
+	for (size_t i = 0; i < s->config.spec.address_pools.pools.n; i++)
+		if (check(&s->config.spec.address_pools.pools.v[i], &err) < 0)
+			strlist_add(to, err.message);
+}
+
+/* NoSchedule is the default, so it says nothing of what a user wants. */
+static bool lacks_eviction(const struct statd *s)
+{
+	if (!s->sink || s->sink->status.features[SLICE_TAINTS] != FEATURE_OFF)
+		return false;
+	for (int fault = 0; fault < FAULT_MAX; fault++)
+		if (s->config.spec.taints->effects[fault].v == TAINT_NO_EXECUTE)
+			return true;
+	return false;
+}
+
 void reconfigure_notes(const struct statd *s, struct strlist *to)
 {
 	cleanup_free char *driver = s->wanted_driver ? describe_driver(s) : NULL;
@@ -269,4 +293,7 @@ void reconfigure_notes(const struct statd *s, struct strlist *to)
 	add_refusals(s, to);
 	if (s->publisher.flaws.no_counters)
 		strlist_add(to, "spec.pools: physical functions are not offered: " PUBLISH_NO_COUNTERS);
+	if (lacks_eviction(s))
+		strlist_add(to, "spec.deviceTaints: NoExecute evicts no pod: the API server needs the feature gate DRADeviceTaints");
+	reconfigure_pool_notes(s, address_pool_check_safe, to);
 }

@@ -112,12 +112,14 @@ static void serve_manager_hello(
 		result.config = section ? section : none;
 		result.offers_physical = pools_offer_physical(&s->config.spec.pools);
 		peer_set_left_open(&s->peers, role, hello->left_open);
+		s->peers.peer[role].probes = hello->probes.v;
 		rpc_reply(call, &result, NULL);
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
 			handover_start(s, role);
 		} else if (role == PEER_IPAM_CNI) {
 			addresses_keep(s);
+			addresses_check_plugins(s);
 		} else if (role == PEER_NETNSD_DHCP) {
 			settle_leases(s);
 		}
@@ -149,7 +151,7 @@ static void serve_manager_devices(
 	inventory_report(&s->tables, manager_types[role], list);
 	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n);
 	peer_set_state(&s->peers, role, "published", count);
-	peer_set_notes(&s->peers, role, &list->notes);
+	peer_set_notes(&s->peers, role, &list->notes, &list->lacks);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),
 		"inventory published");
 	s->life->check_ready(s);

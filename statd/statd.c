@@ -34,6 +34,18 @@
 static const char *const socket_names[SOCKET_MAX] = {
 	"manager.sock", "front.sock", "query.sock"};
 
+static bool changes_pool_addresses(const struct table_commit *commit)
+{
+	for (size_t i = 0; i < commit->n_changes; i++) {
+		const struct table_change *change = &commit->changes[i];
+		const struct alloc_row *row = change->new_rec ? change->new_rec : change->old_rec;
+
+		if (config_interface(row->config)->address_pool)
+			return true;
+	}
+	return false;
+}
+
 static void on_table_changed(void *ctx, const struct table_commit *commit)
 {
 	struct statd *s = ctx;
@@ -41,6 +53,8 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 	query_tell(s, commit);
 	if (s->ready && commit->table == s->tables.allocations) /* before, rows are only restored */
 		history_changed(&s->history, commit);
+	if (commit->table == s->tables.allocations && changes_pool_addresses(commit))
+		cluster_state_changed(&s->cluster);
 	publisher_changed(&s->publisher, commit);
 }
 

@@ -171,19 +171,25 @@ static void bound_notes(struct strlist *notes)
 	strlist_add(notes, more);
 }
 
-void device_list_fit_notes(struct device_list *list)
+static void fit_notes(struct strlist *notes)
 {
 	struct strlist fit = {0};
 
-	for (size_t i = 0; i < list->notes.n; i++) {
+	for (size_t i = 0; i < notes->n; i++) {
 		char text[DEVICE_LIST_NOTE_SIZE];
 
-		(void)snprintf(text, sizeof(text), "%s", list->notes.v[i]);
+		(void)snprintf(text, sizeof(text), "%s", notes->v[i]);
 		str_sanitize(text);
 		if (*text)
 			strlist_add(&fit, text);
 	}
-	strlist_fini(&list->notes);
-	list->notes = fit;
-	bound_notes(&list->notes);
+	strlist_fini(notes);
+	*notes = fit;
+	bound_notes(notes);
+}
+
+void device_list_fit_notes(struct device_list *list)
+{
+	fit_notes(&list->notes);
+	fit_notes(&list->lacks);
 }

@@ -5,8 +5,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/netdev/nl_rule.h"
-
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
 
 /* One without a subnet is for IPv4, as with ip-rule(8). */
@@ -41,7 +39,7 @@ static bool is_same_subnet(const char *a, const char *b)
 /* Whether rule, which the pod has, was added for want. */
 static bool is_for(const struct link_rule *rule, const struct link_rule *want)
 {
-	return rule->proto == LINK_PROTO && (!want->priority || rule->priority == want->priority) &&
+	return rule->proto == want->proto && (!want->priority || rule->priority == want->priority) &&
 	       rule->mark == want->mark && rule->mask == want->mask && rule->table == want->table &&
 	       strcmp(rule->incoming, want->incoming) == 0 && is_same_subnet(rule->source, want->source) &&
 	       is_same_subnet(rule->destination, want->destination);
@@ -68,7 +66,7 @@ static uint32_t free_priority(const struct rule_list *list)
 	return priority;
 }
 
-static int add_rule(struct nl *pod, struct link_rule *want, struct err *err)
+int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err)
 {
 	cleanup_rule_list struct rule_list there = {0};
 
@@ -88,7 +86,7 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
 		struct link_rule want;
 
 		rule_of(&config->rules.v[i], if_name, &want);
-		if (add_rule(pod, &want, err) < 0)
+		if (link_rule_add(pod, &want, err) < 0)
 			return err_wrap(err, "rules[%zu]", i);
 	}
 	return 0;

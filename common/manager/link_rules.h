@@ -3,12 +3,14 @@
 
 /* The rules of policy routing that a claim asks for. They are the pod's namespace's and outlive the link there. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/nl_rule.h"
 #include "common/wire/link_options.h"
 
 /* Of the routes and rules that are added for a claim: RTPROT_* of a number that iproute2's rt_protos does not name. */
 #define LINK_PROTO 110
 
+/* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */
+int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */
 int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
 /* Removes those that link_rules_add() has added for this configuration. */

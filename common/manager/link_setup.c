@@ -18,21 +18,15 @@
 #include <strings.h>
 
 #include "common/base/log.h"
+#include "common/manager/link_routes.h"
 #include "common/manager/link_rules.h"
 #include "common/manager/link_vrf.h"
 #include "common/netdev/tcx.h"
 #include "common/wire/check.h"
 
-static const struct interface_options *interface_of(const struct device_config *config)
-{
-	static const struct interface_options none = {0};
-
-	return config && config->interface ? config->interface : &none;
-}
-
 static bool inherits(const struct device_config *config)
 {
-	return interface_of(config)->addressing.v == ADDRESSING_INHERIT;
+	return config_interface(config)->addressing.v == ADDRESSING_INHERIT;
 }
 
 /* --- on the host -------------------------------------------------------------------------- */
@@ -68,7 +62,7 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 	int rc = 0;
 
 	*ret_note = NULL;
-	if (!interface_of(config)->disable_ebpf.v)
+	if (!config_interface(config)->disable_ebpf.v)
 		return 0;
 	for (int i = 0; rc == 0 && i < LINK_XDP_MAX; i++) {
 		char id[16];
@@ -154,13 +148,26 @@ static int set_flags(
 	return err_wrap(err, options->promiscuous.set ? "interface.promiscuous" : "interface.allMulticast");
 }
 
+/* A DHCP server names one MTU for all hosts, and not every adapter can have it. */
+static void try_learnt_mtu(const struct link_setup *s, const struct link_info *link)
+{
+	const struct learnt *learnt = s->config->learnt;
+	struct err err;
+
+	if (learnt && learnt->mtu.set &&
+		nl_link_set_number(s->pod, link->ifindex, LINK_MTU, (uint32_t)learnt->mtu.v, &err) < 0)
+		LOG(WARN, FIELDS(F("link", s->if_name), F("err", err.message)),
+			"the link keeps its MTU instead of that of the DHCP server");
+}
+
 static int set_interface(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
-	const struct interface_options *options = interface_of(s->config);
+	const struct interface_options *options = config_interface(s->config);
 
 	if (options->mac && strcasecmp(options->mac, link->mac) != 0 &&
 		nl_link_set_mac(s->pod, link->ifindex, options->mac, err) < 0)
 		return err_wrap(err, "interface.hardwareAddr");
+	try_learnt_mtu(s, link);
 	if (set_numbers(s->pod, link, options, err) < 0 || set_flags(s->pod, link, options, err) < 0)
 		return -1;
 	if (options->vrf && link_vrf_join(s->pod, link, options->vrf, err) < 0)
@@ -171,7 +178,7 @@ static int set_interface(const struct link_setup *s, const struct link_info *lin
 /* After the sysctls: one of them is the secret that "stable-privacy" needs. */
 static int set_addr_gen_mode(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
-	const struct interface_options *options = interface_of(s->config);
+	const struct interface_options *options = config_interface(s->config);
 	const int mode = (int)options->addr_gen_mode.v;
 
 	/* the mode that it had is gone with its move */
@@ -224,11 +231,6 @@ static void address_of(const struct address_option *option, struct link_address 
 	}
 }
 
-static bool is_link_local(const char *address)
-{
-	return str_has_prefix(address, "fe80:") || str_has_prefix(address, "ff");
-}
-
 static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
 {
 	for (size_t i = 0; i < s->origin->addresses.n; i++) {
@@ -236,7 +238,7 @@ static int inherit_addresses(const struct link_setup *s, int ifindex, struct err
 
 		origin_address_get(&s->origin->addresses.v[i], &a);
 		*a.label = '\0'; /* it has the link's name on the host */
-		if (!is_link_local(a.local) && add_address(s, ifindex, &a, err) < 0)
+		if (!address_is_link_local(a.local) && add_address(s, ifindex, &a, err) < 0)
 			return err_wrap(err, "interface.addressing: address %s of the host", a.local);
 	}
 	return 0;
@@ -244,7 +246,7 @@ static int inherit_addresses(const struct link_setup *s, int ifindex, struct err
 
 static int set_addresses(const struct link_setup *s, int ifindex, struct err *err)
 {
-	const struct interface_options *options = interface_of(s->config);
+	const struct interface_options *options = config_interface(s->config);
 
 	for (size_t i = 0; i < options->addresses.n; i++) {
 		struct link_address a;
@@ -254,110 +256,6 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address);
 	}
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
-}
-
-/* --- routes ------------------------------------------------------------------------------- */
-
-/* table: where a route is that names none. */
-static void route_of(const struct route_option *option, uint32_t table, struct link_route *ret)
-{
-	const bool is_default = strcmp(option->destination, "default") == 0;
-	const bool v6 = is_ipv6(option->destination) || (is_default && (is_ipv6(option->gateway) || is_ipv6(option->source)));
-
-	*ret = (struct link_route){
-		.table = option->table.v ? (uint32_t)option->table.v : table,
-		.metric = (uint32_t)option->metric.v,
-		.proto = LINK_PROTO,
-		.type = RTN_UNICAST,
-		.on_link = option->on_link.v,
-	};
-	if (!v6)
-		ret->scope = option->scope.set ? (uint8_t)option->scope.v
-			     : option->gateway ? (uint8_t)RT_SCOPE_UNIVERSE
-					       : (uint8_t)RT_SCOPE_LINK;
-	ret->metrics[RTAX_MTU] = (uint32_t)option->mtu.v;
-	ret->metrics[RTAX_ADVMSS] = (uint32_t)option->adv_mss.v;
-	(void)address_normalize(is_default ? v6 ? "::/0" : "0.0.0.0/0" : option->destination, ret->destination);
-	if (option->gateway)
-		(void)address_normalize(option->gateway, ret->gateway);
-	if (option->source)
-		(void)address_normalize(option->source, ret->source);
-}
-
-/* Whether the link has this route already, from a call that was cut off or as the subnet of an address. */
-static bool has_route(struct nl *pod, int ifindex, const struct link_route *want)
-{
-	const uint32_t metric = want->metric || !is_ipv6(want->destination) ? want->metric : 1024; /* IP6_RT_PRIO_USER */
-	cleanup_route_list struct route_list there = {0};
-	struct err err;
-
-	if (nl_route_list(pod, ifindex, &there, &err) < 0)
-		return false;
-	for (size_t i = 0; i < there.n; i++)
-		if (strcmp(there.v[i].destination, want->destination) == 0 && there.v[i].table == want->table &&
-			there.v[i].metric == metric && strcmp(there.v[i].gateway, want->gateway) == 0)
-			return true;
-	return false;
-}
-
-static int add_route(struct nl *pod, int ifindex, const struct link_route *route, struct err *err)
-{
-	if (nl_route_add(pod, ifindex, route, err) == 0)
-		return 0;
-	if (err->kind != ERR_CONFLICT)
-		return -1;
-	if (has_route(pod, ifindex, route))
-		return 0;
-	return err_set(err, ERR_CONFLICT, "the pod has another route to it with the same metric");
-}
-
-static bool has_source(const struct link_origin *origin, const char *source)
-{
-	for (size_t i = 0; i < origin->addresses.n; i++)
-		if (address_is_source(origin->addresses.v[i].local, source))
-			return true;
-	return false;
-}
-
-static int inherit_route(const struct link_setup *s, int ifindex, uint32_t table, struct link_route *route, struct err *err)
-{
-	if (is_link_local(route->destination))
-		return 0;
-	if (route->table == RT_TABLE_MAIN)
-		route->table = table;
-	if (*route->source && !has_source(s->origin, route->source))
-		*route->source = '\0'; /* it is another link's on the host */
-	if (add_route(s->pod, ifindex, route, err) < 0)
-		return err_wrap(err, "interface.addressing: route of the host to %s", route->destination);
-	return 0;
-}
-
-static int add_routes(const struct link_setup *s, int ifindex, uint32_t table, bool with_gateway, struct err *err)
-{
-	struct link_route route;
-
-	for (size_t i = 0; inherits(s->config) && i < s->origin->routes.n; i++) {
-		origin_route_get(&s->origin->routes.v[i], &route);
-		if ((*route.gateway != '\0') == with_gateway && inherit_route(s, ifindex, table, &route, err) < 0)
-			return -1;
-	}
-	for (size_t i = 0; i < s->config->routes.n; i++) {
-		route_of(&s->config->routes.v[i], table, &route);
-		if ((*route.gateway != '\0') == with_gateway && add_route(s->pod, ifindex, &route, err) < 0)
-			return err_wrap(err, "routes[%zu] %s", i, s->config->routes.v[i].destination);
-	}
-	return 0;
-}
-
-/* Those without a gateway first: by them the gateways are reached. */
-static int set_routes(const struct link_setup *s, int ifindex, struct err *err)
-{
-	const struct vrf_option *vrf = interface_of(s->config)->vrf;
-	uint32_t table = RT_TABLE_MAIN;
-
-	if (vrf && link_vrf_table(s->pod, vrf, &table, err) < 0)
-		return err_wrap(err, "interface.vrf");
-	return add_routes(s, ifindex, table, false, err) < 0 ? -1 : add_routes(s, ifindex, table, true, err);
 }
 
 /* --- neighbors ---------------------------------------------------------------------------- */
@@ -391,13 +289,13 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 
 bool link_setup_has_options(const struct device_config *config)
 {
-	const struct interface_options *i = interface_of(config);
+	const struct interface_options *i = config_interface(config);
 
 	if (!config)
 		return false;
 	return config->routes.n || config->rules.n || config->neighbors.n || i->mac || has_numbers(i) ||
 	       i->promiscuous.set || i->all_multicast.set || i->addr_gen_mode.set || i->addresses.n || i->vrf ||
-	       inherits(config);
+	       inherits(config) || i->addressing.v == ADDRESSING_SLAAC;
 }
 
 bool link_setup_is_complete(const struct link_info *link)
@@ -411,6 +309,7 @@ bool link_setup_is_complete(const struct link_info *link)
 static bool has_routing(const struct link_setup *s)
 {
 	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
+	       config_interface(s->config)->source_routing.v ||
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
 
@@ -437,26 +336,26 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return -1;
 	if (!has_routing(s))
 		return 0;
-	if (set_routes(s, link->ifindex, err) < 0 || link_rules_add(s->pod, s->config, s->if_name, err) < 0 ||
-		set_neighbors(s, link->ifindex, err) < 0)
+	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, err) < 0 ||
+		link_rules_add(s->pod, s->config, s->if_name, err) < 0 || set_neighbors(s, link->ifindex, err) < 0)
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
 }
 
 void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name)
 {
-	const struct vrf_option *vrf = interface_of(config)->vrf;
+	const struct vrf_option *vrf = config_interface(config)->vrf;
 	struct err err = ERR_INIT;
 
-	if ((config && link_rules_remove(pod, config, if_name, &err) < 0) || (vrf && link_vrf_drop(pod, vrf, &err) < 0))
+	if ((config && link_rules_remove(pod, config, if_name, &err) < 0) || link_routes_clean(pod, config, &err) < 0 ||
+		(vrf && link_vrf_drop(pod, vrf, &err) < 0))
 		LOG(WARN, FIELDS(F("link", if_name), F("err", err.message)),
 			"what was set beside the link stays in the pod's network namespace");
 }
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-/* Every interface has link-local ones. */
-static void add_texts(struct strlist *to, const struct address_list *list)
+void link_address_texts(const struct address_list *list, struct strlist *to)
 {
 	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++) {
 		const struct link_address *a = &list->v[i];
@@ -478,10 +377,10 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 	cleanup_address_list struct address_list list = {0};
 	struct err err;
 
-	if (interface_of(config)->mac && nl_link_get_by_index(pod, link->ifindex, &now, &err) == 0)
+	if (config_interface(config)->mac && nl_link_get_by_index(pod, link->ifindex, &now, &err) == 0)
 		link = &now;
 	if (*link->mac)
 		*mac = xstrdup(link->mac);
 	if (nl_address_list_all(pod, link->ifindex, &list, &err) == 0)
-		add_texts(addresses, &list);
+		link_address_texts(&list, addresses);
 }

@@ -39,6 +39,9 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
 	struct strlist *addresses);
 
+/* Adds the addresses as a claim's status has them: without the link-local ones, which every interface has. */
+void link_address_texts(const struct address_list *list, struct strlist *to);
+
 /* Removes what the claim's options have left in the pod's namespace beside the link, which is not there any more: rules,
  * and the VRF if nothing else uses it. A failure is logged: the namespace may end at any moment. */
 void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name);

@@ -10,6 +10,7 @@
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
 #include "common/manager/link_ethtool.h"
+#include "common/manager/link_probe.h"
 #include "common/manager/link_setup.h"
 #include "common/netdev/netns.h"
 
@@ -169,15 +170,27 @@ static int serve_recover(struct manager *m, const void *request, const int *fds 
 
 /* --- in the pod and back ------------------------------------------------------------------ */
 
+static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
+{
+	if (netns_check_socket(socket_fd, NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
+		return -1;
+	return nl_init(ret, socket_fd, err);
+}
+
 static int serve_check(struct manager *m, const void *request, const int *fds,
 	void *result UNUSED, struct err *err)
 {
 	cleanup_nl struct nl pod = {0};
 
-	if (netns_check_socket(fds[0], NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0 ||
-		nl_init(&pod, fds[0], err) < 0)
-		return -1;
-	return link_check_names(&pod, request, err);
+	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, err);
+}
+
+static int serve_probe(struct manager *m, const void *request, const int *fds, void *result,
+	struct err *err)
+{
+	cleanup_nl struct nl pod = {0};
+
+	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_probe(&pod, request, result, err);
 }
 
 /* A device and the two ends between which its link moves. */
@@ -280,6 +293,7 @@ static const struct {
 	[API_DEVICE_FREE] = {serve_free, {"device freed"}},
 	[API_DEVICE_CHECK] = {serve_check, {NULL}},
 	[API_DEVICE_ATTACH] = {serve_attach, {"device attached"}},
+	[API_DEVICE_PROBE] = {serve_probe, {NULL}},
 	[API_DEVICE_DETACH] = {serve_detach,
 		{"device detached",
 			"device is not in the sandbox any more: nothing to detach"}},
@@ -363,6 +377,7 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_FREE, serve},
 	{API_DEVICE_CHECK, serve},
 	{API_DEVICE_ATTACH, serve},
+	{API_DEVICE_PROBE, serve},
 	{API_DEVICE_DETACH, serve},
 	{API_DEVICE_RECLAIM, serve},
 	{API_DEVICE_AUDIT, serve},

@@ -59,6 +59,13 @@ void manager_note(struct manager_host *host, struct device_list *inventory,
 	strlist_add(&inventory->notes, text);
 }
 
+void manager_lack(struct manager_host *host, struct device_list *inventory,
+	enum log_level level, const char *text)
+{
+	manager_note(host, inventory, level, text);
+	strlist_add(&inventory->lacks, text);
+}
+
 void manager_leave_alone(const struct manager_device *d, const struct link_info *link)
 {
 	LOG(WARN, FIELDS(F("device", d->name), F("claim", d->alloc->claim_uid)),

@@ -190,6 +190,8 @@ struct link_address {
 	uint8_t scope;                  /* RT_SCOPE_* */
 	uint8_t proto;                  /* IFAPROT_*; 0: unknown */
 	bool is_temporary;              /* it has the lifetimes that follow; else it is for ever */
+	bool is_tentative;              /* of IPv6: it cannot be used before other hosts were asked for it */
+	bool is_duplicate;              /* one of them has it */
 	uint32_t valid_s, preferred_s;  /* UINT32_MAX: for ever */
 };
 
@@ -214,6 +216,8 @@ int nl_address_change(
 /* Writes a user's text of an address or subnet as those are written that the kernel reports, in which
  * "fd00:0::/64" is "fd00::/64". Returns its family, AF_INET or AF_INET6, or -1 if it is neither. */
 int address_normalize(const char *text, char out[static ADDRESS_SIZE]);
+/* Of such a text: whether it is link-local or multicast in IPv6, which the kernel sets up for each link. */
+bool address_is_link_local(const char *text);
 
 /* --- virtual functions, through their physical function ----------------------------------- */
 

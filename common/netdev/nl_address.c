@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Addresses of links over rtnetlink. Messages are read and built here rather than by libnl-route (3.7 to
- * 3.12), which lacks metric and protocol, refuses an IPv6 peer and a prefix length of 0, and takes 100 KiB of
- * memory in each device manager.
+ * 3.12), which lacks metric and protocol, and refuses an IPv6 peer and a prefix length of 0.
  */
 #include <arpa/inet.h>
 #include <linux/if_addr.h>
@@ -82,6 +81,8 @@ static bool read_address(struct nl_msg *msg, int ifindex, struct link_address *r
 	flags = flags_of(body, attrs[IFA_FLAGS]);
 	*ret = (struct link_address){.flags = flags & ADDRESS_FLAGS,
 		.scope = body->ifa_scope,
+		.is_tentative = flags & IFA_F_TENTATIVE,
+		.is_duplicate = flags & IFA_F_DADFAILED,
 		.is_temporary = !(flags & IFA_F_PERMANENT)};
 	/* IPv6 has IFA_LOCAL only beside a peer, IPv4 always: ip-address(8) */
 	local = attrs[IFA_LOCAL] ? attrs[IFA_LOCAL] : attrs[IFA_ADDRESS];
@@ -154,20 +155,29 @@ int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, st
 
 /* --- adding ------------------------------------------------------------------------------- */
 
-int nl_put_address(struct nl_msg *msg, int attr, const char *text, int family, struct err *err)
+/* Returns its prefix length, that of a single address if the text has none. */
+static int parse_address(const char *text, int family, char bytes[static 16], struct err *err)
 {
-	const size_t size = family == AF_INET ? 4 : 16;
 	const char *slash = strchrnul(text, '/');
-	int64_t prefix_len = (int64_t)size * 8;
-	char host[ADDRESS_SIZE], bytes[16];
+	int64_t prefix_len = family == AF_INET ? 32 : 128;
+	char host[ADDRESS_SIZE];
 
 	(void)snprintf(host, sizeof(host), "%.*s", (int)(slash - text), text);
 	if (inet_pton(family, host, bytes) != 1 ||
 		(*slash && parse_i64(slash + 1, 0, prefix_len, &prefix_len) < 0))
 		return err_set(err, ERR_INVALID, "'%s' is not an address of IPv%c", text,
 			family == AF_INET ? '4' : '6');
-	nl_put(msg, attr, bytes, size);
 	return (int)prefix_len;
+}
+
+int nl_put_address(struct nl_msg *msg, int attr, const char *text, int family, struct err *err)
+{
+	char bytes[16];
+	const int prefix_len = parse_address(text, family, bytes, err);
+
+	if (prefix_len >= 0)
+		nl_put(msg, attr, bytes, family == AF_INET ? 4 : 16);
+	return prefix_len;
 }
 
 static int put_all(struct nl_msg *msg, const struct link_address *a, struct err *err)
@@ -242,4 +252,29 @@ int address_normalize(const char *text, char out[static ADDRESS_SIZE])
 		return -1;
 	(void)snprintf(out + strlen(out), ADDRESS_SIZE - strlen(out), "/%d", (int)prefix_len);
 	return family;
+}
+
+bool address_is_link_local(const char *text)
+{
+	return str_has_prefix(text, "fe80:") || str_has_prefix(text, "ff");
+}
+
+struct nl_addr *nl_address_of(const char *text, int family, struct err *err)
+{
+	char bytes[16];
+	const int prefix_len = parse_address(text, family, bytes, err);
+	struct nl_addr *address;
+
+	if (prefix_len < 0)
+		return NULL;
+	address = nl_addr_build(family, bytes, family == AF_INET ? 4 : 16);
+	if (!address)
+		out_of_memory();
+	nl_addr_set_prefixlen(address, prefix_len);
+	return address;
+}
+
+void nl_addr_put_p(struct nl_addr **address)
+{
+	nl_addr_put(*address);
 }

@@ -7,6 +7,7 @@
  */
 
 #include <linux/netlink.h>
+#include <netlink/addr.h>
 #include <netlink/msg.h>
 
 #include "common/netdev/nl.h"
@@ -71,6 +72,10 @@ int nl_collect(struct nl *nl, struct nl_msg *msg, int (*each)(struct nl_msg *msg
 void nl_format_address(char out[static ADDRESS_SIZE], int family, const struct nlattr *attr, int prefix_len);
 /* Returns its prefix length, that of a single address if the text has none; -1: it is no address of this family. */
 int nl_put_address(struct nl_msg *msg, int attr, const char *text, int family, struct err *err);
+/* The same as an address of libnl, with its prefix length; NULL: it is none. */
+struct nl_addr *nl_address_of(const char *text, int family, struct err *err);
+void nl_addr_put_p(struct nl_addr **address);
+#define cleanup_nl_addr __attribute__((cleanup(nl_addr_put_p)))
 /* "" if attr is NULL. */
 void nl_format_mac(char out[static LINK_MAC_SIZE], const struct nlattr *attr);
 /* Returns the number of bytes, 0 if mac is not hex pairs joined by colons. */

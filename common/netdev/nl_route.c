@@ -1,9 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * libnl-route builds the request that adds a route. Its version 3.7 does not know the router preference, which
+ * is added to the built message. Routes are read here, because it also drops what says that one is temporary,
+ * or has a nexthop object.
+ */
 #include "common/netdev/nl_route.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netlink/attr.h>
+#include <netlink/errno.h>
+#include <netlink/route/route.h>
 #include <string.h>
 
 #include "common/netdev/nl_internal.h"
@@ -53,18 +59,20 @@ static bool is_temporary(const struct nlattr *cacheinfo)
 	return info.rta_expires != 0;
 }
 
-/* Whether it is one of those that are listed. */
-static bool read_route(struct nl_msg *msg, int family, int ifindex, struct link_route *ret)
+/* Whether it is a route of this family. *ret_link is its link; 0 if struct link_route cannot describe all of it. */
+static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, int *ret_link)
 {
 	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
 	struct nlattr *attrs[RTA_MAX + 1];
 
 	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWROUTE ||
 		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, RTA_MAX, NULL) < 0 ||
-		body->rtm_family != family || (body->rtm_flags & RTM_F_CLONED) ||
-		nl_u32_or_0(attrs[RTA_OIF]) != (uint32_t)ifindex || attrs[RTA_MULTIPATH] || attrs[RTA_NH_ID] ||
-		attrs[RTA_ENCAP] || attrs[RTA_SRC] || is_temporary(attrs[RTA_CACHEINFO]))
+		body->rtm_family != family || (body->rtm_flags & RTM_F_CLONED))
 		return false;
+	*ret_link = (int)nl_u32_or_0(attrs[RTA_OIF]);
+	if (attrs[RTA_MULTIPATH] || attrs[RTA_NH_ID] || attrs[RTA_ENCAP] || attrs[RTA_SRC] ||
+		is_temporary(attrs[RTA_CACHEINFO]))
+		*ret_link = 0;
 	*ret = (struct link_route){
 		.table = attrs[RTA_TABLE] ? nl_u32_or_0(attrs[RTA_TABLE]) : body->rtm_table,
 		.metric = nl_u32_or_0(attrs[RTA_PRIORITY]),
@@ -97,8 +105,9 @@ static int on_route(struct nl_msg *msg, void *ctx)
 {
 	struct link_route route;
 	struct harvest *h = ctx;
+	int link;
 
-	if (h->list.n == MAX_LISTED_ROUTES || !read_route(msg, h->family, h->ifindex, &route))
+	if (h->list.n == MAX_LISTED_ROUTES || !read_route(msg, h->family, &route, &link) || link != h->ifindex)
 		return NL_OK;
 	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(route));
 	h->list.v[h->list.n++] = route;
@@ -231,70 +240,121 @@ int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err
 	return 0;
 }
 
+static int family_of(const struct link_route *route)
+{
+	return strchr(route->destination, ':') ? AF_INET6 : AF_INET;
+}
+
+struct rival_search {
+	const struct link_route *route;
+	int ifindex;
+	uint8_t own_proto;
+	struct route_rivals *found;
+};
+
+static int on_rival(struct nl_msg *msg, void *ctx)
+{
+	const struct rival_search *s = ctx;
+	struct link_route other;
+	int link;
+
+	if (!read_route(msg, family_of(s->route), &other, &link) || other.table != s->route->table ||
+		other.type != s->route->type || strcmp(other.destination, s->route->destination) != 0)
+		return NL_OK;
+	if (link == s->ifindex && strcmp(other.gateway, s->route->gateway) == 0) {
+		s->found->is_there = true;
+		return NL_OK;
+	}
+	s->found->n++;
+	s->found->highest_metric = MAX(s->found->highest_metric, other.metric);
+	s->found->has_foreign |= other.proto != s->own_proto && other.proto != RTPROT_KERNEL;
+	return NL_OK;
+}
+
+static void forget_rivals(void *ctx)
+{
+	const struct rival_search *s = ctx;
+
+	*s->found = (struct route_rivals){0};
+}
+
+int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, uint8_t own_proto,
+	struct route_rivals *ret, struct err *err)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)family_of(route)};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+	struct rival_search s = {route, ifindex, own_proto, ret};
+
+	*ret = (struct route_rivals){0};
+	nl_put_u32(msg, RTA_TABLE, route->table);
+	if (nl_collect(nl, msg, on_rival, forget_rivals, &s, err) < 0 && err->sys != ENOENT)
+		return err_wrap(err, "listing the routes of table %u", route->table);
+	return 0;
+}
+
 /* --- adding ------------------------------------------------------------------------------- */
 
-static int put_gateway(struct nl_msg *msg, const char *text, int family, struct err *err)
+static int add_next_hop(struct rtnl_route *to, int ifindex, const struct link_route *r, struct err *err)
 {
-	char via[sizeof(uint16_t) + 16];
-	const uint16_t via_family = AF_INET6;
+	const int family = strchr(r->gateway, ':') ? AF_INET6 : family_of(r);
+	cleanup_nl_addr struct nl_addr *gateway = NULL;
+	struct rtnl_nexthop *hop;
 
-	if (family == AF_INET6 || !strchr(text, ':'))
-		return nl_put_address(msg, RTA_GATEWAY, text, family, err);
-	memcpy(via, &via_family, sizeof(via_family));
-	if (inet_pton(AF_INET6, text, via + sizeof(via_family)) != 1)
-		return err_set(err, ERR_INVALID, "'%s' is not an address of IPv6", text);
-	nl_put(msg, RTA_VIA, via, sizeof(via));
-	return 0;
-}
-
-static void put_metrics(struct nl_msg *msg, const uint32_t metrics[static RTAX_MAX + 1])
-{
-	struct nlattr *list = NULL;
-
-	for (int i = 1; i <= RTAX_MAX; i++) {
-		if (!metrics[i])
-			continue;
-		if (!list)
-			list = nl_nest(msg, RTA_METRICS);
-		nl_put_u32(msg, i, metrics[i]);
-	}
-	if (list)
-		(void)nla_nest_end(msg, list);
-}
-
-static int put_all(struct nl_msg *msg, int ifindex, const struct link_route *r, struct err *err)
-{
-	struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
-	const int family = body->rtm_family;
-	const int prefix_len = nl_put_address(msg, RTA_DST, r->destination, family, err);
-
-	if (prefix_len < 0 || (*r->gateway && put_gateway(msg, r->gateway, family, err) < 0) ||
-		(*r->source && nl_put_address(msg, RTA_PREFSRC, r->source, family, err) < 0))
+	if (*r->gateway && !(gateway = nl_address_of(r->gateway, family, err)))
 		return -1;
-	body->rtm_dst_len = (uint8_t)prefix_len;
-	nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
-	nl_put_u32(msg, RTA_TABLE, r->table);
-	if (r->metric)
-		nl_put_u32(msg, RTA_PRIORITY, r->metric);
-	if (r->pref)
-		nl_put(msg, RTA_PREF, &r->pref, sizeof(r->pref));
-	put_metrics(msg, r->metrics);
+	hop = rtnl_route_nh_alloc();
+	if (!hop)
+		out_of_memory();
+	rtnl_route_nh_set_ifindex(hop, ifindex);
+	if (r->on_link)
+		rtnl_route_nh_set_flags(hop, RTNH_F_ONLINK);
+	if (gateway && family == family_of(r))
+		rtnl_route_nh_set_gateway(hop, gateway);
+	else if (gateway)
+		(void)rtnl_route_nh_set_via(hop, gateway);
+	rtnl_route_add_nexthop(to, hop);
 	return 0;
+}
+
+static int describe(struct rtnl_route *to, int ifindex, const struct link_route *r, struct err *err)
+{
+	cleanup_nl_addr struct nl_addr *destination = nl_address_of(r->destination, family_of(r), err);
+	cleanup_nl_addr struct nl_addr *source = NULL;
+
+	if (!destination || (*r->source && !(source = nl_address_of(r->source, family_of(r), err))))
+		return -1;
+	/* these fail only for addresses of different families, and for numbers that they do not know */
+	(void)rtnl_route_set_dst(to, destination);
+	(void)rtnl_route_set_type(to, r->type);
+	if (source)
+		(void)rtnl_route_set_pref_src(to, source);
+	for (int i = 1; i <= RTAX_MAX; i++)
+		if (r->metrics[i])
+			(void)rtnl_route_set_metric(to, i, r->metrics[i]);
+	if (r->metric)
+		rtnl_route_set_priority(to, r->metric);
+	rtnl_route_set_table(to, r->table);
+	rtnl_route_set_scope(to, r->scope);
+	rtnl_route_set_protocol(to, r->proto);
+	rtnl_route_set_tos(to, r->tos);
+	return add_next_hop(to, ifindex, r, err);
 }
 
 int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
 {
-	const struct rtmsg body = {
-		.rtm_family = strchr(route->destination, ':') ? AF_INET6 : AF_INET,
-		.rtm_tos = route->tos,
-		.rtm_protocol = route->proto,
-		.rtm_scope = route->scope,
-		.rtm_type = route->type,
-		.rtm_flags = route->on_link ? RTNH_F_ONLINK : 0,
-	};
-	cleanup_nl_msg struct nl_msg *msg =
-		nl_request(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_EXCL, &body, sizeof(body));
-	struct nl_answer a = {0};
+	struct rtnl_route *object = rtnl_route_alloc();
+	struct nl_msg *msg = NULL;
+	int rc;
 
-	return put_all(msg, ifindex, route, err) < 0 ? -1 : nl_talk(nl, msg, &a, err);
+	if (!object)
+		out_of_memory();
+	rc = describe(object, ifindex, route, err);
+	if (rc == 0 && (rc = rtnl_route_build_add_request(object, NLM_F_EXCL, &msg)) < 0)
+		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
+	rtnl_route_put(object);
+	if (rc < 0)
+		return -1;
+	if (route->pref)
+		nl_put(msg, RTA_PREF, &route->pref, sizeof(route->pref));
+	return nl_command(nl, msg, err);
 }

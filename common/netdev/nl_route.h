@@ -40,6 +40,17 @@ int nl_route_find_default(
 /* Whether the table has no route at all. */
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
 
+/* The unicast routes in a route's table that have its destination, in whatever form they are. */
+struct route_rivals {
+	bool is_there; /* the link has it, by the same gateway and with any metric */
+	/* of the others: */
+	size_t n;
+	uint32_t highest_metric;
+	bool has_foreign; /* one is neither the subnet of an address nor of this RTPROT_* */
+};
+int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, uint8_t own_proto,
+	struct route_rivals *ret, struct err *err);
+
 /* The link must be up. ERR_CONFLICT: the table has a route to this destination with the same metric, maybe by another
  * link. */
 int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err);

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/* libnl-route builds the requests. Rules are read here, because its cache has no limit, and a pod may have any number. */
 #include "common/netdev/nl_rule.h"
 
 #include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
+#include <netlink/errno.h>
+#include <netlink/route/rule.h>
 #include <string.h>
 
 #include "common/netdev/nl_internal.h"
@@ -75,49 +78,60 @@ int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret
 	return 0;
 }
 
-/* Returns its length; an address of no length is none. */
-static int put_subnet(struct nl_msg *msg, int attr, const char *text, int family, struct err *err)
+static int set_subnet(struct rtnl_rule *to, int (*set)(struct rtnl_rule *, struct nl_addr *), const char *text,
+	int family, struct err *err)
 {
-	return *text ? nl_put_address(msg, attr, text, family, err) : 0;
-}
+	cleanup_nl_addr struct nl_addr *subnet = NULL;
 
-static int put_all(struct nl_msg *msg, const struct link_rule *r, struct err *err)
-{
-	struct fib_rule_hdr *body = nlmsg_data(nlmsg_hdr(msg));
-	const int src_len = put_subnet(msg, FRA_SRC, r->source, r->family, err);
-	const int dst_len = src_len < 0 ? -1 : put_subnet(msg, FRA_DST, r->destination, r->family, err);
-
-	if (dst_len < 0)
+	if (!*text)
+		return 0;
+	subnet = nl_address_of(text, family, err);
+	if (!subnet)
 		return -1;
-	body->src_len = (uint8_t)src_len;
-	body->dst_len = (uint8_t)dst_len;
-	nl_put_u32(msg, FRA_PRIORITY, r->priority);
-	nl_put_u32(msg, FRA_TABLE, r->table);
-	nl_put(msg, FRA_PROTOCOL, &r->proto, sizeof(r->proto));
-	if (r->mask) {
-		nl_put_u32(msg, FRA_FWMARK, r->mark);
-		nl_put_u32(msg, FRA_FWMASK, r->mask);
-	}
-	if (*r->incoming)
-		nl_put_text(msg, FRA_IIFNAME, r->incoming, sizeof(r->incoming));
+	(void)set(to, subnet); /* it has the rule's family */
 	return 0;
 }
 
-static int change(struct nl *nl, int type, int flags, const struct link_rule *rule, struct err *err)
+static int describe(struct rtnl_rule *to, const struct link_rule *r, struct err *err)
 {
-	const struct fib_rule_hdr body = {.family = (uint8_t)rule->family, .action = FR_ACT_TO_TBL};
-	cleanup_nl_msg struct nl_msg *msg = nl_request(type, flags, &body, sizeof(body));
-	struct nl_answer a = {0};
+	rtnl_rule_set_family(to, r->family);
+	rtnl_rule_set_action(to, FR_ACT_TO_TBL);
+	rtnl_rule_set_prio(to, r->priority);
+	rtnl_rule_set_table(to, r->table);
+	(void)rtnl_rule_set_protocol(to, r->proto);
+	if (r->mask) {
+		rtnl_rule_set_mark(to, r->mark);
+		rtnl_rule_set_mask(to, r->mask);
+	}
+	if (*r->incoming)
+		(void)rtnl_rule_set_iif(to, r->incoming);
+	if (set_subnet(to, rtnl_rule_set_src, r->source, r->family, err) < 0)
+		return -1;
+	return set_subnet(to, rtnl_rule_set_dst, r->destination, r->family, err);
+}
 
-	return put_all(msg, rule, err) < 0 ? -1 : nl_talk(nl, msg, &a, err);
+static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl_msg **), int flags,
+	const struct link_rule *rule, struct err *err)
+{
+	struct rtnl_rule *object = rtnl_rule_alloc();
+	struct nl_msg *msg = NULL;
+	int rc;
+
+	if (!object)
+		out_of_memory();
+	rc = describe(object, rule, err);
+	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
+		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
+	rtnl_rule_put(object);
+	return rc < 0 ? -1 : nl_command(nl, msg, err);
 }
 
 int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err)
 {
-	return change(nl, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, rule, err);
+	return change(nl, rtnl_rule_build_add_request, NLM_F_EXCL, rule, err);
 }
 
 int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err)
 {
-	return change(nl, RTM_DELRULE, 0, rule, err);
+	return change(nl, rtnl_rule_build_delete_request, 0, rule, err);
 }

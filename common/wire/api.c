@@ -24,6 +24,8 @@ FIELDS_OF(manager_hello_fields){
 		"of the program"),
 	REC_STR(struct manager_hello, left_open, "leftOpen", REC_OPTIONAL, MAX_TEXT, NULL,
 		"what the kernel cannot restrict for this process"),
+	REC_BOOL(struct manager_hello, probes, "probes", REC_OPTIONAL,
+		"as a device manager it serves device.probe"),
 };
 static REC_DESC(rec_manager_hello, struct manager_hello, "hello", manager_hello_fields, NULL,
 	"a process that connects");
@@ -50,6 +52,8 @@ FIELDS_OF(device_list_fields){
 		struct device, &rec_device, "the complete inventory"),
 	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
 		check_note, "what an operator should know, a sentence each"),
+	REC_STRLIST(struct device_list, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
+		check_note, "those of the notes that name a part of the configuration which is not in effect"),
 };
 REC_DESC(rec_device_list, struct device_list, "inventory", device_list_fields, NULL, "devices of a manager");
 
@@ -132,6 +136,30 @@ FIELDS_OF(device_attach_result_fields){
 static REC_DESC(rec_device_attach_result, struct device_attach_result, "attached device",
 	device_attach_result_fields, NULL, "answer to attach");
 
+FIELDS_OF(device_probe_fields){
+	REC_STR(struct device_probe, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"interface in the pod"),
+	REC_BOOL(struct device_probe, ipv6, "ipv6", REC_OPTIONAL, "its addresses of IPv6 must not be tentative"),
+	REC_BOOL(struct device_probe, slaac, "slaac", REC_OPTIONAL, "it must have an address from a router"),
+};
+static REC_DESC(rec_device_probe, struct device_probe, "probe", device_probe_fields, NULL,
+	"an interface, and what it needs");
+
+const char *const link_wait_names[] = {[LINK_WAIT_NOTHING] = "nothing",
+	[LINK_WAIT_CARRIER] = "carrier",
+	[LINK_WAIT_DAD] = "dad",
+	[LINK_WAIT_ROUTER] = "router",
+	NULL};
+
+FIELDS_OF(device_probe_result_fields){
+	REC_ENUM(struct device_probe_result, waits_for, "waitsFor", REC_REQUIRED, enum link_wait, link_wait_names,
+		"before it can be used; dad: duplicate address detection"),
+	REC_STRLIST(struct device_probe_result, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
+		"of the interface as it is now"),
+};
+static REC_DESC(rec_device_probe_result, struct device_probe_result, "probed device",
+	device_probe_result_fields, NULL, "answer to probe");
+
 FIELDS_OF(device_reclaim_result_fields){
 	REC_BOOL(struct device_reclaim_result, not_found, "notFound", REC_OPTIONAL,
 		"the link is not on the host; if its namespace has ended, it was deleted with it"),
@@ -186,6 +214,8 @@ FIELDS_OF(sysctl_setting_fields){
 	REC_STR(struct sysctl_setting, leaf, "leaf", REC_REQUIRED, MAX_TEXT, check_sysctl_leaf,
 		"below the interface"),
 	REC_STR(struct sysctl_setting, value, "value", REC_REQUIRED, 0, NULL, "to be written"),
+	REC_BOOL(struct sysctl_setting, if_present, "ifPresent", REC_OPTIONAL,
+		"skipped if the kernel does not have it for the interface"),
 };
 static REC_DESC(rec_sysctl_setting, struct sysctl_setting, "setting", sysctl_setting_fields,
 	NULL, "one sysctl of an interface");
@@ -193,7 +223,7 @@ static REC_DESC(rec_sysctl_setting, struct sysctl_setting, "setting", sysctl_set
 FIELDS_OF(netns_sysctl_fields){
 	REC_STR(struct netns_sysctl, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the namespace"),
-	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 4 * MAX_SYSCTLS,
+	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 5 * MAX_SYSCTLS,
 		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"),
 };
 static REC_DESC(rec_netns_sysctl, struct netns_sysctl, "settings", netns_sysctl_fields, NULL,
@@ -469,6 +499,9 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_DEVICE_ATTACH] = {"device.attach", "statd", "manager", &rec_device_attach,
 		&rec_device_attach_result, 10000, 2, 0, true,
 		"moves the device into the pod; receives the network namespace and a netlink socket of it"},
+	[API_DEVICE_PROBE] = {"device.probe", "statd", "manager", &rec_device_probe,
+		&rec_device_probe_result, 10000, 1, 0, true,
+		"returns what an attached link waits for, or announces its addresses; receives a rtnetlink socket of the pod"},
 	[API_DEVICE_DETACH] = {"device.detach", "statd", "manager", &rec_device_attach,
 		&rec_empty, 10000, 2, 0, true, "returns the device from the pod to the host and restores its settings"},
 	[API_DEVICE_RECLAIM] = {"device.reclaim", "statd", "manager", &rec_device_alloc,
@@ -485,10 +518,12 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		1500, 1, 0, true, "writes sysctls of an interface in the received network namespace"},
 	[API_ADDRESS_TAKE] = {"address.take", "statd", "ipam-cni", &rec_address_take, &rec_address_result,
 		25000, 0, 0, true, "gets IP addresses for a device from the plugin of an address pool"},
+	[API_ADDRESS_PLUGINS] = {"address.plugins", "statd", "ipam-cni", &rec_address_plugins,
+		&rec_address_plugins_result, 10000, 0, 0, true, "returns which plugins of address pools are not installed"},
 	[API_ADDRESS_KEEP] = {"address.keep", "statd", "ipam-cni, ipam-dhcp", &rec_address_keep, NULL, 0, 0, 0, true,
 		"lists the devices whose addresses are in use; those of all others are given back"},
 	[API_ADDRESS_LEASE] = {"address.lease", "statd", "ipam-dhcp", &rec_address_device, &rec_address_result,
-		20000, 1, 0, true, "gets an address for a device from a DHCP server; receives a packet socket of its link"},
+		43000, 1, 0, true, "gets an address for a device from a DHCP server; receives a packet socket of its link"},
 	[API_ADDRESS_RENEW] = {"address.renew", "statd", "ipam-dhcp", &rec_address_leased, &rec_empty,
 		1500, 1, 0, true, "keeps the lease of an address; receives a packet socket of the link in the pod"},
 	[API_ADDRESS_RELEASE] = {"address.release", "statd", "ipam-dhcp", &rec_address_leased, &rec_empty,

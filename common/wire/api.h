@@ -186,6 +186,7 @@ struct manager_hello {
 	const char *type; /* a manager's type, "netns", "netns-dhcp" or "ipam" */
 	const char *version;
 	const char *left_open; /* process_left_open() */
+	struct rec_bool probes;
 };
 /* Also the request of manager.configure. */
 struct manager_hello_result {
@@ -201,6 +202,7 @@ extern const struct rec_desc rec_device_list; /* the inventory */
 struct device_list {
 	struct REC_LIST(struct device) devices;
 	struct strlist notes; /* what an operator should know, a sentence each: all of them */
+	struct strlist lacks; /* those of the notes that name a part of the configuration which is not in effect */
 };
 
 struct alloc_list {
@@ -257,6 +259,19 @@ struct device_attach_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
 };
 
+/* Probe: whether an attached link can be used yet. If so, the manager announces its addresses. */
+struct device_probe {
+	const char *if_name;
+	struct rec_bool ipv6;  /* its addresses of IPv6 must not be tentative */
+	struct rec_bool slaac; /* one of them must be from a router's advertisement */
+};
+enum link_wait { LINK_WAIT_NOTHING, LINK_WAIT_CARRIER, LINK_WAIT_DAD, LINK_WAIT_ROUTER };
+extern const char *const link_wait_names[];
+struct device_probe_result {
+	struct REC_ENUM_OF(enum link_wait) waits_for;
+	struct strlist addresses; /* as in struct device_attach_result */
+};
+
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */
 struct device_reclaim_result {
 	/* nothing of the device is on the host, which is right if its link ended with its namespace;
@@ -280,6 +295,7 @@ extern const char *const sysctl_family_names[];
 struct sysctl_setting {
 	struct REC_ENUM_OF(enum sysctl_family) family;
 	const char *leaf, *value;
+	struct rec_bool if_present; /* it is no error if the kernel does not have it for the interface */
 };
 struct netns_sysctl {
 	const char *if_name;
@@ -293,10 +309,22 @@ struct address_take {
 	char *pool;          /* of the node's configuration */
 	struct packed *ipam; /* its settings, as the plugin understands them */
 	char *pod_namespace, *pod_name, *pod_uid; /* for the plugin's own records; the name may be NULL */
+	char *if_name; /* of the device in the pod; NULL: "net1", as in the records of release 0.2.0 */
 };
 struct address_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
 	struct REC_LIST(struct route_option) routes;
+	struct strlist gateways; /* the routers of their subnets */
+	/* of DHCP */
+	struct rec_int mtu;
+	char *client_mac; /* if the request has an IAID */
+};
+/* Whether ipam-cni can call these plugins. */
+struct address_plugins {
+	struct strlist types;
+};
+struct address_plugins_result {
+	struct strlist lacks; /* a sentence for each that it cannot */
 };
 extern const struct rec_desc rec_address_take, rec_address_result;
 struct address_keep {
@@ -307,9 +335,14 @@ struct address_keep {
 /* An address from a DHCP server. Each call has a packet socket of the device's link: netns.socket. */
 struct address_device {
 	char *id; /* as in address.take */
+	/* With it the client identifier has the form of RFC 4361, with the link's MAC address. Without, it is id. */
+	struct rec_int iaid;
+	struct strlist taken; /* addresses that other devices have, and that are declined */
 };
 struct address_leased {
 	char *id, *address;
+	struct rec_int iaid; /* both as of address.lease; without client_mac the client identifier is id */
+	char *client_mac;
 };
 struct address_lost {
 	char *id, *reason; /* NULL: there is a lease again */
@@ -548,6 +581,7 @@ enum api_method {
 	API_DEVICE_FREE,
 	API_DEVICE_CHECK,
 	API_DEVICE_ATTACH,
+	API_DEVICE_PROBE,
 	API_DEVICE_DETACH,
 	API_DEVICE_RECLAIM,
 	API_DEVICE_AUDIT,
@@ -557,6 +591,7 @@ enum api_method {
 	API_NETNS_SYSCTL,
 	/* statd -> ipam-cni */
 	API_ADDRESS_TAKE,
+	API_ADDRESS_PLUGINS,
 	API_ADDRESS_KEEP, /* and ipam-dhcp */
 	/* statd -> ipam-dhcp */
 	API_ADDRESS_LEASE,

@@ -13,6 +13,8 @@ FIELDS_OF(address_take_fields){
 	REC_STR(struct address_take, pod_name, "podName", REC_OPTIONAL, MAX_SUBDOMAIN, check_dns_subdomain,
 		"pod that the claim is reserved for"),
 	REC_STR(struct address_take, pod_uid, "podUID", REC_OPTIONAL, MAX_UID, check_uid, "its UID"),
+	REC_STR(struct address_take, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
+		"of the device in the pod; unset: net1"),
 };
 REC_DESC(rec_address_take, struct address_take, "address request", address_take_fields, NULL,
 	"who needs an address, and from where");
@@ -22,9 +24,27 @@ FIELDS_OF(address_result_fields){
 		check_ip_prefix, "with the length of their subnets"),
 	REC_RECS(struct address_result, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct route_option,
 		&rec_route_option, "that belong to them"),
+	REC_STRLIST(struct address_result, gateways, "gateways", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_address,
+		"routers of their subnets"),
+	REC_INT(struct address_result, mtu, "mtu", REC_OPTIONAL, 68, 65535, "of a DHCP server's network"),
+	REC_STR(struct address_result, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
+		"in the client identifier, if the request has an IAID"),
 };
 REC_DESC(rec_address_result, struct address_result, "addresses", address_result_fields, NULL,
 	"what the device got");
+
+FIELDS_OF(address_plugins_fields){
+	REC_STRLIST(struct address_plugins, types, "types", REC_OPTIONAL, 0, check_sandbox_id, "names of plugins"),
+};
+REC_DESC(rec_address_plugins, struct address_plugins, "plugins", address_plugins_fields, NULL,
+	"the plugins of a node's address pools");
+
+FIELDS_OF(address_plugins_result_fields){
+	REC_STRLIST(struct address_plugins_result, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, NULL,
+		"a sentence for each plugin that cannot be called"),
+};
+REC_DESC(rec_address_plugins_result, struct address_plugins_result, "missing plugins",
+	address_plugins_result_fields, NULL, "answer to address.plugins");
 
 FIELDS_OF(address_keep_fields){
 	REC_STRLIST(struct address_keep, ids, "ids", REC_OPTIONAL, MAX_ALLOCATIONS, check_sandbox_id,
@@ -39,12 +59,19 @@ REC_DESC(rec_address_keep, struct address_keep, "addresses in use", address_keep
 
 FIELDS_OF(address_device_fields){
 	ID_FIELD(struct address_device),
+	REC_INT(struct address_device, iaid, "iaid", REC_OPTIONAL, 0, UINT32_MAX,
+		"of a client identifier as in RFC 4361; unset: the identifier is id"),
+	REC_STRLIST(struct address_device, taken, "taken", REC_OPTIONAL, 0, check_ip_prefix,
+		"addresses of other devices, which are declined"),
 };
 REC_DESC(rec_address_device, struct address_device, "device", address_device_fields, NULL, "a device with an address");
 
 FIELDS_OF(address_leased_fields){
 	ID_FIELD(struct address_leased),
 	REC_STR(struct address_leased, address, "address", REC_REQUIRED, 0, check_ip_prefix, "from address.lease"),
+	REC_INT(struct address_leased, iaid, "iaid", REC_OPTIONAL, 0, UINT32_MAX, "as in address.lease"),
+	REC_STR(struct address_leased, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
+		"from address.lease; unset: the client identifier is id"),
 };
 REC_DESC(rec_address_leased, struct address_leased, "address", address_leased_fields, NULL, "an address that a device has");
 

@@ -14,8 +14,16 @@
 #define MTU_MAX      65535
 #define U32          UINT32_MAX
 
-const char *const addressing_names[] = {
-	[ADDRESSING_STATIC] = "Static", [ADDRESSING_INHERIT] = "Inherit", NULL};
+const char *const addressing_names[] = {[ADDRESSING_STATIC] = "Static",
+	[ADDRESSING_INHERIT] = "Inherit",
+	[ADDRESSING_DHCP] = "DHCP",
+	[ADDRESSING_SLAAC] = "SLAAC",
+	[ADDRESSING_UNNUMBERED] = "Unnumbered",
+	NULL};
+const char *const default_route_names[] = {[DEFAULT_ROUTE_FALLBACK] = "Fallback",
+	[DEFAULT_ROUTE_PREFERRED] = "Preferred",
+	[DEFAULT_ROUTE_NONE] = "None",
+	NULL};
 const char *const addr_gen_mode_names[] = {[ADDR_GEN_EUI64] = "eui64",
 	[ADDR_GEN_NONE] = "none",
 	[ADDR_GEN_STABLE_PRIVACY] = "stable-privacy",
@@ -94,11 +102,16 @@ FIELDS_OF(interface_fields){
 	REC_ENUM(struct interface_options, addr_gen_mode, "addrGenMode", REC_OPTIONAL, enum addr_gen_mode,
 		addr_gen_mode_names, "how its link-local IPv6 address is made"),
 	REC_ENUM(struct interface_options, addressing, "addressing", REC_OPTIONAL, enum addressing, addressing_names,
-		"Inherit: addresses, routes and neighbors that the interface has on the host"),
+		"where addresses come from. Inherit: the interface on the host; DHCP: a server; SLAAC: a router; Unnumbered: nowhere"),
 	REC_RECS(struct interface_options, addresses, "addresses", REC_SHORT | REC_CLEARS, MAX_LINK_ADDRESSES, struct address_option,
 		&rec_address_option, "IP addresses; a text stands for one with only its address"),
 	REC_STR(struct interface_options, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
 		"pool of the node's configuration, of which it gets an address"),
+	REC_BOOL(struct interface_options, dhcp, "dhcp", REC_OPTIONAL, "short for addressing: DHCP"),
+	REC_ENUM(struct interface_options, default_route, "defaultRoute", REC_OPTIONAL, enum default_route,
+		default_route_names, "whether its default route is used after the pod's own, instead of it, or not at all"),
+	REC_BOOL(struct interface_options, source_routing, "sourceRouting", REC_OPTIONAL,
+		"packets from its addresses leave by this interface, through a routing table of its own"),
 	REC_SUB(struct interface_options, vrf, "vrf", REC_OPTIONAL, struct vrf_option, &rec_vrf_option,
 		"the interface belongs to this VRF, which is made if the pod has it not"),
 	REC_BOOL(struct interface_options, disable_ebpf, "disableEbpfPrograms", REC_OPTIONAL,
@@ -113,10 +126,19 @@ FIELDS_OF(interface_fields){
 static int check_interface(const void *rec, struct err *err)
 {
 	const struct interface_options *i = rec;
+	const enum addressing mode = i->addressing.v;
+	const char *other = NULL;
 
-	if (i->addressing.v == ADDRESSING_INHERIT && (i->addresses.n || i->address_pool))
-		return err_set(err, ERR_INVALID, "addressing: Inherit and %s exclude each other",
-			i->addresses.n ? "addresses" : "addressPool");
+	if (i->source_routing.v && i->vrf)
+		return err_set(err, ERR_INVALID, "sourceRouting: an interface in a VRF has a table already: remove one of them");
+	if (i->source_routing.v && (mode == ADDRESSING_SLAAC || mode == ADDRESSING_UNNUMBERED))
+		other = "sourceRouting";
+	else if (i->addresses.n && (mode == ADDRESSING_INHERIT || mode == ADDRESSING_UNNUMBERED))
+		other = "addresses";
+	else if (i->address_pool && mode != ADDRESSING_STATIC && mode != ADDRESSING_SLAAC)
+		other = "addressPool";
+	if (other)
+		return err_set(err, ERR_INVALID, "addressing: %s and %s exclude each other", addressing_names[mode], other);
 	return 0;
 }
 REC_DESC(rec_interface_options, struct interface_options, "interface", interface_fields, check_interface,
@@ -155,6 +177,19 @@ static int check_route(const void *rec, struct err *err)
 	return 0;
 }
 REC_DESC(rec_route_option, struct route_option, "a route", route_fields, check_route, "a route by the interface");
+
+bool route_is_default(const struct route_option *route)
+{
+	struct ip_prefix subnet;
+
+	return !ip_prefix_parse(route->destination, &subnet) || subnet.length == 0;
+}
+
+bool route_is_ipv6(const struct route_option *route)
+{
+	return is_ipv6(route->destination) ||
+	       (strcmp(route->destination, "default") == 0 && (is_ipv6(route->gateway) || is_ipv6(route->source)));
+}
 
 FIELDS_OF(rule_fields){
 	REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
@@ -300,12 +335,46 @@ REC_DESC(rec_vf_options, struct vf_options, "vf", vf_fields, check_vf,
 
 /* --- all of it ---------------------------------------------------------------------------- */
 
+FIELDS_OF(learnt_fields){
+	REC_BOOL(struct learnt, routes, "routes", REC_OPTIONAL,
+		"true: they have come with an address; false: the claim wants none"),
+	REC_INT(struct learnt, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX, "of a DHCP server"),
+	REC_STR(struct learnt, lease, "lease", REC_OPTIONAL, MAX_ADDRESS, check_ip_prefix, "address from a DHCP server"),
+	REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
+		"by which the DHCP server knows the client"),
+};
+static REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL, "what statd has added to the parameters");
+
+/* The Cilium Network Driver writes an empty text for no address. */
+static int check_family(const char *text, bool v6, struct err *err)
+{
+	if (*text && check_ip_prefix(text, err) < 0)
+		return -1;
+	if (*text && is_ipv6(text) != v6)
+		return err_set(err, ERR_INVALID, "%s is no address of IPv%c", text, v6 ? '6' : '4');
+	return 0;
+}
+
+static int check_ipv4_prefix(const char *text, struct err *err)
+{
+	return check_family(text, false, err);
+}
+
+static int check_ipv6_prefix(const char *text, struct err *err)
+{
+	return check_family(text, true, err);
+}
+
 #define SYSCTLS(m, name, doc)                                                                      \
 	REC_STRMAP(struct device_config, m, name, REC_OPTIONAL, MAX_SYSCTLS, check_sysctl_leaf, doc)
 
 FIELDS_OF(device_config_fields){
 	REC_STR(struct device_config, pod_if_name, "podIfName", REC_OPTIONAL, 0, check_if_name,
 		"name of the interface in the pod"),
+	REC_STR(struct device_config, ipv4_address, "ipv4Addr", REC_OPTIONAL, MAX_ADDRESS, check_ipv4_prefix,
+		"one more of interface.addresses: 10.0.0.2/24"),
+	REC_STR(struct device_config, ipv6_address, "ipv6Addr", REC_OPTIONAL, MAX_ADDRESS, check_ipv6_prefix,
+		"one more of interface.addresses: fd00::2/64"),
 	/* 4095 is reserved by IEEE 802.1Q, and some drivers accept it: refused here */
 	REC_INT(struct device_config, vlan, "vlan", REC_OPTIONAL, 0, 4094,
 		"802.1Q VLAN of an SR-IOV virtual function; 0: untagged"),
@@ -327,6 +396,9 @@ FIELDS_OF(device_config_fields){
 		"settings of the adapter"),
 	REC_SUB(struct device_config, vf, "vf", REC_OPTIONAL, struct vf_options, &rec_vf_options,
 		"the port of a virtual function"),
+	/* the last one, which rec_parameters leaves out */
+	REC_SUB(struct device_config, learnt, "learnt", REC_OPTIONAL, struct learnt, &rec_learnt,
+		"what has come with its addresses"),
 };
 
 static int check_sysctl_values(const struct strmap *m, const char *family, struct err *err)
@@ -351,3 +423,39 @@ static int check_device_config(const void *rec, struct err *err)
 
 REC_DESC(rec_device_config, struct device_config, "device configuration", device_config_fields,
 	check_device_config, "opaque parameters of a claim");
+
+const struct rec_desc rec_parameters = {
+	.name = "device configuration",
+	.size = sizeof(struct device_config),
+	.fields = device_config_fields,
+	.n_fields = ARRAY_SIZE(device_config_fields) - 1,
+	.check = check_device_config,
+	.doc = "opaque parameters of a claim",
+};
+
+const struct interface_options *config_interface(const struct device_config *config)
+{
+	static const struct interface_options none = {0};
+
+	return config && config->interface ? config->interface : &none;
+}
+
+bool config_has_addresses(const struct device_config *config)
+{
+	const struct interface_options *i = config_interface(config);
+
+	return i->addresses.n || i->address_pool ||
+	       (i->addressing.v != ADDRESSING_STATIC && i->addressing.v != ADDRESSING_UNNUMBERED);
+}
+
+bool config_refuses_routes(const struct device_config *config)
+{
+	return config && config->learnt && config->learnt->routes.set && !config->learnt->routes.v;
+}
+
+struct learnt *config_learnt(struct device_config *config)
+{
+	if (!config->learnt)
+		config->learnt = xcalloc(1, sizeof(*config->learnt));
+	return config->learnt;
+}

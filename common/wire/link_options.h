@@ -17,6 +17,7 @@
 #define MAX_SYSCTLS        128 /* of an interface, below one directory */
 #define MAX_LINK_ADDRESSES 16 /* networkData.ips of a claim's status: resource.k8s.io/v1 */
 #define MAX_LINK_ROUTES    64 /* all parameters are 10 KiB at most: resource.k8s.io/v1 */
+#define IPV6_MTU_MIN       1280 /* RFC 8200, section 5 */
 #define MAX_LINK_RULES     32
 #define MAX_LINK_NEIGHBORS 64
 
@@ -33,8 +34,11 @@ struct vrf_option {
 	struct rec_int table; /* unset: the first free one */
 };
 
-enum addressing { ADDRESSING_STATIC, ADDRESSING_INHERIT };
+enum addressing { ADDRESSING_STATIC, ADDRESSING_INHERIT, ADDRESSING_DHCP, ADDRESSING_SLAAC, ADDRESSING_UNNUMBERED };
 extern const char *const addressing_names[];
+/* How a default route by the link ranks beside the pod's own. */
+enum default_route { DEFAULT_ROUTE_FALLBACK, DEFAULT_ROUTE_PREFERRED, DEFAULT_ROUTE_NONE };
+extern const char *const default_route_names[];
 enum addr_gen_mode { ADDR_GEN_EUI64, ADDR_GEN_NONE, ADDR_GEN_STABLE_PRIVACY, ADDR_GEN_RANDOM }; /* as IN6_ADDR_GEN_MODE_* */
 extern const char *const addr_gen_mode_names[];
 
@@ -48,6 +52,9 @@ struct interface_options {
 	struct REC_ENUM_OF(enum addressing) addressing; /* inherit: addresses, routes and neighbors of the host's link */
 	struct REC_LIST(struct address_option) addresses;
 	char *address_pool; /* of the node's configuration, which adds to the addresses */
+	struct rec_bool dhcp; /* becomes addressing */
+	struct REC_ENUM_OF(enum default_route) default_route;
+	struct rec_bool source_routing;
 	struct vrf_option *vrf;
 	struct rec_bool disable_ebpf;
 	/* become sysctls */
@@ -63,6 +70,9 @@ struct route_option {
 	struct rec_int table, metric, mtu, adv_mss;
 	struct rec_bool on_link;
 };
+
+bool route_is_default(const struct route_option *route);
+bool route_is_ipv6(const struct route_option *route);
 
 struct rule_option {
 	struct rec_int priority; /* unset: a free one before that of the main table */
@@ -121,8 +131,18 @@ struct vf_options {
 };
 extern const struct rec_desc rec_vf_options;
 
+/* What statd knows of a link beyond its claim's parameters. It is stored with them, and no claim can set it. */
+struct learnt {
+	/* true: the routes are from a pool, a plugin or a DHCP server; false: there are to be none from there */
+	struct rec_bool routes;
+	struct rec_int mtu; /* of a DHCP server */
+	char *lease;        /* the address from a DHCP server */
+	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
+};
+
 struct device_config {
 	char *pod_if_name;
+	char *ipv4_address, *ipv6_address; /* become interface.addresses */
 	struct rec_int vlan;
 	struct strmap sysctl_ipv4, sysctl_ipv6;
 	struct strmap neigh_ipv4, neigh_ipv6; /* below net.*.neigh */
@@ -133,5 +153,17 @@ struct device_config {
 	struct REC_LIST(struct neighbor_option) neighbors;
 	struct ethtool_options *ethtool;
 	struct vf_options *vf;
+	struct learnt *learnt;
 };
 extern const struct rec_desc rec_device_config, rec_route_option;
+extern const struct rec_desc rec_parameters; /* the fields that a claim can set */
+
+/* These accept NULL. The options of the interface, or unset ones. */
+const struct interface_options *config_interface(const struct device_config *config);
+/* Whether netclaim gives the link addresses, in whatever way. */
+bool config_has_addresses(const struct device_config *config);
+/* Whether the claim, or its address pool, has "routes: []". */
+bool config_refuses_routes(const struct device_config *config);
+
+/* config->learnt, which is created if there is none. */
+struct learnt *config_learnt(struct device_config *config);

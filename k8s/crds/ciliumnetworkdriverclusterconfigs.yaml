@@ -100,8 +100,10 @@ spec:
                   description: >-
                     cilium.io/ConflictingClusterConfiguration has status True while an older configuration applies to
                     one of the nodes, and is absent otherwise. RolledOut has status True if all nodes have the
-                    configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict or
-                    InvalidNodeSelector, and its message names the node or the mistake.
+                    configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
+                    InvalidNodeSelector or AddressesNotDivided, and its message names the node or the mistake.
+                    AddressesExhausted has status True while an address pool has no address left for a node that
+                    needs one; it is absent if there are no ranges to divide.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -232,6 +234,28 @@ spec:
                         required:
                           - name
                         properties:
+                          addressesPerNode:
+                            description: >-
+                              How many addresses of each family a node gets when the operator divides the ranges. By default a
+                              node's part grows with the addresses that it uses.
+                            type: integer
+                            minimum: 1
+                            maximum: 65536
+                          nodeLocal:
+                            description: >-
+                              Each node has a network of its own, so all nodes may have the same ranges. The operator then does
+                              not divide them.
+                            type: boolean
+                          reconcilerDisabled:
+                            description: >-
+                              For the plugin whereabouts, which is refused without it: its reconciler does not run in this cluster.
+                              It would give the addresses of running pods to other pods.
+                            type: boolean
+                          withoutPart:
+                            description: Set by the operator. Subnets of the ranges of which it has no part left for this node.
+                            type: array
+                            items:
+                              type: string
                           dhcp:
                             description: >-
                               Instead of ranges: a DHCP server in the network of the device. The node must run ipam-dhcp.

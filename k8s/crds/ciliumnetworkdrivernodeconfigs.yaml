@@ -63,11 +63,21 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
+                addressesInUse:
+                  description: >-
+                    The addresses that claims on the node have from address pools, each as one address or as
+                    FIRST-LAST. The operator gives them to no other node. Absent if the operator has not made this
+                    object, or if the node does not know all of its claims yet.
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
                 conditions:
                   description: >-
                     Accepted is True if the configuration is valid on the node; if not, the node continues with the last
                     valid one. Applied is True if the node runs this configuration, all of it; if not, the message says
-                    what is missing, and what helps.
+                    what is missing, and what helps. AddressesUnique is False while the address ranges of an object that
+                    was made by hand overlap with those of another node, and is absent otherwise.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -151,6 +161,28 @@ spec:
                     required:
                       - name
                     properties:
+                      addressesPerNode:
+                        description: >-
+                          How many addresses of each family a node gets when the operator divides the ranges. By default a
+                          node's part grows with the addresses that it uses.
+                        type: integer
+                        minimum: 1
+                        maximum: 65536
+                      nodeLocal:
+                        description: >-
+                          Each node has a network of its own, so all nodes may have the same ranges. The operator then does
+                          not divide them.
+                        type: boolean
+                      reconcilerDisabled:
+                        description: >-
+                          For the plugin whereabouts, which is refused without it: its reconciler does not run in this cluster.
+                          It would give the addresses of running pods to other pods.
+                        type: boolean
+                      withoutPart:
+                        description: Set by the operator. Subnets of the ranges of which it has no part left for this node.
+                        type: array
+                        items:
+                          type: string
                       dhcp:
                         description: >-
                           Instead of ranges: a DHCP server in the network of the device. The node must run ipam-dhcp.

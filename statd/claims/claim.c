@@ -344,8 +344,7 @@ const struct alloc_row **plan_rows(const struct plan *plan, const struct tables 
 /* What the pod has, or will have as far as it is known: then the files of the claim need no change when it is attached. */
 static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 {
-	static const struct interface_options none = {0};
-	const struct interface_options *options = row->config && row->config->interface ? row->config->interface : &none;
+	const struct interface_options *options = config_interface(row->config);
 
 	if (row->attached_ms.set) {
 		ret->mac = xstrdup_opt(row->mac);
@@ -526,6 +525,8 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 	data.consumed_capacity = (struct strmap){0};
 	if (!ret->config)
 		ret->config = xcalloc(1, sizeof(*ret->config));
+	if (ret->config->learnt)
+		ret->leased = xstrdup_opt(ret->config->learnt->lease);
 	rec_fini(&rec_claim_data, &data);
 	return 0;
 }

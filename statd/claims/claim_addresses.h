@@ -28,3 +28,10 @@ struct address_use {
  * interface has as many addresses as it can have. ERR_BUSY: no address is free. */
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);
+
+/* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or
+ * are to be none; the MTU, unless the claim has one. Fails if the interface cannot have that many addresses. */
+int config_learn(struct device_config *config, const struct address_result *result, struct err *err);
+
+/* The addresses of all claims that have a pool, but for those of DHCP and of pools with nodeLocal. */
+struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);

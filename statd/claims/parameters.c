@@ -32,14 +32,11 @@ static const struct foreign_field {
 	{"profile", "there are no profiles: write the settings themselves into the parameters"},
 	{"interface.type", "the device itself is always moved into the pod: remove the field"},
 	{"interface.ipvlan", "nothing is made on top of a device: request one for the pod alone, like a virtual function"},
-	{"interface.dhcp", "use interface.addressPool with an address pool that has DHCP"},
 	{"interface.acceptRA", "use interfaceSysctlIPv6 with accept_ra"},
 	{"interface.disableIPv6", "use interfaceSysctlIPv6 with disable_ipv6"},
 	{"interface.dadTransmits", "use interfaceSysctlIPv6 with dad_transmits"},
 	{"neighbors.ipAddress", "the address of a neighbor is in destination"},
 	/* versions of the Cilium Network Driver */
-	{"ipv4Addr", "use interface.addresses"},
-	{"ipv6Addr", "use interface.addresses"},
 	{"ipPool", "use interface.addressPool, with a pool of the node's configuration"},
 	{"ip-pool", "use interface.addressPool, with a pool of the node's configuration"},
 	{"networkConfig", "is not read: use interface.addresses and routes"},
@@ -91,7 +88,7 @@ static int decode(const struct rec_desc *desc, const json_t *object, void *ret, 
 
 static int read_link_config(const json_t *object, struct device_config *ret, struct err *err)
 {
-	const int r = decode(&rec_device_config, object, ret, err);
+	const int r = decode(&rec_parameters, object, ret, err);
 
 	if (r > 0)
 		advise(object, err);
@@ -154,7 +151,7 @@ static const struct form {
 	const struct rec_desc *desc;
 	int (*read)(const json_t *object, struct device_config *ret, struct err *err);
 } forms[] = {
-	{PARAMETERS_API_VERSION, PARAMETERS_KIND, &rec_device_config, read_link_config},
+	{PARAMETERS_API_VERSION, PARAMETERS_KIND, &rec_parameters, read_link_config},
 	{"sriovnetwork.k8snetworkplumbingwg.io/v1alpha1", "VfConfig", &rec_vf_config, read_vf_config},
 };
 

@@ -28,7 +28,9 @@ void parameters_mistakes(const json_t *object, const char *path, const struct re
 /* Moves each setting to its main field, for example interface.name to podIfName. Fails if both fields are set and differ. */
 int device_config_normalize(struct device_config *c, struct err *err);
 
-/* The last step for the merged parameters of a device: an empty list has replaced another and is none from here on.
+/* The last step for the merged parameters of a device: an empty list has replaced another and is none from here on; of
+ * routes it also keeps out those that would be learnt. ipv4Addr and ipv6Addr join the addresses only now, so that a class
+ * can have one and the claim the other.
  * The mode stable-privacy needs the sysctl stable_secret, and to write that sets the mode
  * (addrconf_sysctl_stable_secret(), net/ipv6/addrconf.c): with a secret, the mode is a sysctl, too, which is written
  * after it. */

@@ -10,8 +10,6 @@
 #include "common/wire/check.h"
 #include "statd/claims/parameters.h"
 
-#define IPV6_MTU_MIN 1280 /* RFC 8200, section 5 */
-
 /* --- the port of a virtual function ------------------------------------------------------------------------------- */
 
 static int check_port(const struct device_config *c, struct err *err)
@@ -36,6 +34,8 @@ static const char *ipv6_field(const struct device_config *c)
 		return "neighborSysctlIPv6";
 	if (c->interface->addr_gen_mode.set)
 		return "interface.addrGenMode";
+	if (c->interface->addressing.v == ADDRESSING_SLAAC)
+		return "interface.addressing";
 	for (size_t i = 0; i < c->interface->addresses.n; i++)
 		if (is_ipv6(c->interface->addresses.v[i].address))
 			return "interface.addresses";
@@ -116,9 +116,12 @@ static bool is_link_local(const struct ip_prefix *ip)
 	return ip->bits == 128 && ip->bytes[0] == 0xfe && (ip->bytes[1] & 0xc0) == 0x80;
 }
 
-static bool gets_from_pool(const struct device_config *c)
+/* Whether the link gets addresses that are not known yet. */
+static bool learns_addresses(const struct device_config *c)
 {
-	return c->interface && c->interface->address_pool;
+	const struct interface_options *i = config_interface(c);
+
+	return i->address_pool || i->addressing.v == ADDRESSING_DHCP || i->addressing.v == ADDRESSING_SLAAC;
 }
 
 /* Without an address here, source and subnets may be those of another interface, or inherited. */
@@ -146,9 +149,12 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 
 int parameters_check(const struct device_config *c, struct err *err)
 {
+	if (config_interface(c)->source_routing.v && !config_has_addresses(c))
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.sourceRouting: the interface has no address: set addresses, addressPool or addressing");
 	if (check_port(c, err) < 0 || check_mtu(c, err) < 0 || check_addr_gen_mode(c, err) < 0)
 		return -1;
-	for (size_t i = 0; !gets_from_pool(c) && i < c->routes.n; i++)
+	for (size_t i = 0; !learns_addresses(c) && i < c->routes.n; i++)
 		if (check_route(c, i, err) < 0)
 			return -1;
 	return 0;

@@ -66,9 +66,23 @@ static int move_arp(
 	return 0;
 }
 
+static int move_dhcp(struct interface_options *i, struct err *err)
+{
+	if (i->dhcp.set && i->addressing.set && i->dhcp.v != (i->addressing.v == ADDRESSING_DHCP))
+		return err_set(err, ERR_INVALID, "parameters.interface.dhcp: is %s, but addressing is %s: remove one of them",
+			i->dhcp.v ? "true" : "false", addressing_names[i->addressing.v]);
+	if (i->dhcp.set && !i->addressing.set) {
+		i->addressing.v = i->dhcp.v ? ADDRESSING_DHCP : ADDRESSING_STATIC;
+		i->addressing.set = true;
+	}
+	i->dhcp = (struct rec_bool){0};
+	return 0;
+}
+
 static int normalize_interface(struct device_config *c, struct interface_options *i, struct err *err)
 {
-	if (move_name(c, &i->name, err) < 0 || move_forwarding(c, &i->forwarding, err) < 0 ||
+	if (move_name(c, &i->name, err) < 0 || move_dhcp(i, err) < 0 ||
+		move_forwarding(c, &i->forwarding, err) < 0 ||
 		move_arp(c, &i->arp_ignore, "arp_ignore", "arpIgnore", err) < 0)
 		return -1;
 	return move_arp(c, &i->arp_announce, "arp_announce", "arpAnnounce", err);
@@ -101,12 +115,31 @@ int device_config_normalize(struct device_config *c, struct err *err)
 	return 0;
 }
 
+static void move_address(struct device_config *c, char **from)
+{
+	cleanup_free char *address = take_ptr(*from);
+	struct interface_options *i;
+
+	if (!address || !*address)
+		return;
+	if (!c->interface)
+		c->interface = xcalloc(1, sizeof(*c->interface));
+	i = c->interface;
+	i->addresses.v = xrealloc(i->addresses.v, i->addresses.n + 1, sizeof(*i->addresses.v));
+	i->addresses.v[i->addresses.n++] = (struct address_option){.address = take_ptr(address)};
+}
+
 int parameters_settle(struct device_config *c, struct err *err)
 {
-	struct interface_options *i = c->interface;
+	struct interface_options *i;
 
+	move_address(c, &c->ipv4_address);
+	move_address(c, &c->ipv6_address);
+	i = c->interface;
 	if (!i)
 		return 0;
+	if (c->routes.v && c->routes.n == 0 && config_has_addresses(c))
+		config_learnt(c)->routes = (struct rec_bool){.v = false, .set = true};
 	if (i->addr_gen_mode.set && strmap_get(&c->sysctl_ipv6, "stable_secret")) {
 		if (add_sysctl(&c->sysctl_ipv6, "interfaceSysctlIPv6", "addr_gen_mode", i->addr_gen_mode.v, "addrGenMode", err) < 0)
 			return -1;

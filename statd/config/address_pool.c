@@ -1,187 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * What is in use in a range is sorted; then the first gap behind the address that was given last is the next one.
- * So a range may have any size, and costs as much as it has addresses in use.
- */
 #include "statd/config/address_pool.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <string.h>
 
 #include "common/wire/check.h"
 
-#define MAX_RANGES  16
-#define MAX_ADDRESS 43
-
-/* --- numbers ------------------------------------------------------------------------------ */
-
-/* text: an address, maybe with the length of its subnet; it was checked. */
-static struct ip_prefix ip_of(const char *text)
-{
-	struct ip_prefix ip;
-
-	(void)ip_prefix_parse(text, &ip);
-	return ip;
-}
-
-static char *text_of(const struct ip_prefix *ip, const char *length)
-{
-	char text[INET6_ADDRSTRLEN];
-
-	(void)inet_ntop(ip->bits == 32 ? AF_INET : AF_INET6, ip->bytes, text, sizeof(text));
-	return xasprintf("%s%s", text, length);
-}
-
-/* Of one family. */
-static int compare(const void *a, const void *b)
-{
-	const struct ip_prefix *x = a, *y = b;
-
-	return memcmp(x->bytes, y->bytes, sizeof(x->bytes));
-}
-
-/* by: 1 or -1. */
-static struct ip_prefix next_to(struct ip_prefix ip, int by)
-{
-	for (size_t i = ip.bits / 8; i-- > 0;) {
-		const uint8_t before = ip.bytes[i];
-
-		ip.bytes[i] = (uint8_t)(before + by);
-		if (by > 0 ? ip.bytes[i] != 0 : before != 0)
-			break;
-	}
-	return ip;
-}
-
-/* --- a range ------------------------------------------------------------------------------ */
-
-struct bounds {
-	struct ip_prefix first, last;
-};
-
-/* In a subnet of IPv4 the first address is its own and the last one that of all hosts, but for one of two addresses
- * (RFC 3021); in IPv6 the first is that of any router (RFC 4291). */
-static struct bounds bounds_of(const struct address_range *r)
-{
-	const struct ip_prefix subnet = ip_of(r->subnet);
-	struct bounds b = {.first = subnet, .last = subnet};
-
-	for (unsigned bit = subnet.length; bit < subnet.bits; bit++)
-		b.last.bytes[bit / 8] |= (uint8_t)(0x80 >> bit % 8);
-	if (subnet.length < subnet.bits - 1) {
-		b.first = next_to(b.first, 1);
-		b.last = subnet.bits == 32 ? next_to(b.last, -1) : b.last;
-	}
-	if (r->first)
-		b.first = ip_of(r->first);
-	if (r->last)
-		b.last = ip_of(r->last);
-	return b;
-}
-
-static bool is_in(const struct ip_prefix *ip, const struct bounds *b)
-{
-	return ip->bits == b->first.bits && compare(ip, &b->first) >= 0 && compare(ip, &b->last) <= 0;
-}
-
-static int check_in_subnet(const struct address_range *r, const char *field, const char *address, struct err *err)
-{
-	const struct address_range whole = {.subnet = r->subnet};
-	const struct bounds b = bounds_of(&whole);
-	struct ip_prefix ip;
-
-	if (!address)
-		return 0;
-	ip = ip_of(address);
-	if (is_in(&ip, &b))
-		return 0;
-	return err_set(err, ERR_INVALID, "%s: %s is no address of a host in %s", field, address, r->subnet);
-}
-
-static int check_range(const void *rec, struct err *err)
-{
-	const struct address_range *r = rec;
-	struct bounds b;
-
-	if (check_in_subnet(r, "rangeStart", r->first, err) < 0 || check_in_subnet(r, "rangeEnd", r->last, err) < 0 ||
-		check_in_subnet(r, "gateway", r->gateway, err) < 0)
-		return -1;
-	b = bounds_of(r);
-	if (compare(&b.first, &b.last) > 0)
-		return err_set(err, ERR_INVALID, "rangeEnd: is before rangeStart");
-	return 0;
-}
+#define MAX_PER_NODE 65536
 
 /* --- the next address --------------------------------------------------------------------- */
 
-struct taken {
-	struct ip_prefix *v;
-	size_t n;
-};
-
-static void add(struct taken *taken, const char *text, const struct bounds *b)
+char *address_range_next(const struct address_range *r, const struct ip_set *in_use, const char *last)
 {
-	const struct ip_prefix ip = ip_of(text);
+	cleanup_ip_set struct ip_set unused = address_range_set(r), later = {0};
+	struct ip_span behind = {.last = {UINT64_MAX, UINT64_MAX}};
+	char text[IP_TEXT_SIZE];
 
-	if (is_in(&ip, b))
-		taken->v[taken->n++] = ip;
-}
-
-static struct taken taken_in(const struct address_range *r, const struct bounds *b, const struct strlist *texts)
-{
-	struct taken taken = {.v = xcalloc(texts->n + 1, sizeof(*taken.v))};
-
-	for (size_t i = 0; i < texts->n; i++)
-		add(&taken, texts->v[i], b);
-	if (r->gateway)
-		add(&taken, r->gateway, b);
-	qsort(taken.v, taken.n, sizeof(*taken.v), compare);
-	return taken;
-}
-
-/* Moves *ip to the first free address from there to last; false: there is none. */
-static bool find_gap(const struct taken *taken, const struct ip_prefix *last, struct ip_prefix *ip)
-{
-	for (size_t i = 0; i < taken->n && compare(&taken->v[i], ip) <= 0; i++)
-		if (compare(&taken->v[i], ip) == 0) {
-			if (compare(ip, last) == 0)
-				return false;
-			*ip = next_to(*ip, 1);
-		}
-	return compare(ip, last) <= 0;
-}
-
-char *address_range_next(const struct address_range *r, const struct strlist *in_use, const char *last)
-{
-	const struct bounds b = bounds_of(r);
-	struct taken taken = taken_in(r, &b, in_use);
-	struct ip_prefix ip = last ? next_to(ip_of(last), 1) : b.first;
-	bool found;
-
-	if (!is_in(&ip, &b))
-		ip = b.first;
-	found = find_gap(&taken, &b.last, &ip);
-	if (!found) {
-		ip = b.first;
-		found = find_gap(&taken, &b.last, &ip);
+	ip_set_remove(&unused, in_use);
+	if (unused.n == 0)
+		return NULL;
+	if (ip_parse(last, &behind.first)) {
+		behind.first = ip_after(behind.first, 1);
+		later = ip_set_common(&unused, &(struct ip_set){&behind, 1});
 	}
-	free(taken.v);
-	return found ? text_of(&ip, strchr(r->subnet, '/')) : NULL;
+	return xasprintf("%s%s", ip_format((later.n ? later : unused).v[0].first, text), strchr(r->subnet, '/'));
 }
 
 /* --- records ------------------------------------------------------------------------------ */
-
-static const struct rec_field range_fields[] = {
-	REC_STR(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS, check_ip_subnet, "10.20.0.0/24"),
-	REC_STR(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS, check_ip_address,
-		"first address for pods; unset: the subnet's first"),
-	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS, check_ip_address,
-		"last address for pods; unset: the subnet's last"),
-	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS, check_ip_address,
-		"address of the router, which no pod gets"),
-};
-static REC_DESC(rec_address_range, struct address_range, "a range", range_fields, check_range, "a part of a subnet");
 
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name, "unique name"),
@@ -191,15 +36,31 @@ static const struct rec_field pool_fields[] = {
 		"instead of ranges: an IPAM plugin of CNI, by its type, and its settings"),
 	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct empty, &rec_empty,
 		"instead of ranges: {}, for a DHCP server in the device's network"),
-	REC_RECS(struct address_pool, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct route_option,
+	REC_RECS(struct address_pool, routes, "routes", REC_CLEARS, MAX_LINK_ROUTES, struct route_option,
 		&rec_route_option, "for pods whose claims ask for no routes"),
+	REC_BOOL(struct address_pool, node_local, "nodeLocal", REC_OPTIONAL,
+		"each node has a network of its own, so all nodes may have the same ranges"),
+	REC_INT(struct address_pool, per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,
+		"of each family, when the operator divides the ranges; unset: as many as a node needs"),
+	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_RANGES, check_ip_subnet,
+		"set by the operator: subnets of which it has no part for this node"),
+	REC_BOOL(struct address_pool, reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,
+		"of the plugin whereabouts: its reconciler does not run in this cluster"),
 };
+
+char *address_pool_plugin(const struct address_pool *pool)
+{
+	json_t *ipam = pool->ipam ? packed_open(pool->ipam) : NULL;
+	char *type = xstrdup_opt(json_string_value(json_object_get(ipam, "type")));
+
+	json_decref(ipam);
+	return type;
+}
 
 /* The plugin's type becomes a file's name, and the pool's name may become one in the plugin. */
 static int check_plugin(const struct address_pool *pool, struct err *err)
 {
-	json_t *ipam = packed_open(pool->ipam);
-	const char *type = json_string_value(json_object_get(ipam, "type"));
+	cleanup_free char *type = address_pool_plugin(pool);
 	int rc = 0;
 
 	if (!type)
@@ -209,21 +70,52 @@ static int check_plugin(const struct address_pool *pool, struct err *err)
 	else if (check_sandbox_id(pool->name, err) < 0 || !isalnum((unsigned char)*pool->name))
 		rc = err_set(err, ERR_INVALID,
 			"name: with ipam it has letters, digits, '.', '_' and '-', and begins with a letter or digit");
-	json_decref(ipam);
 	return rc;
 }
 
 static int check_pool(const void *rec, struct err *err)
 {
 	const struct address_pool *pool = rec;
-	const int sources = (pool->ranges.n > 0) + (pool->ipam != NULL) + (pool->dhcp != NULL);
+	const bool has_ranges = pool->ranges.n + pool->without_part.n > 0;
+	const int sources = has_ranges + (pool->ipam != NULL) + (pool->dhcp != NULL);
 
 	if (sources != 1)
 		return err_set(err, ERR_INVALID, "ranges: %s",
 			sources > 1 ? "excludes ipam and dhcp, which exclude each other" : "is missing, and so are ipam and dhcp");
+	if (!has_ranges && (pool->node_local.set || pool->per_node.set))
+		return err_set(err, ERR_INVALID, "%s: is for a pool with ranges: remove it",
+			pool->per_node.set ? "addressesPerNode" : "nodeLocal");
+	if (pool->node_local.v && pool->per_node.set)
+		return err_set(err, ERR_INVALID, "addressesPerNode: the ranges of a pool with nodeLocal are not divided: remove one of them");
+	if (pool->reconciler_disabled.set && !pool->ipam)
+		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
 	return pool->ipam ? check_plugin(pool, err) : 0;
 }
 REC_DESC(rec_address_pool, struct address_pool, "an address pool", pool_fields, check_pool, "IP addresses for pods");
+
+/* --- pools that give no address ----------------------------------------------------------- */
+
+/* The reconciler keeps an address only if the pod's annotation k8s.v1.cni.cncf.io/network-status has it. That
+ * annotation is Multus's, and to write it each node would need the permission to change every pod. */
+int address_pool_check_safe(const struct address_pool *pool, struct err *err)
+{
+	cleanup_free char *type = address_pool_plugin(pool);
+
+	if (!str_equal(type, "whereabouts") || pool->reconciler_disabled.v)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"address pool %s: the reconciler of whereabouts would give the addresses of running pods to other pods: use ranges in a ClusterConfig, or switch the reconciler off and set reconcilerDisabled",
+		pool->name);
+}
+
+int address_pool_check_part(const struct address_pool *pool, struct err *err)
+{
+	if (pool->without_part.n == 0)
+		return 0;
+	return err_set(err, ERR_BUSY,
+		"address pool %s: the operator has no part of %s left for this node: enlarge the ranges in the ClusterConfig",
+		pool->name, pool->without_part.v[0]);
+}
 
 /* --- lookup ------------------------------------------------------------------------------- */
 

@@ -4,15 +4,10 @@
 /* Pools of IP addresses for the interfaces of pods: ranges of subnets, as the host-local plugin of CNI has them, or
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
+#include "common/wire/address_range.h"
 #include "common/wire/api.h"
 #include "common/wire/link_options.h"
 #include "common/wire/rec.h"
-
-struct address_range {
-	char *subnet;       /* "10.20.0.0/24" */
-	char *first, *last; /* NULL: all addresses that hosts can have */
-	char *gateway;      /* never given to a pod; NULL: none */
-};
 
 struct address_pool {
 	char *name;
@@ -21,6 +16,11 @@ struct address_pool {
 	struct packed *ipam; /* the "ipam" of a network configuration of CNI */
 	struct empty *dhcp;  /* a server in the device's network */
 	struct REC_LIST(struct route_option) routes; /* of pods whose claims ask for no routes */
+	/* of ranges, for operatord and from it */
+	struct rec_bool node_local;
+	struct rec_int per_node;
+	struct strlist without_part; /* subnets of which it has none for this node */
+	struct rec_bool reconciler_disabled; /* of whereabouts */
 };
 extern const struct rec_desc rec_address_pool;
 
@@ -33,7 +33,14 @@ const struct address_pool *address_pool_find(const struct address_pool_list *poo
 bool address_pools_have_plugin(const struct address_pool_list *pools);
 bool address_pools_have_dhcp(const struct address_pool_list *pools);
 
+/* Fails with the reason if no claim may use this valid pool. */
+int address_pool_check_safe(const struct address_pool *pool, struct err *err);
+/* Fails with ERR_BUSY if the operator has no addresses of a family for this node. */
+int address_pool_check_part(const struct address_pool *pool, struct err *err);
+/* The name of its plugin, the caller's; NULL: it has none. */
+char *address_pool_plugin(const struct address_pool *pool);
+
 /* A free address with the length of its subnet, the caller's to free: the first behind `last`, which was given last,
  * so that an address is given again as late as possible. in_use: addresses of any subnets. last may be NULL. NULL: all
  * are in use. */
-char *address_range_next(const struct address_range *r, const struct strlist *in_use, const char *last);
+char *address_range_next(const struct address_range *r, const struct ip_set *in_use, const char *last);

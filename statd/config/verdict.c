@@ -62,6 +62,11 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 			v->refused, now_ms),
 		make_condition(v, present, "Applied", "Applied", reason, message, now_ms));
 
+	if (v->overlap)
+		(void)json_array_append_new(json_object_get(status, "conditions"),
+			make_condition(v, present, "AddressesUnique", NULL, "RangesOverlap", v->overlap, now_ms));
+	if (v->in_use)
+		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
 	if (!json_equal(status, present))
 		return status;
 	json_decref(status);

@@ -8,12 +8,17 @@
  *	Accepted	the spec is valid; if it is not, the node continues with the last valid one
  *	Applied		the node runs this spec, all of it
  *
+ * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
+ * For the operator the status also lists the addresses in use.
+ *
  * Pure functions of records.
  */
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
+
+#include "common/kube/node_config.h"
 
 struct verdict {
 	int64_t generation;  /* metadata.generation of the spec that it is about */
@@ -25,6 +30,8 @@ struct verdict {
 	/* Time alone may change this, as a process that starts; so it is reported only after a
 	 * while. */
 	bool may_pass;
+	const char *overlap; /* with whose address ranges the node's overlap; NULL: nobody's */
+	json_t *in_use;      /* addresses, which the owner of the verdict frees; NULL: not known */
 };
 
 #define VERDICT_RESTARTING     "Restarting"

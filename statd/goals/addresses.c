@@ -19,52 +19,113 @@ char *row_address_id(const struct alloc_row *row)
 		row->share_id && *row->share_id ? row->share_id : row->device_name);
 }
 
-static const char *pool_of(const struct alloc_row *row)
+/* Whether it may have an address from ipam-cni or ipam-dhcp, whatever the configuration says now. */
+static bool has_source(const struct alloc_row *row)
 {
-	return row->config && row->config->interface ? row->config->interface->address_pool
-						     : NULL;
+	const struct interface_options *i = config_interface(row->config);
+
+	return i->address_pool || i->addressing.v == ADDRESSING_DHCP;
 }
 
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row)
 {
-	const char *name = pool_of(row);
+	static struct empty server;
+	static const struct address_pool dhcp = {.dhcp = &server};
+	const char *name = config_interface(row->config)->address_pool;
 
-	return name ? address_pool_find(&s->config.spec.address_pools, name) : NULL;
+	if (name)
+		return address_pool_find(&s->config.spec.address_pools, name);
+	return has_source(row) ? &dhcp : NULL;
 }
 
-int config_add_addresses(
-	struct device_config *config, const struct address_result *result, struct err *err)
+char *row_address_source(const struct alloc_row *row)
 {
-	struct interface_options *i = config->interface;
+	const char *name = config_interface(row->config)->address_pool;
 
-	if (i->addresses.n + result->addresses.n > MAX_LINK_ADDRESSES)
-		return err_set(err, ERR_INVALID,
-			"parameters.interface.addresses: an interface has at most %d "
-			"addresses, and %zu come from address pool %s",
-			MAX_LINK_ADDRESSES, result->addresses.n, i->address_pool);
-	i->addresses.v = xrealloc(
-		i->addresses.v, i->addresses.n + result->addresses.n, sizeof(*i->addresses.v));
-	for (size_t n = 0; n < result->addresses.n; n++)
-		i->addresses.v[i->addresses.n++] =
-			(struct address_option){.address = xstrdup(result->addresses.v[n])};
-	if (config->routes.n > 0 || result->routes.n == 0)
-		return 0;
-	config->routes.v = xcalloc(result->routes.n, sizeof(*config->routes.v));
-	for (size_t n = 0; n < result->routes.n; n++)
-		rec_copy(&rec_route_option, &config->routes.v[config->routes.n++],
-			&result->routes.v[n]);
+	return name ? xasprintf("address pool %s", name) : xstrdup("addressing DHCP");
+}
+
+/* --- an address that is given twice ------------------------------------------------------- */
+
+static const char *vrf_of(const struct alloc_row *row)
+{
+	const struct vrf_option *vrf = config_interface(row->config)->vrf;
+
+	return vrf ? vrf->name : NULL;
+}
+
+static bool is_rival(const struct alloc_row *row, const struct alloc_row *other)
+{
+	if (!other->config || (strcmp(row->device_name, other->device_name) == 0 &&
+				      str_equal(row->share_id, other->share_id)))
+		return false;
+	return row->config->vlan.v == other->config->vlan.v ||
+	       (strcmp(row->pod_uid, other->pod_uid) == 0 &&
+		       str_equal(vrf_of(row), vrf_of(other)));
+}
+
+void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
+{
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at)) {
+		const struct interface_options *i = config_interface(alloc_row_of(at)->config);
+
+		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
+			if (to->n < REC_MAX_ITEMS)
+				strlist_add(to, i->addresses.v[n].address);
+	}
+}
+
+static bool has_address(const struct alloc_row *row, struct ip ip)
+{
+	const struct interface_options *i = config_interface(row->config);
+	struct ip own;
+
+	for (size_t n = 0; n < i->addresses.n; n++)
+		if (ip_parse(i->addresses.v[n].address, &own) && ip_compare(own, ip) == 0)
+			return true;
+	return false;
+}
+
+/* The other device's claim may be another tenant's, so only the device is named. */
+static int check_unique(const struct statd *s, const struct alloc_row *row, const char *address,
+	struct err *err)
+{
+	cleanup_free char *source = row_address_source(row);
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at))
+		if (has_address(alloc_row_of(at), ip) && is_rival(row, alloc_row_of(at)))
+			return err_set(err, ERR_BUSY,
+				"%s has given %s, which device %s has already", source, address,
+				alloc_row_of(at)->device_name);
 	return 0;
 }
+
+int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
+	struct err *err)
+{
+	for (size_t i = 0; i < result->addresses.n; i++)
+		if (check_unique(s, row, result->addresses.v[i], err) < 0)
+			return -1;
+	return config_learn(row->config, result, err);
+}
+
+/* --- ipam-cni and ipam-dhcp --------------------------------------------------------------- */
 
 struct device_config *config_without_addresses(
 	const struct device_config *config, struct bare_config *ret)
 {
 	ret->config = *config;
 	ret->config.routes.n = ret->config.rules.n = ret->config.neighbors.n = 0;
+	ret->config.learnt = NULL;
 	if (config->interface) {
 		ret->interface = *config->interface;
 		ret->interface.addresses.n = 0;
 		ret->interface.addressing.v = ADDRESSING_STATIC;
+		ret->interface.source_routing = (struct rec_bool){0};
 		ret->interface.vrf = NULL;
 		ret->config.interface = &ret->interface;
 	}
@@ -83,7 +144,7 @@ void addresses_keep(struct statd *s)
 		return;
 	for (; at; at = table_next(at)) {
 		cleanup_free char *id =
-			pool_of(alloc_row_of(at)) ? row_address_id(alloc_row_of(at)) : NULL;
+			has_source(alloc_row_of(at)) ? row_address_id(alloc_row_of(at)) : NULL;
 
 		if (id)
 			strlist_add(&keep.ids, id);
@@ -92,6 +153,46 @@ void addresses_keep(struct statd *s)
 	rpc_notify(cni, API_ADDRESS_KEEP, &keep);
 	rpc_notify(dhcp, API_ADDRESS_KEEP, &keep);
 	strlist_fini(&keep.ids);
+}
+
+static void on_plugins_due(struct retry *retry)
+{
+	addresses_check_plugins(container_of(retry, struct statd, plugins_retry));
+}
+
+static void on_plugins_checked(
+	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	const struct address_plugins_result *r = result;
+	struct statd *s = ctx;
+
+	if (err || s->stopping) /* it is asked again when it connects */
+		return;
+	peer_set_notes(&s->peers, PEER_IPAM_CNI, &r->lacks, &r->lacks);
+	cluster_state_changed(&s->cluster);
+	s->plugins_retry.run = on_plugins_due;
+	if (r->lacks.n > 0)
+		retry_later(
+			&s->goals.retries, &s->plugins_retry, PEER_IPAM_CNI, RETRY_NO_LIMIT);
+}
+
+void addresses_check_plugins(struct statd *s)
+{
+	const struct address_pool_list *pools = &s->config.spec.address_pools;
+	struct rpc_conn *conn = peer_conn(&s->peers, PEER_IPAM_CNI);
+	struct address_plugins request = {0};
+
+	if (!conn)
+		return;
+	for (size_t i = 0; i < pools->pools.n; i++) {
+		cleanup_free char *type = address_pool_plugin(&pools->pools.v[i]);
+
+		if (type && !strlist_has(&request.types, type))
+			strlist_add(&request.types, type);
+	}
+	(void)rpc_start(
+		s->loop, conn, API_ADDRESS_PLUGINS, &request, NULL, 0, on_plugins_checked, s);
+	strlist_fini(&request.types);
 }
 
 /* The key of the row, which the caller frees, or NULL. */

@@ -7,12 +7,19 @@
 
 /* The ID of the row's device for ipam-cni and ipam-dhcp, also after a boot. The caller frees it. */
 char *row_address_id(const struct alloc_row *row);
-/* NULL: the row's parameters name no pool that is configured. */
+/* Where the row's addresses come from: the pool that it names, or one without a name for "addressing: DHCP". NULL:
+ * neither, or no pool that is configured. */
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row);
-/* Adds the routes, too, unless the claim or its pool has some. Fails if the interface cannot have
- * that many addresses. */
-int config_add_addresses(
-	struct device_config *config, const struct address_result *result, struct err *err);
+/* The same for messages. The caller frees it. */
+char *row_address_source(const struct alloc_row *row);
+
+/* Adds the addresses of other devices that this one cannot have, too: those in its VLAN and in its pod. */
+void row_rival_addresses(
+	const struct statd *s, const struct alloc_row *row, struct strlist *to);
+/* Adds what a plugin or a DHCP server has given to a copy of a row. ERR_BUSY: another device has one of the addresses;
+ * the next try may get another one. */
+int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
+	struct err *err);
 
 struct bare_config {
 	struct device_config config;
@@ -25,5 +32,7 @@ struct device_config *config_without_addresses(
 
 /* Has the addresses of devices without a row given back. */
 void addresses_keep(struct statd *s);
+/* Asks ipam-cni whether the plugins of the pools are installed, and again as long as one is not. */
+void addresses_check_plugins(struct statd *s);
 /* ipam-dhcp reports that a lease has ended, or that there is one again. */
 void addresses_lost(struct statd *s, const struct address_lost *lost);

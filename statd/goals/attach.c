@@ -2,7 +2,7 @@
 /*
  * The goal of an attach: all devices of the pod are in its sandbox, or none of the new ones.
  *
- *	CHOOSE ─▶ leave an older sandbox ─▶ check names ─▶ attach each ─▶ files ─▶ COMMIT ─▶ answer
+ *	CHOOSE ─▶ leave an older sandbox ─▶ check names ─▶ attach each ─▶ probe, files ─▶ COMMIT ─▶ answer
  *	                       └────────────────┴───────────────┴───────────┴─▶ UNDO: detach ─▶ answer
  *
  * It is the goal of all claims of the pod at once. It takes as long as the hardware needs: nrihookd
@@ -129,8 +129,8 @@ static void commit(struct goal *g)
  * completes it and no container starts before. */
 static void undo_allocation(struct goal *g, struct allocation *a)
 {
-	const unsigned rest =
-		DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP) | DUE(STEP_FILES);
+	const uint64_t rest = DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP) |
+			      DUE(STEP_PROBE) | DUE(STEP_FILES);
 	const bool is_complete = !a->has_failed && !(a->due & rest);
 	struct alloc_row row;
 

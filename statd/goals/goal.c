@@ -11,7 +11,7 @@ static void on_retry(struct retry *retry)
 }
 
 void goal_init(struct goal *g, const struct goal_type *type, struct statd *s,
-	struct rpc_call *call, unsigned due)
+	struct rpc_call *call, uint64_t due)
 {
 	*g = (struct goal){
 		.type = type,
@@ -26,7 +26,7 @@ void goal_init(struct goal *g, const struct goal_type *type, struct statd *s,
 	goal_reset(g, due);
 }
 
-void goal_reset(struct goal *g, unsigned due)
+void goal_reset(struct goal *g, uint64_t due)
 {
 	goal_drop_allocations(g);
 	err_clear(&g->err);
@@ -77,7 +77,10 @@ struct allocation *goal_add(struct goal *g, const char *key, enum aim aim)
 	};
 	assert(a->claim);
 	if (aim == AIM_FREE)
-		a->due = DUE(STEP_FREE) | (row->leased ? DUE(STEP_VISIT) : 0);
+		a->due = DUE(STEP_FREE);
+	/* a held device lacks its VLAN, so no server would hear of the release */
+	if (aim == AIM_FREE && row->leased && row->state.v != STATE_HELD)
+		a->due |= DUE(STEP_VISIT);
 	return a;
 }
 
@@ -234,12 +237,35 @@ void goal_resume(struct goal *g)
 	g->s->goals.run(g);
 }
 
+static void on_paused(struct retry *pause)
+{
+	goal_resume(container_of(pause, struct goal, pause));
+}
+
+void goal_pause(struct goal *g, uint64_t pause_ms)
+{
+	goal_wait(g);
+	g->pause = (struct retry){.run = on_paused, .is_of_a_job = true};
+	retry_in(&g->s->goals.retries, &g->pause, pause_ms);
+}
+
 char *goal_describe(const struct goal *g)
 {
+	static const char *const waits[] = {
+		[LINK_WAIT_NOTHING] = "the link",
+		[LINK_WAIT_CARRIER] = "the carrier",
+		[LINK_WAIT_DAD] = "the duplicate address detection",
+		[LINK_WAIT_ROUTER] = "a router to advertise the prefix",
+	};
 	const struct allocation *a;
 
 	if (g->n_behind > 0)
 		return xstrdup("an earlier call for the same claim");
+	if (g->now.step == STEP_PAUSE || g->now.step == STEP_PROBE) {
+		a = &g->allocations.v[g->now.at];
+		return xasprintf("%s of device %s", waits[a->waits_for],
+			allocation_row(g, a)->device_name);
+	}
 	if (g->peer == PEER_NONE)
 		return xstrdup(g->is_waiting ? "the API server" : "its turn");
 	a = allocation_of_step(g);

@@ -9,9 +9,9 @@
 
 /* call: that waits for it, or NULL. due: its first steps. */
 void goal_init(struct goal *g, const struct goal_type *type, struct statd *s,
-	struct rpc_call *call, unsigned due);
+	struct rpc_call *call, uint64_t due);
 /* Forgets its allocations and failures, for another try that begins with these steps. */
-void goal_reset(struct goal *g, unsigned due);
+void goal_reset(struct goal *g, uint64_t due);
 void goal_fini(struct goal *g);
 
 /* The only claim of a goal. */
@@ -62,6 +62,8 @@ void goal_call(struct goal *g, enum peer_role peer, enum api_method method, cons
 /* Ends a step with other work, whose callback must call goal_resume() as its last act. */
 void goal_wait(struct goal *g);
 void goal_resume(struct goal *g);
+/* Ends a step with a pause. */
+void goal_pause(struct goal *g, uint64_t pause_ms);
 /* What the goal waits for, for people. The caller frees it. */
 char *goal_describe(const struct goal *g);
 

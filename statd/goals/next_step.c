@@ -2,7 +2,7 @@
 /*
  * Each allocation names its own next step and the phase of that step. The earliest phase wins.
  * So all devices leave their sandboxes before the first is freed, and all names are checked
- * before the first device moves. Within a phase the first allocation wins and completes the
+ * before the first device moves, and all links are up before the first is waited for. Within a phase the first allocation wins and completes the
  * phase before the next one begins. Devices leave a sandbox in the reverse order.
  *
  * After a failure nothing more is set up or attached, but detaching and freeing go on: one device
@@ -23,6 +23,7 @@ enum phase {
 	PHASE_CHECK,
 	PHASE_BEGIN_ATTACH,
 	PHASE_ATTACH,
+	PHASE_PROBE,
 	PHASE_FILES,
 	PHASE_NONE,
 };
@@ -34,11 +35,11 @@ struct wish {
 
 static const struct wish nothing = {PHASE_NONE, STEP_END};
 
-static_assert(STEP_END < 8 * sizeof(unsigned), "a set of steps is an unsigned");
+static_assert(STEP_END < 64, "a set of steps is a uint64_t");
 
 /* The first step from first to last that is due, or nothing. */
 static struct wish first_due(
-	unsigned due, enum phase phase, enum goal_step first, enum goal_step last)
+	uint64_t due, enum phase phase, enum goal_step first, enum goal_step last)
 {
 	for (unsigned step = first; step <= last; step++)
 		if (due & DUE(step))
@@ -59,6 +60,8 @@ static struct wish dhcp(const struct goal_view *goal, const struct allocation_vi
 
 	if (wish.step == STEP_VISIT_ATTACH && !a->has_socket)
 		return (struct wish){PHASE_DHCP, STEP_SOCKET};
+	if (a->due & DUE(STEP_PROBE))
+		return first_due(a->due, PHASE_DHCP, STEP_PAUSE, STEP_PROBE);
 	if (wish.step >= STEP_LEASE && wish.step <= STEP_RENEW && !goal->has_packet_socket)
 		return (struct wish){PHASE_DHCP, STEP_PACKET_SOCKET};
 	return wish;
@@ -95,6 +98,8 @@ static struct wish toward_attached(
 		return (struct wish){PHASE_ATTACH, STEP_RECOVER};
 	if (a->due & (DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP)))
 		return first_due(a->due, PHASE_ATTACH, STEP_ATTACH, STEP_UP);
+	if (a->due & DUE(STEP_PROBE))
+		return first_due(a->due, PHASE_PROBE, STEP_PAUSE, STEP_PROBE);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
 }
 
@@ -137,9 +142,9 @@ static struct wish wish_of(const struct goal_view *goal, const struct allocation
 
 static enum goal_step step_of_goal(const struct goal_view *goal)
 {
-	const unsigned always = DUE(STEP_LEFTOVER) | DUE(STEP_AUDIT);
-	const unsigned after_failure = DUE(STEP_HOLDER) | DUE(STEP_UNDO);
-	const unsigned allowed = goal->has_failed ? always | after_failure : ~after_failure;
+	const uint64_t always = DUE(STEP_LEFTOVER) | DUE(STEP_AUDIT);
+	const uint64_t after_failure = DUE(STEP_HOLDER) | DUE(STEP_UNDO);
+	const uint64_t allowed = goal->has_failed ? always | after_failure : ~after_failure;
 
 	return first_due(goal->due & allowed, PHASE_NONE, FIRST_STEP_OF_GOAL, STEP_UNDO).step;
 }

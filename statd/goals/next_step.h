@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "common/wire/allocation_state.h"
 
@@ -52,6 +53,8 @@ enum goal_step {
 	STEP_ATTACH,
 	STEP_SYSCTL,
 	STEP_UP,
+	STEP_PAUSE,
+	STEP_PROBE, /* whether the link can be used; also in a visit */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
 	STEP_READ,   /* the claim's object */
@@ -67,13 +70,13 @@ enum goal_step {
 #define FIRST_STEP_OF_GOAL STEP_READ
 
 /* A set of steps. */
-#define DUE(step) (1u << (step))
+#define DUE(step) (UINT64_C(1) << (step))
 
 struct allocation_view {
 	enum allocation_state state;
 	enum aim aim;
 	enum place place;
-	unsigned due;
+	uint64_t due;
 	/* Of the sandbox in which the device may be, or else of the goal's. */
 	bool has_namespace, has_socket;
 };
@@ -81,7 +84,7 @@ struct allocation_view {
 struct goal_view {
 	const struct allocation_view *allocations;
 	size_t n_allocations;
-	unsigned due;
+	uint64_t due;
 	bool has_failed;
 	bool has_packet_socket;
 };

@@ -81,7 +81,7 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	struct allocation *a;
 	struct alloc_row row;
 	struct err err;
-	unsigned due = DUE(STEP_SETUP);
+	uint64_t due = DUE(STEP_SETUP);
 	int rc;
 
 	if (item->unfinished)

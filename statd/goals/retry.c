@@ -24,7 +24,7 @@ static void arm(struct retries *all)
 {
 	const uint64_t now = now_ms(), due_ms = all->waiting ? all->waiting->due_ms : NEVER;
 
-	if (due_ms == NEVER || all->is_stopped)
+	if (due_ms == NEVER)
 		(void)uv_timer_stop(&all->timer);
 	else
 		(void)uv_timer_start(&all->timer, on_timer, due_ms > now ? due_ms - now : 0, 0);
@@ -35,6 +35,8 @@ static void insert(struct retries *all, struct retry *retry, uint64_t due_ms)
 {
 	struct retry *before = all->waiting ? all->waiting->prev : NULL;
 
+	if (all->is_stopped && !retry->is_of_a_job)
+		due_ms = NEVER;
 	while (before && before->due_ms > due_ms)
 		before = before == all->waiting ? NULL : before->prev;
 	retry->due_ms = due_ms;
@@ -53,7 +55,7 @@ static void on_timer(uv_timer_t *timer)
 	struct retries *all = timer->data;
 	const uint64_t now = now_ms();
 
-	while (!all->is_stopped && all->waiting && all->waiting->due_ms <= now) {
+	while (all->waiting && all->waiting->due_ms <= now) {
 		struct retry *retry = all->waiting;
 		const struct rpc_conn *conn =
 			retry->peer == PEER_NONE ? NULL : peer_conn(all->peers, retry->peer);
@@ -112,7 +114,7 @@ void retries_wake(struct retries *all, enum wake event)
 	for (struct retry *retry = all->waiting; retry; retry = retry->next) {
 		const uint64_t soonest_ms = retry->since_ms + LEAST_PAUSE_MS;
 
-		if (!(retry->wakes & event) || retry->due_ms <= soonest_ms)
+		if (all->is_stopped || !(retry->wakes & event) || retry->due_ms <= soonest_ms)
 			continue;
 		retry->attempts -= !retry->is_woken && retry->attempts > 0;
 		retry->is_woken = any = true;
@@ -143,6 +145,10 @@ void retries_init(struct retries *all, uv_loop_t *loop, const struct peers *peer
 void retries_stop(struct retries *all)
 {
 	all->is_stopped = true;
+	for (struct retry *retry = all->waiting; retry; retry = retry->next)
+		if (!retry->is_of_a_job)
+			retry->due_ms = NEVER;
+	DL_SORT(all->waiting, compare_times);
 	arm(all);
 }
 

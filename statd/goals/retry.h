@@ -18,11 +18,12 @@ enum wake {
 	WAKE_DEVICE = 2, /* a device was freed */
 };
 
-/* Embedded in its owner, which sets the first three members. */
+/* Embedded in its owner, which sets the first four members. */
 struct retry {
 	void (*run)(struct retry *retry);
 	void (*drop)(struct retry *retry); /* instead of run, when statd ends; may be NULL */
 	unsigned wakes;                    /* enum wake */
+	bool is_of_a_job; /* a stop waits for its owner, so it still runs then */
 	unsigned attempts;
 	enum peer_role peer;
 	uint64_t since_ms, due_ms;
@@ -38,7 +39,7 @@ struct retries {
 };
 
 void retries_init(struct retries *all, uv_loop_t *loop, const struct peers *peers);
-/* Nothing runs any more. */
+/* Nothing runs any more, but for the retries of jobs. */
 void retries_stop(struct retries *all);
 void retries_close(struct retries *all);
 void retries_wake(struct retries *all, enum wake event);

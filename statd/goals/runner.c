@@ -69,6 +69,8 @@ static const struct {
 	[STEP_ATTACH] = {step_attach, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_SYSCTL] = {step_sysctl, 0},
 	[STEP_UP] = {step_up, NEEDS_LANE},
+	[STEP_PAUSE] = {step_pause, 0},
+	[STEP_PROBE] = {step_probe, NEEDS_LANE},
 	[STEP_FILES] = {step_files, 0},
 	[STEP_READ] = {step_of_kind, 0},
 	[STEP_CHOOSE] = {step_of_kind, 0},

@@ -84,7 +84,7 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	struct goal *g = &st->goal;
 	const struct node_claim *claim = goal_claim(g);
 	const struct alloc_row *row = alloc_row_of(at);
-	unsigned due = 0;
+	uint64_t due = 0;
 
 	if (row->unfinished.v && waits_for_dhcp(g, row))
 		return;

@@ -3,6 +3,7 @@
  * calls the plugin, and remembers the result. */
 #include "statd/goals/steps.h"
 
+#include "statd/claims/claim.h"
 #include "statd/goals/addresses.h"
 
 static void on_taken(struct goal *g, struct allocation *a, const struct err *err,
@@ -16,14 +17,14 @@ static void on_taken(struct goal *g, struct allocation *a, const struct err *err
 		return;
 	}
 	allocation_take(g, a, &row);
-	if (config_add_addresses(row.config, result, &failure) < 0)
+	if (row_learn(g->s, &row, result, &failure) < 0)
 		goal_fail(g, &failure);
 	(void)allocation_put(g, a, &row);
 }
 
 static void take(struct goal *g, const struct alloc_row *row, const struct address_pool *pool)
 {
-	cleanup_free char *id = row_address_id(row);
+	cleanup_free char *id = row_address_id(row), *if_name = xstrdup_opt(row_if_name(row));
 	const struct address_take request = {
 		.id = id,
 		.pool = pool->name,
@@ -31,6 +32,7 @@ static void take(struct goal *g, const struct alloc_row *row, const struct addre
 		.pod_namespace = row->claim_namespace,
 		.pod_name = row->pod_name,
 		.pod_uid = *row->pod_uid ? row->pod_uid : NULL,
+		.if_name = if_name,
 	};
 	struct err err;
 

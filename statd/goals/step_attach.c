@@ -2,7 +2,7 @@
 /*
  * The steps that move a device into a sandbox.
  *
- *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ SYSCTL ─▶ UP
+ *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ SYSCTL ─▶ UP ─▶ PROBE (step_probe.c)
  *	                   ▲  │ missing
  *	                   │  ▼
  *	                  RECOVER
@@ -10,7 +10,7 @@
  * Before a device moves, its manager checks its name in the pod, including alternative names. Links
  * with the mark of the pod's own claims are ignored, because an interrupted attach may have moved
  * them already. A device without sysctls is up when it is attached. A device with sysctls stays
- * down until they are set, so that it is never active with other settings.
+ * down until they are set, so that it is never active with other settings. Each link with addresses has some.
  */
 #include "statd/goals/steps.h"
 
@@ -18,9 +18,9 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
+#include "statd/claims/link_sysctls.h"
 
-/* what: the step that failed; NULL: the manager's message names it. */
-static void attach_failed(
+void attach_failed(
 	struct goal *g, struct allocation *a, const struct err *err, const char *what)
 {
 	struct err wrapped = *err;
@@ -86,9 +86,22 @@ void step_begin_attach(struct goal *g, struct allocation *a)
 
 /* --- ATTACH, UP --------------------------------------------------------------------------- */
 
-static size_t count_sysctls(const struct device_config *c)
+/* A pod that runs already may have changed what its claim does not set. The caller frees the array. */
+static struct netns_sysctl sysctls_of(const struct goal *g, const struct allocation *a)
 {
-	return c ? c->sysctl_ipv4.n + c->sysctl_ipv6.n + c->neigh_ipv4.n + c->neigh_ipv6.n : 0;
+	const struct alloc_row *row = allocation_row(g, a);
+	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
+
+	link_sysctls(row->config, a->before != STATE_ATTACHED || !a->was_there, &sysctls);
+	return sysctls;
+}
+
+static bool has_sysctls(const struct goal *g, const struct allocation *a)
+{
+	const struct netns_sysctl sysctls = sysctls_of(g, a);
+
+	free(sysctls.settings.v);
+	return sysctls.settings.n > 0;
 }
 
 static bool has_all(const struct strlist *list, const struct strlist *of)
@@ -161,6 +174,17 @@ static void take_answer(
 	(void)allocation_put(g, a, &row);
 }
 
+void attach_take_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *if_name = xstrdup(row->pod_if_name), *mac = xstrdup_opt(row->mac);
+
+	take_answer(g, a,
+		&(struct device_attach_result){
+			.if_name = if_name, .mac = mac, .addresses = *addresses});
+}
+
 static void call_attach(
 	struct goal *g, struct allocation *a, bool keep_down, step_answer_fn *on_answer)
 {
@@ -211,7 +235,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 		return;
 	}
 	take_answer(g, a, r);
-	if (count_sysctls(allocation_row(g, a)->config) == 0)
+	if (!has_sysctls(g, a))
 		return;
 	a->due |= DUE(STEP_SYSCTL);
 	/* an interrupted attach may have left it down */
@@ -221,16 +245,19 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 
 void step_attach(struct goal *g, struct allocation *a)
 {
-	call_attach(g, a, count_sysctls(allocation_row(g, a)->config) > 0, on_attached);
+	call_attach(g, a, has_sysctls(g, a), on_attached);
 }
 
 static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
-	if (err)
+	if (err) {
 		attach_failed(g, a, err, NULL);
-	else
-		take_answer(g, a, result);
+		return;
+	}
+	take_answer(g, a, result);
+	if (config_has_addresses(allocation_row(g, a)->config))
+		probe_begin(g, a);
 }
 
 void step_up(struct goal *g, struct allocation *a)
@@ -239,18 +266,6 @@ void step_up(struct goal *g, struct allocation *a)
 }
 
 /* --- SYSCTL ------------------------------------------------------------------------------- */
-
-/* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
-#define LAST_SYSCTL "disable_ipv6"
-
-static void add_settings(struct netns_sysctl *request, enum sysctl_family family,
-	const struct strmap *map, bool last)
-{
-	for (size_t i = 0; i < map->n; i++)
-		if (last == (family == SYSCTL_IPV6 && strcmp(map->v[i].key, LAST_SYSCTL) == 0))
-			request->settings.v[request->settings.n++] = (struct sysctl_setting){
-				{family, true}, map->v[i].key, map->v[i].value};
-}
 
 static void on_sysctls_set(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result UNUSED, int *fds UNUSED)
@@ -261,16 +276,8 @@ static void on_sysctls_set(struct goal *g, struct allocation *a, const struct er
 
 void step_sysctl(struct goal *g, struct allocation *a)
 {
-	const struct alloc_row *row = allocation_row(g, a);
-	const struct device_config *c = row->config;
-	struct netns_sysctl request = {.if_name = row->pod_if_name};
+	const struct netns_sysctl request = sysctls_of(g, a);
 
-	request.settings.v = xcalloc(count_sysctls(c), sizeof(*request.settings.v));
-	add_settings(&request, SYSCTL_IPV4, &c->sysctl_ipv4, false);
-	add_settings(&request, SYSCTL_IPV6, &c->sysctl_ipv6, false);
-	add_settings(&request, SYSCTL_NEIGH_IPV4, &c->neigh_ipv4, false);
-	add_settings(&request, SYSCTL_NEIGH_IPV6, &c->neigh_ipv6, false);
-	add_settings(&request, SYSCTL_IPV6, &c->sysctl_ipv6, true);
 	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, &g->sandbox->netns_fd,
 		on_sysctls_set);
 	free(request.settings.v);

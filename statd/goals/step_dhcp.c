@@ -6,7 +6,7 @@
  * would connect the host to the pod's network. So the link visits a sandbox of its own, a new
  * namespace that has nothing else, and leaves it like any other sandbox:
  *
- *	VISIT ─▶ SOCKET ─▶ VISIT_ATTACH ─▶ PACKET_SOCKET ─▶ LEASE or RELEASE ─▶ DETACH
+ *	VISIT ─▶ SOCKET ─▶ VISIT_ATTACH ─▶ PROBE ─▶ PACKET_SOCKET ─▶ LEASE or RELEASE ─▶ DETACH
  *
  * LEASE follows the setup, which decides the link's MAC address and VLAN. RELEASE precedes the
  * free. While the pod runs, ipam-dhcp has a socket in the pod's namespace (RENEW). Only the first
@@ -22,21 +22,22 @@
 #include "statd/goals/addresses.h"
 
 #define DUE_OF_DHCP                                                                            \
-	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_LEASE) | DUE(STEP_RELEASE) | DUE(STEP_RENEW))
+	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
+		DUE(STEP_RELEASE) | DUE(STEP_RENEW))
 
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
 {
 	static const enum peer_role needed[] = {PEER_IPAM_DHCP, PEER_NETNSD_DHCP};
-	const char *pool = row->config->interface->address_pool;
+	cleanup_free char *source = row_address_source(row);
 
 	if (!manager_type_parse(row->manager)->moves_link || !row_needs_attach(row))
 		return err_set(err, ERR_INVALID,
-			"address pool %s has DHCP, for which device %s has no link of its own",
-			pool, row->device_name);
+			"%s has DHCP, for which device %s has no link of its own", source,
+			row->device_name);
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!peer_conn(&s->peers, needed[i]))
 			return err_set(err, ERR_UNAVAILABLE,
-				"address pool %s needs %s, which is not connected", pool,
+				"%s needs %s, which is not connected", source,
 				peer_role_name(needed[i]));
 	return 0;
 }
@@ -145,6 +146,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, row.sandbox_id, attached->if_name);
 	(void)allocation_put(g, a, &row);
+	probe_begin(g, a);
 }
 
 void step_visit_attach(struct goal *g, struct allocation *a)
@@ -190,10 +192,12 @@ static void take_lease(
 	struct err err;
 
 	allocation_take(g, a, &row);
-	if (config_add_addresses(row.config, result, &err) < 0)
+	if (row_learn(g->s, &row, result, &err) < 0)
 		goal_fail(g, &err);
-	else
-		row.leased = xstrdup(result->addresses.v[0]);
+	/* also of a lease that is refused, so that the undo gives it back */
+	row.leased = xstrdup(result->addresses.v[0]);
+	config_learnt(row.config)->lease = xstrdup(row.leased);
+	row.config->learnt->client_mac = xstrdup_opt(result->client_mac);
 	(void)allocation_put(g, a, &row);
 }
 
@@ -203,9 +207,10 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	struct err wrapped;
 
 	if (err) {
+		cleanup_free char *source = row_address_source(allocation_row(g, a));
+
 		wrapped = *err;
-		(void)err_wrap(&wrapped, "address pool %s",
-			allocation_row(g, a)->config->interface->address_pool);
+		(void)err_wrap(&wrapped, "%s", source);
 		dhcp_failed(g, a, &wrapped);
 	} else if (g->now.step == STEP_LEASE) {
 		take_lease(g, a, result);
@@ -214,21 +219,38 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	}
 }
 
+/* A device may have the same MAC address as one in another VLAN, and the same server. */
+static struct rec_int iaid_of(const struct alloc_row *row)
+{
+	return (struct rec_int){row->config->vlan.v, true};
+}
+
 static void ask(struct goal *g, const struct allocation *a, enum api_method method)
 {
-	cleanup_free char *id = row_address_id(allocation_row(g, a));
-	const struct address_device device = {.id = id};
-	const struct address_leased leased = {
-		.id = id, .address = allocation_row(g, a)->leased};
-	const void *request = method == API_ADDRESS_LEASE ? (const void *)&device : &leased;
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *id = row_address_id(row);
+	const struct address_leased request = {
+		.id = id,
+		.address = row->leased,
+		.iaid = iaid_of(row),
+		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+	};
 
-	goal_call(g, PEER_IPAM_DHCP, method, request, &g->sockets.packet_fd, on_asked);
+	goal_call(g, PEER_IPAM_DHCP, method, &request, &g->sockets.packet_fd, on_asked);
 	close_fd(&g->sockets.packet_fd);
 }
 
 void step_lease(struct goal *g, struct allocation *a)
 {
-	ask(g, a, API_ADDRESS_LEASE);
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *id = row_address_id(row);
+	struct address_device request = {.id = id, .iaid = iaid_of(row)};
+
+	row_rival_addresses(g->s, row, &request.taken);
+	goal_call(g, PEER_IPAM_DHCP, API_ADDRESS_LEASE, &request, &g->sockets.packet_fd,
+		on_asked);
+	close_fd(&g->sockets.packet_fd);
+	strlist_fini(&request.taken);
 }
 
 void step_release(struct goal *g, struct allocation *a)

@@ -12,7 +12,16 @@ step_fn step_begin_free, step_delete; /* for all */
 
 /* step_attach.c: into a sandbox */
 step_fn step_check, step_begin_attach, step_attach, step_sysctl, step_up;
+/* what: the step that failed; NULL: the message names it. */
+void attach_failed(
+	struct goal *g, struct allocation *a, const struct err *err, const char *what);
+/* The attached link has these addresses now. */
+void attach_take_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses);
 #define NAMES_ARE_INVALID "pod interface allocations is invalid"
+
+/* step_probe.c: until a link can be used */
+step_fn step_probe, step_pause;
 
 /* step_detach.c: out of a sandbox */
 step_fn step_detach, step_reclaim;
@@ -34,6 +43,15 @@ step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_rele
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
+
+/* The allocation's link is up: has it probed. A manager of release 0.2.0 would end its connection
+ * at the descriptor of that call. */
+static inline void probe_begin(struct goal *g, struct allocation *a)
+{
+	if (g->s->peers.peer[allocation_manager(g, a)].probes)
+		a->due |= DUE(STEP_PROBE);
+	a->up_ms = now_ms();
+}
 
 /* The sandbox in which the device may be, or else the goal's; NULL: neither. */
 static inline const char *allocation_sandbox(const struct goal *g, const struct allocation *a)

@@ -30,7 +30,7 @@ struct node_claim {
 	unsigned status_delay_ms;
 	/* for settle.c */
 	struct goal *settle;     /* that has not begun */
-	unsigned chores;         /* steps for each allocation that needs them */
+	uint64_t chores;         /* steps for each allocation that needs them */
 	struct strlist appeared; /* keys of rows whose link has appeared on the host */
 	struct strlist orphans;  /* keys of rows that the claim's object no longer has */
 	char uid[];
@@ -49,8 +49,10 @@ struct allocation {
 	char *key;
 	struct node_claim *claim;
 	enum aim aim;
-	unsigned due;
+	uint64_t due;
 	enum allocation_state before; /* to which it returns if nothing was changed */
+	uint64_t up_ms;               /* when its link was brought up, for STEP_PROBE */
+	enum link_wait waits_for;     /* by the last probe */
 	bool has_failed;
 	bool is_new;        /* this goal has inserted the row */
 	bool is_touched;    /* a manager may have changed the device */
@@ -103,7 +105,7 @@ struct goal {
 		struct allocation *v;
 		size_t n, max;
 	} allocations;
-	unsigned due;            /* steps of the goal as a whole */
+	uint64_t due;            /* steps of the goal as a whole */
 	struct sandbox *sandbox; /* of AIM_ATTACHED */
 	struct audit *audit;     /* of STEP_AUDIT and STEP_LEFTOVER */
 	struct pod_sockets sockets;
@@ -118,6 +120,7 @@ struct goal {
 	enum peer_role silent;    /* the last peer that did not answer; PEER_NONE: none */
 	enum peer_role lane;      /* the manager whose lane it has; PEER_NONE: none */
 	struct retry retry;       /* its own next try */
+	struct retry pause;       /* of STEP_PAUSE */
 	struct goal *prev, *next; /* while it is ready, or waits for a lane */
 	struct goal *next_of_sandbox;
 };

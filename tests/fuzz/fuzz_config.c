@@ -36,19 +36,21 @@ static void use_pools(const struct node_config *config)
 /* All of a small range are given, each once, and each in its subnet. */
 static void use_addresses(const struct address_range *range)
 {
-	struct strlist given = {0};
-	struct ip_prefix subnet, ip;
+	cleanup_ip_set struct ip_set given = {0};
+	cleanup_free char *last = NULL;
+	struct ip_prefix subnet, prefix;
+	struct ip ip;
 	char *next;
 
 	assert(ip_prefix_parse(range->subnet, &subnet));
-	while (given.n < MAX_GIVEN &&
-		(next = address_range_next(range, &given, given.n ? given.v[given.n - 1] : NULL))) {
-		assert(!strlist_has(&given, next) && ip_prefix_parse(next, &ip) && ip_prefix_has(&subnet, &ip));
-		strlist_add(&given, next);
-		free(next);
+	while (ip_set_count(&given) < MAX_GIVEN && (next = address_range_next(range, &given, last))) {
+		assert(ip_prefix_parse(next, &prefix) && ip_prefix_has(&subnet, &prefix));
+		assert(ip_parse(next, &ip) && !ip_set_has(&given, ip));
+		ip_set_add(&given, &(struct ip_set){&(struct ip_span){ip, ip}, 1});
+		free(last);
+		last = next;
 	}
 	assert(given.n > 0 || range->gateway);
-	strlist_fini(&given);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

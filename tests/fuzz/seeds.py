@@ -61,6 +61,7 @@ RECORDS = {
     "device.setup": (ALLOCATION, {"device": DEVICE}),
     "device.check": ({"names": ["net1", "net2"], "claimUIDs": [UID]}, {}),
     "device.attach": (ATTACH, {"ifName": "net1", "wasThere": False, "device": DEVICE, "note": "it is not leased"}),
+    "device.probe": ({"ifName": "net1", "ipv6": True, "slaac": True}, {"waitsFor": "dad", "ips": ["fd00::5/64"]}),
     "device.audit": ({"claimUIDs": [UID]}, {"leftovers": [ALLOCATION]}),
     "netns.socket": ({"protocol": "route"}, {}),
     "netns.sysctl": ({"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "arp_filter", "value": "1"},
@@ -68,6 +69,7 @@ RECORDS = {
     "address.take": ({"id": f"{UID}.dummy0", "pool": "storage", "ipam": {"type": "host-local", "ranges": [[{"subnet": "10.9.0.0/24"}]]},
                       "podNamespace": "default", "podName": "app", "podUID": POD_UID},
                      {"addresses": ["10.9.0.2/24"], "routes": [{"destination": "10.0.0.0/8", "gateway": "10.9.0.1"}]}),
+    "address.plugins": ({"types": ["host-local"]}, {"lacks": ["the plugin is no program"]}),
     "address.lease": ({"id": f"{UID}.eth1"}, {"addresses": ["10.9.0.2/24"]}),
     "address.renew": ({"id": f"{UID}.eth1", "address": "10.9.0.2/24"}, {}),
     "address.lost": ({"id": f"{UID}.eth1", "reason": "no DHCP server has answered"}, {}),
@@ -365,6 +367,10 @@ def world():
     config = event(1, 0, "c1", spec={"nodeSelector": {"matchLabels": {"rack": "17"}, "matchExpressions": expressions}, "spec": spec})
     made = event(2, 0, "n1", spec=spec, status={"observedGeneration": 1, "conditions": conditions})
     write("world", "rolled-out", node + config + made)
+    divided = spec | {"addressPools": [{"name": "storage", "ranges": [{"subnet": "10.30.0.0/28"}, {"subnet": "fd00:30::/64"}]}]}
+    ledger = json.dumps({"version": 1, "nodes": {"n1": {"part": ["10.30.0.2-10.30.0.5"]}}})
+    write("world", "divided", node + event(1, 0, "c1", spec={"spec": divided}) + event(4, 0, "netclaim-addresses", data={"parts.json": ledger})
+          + event(2, 0, "n1", spec=divided, status={"observedGeneration": 1, "addressesInUse": ["10.30.0.2"]}) + event(0, 2, "n1"))
     write("world", "conflict", node + config + event(1, 0, "c2", spec={"spec": spec}) + event(1, 2, "c1"))
     write("world", "bad-selector", node + event(1, 0, "c1", spec={"nodeSelector": {"matchExpressions": [
         {"key": "-", "operator": "Near", "values": [1]}]}, "spec": spec}) + made + event(0, 2, "n1"))

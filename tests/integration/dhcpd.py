@@ -9,6 +9,11 @@ SERVER = "10.8.0.1"
 FOREVER = 0xffffffff
 
 
+def client_of(identifier):
+    value = bytes.fromhex(identifier.replace(":", ""))
+    return value[9:].hex(":") if value[0] == 255 and value[5:9] == bytes([0, 3, 0, 1]) else value[1:].decode()
+
+
 class Dhcpd:
     """Serves on a link of a namespace; by default that is a new one, and connect() makes the link."""
 
@@ -53,9 +58,9 @@ class Dhcpd:
         return self.log_path.read_text() if self.log_path.exists() else ""
 
     def given(self):
-        """client's ID -> address."""
+        """client's ID -> address. The ID is a text, or the MAC address in one of the form of RFC 4361."""
         lines = [line.split() for line in self.leases.read_text().splitlines()] if self.leases.exists() else []
-        return {bytes.fromhex(line[4].replace(":", ""))[1:].decode(): line[2] for line in lines}
+        return {client_of(line[4]): line[2] for line in lines if len(line) == 5}
 
     def count(self, message):
         """How many of these messages it has received or sent."""

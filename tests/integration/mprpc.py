@@ -34,6 +34,7 @@ MAX_FDS = 16
 DESCRIPTORS = {
     "device.check": (1, 0),
     "device.attach": (2, 0),
+    "device.probe": (1, 0),
     "device.detach": (2, 0),
     "netns.socket": (1, 1),
     "netns.create": (0, 1),

@@ -4,6 +4,7 @@ import concurrent.futures
 import json
 import os
 import random
+import shutil
 import subprocess
 import threading
 
@@ -79,7 +80,7 @@ class Node(nc.Netclaim):
         self.dhcp = self.start_ipam_dhcp()
         self.start_all()
         self.claim = nc.Claim(self, "c1", [result(DEVICE)], [opaque({"interface": {"addressPool": "lan"}})])
-        self.id = f"{self.claim.uid}.{DEVICE}"
+        self.id = host.links()["pod"]["address"]
 
     def start_all(self):
         self.statd = self.start_statd()
@@ -272,6 +273,25 @@ def test_pool_that_changes_while_pods_run(node, server):
     assert server.count("DHCPREQUEST") == 0 and "lease" not in str(node.claim.status).lower()
     node.prepare()
     use(ranges=ranges)
+    node.unprepare()
+    wait_for(lambda: server.given() == {}, what="the address's return")
+
+
+def test_lease_is_renewed_after_a_boot(node, server):
+    """Only the claim's status knows of it then."""
+    server.start()
+    address = node.prepare()
+    node.wait_status_written()
+    node.statd.kill()
+    node.manager.end()
+    shutil.rmtree(node.state_dir)
+    node.start_all()
+    assert node.prepare() == address
+    with Pod() as pod:
+        node.restart("ipam-dhcp")
+        node.attach(pod)
+        wait_for(lambda: server.count("DHCPACK") == 2, 10, "the confirmation")
+        node.detach()
     node.unprepare()
     wait_for(lambda: server.given() == {}, what="the address's return")
 

@@ -2,6 +2,8 @@
 """Addresses from IPAM plugins of CNI: from Debian's host-local, and from plugins that misbehave. Whatever is killed in
 between, a plugin gets each address back that it has given."""
 import concurrent.futures
+import contextlib
+import json
 import random
 
 import pytest
@@ -21,7 +23,7 @@ class Node(nc.Netclaim):
         super().__init__(procs, rundir)
         self.data, self.kept = rundir / "cni", rundir / "ipam"
         self.plugins = plugins
-        self.count, self.options = 0, ()
+        self.count, self.options, self.devices = 0, (), DEVICES
         self.beside = concurrent.futures.ThreadPoolExecutor(1)
         self.ipam = self.manager = self.statd = None
         self.set_pools(self.host_local("storage", routes=[{"dst": "10.0.0.0/8"}]))
@@ -37,7 +39,7 @@ class Node(nc.Netclaim):
         return {"name": "script", "ipam": {"type": "script"}}
 
     def set_pools(self, *pools):
-        config = nc.config({"dummy": {"enabled": True, "count": DEVICES}}, [{"name": "all", "filter": {}}])
+        config = nc.config({"dummy": {"enabled": True, "count": self.devices}}, [{"name": "all", "filter": {}}])
         config["spec"]["addressPools"] = list(pools)
         self.configure(config)
 
@@ -49,7 +51,7 @@ class Node(nc.Netclaim):
 
     def start_all(self):
         self.statd = self.start_statd(*self.options)
-        self.manager = nc.MockManager(self, "dummy", [nc.dedicated(f"dummy{i}") for i in range(DEVICES)])
+        self.manager = nc.MockManager(self, "dummy", [nc.dedicated(f"dummy{i}") for i in range(self.devices)])
         self.wait_ready()
 
     def start_ipam(self, wait=True):
@@ -176,6 +178,7 @@ BAD = {
     "echo nonsense": "its answer is no JSON",
     "exit 0": "it has printed nothing",
     "exit 3": "it has ended with status 3 and no reason",
+    """echo '{"ips": [{"address": "192.0.2.7/24"}]}'; exit 3""": "it has ended with status 3, although it has printed a result",
     "kill -9 $$": "it was ended by signal 9",
     r"head -c 99999 /dev/zero | tr '\0' x": "it has printed more than 65536 bytes",
     """echo '{"code": 7, "msg": "no such range"}'; exit 1""": "no such range",
@@ -192,6 +195,68 @@ def test_bad_plugin(node, text):
     with pytest.raises(Exception, match=f"address pool script: plugin script: {BAD[text]}"):
         node.prepare(node.claim("script", "dummy0"))
     wait_for(lambda: called.read_text().split() == ["ADD", "DEL"] and not node.kept_files(), 10, "DEL")
+
+
+def test_each_device_has_its_own_interface_name(node):
+    """A plugin may know an address by the pod's name and CNI_IFNAME, as whereabouts does."""
+    called = node.data / "called"
+    node.set_pools(node.script(f"""echo $CNI_COMMAND $CNI_IFNAME >>{called}
+        [ $CNI_COMMAND = DEL ] || echo '{{"ips": [{{"address": "192.0.2.1'${{CNI_IFNAME##*[a-z]}}'/24"}}]}}'"""))
+    node.start()
+    claim = node.prepare(node.claim("script", "dummy0", "dummy1"))
+    assert node.addresses(claim) == ["192.0.2.10/24", "192.0.2.11/24"]
+    node.unprepare(claim)
+    wait_for(lambda: not node.kept_files(), 10, "DEL")
+    assert sorted(called.read_text().splitlines()) == ["ADD dummy0", "ADD dummy1", "DEL dummy0", "DEL dummy1"]
+
+
+def test_record_without_an_interface_name(node):
+    """Release 0.2.0 has called every plugin with net1, so DEL does."""
+    called = node.data / "called"
+    node.set_pools(pool := node.script(f"echo $CNI_COMMAND $CNI_IFNAME >>{called}"))
+    node.kept.mkdir()
+    (node.kept / "old.dummy0.json").write_text(json.dumps({
+        "request": {"id": "old.dummy0", "pool": "script", "ipam": pool["ipam"]}, "result": {"addresses": ["192.0.2.7/24"]}}))
+    node.start()
+    wait_for(lambda: not node.kept_files(), 10, "DEL")
+    assert called.read_text() == "DEL net1\n"
+
+
+@pytest.mark.parametrize("pods", [1, 2])
+def test_address_that_another_device_has(node, pods):
+    node.set_pools({"name": "static", "ipam": {"type": "static", "addresses": [{"address": "192.0.2.7/24"}]}})
+    node.start()
+    first = node.prepare(node.claim("static", "dummy0"))
+    second = nc.Claim(node, "second", [result("dummy1")], [opaque({"interface": {"addressPool": "static"}})], pod_uid=f"pod-{pods}")
+    with pytest.raises(Exception, match="address pool static has given 192.0.2.7/24, which device dummy0 has already"):
+        node.prepare(second)
+    wait_for(lambda: len(node.kept_files()) == 1, 10, "DEL")
+    assert node.addresses(first) == ["192.0.2.7/24"]
+
+
+def test_plugins_that_hang_delay_no_other_pool(node):
+    """More of them than one pool may run."""
+    called = node.data / "called"
+    node.devices = 20
+    node.set_pools(node.host_local("storage"), node.script(f"[ $CNI_COMMAND = DEL ] && exit; echo >>{called}; kill -STOP $$"))
+    node.start()
+    for i in range(1, node.devices):
+        node.hook.send_call("claim.prepare", node.claim("script", f"dummy{i}").ref)
+    wait_for(lambda: called.exists() and called.read_text().count("\n") == 16, 10, "the plugins' start")
+    assert node.addresses(node.prepare(node.claim("storage", "dummy0"))) == ["10.9.0.2/28"]
+    assert len(node.rows()) == node.devices  # none has been given up yet
+    node.ipam.kill()
+
+
+@pytest.mark.parametrize("disabled", [False, True])
+def test_whereabouts_needs_its_reconciler_off(node, disabled):
+    node.script("""[ $CNI_COMMAND = DEL ] || echo '{"ips": [{"address": "192.0.2.7/24"}]}'""")
+    (node.plugins / "script").rename(node.plugins / "whereabouts")
+    node.set_pools({"name": "wide", "ipam": {"type": "whereabouts"}, "reconcilerDisabled": disabled})
+    node.start()
+    with contextlib.nullcontext() if disabled else pytest.raises(Exception, match="the reconciler of whereabouts would give"):
+        node.prepare(node.claim("wide", "dummy0"))
+    assert len(node.rows()) == disabled
 
 
 def test_missing_plugin(node):

@@ -43,7 +43,7 @@ class Statd:
         """With a packet socket of the link "pod"."""
         _, fds = self.netnsd.call_fds("netns.socket", {"protocol": "dhcp", "ifName": "pod"}, [netns.fd])
         with socket.socket(fileno=fds[0]) as sock:
-            return self.front.wait_peer().call(method, {"id": device, **more}, [sock.fileno()])
+            return self.front.wait_peer().call(method, {"id": device, **more}, [sock.fileno()], timeout=60)
 
     def stop(self):
         self.front.stop()

@@ -4,11 +4,9 @@ import concurrent.futures
 
 import pytest
 
-import mprpc
 import netclaim as nc
 import sriovlib
 from dhcpd import SERVER, Dhcpd
-from known_defects import raise_route_conflict, route_conflict
 from netclaim import opaque, result
 from procs import wait_for
 from sriovlib import device_name, ip, link_of
@@ -76,7 +74,7 @@ def node(procs, rundir, adapters):
     return Node(procs, rundir, adapters[0])
 
 
-@pytest.mark.parametrize("router", ["", pytest.param(f",{SERVER}", marks=route_conflict)], ids=["no router", "router"])
+@pytest.mark.parametrize("router", ["", f",{SERVER}"], ids=["no router", "router"])
 def test_address_for_a_function(node, server, router):
     before, name = sriovlib.snapshot(), link_of(node.addr)
     server.start("--dhcp-option=58,5", "--dhcp-option=59,9", f"--dhcp-option=option:router{router}", lease="2m")
@@ -84,12 +82,7 @@ def test_address_for_a_function(node, server, router):
     address, = server.given().values()
     assert link_of(node.addr) == name
     with Pod() as pod:
-        try:
-            node.hook.call("pod.attach", {"podUID": "pod-1", "sandboxID": "sandbox-1"}, [pod.fd])
-        except mprpc.Error as e:
-            node.hook.call("claim.unprepare", node.claim.ref, timeout=60)  # the next test has the same function
-            raise_route_conflict(e.message)
-            raise
+        node.hook.call("pod.attach", {"podUID": "pod-1", "sandboxID": "sandbox-1"}, [pod.fd])
         assert f"inet {address}/24" in pod.ip("address show lan0")
         wait_for(lambda: sriovlib.reaches(pod.inside(), SERVER), 20, "an answer of the server")
         acknowledged = server.count("DHCPACK")

@@ -84,7 +84,7 @@ def test_objects(schema, wrap):
     ({"vlan": "100"}, "vlan"),
     ({"interfaceSysctlIPv4": {"arp_filter": 1}}, "interfaceSysctlIPv4.arp_filter"),
     ({"interface": {"mtu": 60}}, "interface.mtu"),
-    ({"interface": {"addressing": "DHCP"}}, "interface.addressing"),
+    ({"interface": {"addressing": "BOOTP"}}, "interface.addressing"),
     ({"interface": {"addresses": [{"peer": "10.0.0.1"}]}}, "interface.addresses[0]"),
     ({"routes": [{"gateway": "10.0.0.1"}]}, "routes[0]"),
     ({"ethtool": {"features": {"rx-gro": "off"}}}, "ethtool.features.rx-gro"),

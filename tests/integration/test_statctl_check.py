@@ -112,7 +112,7 @@ def test_every_parameter_has_words(check, builddir):
     record = schema["definitions"]["parameters"]
     source = (ROOT / "statctl/words.c").read_text()
     short = {"interface.name", "interface.forwarding", "interface.arpIgnore", "interface.arpAnnounce", "vf.vlan",
-             "apiVersion", "kind"}
+             "ipv4Addr", "ipv6Addr", "interface.dhcp", "apiVersion", "kind"}
     missing = [name for name in names_in(record) if name not in short and not any(
         f'{{"{path}' in source for path in (name, name.rpartition(".")[0] + ".*"))]
     assert missing == []
@@ -150,7 +150,7 @@ spec:
   config:
   - opaque:
       driver: {DRIVER}
-      parameters: {{interface: {{dhcp: true}}}}
+      parameters: {{interface: {{ipvlan: {{}}}}}}
 --- # no YAML
 a: [
 """
@@ -162,9 +162,9 @@ a: [
         assert sorted(line.split(": ")[:2] for line in err[1:]) == sorted([
             ["a.yaml:13", f"{root}.podIfNam"], ["a.yaml:14", f"{root}.vlan"], ["a.yaml:16", f"{root}.interface.mtu"],
             ["a.yaml:17", "spec.devices.config[1].requests[0]"],
-            ["a.yaml:27", "spec.config[0].opaque.parameters.interface.dhcp"]])
+            ["a.yaml:27", "spec.config[0].opaque.parameters.interface.ipvlan"]])
         assert err[0].startswith("a.yaml:30:") or err[0].startswith("a.yaml:29:")
-        assert "use interface.addressPool" in err[-1]
+        assert "request one for the pod alone" in err[-1]
         assert [line.split(": ", 1)[1] for line in out] == ["ResourceClaim wrong: refused", "DeviceClass wrong: refused"]
 
 
@@ -237,7 +237,7 @@ DRANET = (
     ({"interface": {"arpIgnore": 1}, "ethtool": {"features": {"tcp-segmentation-offload": False}, "privateFlags": {"x": True}}},
      f"{OWN}, IPv4 sysctl arp_ignore=1, feature tcp-segmentation-offload off, private flag x on"),
     ({"profile": "cloud"}, "profile"),
-    ({"interface": {"dhcp": True}}, "interface.dhcp"),
+    ({"interface": {"dhcp": True}}, "in the pod with the device's own name, addressing DHCP"),
     ({"interface": {"type": "IPVLAN"}}, "interface.type"),
 )
 SRIOV = {"apiVersion": "sriovnetwork.k8snetworkplumbingwg.io/v1alpha1", "kind": "VfConfig"}
@@ -291,3 +291,22 @@ def test_list(check):
     status, _, [line] = check.of({"apiVersion": "v1", "kind": "List", "items": [
         device_class(), claim(config({"vlan": 5000})), node_config({})]})
     assert status == 1 and ": items[1].spec.devices.config[0].opaque.parameters.vlan: " in line
+
+
+def with_pool(node, **pool):
+    return node_config({"addressPools": [{"name": "storage", **pool}]}, node)
+
+
+@pytest.mark.parametrize("first, more, overlap", [(21, {}, False), (20, {}, True), (20, {"nodeLocal": True}, False)])
+def test_ranges_of_two_nodes(check, first, more, overlap):
+    subnet = {"subnet": "10.9.0.0/24"}
+    status, _, err = check.of(with_pool("n1", ranges=[subnet | {"rangeEnd": "10.9.0.20"}], **more),
+                              with_pool("n2", ranges=[subnet | {"rangeStart": f"10.9.0.{first}"}], **more))
+    assert (status != 0, "overlap with those of node n1 at 10.9.0.20," in "".join(err)) == (overlap, overlap)
+
+
+def test_whereabouts(check):
+    ipam = {"type": "whereabouts", "range": "10.9.0.0/24"}
+    status, _, err = check.of(with_pool("n1", ipam=ipam))
+    assert status != 0 and "spec.addressPools[0].ipam: address pool storage: the reconciler of whereabouts" in err[0]
+    assert check.of(with_pool("n1", ipam=ipam, reconcilerDisabled=True))[0] == 0

@@ -37,7 +37,7 @@ class Machine(nc.Netclaim):
         config["spec"]["addressPools"] = list(address_pools)
         self.configure(config)
         on_node = self.world.node.inside()
-        self.start_statd()
+        self.statd = self.start_statd()
         self.start_netnsd(via=on_node)
         self.start_sriov("--sysfs-root", self.tree.path, via=on_node)
         peers = {"netnsd": "connected", "dmgr-sriov": "published"}
@@ -52,8 +52,8 @@ class Machine(nc.Netclaim):
             self.wait_peer(peer, state, 30)
         self.wait_ready()
 
-    def run(self, pod, parameters, *argv, count=1):
-        """Runs a command in the pod while that has `count` functions with these parameters."""
+    def command(self, pod, parameters, *argv, count=1):
+        """What runs argv in the pod while that has `count` functions with these parameters."""
         devices = {
             "requests": [{"name": "nic", "exactly": {"deviceClassName": POOL, "count": count}}],
             "config": [{"opaque": {"driver": nc.DRIVER, "parameters": parameters}}],
@@ -65,8 +65,11 @@ class Machine(nc.Netclaim):
         )
         options = ["--runtime-dir", self.runtime_dir, "--statd-user", STATD_USER]
         options += ["--claim", path, "--netns", pod.path]
+        return self.world.node.inside(BUILD / "netclaim-run", *options, "--", *argv)
+
+    def run(self, pod, parameters, *argv, count=1):
         return subprocess.run(
-            self.world.node.inside(BUILD / "netclaim-run", *options, "--", *argv),
+            self.command(pod, parameters, *argv, count=count),
             capture_output=True,
             text=True,
             timeout=patient(60),

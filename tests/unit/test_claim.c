@@ -236,12 +236,12 @@ static const struct refusal {
 	/* parameters */
 	{{.configs = CONFIG("", "'podIfNam': 'net1'")},
 		AT_NET CONFIG_AT "parameters.podIfNam: is not a field of device configuration; these "
-				 "are: podIfName, vlan, interfaceSysctlIPv4, interfaceSysctlIPv6, "
+				 "are: podIfName, ipv4Addr, ipv6Addr, vlan, interfaceSysctlIPv4, interfaceSysctlIPv6, "
 				 "neighborSysctlIPv4, neighborSysctlIPv6, requireQueueLease, interface, "
 				 "routes, rules, neighbors, ethtool, vf; did you mean podIfName?"},
 	{{.results = RESULT("net", "vf0", ""), .configs = CONFIG("'net'", "'vlann': 42")},
 		"request net, device vf0: " CONFIG_AT "parameters.vlann: is not a field of device "
-		"configuration; these are: podIfName, vlan, interfaceSysctlIPv4, "
+		"configuration; these are: podIfName, ipv4Addr, ipv6Addr, vlan, interfaceSysctlIPv4, "
 		"interfaceSysctlIPv6, neighborSysctlIPv4, neighborSysctlIPv6, requireQueueLease, interface, "
 		"routes, rules, neighbors, ethtool, vf; did you mean vlan?"},
 	{{.configs = CONFIG("", "'podIfName': 'a', 'podifname': 'b'")},

@@ -116,7 +116,8 @@ START_TEST(retransmission)
 	struct client c;
 	uint64_t now = 0;
 
-	client_start(&c, &id, ip("10.0.0.9"), false, now);
+	client_start(&c, &id, ip("10.0.0.9"), true, now);
+	c.state = CLIENT_SELECTING; /* as after the end of its lease */
 	for (size_t i = 0; i < ARRAY_SIZE(pauses_ms); i++) {
 		expect_sent(&c, DHCP_DISCOVER, ALL, now);
 		ck_assert_uint_eq(sent.wanted.s_addr, ip("10.0.0.9").s_addr);
@@ -125,6 +126,23 @@ START_TEST(retransmission)
 		ck_assert_uint_le(c.due_ms - now, pauses_ms[i] + 1000);
 		now = c.due_ms;
 	}
+}
+END_TEST
+
+/* A port that forwards only after 30 s. The REQUEST has the time of the DISCOVER: RFC 2131, 3.1. */
+START_TEST(retransmission_while_a_pod_waits)
+{
+	struct client c;
+	uint64_t now = 0;
+
+	client_start(&c, &id, (struct in_addr){0}, false, now);
+	for (; now < 30000; now = c.due_ms)
+		expect_sent(&c, DHCP_DISCOVER, ALL, now);
+	ck_assert_uint_le(now, 34000);
+	expect_sent(&c, DHCP_DISCOVER, ALL, now);
+	(void)answer(&c, DHCP_OFFER, "10.0.0.7", now + 3000);
+	expect_sent(&c, DHCP_REQUEST, ALL, now + 3000);
+	ck_assert_uint_eq(sent.seconds, now / 1000);
 }
 END_TEST
 
@@ -145,7 +163,7 @@ START_TEST(offer_that_is_not_confirmed)
 	ck_assert_int_eq(c.state, CLIENT_REQUESTING); /* another server has nothing to say */
 	ck_assert_int_eq(answer(&c, DHCP_NAK, "0.0.0.0", 0), CLIENT_NO_NEWS);
 	ck_assert_int_eq(c.state, CLIENT_SELECTING);
-	ck_assert_uint_ge(c.due_ms, 3000);
+	ck_assert_uint_ge(c.due_ms, 1500);
 	ck_assert_str_eq(c.problem.message, "DHCP server 10.0.0.1 refuses the address");
 }
 END_TEST
@@ -260,7 +278,6 @@ static const struct {
 	{"127.0.0.1", "255.0.0.0", LEASE_S, "the address is none of a host"},
 	{"224.0.0.1", "255.0.0.0", LEASE_S, "the address is none of a host"},
 	{"10.0.0.7", "255.0.255.0", LEASE_S, "there is no valid subnet mask"},
-	{"10.0.0.7", "0.0.0.0", LEASE_S, "there is no valid subnet mask"},
 	{"10.0.0.7", "255.0.0.0", 1, "a lease of 1 seconds is too short"},
 };
 
@@ -277,6 +294,46 @@ START_TEST(useless_answer)
 	ck_assert_int_eq(answer_parse(message.data, message.len, 0, id.mac, &got, &err), -1);
 	ck_assert_ptr_nonnull(strstr(err.message, useless[_i].reason));
 	ck_assert_int_eq(answer_parse(message.data, message.len, 1, id.mac, &got, &err), 1); /* another exchange's */
+}
+END_TEST
+
+/* Of a lease of 3600 s; 0: the server does not send it. */
+static const struct {
+	uint32_t renew_s, rebind_s, used_renew_s, used_rebind_s;
+} times[] = {
+	{0, 0, 1800, 3150},
+	{600, 0, 600, 3150},
+	{3400, 0, 3400, 3400},
+	{0, 900, 900, 900},
+	{600, 900, 600, 900},
+	{900, 600, 1800, 3150},
+	{4000, 0, 1800, 3150},
+};
+
+/* It also has no subnet mask, and routes that end too early. */
+START_TEST(sparse_answer)
+{
+	struct client c = {.id = id};
+	cleanup_buf struct buf message = begin(DHCP_ACK, &c, "172.16.0.7");
+	struct answer got;
+	struct err err;
+
+	put_ip(&message, 54, "172.16.0.1");
+	put_ip(&message, 3, "172.16.0.1");
+	put(&message, 121, (uint8_t[]){8, 10, 172, 16, 0, 2, 24, 10}, 8);
+	put(&message, 26, (uint8_t[]){0x23, 0x28}, 2);
+	put_number(&message, 51, LEASE_S);
+	if (times[_i].renew_s)
+		put_number(&message, 58, times[_i].renew_s);
+	if (times[_i].rebind_s)
+		put_number(&message, 59, times[_i].rebind_s);
+	ck_assert_msg(answer_parse(message.data, message.len, 0, id.mac, &got, &err) == 0, "%s", err.message);
+	ck_assert_uint_eq(got.lease.renew_s, times[_i].used_renew_s);
+	ck_assert_uint_eq(got.lease.rebind_s, times[_i].used_rebind_s);
+	ck_assert_uint_eq(got.lease.length, 16);
+	ck_assert_uint_eq(got.lease.mtu, 9000);
+	ck_assert_uint_eq(got.lease.n_routes, 1);
+	ck_assert_uint_eq(got.lease.routes[0].gateway.s_addr, ip("172.16.0.1").s_addr);
 }
 END_TEST
 
@@ -311,6 +368,7 @@ int main(void)
 	TCase *client = tcase_create("client"), *messages = tcase_create("messages");
 
 	tcase_add_test(client, retransmission);
+	tcase_add_test(client, retransmission_while_a_pod_waits);
 	tcase_add_test(client, offer_that_is_not_confirmed);
 	tcase_add_test(client, renewal);
 	tcase_add_test(client, end_of_a_lease);
@@ -318,6 +376,7 @@ int main(void)
 	tcase_add_test(client, confirmation);
 	tcase_add_test(messages, routes);
 	tcase_add_loop_test(messages, useless_answer, 0, ARRAY_SIZE(useless));
+	tcase_add_loop_test(messages, sparse_answer, 0, ARRAY_SIZE(times));
 	tcase_add_test(messages, packets);
 	suite_add_tcase(suite, client);
 	suite_add_tcase(suite, messages);

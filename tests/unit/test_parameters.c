@@ -15,6 +15,7 @@
 static const struct {
 	const char *object, *canonical; /* NULL: the object is it */
 } accepted[] = {
+	{"{'interface': {'DHCP': true}}", "{'interface': {'addressing': 'DHCP'}}"},
 	{"{}", NULL},
 	/* of the Cilium Network Driver */
 	{"{'podIfName': 'net1', 'vlan': 42, 'interfaceSysctlIPv4': {'arp_filter': '1'}}", NULL},
@@ -73,6 +74,9 @@ END_TEST
 static const struct {
 	const char *object, *message; /* what the error begins with */
 } refused[] = {
+	{"{'ipv4Addr': 'fd00::1/64'}", "parameters.ipv4Addr: fd00::1/64 is no address of IPv4"},
+	{"{'interface': {'dhcp': true, 'addressing': 'SLAAC'}}", "parameters.interface.dhcp: is true, but addressing is SLAAC"},
+	{"{'interface': {'addressing': 'Unnumbered', 'addressPool': 'a'}}", "parameters.interface: addressing: Unnumbered and addressPool"},
 	{"[]", "parameters: must be a map, not a list"},
 	{"{'interface': {'mtu': 60}}", "parameters.interface.mtu: 60 is out of range"},
 	/* forms */
@@ -114,19 +118,18 @@ END_TEST
 static const struct {
 	const char *object, *message, *canonical;
 } unknown[] = {
+	{"{'learnt': {'mtu': 1400}}", "parameters.learnt: is not a field of", "{}"},
 	{"{'podIfNam': 'a', 'vlan': 1}", "parameters.podIfNam: is not a field of", "{'vlan': 1}"},
 	{"{" OURS ", 'apiGroup': ''}", "parameters.apiGroup: is not a field of", "{}"},
 	{"{" VF ", 'podIfName': 'a', 'ifName': 'b'}", "parameters.podIfName: is not a field of VfConfig",
 		"{'podIfName': 'b'}"},
 	{"{'profile': 'fast', 'interface': {'name': 'a'}}", "parameters.profile: there are no profiles", "{'podIfName': 'a'}"},
-	{"{'interface': {'DHCP': true}}", "parameters.interface.dhcp: use interface.addressPool with an address pool that has DHCP", "{}"},
 	{"{'interface': {'type': 'IPVLAN', 'ipvlan': {'mode': 'L2'}}}", "parameters.interface.type: the device itself", "{}"},
 	{"{'neighbors': [{'destination': '192.0.2.1', 'proxy': true}, {'destination': '192.0.2.2', 'ipAddress': "
 	 "'192.0.2.2', 'proxy': true}]}",
 		"parameters.neighbors.ipAddress: the address of a neighbor is in destination",
 		"{'neighbors': [{'destination': '192.0.2.1', 'proxy': true}, {'destination': '192.0.2.2', 'proxy': "
 		"true}]}"},
-	{"{'ipv4Addr': '192.0.2.1/24'}", "parameters.ipv4Addr: use interface.addresses", "{}"},
 };
 
 START_TEST(test_unknown)

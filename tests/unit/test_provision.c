@@ -274,7 +274,7 @@ START_TEST(what_is_there_is_left_alone)
 			"pod uses one: echo 0 > /sys/bus/pci/devices/" PF0
 			"/sriov_numvfs, then restart dmgr-sriov");
 	ck_assert_int_eq(ask_one("pf0", 0, WAIT_MS), 0);
-	ck_assert_uint_eq(notes.n, 1);
+	ck_assert_uint_eq(notes.n, 0);
 	assert_num_vfs(PF0, "2");
 }
 END_TEST

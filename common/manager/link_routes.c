@@ -1,0 +1,287 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * No route of the pod is changed or deleted, so the pod is as it was when the link leaves.
+ *
+ * A route yields to others to the same destination by a higher metric. It is then used for sockets
+ * that are bound to the link, and when the others are gone. A route that was learnt always yields. One
+ * of the claim yields only if its metric is taken, and only to a default route or to the route of
+ * another device; otherwise the claim contradicts the pod's network, and is refused.
+ *
+ * No metric is lower than the 0 of a usual default route. So a default route that is to be preferred
+ * is also added as its two halves, which are more specific.
+ */
+#include "common/manager/link_routes.h"
+
+#include <linux/if_addr.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/manager/link_rules.h"
+#include "common/manager/link_vrf.h"
+#include "common/netdev/nl_rule.h"
+#include "common/wire/check.h"
+#include "common/wire/ip_set.h"
+
+/* The table of interface.sourceRouting is this plus the link's index: above those of VRFs. */
+#define SOURCE_TABLES    10000
+#define SOURCE_PROTO     (LINK_PROTO + 1) /* of its rules */
+#define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
+
+struct routing {
+	struct nl *pod;
+	int ifindex;
+	const struct device_config *config;
+	const struct link_origin *origin;
+	uint32_t table; /* of routes that name none */
+	bool is_own;    /* that table is the link's alone */
+};
+
+/* --- one route ---------------------------------------------------------------------------- */
+
+static bool is_default(const struct link_route *route)
+{
+	return strstr(route->destination, "/0") != NULL;
+}
+
+static int add_behind(const struct routing *r, struct link_route route,
+	const struct route_rivals *rivals, struct err *err)
+{
+	if (rivals->is_there || rivals->highest_metric == UINT32_MAX)
+		return 0;
+	if (rivals->n > 0)
+		route.metric = MAX(route.metric, rivals->highest_metric + 1);
+	return nl_route_add(r->pod, r->ifindex, &route, err);
+}
+
+static int add_yielding(const struct routing *r, const struct link_route *route,
+	struct route_rivals *ret, struct err *err)
+{
+	if (nl_route_rivals(r->pod, r->ifindex, route, LINK_PROTO, ret, err) < 0)
+		return -1;
+	return add_behind(r, *route, ret, err);
+}
+
+static int add_as_asked(
+	const struct routing *r, const struct link_route *route, struct err *err)
+{
+	struct route_rivals rivals;
+
+	if (nl_route_add(r->pod, r->ifindex, route, err) == 0)
+		return 0;
+	if (err->kind != ERR_CONFLICT ||
+		nl_route_rivals(r->pod, r->ifindex, route, LINK_PROTO, &rivals, err) < 0)
+		return -1;
+	if (!rivals.is_there && rivals.has_foreign && !is_default(route))
+		return err_set(err, ERR_CONFLICT,
+			"the pod has another route to it with the same metric");
+	return add_behind(r, *route, &rivals, err);
+}
+
+static int add_halves(const struct routing *r, struct link_route route, struct err *err)
+{
+	static const char *const halves[][2] = {
+		{"0.0.0.0/1", "128.0.0.0/1"}, {"::/1", "8000::/1"}};
+	const bool v6 = is_ipv6(route.destination);
+	struct route_rivals rivals;
+
+	for (size_t i = 0; i < ARRAY_SIZE(halves[v6]); i++) {
+		(void)snprintf(
+			route.destination, sizeof(route.destination), "%s", halves[v6][i]);
+		if (add_yielding(r, &route, &rivals, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
+static int add_route(const struct routing *r, const struct link_route *route, bool is_learnt,
+	struct err *err)
+{
+	const struct interface_options *options = config_interface(r->config);
+	const bool has_say = options->default_route.set && is_default(route) &&
+			     route->table == r->table && !r->is_own;
+	struct route_rivals rivals;
+
+	if (has_say && options->default_route.v == DEFAULT_ROUTE_NONE)
+		return 0;
+	if (!has_say && !is_learnt)
+		return add_as_asked(r, route, err);
+	if (add_yielding(r, route, &rivals, err) < 0)
+		return -1;
+	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED && rivals.n > 0)
+		return add_halves(r, *route, err);
+	return 0;
+}
+
+/* --- all routes of a table ---------------------------------------------------------------- */
+
+/* table: where a route is that names none. */
+static void route_of(const struct route_option *option, uint32_t table, struct link_route *ret)
+{
+	const bool v6 = route_is_ipv6(option);
+	const char *everything = v6 ? "::/0" : "0.0.0.0/0";
+
+	*ret = (struct link_route){
+		.table = option->table.v ? (uint32_t)option->table.v : table,
+		.metric = (uint32_t)option->metric.v,
+		.proto = LINK_PROTO,
+		.type = RTN_UNICAST,
+		.on_link = option->on_link.v,
+	};
+	if (!v6)
+		ret->scope = option->scope.set ? (uint8_t)option->scope.v
+			     : option->gateway ? (uint8_t)RT_SCOPE_UNIVERSE
+					       : (uint8_t)RT_SCOPE_LINK;
+	ret->metrics[RTAX_MTU] = (uint32_t)option->mtu.v;
+	ret->metrics[RTAX_ADVMSS] = (uint32_t)option->adv_mss.v;
+	(void)address_normalize(
+		route_is_default(option) ? everything : option->destination, ret->destination);
+	if (option->gateway)
+		(void)address_normalize(option->gateway, ret->gateway);
+	if (option->source)
+		(void)address_normalize(option->source, ret->source);
+}
+
+static bool has_source(const struct link_origin *origin, const char *source)
+{
+	for (size_t i = 0; i < origin->addresses.n; i++)
+		if (address_is_source(origin->addresses.v[i].local, source))
+			return true;
+	return false;
+}
+
+static int inherit_route(const struct routing *r, struct link_route *route, struct err *err)
+{
+	if (address_is_link_local(route->destination))
+		return 0;
+	if (route->table == RT_TABLE_MAIN)
+		route->table = r->table;
+	if (*route->source && !has_source(r->origin, route->source))
+		*route->source = '\0'; /* it is another link's on the host */
+	if (add_route(r, route, true, err) < 0)
+		return err_wrap(err, "interface.addressing: route of the host to %s",
+			route->destination);
+	return 0;
+}
+
+static int add_routes(const struct routing *r, bool with_gateway, struct err *err)
+{
+	const struct device_config *c = r->config;
+	const bool inherits = config_interface(c)->addressing.v == ADDRESSING_INHERIT &&
+			      !config_refuses_routes(c);
+	const bool are_learnt = c->learnt && c->learnt->routes.v;
+	struct link_route route;
+
+	for (size_t i = 0; inherits && i < r->origin->routes.n; i++) {
+		origin_route_get(&r->origin->routes.v[i], &route);
+		if ((*route.gateway != '\0') == with_gateway &&
+			inherit_route(r, &route, err) < 0)
+			return -1;
+	}
+	for (size_t i = 0; i < c->routes.n; i++) {
+		route_of(&c->routes.v[i], r->table, &route);
+		if ((*route.gateway != '\0') != with_gateway ||
+			add_route(r, &route, are_learnt, err) == 0)
+			continue;
+		if (are_learnt)
+			return err_wrap(err, "the route to %s that has come with its address",
+				route.destination);
+		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination);
+	}
+	return 0;
+}
+
+/* Those without a gateway first: by them the gateways are reached. */
+static int fill_table(const struct routing *r, struct err *err)
+{
+	return add_routes(r, false, err) < 0 ? -1 : add_routes(r, true, err);
+}
+
+/* --- a table of its own ------------------------------------------------------------------- */
+
+/* As the kernel does in the main table. */
+static int add_subnet(const struct routing *r, const struct link_address *a, struct err *err)
+{
+	const char *prefix = *a->peer ? a->peer : a->local;
+	char first[IP_TEXT_SIZE], subnet[ADDRESS_SIZE];
+	struct link_route route;
+	struct ip_span span;
+
+	if (a->flags & IFA_F_NOPREFIXROUTE || !ip_span_of_subnet(prefix, &span))
+		return 0;
+	(void)snprintf(subnet, sizeof(subnet), "%s%s", ip_format(span.first, first),
+		strchrnul(prefix, '/'));
+	route_of(&(struct route_option){.destination = subnet}, r->table, &route);
+	return add_route(r, &route, true, err);
+}
+
+static int add_source_rule(
+	const struct routing *r, const struct link_address *a, struct err *err)
+{
+	const bool v6 = is_ipv6(a->local);
+	struct link_rule rule = {
+		.family = v6 ? AF_INET6 : AF_INET, .table = r->table, .proto = SOURCE_PROTO};
+
+	(void)snprintf(rule.source, sizeof(rule.source), "%.*s/%d", (int)strcspn(a->local, "/"),
+		a->local, v6 ? 128 : 32);
+	return link_rule_add(r->pod, &rule, err);
+}
+
+static int route_by_source(const struct routing *r, struct err *err)
+{
+	cleanup_address_list struct address_list addresses = {0};
+
+	if (nl_address_list_all(r->pod, r->ifindex, &addresses, err) < 0)
+		return -1;
+	for (size_t i = 0; i < addresses.n; i++) {
+		const struct link_address *a = &addresses.v[i];
+
+		if (a->scope < RT_SCOPE_LINK &&
+			(add_subnet(r, a, err) < 0 || add_source_rule(r, a, err) < 0))
+			return err_wrap(err, "address %s", a->local);
+	}
+	return fill_table(r, err);
+}
+
+int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, struct err *err)
+{
+	const struct interface_options *options = config_interface(config);
+	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false};
+
+	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
+		return err_wrap(err, "interface.vrf");
+	if (fill_table(&r, err) < 0)
+		return -1;
+	if (!options->source_routing.v)
+		return 0;
+	r.table = SOURCE_TABLES + (uint32_t)ifindex;
+	r.is_own = true;
+	return route_by_source(&r, err) < 0 ? err_wrap(err, "interface.sourceRouting") : 0;
+}
+
+/* The routes of a link have left with it. */
+static int remove_source_rules(struct nl *pod, int family, struct err *err)
+{
+	cleanup_rule_list struct rule_list rules = {0};
+
+	if (nl_rule_list(pod, family, SOURCE_PROTO, &rules, err) < 0)
+		return -1;
+	for (size_t i = 0; i < MIN(rules.n, MAX_SOURCE_RULES); i++) {
+		bool is_empty;
+
+		if (nl_route_table_is_empty(pod, rules.v[i].table, &is_empty, err) < 0 ||
+			(is_empty && nl_rule_del(pod, &rules.v[i], err) < 0))
+			return -1;
+	}
+	return 0;
+}
+
+int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err)
+{
+	if (!config_interface(config)->source_routing.v)
+		return 0;
+	if (remove_source_rules(pod, AF_INET, err) < 0 ||
+		remove_source_rules(pod, AF_INET6, err) < 0)
+		return err_wrap(err, "interface.sourceRouting");
+	return 0;
+}

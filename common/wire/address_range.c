@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/wire/address_range.h"
+
+#include "common/wire/check.h"
+
+#define MAX_ADDRESS 43
+
+/* In a subnet of IPv4 the first address is its own and the last one that of all hosts, but for one
+ * of two addresses (RFC 3021); in IPv6 the first is that of any router (RFC 4291). */
+static struct ip_span hosts_of(const char *subnet)
+{
+	struct ip_span span = {0};
+
+	(void)ip_span_of_subnet(subnet, &span);
+	if (ip_compare(span.first, span.last) == 0 ||
+		ip_compare(ip_after(span.first, 1), span.last) == 0)
+		return span;
+	span.first = ip_after(span.first, 1);
+	if (!is_ipv6(subnet))
+		span.last = ip_before(span.last);
+	return span;
+}
+
+static struct ip_span span_of(const struct address_range *r)
+{
+	struct ip_span span = hosts_of(r->subnet);
+
+	(void)ip_parse(r->first, &span.first);
+	(void)ip_parse(r->last, &span.last);
+	return span;
+}
+
+static int check_in_subnet(
+	const struct address_range *r, const char *field, const char *address, struct err *err)
+{
+	struct ip_span hosts = hosts_of(r->subnet);
+	struct ip ip;
+
+	if (!ip_parse(address, &ip) || (is_ipv6(address) == is_ipv6(r->subnet) &&
+					       ip_set_has(&(struct ip_set){&hosts, 1}, ip)))
+		return 0;
+	return err_set(err, ERR_INVALID, "%s: %s is no address of a host in %s", field, address,
+		r->subnet);
+}
+
+static int check_range(const void *rec, struct err *err)
+{
+	const struct address_range *r = rec;
+	const struct ip_span span = span_of(r);
+
+	if (check_in_subnet(r, "rangeStart", r->first, err) < 0 ||
+		check_in_subnet(r, "rangeEnd", r->last, err) < 0 ||
+		check_in_subnet(r, "gateway", r->gateway, err) < 0)
+		return -1;
+	if (ip_compare(span.first, span.last) > 0)
+		return err_set(err, ERR_INVALID, "rangeEnd: is before rangeStart");
+	return 0;
+}
+
+static const struct rec_field range_fields[] = {
+	REC_STR(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
+		check_ip_subnet, "10.20.0.0/24"),
+	REC_STR(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
+		check_ip_address, "first address for pods; unset: the subnet's first"),
+	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
+		check_ip_address, "last address for pods; unset: the subnet's last"),
+	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
+		check_ip_address, "address of the router, which no pod gets"),
+};
+REC_DESC(rec_address_range, struct address_range, "a range", range_fields, check_range,
+	"a part of a subnet");
+
+struct ip_set address_range_set(const struct address_range *r)
+{
+	struct ip_set set = {0};
+	struct ip_span gateway;
+
+	ip_set_append(&set, span_of(r));
+	if (r->gateway && ip_span_parse(r->gateway, &gateway))
+		ip_set_remove(&set, &(struct ip_set){&gateway, 1});
+	return set;
+}
+
+static bool add_range(const json_t *object, struct ip_set *to)
+{
+	cleanup_ip_set struct ip_set set = {0};
+	struct address_range range = {0};
+	struct err err;
+
+	if (rec_decode(&rec_address_range, object, REC_LENIENT, "", NULL, &range, &err) < 0)
+		return false;
+	set = address_range_set(&range);
+	ip_set_add(to, &set);
+	rec_fini(&rec_address_range, &range);
+	return true;
+}
+
+bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
+{
+	const json_t *ranges = json_object_get(pool, "ranges");
+	const size_t n = json_array_size(ranges);
+	cleanup_ip_set struct ip_set all = {0};
+
+	if (n == 0 || n > MAX_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		if (!add_range(json_array_get(ranges, i), &all))
+			return false;
+	ip_set_add(to, &all);
+	return true;
+}
+
+struct ip_set address_ranges_of_spec(const json_t *spec)
+{
+	struct ip_set all = {0};
+	const json_t *pool;
+	size_t i;
+
+	json_array_foreach (json_object_get(spec, "addressPools"), i, pool)
+		(void)address_ranges_of_pool(pool, &all);
+	return all;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* A range of an address pool: a part of a subnet, as the host-local plugin of CNI has it. */
+
+#include "common/wire/ip_set.h"
+#include "common/wire/rec.h"
+
+#define MAX_RANGES 64 /* of a pool */
+
+struct address_range {
+	char *subnet;       /* "10.20.0.0/24" */
+	char *first, *last; /* NULL: all addresses that hosts can have */
+	char *gateway;      /* never given to a pod; NULL: none */
+};
+extern const struct rec_desc rec_address_range;
+
+/* The addresses that pods can get. The range was decoded by its record. */
+struct ip_set address_range_set(const struct address_range *r);
+
+/* The same for an element of spec.addressPools: adds the addresses of all its ranges. Returns false,
+ * and adds nothing, if they need not be unique in the cluster (no ranges, or nodeLocal), or if a
+ * range is invalid, for which every node refuses the whole spec. */
+bool address_ranges_of_pool(const json_t *pool, struct ip_set *to);
+/* The same for all pools of a node's spec. */
+struct ip_set address_ranges_of_spec(const json_t *spec);

@@ -1,0 +1,279 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/wire/ip_set.h"
+
+#include <arpa/inet.h>
+#include <endian.h>
+#include <string.h>
+
+#include "common/base/util.h"
+#include "common/wire/check.h"
+
+#define IPV4_MARK                                                                              \
+	UINT64_C(0xffff) /* the 32 bits before an address of IPv4: RFC 4291, 2.5.5.2 */
+
+/* --- addresses ---------------------------------------------------------------------------- */
+
+static struct ip ip_of(const struct ip_prefix *prefix)
+{
+	uint64_t halves[2];
+
+	memcpy(halves, prefix->bytes, sizeof(halves));
+	if (prefix->bits == 32)
+		return (struct ip){0, IPV4_MARK << 32 | be64toh(halves[0]) >> 32};
+	return (struct ip){be64toh(halves[0]), be64toh(halves[1])};
+}
+
+bool ip_parse(const char *text, struct ip *ret)
+{
+	struct ip_prefix prefix;
+
+	if (!ip_prefix_parse(text, &prefix))
+		return false;
+	*ret = ip_of(&prefix);
+	return true;
+}
+
+bool ip_is_v6(struct ip ip)
+{
+	return ip.high != 0 || ip.low >> 32 != IPV4_MARK;
+}
+
+char *ip_format(struct ip ip, char out[static IP_TEXT_SIZE])
+{
+	const uint64_t halves[2] = {htobe64(ip.high), htobe64(ip.low)};
+	const uint32_t v4 = htobe32((uint32_t)ip.low);
+
+	if (ip_is_v6(ip))
+		(void)inet_ntop(AF_INET6, halves, out, IP_TEXT_SIZE);
+	else
+		(void)inet_ntop(AF_INET, &v4, out, IP_TEXT_SIZE);
+	return out;
+}
+
+int ip_compare(struct ip a, struct ip b)
+{
+	if (a.high != b.high)
+		return a.high < b.high ? -1 : 1;
+	return (a.low > b.low) - (a.low < b.low);
+}
+
+struct ip ip_after(struct ip ip, uint64_t n)
+{
+	return (struct ip){ip.high + (ip.low + n < n), ip.low + n};
+}
+
+struct ip ip_before(struct ip ip)
+{
+	return (struct ip){ip.high - (ip.low == 0), ip.low - 1};
+}
+
+/* --- spans -------------------------------------------------------------------------------- */
+
+bool ip_span_parse(const char *text, struct ip_span *ret)
+{
+	const size_t len = strcspn(text, "-");
+	char first[IP_TEXT_SIZE] = "";
+
+	if (len >= sizeof(first) || strchr(text, '/'))
+		return false;
+	memcpy(first, text, len);
+	return ip_parse(first, &ret->first) &&
+	       ip_parse(text[len] ? text + len + 1 : first, &ret->last) &&
+	       ip_compare(ret->first, ret->last) <= 0;
+}
+
+char *ip_span_format(const struct ip_span *span, char out[static IP_SPAN_TEXT_SIZE])
+{
+	const size_t len = strlen(ip_format(span->first, out));
+
+	if (ip_compare(span->first, span->last) != 0) {
+		out[len] = '-';
+		(void)ip_format(span->last, out + len + 1);
+	}
+	return out;
+}
+
+bool ip_span_of_subnet(const char *text, struct ip_span *ret)
+{
+	struct ip_prefix first, last;
+
+	if (!ip_prefix_parse(text, &first))
+		return false;
+	last = first;
+	for (unsigned bit = first.length; bit < first.bits; bit++) {
+		first.bytes[bit / 8] &= (uint8_t)~(0x80u >> bit % 8);
+		last.bytes[bit / 8] |= (uint8_t)(0x80u >> bit % 8);
+	}
+	*ret = (struct ip_span){ip_of(&first), ip_of(&last)};
+	return true;
+}
+
+static uint64_t span_count(const struct ip_span *span)
+{
+	const uint64_t low = span->last.low - span->first.low;
+	const uint64_t high =
+		span->last.high - span->first.high - (span->last.low < span->first.low);
+
+	return high != 0 || low == UINT64_MAX ? UINT64_MAX : low + 1;
+}
+
+/* --- sets --------------------------------------------------------------------------------- */
+
+void ip_set_fini(struct ip_set *set)
+{
+	free(set->v);
+	*set = (struct ip_set){0};
+}
+
+/* The array has room up to the next power of two, also after the set has shrunk. */
+void ip_set_append(struct ip_set *set, struct ip_span span)
+{
+	if ((set->n & (set->n - 1)) == 0)
+		set->v = xrealloc(set->v, set->n ? 2 * set->n : 1, sizeof(span));
+	set->v[set->n++] = span;
+}
+
+static int compare_spans(const void *a, const void *b)
+{
+	const struct ip_span *x = a, *y = b;
+
+	return ip_compare(x->first, y->first);
+}
+
+void ip_set_sort(struct ip_set *set)
+{
+	size_t n = 1;
+
+	if (set->n < 2)
+		return;
+	qsort(set->v, set->n, sizeof(*set->v), compare_spans);
+	for (size_t i = 1; i < set->n; i++) {
+		struct ip_span *before = &set->v[n - 1];
+		const struct ip_span span = set->v[i];
+
+		if (ip_compare(span.first, before->last) > 0 &&
+			ip_compare(ip_before(span.first), before->last) != 0)
+			set->v[n++] = span;
+		else if (ip_compare(span.last, before->last) > 0)
+			before->last = span.last;
+	}
+	set->n = n;
+}
+
+void ip_set_add(struct ip_set *set, const struct ip_set *other)
+{
+	for (size_t i = 0; i < other->n; i++)
+		ip_set_append(set, other->v[i]);
+	if (other->n > 0)
+		ip_set_sort(set);
+}
+
+/* The index of the first span that does not end before ip. */
+static size_t search(const struct ip_set *set, struct ip ip)
+{
+	size_t low = 0, high = set->n;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+
+		if (ip_compare(set->v[middle].last, ip) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+static void append_without(struct ip_set *to, struct ip_span span, const struct ip_set *other)
+{
+	for (size_t at = search(other, span.first);
+		at < other->n && ip_compare(other->v[at].first, span.last) <= 0; at++) {
+		const struct ip_span *hole = &other->v[at];
+
+		if (ip_compare(hole->first, span.first) > 0)
+			ip_set_append(to, (struct ip_span){span.first, ip_before(hole->first)});
+		if (ip_compare(hole->last, span.last) >= 0)
+			return;
+		span.first = ip_after(hole->last, 1);
+	}
+	ip_set_append(to, span);
+}
+
+void ip_set_remove(struct ip_set *set, const struct ip_set *other)
+{
+	struct ip_set rest = {0};
+
+	if (other->n == 0)
+		return;
+	for (size_t i = 0; i < set->n; i++)
+		append_without(&rest, set->v[i], other);
+	ip_set_fini(set);
+	*set = rest;
+}
+
+struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other)
+{
+	struct ip_set common = {0};
+
+	for (size_t i = 0; i < set->n; i++) {
+		const struct ip_span *a = &set->v[i];
+
+		for (size_t at = search(other, a->first);
+			at < other->n && ip_compare(other->v[at].first, a->last) <= 0; at++) {
+			struct ip_span both = other->v[at];
+
+			if (ip_compare(a->first, both.first) > 0)
+				both.first = a->first;
+			if (ip_compare(a->last, both.last) < 0)
+				both.last = a->last;
+			ip_set_append(&common, both);
+		}
+	}
+	return common;
+}
+
+bool ip_set_has(const struct ip_set *set, struct ip ip)
+{
+	const size_t at = search(set, ip);
+
+	return at < set->n && ip_compare(set->v[at].first, ip) <= 0;
+}
+
+struct ip_set ip_set_take(struct ip_set *set, uint64_t n, size_t max_spans)
+{
+	struct ip_set taken = {0};
+	size_t whole = 0;
+
+	while (n > 0 && whole < set->n && taken.n < max_spans) {
+		struct ip_span *span = &set->v[whole];
+		const uint64_t count = MIN(n, span_count(span));
+		const struct ip last = ip_after(span->first, count - 1);
+
+		ip_set_append(&taken, (struct ip_span){span->first, last});
+		n -= count;
+		if (ip_compare(last, span->last) == 0)
+			whole++;
+		else
+			span->first = ip_after(last, 1);
+	}
+	if (whole > 0) {
+		set->n -= whole;
+		memmove(set->v, set->v + whole, set->n * sizeof(*set->v));
+	}
+	return taken;
+}
+
+uint64_t ip_set_count(const struct ip_set *set)
+{
+	uint64_t count = 0;
+
+	for (size_t i = 0; i < set->n; i++)
+		if (__builtin_add_overflow(count, span_count(&set->v[i]), &count))
+			return UINT64_MAX;
+	return count;
+}
+
+bool ip_set_equal(const struct ip_set *a, const struct ip_set *b)
+{
+	return a->n == b->n && (a->n == 0 || memcmp(a->v, b->v, a->n * sizeof(*a->v)) == 0);
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Sets of IP addresses of both families. A set costs as much as it has spans, whatever their sizes.
+ * A zeroed struct is the empty set.
+ */
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* An address as a number. Those of IPv4 are in ::ffff:0:0/96. */
+struct ip {
+	uint64_t high, low;
+};
+
+/* The addresses from first to last, both included. */
+struct ip_span {
+	struct ip first, last;
+};
+
+struct ip_set {
+	struct ip_span *v; /* ascending, with a gap between any two */
+	size_t n;
+};
+
+#define IP_TEXT_SIZE      46 /* INET6_ADDRSTRLEN */
+#define IP_SPAN_TEXT_SIZE (2 * IP_TEXT_SIZE)
+
+/* Parses "10.0.0.2", or "10.0.0.2/24" without its length. False for any other text, and for NULL. */
+bool ip_parse(const char *text, struct ip *ret);
+char *ip_format(struct ip ip, char out[static IP_TEXT_SIZE]);
+bool ip_is_v6(struct ip ip);
+int ip_compare(struct ip a, struct ip b);
+/* Both wrap around. */
+struct ip ip_after(struct ip ip, uint64_t n);
+struct ip ip_before(struct ip ip);
+
+/* Parses "10.0.0.2-10.0.0.9" or "10.0.0.2". */
+bool ip_span_parse(const char *text, struct ip_span *ret);
+char *ip_span_format(const struct ip_span *span, char out[static IP_SPAN_TEXT_SIZE]);
+/* All addresses in the subnet of "10.0.0.2/24". */
+bool ip_span_of_subnet(const char *text, struct ip_span *ret);
+
+void ip_set_fini(struct ip_set *set);
+#define cleanup_ip_set __attribute__((cleanup(ip_set_fini)))
+
+/* Builds a large set in n log n steps: append spans in any order, then sort before any other use. */
+void ip_set_append(struct ip_set *set, struct ip_span span);
+void ip_set_sort(struct ip_set *set);
+
+void ip_set_add(struct ip_set *set, const struct ip_set *other);
+/* These take logarithmic time in the spans of other that they do not touch. */
+void ip_set_remove(struct ip_set *set, const struct ip_set *other);
+struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other);
+bool ip_set_has(const struct ip_set *set, struct ip ip);
+
+/* Moves the lowest addresses into the result: n of them, or fewer if the set has no more, or if they
+ * would be more than max_spans spans. */
+struct ip_set ip_set_take(struct ip_set *set, uint64_t n, size_t max_spans);
+/* UINT64_MAX if there are more. */
+uint64_t ip_set_count(const struct ip_set *set);
+bool ip_set_equal(const struct ip_set *a, const struct ip_set *b);

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/claims/link_sysctls.h"
+
+#include <string.h>
+
+#include "common/wire/check.h"
+
+/* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
+#define LAST_SYSCTL "disable_ipv6"
+
+/* The kernel gives an advertised default route the metric that the pod's own usually has, 1024. */
+#define ADVERTISED_FALLBACK  "65536"
+#define ADVERTISED_PREFERRED "1"
+
+bool link_needs_ipv6(const struct device_config *c)
+{
+	const struct interface_options *i = config_interface(c);
+
+	for (size_t n = 0; n < i->addresses.n; n++)
+		if (is_ipv6(i->addresses.v[n].address))
+			return true;
+	return i->addressing.v == ADDRESSING_SLAAC || i->addressing.v == ADDRESSING_INHERIT;
+}
+
+/* Other hosts are asked for what a claim has chosen itself: an address, or the MAC address that one is
+ * made from. */
+static bool needs_dad(const struct device_config *c)
+{
+	const struct interface_options *i = config_interface(c);
+
+	for (size_t n = 0; n < i->addresses.n; n++)
+		if (is_ipv6(i->addresses.v[n].address) && !i->addresses.v[n].no_dad.v)
+			return true;
+	return (i->addressing.v == ADDRESSING_SLAAC && i->mac) ||
+	       strmap_get(&c->sysctl_ipv6, "dad_transmits");
+}
+
+static void add(struct netns_sysctl *to, enum sysctl_family family, const char *leaf,
+	const char *value, bool if_present)
+{
+	to->settings.v = xrealloc(to->settings.v, to->settings.n + 1, sizeof(*to->settings.v));
+	to->settings.v[to->settings.n++] =
+		(struct sysctl_setting){{family, true}, leaf, value, {if_present, if_present}};
+}
+
+/* An older kernel lacks some, and a link without IPv6 all of that family. */
+static void add_default(struct netns_sysctl *to, const struct device_config *c,
+	enum sysctl_family family, const char *leaf, const char *value)
+{
+	if (!strmap_get(family == SYSCTL_IPV4 ? &c->sysctl_ipv4 : &c->sysctl_ipv6, leaf))
+		add(to, family, leaf, value, true);
+}
+
+static void add_router_defaults(struct netns_sysctl *to, const struct device_config *c)
+{
+	const struct interface_options *i = config_interface(c);
+
+	if (i->default_route.v == DEFAULT_ROUTE_NONE || config_refuses_routes(c))
+		add_default(to, c, SYSCTL_IPV6, "accept_ra_defrtr", "0");
+	else
+		add_default(to, c, SYSCTL_IPV6, "ra_defrtr_metric",
+			i->default_route.v == DEFAULT_ROUTE_PREFERRED ? ADVERTISED_PREFERRED
+								      : ADVERTISED_FALLBACK);
+	if (i->addressing.v != ADDRESSING_SLAAC)
+		return;
+	add_default(to, c, SYSCTL_IPV6, "accept_ra", "2"); /* also if the pod forwards */
+	add_default(to, c, SYSCTL_IPV6, "autoconf", "1");
+	add_default(to, c, SYSCTL_IPV6, "router_solicitation_interval", "1");
+}
+
+static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
+{
+	if (config_interface(c)->addressing.v == ADDRESSING_UNNUMBERED)
+		add_default(to, c, SYSCTL_IPV6, "accept_ra", "0");
+	if (!config_has_addresses(c))
+		return;
+	add_default(to, c, SYSCTL_IPV4, "arp_notify", "1");
+	if (config_interface(c)->source_routing.v) {
+		/* each link of a subnet answers and asks with its own addresses only */
+		add_default(to, c, SYSCTL_IPV4, "arp_ignore", "1");
+		add_default(to, c, SYSCTL_IPV4, "arp_announce", "2");
+	}
+	add_router_defaults(to, c);
+	if (!link_needs_ipv6(c))
+		return;
+	add_default(to, c, SYSCTL_IPV6, "ndisc_notify", "1");
+	/* also the longest pause before duplicate address detection begins */
+	add_default(to, c, SYSCTL_IPV6, "router_solicitation_delay", "0");
+	if (!needs_dad(c))
+		add_default(to, c, SYSCTL_IPV6, "accept_dad", "0");
+}
+
+static void add_map(
+	struct netns_sysctl *to, enum sysctl_family family, const struct strmap *map)
+{
+	for (size_t i = 0; i < map->n; i++)
+		if (family != SYSCTL_IPV6 || strcmp(map->v[i].key, LAST_SYSCTL) != 0)
+			add(to, family, map->v[i].key, map->v[i].value, false);
+}
+
+void link_sysctls(const struct device_config *c, bool with_defaults, struct netns_sysctl *ret)
+{
+	const char *last;
+
+	if (!c)
+		return;
+	if (with_defaults)
+		add_defaults(ret, c);
+	add_map(ret, SYSCTL_IPV4, &c->sysctl_ipv4);
+	add_map(ret, SYSCTL_IPV6, &c->sysctl_ipv6);
+	add_map(ret, SYSCTL_NEIGH_IPV4, &c->neigh_ipv4);
+	add_map(ret, SYSCTL_NEIGH_IPV6, &c->neigh_ipv6);
+	last = strmap_get(&c->sysctl_ipv6, LAST_SYSCTL);
+	if (last)
+		add(ret, SYSCTL_IPV6, LAST_SYSCTL, last, false);
+	else if (with_defaults && link_needs_ipv6(c))
+		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
+}

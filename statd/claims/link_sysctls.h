@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The sysctls of a link in a pod: those of its claim, and those that its addresses need. */
+
+#include "common/wire/api.h"
+
+/* Whether the claim gives the link addresses of IPv6, or may do so. */
+bool link_needs_ipv6(const struct device_config *c);
+
+/* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
+ * texts are borrowed. with_defaults: also those that the addresses need, unless the claim sets them. */
+void link_sysctls(const struct device_config *c, bool with_defaults, struct netns_sysctl *ret);

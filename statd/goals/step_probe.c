@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that wait until a link which is up can be used: in a pod before its containers start, and
+ * before a DHCP server is asked.
+ *
+ *	PROBE ─▶ it waits for nothing, and its manager has announced its addresses
+ *	 ▲ │
+ *	 │ ▼ no carrier, a tentative address, or no router yet
+ *	PAUSE
+ *
+ * The manager is free for other pods during a pause. A link without a carrier does not stop its pod,
+ * because a cable can be plugged in later. An address that the claim asks for and that does not come does.
+ */
+#include "statd/goals/steps.h"
+
+#include "common/base/log.h"
+#include "statd/claims/link_sysctls.h"
+
+#define CARRIER_MS     5000  /* a copper port negotiates for some seconds */
+#define ADDRESS_MS     20000 /* pod.attach has 30 s */
+#define LEAST_PAUSE_MS 2
+#define MOST_PAUSE_MS  100
+
+static bool is_visit(const struct allocation *a)
+{
+	return a->aim != AIM_ATTACHED;
+}
+
+static void probe_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	if (is_visit(a))
+		dhcp_failed(g, a, err);
+	else
+		attach_failed(g, a, err, NULL);
+}
+
+static void report_no_carrier(struct goal *g, const struct alloc_row *row)
+{
+	cleanup_free char *note = xasprintf(
+		"device %s has no carrier, so the pod starts before its addresses can be used",
+		row->device_name);
+
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ATTACH_INCOMPLETE, note);
+}
+
+static void give_up(struct goal *g, struct allocation *a, enum link_wait wait)
+{
+	static const char *const reasons[] = {
+		[LINK_WAIT_CARRIER] =
+			"its link has no carrier, so no router can give it an address",
+		[LINK_WAIT_DAD] = "duplicate address detection has not ended",
+		[LINK_WAIT_ROUTER] = "no router has advertised a prefix for SLAAC",
+	};
+	struct err err;
+
+	(void)err_set(&err, ERR_BUSY, "after %d s %s", ADDRESS_MS / 1000, reasons[wait]);
+	probe_failed(g, a, &err);
+}
+
+static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct vf_options *vf = row->config->vf;
+	const bool is_disabled = vf && vf->link_state.v == VF_LINK_DISABLE;
+	const uint64_t waited_ms = now_ms() - a->up_ms;
+
+	if (wait == LINK_WAIT_CARRIER && (is_disabled || waited_ms >= CARRIER_MS) &&
+		(is_visit(a) ||
+			config_interface(row->config)->addressing.v != ADDRESSING_SLAAC)) {
+		if (!is_visit(a) && !is_disabled)
+			report_no_carrier(g, row);
+	} else if (waited_ms >= ADDRESS_MS) {
+		give_up(g, a, wait);
+	} else {
+		a->due |= DUE(STEP_PAUSE) | DUE(STEP_PROBE);
+	}
+	a->waits_for = wait;
+}
+
+static void on_probed(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_probe_result *r = result;
+
+	if (err)
+		probe_failed(g, a, err);
+	else if (r->waits_for.v != LINK_WAIT_NOTHING)
+		go_on(g, a, r->waits_for.v);
+	else if (!is_visit(a))
+		attach_take_addresses(g, a, &r->addresses);
+}
+
+void step_probe(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool ipv6 = !is_visit(a) && link_needs_ipv6(row->config);
+	const bool slaac =
+		ipv6 && config_interface(row->config)->addressing.v == ADDRESSING_SLAAC;
+	const struct device_probe request = {row->pod_if_name, {ipv6, ipv6}, {slaac, slaac}};
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_PROBE, &request, &fds[1], on_probed);
+}
+
+/* A quarter of the time so far: the link is found ready soon, with few calls. */
+void step_pause(struct goal *g, struct allocation *a)
+{
+	const uint64_t pause_ms = (now_ms() - a->up_ms) / 4;
+
+	goal_pause(g, MAX(LEAST_PAUSE_MS, MIN(pause_ms, MOST_PAUSE_MS)));
+}
