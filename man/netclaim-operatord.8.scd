@@ -39,8 +39,24 @@ time, and others follow as these report that they run it. If a node refuses the 
 or does not run it within *--deadline*, no further node gets it until that node runs it or the
 ClusterConfig changes. Nodes with trouble are the first that get the next change.
 
+A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.
+It gets the change when another node runs it.
+
 Cilium's agent and its definition of the NodeConfig have no such reports. A node that has never
 sent any is not waited for longer than *--silence*.
+
+# ADDRESSES
+
+operatord divides the _ranges_ of each address pool, *netclaim*(5), among the nodes, so that no
+two pods get the same address. A node begins with up to 64 addresses of each family, and its part
+doubles when three quarters of it are in use. A changed part is written at once, outside the
+rollout. An address goes to another node only when its node has reported that no pod has it, or
+some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
+
+The parts are recorded in the ConfigMap _netclaim-addresses_, in the namespace of the Lease. While
+that cannot be read or written, no part changes, and _RolledOut_ has the reason
+_AddressesNotDivided_. The condition _AddressesExhausted_ of a ClusterConfig is _True_ while a node
+lacks addresses and none are free.
 
 # OPTIONS
 
@@ -67,8 +83,12 @@ sent any is not waited for longer than *--silence*.
 	How long to wait for a node that has never reported whether it runs its configuration.
 	The default is _60_.
 
+*--address-hold*=_SECONDS_
+	How long a deleted node keeps its addresses if pods may still have them. The default is
+	_86400_.
+
 *--lease-namespace*=_NAME_
-	The namespace of the Lease. The default is _kube-system_.
+	The namespace of the Lease and of the ConfigMap. The default is _kube-system_.
 
 *--lease-duration*=_SECONDS_
 	How long another operator waits after the last sign of the leader before it takes over.
@@ -100,8 +120,8 @@ sent any is not waited for longer than *--silence*.
 	1 if all nodes and configurations are known.
 
 *netclaim_operator_nodes*{config,state} (gauge)
-	Nodes of a ClusterConfig: _selected_, and of these _updated_, _applied_, _refused_ and
-	_silent_.
+	Nodes of a ClusterConfig: _selected_, and of these _updated_, _applied_, _refused_,
+	_silent_ and _not\_ready_.
 
 *netclaim_operator_conflicting*{config} (gauge)
 	1 if a ClusterConfig applies to no node, because an older one has one of its nodes.
@@ -109,9 +129,18 @@ sent any is not waited for longer than *--silence*.
 *netclaim_operator_stopped*{config} (gauge)
 	1 if no further node gets a changed ClusterConfig, because one does not run it.
 
+*netclaim_operator_addresses_free*{config,pool,family} (gauge)
+	Addresses of an address pool that no node has. _family_ is _ipv4_ or _ipv6_.
+
+*netclaim_operator_addresses_retired*{config,pool,family} (gauge)
+	Addresses of an address pool that are in no node's part, and that pods may still have.
+
+*netclaim_operator_addresses_exhausted_nodes*{config,pool,family} (gauge)
+	Nodes that lack addresses of an address pool, which has none left.
+
 *netclaim_operator_writes_total*{object,result} (counter)
-	Writes to the API server that have ended. _object_ is _nodeconfig_ or
-	_clusterconfig\_status_, _result_ is _ok_ or _error_.
+	Writes to the API server that have ended. _object_ is _nodeconfig_,
+	_clusterconfig\_status_ or _addresses_, _result_ is _ok_ or _error_.
 
 *process_cpu_seconds_total* (counter)
 	Processor time of operatord.

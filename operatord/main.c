@@ -31,7 +31,10 @@ static const struct cli_option options_table[] = {
 		"how long a node may take to run a changed configuration before the others have to wait"),
 	SECONDS("silence", silence_s, 0, 86400,
 		"how long to wait for a node that never reports whether it runs its configuration"),
-	OPTION("lease-namespace", lease_namespace, "NAME", CLI_TEXT, "namespace of the Lease that elects the leader"),
+	SECONDS("address-hold", address_hold_s, 0, 365 * 86400,
+		"how long a deleted node keeps its addresses if pods may still have them"),
+	OPTION("lease-namespace", lease_namespace, "NAME", CLI_TEXT,
+		"namespace of the Lease that elects the leader, and of the ConfigMap of addresses"),
 	SECONDS("lease-duration", lease_s, 3, 3600, "how long another operator waits before it takes over"),
 	OPTION("user", user, "USER[:GROUP]", CLI_TEXT, "run as this user, by name or number"),
 	OPTION("metrics-address", metrics_address, "ADDRESS", CLI_TEXT,
@@ -68,6 +71,7 @@ int main(int argc, char **argv)
 		.max_unavailable = "10%",
 		.deadline_s = 600,
 		.silence_s = 60,
+		.address_hold_s = 86400,
 	};
 	struct identity who = {0};
 	struct err err = ERR_INIT;

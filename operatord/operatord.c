@@ -13,6 +13,8 @@
 #include "operatord/operatord.h"
 
 #include "common/base/log.h"
+#include "operatord/division.h"
+#include "operatord/ledger.h"
 
 #define LEASE_NAME   "netclaim-operator"
 #define SETTLE_MS    10     /* events that come together are one decision */
@@ -45,13 +47,18 @@ static void decide_soon(struct operatord *o)
 static void on_decide(uv_timer_t *timer)
 {
 	struct operatord *o = timer->data;
+	const int64_t now_s = wall_ms() / 1000;
+	int64_t next_s;
 	uint64_t next;
 
 	o->decide_ms = UINT64_MAX;
 	if (!world_is_synced(&o->world))
 		return;
 	world_plan(&o->world);
+	next_s = division_decide(&o->world, o->options->address_hold_s, now_s);
 	next = rollout_decide(&o->world, &o->limits, now_ms());
+	if (next_s - now_s < REFRESH_MS / 1000)
+		next = MIN(next, now_ms() + (uint64_t)(next_s - now_s) * 1000);
 	if (election_holds(&o->election))
 		next = MIN(next, writer_run(&o->writer));
 	if (next != UINT64_MAX)
@@ -92,6 +99,11 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 	const struct watched *watched = ctx;
 
 	LOG(WARN, FIELDS(F("err", error->err.message)), "cannot watch; retrying");
+	if (watched->source == SOURCE_LEDGER) {
+		free(watched->o->world.ledger.trouble);
+		watched->o->world.ledger.trouble = xstrdup(error->err.message);
+		decide_soon(watched->o);
+	}
 	if (watched->source != SOURCE_NODES || error->status != 404)
 		return;
 	LOG(ERROR, NO_FIELDS, "the kind CiliumNode was deleted; restart to use the Nodes of Kubernetes");
@@ -110,7 +122,7 @@ static void watch(struct operatord *o, enum source source)
 	struct watched *watched = &o->watched[source];
 
 	kube_watch_free(watched->watch);
-	watched->watch = kube_watch_new(o->kube, watched->path, NULL, PAGE_SIZE, &watch_ops,
+	watched->watch = kube_watch_new(o->kube, watched->path, watched->query, PAGE_SIZE, &watch_ops,
 		watched);
 	kube_watch_set_mask(watched->watch, world_mask(source));
 }
@@ -150,7 +162,10 @@ static void on_probed(void *ctx, const struct kube_error *error, const json_t *l
 	LOG(INFO, NO_FIELDS, "nodes are selected by the labels of %s", has_cilium ? "CiliumNodes" : "Nodes");
 	o->watched[SOURCE_NODES].path = has_cilium ? kube_path("cilium.io/v2", NULL, CILIUM_NODES, NULL, NULL)
 						   : kube_path("v1", NULL, "nodes", NULL, NULL);
+	o->world.has_cilium = has_cilium;
 	watch(o, SOURCE_NODES);
+	if (has_cilium)
+		watch(o, SOURCE_READINESS);
 }
 
 static void probe(struct operatord *o)
@@ -189,6 +204,12 @@ static void on_election(void *ctx)
 	}
 	if (!election_holds(&o->election))
 		writer_cancel(&o->writer);
+	/* a part that goes into a NodeConfig must be the node's now, and the watch may be behind the last leader */
+	if (election_holds(&o->election) && !o->was_leader && !o->stopping) {
+		world_doubt_ledger(&o->world);
+		watch(o, SOURCE_LEDGER);
+	}
+	o->was_leader = election_holds(&o->election);
 	daemon_status(election_holds(&o->election) ? "leader" : "another operator is the leader");
 	decide_soon(o);
 	stop_further(o);
@@ -269,6 +290,7 @@ void operatord_start(struct operatord *o)
 	o->writer = (struct writer){.kube = o->kube,
 		.world = &o->world,
 		.election = &o->election,
+		.namespace = o->options->lease_namespace,
 		.ended = on_write_ended,
 		.ctx = o};
 	for (int i = 0; i < SOURCES; i++)
@@ -277,8 +299,12 @@ void operatord_start(struct operatord *o)
 		NULL);
 	o->watched[SOURCE_OBJECTS].path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL,
 		NULL);
+	o->watched[SOURCE_READINESS].path = kube_path("v1", NULL, "nodes", NULL, NULL);
+	o->watched[SOURCE_LEDGER].path = kube_path("v1", o->options->lease_namespace, "configmaps", NULL, NULL);
+	o->watched[SOURCE_LEDGER].query = "fieldSelector=metadata.name%3D" LEDGER_NAME;
 	watch(o, SOURCE_CONFIGS);
 	watch(o, SOURCE_OBJECTS);
+	watch(o, SOURCE_LEDGER);
 	probe(o);
 	(void)uv_timer_start(&o->refresh, on_refresh, REFRESH_MS, REFRESH_MS);
 	metrics_endpoint_start(o->metrics, o->loop, scrape, o);

@@ -17,7 +17,7 @@ struct operator_options {
 	const char *lease_namespace;
 	int64_t lease_s;
 	const char *max_unavailable;
-	int64_t deadline_s, silence_s;
+	int64_t deadline_s, silence_s, address_hold_s;
 	const char *metrics_address; /* NULL: no metrics are served */
 };
 
@@ -33,6 +33,7 @@ struct operatord {
 		struct operatord *o;
 		enum source source;
 		char *path;
+		const char *query; /* NULL: none */
 		struct kube_watch *watch;
 	} watched[SOURCES];
 	struct world world;
@@ -46,6 +47,7 @@ struct operatord {
 	uv_timer_t probe;   /* asks again which kind of nodes there is */
 	unsigned attempts;
 	bool stopping, resigned;
+	bool was_leader; /* after the last change of the election */
 };
 
 /* The privileged phase: finds the API server and binds the socket for metrics. */

@@ -17,7 +17,6 @@ int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *
 }
 
 struct pass {
-	struct world *world;
 	const struct rollout_limits *limits;
 	uint64_t now, next;
 };
@@ -46,15 +45,17 @@ static void count_pending(struct pass *p, const struct row *row, struct config *
 
 static void count_report(struct pass *p, const struct row *row, struct config *c)
 {
+	c->tally.applied += row->report == REPORT_APPLIED;
+	c->tally.silent += row->report == REPORT_NONE;
+	c->tally.refused += row->report == REPORT_REFUSED;
+	if (row->is_down)
+		return;
 	switch (row->report) {
-	case REPORT_APPLIED: c->tally.applied++; break;
+	case REPORT_APPLIED:
+	case REPORT_NO_ADDRESSES: break;
 	case REPORT_PENDING: count_pending(p, row, c); break;
-	case REPORT_NONE:
-		c->tally.silent++;
-		c->tally.busy += !has_come(p, row->since_ms + p->limits->silence_ms);
-		break;
+	case REPORT_NONE: c->tally.busy += !has_come(p, row->since_ms + p->limits->silence_ms); break;
 	case REPORT_REFUSED:
-		c->tally.refused++;
 		c->tally.busy++;
 		c->obstacle = row;
 		break;
@@ -68,9 +69,15 @@ static void count(struct pass *p, struct row *row)
 	if (!c)
 		return;
 	c->tally.selected++;
+	c->tally.down += row->is_down;
+	if (row->has_spec || row_is_current(row))
+		row->held = c->spec.hash;
 	if (row_is_current(row)) {
-		row->held = c->spec_hash;
 		c->tally.updated++;
+		count_report(p, row, c);
+	} else if (row->is_down) {
+		c->tally.down_behind++;
+	} else if (row->has_spec && row->report == REPORT_REFUSED) {
 		count_report(p, row, c);
 	} else if (row->exists && is_written(row)) {
 		c->tally.busy++;
@@ -86,33 +93,42 @@ static size_t limit_of(const struct pass *p, const struct config *c)
 	return p->limits->is_percent ? (c->tally.selected * max + 99) / 100 : max;
 }
 
-/* A configuration whose selector became invalid keeps the nodes that have its spec. */
-static bool is_kept(const struct world *w, const struct row *row)
+/* Whether a node runs the spec, or there is none left that could try it. */
+static bool is_tried(const struct tally *t)
 {
-	for (const struct config *c = w->configs; c; c = c->hh.next)
-		if (c->invalid && c->spec_hash == row->spec && row->is_node)
-			return true;
-	return false;
+	return t->applied > 0 || (t->busy == 0 && t->updated + t->down_behind == t->selected);
 }
 
 static bool may_change(const struct pass *p, const struct row *row)
 {
 	struct config *c = row->owner;
 
-	if (row->held == c->spec_hash)
+	if (row->held == c->spec.hash)
 		return true;
+	if (row->is_down)
+		return !c->obstacle && is_tried(&c->tally);
 	if (c->obstacle || c->tally.busy >= limit_of(p, c))
 		return false;
 	c->tally.busy++;
 	return true;
 }
 
+/* Only a node with a NodeConfig can report that its addresses are free. */
+static enum step decide_without_owner(const struct row *row)
+{
+	if (!row->exists || row->is_kept)
+		return STEP_NONE;
+	if (!row->is_node || !row->reports_in_use || holding_is_empty(&row->holding))
+		return STEP_DELETE;
+	return row->has_pools ? STEP_WITHDRAW : STEP_NONE;
+}
+
 static enum step decide(struct pass *p, const struct row *row)
 {
-	if (is_written(row) || !has_come(p, row->write.not_before_ms))
+	if (row->is_waiting || is_written(row) || !has_come(p, row->write.not_before_ms))
 		return STEP_NONE;
 	if (!row->owner)
-		return row->exists && !is_kept(p->world, row) ? STEP_DELETE : STEP_NONE;
+		return decide_without_owner(row);
 	if (!row->exists)
 		return STEP_CREATE;
 	if (row_is_current(row) || !may_change(p, row))
@@ -129,7 +145,7 @@ static bool has_trouble(const struct row *row)
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)
 {
-	struct pass p = {.world = w, .limits = limits, .now = now, .next = UINT64_MAX};
+	struct pass p = {.limits = limits, .now = now, .next = UINT64_MAX};
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->tally = (struct tally){0};

@@ -6,13 +6,17 @@
  *
  *	no NodeConfig yet                         create it
  *	it had the spec, and was changed          put the spec back
+ *	it has the spec, with another part        replace it
  *	another spec, and few nodes are busy      replace it, and the node is busy
- *	nobody has the node                       delete it
+ *	nobody has the node                       delete it; withdraw its pools while the node has addresses
  *
  * A node is busy from the change of its NodeConfig until it reports that it runs all of it. One
  * that refuses it, or stays busy for too long, is an obstacle: then no other node gets the
  * spec, until that node has it or the spec changes. A node that has never reported anything is
  * busy for a while, and then no longer in the way.
+ *
+ * A node that is not Ready is neither busy nor an obstacle. It gets the spec when another node runs it,
+ * so that nodes which come back together do not all begin with one that no node has tried.
  */
 
 #include "operatord/world.h"

@@ -31,6 +31,7 @@ static void put_nodes(const struct scraping *to)
 		metric_put(to->out, to->metric, VALUES(c->name, "applied"), (double)t->applied);
 		metric_put(to->out, to->metric, VALUES(c->name, "refused"), (double)t->refused);
 		metric_put(to->out, to->metric, VALUES(c->name, "silent"), (double)t->silent);
+		metric_put(to->out, to->metric, VALUES(c->name, "not_ready"), (double)t->down);
 	}
 }
 
@@ -46,9 +47,49 @@ static void put_stopped(const struct scraping *to)
 		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle != NULL);
 }
 
+static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s))
+{
+	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = c->hh.next)
+		for (size_t i = 0; i < c->spec.n_supplies; i++) {
+			const struct supply *s = &c->spec.supplies[i];
+
+			metric_put(to->out, to->metric, VALUES(c->name, s->pool, s->is_v6 ? "ipv6" : "ipv4"), value(s));
+		}
+}
+
+static double free_of(const struct supply *s)
+{
+	return (double)s->n_free;
+}
+
+static double retired_of(const struct supply *s)
+{
+	return (double)s->n_retired;
+}
+
+static double short_of(const struct supply *s)
+{
+	return (double)s->n_short;
+}
+
+static void put_free(const struct scraping *to)
+{
+	put_supplies(to, free_of);
+}
+
+static void put_retired(const struct scraping *to)
+{
+	put_supplies(to, retired_of);
+}
+
+static void put_short(const struct scraping *to)
+{
+	put_supplies(to, short_of);
+}
+
 static void put_writes(const struct scraping *to)
 {
-	static const char *const names[TARGETS] = {"nodeconfig", "clusterconfig_status"};
+	static const char *const names[TARGETS] = {"nodeconfig", "clusterconfig_status", "addresses"};
 
 	for (int i = 0; i < TARGETS; i++) {
 		const struct writer_count *count = &to->o->writer.counts[i];
@@ -83,6 +124,15 @@ static const struct row_of_metric {
 	{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
 		 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
 		put_stopped},
+	{{"netclaim_operator_addresses_free", METRIC_GAUGE, {"config", "pool", "family"},
+		 "Addresses of an address pool that no node has."},
+		put_free},
+	{{"netclaim_operator_addresses_retired", METRIC_GAUGE, {"config", "pool", "family"},
+		 "Addresses of an address pool that are in no node's part, and that pods may still have."},
+		put_retired},
+	{{"netclaim_operator_addresses_exhausted_nodes", METRIC_GAUGE, {"config", "pool", "family"},
+		 "Nodes that lack addresses of an address pool, which has none left."},
+		put_short},
 	{{"netclaim_operator_writes_total", METRIC_COUNTER, {"object", "result"},
 		 "Writes to the API server that have ended."},
 		put_writes},

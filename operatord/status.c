@@ -3,6 +3,8 @@
 
 #include "operatord/rollout.h"
 
+#define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
+
 /* A condition as it should be; status NULL: there should be none. */
 struct wanted {
 	const char *type, *status, *reason, *message;
@@ -57,7 +59,7 @@ static char *obstacle_text(const struct row *row)
 }
 
 /* *ret_text has the message, the caller's. */
-static struct wanted rollout_condition(const struct config *c, char **ret_text)
+static struct wanted rollout_condition(const struct config *c, const char *ledger_problem, char **ret_text)
 {
 	struct wanted wanted = {.type = CONDITION_ROLLOUT, .status = "False"};
 
@@ -68,6 +70,9 @@ static struct wanted rollout_condition(const struct config *c, char **ret_text)
 		wanted.reason = "Conflict";
 		*ret_text = xasprintf("node %s belongs to %s, which is older", c->contested->name,
 			c->contested->owner ? c->contested->owner->name : "another configuration");
+	} else if (ledger_problem && c->spec.n_supplies > 0) {
+		wanted.reason = "AddressesNotDivided";
+		*ret_text = xstrdup(ledger_problem);
 	} else if (c->obstacle) {
 		wanted.reason = "Stopped";
 		*ret_text = obstacle_text(c->obstacle);
@@ -76,18 +81,44 @@ static struct wanted rollout_condition(const struct config *c, char **ret_text)
 	} else {
 		wanted.status = "True";
 		wanted.reason = "Complete";
+		if (c->tally.down > 0)
+			*ret_text = xasprintf("nodes that are not Ready, and were not waited for: %zu", c->tally.down);
 	}
 	wanted.message = *ret_text ? *ret_text : "";
 	return wanted;
 }
 
-json_t *status_make(const struct config *c, int64_t wall_now_ms)
+static void describe_shortage(const struct supply *s, struct buf *to)
+{
+	buf_printf(to, "%saddress pool %s has no IPv%c address left for node %s", to->len ? "; " : "", s->pool,
+		s->is_v6 ? '6' : '4', s->short_node);
+	if (s->n_short > 1)
+		buf_printf(to, " and %zu more", s->n_short - 1);
+	buf_puts(to, s->per_node ? ": enlarge its ranges, or lower addressesPerNode" : ": enlarge its ranges");
+	if (s->n_retired > 0)
+		buf_puts(to, " (some are retired: pods may still have them)");
+}
+
+/* text gets the message. */
+static struct wanted exhausted_condition(const struct config *c, struct buf *text)
+{
+	for (size_t i = 0; i < c->spec.n_supplies && text->len < MAX_MESSAGE; i++)
+		if (c->spec.supplies[i].n_short > 0)
+			describe_shortage(&c->spec.supplies[i], text);
+	if (text->len > 0)
+		return (struct wanted){CONDITION_EXHAUSTED, "True", "RangeTooSmall", text->data};
+	return (struct wanted){CONDITION_EXHAUSTED, c->spec.n_supplies > 0 ? "False" : NULL, "EnoughAddresses", ""};
+}
+
+json_t *status_make(const struct config *c, const char *ledger_problem, int64_t wall_now_ms)
 {
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
 	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
 	json_t *conditions = json_object_get(status, "conditions");
 	cleanup_free char *text = NULL;
-	const struct wanted rollout = rollout_condition(c, &text);
+	const struct wanted rollout = rollout_condition(c, ledger_problem, &text);
+	cleanup_buf struct buf shortage = BUF_INIT;
+	const struct wanted exhausted = exhausted_condition(c, &shortage);
 
 	if (!conditions) {
 		conditions = json_array();
@@ -95,6 +126,7 @@ json_t *status_make(const struct config *c, int64_t wall_now_ms)
 	}
 	set_condition(conditions, &conflict, c->generation, wall_now_ms);
 	set_condition(conditions, &rollout, c->generation, wall_now_ms);
+	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
 	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	(void)json_object_set_new(status, "nodes",
 		json_pack("{sI sI sI sI}", "selected", (json_int_t)c->tally.selected, "updated",

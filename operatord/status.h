@@ -7,7 +7,8 @@
 
 #define CONDITION_CONFLICT "cilium.io/ConflictingClusterConfiguration"
 #define CONDITION_ROLLOUT  "RolledOut"
+#define CONDITION_EXHAUSTED "AddressesExhausted"
 
 /* The present status with our fields as they should be; what others have there stays. now: wall
- * clock, for conditions that change. The caller's. */
-json_t *status_make(const struct config *c, int64_t wall_now_ms);
+ * clock, for conditions that change. ledger_problem: world_ledger_problem(). The caller's. */
+json_t *status_make(const struct config *c, const char *ledger_problem, int64_t wall_now_ms);

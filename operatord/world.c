@@ -7,13 +7,17 @@
  */
 #include "operatord/world.h"
 
+#include <assert.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/base/log.h"
+#include "common/wire/address_range.h"
+#include "operatord/ledger.h"
 #include "operatord/plan.h"
 
 #define MESSAGE_MAX 200 /* bytes of a node's message that are kept */
+#define MAX_IN_USE  8192 /* addresses of a node's report that count: one of each family for a manager's most devices */
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
@@ -27,25 +31,6 @@ static const char *text_in(const json_t *object, const char *name)
 	const char *text = json_string_value(json_object_get(object, name));
 
 	return text ? text : "";
-}
-
-static char *json_text_of(const json_t *value)
-{
-	char *text = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENCODE_ANY);
-
-	return text ? text : xstrdup("{}");
-}
-
-static uint64_t text_hash(const char *text)
-{
-	return MAX(hash_bytes_64(text, strlen(text)), UINT64_C(1));
-}
-
-uint64_t json_hash(const json_t *value)
-{
-	cleanup_free char *text = value ? json_text_of(value) : NULL;
-
-	return text ? text_hash(text) : 0;
 }
 
 uint64_t version_of(const json_t *object)
@@ -63,11 +48,27 @@ MEMBERS(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask});
 MEMBERS(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
 MEMBERS(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
-MEMBERS(node_mask, {"metadata", &node_metadata_mask});
+MEMBERS(condition_mask, {"type", NULL}, {"status", NULL});
+MEMBERS(node_status_mask, {"conditions", &condition_mask});
+MEMBERS(node_mask, {"metadata", &node_metadata_mask}, {"status", &node_status_mask});
+MEMBERS(ledger_mask, {"metadata", &node_metadata_mask}, {"data", NULL});
 
 const struct json_mask *world_mask(enum source source)
 {
-	return source == SOURCE_NODES ? &node_mask : &config_mask;
+	if (source == SOURCE_LEDGER)
+		return &ledger_mask;
+	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
+}
+
+static const json_t *find_condition(const json_t *status, const char *type)
+{
+	const json_t *condition;
+	size_t i;
+
+	json_array_foreach(json_object_get(status, "conditions"), i, condition)
+		if (strcmp(text_in(condition, "type"), type) == 0)
+			return condition;
+	return NULL;
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -91,24 +92,42 @@ static void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
+	ip_set_fini(&row->ranges);
+	ip_set_fini(&row->in_use);
+	holding_fini(&row->holding);
+	holding_fini(&row->draft);
 	free(row);
 }
 
 /* One whose write is under way stays until there is an answer: world_plan() looks again. */
 static void drop_if_unused(struct world *w, struct row *row)
 {
-	if (row->is_node || row->exists || row->write.call)
+	if (row->is_node || row->is_down || row->exists || row->write.call || !holding_is_empty(&row->holding))
 		return;
+	assert(w->rows);
 	HASH_DELETE(hh, w->rows, row);
 	row_free(row);
 }
 
 /* --- nodes -------------------------------------------------------------------------------- */
 
+/* A node that has not reported yet is not down. */
+static void readiness_event(struct row *row, const json_t *object)
+{
+	const json_t *ready = find_condition(json_object_get(object, "status"), "Ready");
+	const bool is_down = ready && strcmp(text_in(ready, "status"), "True") != 0;
+
+	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
+		row->since_ms = now_ms();
+	row->is_down = is_down;
+}
+
 static void node_event(struct world *w, struct row *row, const json_t *object)
 {
 	struct labels labels;
 
+	if (!w->has_cilium)
+		readiness_event(row, object);
 	labels_init(&labels, json_object_get(metadata_of(object), "labels"));
 	if (row->is_node && labels_equal(&labels, &row->labels)) {
 		labels_fini(&labels);
@@ -123,21 +142,11 @@ static void node_deleted(struct world *w, struct row *row)
 {
 	w->replan |= row->is_node;
 	row->is_node = false;
+	row->is_down &= w->has_cilium;
 	labels_fini(&row->labels);
 }
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
-
-static const json_t *find_condition(const json_t *status, const char *type)
-{
-	const json_t *condition;
-	size_t i;
-
-	json_array_foreach(json_object_get(status, "conditions"), i, condition)
-		if (strcmp(text_in(condition, "type"), type) == 0)
-			return condition;
-	return NULL;
-}
 
 static enum report read_report(const json_t *object, const json_t **ret_reason)
 {
@@ -155,10 +164,11 @@ static enum report read_report(const json_t *object, const json_t **ret_reason)
 	if (strcmp(text_in(accepted, "status"), "False") == 0)
 		return REPORT_REFUSED;
 	*ret_reason = applied;
-	return strcmp(text_in(accepted, "status"), "True") == 0 &&
-			       strcmp(text_in(applied, "status"), "True") == 0
-		       ? REPORT_APPLIED
-		       : REPORT_PENDING;
+	if (strcmp(text_in(accepted, "status"), "True") != 0)
+		return REPORT_PENDING;
+	if (strcmp(text_in(applied, "status"), "True") == 0)
+		return REPORT_APPLIED;
+	return strcmp(text_in(applied, "reason"), REASON_NO_ADDRESSES) == 0 ? REPORT_NO_ADDRESSES : REPORT_PENDING;
 }
 
 static void set_message(struct row *row, const json_t *condition)
@@ -172,15 +182,28 @@ static void set_message(struct row *row, const json_t *condition)
 	str_sanitize(row->message);
 }
 
-static bool was_written_by_us(const json_t *object)
+static void read_in_use(struct row *row, const json_t *object)
 {
-	const json_t *entry;
-	size_t i;
+	const json_t *status = json_object_get(object, "status");
+	const json_t *list = json_object_get(status, STATUS_IN_USE);
+	cleanup_ip_set struct ip_set all = {0};
 
-	json_array_foreach(json_object_get(metadata_of(object), "managedFields"), i, entry)
-		if (strcmp(text_in(entry, "manager"), FIELD_MANAGER) == 0)
-			return true;
-	return false;
+	row->is_in_use_current = false;
+	if (!list || !spans_decode(list, &all))
+		return;
+	ip_set_fini(&row->in_use);
+	row->in_use = ip_set_take(&all, MAX_IN_USE, MAX_IN_USE);
+	row->reports_in_use = true;
+	row->is_in_use_current = all.n == 0 && row->report != REPORT_REFUSED &&
+				 json_integer_value(json_object_get(status, "observedGeneration")) == row->generation;
+}
+
+static void read_ranges(struct row *row, const json_t *spec)
+{
+	row->has_pools = json_object_get(spec, "pools") || json_object_get(spec, "addressPools");
+	ip_set_fini(&row->ranges);
+	row->ranges = address_ranges_of_spec(spec);
+	row->compared = 0;
 }
 
 /* When the object was last written, on our clock. So a new operator does not wait for all nodes
@@ -212,8 +235,11 @@ static void object_event(struct row *row, const json_t *object)
 		row->since_ms = written_ms(object);
 	else if (row->spec != spec || row->report != report)
 		row->since_ms = now_ms();
+	if (!row->exists || row->spec != spec)
+		read_ranges(row, json_object_get(object, "spec"));
 	row->exists = true;
-	row->is_foreign = !was_written_by_us(object);
+	row->is_foreign = !is_written_by_operator(object);
+	row->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	row->version = version_of(object);
 	if (row->version >= row->write.expected || !str_equal(row->uid, uid))
 		row->write.expected = 0;
@@ -222,6 +248,7 @@ static void object_event(struct row *row, const json_t *object)
 	row->spec = spec;
 	row->report = report;
 	set_message(row, condition);
+	read_in_use(row, object);
 }
 
 /* version: by which it does not exist; what we have written later may still come. */
@@ -229,6 +256,9 @@ static void object_deleted(struct row *row, uint64_t version)
 {
 	row->exists = row->recreate = false;
 	row->held = 0;
+	read_ranges(row, NULL);
+	ip_set_fini(&row->in_use);
+	row->reports_in_use = row->is_in_use_current = false;
 	if (version >= row->write.expected)
 		row->write.expected = 0;
 }
@@ -239,7 +269,7 @@ static void config_clear(struct config *c)
 {
 	free(c->uid);
 	free(c->created);
-	free(c->spec);
+	node_spec_fini(&c->spec);
 	free(c->invalid);
 	selector_fini(&c->selector);
 }
@@ -271,8 +301,7 @@ static void read_spec(struct config *c, const json_t *object)
 	config_clear(c);
 	c->uid = xstrdup(text_in(metadata_of(object), "uid"));
 	c->created = xstrdup(text_in(metadata_of(object), "creationTimestamp"));
-	c->spec = json_text_of(json_object_get(spec, "spec"));
-	c->spec_hash = text_hash(c->spec);
+	node_spec_init(&c->spec, json_object_get(spec, "spec"));
 	c->whole_hash = json_hash(spec);
 	c->invalid = NULL;
 	if (selector_init(&c->selector, json_object_get(spec, "nodeSelector"), &err) == 0)
@@ -306,6 +335,63 @@ static void config_event(struct world *w, const char *name, const json_t *object
 		c->write.expected = 0;
 }
 
+/* --- the ledger --------------------------------------------------------------------------- */
+
+static void take_holding(void *ctx, const char *node, struct holding *holding)
+{
+	struct row *row = row_get(ctx, node);
+
+	row->draft = *holding;
+}
+
+/* The drafts hold the new content for a moment, so that rows whose part is the same are known. object NULL: it is deleted. */
+static void ledger_event(struct world *w, const json_t *object, uint64_t version)
+{
+	struct world_ledger *l = &w->ledger;
+	struct err err;
+
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		holding_fini(&row->draft);
+	free(take_ptr(l->invalid));
+	if (ledger_decode(text_in(json_object_get(object, "data"), LEDGER_KEY), take_holding, w, &err) < 0) {
+		l->invalid = xasprintf("ConfigMap " LEDGER_NAME ": " LEDGER_KEY ": %s", err.message);
+		str_sanitize(l->invalid);
+		LOG(ERROR, FIELDS(F("err", l->invalid)), "no addresses are divided until this is corrected, or the ConfigMap is deleted");
+	}
+	for (struct row *row = w->rows; row && !l->invalid; row = row->hh.next) {
+		if (!ip_set_equal(&row->holding.part, &row->draft.part))
+			row->compared = 0;
+		holding_copy(&row->holding, &row->draft);
+	}
+	l->exists = l->seen = object != NULL;
+	l->version = version;
+	l->is_usable = w->synced[SOURCE_LEDGER] && !l->invalid;
+	if (version >= l->write.expected)
+		l->write.expected = 0;
+}
+
+static void ledger_synced(struct world *w, uint64_t version)
+{
+	free(take_ptr(w->ledger.trouble));
+	if (!w->ledger.seen)
+		ledger_event(w, NULL, version);
+	w->ledger.is_usable = !w->ledger.invalid;
+}
+
+void world_doubt_ledger(struct world *w)
+{
+	w->synced[SOURCE_LEDGER] = w->ledger.is_usable = false;
+}
+
+const char *world_ledger_problem(const struct world *w)
+{
+	const struct world_ledger *l = &w->ledger;
+
+	if (l->invalid)
+		return l->invalid;
+	return l->is_due || !l->is_usable ? l->trouble : NULL;
+}
+
 /* --- watches ------------------------------------------------------------------------------ */
 
 void world_begin(struct world *w, enum source source)
@@ -314,12 +400,15 @@ void world_begin(struct world *w, enum source source)
 		row->seen[source] = false;
 	for (struct config *c = w->configs; source == SOURCE_CONFIGS && c; c = c->hh.next)
 		c->seen = false;
+	w->ledger.seen &= source != SOURCE_LEDGER;
 }
 
 static void row_deleted(struct world *w, struct row *row, enum source source, uint64_t version)
 {
 	if (source == SOURCE_NODES)
 		node_deleted(w, row);
+	else if (source == SOURCE_READINESS)
+		row->is_down = false;
 	else
 		object_deleted(row, version);
 	drop_if_unused(w, row);
@@ -330,6 +419,10 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 	const char *name = text_in(metadata_of(object), "name");
 	struct row *row;
 
+	if (source == SOURCE_LEDGER) {
+		ledger_event(w, event == KUBE_DELETED ? NULL : object, version_of(object));
+		return;
+	}
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
@@ -343,6 +436,8 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 		row_deleted(w, row, source, version_of(object));
 	else if (source == SOURCE_NODES)
 		node_event(w, row, object);
+	else if (source == SOURCE_READINESS)
+		readiness_event(row, object);
 	else
 		object_event(row, object);
 }
@@ -354,6 +449,10 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 	struct row *row, *next_row;
 
 	w->synced[source] = true;
+	if (source == SOURCE_LEDGER) {
+		ledger_synced(w, version);
+		return;
+	}
 	HASH_ITER(hh, w->configs, c, next_config)
 		if (source == SOURCE_CONFIGS && !c->seen)
 			config_free(w, c);
@@ -364,7 +463,8 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 
 bool world_is_synced(const struct world *w)
 {
-	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS];
+	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
+	       (!w->has_cilium || w->synced[SOURCE_READINESS]);
 }
 
 /* --- the plan ----------------------------------------------------------------------------- */
@@ -415,15 +515,10 @@ static void apply(const struct arrays *a, struct world *w)
 	}
 }
 
-void world_plan(struct world *w)
+static void find_owners(struct world *w)
 {
-	struct row *row, *next;
 	struct arrays a;
 
-	HASH_ITER(hh, w->rows, row, next)
-		drop_if_unused(w, row);
-	if (!w->replan)
-		return;
 	fill(&a, w);
 	plan_owners(a.nodes, a.n_nodes, a.configs, a.n_configs);
 	apply(&a, w);
@@ -431,15 +526,52 @@ void world_plan(struct world *w)
 	free(a.rows);
 	free(a.configs);
 	free(a.owners);
+}
+
+/* Release 0.2.0 has given each node the spec as it is. */
+static bool has_spec_of(const struct row *row, const struct config *c)
+{
+	return row->exists && (row->spec == c->spec.hash || row->spec == node_spec_hash(&c->spec, &row->ranges));
+}
+
+/* A configuration whose selector became invalid keeps the nodes that have its spec. */
+static bool is_kept(const struct world *w, const struct row *row)
+{
+	for (const struct config *c = w->configs; row->is_node && c; c = c->hh.next)
+		if (c->invalid && has_spec_of(row, c))
+			return true;
+	return false;
+}
+
+static void compare(const struct world *w, struct row *row)
+{
+	const struct config *c = row->owner;
+
+	row->is_kept = !c && is_kept(w, row);
+	if (!c || row->compared == c->spec.hash)
+		return;
+	row->compared = c->spec.hash;
+	row->wanted = node_spec_hash(&c->spec, &row->holding.part);
+	row->has_spec = (row->exists && row->spec == row->wanted) || has_spec_of(row, c);
+}
+
+void world_plan(struct world *w)
+{
+	struct row *row, *next;
+
+	HASH_ITER(hh, w->rows, row, next)
+		drop_if_unused(w, row);
+	if (w->replan)
+		find_owners(w);
 	w->replan = false;
+	for (row = w->rows; row; row = row->hh.next)
+		compare(w, row);
 }
 
 bool row_is_current(const struct row *row)
 {
-	const uint64_t wanted = row->owner->spec_hash;
-
 	return row->exists &&
-	       (row->spec == wanted || (row->write.sent == wanted && row->write.stored == row->spec));
+	       (row->spec == row->wanted || (row->write.sent == row->wanted && row->write.stored == row->spec));
 }
 
 void world_cancel(struct world *w, struct write *write)
@@ -456,6 +588,9 @@ void world_fini(struct world *w)
 	struct config *c, *next_config;
 	struct row *row, *next_row;
 
+	world_cancel(w, &w->ledger.write);
+	free(w->ledger.invalid);
+	free(w->ledger.trouble);
 	HASH_ITER(hh, w->configs, c, next_config)
 		config_free(w, c);
 	HASH_ITER(hh, w->rows, row, next_row) {

@@ -6,14 +6,16 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "operatord/ledger.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
 
 #define MAX_WRITES 16   /* at once */
 #define PACE_MS    1000 /* between two writes of an object: others may change it as often as we */
+#define LEDGER_PACE_MS 200 /* only we write it, and pods may wait for it */
 #define MAX_EVENTS 20   /* in five minutes */
 
-#define MANAGED "fieldManager=" FIELD_MANAGER
+#define MANAGED "fieldManager=" OPERATOR_FIELD_MANAGER
 
 /* --- failures ----------------------------------------------------------------------------- */
 
@@ -101,7 +103,7 @@ static void send_event(struct writer *w, const struct row *row, const char *reas
 	event = json_pack("{ss ss s{ss+ ss} ss ss ss ss ss ss ss s{ss ss ss ss}}", "apiVersion",
 		"events.k8s.io/v1", "kind", "Event", "metadata", "generateName", row->name,
 		"-", "namespace", "default", "eventTime", micro, "type", "Warning", "reason", reason, "action",
-		"Reconcile", "note", note, "reportingController", FIELD_MANAGER, "reportingInstance",
+		"Reconcile", "note", note, "reportingController", OPERATOR_FIELD_MANAGER, "reportingInstance",
 		w->election->identity, "regarding", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND, "name",
 		row->name, "uid", row->uid);
 	(void)kube_create(w->kube, path, event, on_event_sent, NULL);
@@ -165,9 +167,10 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
+	cleanup_free char *spec = node_spec_text(&row->owner->spec, &row->holding.part);
 	cleanup_free char *text = xasprintf(
 		"{\"apiVersion\":\"%s\",\"kind\":\"%s\",\"metadata\":{\"name\":\"%s\"},\"spec\":%s}",
-		CILIUM_VERSION, NODE_KIND, row->name, row->owner->spec);
+		CILIUM_VERSION, NODE_KIND, row->name, spec);
 
 	start(w, &row->write,
 		&(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .bytes = text,
@@ -179,14 +182,28 @@ static void start_create(struct writer *w, struct row *row)
 static void start_replace(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
+	cleanup_free char *spec = node_spec_text(&row->owner->spec, &row->holding.part);
 	cleanup_free char *text = xasprintf(
 		"[{\"op\":\"replace\",\"path\":\"/metadata/resourceVersion\",\"value\":\"%llu\"},{\"op\":\"replace\",\"path\":\"/spec\",\"value\":%s}]",
-		(unsigned long long)row->version, row->owner->spec);
+		(unsigned long long)row->version, spec);
 
 	start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .bytes = text,
 			.n_bytes = strlen(text), .content_type = "application/json-patch+json"},
 		on_node_written);
+}
+
+static void start_withdraw(struct writer *w, struct row *row)
+{
+	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
+	json_t *patch = json_pack("{s{so} s{sn sn}}", "metadata", "resourceVersion",
+		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools");
+
+	start(w, &row->write,
+		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
+			.content_type = "application/merge-patch+json"},
+		on_node_written);
+	json_decref(patch);
 }
 
 static void start_delete(struct writer *w, struct row *row)
@@ -204,16 +221,81 @@ static void start_step(struct writer *w, struct row *row)
 {
 	row->write.step = row->step;
 	row->write.is_foreign = row->is_foreign;
-	row->write.is_repair = row->owner && row->held == row->owner->spec_hash;
-	row->write.sending = row->owner ? row->owner->spec_hash : 0;
-	assert(row->owner || row->step == STEP_DELETE);
+	row->write.is_repair = row->owner && row->held == row->owner->spec.hash && !row->has_spec;
+	row->write.sending = row->owner ? row->wanted : 0;
+	assert(row->owner || row->step == STEP_DELETE || row->step == STEP_WITHDRAW);
 	switch (row->step) {
 	case STEP_NONE: break;
 	case STEP_CREATE: start_create(w, row); break;
 	case STEP_REPLACE: start_replace(w, row); break;
 	case STEP_DELETE: start_delete(w, row); break;
+	case STEP_WITHDRAW: start_withdraw(w, row); break;
 	}
 	row->step = STEP_NONE;
+}
+
+/* --- the ledger --------------------------------------------------------------------------- */
+
+static void on_ledger_written(void *ctx, const struct kube_error *error, const json_t *answer)
+{
+	struct write *write = ctx;
+	struct world_ledger *l = container_of(write, struct world_ledger, write);
+	struct writer *w = ended(write, TARGET_LEDGER, error);
+
+	free(take_ptr(l->trouble));
+	if (!error) {
+		write->expected = version_of(answer) > l->version ? version_of(answer) : 0;
+		write->not_before_ms = now_ms() + LEDGER_PACE_MS;
+	} else {
+		/* its permissions are others than those for NodeConfigs, which go on */
+		write->not_before_ms = now_ms() + kube_backoff_ms(write->attempts++, error->retry_after_ms);
+	}
+	if (error && error->status != 409) {
+		l->trouble = xstrdup(error->err.message);
+		LOG(WARN, FIELDS(F("err", l->trouble)), "cannot write which addresses the nodes have; retrying");
+	}
+	w->ended(w->ctx);
+}
+
+/* An empty one, which changes nothing if it exists. Unlike a POST, RBAC can allow this for one name. */
+static json_t *ledger_creation(void)
+{
+	return json_pack("{ss ss s{ss s{ss}}}", "apiVersion", "v1", "kind", "ConfigMap", "metadata", "name", LEDGER_NAME,
+		"labels", "app.kubernetes.io/name", "netclaim-operator");
+}
+
+static json_t *ledger_change(const struct world *world)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+
+	for (const struct row *row = world->rows; row; row = row->hh.next)
+		if (!holding_is_empty(&row->draft))
+			ledger_put(&text, row->name, &row->draft);
+	ledger_end(&text);
+	return json_pack("{s{so} s{ss}}", "metadata", "resourceVersion",
+		json_sprintf("%llu", (unsigned long long)world->ledger.version), "data", LEDGER_KEY, text.data);
+}
+
+/* Returns when to come back. */
+static uint64_t write_ledger(struct writer *w, uint64_t now)
+{
+	struct world_ledger *l = &w->world->ledger;
+	cleanup_free char *path = NULL;
+	json_t *body;
+
+	if (!l->is_due || l->write.call || l->write.expected != 0)
+		return UINT64_MAX;
+	if (now < l->write.not_before_ms)
+		return l->write.not_before_ms;
+	path = kube_path("v1", w->namespace, "configmaps", LEDGER_NAME, NULL);
+	body = l->exists ? ledger_change(w->world) : ledger_creation();
+	start(w, &l->write,
+		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = body,
+			.mask = world_mask(SOURCE_NODES),
+			.content_type = l->exists ? "application/merge-patch+json" : "application/apply-patch+yaml"},
+		on_ledger_written);
+	json_decref(body);
+	return UINT64_MAX;
 }
 
 /* --- the status of ClusterConfigs --------------------------------------------------------- */
@@ -245,29 +327,39 @@ static void start_status(struct writer *w, struct config *c, const json_t *statu
 }
 
 /* Of all that the status depends on: it is made only when this has changed. */
-static uint64_t facts_of(const struct config *c)
+static uint64_t facts_of(const struct config *c, const char *ledger_problem)
 {
-	const uint64_t facts[] = {c->version, c->tally.selected, c->tally.updated,
-		c->tally.applied, c->tally.refused,
+	uint64_t facts[] = {ledger_problem ? hash_bytes_64(ledger_problem, strlen(ledger_problem)) : 0,
+		c->version, c->tally.selected, c->tally.updated,
+		c->tally.applied, c->tally.refused, c->tally.down,
 		rollout_is_complete(c), (uintptr_t)c->contested,
 		c->contested ? (uintptr_t)c->contested->owner : 0, (uintptr_t)c->obstacle,
 		c->obstacle ? c->obstacle->version : 0};
 
+	for (size_t i = 0; i < c->spec.n_supplies; i++) {
+		const struct supply *s = &c->spec.supplies[i];
+		const uint64_t more[] = {facts[0], s->n_short, s->n_short ? (uintptr_t)s->short_node : 0, s->n_retired > 0};
+
+		facts[0] = hash_bytes_64(more, sizeof(more));
+	}
 	return hash_bytes_64(facts, sizeof(facts));
 }
 
 /* Returns when to come back. */
 static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 {
-	const uint64_t facts = facts_of(c);
+	const char *ledger_problem = world_ledger_problem(w->world);
+	const uint64_t facts = facts_of(c, ledger_problem);
 	uint64_t wanted, present;
 	json_t *status;
 
 	if (c->judged == facts || c->write.call || c->write.expected != 0)
 		return UINT64_MAX;
+	if (c->spec.n_supplies > 0 && !w->world->ledger.is_usable && !ledger_problem)
+		return UINT64_MAX; /* it is being listed */
 	if (now < c->write.not_before_ms)
 		return c->write.not_before_ms;
-	status = status_make(c, wall_ms());
+	status = status_make(c, ledger_problem, wall_ms());
 	wanted = json_hash(status);
 	present = json_hash(c->status);
 	if (wanted == present || (c->write.sent == wanted && c->write.stored == present)) {
@@ -285,10 +377,11 @@ static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 uint64_t writer_run(struct writer *w)
 {
 	const uint64_t now = now_ms();
-	uint64_t next = UINT64_MAX;
+	uint64_t next;
 
 	if (now < w->not_before_ms)
 		return w->not_before_ms;
+	next = write_ledger(w, now);
 	for (struct row *row = w->world->rows; row; row = row->hh.next) {
 		if (row->step == STEP_NONE)
 			continue;
@@ -303,6 +396,7 @@ uint64_t writer_run(struct writer *w)
 
 void writer_cancel(struct writer *w)
 {
+	world_cancel(w->world, &w->world->ledger.write);
 	for (struct config *c = w->world->configs; c; c = c->hh.next)
 		world_cancel(w->world, &c->write);
 	for (struct row *row = w->world->rows; row; row = row->hh.next)

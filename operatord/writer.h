@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Carries out the steps that rollout.c has decided, and writes the status of ClusterConfigs.
+ * Carries out the steps that rollout.c has decided, and writes the ledger and the status of ClusterConfigs.
  *
  * Each write names the version that it replaces or deletes. So it does nothing if our view is
  * old, even if it arrives after another operator has become the leader. Nothing is repeated by
@@ -12,12 +12,13 @@
 #include "operatord/election.h"
 #include "operatord/world.h"
 
-enum writer_target { TARGET_NODE_CONFIG, TARGET_CLUSTER_STATUS, TARGETS };
+enum writer_target { TARGET_NODE_CONFIG, TARGET_CLUSTER_STATUS, TARGET_LEDGER, TARGETS };
 
 struct writer {
 	struct kube *kube;
 	struct world *world;
 	const struct election *election;
+	const char *namespace; /* of the ledger */
 	void (*ended)(void *ctx); /* a write is over: decide again */
 	void *ctx;
 

@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: netclaim-operator
 rules:
-  # nodes and their labels: CiliumNodes, or without Cilium the Nodes of Kubernetes
+  # nodes and their labels: CiliumNodes, or without Cilium the Nodes of Kubernetes, which also say whether a node is Ready
   - apiGroups:
       - cilium.io
     resources:
@@ -72,7 +72,7 @@ subjects:
     name: netclaim-operator
     namespace: kube-system
 ---
-# the Lease that elects the leader
+# the Lease that elects the leader, and the ConfigMap that has the addresses of each node
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -96,6 +96,17 @@ rules:
     verbs:
       - get
       - update
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - netclaim-addresses
+    verbs:
+      - list
+      - watch
+      - create
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -340,5 +340,14 @@ def plan(report, _chosen):
                  [[str(nodes), configs, took / 1e6, took // nodes] for nodes, configs, took in rows])
 
 
+def division(report, _chosen):
+    """How long operatord computes for the division of a range."""
+    printed = subprocess.run([procs_module.BUILD / "tests/bench/division"], check=True, capture_output=True, text=True).stdout
+    rows = [[int(word) for word in line.split()] for line in printed.splitlines()]
+    report.table("division", "one range of each family, divided by operatord; without the writes of the API server",
+                 ["nodes", "first ms", "ns/node", "later ms", "ledger KiB"],
+                 [[str(nodes), first / 1e6, first // nodes, later / 1e6, size >> 10] for nodes, first, later, size in rows])
+
+
 ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "cluster": cluster,
-       "claims": claims, "options": options, "starts": starts, "plan": plan, "leak": leak}
+       "claims": claims, "options": options, "starts": starts, "plan": plan, "division": division, "leak": leak}

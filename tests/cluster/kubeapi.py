@@ -136,6 +136,15 @@ class Client:
             raise ApiError(f"GET {path}: {status}: {answer}")
         return answer.decode()
 
+    def events(self, path, since):
+        """Each change of a collection after that resource version, as it comes."""
+        connection = self._connect(ADMIN)
+        try:
+            connection.request("GET", f"{path}?watch=1&resourceVersion={since}")
+            yield from map(json.loads, connection.getresponse())
+        finally:
+            connection.close()
+
     def items(self, path, **options):
         return self.ok("GET", path, **options)["items"]
 

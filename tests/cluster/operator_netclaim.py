@@ -7,6 +7,7 @@
     netclaim.make_config("gpus", {"matchLabels": {"role": "gpu"}})
     netclaim.wait_owners(n1="gpus")
 """
+import contextlib
 import http.client
 
 import yaml
@@ -20,6 +21,7 @@ ACCOUNT = ("kube-system", "netclaim-operator")
 ROOT_PATH = "/apis/cilium.io/v2alpha1"
 NODES, CONFIGS = f"{ROOT_PATH}/{NODE_CONFIGS}", f"{ROOT_PATH}/{CLUSTER_CONFIGS}"
 LEASE = f"/apis/coordination.k8s.io/v1/namespaces/{ACCOUNT[0]}/leases/netclaim-operator"
+LEDGER = f"/api/v1/namespaces/{ACCOUNT[0]}/configmaps/netclaim-addresses"
 USER = "64703:64703"
 LEASE_SECONDS = 6
 CONFLICT = "cilium.io/ConflictingClusterConfiguration"
@@ -63,6 +65,11 @@ class OperatorNetclaim:
         connection = http.client.HTTPConnection("127.0.0.1", self.ports[name])
         connection.request("GET", path)
         return connection.getresponse().read().decode()
+
+    def leader(self, names):
+        """Of these operators; None if there is none, or one does not serve yet."""
+        with contextlib.suppress(ConnectionError):
+            return next((name for name in names if "netclaim_operator_leader 1" in self.get("/metrics", name)), None)
 
     # --- objects
 
@@ -147,3 +154,4 @@ class OperatorNetclaim:
         for path in (CONFIGS, NODES):
             self.cluster.delete_all(path)
         self.cluster.api("DELETE", LEASE)
+        self.cluster.api("DELETE", LEDGER)

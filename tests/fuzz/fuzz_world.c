@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "operatord/division.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
 #include "tests/fuzz/fuzz.h"
@@ -16,7 +17,7 @@ static void take_event(struct world *w, const char *line, size_t len)
 
 	/* kube_watch reports objects that have a name */
 	if (json_is_string(json_object_get(json_object_get(object, "metadata"), "name")))
-		world_event(w, (enum source)((unsigned char)line[0] % SOURCES),
+		world_event(w, (enum source)((unsigned char)(line[0] - '0') % SOURCES),
 			(enum kube_event)((unsigned char)line[1] % (KUBE_DELETED + 1)), object);
 	json_decref(object);
 }
@@ -29,7 +30,7 @@ static void check(const struct world *w)
 		assert(row->step != STEP_DELETE || row->exists);
 	}
 	for (const struct config *c = w->configs; c; c = c->hh.next) {
-		json_t *status = status_make(c, 0);
+		json_t *status = status_make(c, world_ledger_problem(w), 0);
 
 		assert(c->tally.updated <= c->tally.selected);
 		assert(!c->contested || c->tally.selected == 0);
@@ -55,6 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		take_event(&world, at, len);
 		at += len + 1;
 		world_plan(&world);
+		(void)division_decide(&world, 100, 5);
 		(void)rollout_decide(&world, &limits, 5000);
 		check(&world);
 	}

@@ -103,7 +103,7 @@ def table(path, array):
     body = source[re.search(rf"\b{array}[\[)]", source).start():]
     body = body[:body.index("\n};")]
     found = {name: (kind, need == "REQUIRED") for kind, name, need in
-             re.findall(r'REC_(\w+)\([^"]*?"(\w+)",\s*REC_(REQUIRED|OPTIONAL)', body)}
+             re.findall(r'REC_(\w+)\([^"]*?"(\w+)",\s*REC_(REQUIRED|OPTIONAL|CLEARS)', body)}
     found.update({name: ("STRLIST", False) for name in re.findall(r'FILTER_FIELD\(\s*\w+,\s*"(\w+)"', body)})
     assert len(found) == body.count("REC_") // 2 + body.count("FILTER_FIELD("), (array, found)
     return found
@@ -119,7 +119,7 @@ def table(path, array):
     (("pools",), "statd/config/pool.c", "pool_fields"),
     (("pools", "filter"), "statd/config/pool.c", "pool_filter_fields"),
     (("addressPools",), "statd/config/address_pool.c", "pool_fields"),
-    (("addressPools", "ranges"), "statd/config/address_pool.c", "range_fields"),
+    (("addressPools", "ranges"), "common/wire/address_range.c", "range_fields"),
     (("addressPools", "routes"), "common/wire/link_options.c", "route_fields"),
     (("deviceTaints",), "statd/config/taints.c", "taint_fields"),
 ])
@@ -396,6 +396,7 @@ def test_operator():
         (None, CLUSTER_CONFIGS): {"list", "watch"}, (None, f"{CLUSTER_CONFIGS}/status"): {"patch"},
         (None, NODE_CONFIGS): {"list", "watch", "create", "patch", "delete"},
         ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-operator"): {"get", "update"},
+        ("kube-system", "configmaps", "netclaim-addresses"): {"list", "watch", "create", "patch"},
         ("default", "events"): {"create"}}
     [deployment] = of_kind(objects, "Deployment")
     pod = deployment["spec"]["template"]["spec"]

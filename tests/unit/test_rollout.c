@@ -19,6 +19,8 @@
  *	r  refuses it                 s S  has it, and never reported; S for long
  *	d  had it, but somebody       x    is no node: only a NodeConfig
  *	   changed the NodeConfig     w    is being written
+ *	u U  is not Ready, with the old spec; U with the new one, which it has not run for too long
+ *	e  runs the new spec, and has had no addresses for long
  * and for each step: C, R, D, or . for none. */
 static const struct row_case {
 	const char *nodes, *max, *steps, *reason;
@@ -44,6 +46,13 @@ static const struct row_case {
 	{"SSS", "1", "...", "Complete"},
 	{"oooO", "1", "...R", "InProgress"}, /* the one with trouble first */
 	{"axa", "1", ".D.", "Complete"},
+	{"uoo", "1", ".R.", "InProgress"}, /* a node that is down takes no budget, and waits for one that runs the spec */
+	{"uao", "1", "R.R", "InProgress"},
+	{"Uoo", "1", ".R.", "InProgress"},
+	{"Ua", "1", "..", "Complete"},
+	{"uu", "1", "RR", "InProgress"},
+	{"uar", "3", "...", "Stopped"},
+	{"eo", "1", ".R", "InProgress"},
 };
 
 static struct row *find(const struct world *w, const char *name)
@@ -58,18 +67,18 @@ static struct row *find(const struct world *w, const char *name)
 static json_t *status_of(char state)
 {
 	const char *accepted = strchr("rO", state) ? "False" : "True";
-	const char *applied = strchr("rOpP", state) ? "False" : "True";
+	const char *applied = strchr("rOpPUe", state) ? "False" : "True";
 
 	if (strchr("sS", state))
 		return json_object();
 	return json_pack("{si s[{ss ss ss ss} {ss ss ss ss}]}", "observedGeneration", 3, "conditions", "type",
 		"Accepted", "status", accepted, "reason", "Invalid", "message", "bad pool", "type", "Applied",
-		"status", applied, "reason", "Restarting", "message", "");
+		"status", applied, "reason", state == 'e' ? REASON_NO_ADDRESSES : "Restarting", "message", "");
 }
 
 static void add_object(struct world *w, const char *name, char state)
 {
-	const bool is_new = strchr("apPrsS", state) != NULL;
+	const bool is_new = strchr("apPrsSUe", state) != NULL;
 	json_t *object = json_pack("{s{ss ss ss si} s{si} so}", "metadata", "name", name, "uid", name,
 		"resourceVersion", "7", "generation", 3, "spec", "version", is_new ? 2 : 1, "status",
 		status_of(state));
@@ -80,7 +89,8 @@ static void add_object(struct world *w, const char *name, char state)
 
 static void add(struct world *w, const char *name, char state)
 {
-	json_t *node = json_pack("{s{ss}}", "metadata", "name", name);
+	json_t *node = json_pack("{s{ss} s{s[{ss ss}]}}", "metadata", "name", name, "status", "conditions", "type", "Ready",
+		"status", strchr("uU", state) ? "Unknown" : "True");
 	struct row *row;
 
 	if (state != 'x')
@@ -90,9 +100,9 @@ static void add(struct world *w, const char *name, char state)
 		return;
 	add_object(w, name, state);
 	row = find(w, name);
-	row->since_ms = NOW - (strchr("PS", state) ? 2 * DEADLINE : 1);
+	row->since_ms = NOW - (strchr("PSUe", state) ? 2 * DEADLINE : 1);
 	if (state == 'd')
-		row->held = w->configs->spec_hash;
+		row->held = w->configs->spec.hash;
 	if (state == 'w')
 		row->write.expected = 8;
 }
@@ -108,7 +118,7 @@ static void add_config(struct world *w, int version)
 
 static void check_reason(const struct config *c, const char *reason)
 {
-	json_t *status = status_make(c, 0), *condition;
+	json_t *status = status_make(c, NULL, 0), *condition;
 	const char *found = NULL;
 	size_t i;
 
@@ -173,9 +183,9 @@ START_TEST(test_other_spec_of_the_same_generation)
 
 	add_config(&w, 1);
 	world_plan(&w);
-	before = w.configs->spec_hash;
+	before = w.configs->spec.hash;
 	add_config(&w, 2);
-	ck_assert_uint_ne(w.configs->spec_hash, before);
+	ck_assert_uint_ne(w.configs->spec.hash, before);
 	ck_assert(w.replan);
 	world_fini(&w);
 }

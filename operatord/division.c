@@ -1,0 +1,522 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each decision begins with a copy of the ledger and changes that: first it takes from the nodes what they
+ * are not to have, then it gives them what they need. A decision on its own result changes nothing, so the
+ * ledger is written only after news.
+ *
+ * A node begins with a small part, which doubles when three quarters of it are in use. So a range needs no
+ * plan of how many nodes and pods there will be. If a node needs addresses and none are free, nodes that
+ * have some to spare give up half of these.
+ */
+#include "operatord/division.h"
+
+#include <utlist.h>
+
+/* The API server ends a request after this time. Until then a write of a former leader may still put
+ * addresses into a NodeConfig, and the report of a deleted node may be on its way. */
+#define SETTLE_S 60
+
+#define MAX_FIRST_PART 64
+#define MAX_SPANS      8 /* of a node in a supply: release 0.2.0 accepts 16 ranges in a pool */
+/* Addresses in use outside a node's own that are kept from the others. A compromised node could name all. */
+#define MAX_STRAYS     256
+
+struct division {
+	struct world *w;
+	int64_t hold_s, now_s, next_s;
+	struct ip_set divided; /* the ranges of all ClusterConfigs */
+	struct ip_set taken;   /* by any node, in its part or retired */
+	struct ip_set shared;  /* retired by several nodes */
+};
+
+#define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
+
+static int64_t settle_s(const struct division *d)
+{
+	return MIN(d->hold_s, SETTLE_S);
+}
+
+static uint64_t sum(uint64_t a, uint64_t b)
+{
+	return a + b < a ? UINT64_MAX : a + b;
+}
+
+static uint64_t count_common(const struct ip_set *a, const struct ip_set *b)
+{
+	cleanup_ip_set struct ip_set both = ip_set_common(a, b);
+
+	return ip_set_count(&both);
+}
+
+/* What a has and b has not. */
+static struct ip_set without(const struct ip_set *a, const struct ip_set *b)
+{
+	struct ip_set rest = {0};
+
+	ip_set_add(&rest, a);
+	ip_set_remove(&rest, b);
+	return rest;
+}
+
+static void append_all(struct ip_set *to, const struct ip_set *from)
+{
+	for (size_t i = 0; i < from->n; i++)
+		ip_set_append(to, from->v[i]);
+}
+
+static int compare_spans(const void *a, const void *b)
+{
+	const struct ip_span *x = a, *y = b;
+
+	return ip_compare(x->first, y->first);
+}
+
+/* Sorts a set whose spans were appended. Returns the addresses that were in several of them. */
+static struct ip_set sort_and_find_overlaps(struct ip_set *spans)
+{
+	struct ip_set overlaps = {0};
+	struct ip reach = {0};
+
+	if (spans->n > 1)
+		qsort(spans->v, spans->n, sizeof(*spans->v), compare_spans);
+	for (size_t i = 0; i < spans->n; i++) {
+		const struct ip_span span = spans->v[i];
+		const bool goes_further = i == 0 || ip_compare(span.last, reach) > 0;
+
+		if (i > 0 && ip_compare(span.first, reach) <= 0)
+			ip_set_append(&overlaps,
+				(struct ip_span){span.first, goes_further ? reach : span.last});
+		if (goes_further)
+			reach = span.last;
+	}
+	ip_set_sort(spans);
+	ip_set_sort(&overlaps);
+	return overlaps;
+}
+
+/* --- taking ------------------------------------------------------------------------------- */
+
+static void retire(struct row *row, const struct ip_set *addresses)
+{
+	ip_set_add(&row->draft.retired, addresses);
+	ip_set_remove(&row->draft.part, addresses);
+}
+
+static struct ip_set unknown_of(const struct row *row, const struct ip_set *addresses)
+{
+	struct ip_set unknown = without(addresses, &row->draft.part);
+
+	ip_set_remove(&unknown, &row->draft.retired);
+	return unknown;
+}
+
+static void collect_taken(struct division *d)
+{
+	ip_set_fini(&d->taken);
+	FOR_EACH_NODE (row, d->w) {
+		append_all(&d->taken, &row->draft.part);
+		append_all(&d->taken, &row->draft.retired);
+	}
+	ip_set_sort(&d->taken);
+}
+
+static bool has_unknown_ranges(const struct world *w)
+{
+	FOR_EACH_NODE (row, w) {
+		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
+
+		if (unknown.n > 0)
+			return true;
+	}
+	return false;
+}
+
+/* A node keeps ranges that the ledger does not have, if no other node has any of them: the ledger was lost,
+ * or its NodeConfig was made by hand. Ranges that several nodes have, as release 0.2.0 made them, are nobody's. */
+static void adopt_ranges(struct division *d)
+{
+	cleanup_ip_set struct ip_set all = {0}, contested = {0};
+
+	if (!has_unknown_ranges(d->w))
+		return;
+	FOR_EACH_NODE (row, d->w)
+		append_all(&all, &row->ranges);
+	contested = sort_and_find_overlaps(&all);
+	collect_taken(d);
+	ip_set_add(&contested, &d->taken);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
+
+		if (count_common(&unknown, &contested) == 0)
+			ip_set_add(holding_is_empty(&row->draft) ? &row->draft.part
+								 : &row->draft.retired,
+				&unknown);
+	}
+}
+
+static void retire_unwanted(struct row *row)
+{
+	static const struct ip_set none;
+	cleanup_ip_set struct ip_set unwanted =
+		without(&row->draft.part, row->owner ? &row->owner->spec.ranges : &none);
+
+	if (!row->is_kept)
+		retire(row, &unwanted);
+}
+
+/* Pods that began before the division have addresses from anywhere in the range. */
+static void retire_strays(const struct division *d, struct row *row)
+{
+	cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->in_use);
+	cleanup_ip_set struct ip_set strays = ip_set_common(&unknown, &d->divided), kept = {0};
+	const uint64_t n_kept = strays.n ? count_common(&row->draft.retired, &row->in_use) : 0;
+
+	kept = ip_set_take(&strays, MAX_STRAYS - MIN(n_kept, MAX_STRAYS), MAX_STRAYS);
+	retire(row, &kept);
+}
+
+static bool has_come(struct division *d, int64_t at_s)
+{
+	if (at_s > d->now_s)
+		d->next_s = MIN(d->next_s, at_s);
+	return at_s <= d->now_s;
+}
+
+/* Only what the ledger has as retired: its generation and time are not yet those of the rest. */
+static void release(struct division *d, struct row *row)
+{
+	const struct holding *h = &row->holding;
+	cleanup_ip_set struct ip_set unused = {0};
+
+	if (h->retired.n == 0 || h->is_gone == row->is_node)
+		return;
+	if (h->is_gone ? row->exists || !has_come(d, h->until_s)
+		       : !row->is_in_use_current ||
+				 (row->generation <= h->generation && !has_come(d, h->until_s)))
+		return;
+	unused = without(&h->retired, &row->in_use);
+	ip_set_remove(&unused, &row->ranges);
+	ip_set_remove(&row->draft.retired, &unused);
+}
+
+/* An address that a pod of another node may have leaves a node's part. */
+static void retire_contested(struct division *d)
+{
+	cleanup_ip_set struct ip_set retired = {0};
+
+	FOR_EACH_NODE (row, d->w)
+		append_all(&retired, &row->draft.retired);
+	d->shared = sort_and_find_overlaps(&retired);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set contested =
+			ip_set_common(&row->draft.part, &retired);
+
+		retire(row, &contested);
+		ip_set_add(&d->shared, &contested);
+	}
+}
+
+/* --- giving ------------------------------------------------------------------------------- */
+
+/* One supply, and the nodes of its ClusterConfig. */
+struct giving {
+	struct division *d;
+	struct supply *supply;
+	struct row *rows;
+	size_t n_rows;
+	struct ip_set free, given;
+	uint64_t n_free;
+};
+
+/* A node's part of a supply. */
+struct stock {
+	uint64_t n, n_unused;
+	size_t n_spans;
+};
+
+static struct stock stock_of(const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
+	struct stock stock = {.n = ip_set_count(&own), .n_spans = own.n};
+
+	ip_set_remove(&own, &row->in_use);
+	stock.n_unused = ip_set_count(&own);
+	return stock;
+}
+
+/* Retires what the node has of the supply beyond n addresses and MAX_SPANS. */
+static void trim(struct row *row, const struct supply *supply, uint64_t n)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
+	struct ip_set kept;
+
+	if (own.n <= MAX_SPANS && ip_set_count(&own) <= n)
+		return;
+	kept = ip_set_take(&own, n, MAX_SPANS);
+	ip_set_fini(&kept);
+	retire(row, &own);
+}
+
+static size_t spans_left(const struct row *row, const struct supply *supply)
+{
+	const size_t n_spans = stock_of(row, supply).n_spans;
+
+	return MAX_SPANS - MIN(n_spans, MAX_SPANS);
+}
+
+/* Gives the node up to n of its own retired addresses back, unless pods have all of these. */
+static void give_back(const struct giving *g, struct row *row, uint64_t n)
+{
+	cleanup_ip_set struct ip_set own =
+		ip_set_common(&row->draft.retired, &g->supply->ranges);
+	cleanup_ip_set struct ip_set back = {0};
+
+	ip_set_remove(&own, &g->d->shared);
+	back = ip_set_take(&own, n, spans_left(row, g->supply));
+	if (!g->supply->per_node && count_common(&back, &row->in_use) == ip_set_count(&back))
+		return;
+	ip_set_add(&row->draft.part, &back);
+	ip_set_remove(&row->draft.retired, &back);
+}
+
+static void give(struct giving *g, struct row *row, uint64_t n)
+{
+	cleanup_ip_set struct ip_set more =
+		ip_set_take(&g->free, n, spans_left(row, g->supply));
+
+	ip_set_add(&row->draft.part, &more);
+	append_all(&g->given, &more);
+	if (g->n_free < UINT64_MAX)
+		g->n_free -= ip_set_count(&more);
+}
+
+static void count_short(const struct giving *g, const struct row *row)
+{
+	if (g->supply->n_short++ == 0)
+		g->supply->short_node = row->name;
+}
+
+static void give_fixed(struct giving *g, struct row *row)
+{
+	const uint64_t wanted = g->supply->per_node;
+	struct stock stock;
+
+	trim(row, g->supply, wanted);
+	stock = stock_of(row, g->supply);
+	if (stock.n == wanted)
+		return;
+	give_back(g, row, wanted - stock.n);
+	give(g, row, wanted - stock_of(row, g->supply).n);
+	if (stock_of(row, g->supply).n < wanted)
+		count_short(g, row);
+}
+
+/* n_needy: this node and the others without an unused address that are still to be served. */
+static void give_to_needy(
+	struct giving *g, struct row *row, uint64_t first_part, size_t n_needy)
+{
+	const struct stock stock = stock_of(row, g->supply);
+
+	if (stock.n_spans == MAX_SPANS) /* its pods keep these without a range for them */
+		trim(row, g->supply, 0);
+	give_back(g, row, UINT64_MAX);
+	if (stock_of(row, g->supply).n_unused == 0)
+		give(g, row, MIN(MAX(stock.n, first_part), MAX(g->n_free / 2 / n_needy, 1u)));
+	if (stock_of(row, g->supply).n_unused == 0)
+		count_short(g, row);
+}
+
+static void give_as_needed(struct giving *g)
+{
+	const uint64_t first_part = MAX(MIN(g->n_free / 4 / g->n_rows, MAX_FIRST_PART), 1u);
+	size_t n_needy = 0;
+	struct row *row;
+
+	LL_FOREACH2(g->rows, row, next_of_owner)
+	{
+		trim(row, g->supply, UINT64_MAX);
+		n_needy += stock_of(row, g->supply).n_unused == 0;
+	}
+	for (row = g->rows; row && n_needy > 0; row = row->next_of_owner)
+		if (stock_of(row, g->supply).n_unused == 0)
+			give_to_needy(g, row, first_part, n_needy--);
+	LL_FOREACH2(g->rows, row, next_of_owner)
+	{
+		const struct stock stock = stock_of(row, g->supply);
+
+		if (stock.n_unused <= stock.n / 4)
+			give(g, row, MIN(stock.n, g->n_free / 2 / g->n_rows));
+	}
+}
+
+/* --- a supply that is exhausted ----------------------------------------------------------- */
+
+static struct ip_set unused_of(
+	const struct ip_set *addresses, const struct row *row, const struct supply *supply)
+{
+	struct ip_set unused = ip_set_common(addresses, &supply->ranges);
+
+	ip_set_remove(&unused, &row->in_use);
+	return unused;
+}
+
+/* The node's addresses that will be free as soon as it has reported. */
+static uint64_t count_coming(
+	struct division *d, const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set unused = unused_of(&row->draft.retired, row, supply);
+
+	if (unused.n == 0 || !row->is_node || row->is_down || !row->reports_in_use ||
+		(ip_set_equal(&row->draft.retired, &row->holding.retired) &&
+			has_come(d, row->holding.until_s)))
+		return 0;
+	return ip_set_count(&unused);
+}
+
+static bool can_spare(const struct row *row, const struct supply *supply)
+{
+	if (!row->owner || row->is_down || !row->is_in_use_current)
+		return false;
+	for (size_t i = 0; i < row->owner->spec.n_supplies; i++) {
+		const struct supply *own = &row->owner->spec.supplies[i];
+
+		if (own->per_node && count_common(&own->ranges, &supply->ranges) > 0)
+			return false;
+	}
+	return stock_of(row, supply).n_unused >= 2;
+}
+
+/* The node keeps half of its unused addresses. Those in use are retired, too, or it would have a span for each. */
+static void spare(struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set unused = unused_of(&row->draft.part, row, supply);
+	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
+	cleanup_ip_set struct ip_set kept = ip_set_take(
+		&unused, MIN(ip_set_count(&unused) / 2, MAX_FIRST_PART), MAX_SPANS / 2);
+
+	ip_set_remove(&own, &kept);
+	retire(row, &own);
+}
+
+/* From the nodes of any ClusterConfig that have most. */
+static void ask_for_spare(const struct giving *g)
+{
+	const uint64_t wanted = g->supply->n_short * MAX(g->supply->per_node, 1u);
+	uint64_t coming = 0, most = 0;
+
+	FOR_EACH_NODE (row, g->d->w) {
+		coming = sum(coming, count_coming(g->d, row, g->supply));
+		if (can_spare(row, g->supply))
+			most = MAX(most, stock_of(row, g->supply).n_unused);
+	}
+	for (struct row *row = g->d->w->rows; row && coming < wanted; row = row->hh.next)
+		if (can_spare(row, g->supply) && stock_of(row, g->supply).n_unused > most / 2) {
+			spare(row, g->supply);
+			coming = sum(coming, count_coming(g->d, row, g->supply));
+		}
+}
+
+/* --- all supplies ------------------------------------------------------------------------- */
+
+static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
+{
+	struct giving g = {.d = d, .supply = supply, .rows = c->rows};
+	struct row *row;
+
+	LL_COUNT2(c->rows, row, g.n_rows, next_of_owner);
+	g.free = without(&supply->ranges, &d->taken);
+	g.n_free = ip_set_count(&g.free);
+	for (row = c->rows; row && supply->per_node; row = row->next_of_owner)
+		give_fixed(&g, row);
+	if (!supply->per_node && g.n_rows > 0)
+		give_as_needed(&g);
+	if (supply->n_short > 0)
+		ask_for_spare(&g);
+	supply->n_free = g.n_free;
+	ip_set_add(&d->taken, &g.given);
+	ip_set_fini(&g.free);
+	ip_set_fini(&g.given);
+}
+
+static void count_retired(const struct division *d)
+{
+	cleanup_ip_set struct ip_set retired = {0};
+
+	FOR_EACH_NODE (row, d->w)
+		append_all(&retired, &row->draft.retired);
+	ip_set_sort(&retired);
+	for (struct config *c = d->w->configs; c; c = c->hh.next)
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			c->spec.supplies[i].n_retired =
+				count_common(&c->spec.supplies[i].ranges, &retired);
+}
+
+/* A machine may go on without its Node, and so may its pods. One that netclaim never ran on has none with addresses. */
+static bool may_have_pods(const struct row *row)
+{
+	if (row->is_in_use_current)
+		return row->in_use.n > 0;
+	return !row->exists || row->report != REPORT_NONE;
+}
+
+static void set_times(const struct division *d, struct row *row)
+{
+	struct holding *draft = &row->draft;
+	cleanup_ip_set struct ip_set more = without(&draft->retired, &row->holding.retired);
+
+	if (more.n == 0 && draft->is_gone != row->is_node)
+		return;
+	draft->is_gone = !row->is_node;
+	draft->generation = row->exists ? row->generation : 0;
+	draft->until_s =
+		d->now_s + (draft->is_gone && may_have_pods(row) ? d->hold_s : settle_s(d));
+}
+
+static void divide(struct division *d)
+{
+	adopt_ranges(d);
+	FOR_EACH_NODE (row, d->w) {
+		release(d, row);
+		retire_unwanted(row);
+		retire_strays(d, row);
+	}
+	retire_contested(d);
+	collect_taken(d);
+	for (struct config *c = d->w->configs; c; c = c->hh.next)
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			serve_supply(d, c, &c->spec.supplies[i]);
+	count_retired(d);
+	FOR_EACH_NODE (row, d->w)
+		set_times(d, row);
+}
+
+int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
+{
+	struct division d = {.w = w, .hold_s = hold_s, .now_s = now_s, .next_s = INT64_MAX};
+
+	for (struct config *c = w->configs; c; c = c->hh.next) {
+		c->rows = NULL;
+		ip_set_add(&d.divided, &c->spec.ranges);
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			c->spec.supplies[i].n_short = 0;
+	}
+	FOR_EACH_NODE (row, w) {
+		holding_copy(&row->draft, &row->holding);
+		if (row->owner)
+			LL_PREPEND2(row->owner->rows, row, next_of_owner);
+	}
+	if (w->ledger.is_usable)
+		divide(&d);
+	w->ledger.is_due = false;
+	FOR_EACH_NODE (row, w) {
+		const bool differs = !holding_equal(&row->draft, &row->holding);
+
+		w->ledger.is_due |= differs;
+		row->is_waiting = differs || (!w->ledger.is_usable && row->owner &&
+						     row->owner->spec.n_supplies > 0);
+	}
+	ip_set_fini(&d.divided);
+	ip_set_fini(&d.taken);
+	ip_set_fini(&d.shared);
+	return d.next_s;
+}

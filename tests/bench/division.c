@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Prints how long operatord computes when one range of each family is divided among nodes that have nothing
+ * yet, and for each later decision: nodes, nanoseconds of both, bytes of the ledger. The first includes
+ * writing and reading the ledger, and the spec of every node.
+ */
+#include "operatord/division.h"
+#include "operatord/ledger.h"
+
+#define SMALLEST 1250
+#define LARGEST  10000
+#define TIMES    15
+
+static void tell(struct world *w, enum source source, json_t *object)
+{
+	world_event(w, source, KUBE_ADDED, object);
+	json_decref(object);
+}
+
+static void decide(struct world *w)
+{
+	world_plan(w);
+	(void)division_decide(w, 0, 0);
+}
+
+static size_t divide(struct world *w)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+
+	decide(w);
+	for (const struct row *row = w->rows; row; row = row->hh.next)
+		ledger_put(&text, row->name, &row->draft);
+	ledger_end(&text);
+	tell(w, SOURCE_LEDGER, json_pack("{s{ss}}", "data", LEDGER_KEY, text.data));
+	decide(w);
+	for (const struct row *row = w->rows; row; row = row->hh.next) {
+		if (row->is_waiting || row->holding.part.n < 2)
+			abort();
+		free(node_spec_text(&row->owner->spec, &row->holding.part));
+	}
+	return text.len;
+}
+
+static void measure(size_t n_nodes)
+{
+	struct world w = {0};
+	uint64_t begun, first;
+	size_t bytes;
+
+	tell(&w, SOURCE_CONFIGS,
+		json_pack("{s{ss} s{s{s[{ss s{s[s]}}] s[{ss s[{ss ss} {ss}]}]}}}", "metadata",
+			"name", "all", "spec", "spec", "pools", "name", "lan", "filter",
+			"pfNames", "ens1f0", "addressPools", "name", "storage", "ranges",
+			"subnet", "10.32.0.0/12", "gateway", "10.32.0.1", "subnet",
+			"fd00:32::/64"));
+	for (size_t i = 0; i < n_nodes; i++)
+		tell(&w, SOURCE_NODES,
+			json_pack("{s{so}}", "metadata", "name",
+				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40)));
+	world_synced(&w, SOURCE_LEDGER, "0");
+	begun = now_ns();
+	bytes = divide(&w);
+	first = now_ns() - begun;
+	begun = now_ns();
+	for (int i = 0; i < TIMES; i++)
+		decide(&w);
+	printf("%zu %llu %llu %zu\n", n_nodes, (unsigned long long)first,
+		(unsigned long long)(now_ns() - begun) / TIMES, bytes);
+	world_fini(&w);
+}
+
+int main(void)
+{
+	for (size_t n = SMALLEST; n <= LARGEST; n *= 2)
+		measure(n);
+	return 0;
+}

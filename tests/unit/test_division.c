@@ -1,0 +1,501 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The division of ranges, in a cluster that is simulated here: an API server that stores what the operator
+ * decides, and nodes that give addresses to pods from the NodeConfig that they have seen last.
+ */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/wire/address_range.h"
+#include "operatord/division.h"
+#include "operatord/ledger.h"
+#include "operatord/rollout.h"
+#include "tests/unit/unit.h"
+
+#define N_NODES 12
+#define HOLD_S  1000
+
+static struct node {
+	char name[16];
+	bool exists, is_selected;
+	json_t *spec;   /* of its NodeConfig; NULL: there is none */
+	json_t *status; /* NULL: none */
+	int generation;
+	struct ip_set ranges, pods; /* on the machine */
+} nodes[N_NODES];
+
+static struct {
+	struct world w;
+	json_t *spec; /* of the ClusterConfig */
+	char *ledger;
+	unsigned version;
+	int64_t now_s;
+} t;
+
+/* --- the API server ----------------------------------------------------------------------- */
+
+static void tell(enum source source, bool exists, const char *name, json_t *object)
+{
+	json_t *metadata = json_object_get(object, "metadata");
+
+	(void)json_object_set_new(metadata, "name", json_string(name));
+	(void)json_object_set_new(metadata, "resourceVersion", json_sprintf("%u", ++t.version));
+	world_event(&t.w, source, exists ? KUBE_MODIFIED : KUBE_DELETED, object);
+	json_decref(object);
+}
+
+static void tell_node(const struct node *n)
+{
+	tell(SOURCE_NODES, n->exists, n->name,
+		json_pack("{s{s{ss}}}", "metadata", "labels", "selected",
+			n->is_selected ? "yes" : "no"));
+}
+
+static void tell_object(const struct node *n)
+{
+	tell(SOURCE_OBJECTS, n->spec != NULL, n->name,
+		json_pack("{s{si} sO* sO*}", "metadata", "generation", n->generation, "spec",
+			n->spec, "status", n->status));
+}
+
+static void tell_ledger(void)
+{
+	tell(SOURCE_LEDGER, t.ledger != NULL, LEDGER_NAME,
+		json_pack("{s{} s{ss*}}", "metadata", "data", LEDGER_KEY, t.ledger));
+}
+
+static void tell_config(void)
+{
+	tell(SOURCE_CONFIGS, true, "all",
+		json_pack("{s{} s{s{s{ss}} sO}}", "metadata", "spec", "nodeSelector",
+			"matchLabels", "selected", "yes", "spec", t.spec));
+}
+
+/* A new operator, which knows nothing but what the server has. */
+static void restart(void)
+{
+	world_fini(&t.w);
+	t.w = (struct world){0};
+	tell_config();
+	tell_ledger();
+	world_synced(&t.w, SOURCE_LEDGER, "0");
+	for (size_t i = 0; i < N_NODES; i++) {
+		tell_node(&nodes[i]);
+		tell_object(&nodes[i]);
+	}
+}
+
+static void configure(const char *first, const char *last, int per_node)
+{
+	json_decref(t.spec);
+	t.spec = json_pack("{s[{ss s[{ss ss ss ss}] so*}]}", "addressPools", "name", "net",
+		"ranges", "subnet", "10.0.0.0/16", "gateway", "10.0.0.5", "rangeStart", first,
+		"rangeEnd", last, "addressesPerNode", per_node ? json_integer(per_node) : NULL);
+	tell_config();
+}
+
+/* Takes the spec. */
+static void store(struct node *n, json_t *spec)
+{
+	json_decref(n->spec);
+	n->spec = spec;
+	n->generation = spec ? n->generation + 1 : 0;
+	if (!spec)
+		json_decref(take_ptr(n->status));
+	tell_object(n);
+}
+
+/* --- the operator ------------------------------------------------------------------------- */
+
+static void write_ledger(void)
+{
+	struct buf text = BUF_INIT;
+
+	for (const struct row *row = t.w.rows; row; row = row->hh.next)
+		if (!holding_is_empty(&row->draft))
+			ledger_put(&text, row->name, &row->draft);
+	ledger_end(&text);
+	free(t.ledger);
+	t.ledger = buf_take(&text);
+	tell_ledger();
+}
+
+static bool write_object(struct node *n)
+{
+	cleanup_free char *text = NULL;
+	struct row *row;
+
+	HASH_FIND_STR(t.w.rows, n->name, row);
+	if (!row || row->step == STEP_NONE)
+		return false;
+	if (row->step == STEP_CREATE || row->step == STEP_REPLACE)
+		text = node_spec_text(&row->owner->spec, &row->holding.part);
+	store(n, text                         ? json_loads(text, 0, NULL)
+		 : row->step == STEP_WITHDRAW ? json_object()
+					      : NULL);
+	return true;
+}
+
+/* One decision, of whose writes each is made with this chance. Returns whether any was made. */
+static bool decide(long percent)
+{
+	const struct rollout_limits limits = {.max_busy = N_NODES, .deadline_ms = UINT32_MAX};
+	bool has_written = false;
+
+	world_plan(&t.w);
+	(void)division_decide(&t.w, HOLD_S, t.now_s);
+	(void)rollout_decide(&t.w, &limits, now_ms());
+	if (t.w.ledger.is_due && random() % 100 < percent) {
+		write_ledger();
+		return true;
+	}
+	for (size_t i = 0; i < N_NODES; i++)
+		if (random() % 100 < percent)
+			has_written |= write_object(&nodes[i]);
+	return has_written;
+}
+
+/* --- the nodes ---------------------------------------------------------------------------- */
+
+/* The node sees its NodeConfig, and reports. */
+static void sync_node(struct node *n)
+{
+	json_t *in_use = json_array();
+	char text[IP_SPAN_TEXT_SIZE];
+
+	ip_set_fini(&n->ranges);
+	n->ranges = address_ranges_of_spec(n->spec);
+	for (size_t i = 0; i < n->pods.n; i++)
+		(void)json_array_append_new(
+			in_use, json_string(ip_span_format(&n->pods.v[i], text)));
+	json_decref(take_ptr(n->status));
+	if (n->spec)
+		n->status = json_pack("{si sO s[{ss ss} {ss ss}]}", "observedGeneration",
+			n->generation, STATUS_IN_USE, in_use, "conditions", "type", "Accepted",
+			"status", "True", "type", "Applied", "status", "True");
+	json_decref(in_use);
+	tell_object(n);
+}
+
+static struct ip_set unused_of(const struct node *n)
+{
+	struct ip_set unused = {0};
+
+	ip_set_add(&unused, &n->ranges);
+	ip_set_remove(&unused, &n->pods);
+	return unused;
+}
+
+static bool start_pod(struct node *n)
+{
+	cleanup_ip_set struct ip_set unused = unused_of(n);
+	cleanup_ip_set struct ip_set address = ip_set_take(&unused, 1, 1);
+
+	ip_set_add(&n->pods, &address);
+	return address.n > 0;
+}
+
+static void end_pod(struct node *n)
+{
+	struct ip_span address;
+
+	if (n->pods.n == 0)
+		return;
+	address = n->pods.v[(size_t)random() % n->pods.n];
+	address.first = address.last;
+	ip_set_remove(&n->pods, &(struct ip_set){&address, 1});
+}
+
+static void set_node(struct node *n, bool exists, bool is_selected)
+{
+	n->exists = exists;
+	n->is_selected = is_selected;
+	tell_node(n);
+}
+
+static void settle(void)
+{
+	for (int i = 0; i < 200; i++) {
+		for (size_t k = 0; k < N_NODES; k++)
+			if (nodes[k].exists)
+				sync_node(&nodes[k]);
+		if (!decide(100))
+			return;
+	}
+	ck_abort_msg("the operator does not stop writing: %s", t.ledger);
+}
+
+/* Of pods, NodeConfigs, and what the machines have seen of those. */
+static void assert_disjoint(void)
+{
+	cleanup_ip_set struct ip_set all = {0};
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < N_NODES; i++) {
+		cleanup_ip_set struct ip_set own = address_ranges_of_spec(nodes[i].spec);
+
+		ip_set_add(&own, &nodes[i].ranges);
+		ip_set_add(&own, &nodes[i].pods);
+		n += ip_set_count(&own);
+		ip_set_add(&all, &own);
+	}
+	if (ip_set_count(&all) != n)
+		ck_abort_msg("two nodes have an address: %s", t.ledger);
+}
+
+static const struct supply *supply(void)
+{
+	return &t.w.configs->spec.supplies[0];
+}
+
+static void set_up(void)
+{
+	for (size_t i = 0; i < N_NODES; i++)
+		(void)snprintf(nodes[i].name, sizeof(nodes[i].name), "n%zu", i);
+	t.now_s = 1000000;
+	configure("10.0.0.1", "10.0.0.200", 0);
+	restart();
+}
+
+static void tear_down(void)
+{
+	for (size_t i = 0; i < N_NODES; i++) {
+		json_decref(nodes[i].spec);
+		json_decref(nodes[i].status);
+		ip_set_fini(&nodes[i].ranges);
+		ip_set_fini(&nodes[i].pods);
+	}
+	world_fini(&t.w);
+	json_decref(t.spec);
+	free(t.ledger);
+	memset(nodes, 0, sizeof(nodes));
+	memset(&t, 0, sizeof(t));
+}
+
+static void add_nodes(size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		set_node(&nodes[i], true, true);
+	settle();
+}
+
+/* Returns how many have started. */
+static unsigned start_pods(struct node *n, unsigned most)
+{
+	unsigned started = 0;
+
+	for (; started < most && start_pod(n); started++)
+		settle();
+	return started;
+}
+
+/* --- tests -------------------------------------------------------------------------------- */
+
+START_TEST(one_node_can_use_nearly_the_whole_range)
+{
+	add_nodes(4);
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 3); /* the others keep one each */
+	ck_assert_uint_eq(supply()->n_short, 1);
+	ck_assert_str_eq(supply()->short_node, "n0");
+	ip_set_fini(&nodes[0].pods);
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 0);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199 - 3);
+	assert_disjoint();
+}
+END_TEST
+
+START_TEST(part_is_stable)
+{
+	cleanup_ip_set struct ip_set before = {0};
+
+	add_nodes(3);
+	ip_set_add(&before, &nodes[1].ranges);
+	ck_assert_uint_eq(ip_set_count(&before), 199 / 4 / 3);
+	restart();
+	ck_assert(!decide(100));
+	add_nodes(N_NODES);
+	configure("10.0.0.1", "10.0.9.200", 0);
+	settle();
+	store(&nodes[1], NULL);
+	settle();
+	free(take_ptr(t.ledger));
+	tell_ledger();
+	settle();
+	set_node(&nodes[1], false, true);
+	settle();
+	add_nodes(N_NODES);
+	ck_assert(ip_set_equal(&before, &nodes[1].ranges));
+}
+END_TEST
+
+/* Whether the node has pods, and after how long the next node gets its addresses. */
+static const struct {
+	bool has_pod;
+	int64_t after_s;
+} holds[] = {{false, 60}, {true, HOLD_S}};
+
+START_TEST(deleted_node_keeps_its_addresses_for_a_while)
+{
+	configure("10.0.0.1", "10.0.0.4", 4);
+	add_nodes(1);
+	(void)start_pods(&nodes[0], holds[_i].has_pod);
+	add_nodes(2);
+	set_node(&nodes[0], false, true);
+	settle();
+	restart();
+	t.now_s += holds[_i].after_s - 1;
+	settle();
+	ck_assert_uint_eq(nodes[1].ranges.n, 0);
+	ck_assert_uint_eq(supply()->n_retired, 4);
+	t.now_s++;
+	settle();
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 4);
+}
+END_TEST
+
+START_TEST(node_that_is_no_longer_selected_keeps_what_its_pods_have)
+{
+	configure("10.0.0.1", "10.0.0.4", 4);
+	add_nodes(1);
+	(void)start_pods(&nodes[0], 1);
+	set_node(&nodes[0], true, false);
+	set_node(&nodes[1], true, true);
+	t.now_s += 100 * HOLD_S;
+	settle();
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 3);
+	ck_assert_ptr_nonnull(nodes[0].spec);
+	assert_disjoint();
+	end_pod(&nodes[0]);
+	settle();
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 4);
+	ck_assert_ptr_null(nodes[0].spec);
+}
+END_TEST
+
+/* Release 0.2.0 has given each node the whole range. Its nodes report only after the division. */
+START_TEST(pods_from_before_the_division_keep_their_addresses)
+{
+	for (size_t i = 0; i < 3; i++) {
+		set_node(&nodes[i], true, true);
+		store(&nodes[i], json_incref(t.spec));
+		ip_set_append(&nodes[i].pods, (struct ip_span){0});
+		ck_assert(
+			ip_span_parse((const char *[]){"10.0.0.1", "10.0.0.2", "10.0.0.40"}[i],
+				&nodes[i].pods.v[0]));
+	}
+	while (decide(100))
+		;
+	settle();
+	assert_disjoint();
+	for (size_t i = 0; i < 3; i++)
+		ck_assert_uint_eq(start_pods(&nodes[i], 40), 40);
+	assert_disjoint();
+}
+END_TEST
+
+START_TEST(node_that_lies_takes_little_from_the_others)
+{
+	configure("10.0.0.1", "10.0.255.254", 1000);
+	add_nodes(3);
+	ip_set_append(&nodes[0].pods, (struct ip_span){0});
+	ck_assert(ip_span_parse("10.0.0.1-10.0.255.254", &nodes[0].pods.v[0]));
+	settle();
+	ck_assert_uint_le(supply()->n_retired, 256);
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 1000);
+}
+END_TEST
+
+START_TEST(damaged_ledger_changes_nothing)
+{
+	add_nodes(2);
+	free(t.ledger);
+	t.ledger =
+		xstrdup("{\"version\": 1, \"nodes\": {\"n0\": {\"part\": [\"10.0.0.9-1\"]}}}");
+	tell_ledger();
+	set_node(&nodes[2], true, true);
+	ck_assert(!decide(100));
+	ck_assert_ptr_nonnull(
+		strstr(world_ledger_problem(&t.w), "parts.json: nodes.n0: part and"));
+}
+END_TEST
+
+static void random_event(struct node *n)
+{
+	static const char *const ends[] = {"10.0.0.20", "10.0.0.60", "10.0.0.200"};
+	const long event = random() % 100;
+
+	if (event < 35) {
+		if (n->exists && n->spec)
+			(void)start_pod(n);
+	} else if (event < 50) {
+		end_pod(n);
+	} else if (event < 85) {
+		if (n->exists)
+			sync_node(n);
+	} else if (event < 92) {
+		set_node(n, true, random() % 4 > 0);
+	} else if (event < 94) {
+		set_node(n, false, true);
+	} else if (event < 95) {
+		configure(random() % 2 ? "10.0.0.1" : "10.0.0.10", ends[random() % 3],
+			random() % 3 ? 0 : (int)(1 + random() % 9));
+	} else if (event < 96) {
+		store(n, NULL);
+	} else if (event < 98) {
+		restart();
+	} else { /* the machines of deleted nodes have been switched off by then */
+		for (size_t i = 0; i < N_NODES; i++)
+			if (!nodes[i].exists) {
+				ip_set_fini(&nodes[i].pods);
+				ip_set_fini(&nodes[i].ranges);
+			}
+		t.now_s += random() % (2 * HOLD_S);
+		(void)decide(100);
+	}
+}
+
+START_TEST(random_events)
+{
+	srandom((unsigned)_i);
+	for (int step = 0; step < 1500; step++) {
+		random_event(&nodes[random() % N_NODES]);
+		(void)decide(50);
+		assert_disjoint();
+		if (step % 300 == 0)
+			settle();
+	}
+	/* nothing is lost */
+	for (size_t i = 0; i < N_NODES; i++) {
+		ip_set_fini(&nodes[i].pods);
+		set_node(&nodes[i], true, true);
+	}
+	configure("10.0.0.1", "10.0.0.200", 0);
+	settle();
+	t.now_s += HOLD_S;
+	settle();
+	ck_assert_uint_eq(supply()->n_retired, 0);
+	ck_assert_uint_eq(supply()->n_short, 0);
+}
+END_TEST
+
+int main(void)
+{
+	Suite *suite = suite_create("division");
+	TCase *tests = tcase_create("division");
+	const char *seeds = getenv("NETCLAIM_SEEDS");
+
+	tcase_add_checked_fixture(tests, set_up, tear_down);
+	tcase_add_test(tests, one_node_can_use_nearly_the_whole_range);
+	tcase_add_test(tests, part_is_stable);
+	tcase_add_loop_test(
+		tests, deleted_node_keeps_its_addresses_for_a_while, 0, ARRAY_SIZE(holds));
+	tcase_add_test(tests, node_that_is_no_longer_selected_keeps_what_its_pods_have);
+	tcase_add_test(tests, pods_from_before_the_division_keep_their_addresses);
+	tcase_add_test(tests, node_that_lies_takes_little_from_the_others);
+	tcase_add_test(tests, damaged_ledger_changes_nothing);
+	tcase_add_loop_test(tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : 8);
+	suite_add_tcase(suite, tests);
+	return unit_run(suite);
+}
