@@ -239,7 +239,8 @@ class Node:
         if self.kind == "query" and rows != self.rows:
             raise Finding(f"what is prepared has changed: {rows}")
         memory, descriptors = self.taken()
-        if memory > self.memory + MEMORY_BYTES[self.kind]:
+        # the sanitizer keeps up to 256 MiB that are freed, to find uses after that
+        if memory > self.memory + MEMORY_BYTES[self.kind] and "asan" not in procs_module.BUILD.name:
             raise Finding(f"statd takes {memory - self.memory >> 20} MiB more")
         if descriptors > self.descriptors + DESCRIPTORS[self.kind] + 2:
             raise Finding(f"statd has {descriptors - self.descriptors} descriptors more")
