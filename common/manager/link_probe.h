@@ -7,6 +7,6 @@
 #include "common/wire/api.h"
 
 /* Fills *ret with what the link still waits for, and with its addresses. If it waits for nothing,
- * its neighbors are told of these. ERR_CONFLICT: another host has one of them. */
+ * announces these addresses to its neighbors. ERR_CONFLICT: another host has one of them. */
 int link_probe(struct nl *pod, const struct device_probe *probe,
 	struct device_probe_result *ret, struct err *err);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""One range for many nodes, with the real API server, and what the cluster is told of a node."""
+"""One range for many nodes, with the real API server, and the conditions that a node reports."""
 
 import concurrent.futures
 import ipaddress
@@ -10,22 +10,15 @@ import random
 import pytest
 
 import netclaim as nc
+import test_operator
 from cluster_netclaim import DUMMY, POOLS, ClusterNetclaim
-from operator_netclaim import CONFIGS, LEDGER, NODES, OperatorNetclaim, spec_of
+from operator_netclaim import CONFIGS, LEDGER, NODES, spec_of
 from procs import wait_for
 
 ONE_VERSION = True
 EXHAUSTED = "AddressesExhausted"
 
-
-@pytest.fixture
-def operator(cluster, procs, rundir):
-    made = OperatorNetclaim(procs, rundir, cluster)
-    made.clean()
-    yield made
-    procs.finish()
-    procs.all.clear()
-    made.clean()
+operator = test_operator.netclaim
 
 
 class Node(ClusterNetclaim):
