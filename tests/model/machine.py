@@ -877,6 +877,11 @@ def without_ended(world):
     return world
 
 
+def resynchronized(world):
+    """Every world that is right when nrihookd has sent its list again by itself, between two steps."""
+    return map(without_ended, synchronize(world))
+
+
 def after(world, step):
     """Every (answer, world) that is right."""
     arguments = {key: value for key, value in step.items() if key != "do"}

@@ -352,7 +352,7 @@ class Walk:
         machine.node.settle()
         worlds = set(self.worlds)
         if time.monotonic() < self.again:
-            worlds |= {later for world in self.worlds for later in model.synchronize(world)}
+            worlds |= {later for world in self.worlds for later in model.resynchronized(world)}
         views = [(model.view(world, machine.manager.devices), world) for world in worlds]
         looks = 1 if all(view == views[0][0] for view, _ in views) else STEADY_LOOKS
         seen, times = None, 0

@@ -184,3 +184,9 @@ def test_a_lease_ends_with_its_pod_not_with_a_detach():
     assert (refused.rows["q0"].sandbox, refused.rows["q0"].at) == (None, "s0")
     ended, = only(refused, {"do": "vanish", "sandbox": "s0"}, OK)
     assert model.view(ended, ("nic0",))["places"] == {"q0": model.HOST}
+
+
+def test_a_late_attach_leaves_a_queue_that_is_not_leased_on_the_host():
+    world = go(QUEUES, {"do": "run", "pod": "p0", "sandbox": "s1"}, publish("c0.1", ["q0"]), prepare("c0.1"))
+    later, = model.resynchronized(world)
+    assert (later.rows["q0"].sandbox, later.rows["q0"].at) == ("s1", model.HOST)
