@@ -136,3 +136,20 @@ def lab(containerd):
     """That containerd without pods; what the test ran there is removed."""
     yield containerd
     containerd.remove_pods()
+
+
+@pytest.fixture
+def simulation(rundir, world):
+    """Adapters of other drivers than igb for that node: lib/adapters.py."""
+    from adapters import Simulation
+    with Simulation(rundir, world.node, world.peer) as made:
+        yield made
+
+
+@pytest.fixture
+def adapter_node(simulation, procs, rundir, world):
+    """netclaim above them: lib/adapter_node.py. The test adds adapters and starts it."""
+    from adapter_node import AdapterNode
+    yield AdapterNode(procs, rundir, world, simulation)
+    procs.finish()  # while their system calls are answered
+    procs.all.clear()
