@@ -90,7 +90,7 @@ MSGPACK := $(shell pkg-config --exists msgpack-c 2>/dev/null && echo msgpack-c |
 pc-cflags = $(shell pkg-config --cflags $(1) 2>/dev/null)
 pc-libs = $(shell pkg-config --libs $(1) 2>/dev/null)
 
-PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-route-3.0 libcap-ng \
+PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-route-3.0 libnl-genl-3.0 libcap-ng \
 	libseccomp libcurl libcares $(MSGPACK)
 # no warnings for headers of libraries
 PC_CFLAGS := $(patsubst -I%,-isystem %,$(call pc-cflags,$(PKGS_ALL)))
@@ -137,7 +137,7 @@ PARTS_statctl := multus
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_wire := $(call pc-libs,jansson $(MSGPACK))
-LIBS_netdev := $(call pc-libs,libnl-route-3.0)
+LIBS_netdev := $(call pc-libs,libnl-route-3.0 libnl-genl-3.0)
 LIBS_kube := $(call pc-libs,yaml-0.1 libcurl libcares) -lprotobuf-nanopb
 LIBS_draplugind := $(call pc-libs,libnghttp2) -lprotobuf-nanopb
 LIBS_nrihookd := -lprotobuf-nanopb

@@ -112,7 +112,7 @@ static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 	r->sys_fd = pci_open(sysfs_root, err);
 	if (r->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
-	r->links_fd = link_reports_open(err);
+	r->links_fd = link_reports_open(false, err);
 	if (r->links_fd < 0 || queues_open(&r->queues, err) < 0)
 		return -1;
 	r->channels_fd = channels_open(&r->queues.nl, err);

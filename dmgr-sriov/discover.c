@@ -14,6 +14,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
+#include "common/manager/node_use.h"
 #include "common/wire/check.h"
 #include "dmgr-sriov/link_table.h"
 #include "dmgr-sriov/look.h"
@@ -23,9 +24,10 @@
 #include "dmgr-sriov/vf_device.h"
 
 /* How long the first inventory waits for a driver that makes virtual functions: most are done
- * in a few seconds, and statd waits for us before the node is registered. */
+ * in a few seconds, and statd waits for us before the node is registered. Later ones do not wait; the
+ * child's answer causes the next. */
 #define PROVISION_WAIT_MS 15000
-#define AGAIN_WAIT_MS     500 /* each later one, so that statd's calls are served meanwhile */
+#define BRIEF_WAIT_MS     1000 /* instead, if the node has functions whose claims would wait, too */
 
 /* --- one function ------------------------------------------------------------------------- */
 
@@ -38,6 +40,13 @@ struct function {
 	const struct seen_pf *pf; /* NULL: it is not known which one it is */
 	struct err why;           /* it cannot be offered, or only since it is prepared */
 	bool has_lost_driver;     /* since it was prepared */
+};
+
+struct offering {
+	struct sriov *s;
+	struct link_table links; /* of all functions that have one on the host */
+	struct uppers uppers;
+	struct device_list *to;
 };
 
 /* Its link is in a pod, or comes from one: it is called by then what it was. */
@@ -54,8 +63,9 @@ static bool is_fit_name(const char *if_name)
 	return look_can_read(if_name) && check_kernel_if_name(if_name, &err) == 0;
 }
 
-static void say_why_not(struct sriov *s, struct function *f)
+static void say_why_not(const struct offering *o, struct function *f)
 {
+	struct sriov *s = o->s;
 	const struct pci_vf *vf = &f->vf;
 	char shown[IFNAMSIZ];
 
@@ -78,8 +88,12 @@ static void say_why_not(struct sriov *s, struct function *f)
 			"its link is called \"%s\", which is not a name that can be published: "
 			"rename it",
 			shown);
-	} else if (pci_is_physical(vf) && !f->is_prepared && f->link) {
-		(void)physical_check_unused(s, vf->addr, f->link, &f->why);
+	} else if (!f->is_prepared && f->link) {
+		struct err use;
+
+		if ((pci_is_physical(vf) ? physical_check_unused(s, vf->addr, f->link, &use)
+					 : node_use_check(&s->host.nl, &o->uppers, f->link, "it", &use)) < 0)
+			f->why = use;
 	}
 }
 
@@ -112,16 +126,19 @@ static void fill_up(struct function *f)
 			vf->if_name, sizeof(vf->if_name), "%s", f->was.kernel_if_name);
 }
 
-static void open_function(struct sriov *s, const struct link_table *links,
-	const struct pci_vf *vf, struct function *ret)
+static void open_function(const struct offering *o, const struct pci_vf *vf, struct function *ret)
 {
+	struct sriov *s = o->s;
+
 	*ret = (struct function){.vf = *vf,
-		.link = link_table_find(links, vf->if_name),
+		.link = link_table_find(&o->links, vf->if_name),
 		.pf = look_pf(s, vf->pf_addr)};
 	if (vf->why)
 		ret->why = *vf->why;
 	ret->is_prepared = look_prepared(s, vf->addr, &ret->was);
-	say_why_not(s, ret);
+	say_why_not(o, ret);
+	if (ret->link)
+		look_see_link(s, vf->addr, ret->link, ret->why.kind == ERR_CONFLICT);
 	ret->has_lost_driver = ret->is_prepared && !*vf->driver && ret->was.driver && *ret->was.driver;
 	fill_up(ret);
 	look_complete(s, ret->link, &ret->vf);
@@ -164,7 +181,10 @@ static void add_faults(const struct sriov *s, const struct function *f, struct d
 	const char *pf_error = look_pci_error(s, f->vf.pf_addr),
 		   *error = pf_error ? pf_error : look_pci_error(s, f->vf.addr);
 
-	if (f->pf && f->pf->carrier.is_bad)
+	if (f->pf && f->pf->admin.is_bad && !pci_is_physical(&f->vf) && !look_is_prepared(s, f->pf->addr))
+		device_add_fault(ret, FAULT_NO_CARRIER,
+			"port %s is down: bring it up, or set bringUp for it in the configuration", f->pf->name);
+	else if (f->pf && f->pf->carrier.is_bad)
 		device_add_fault(ret, FAULT_NO_CARRIER, "port %s has no carrier", f->pf->name);
 	if (f->has_lost_driver)
 		device_add_fault(ret, FAULT_NO_DRIVER, "driver %s is no longer bound to it", f->was.driver);
@@ -194,12 +214,6 @@ static void make_device(const struct sriov *s, const struct function *f, struct 
 
 /* --- all of them -------------------------------------------------------------------------- */
 
-struct offering {
-	struct sriov *s;
-	struct link_table links; /* of all functions that have one on the host */
-	struct device_list *to;
-};
-
 static void note_why(struct offering *o, const struct function *f)
 {
 	cleanup_free char *text = xasprintf("%s function %s is %s: %s",
@@ -215,7 +229,7 @@ static void offer(struct offering *o, const struct pci_vf *vf)
 {
 	struct function f;
 
-	open_function(o->s, &o->links, vf, &f);
+	open_function(o, vf, &f);
 	if (f.why.kind != ERR_NONE)
 		note_why(o, &f);
 	if (f.why.kind == ERR_NONE || f.is_prepared)
@@ -250,17 +264,24 @@ static void read_links(struct sriov *s, struct link_table *ret)
 	link_table_read(&s->host.nl, names, n, ret);
 }
 
-static void offer_all(struct sriov *s, struct device_list *to)
+static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 {
 	struct offering o = {.s = s, .to = to};
 
+	if (s->scan.n_vfs && uppers_read(&s->host.nl, &o.uppers, err) < 0)
+		return -1;
 	read_links(s, &o.links);
 	to->devices.v =
 		xcalloc(s->scan.n_vfs, sizeof(*to->devices.v));
 	for (size_t i = 0; i < s->scan.n_vfs; i++)
 		offer(&o, &s->scan.vfs[i]);
 	note_unreadable_pfs(s, to);
+	for (size_t i = 0; i < s->scan.skipped.n; i++)
+		manager_note(&s->host, to, LOG_INFO, s->scan.skipped.v[i]);
+	look_watch(s);
+	uppers_fini(&o.uppers);
 	link_table_fini(&o.links);
+	return 0;
 }
 
 static bool has_altname(const void *altname, const struct link_info *link)
@@ -277,14 +298,36 @@ static int find_link(struct sriov *s, const char *name, struct link_info *ret, s
 	return nl_link_find(&s->host.nl, has_altname, name, ret, err);
 }
 
+/* A physical function is down while a claim has it. */
+static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
+{
+	cleanup_free char *note = NULL;
+	struct err err;
+
+	if (link->up || link_is_marked(link))
+		return;
+	if (nl_link_set_up(&s->host.nl, link->ifindex, true, &err) == 0) {
+		LOG(INFO, FIELDS(F("port", link->name)), "the port was down, and was brought up");
+		return;
+	}
+	note = xasprintf("interface %s: cannot be brought up: %s", link->name, err.message);
+	strlist_add(notes, note);
+}
+
 /* A configured name may be an alternative one, which sysfs does not show. */
-static void find_own_name(struct sriov *s, struct provision_iface *iface)
+static void open_iface(
+	struct sriov *s, const struct sriov_iface *configured, struct provision_iface *ret, struct strlist *notes)
 {
 	cleanup_link_info struct link_info link = {0};
 	struct err none;
 
-	if (find_link(s, iface->if_name, &link, &none) == 0)
-		memcpy(iface->link, link.name, sizeof(iface->link));
+	ret->if_name = configured->if_name;
+	ret->count = (unsigned)configured->vf_count.v;
+	if (find_link(s, configured->if_name, &link, &none) < 0)
+		return;
+	memcpy(ret->link, link.name, sizeof(ret->link));
+	if (configured->bring_up.v)
+		bring_up(s, &link, notes);
 }
 
 /* Whether it is the link of a physical function that a pod has. */
@@ -302,7 +345,7 @@ static bool is_in_pod(const struct sriov *s, const char *if_name)
 
 static int make_functions(struct sriov *s, struct strlist *notes)
 {
-	const unsigned wait_ms = s->has_waited ? AGAIN_WAIT_MS : PROVISION_WAIT_MS;
+	const unsigned wait_ms = s->has_waited ? 0 : s->scan.n_vfs ? BRIEF_WAIT_MS : PROVISION_WAIT_MS;
 	cleanup_free struct provision_iface *ifaces =
 		xcalloc(s->config.ifaces.n, sizeof(*ifaces));
 	size_t n = 0;
@@ -310,11 +353,8 @@ static int make_functions(struct sriov *s, struct strlist *notes)
 	for (size_t i = 0; i < s->config.ifaces.n; i++) {
 		const struct sriov_iface *iface = &s->config.ifaces.v[i];
 
-		if (is_in_pod(s, iface->if_name))
-			continue;
-		ifaces[n].if_name = iface->if_name;
-		ifaces[n].count = (unsigned)iface->vf_count.v;
-		find_own_name(s, &ifaces[n++]);
+		if (!is_in_pod(s, iface->if_name))
+			open_iface(s, iface, &ifaces[n++], notes);
 	}
 	s->has_waited = true;
 	return provision(s->provisioner, s->sys_fd, ifaces, n, wait_ms,
@@ -325,14 +365,17 @@ int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct sriov *s = ctx;
 	const int left = make_functions(s, &ret->lacks);
+	int rc;
 
 	for (size_t i = 0; i < ret->lacks.n; i++)
 		strlist_add(&ret->notes, ret->lacks.v[i]);
 	if (look_begin(s, err) < 0)
 		return -1;
 	look_see(s);
-	offer_all(s, ret);
+	rc = offer_all(s, ret, err);
 	look_end(s);
+	if (rc < 0)
+		return -1;
 	return left > 0 || s->must_look_again ? 1 : left;
 }
 

@@ -2,9 +2,10 @@
 /*
  * The operations that change a virtual function for a claim.
  *
- *	observe: read the settings of port and link
- *	setup:   mark the link  ->  set the port's VLAN and what else the claim asks of the port  ->  set
- *	         what it asks of the link's driver (common/manager/link_ethtool.h)
+ *	observe: check that the node does not use it  ->  read the settings of port and link
+ *	setup:   mark the link  ->  set it down, if the claim sets its port  ->  set the MAC address, the
+ *	         port's VLAN and what else the claim asks of the port  ->  set what it asks of the link's
+ *	         driver (common/manager/link_ethtool.h)
  *	attach:  set port and driver again, if they differ  ->  move the link into the pod
  *	         (common/manager/link_move.h)
  *	detach:  move the link to the host, restore its settings
@@ -19,18 +20,25 @@
  * read each time, because both may change while it is prepared. The address is checked against
  * the physical function's list, so that the VLAN of another function's port is never changed.
  *
+ * A link whose port has a claim's settings is down on the host: the node would be a host in the claim's
+ * VLAN. Steps that an adapter refuses during a reset are repeated for a moment (common/netdev/patience.h).
+ *
  * A function that is bound to another driver (vfio-pci) has no link and no mark. Nothing is
  * moved; the rest is the same.
  */
+#include <errno.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
+#include "common/manager/node_use.h"
+#include "common/netdev/patience.h"
 #include "dmgr-sriov/look.h"
 #include "dmgr-sriov/pci.h"
 #include "dmgr-sriov/physical.h"
 #include "dmgr-sriov/port.h"
+#include "dmgr-sriov/port_mac.h"
 #include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state.h"
 #include "dmgr-sriov/vf_device.h"
@@ -53,8 +61,13 @@ struct target {
 static int read_function(
 	struct sriov *s, const struct vf_state *state, struct pci_vf *ret, struct err *err)
 {
-	return vf_state_is_physical(state) ? pci_physical_read(s->sys_fd, state->addr, ret, err)
-					   : pci_vf_read(s->sys_fd, state->addr, ret, err);
+	const int rc = vf_state_is_physical(state)
+			       ? pci_physical_read(s->sys_fd, state->addr, ret, err)
+			       : pci_vf_read_again(s->sys_fd, state->addr, (unsigned)state->vf_id.v, state->pf_name, ret, err);
+
+	if (rc == 0)
+		look_complete(s, NULL, ret);
+	return rc;
 }
 
 static void target_fini(struct target *t)
@@ -133,25 +146,55 @@ static int check_target(const struct target *t, struct err *err)
 	return check_owner(t, err);
 }
 
-/* Only when the claim's record does not have the link yet: then it was the node's until now. */
-static int check_physical(struct sriov *s, const struct target *t, struct err *err)
+/* Listing the links of the host is the costly part, and sysfs shows whether it is needed. */
+static int check_function_unused(struct sriov *s, const struct target *t, const struct link_info *link, struct err *err)
 {
-	if (!vf_state_is_physical(t->state))
-		return 0;
-	if (port_is_claimed(t->d->alloc))
+	cleanup_uppers struct uppers uppers = {0};
+
+	if (!link->master && pci_has_upper(s->sys_fd, t->state->addr) && uppers_read(&s->host.nl, &uppers, err) < 0)
+		return -1;
+	return node_use_check(&s->host.nl, &uppers, link, "it", err);
+}
+
+/* Only until the link has the claim's mark: it is the node's until then. */
+static int check_unused(struct sriov *s, const struct target *t, struct err *err)
+{
+	const bool is_physical = vf_state_is_physical(t->state);
+
+	if (is_physical && port_is_claimed(t->d->alloc))
 		return err_set(err, ERR_INVALID,
 			"physical function %s has no port of its own: take vlan and vf out of the parameters",
 			t->state->addr);
-	return t->state->link || !has_link(t) ? 0 : physical_check_unused(s, t->state->addr, &t->link, err);
+	if (!has_link(t) || link_mark_is(t->link.alias, t->d->mark))
+		return 0;
+	if (is_physical)
+		return t->state->link ? 0 : physical_check_unused(s, t->state->addr, &t->link, err);
+	return check_function_unused(s, t, &t->link, err);
+}
+
+/* Makes a failure's kind say whether a retry can help. ENODEV is from a link that its driver has detached, not from a missing
+ * device. Returns -1. */
+static int failed(struct err *err)
+{
+	if (err->sys == ENODEV)
+		err->kind = ERR_BUSY;
+	else if (err->sys == EOPNOTSUPP)
+		err->kind = ERR_INVALID;
+	return -1;
 }
 
 /* --- setup -------------------------------------------------------------------------------- */
 
 static int record_link(struct sriov *s, struct target *t, struct err *err)
 {
+	struct patience patience = {0};
+
 	t->state->link = xcalloc(1, sizeof(*t->state->link));
-	if (link_origin_of(&s->host.nl, &t->link, t->state->link, err) < 0)
-		return -1;
+	while (link_origin_of(&s->host.nl, &t->link, t->state->link, err) < 0) {
+		if (!patience_waits(&patience, err))
+			return failed(err);
+		rec_fini(&rec_link_origin, t->state->link);
+	}
 	if (*link_boot())
 		t->state->link->boot = xstrdup(link_boot());
 	return 0;
@@ -168,6 +211,8 @@ static int record(struct sriov *s, struct target *t, struct err *err)
 			physical_record(s, t->link.name, t->state, err) < 0)
 			return -1;
 	}
+	if (vf_state_is_physical(t->state))
+		return 0;
 	return port_record(&s->host.nl, t->d->alloc, &t->vf, &t->link, t->state, err);
 }
 
@@ -196,42 +241,82 @@ static void warn_of_mtu(struct sriov *s, const struct target *t)
 		t->link.name, t->link.numbers[LINK_MTU], t->vf.pf_name, pf.numbers[LINK_MTU]);
 }
 
-/* Whether the claim asks for settings that only the host can make. */
-static bool has_settings(const struct device_alloc *a)
+static bool changes_port(const struct manager_device *d)
 {
-	return port_is_claimed(a) || (a->config && a->config->ethtool);
+	return port_is_claimed(d->alloc) || port_mac_wanted(d->alloc, d->state);
+}
+
+/* A physical port needs up to some seconds to go down, so that is done before a pod waits for it. */
+static bool stays_down(const struct manager_device *d)
+{
+	return vf_state_is_physical(d->state) || changes_port(d);
+}
+
+static int set_down(struct sriov *s, struct target *t, struct err *err)
+{
+	if (t->link.up && nl_link_set_up(&s->host.nl, t->link.ifindex, false, err) < 0)
+		return -1;
+	t->link.up = false;
+	return 0;
 }
 
 static int set_ethtool(struct sriov *s, const struct target *t, struct err *err)
 {
 	const struct device_alloc *a = t->d->alloc;
+	struct patience patience = {0};
 
-	if (has_link(t))
-		return link_set_ethtool(&s->host, a, t->link.name, err);
+	while (has_link(t) && link_set_ethtool(&s->host, a, t->link.name, err) < 0)
+		if (!patience_waits(&patience, err))
+			return -1;
 	if (!a->config || !a->config->ethtool || !pci_driver_has_no_link(t->vf.driver))
 		return 0;
 	return err_set(err, ERR_INVALID, "ethtool: %s function %s has no link (driver %s)",
 		KIND_AND_ADDR(t->state), t->vf.driver);
 }
 
-static int apply(struct sriov *s, const struct target *t, struct err *err)
+/* is_first: as for port_mac_set(). */
+static int set_port(struct sriov *s, struct target *t, bool is_first, struct err *err)
 {
-	if (port_set(&s->host.nl, t->d->alloc, &t->vf, err) < 0)
+	if (!changes_port(t->d))
+		return 0;
+	if (set_down(s, t, err) < 0 ||
+		port_mac_set(&s->host.nl, t->d->alloc, &t->vf, &t->link, t->state, is_first, err) < 0)
 		return -1;
-	return set_ethtool(s, t, err);
+	return port_set(&s->host.nl, t->d->alloc, &t->vf, err);
+}
+
+static int apply(struct sriov *s, struct target *t, bool is_first, struct err *err)
+{
+	return set_port(s, t, is_first, err) < 0 || set_ethtool(s, t, err) < 0 ? failed(err) : 0;
+}
+
+/* The MAC address first: after its trust has changed, a function of ixgbe can set nothing until it is up again
+ * (ixgbe_ndo_set_vf_trust()). */
+static int restore_port(struct sriov *s, struct target *t, struct err *err)
+{
+	if (port_mac_restore(&s->host.nl, t->d->alloc, &t->vf, &t->link, t->state, err) < 0)
+		return -1;
+	return port_restore(&s->host.nl, t->d->alloc, &t->vf, t->state, err);
+}
+
+static int release_link(struct sriov *s, const struct target *t, struct err *err)
+{
+	struct patience patience = {0};
+
+	while (t->state->link && link_release(&s->host.nl, t->d->mark, t->state->link, err) < 0)
+		if (!patience_waits(&patience, err))
+			return -1;
+	return 0;
 }
 
 /* The failure that is being undone is what the caller reports. The mark of an earlier try stays, and what that
  * may have set: device.free restores it. So does the mark of this one if not all could be restored. */
-static void undo(struct sriov *s, const struct target *t)
+static void undo(struct sriov *s, struct target *t)
 {
 	const bool is_marked = has_link(t) && link_mark_is(t->link.alias, t->d->mark);
 	struct err err = ERR_INIT;
 
-	if (!is_marked &&
-		(port_restore(&s->host.nl, t->d->alloc, &t->vf, t->state, &err) < 0 ||
-			(t->state->link && link_release(&s->host.nl, t->d->mark, t->state->link,
-						   &err) < 0)))
+	if (!is_marked && (restore_port(s, t, &err) < 0 || release_link(s, t, &err) < 0))
 		LOG(ERROR, FIELDS(F("device", t->state->addr), F("err", err.message)),
 			"cannot undo a failed setup");
 }
@@ -255,28 +340,23 @@ int sriov_observe(void *ctx, struct manager_device *d, struct device *ret, struc
 	struct sriov *s = ctx;
 
 	if (open_target(s, d, &t, err) < 0 || check_target(&t, err) < 0 ||
-		check_physical(s, &t, err) < 0 || record(s, &t, err) < 0)
+		check_unused(s, &t, err) < 0 || record(s, &t, err) < 0)
 		return -1;
 	make_prepared(s, &t, ret);
 	return 0;
 }
 
-/* A physical port needs up to some seconds to go down, which device.attach does not have (common/wire/api.c). */
 int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_target struct target t = {0};
 	struct sriov *s = ctx;
 
 	if (open_target(s, d, &t, err) < 0 || check_target(&t, err) < 0 ||
-		check_physical(s, &t, err) < 0 || record(s, &t, err) < 0 ||
+		check_unused(s, &t, err) < 0 || record(s, &t, err) < 0 ||
 		set_mark(s, &t, err) < 0)
 		return -1;
-	if (apply(s, &t, err) < 0) {
-		undo(s, &t);
-		return -1;
-	}
-	if (vf_state_is_physical(t.state) && t.link.up &&
-		nl_link_set_up(&s->host.nl, t.link.ifindex, false, err) < 0) {
+	provisioner_forget(s->provisioner, t.state->addr);
+	if (apply(s, &t, !link_is_marked(&t.link), err) < 0 || (stays_down(d) && set_down(s, &t, err) < 0)) {
 		undo(s, &t);
 		return -1;
 	}
@@ -291,7 +371,7 @@ int sriov_recover(void *ctx, struct manager_device *d, struct device *ret, struc
 	struct sriov *s = ctx;
 
 	if (open_target(s, d, &t, err) < 0 || check_link_is_here(&t, err) < 0 ||
-		check_owner(&t, err) < 0 || set_mark(s, &t, err) < 0 || apply(s, &t, err) < 0)
+		check_owner(&t, err) < 0 || set_mark(s, &t, err) < 0 || apply(s, &t, false, err) < 0)
 		return -1;
 	/* the state is the claim's, and stays what the claim's status has */
 	rec_copy(&rec_device, ret, d->alloc->device);
@@ -310,8 +390,10 @@ static int wait_for_link(struct sriov *s, struct target *t, struct err *err)
 		if (read_function(s, t->state, &t->vf, err) < 0 ||
 			find_link(s, t, err) < 0)
 			return -1;
-		if (has_link(t))
+		if (has_link(t)) {
+			provisioner_forget(s->provisioner, t->state->addr);
 			return 0;
+		}
 		if (now_ms() >= end_ms)
 			return err_set(err, ERR_BUSY,
 				"virtual function %s was reset, and has no link yet",
@@ -379,16 +461,25 @@ static int open_to_free(
 	return wait_for_link(s, t, err);
 }
 
+static int reclaim_link(struct sriov *s, struct target *t, const struct link_origin *origin, struct err *err)
+{
+	struct patience patience = {0};
+
+	while (link_reclaim(&s->host.nl, &t->link, t->d->mark, origin, err) < 0) {
+		if (!patience_waits(&patience, err))
+			return -1;
+		link_info_fini(&t->link);
+		if (read_function(s, t->state, &t->vf, err) < 0 || find_link(s, t, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
 /* A CNI plugin, or a sandbox that ended before it was called, has left the link with another name, address, MTU or
  * alias. The function is still this claim's, whatever its mark is. */
 static int restore_after_cni(struct sriov *s, struct target *t, struct err *err)
 {
-	if (!t->d->alloc->by_cni.v)
-		return 0;
-	if (t->state->link && has_link(t) &&
-		link_reclaim(&s->host.nl, &t->link, t->d->mark, t->state->link, err) < 0)
-		return -1;
-	return port_restore_mac(&s->host.nl, &t->vf, t->state, err);
+	return t->d->alloc->by_cni.v && t->state->link && has_link(t) ? reclaim_link(s, t, t->state->link, err) : 0;
 }
 
 /* statd records the observed state before anything is changed. Without it nothing was, unless the link has the claim's
@@ -426,29 +517,42 @@ int sriov_free(void *ctx, struct manager_device *d, struct err *err)
 		return -1;
 	if (!t.state->link && has_link(&t) && link_mark_is(t.link.alias, d->mark))
 		return free_leftover(s, &t, err);
-	if (vf_state_is_physical(t.state) ? leave_ports(s, &t, err) < 0
-					  : port_restore(&s->host.nl, d->alloc, &t.vf, t.state, err) < 0)
+	if (vf_state_is_physical(t.state) ? leave_ports(s, &t, err) < 0 : restore_port(s, &t, err) < 0)
 		return -1;
-	if (reset_function(s, &t, err) < 0 || restore_after_cni(s, &t, err) < 0)
-		return -1;
-	if (t.state->link && link_release(&s->host.nl, d->mark, t.state->link, err) < 0)
+	if (reset_function(s, &t, err) < 0 || restore_after_cni(s, &t, err) < 0 || release_link(s, &t, err) < 0)
 		return -1;
 	return remove_mark(s, &t, err);
 }
 
 /* --- in the pod --------------------------------------------------------------------------- */
 
-/* A function that was made anew since setup has none of them, and one that has been in a pod has those of its
- * link's driver no more. */
+/* The node may have begun to use the link since the setup. A route by a port with the claim's settings is not the node's own: a
+ * network manager has brought the link up in the claim's VLAN. */
+static int check_still_unused(struct sriov *s, const struct target *t, struct err *err)
+{
+	struct link_info link = t->link;
+
+	link.up &= !changes_port(t->d);
+	return check_function_unused(s, t, &link, err);
+}
+
+/* A function that was made anew since setup has none of the claim's settings, and one that has been in a pod has those of its
+ * link's driver no more. A link that is not on the host is in the pod already, or the move reports it as missing. */
 static int apply_again(struct sriov *s, struct manager_device *d, struct err *err)
 {
+	const bool has_settings = changes_port(d) || (d->alloc->config && d->alloc->config->ethtool);
 	cleanup_target struct target t = {0};
 
-	if (!has_settings(d->alloc))
+	if (open_target(s, d, &t, err) < 0)
+		return has_settings ? -1 : 0;
+	provisioner_forget(s->provisioner, t.state->addr);
+	if (!has_link(&t) && t.state->link)
 		return 0;
-	if (open_target(s, d, &t, err) < 0 || check_owner(&t, err) < 0)
+	if (has_settings && check_owner(&t, err) < 0)
 		return -1;
-	return apply(s, &t, err);
+	if (has_link(&t) && check_still_unused(s, &t, err) < 0)
+		return -1;
+	return apply(s, &t, false, err);
 }
 
 static int check_has_link(const struct vf_state *state, struct err *err)
@@ -460,43 +564,63 @@ static int check_has_link(const struct vf_state *state, struct err *err)
 		state->driver);
 }
 
-/* A physical port needs up to some seconds to go down, which device.attach does not have. So it stays down between two
- * sandboxes of its pod, and without what only a link that is up can have; device.free restores all of it. */
-static struct link_origin between_sandboxes(const struct vf_state *state)
+/* The link on the host between two sandboxes of its pod. One that stays down is without what only a link that is up can have;
+ * device.free restores all of it. */
+static struct link_origin between_sandboxes(const struct manager_device *d)
 {
+	const struct vf_state *state = d->state;
+	const char *mac = port_mac_wanted(d->alloc, state);
 	struct link_origin o = *state->link;
 
-	if (vf_state_is_physical(state)) {
+	if (mac)
+		o.mac = (char *)(uintptr_t)mac;
+	if (stays_down(d)) {
 		o.up = (struct rec_bool){false, true};
 		o.addresses.n = o.routes.n = o.neighbors.n = 0;
 	}
 	return o;
 }
 
+/* ixgbevf and igbvf cannot start without their physical function (ixgbevf_open()). */
+static int attach_failed(const struct sriov *s, const struct vf_state *state, struct err *err)
+{
+	const struct seen_pf *pf = vf_state_is_physical(state) || !state->pf_addr ? NULL : look_pf(s, state->pf_addr);
+
+	if (pf && pf->admin.is_failing)
+		(void)err_wrap(err, "its port %s is down", pf->name);
+	if (err->sys == EOPNOTSUPP)
+		err->kind = ERR_INVALID;
+	return -1;
+}
+
 int sriov_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	const struct vf_state *state = d->state;
-	struct link_origin origin;
+	struct link_origin origin, between;
 
 	if (apply_again(ctx, d, err) < 0 || check_has_link(state, err) < 0)
 		return -1;
+	between = between_sandboxes(d);
 	origin = *state->link; /* with addresses and routes, which the pod may get */
-	origin.up = between_sandboxes(state).up;
-	return link_give(ends, d->mark, &origin, a, ret, err);
+	origin.up = between.up;
+	origin.mac = between.mac;
+	return link_give(ends, d->mark, &origin, a, ret, err) < 0 ? attach_failed(ctx, state, err) : 0;
 }
 
 int sriov_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct err *err)
 {
-	const struct vf_state *state = d->state;
+	struct patience patience = {0};
 	struct link_origin origin;
 	int rc;
 
-	if (check_has_link(state, err) < 0)
+	if (check_has_link(d->state, err) < 0)
 		return -1;
-	origin = between_sandboxes(state);
-	rc = link_take(ends, d->mark, &origin, a->if_name, err);
+	origin = between_sandboxes(d);
+	do
+		rc = link_take(ends, d->mark, &origin, a->if_name, err);
+	while (rc < 0 && patience_waits(&patience, err));
 	/* neither in the pod nor on the host by its mark: it is looked for by its address */
 	return rc > 0 ? sriov_reclaim(ctx, d, err) : rc;
 }
@@ -516,14 +640,14 @@ int sriov_reclaim(void *ctx, struct manager_device *d, struct err *err)
 	if (check_link_is_here(&t, err) < 0)
 		return -1;
 	if (t.state->link && has_link(&t)) {
-		const struct link_origin origin = between_sandboxes(t.state);
+		const struct link_origin origin = between_sandboxes(d);
 
-		if (link_reclaim(&s->host.nl, &t.link, d->mark, &origin, err) < 0)
+		if (reclaim_link(s, &t, &origin, err) < 0)
 			return -1;
 	} else if (set_mark(s, &t, err) < 0) {
 		return -1;
 	}
-	return port_set(&s->host.nl, d->alloc, &t.vf, err);
+	return set_port(s, &t, false, err);
 }
 
 /* --- leftovers ---------------------------------------------------------------------------- */

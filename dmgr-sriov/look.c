@@ -11,11 +11,13 @@
  */
 #include "dmgr-sriov/look.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/base/log.h"
 #include "common/netdev/link_reports.h"
+#include "common/netdev/patience.h"
 #include "common/netdev/reports.h"
 #include "dmgr-sriov/uevent.h"
 
@@ -161,45 +163,54 @@ static struct seen_pf *find_pf(struct seen_pf *pfs, size_t n, const char *addr)
 	return NULL;
 }
 
-static void watch_pfs(const struct sriov *s)
+void look_watch(const struct sriov *s)
 {
-	int *indexes = xcalloc(s->n_pfs, sizeof(*indexes));
+	cleanup_free int *indexes = xcalloc(s->n_pfs + s->n_vfs + 1, sizeof(*indexes));
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n_pfs; i++)
 		if (s->pfs[i].ifindex)
 			indexes[n++] = s->pfs[i].ifindex;
+	for (size_t i = 0; i < s->n_vfs; i++)
+		if (s->vfs[i].ifindex)
+			indexes[n++] = s->vfs[i].ifindex;
 	link_reports_watch(s->links_fd, indexes, n);
-	free(indexes);
 }
 
-/* Of a physical function's link that is on the host again, changes are reported under its present index. */
-static void settle_pf(struct sriov *s, const char *addr, const char *if_name)
+void look_see_link(struct sriov *s, const char *addr, const struct link_info *link, bool is_used)
 {
-	struct seen_pf *pf = find_pf(s->pfs, s->n_pfs, addr);
-	cleanup_link_info struct link_info link = {0};
-	struct err none;
+	struct seen_vf *vf = find_seen(s, addr);
 
-	if (!pf)
+	if (!vf)
 		return;
-	pf->ifindex = *if_name && nl_link_get(&s->host.nl, if_name, &link, &none) == 0 ? link.ifindex : 0;
-	watch_pfs(s);
+	vf->ifindex = link->ifindex;
+	vf->is_used = is_used;
 }
 
+/* Changes of a link that is on the host again are reported under its present index. */
 void sriov_settle(void *ctx, const char *device)
 {
+	cleanup_link_info struct link_info link = {0};
 	struct sriov *s = ctx;
 	char addr[PCI_ADDR_SIZE], if_name[IFNAMSIZ];
 	struct seen_vf *vf;
-	enum pci_kind kind;
+	struct seen_pf *pf;
+	struct err none;
 
 	look_addr(device, addr);
 	vf = find_seen(s, addr);
-	kind = vf ? pci_look(s->sys_fd, addr, if_name) : PCI_OTHER;
-	if (kind != PCI_OTHER)
-		set_seen(vf, if_name);
-	if (kind == PCI_PF)
-		settle_pf(s, addr, if_name);
+	if (!vf || pci_look(s->sys_fd, addr, if_name) == PCI_OTHER)
+		return;
+	set_seen(vf, if_name);
+	if (*if_name)
+		(void)nl_link_get(&s->host.nl, if_name, &link, &none);
+	pf = find_pf(s->pfs, s->n_pfs, addr);
+	if (pf)
+		pf->ifindex = link.ifindex;
+	if (!pf && (!link.ifindex || link.ifindex == vf->ifindex))
+		return;
+	vf->ifindex = link.ifindex;
+	look_watch(s);
 }
 
 /* --- events ------------------------------------------------------------------------------- */
@@ -288,6 +299,7 @@ static void see_pci_errors(struct sriov *s)
 static bool event_matters(struct sriov *s, const struct uevent *e)
 {
 	char addr[PCI_ADDR_SIZE], if_name[IFNAMSIZ];
+	const struct seen_pf *pf;
 	struct seen_vf *vf;
 	enum pci_kind kind;
 
@@ -298,6 +310,9 @@ static bool event_matters(struct sriov *s, const struct uevent *e)
 	if (!uevent_function(e, addr))
 		return false;
 	kind = pci_look(s->sys_fd, addr, if_name);
+	pf = kind == PCI_PF ? look_pf(s, addr) : NULL;
+	if (pf && pf->uplink.devlink.eswitch == ESWITCH_SWITCHDEV)
+		return true; /* it may be about a representor */
 	vf = find_seen(s, addr);
 	return kind != PCI_OTHER && vf ? link_changes(s, vf, if_name) : kind != PCI_OTHER;
 }
@@ -328,15 +343,32 @@ static bool carrier_of(const struct seen_pf *pf, unsigned flags)
 	return (flags & LINK_CARRIER) && !pf->carrier.is_bad;
 }
 
+/* Whether the node may have begun or ceased to use a function. The kernel reports a link when one is put on top of it. */
+static bool use_changes(const struct sriov *s, const struct link_report *report)
+{
+	if (report->is_of_routes && !report->ifindex)
+		return true;
+	for (size_t i = 0; i < s->n_vfs; i++) {
+		const struct seen_vf *vf = &s->vfs[i];
+
+		if (vf->ifindex == report->ifindex && *vf->if_name)
+			return !look_is_prepared(s, vf->addr) &&
+			       (vf->is_used || report->has_master || pci_has_upper(s->sys_fd, vf->addr));
+	}
+	return false;
+}
+
 /* The kernel reports a link also when a VLAN of one of its virtual functions is set. */
 static void on_link(void *ctx, const struct link_report *report)
 {
 	struct waking *w = ctx;
-	struct seen_pf *pf = find_pf_by_ifindex(w->s, report->ifindex);
+	struct seen_pf *pf = report->is_of_routes ? NULL : find_pf_by_ifindex(w->s, report->ifindex);
 
+	w->matters = w->matters || use_changes(w->s, report);
 	if (!pf || look_is_prepared(w->s, pf->addr))
 		return;
 	w->matters |= pf->mtu != report->mtu || !has_names(&pf->altnames, &report->altnames);
+	w->matters |= damper_event(&pf->admin, report->flags & IFF_UP, now_ms());
 	w->matters |= damper_event(&pf->carrier, link_has_carrier(report->flags), now_ms());
 	w->matters |= pf->uplink.has_carrier != carrier_of(pf, report->flags);
 }
@@ -346,6 +378,7 @@ bool sriov_woken(void *ctx)
 	struct waking w = {.s = ctx};
 
 	look_end(w.s);
+	w.matters = w.s->provisioner && provisioner_woken(w.s->provisioner);
 	if (!uevent_drain(w.s->uevent_fd, on_event, &w))
 		w.matters = true;
 	if (!link_reports_drain(w.s->links_fd, on_link, &w))
@@ -394,8 +427,10 @@ int look_begin(struct sriov *s, struct err *err)
 
 static void pfs_fini(struct seen_pf *pfs, size_t n)
 {
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		strlist_fini(&pfs[i].altnames);
+		representors_fini(&pfs[i].representors);
+	}
 	free(pfs);
 }
 
@@ -429,6 +464,18 @@ static void see_presence(struct sriov *s, struct seen_pf *pf, bool is_first_look
 	s->must_look_again |= damper_look(&pf->presence, !is_detached, now_ms()) || is_detached;
 }
 
+/* A link is also detached during a reset. At the first look that would be a fault at once, so a short one is waited for. */
+static void await_presence(struct sriov *s, const char *pf_name)
+{
+	const struct err detached = {.kind = ERR_BUSY, .sys = ENODEV};
+	struct patience patience = {0};
+	struct ethtool_driver driver;
+
+	do
+		ethtool_driver_read(&s->host.nl, pf_name, &driver);
+	while (driver.is_detached && patience_waits(&patience, &detached));
+}
+
 /* As the last look has it while its link is not on the host, or down for a claim. */
 static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret)
 {
@@ -439,6 +486,7 @@ static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret
 
 	*ret = (struct seen_pf){.link_speed = -1, .mtu = -1, .ifindex = is_on_host ? link.ifindex : 0};
 	if (before) {
+		ret->admin = before->admin;
 		ret->carrier = before->carrier;
 		ret->lost_carrier = before->lost_carrier;
 		ret->presence = before->presence;
@@ -451,7 +499,12 @@ static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret
 		if (is_on_host) {
 			s->must_look_again |= damper_look(
 				&ret->carrier, link_has_carrier(link.flags), now_ms());
+			s->must_look_again |= damper_look(&ret->admin, link.up, now_ms());
+			if (!before)
+				await_presence(s, link.name);
 			uplink_read(&s->host.nl, &s->host.generic, &link, &ret->uplink);
+			if (ret->uplink.devlink.eswitch == ESWITCH_SWITCHDEV)
+				representors_read(&s->host.nl, ret->addr, &link, &ret->representors);
 			ret->uplink.has_carrier = carrier_of(ret, link.flags);
 			see_presence(s, ret, !before);
 			look_copy_names(&ret->altnames, &link.altnames);
@@ -499,7 +552,7 @@ void look_see_pfs(struct sriov *s)
 	pfs_fini(s->pfs, s->n_pfs);
 	s->pfs = view.v;
 	s->n_pfs = view.n;
-	watch_pfs(s);
+	look_watch(s);
 }
 
 /* The first look after a restart: the link of a prepared function that has not the name that it
@@ -522,7 +575,7 @@ static void see_vf(struct sriov *s, const struct pci_vf *vf, struct seen_vf *ret
 {
 	const struct seen_vf *before = find_seen(s, vf->addr);
 
-	*ret = (struct seen_vf){.had_link = before && before->had_link};
+	*ret = (struct seen_vf){.had_link = before && before->had_link, .ifindex = before ? before->ifindex : 0};
 	(void)snprintf(ret->addr, sizeof(ret->addr), "%s", vf->addr);
 	if (before ? !*before->if_name && *vf->if_name : was_renamed(s, vf))
 		link_appears(s, ret, vf->if_name);
@@ -580,6 +633,7 @@ void look_complete(struct sriov *s, const struct link_info *link, struct pci_vf 
 	const struct seen_pf *pf = look_pf(s, vf->pf_addr);
 
 	vf->uplink = pf && pf->uplink.is_known ? &pf->uplink : NULL;
+	vf->representor = pf && !pci_is_physical(vf) ? representors_get(&pf->representors, vf->id) : NULL;
 	vf->driver_version = driver_version(s, vf->driver);
 	if (link) {
 		vf->rx_queues = link->rx_queues;

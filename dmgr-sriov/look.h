@@ -16,6 +16,10 @@ int look_begin(struct sriov *s, struct err *err);
 void look_see(struct sriov *s);
 /* The same for physical functions only. */
 void look_see_pfs(struct sriov *s);
+/* Saves a function's link on the host, and whether the node uses it. */
+void look_see_link(struct sriov *s, const char *addr, const struct link_info *link, bool is_used);
+/* Has the kernel report changes of the links that were saved. */
+void look_watch(const struct sriov *s);
 void look_end(struct sriov *s);
 
 /* A physical function as it was when its link was last on the host. NULL: unknown address. */

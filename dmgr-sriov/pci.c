@@ -20,6 +20,7 @@
 #include "common/netdev/sysfs.h"
 
 #define CLASS_ETHERNET 0x0200 /* base class and subclass: linux/pci_ids.h */
+#define CLASS_INFINIBAND 0x0207
 
 /* --- names -------------------------------------------------------------------------------- */
 
@@ -61,6 +62,9 @@ struct pf {
 struct pf_list {
 	struct pf *v;
 	size_t n;
+	/* where one function is read: what was true of it earlier, and is tried first */
+	const char *likely_name; /* of its physical function's link; NULL: nothing is known */
+	unsigned likely_id;
 };
 
 static void pf_list_fini(struct pf_list *list)
@@ -108,7 +112,7 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 	*pf = (struct pf){.link = {.speed = -1, .mtu = -1}};
 	(void)snprintf(pf->addr, sizeof(pf->addr), "%s", addr);
 	device = sysfs_open_dir(devices, addr, &pf->why);
-	if (device >= 0)
+	if (device >= 0 && !(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
 		pci_link_read(device, &pf->link);
 	return pf;
 }
@@ -124,10 +128,24 @@ static void copy_pf_link(const struct pf *pf, struct pci_vf *to)
 
 #define PCI_VF_INIT ((struct pci_vf){.around = PCI_SURROUNDINGS_INIT, .link_speed = -1, .pf_mtu = -1})
 
+static bool has_index(int devices, const struct pci_vf *vf, unsigned id)
+{
+	char path[PCI_ADDR_SIZE + sizeof("/virtfn4294967295")], addr[PCI_ADDR_SIZE];
+	struct err none;
+
+	(void)snprintf(path, sizeof(path), "%s/virtfn%u", vf->pf_addr, id);
+	return sysfs_read_link(devices, path, addr, sizeof(addr), &none) == 0 && strcmp(addr, vf->addr) == 0;
+}
+
 static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct pf *pf = get_pf(devices, pfs, vf->pf_addr);
 
+	if (pfs->likely_name && has_index(devices, vf, pfs->likely_id)) {
+		copy_pf_link(pf, vf);
+		vf->id = pfs->likely_id;
+		return 0;
+	}
 	read_virtfns(devices, pf);
 	if (pf->why.kind != ERR_NONE) {
 		*err = pf->why;
@@ -304,8 +322,14 @@ int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct e
 
 int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err)
 {
+	return pci_vf_read_again(sys_fd, addr, 0, NULL, ret, err);
+}
+
+int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, struct pci_vf *ret,
+	struct err *err)
+{
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
-	cleanup_pf_list struct pf_list pfs = {0};
+	cleanup_pf_list struct pf_list pfs = {.likely_name = pf_name, .likely_id = id};
 	int rc;
 
 	*ret = PCI_VF_INIT;
@@ -336,6 +360,15 @@ enum pci_kind pci_look(int sys_fd, const char *addr, char if_name[static IFNAMSI
 		return PCI_OTHER;
 	pci_link_name_of_vf(device, if_name);
 	return PCI_VF;
+}
+
+bool pci_has_upper(int sys_fd, const char *addr)
+{
+	struct err none;
+	cleanup_close int devices = pci_open_devices(sys_fd, &none);
+	cleanup_close int device = devices < 0 ? -1 : sysfs_open_dir(devices, addr, &none);
+
+	return device >= 0 && pci_link_has_upper(device);
 }
 
 /* Drivers that give a function to user space: it has no link at all. */
@@ -372,6 +405,39 @@ static bool reuse_vf(int devices, struct scanning *s, const char *addr, struct p
 	return true;
 }
 
+/* Drivers whose functions a hypervisor or a cloud passes into a virtual machine. */
+static bool is_driver_of_guests(const char *driver)
+{
+	static const char *const drivers[] = {"bnxt_en", "ena", "gve", "i40evf", "iavf", "idpf", "igbvf", "ixgbevf",
+		"mana", "mlx4_core", "mlx5_core"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(drivers); i++)
+		if (strcmp(driver, drivers[i]) == 0)
+			return true;
+	return false;
+}
+
+/* vf is what was read of a function that is no device. A user may expect some of these in a pool. */
+static void note_skipped(int devices, struct scanning *s, const struct pci_vf *vf)
+{
+	cleanup_close int device = -1;
+	cleanup_free char *note = NULL;
+	char driver[PCI_TEXT_SIZE];
+	struct err none;
+
+	if (*vf->pf_addr) {
+		if (get_pf(devices, &s->pfs, vf->pf_addr)->vfs.class >> 8 == CLASS_INFINIBAND)
+			note = xasprintf("the virtual functions of %s are not offered: they are InfiniBand functions", vf->pf_addr);
+	} else if ((device = sysfs_open_dir(devices, vf->addr, &none)) >= 0 && pci_driver_read(device, driver, &none) == 0 &&
+		   is_driver_of_guests(driver) && !sysfs_has(device, "sriov_totalvfs")) {
+		note = xasprintf(
+			"function %s (driver %s) is not offered: it has no SR-IOV, and no physical function on this node, as in a virtual machine",
+			vf->addr, driver);
+	}
+	if (note && !strlist_has(&s->to->skipped, note))
+		strlist_add(&s->to->skipped, note);
+}
+
 static bool scan_one(void *ctx, int devices, const char *name)
 {
 	struct scanning *s = ctx;
@@ -383,6 +449,8 @@ static bool scan_one(void *ctx, int devices, const char *name)
 		return true;
 	(void)snprintf(vf.addr, sizeof(vf.addr), "%s", name);
 	rc = reuse_vf(devices, s, name, &vf) ? 0 : read_vf(devices, &s->pfs, name, &vf, &err);
+	if (rc > 0)
+		note_skipped(devices, s, &vf);
 	if (rc > 0 && s->with_physical)
 		rc = read_physical(devices, &s->pfs, name, &vf, &err);
 	if (rc > 0)
@@ -444,5 +512,6 @@ void pci_scan_fini(struct pci_scan *scan)
 	for (size_t i = 0; i < scan->n_vfs; i++)
 		free(scan->vfs[i].why);
 	free(scan->vfs);
+	strlist_fini(&scan->skipped);
 	*scan = (struct pci_scan){0};
 }

@@ -7,6 +7,7 @@
  * have none.
  */
 
+#include "common/base/util.h"
 #include "common/netdev/pci_function.h"
 
 struct uplink;
@@ -29,12 +30,14 @@ struct pci_vf {
 	/* not from sysfs: look_complete() */
 	const struct uplink *uplink; /* NULL: unknown */
 	const char *driver_version;  /* NULL: unknown */
+	const char *representor;     /* its link in switchdev mode; NULL: none */
 	uint32_t rx_queues, tx_queues; /* 0: unknown */
 };
 
 struct pci_scan {
 	struct pci_vf *vfs; /* sorted by address */
 	size_t n_vfs;
+	struct strlist skipped; /* a note for the network functions that cannot be devices */
 };
 
 /* with_physical: physical functions, too. *ret is for pci_scan_fini(). */
@@ -48,6 +51,10 @@ void pci_scan_fini(struct pci_scan *scan);
 const struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr);
 /* One, as it is now. ERR_NOT_FOUND: it is no more, or no virtual function. */
 int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
+/* The same without reading the other functions of the adapter, as long as its index and the name of its physical function's link are
+ * still these. */
+int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, struct pci_vf *ret,
+	struct err *err);
 /* The same for a physical function. */
 int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
 bool pci_is_physical(const struct pci_vf *vf);
@@ -59,6 +66,8 @@ enum pci_kind {
 };
 /* What this address is now, and the name of its link; "": none. */
 enum pci_kind pci_look(int sys_fd, const char *addr, char if_name[static IFNAMSIZ]);
+/* Whether the function's link has a master, or another link on top of it. */
+bool pci_has_upper(int sys_fd, const char *addr);
 /* Whether a function with this driver never has a link: vfio-pci and its like. */
 bool pci_driver_has_no_link(const char *driver);
 

@@ -10,16 +10,22 @@
 #include "common/netdev/pci_link.h"
 #include "common/netdev/sysfs.h"
 
+static bool count_virtfn(void *ctx, int dir UNUSED, const char *name)
+{
+	*(unsigned *)ctx += str_has_prefix(name, "virtfn");
+	return true;
+}
+
+/* The functions are counted, because a read of sriov_numvfs waits for a write, which may take a minute (sriov_numvfs_show(),
+ * drivers/pci/iov.c). */
 static int read_pf_numbers(int device, struct pci_pf *pf, struct err *err)
 {
-	int64_t total, num;
+	int64_t total;
 
-	if (sysfs_read_number(device, "sriov_totalvfs", 0, PCI_MAX_VFS, &total, err) < 0 ||
-		sysfs_read_number(device, "sriov_numvfs", 0, PCI_MAX_VFS, &num, err) < 0)
+	if (sysfs_read_number(device, "sriov_totalvfs", 0, PCI_MAX_VFS, &total, err) < 0)
 		return -1;
 	pf->total_vfs = (unsigned)total;
-	pf->num_vfs = (unsigned)num;
-	return 0;
+	return sysfs_for_each_in(device, ".", DT_UNKNOWN, count_virtfn, &pf->num_vfs, err);
 }
 
 static int read_pf_at(int devices, const char *addr, struct pci_pf *ret, struct err *err)

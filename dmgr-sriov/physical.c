@@ -9,14 +9,14 @@
  */
 #include "dmgr-sriov/physical.h"
 
-#include <stdarg.h>
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/manager/node_use.h"
 #include "common/netdev/ethtool_link.h"
-#include "common/netdev/nl_route.h"
 #include "dmgr-sriov/look.h"
 #include "dmgr-sriov/port.h"
+#include "dmgr-sriov/port_mac.h"
 
 /* The virtual functions of a physical function, and its link. */
 struct port {
@@ -39,57 +39,6 @@ static bool is_of_port(const void *ctx, const struct link_info *link)
 	return false;
 }
 
-static bool is_above(const void *ctx, const struct link_info *link)
-{
-	const struct port *p = ctx;
-
-	for (size_t i = 0; i < p->links.n; i++)
-		if (link->lower == (uint32_t)p->links.v[i].ifindex)
-			return true;
-	return false;
-}
-
-static int __attribute__((format(printf, 4, 5)))
-refuse(const struct port *p, const struct link_info *used, struct err *err, const char *fmt, ...)
-{
-	cleanup_buf struct buf why = BUF_INIT;
-	char name[IFNAMSIZ];
-	va_list ap;
-
-	va_start(ap, fmt);
-	buf_vprintf(&why, fmt, ap);
-	va_end(ap);
-	if (used->ifindex == p->link->ifindex)
-		return err_set(err, ERR_CONFLICT, "the node uses it: it %s", why.data);
-	memcpy(name, used->name, sizeof(name));
-	str_sanitize(name);
-	return err_set(err, ERR_CONFLICT, "the node uses it: its virtual function '%s' %s", name, why.data);
-}
-
-static const struct link_info *below(const struct port *p, const struct link_info *upper)
-{
-	for (size_t i = 0; i < p->links.n; i++)
-		if (upper->lower == (uint32_t)p->links.v[i].ifindex)
-			return &p->links.v[i];
-	return p->link;
-}
-
-/* Whether a VLAN or its like is on top of one of them. */
-static int check_uppers(struct nl *nl, const struct port *p, struct err *err)
-{
-	cleanup_link_info struct link_info upper = {0};
-	struct err failed;
-
-	if (nl_link_find(nl, is_above, p, &upper, &failed) < 0) {
-		if (failed.kind == ERR_NOT_FOUND)
-			return 0;
-		*err = failed;
-		return -1;
-	}
-	str_sanitize(upper.name);
-	return refuse(p, below(p, &upper), err, "is below interface '%s'", upper.name);
-}
-
 /* Somebody else uses the function: no claim of ours has it. One without a driver, or with one for user-space programs, shows
  * nothing. */
 static bool is_elsewhere(const struct sriov *s, const struct port *p, const struct pci_vf *vf)
@@ -100,20 +49,35 @@ static bool is_elsewhere(const struct sriov *s, const struct port *p, const stru
 
 static int check_port(struct sriov *s, const struct port *p, struct err *err)
 {
-	struct nl *nl = &s->host.nl;
-	const struct link_info *by;
+	cleanup_uppers struct uppers uppers = {0};
 
 	for (size_t i = 0; i < p->scan->n_vfs; i++)
 		if (is_elsewhere(s, p, &p->scan->vfs[i]))
 			return err_set(err, ERR_CONFLICT,
 				"the node uses it: the interface of its virtual function %s is in another network namespace",
 				p->scan->vfs[i].addr);
-	for (size_t i = 0; i < p->links.n; i++)
-		if (p->links.v[i].master)
-			return refuse(p, &p->links.v[i], err, "is a port of another interface");
-	if (check_uppers(nl, p, err) < 0 || nl_route_find_default(nl, &p->links, &by, err) < 0)
+	if (uppers_read(&s->host.nl, &uppers, err) < 0)
 		return -1;
-	return by ? refuse(p, by, err, "has a default route") : 0;
+	for (size_t i = 0; i < p->links.n; i++) {
+		const struct link_info *link = &p->links.v[i];
+		cleanup_free char *function = xasprintf("its virtual function '%s'", link->name);
+
+		if (node_use_check(&s->host.nl, &uppers, link, link->ifindex == p->link->ifindex ? "it" : function, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
+/* Kernels before 6.15 do not report that the uplink of a switch cannot move (mlx5e_fix_features()). */
+static int check_movable(const struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err)
+{
+	const struct seen_pf *pf = look_pf(s, pf_addr);
+
+	if (pf && pf->uplink.devlink.eswitch == ESWITCH_SWITCHDEV)
+		return err_set(err, ERR_INVALID, "it is in switchdev mode, where its link stays with the adapter's switch");
+	if (link->is_immovable)
+		return err_set(err, ERR_INVALID, "its driver does not let its link move into a pod");
+	return 0;
 }
 
 int physical_check_unused(
@@ -121,8 +85,10 @@ int physical_check_unused(
 {
 	struct pci_scan own = {0};
 	struct port port = {.scan = s->has_scan ? &s->scan : &own, .pf_addr = pf_addr, .link = link};
-	int rc = s->has_scan ? 0 : pci_scan(s->sys_fd, false, &own, err);
+	int rc = check_movable(s, pf_addr, link, err);
 
+	if (rc == 0 && !s->has_scan)
+		rc = pci_scan(s->sys_fd, false, &own, err);
 	if (rc == 0)
 		rc = nl_link_find_all(&s->host.nl, is_of_port, &port, &port.links, err);
 	if (rc == 0)
@@ -153,7 +119,7 @@ static void format_mac(const char *digits, char out[static VF_MAC_SIZE])
 	}
 }
 
-static void return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf)
+static int return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf, struct err *err)
 {
 	const size_t at = (size_t)vf->id * VF_MAC_DIGITS;
 	cleanup_link_info struct link_info link = {0};
@@ -162,11 +128,11 @@ static void return_mac(struct sriov *s, const char *was, const char *now, const 
 
 	if (strlen(was) < at + VF_MAC_DIGITS || strlen(now) < at + VF_MAC_DIGITS ||
 		strncmp(was + at, now + at, VF_MAC_DIGITS) == 0)
-		return;
+		return 0;
 	if (*vf->if_name)
 		(void)nl_link_get(&s->host.nl, vf->if_name, &link, &none);
 	format_mac(was + at, mac);
-	port_return_mac(&s->host.nl, vf, mac, link.mac);
+	return port_mac_return(&s->host.nl, vf, mac, link.mac, err);
 }
 
 static int leave_port(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,
@@ -176,9 +142,7 @@ static int leave_port(struct sriov *s, const struct device_alloc *a, const struc
 		return 0;
 	if (port_leave(&s->host.nl, a, vf, err) < 0)
 		return -1;
-	if (state->vf_macs)
-		return_mac(s, state->vf_macs, macs, vf);
-	return 0;
+	return state->vf_macs ? return_mac(s, state->vf_macs, macs, vf, err) : 0;
 }
 
 int physical_restore(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,

@@ -6,9 +6,9 @@
 #include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state.h"
 
-/* Whether the node does without this link and those of its virtual functions: ERR_CONFLICT if one is a port of another
- * interface, if others are on top of one, if one is the way of a default route, or if the link of a virtual function is in
- * another namespace without a claim. */
+/* Whether a claim can have this link. ERR_CONFLICT if the node uses it or that of a virtual function
+ * (common/manager/node_use.h), or if the link of a virtual function is in another namespace without a claim. ERR_INVALID if
+ * it cannot move. */
 int physical_check_unused(
 	struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err);
 /* Adds to the state what a pod could change and the link's own settings do not have. */

@@ -2,25 +2,19 @@
 #include "dmgr-sriov/port.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "common/base/log.h"
 #include "common/manager/link_mark.h"
 #include "common/manager/link_restore.h"
+#include "dmgr-sriov/port_access.h"
 
 static const struct vf_vlan no_vlan = {.proto = ETH_P_8021Q};
-
-/* As the claim calls them. */
-static const char *const options[VF_NUMBER_MAX] = {
-	[VF_MIN_TX_RATE] = "vf.minTxRate",
-	[VF_MAX_TX_RATE] = "vf.maxTxRate",
-	[VF_SPOOF_CHECK] = "vf.spoofChk",
-	[VF_LINK_STATE] = "vf.linkState",
-	[VF_TRUST] = "vf.trust",
-};
 
 /* What the port is to have; the rest is not changed. */
 struct wish {
 	bool has_vlan, has_numbers;
+	bool has_mac; /* vf.mac; interface.hardwareAddr needs no port */
 	bool by_cni; /* but a CNI plugin may change it: all of the port is recorded and restored */
 	struct vf_vlan vlan;
 	struct rec_int numbers[VF_NUMBER_MAX];
@@ -31,6 +25,7 @@ static struct wish wish_of(const struct device_alloc *a)
 	static const struct vf_options none;
 	const struct vf_options *vf = a->config && a->config->vf ? a->config->vf : &none;
 	struct wish w = {
+		.has_mac = vf->mac,
 		.by_cni = a->by_cni.v,
 		.vlan = {.qos = (uint8_t)vf->qos.v,
 			.proto = vf->vlan_proto.v == VLAN_8021AD ? ETH_P_8021AD : ETH_P_8021Q},
@@ -66,22 +61,7 @@ bool port_is_claimed(const struct device_alloc *a)
 {
 	const struct wish w = wish_of(a);
 
-	return w.has_vlan || w.has_numbers;
-}
-
-/* 1: the port cannot be read, and err says why. */
-static int get_port(
-	struct nl *host, const struct pci_vf *vf, struct vf_port *ret, struct err *err)
-{
-	int rc;
-
-	if (!*vf->pf_name)
-		return err_set(err, ERR_BUSY,
-			"port of virtual function %u: the link of its physical function is not "
-			"on the host",
-			vf->id);
-	rc = nl_vf_get(host, vf->pf_name, vf->id, ret, err);
-	return rc < 0 ? err_wrap(err, "port of virtual function %u", vf->id) : rc;
+	return w.has_vlan || w.has_numbers || w.has_mac;
 }
 
 static bool is_same_vlan(const struct vf_vlan *a, const struct vf_vlan *b)
@@ -89,18 +69,25 @@ static bool is_same_vlan(const struct vf_vlan *a, const struct vf_vlan *b)
 	return a->id == b->id && a->qos == b->qos && (a->id == 0 || a->proto == b->proto);
 }
 
-/* What most adapters begin with. One that does not know the function's MAC address would drop all
- * that it sends. */
-static uint32_t usual(const struct vf_port *now, enum vf_number which)
+/* bnxt sets 802.1ad and reports 802.1Q (bnxt_get_vf_config()). A driver that does not have it refuses it. */
+static bool reads_as(const struct vf_vlan *read, const struct vf_vlan *written)
 {
-	return which == VF_SPOOF_CHECK ? now->has_mac || now->numbers[which] : 0;
+	return is_same_vlan(read, written) ||
+	       (read->id == written->id && read->qos == written->qos && read->proto == ETH_P_8021Q);
 }
 
-/* Of an adapter that shows no port of its functions no claim has changed one: port_set() looks
- * first. */
-static bool shows_no_port(const struct err *err)
+/* What adapters begin with. A spoof check that is on stays on. One that is off is switched on, unless the driver begins
+ * without it, or the port has no MAC address: it would drop all that the function sends. */
+static uint32_t usual(const struct pci_vf *vf, const struct vf_port *now, enum vf_number which)
 {
-	return err->kind == ERR_NOT_FOUND && err->sys == 0;
+	const bool begins_off = str_has_prefix(vf->driver, "mlx5") || str_has_prefix(vf->driver, "bnxt");
+
+	return which == VF_SPOOF_CHECK && (now->numbers[which] || (now->has_mac && !begins_off));
+}
+
+static int write_vlan(struct nl *host, const struct pci_vf *vf, const struct vf_vlan *vlan, struct err *err)
+{
+	return port_write(host, vf, PORT_VLAN, &(const struct vf_port){.vlan = *vlan}, err);
 }
 
 /* --- before the claim --------------------------------------------------------------------- */
@@ -149,11 +136,11 @@ static int record_numbers(const struct wish *w, const struct pci_vf *vf,
 			continue;
 		if (!is_known)
 			return err_set(err, ERR_INVALID,
-				"%s: the adapter of link '%s' does not have this setting", options[i],
+				"%s: the adapter of link '%s' does not have this setting", port_parameters[i],
 				vf->pf_name);
 		/* as of a VLAN */
 		if (is_marked && w->numbers[i].set && value == w->numbers[i].v)
-			value = usual(now, (enum vf_number)i);
+			value = usual(vf, now, (enum vf_number)i);
 		before.v[i] = (struct rec_int){.v = value, .set = true};
 	}
 	state->port = xcalloc(1, sizeof(*state->port));
@@ -161,11 +148,30 @@ static int record_numbers(const struct wish *w, const struct pci_vf *vf,
 	return 0;
 }
 
+static void record_mac(
+	const struct device_alloc *a, const struct vf_port *now, const struct link_info *link, struct vf_state *state)
+{
+	const char *claimed = config_mac(a->config);
+
+	/* as of a VLAN */
+	if (claimed && strcasecmp(claimed, now->mac) == 0 && has_mark(link))
+		state->port_mac = xstrdup(VF_NO_MAC);
+	else if (*now->mac)
+		state->port_mac = xstrdup(now->mac);
+	if (state->port_mac && !state->port_boot && *link_boot())
+		state->port_boot = xstrdup(link_boot());
+}
+
 int port_record(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct link_info *link, struct vf_state *state, struct err *err)
 {
 	const struct wish w = wish_of(a);
 	const bool vlan = w.has_vlan || w.by_cni, numbers = w.has_numbers || w.by_cni;
+	/* without a link the port is the only way to set an address, and to restore one that the pod has set */
+	const bool needs_mac = w.has_mac || (config_mac(a->config) && !*link->name);
+	/* other pods can change the port's address only with that of their link, and it is restored with that */
+	const bool mac = config_mac(a->config) || w.by_cni || !*link->name || w.numbers[VF_TRUST].v ||
+			 w.numbers[VF_SPOOF_CHECK].v;
 	struct vf_port now = {0};
 	int rc;
 
@@ -175,15 +181,18 @@ int port_record(struct nl *host, const struct device_alloc *a, const struct pci_
 		free(take_ptr(state->port_vlan));
 	if (!numbers)
 		free(take_ptr(state->port));
-	if (vlan == !!state->port_vlan && numbers == !!state->port)
+	if (vlan == !!state->port_vlan && numbers == !!state->port && (!mac || state->port_mac))
 		return 0;
-	rc = get_port(host, vf, &now, err);
-	if (rc < 0 && !port_is_claimed(a) && shows_no_port(err))
-		return 0; /* nor can a CNI plugin change it */
-	if (rc < 0 || (rc > 0 && w.has_numbers))
+	rc = port_read(host, vf, &now, err);
+	/* there is no port that a pod or a CNI plugin could change */
+	if (rc < 0 && !port_is_claimed(a) && !needs_mac && (w.by_cni ? port_is_not_shown(err) : err->kind == ERR_NOT_FOUND))
+		return 0;
+	if (rc < 0 || (rc > 0 && (w.has_numbers || needs_mac)))
 		return -1;
-	if (w.by_cni && !state->port_mac && *now.mac)
-		state->port_mac = xstrdup(now.mac);
+	if (mac && !state->port_mac)
+		record_mac(a, &now, link, state);
+	if (needs_mac && !state->port_mac)
+		return err_set(err, ERR_INVALID, "vf.mac: the adapter of link '%s' does not have this setting", vf->pf_name);
 	if (vlan && !state->port_vlan)
 		record_vlan(a, vf, &now, rc > 0 ? err : NULL, link, state);
 	if (rc == 0 && numbers && !state->port)
@@ -211,8 +220,8 @@ static int set_number(struct nl *host, const struct pci_vf *vf, enum vf_number w
 		if (wanted[i].set &&
 			((int)which == i || (is_rate(which) && is_rate((enum vf_number)i))))
 			next.numbers[i] = (uint32_t)wanted[i].v;
-	if (nl_vf_set_number(host, vf->pf_name, vf->id, which, next.numbers, err) < 0)
-		return err_wrap(err, "%s", options[which]);
+	if (port_write(host, vf, (int)which, &next, err) < 0)
+		return -1;
 	*now = next;
 	return 0;
 }
@@ -222,19 +231,19 @@ static int check_result(
 	struct nl *host, const struct pci_vf *vf, const struct wish *w, struct err *err)
 {
 	struct vf_port now;
-	const int rc = get_port(host, vf, &now, err);
+	const int rc = port_read(host, vf, &now, err);
 
 	if (rc != 0)
 		return rc < 0 ? -1 : 0;
-	if (w->has_vlan && !is_same_vlan(&now.vlan, &w->vlan))
+	if (w->has_vlan && !reads_as(&now.vlan, &w->vlan))
 		return err_set(err, ERR_INVALID,
-			"vf.%s: the adapter has accepted it, and does not have it: it is in VLAN %u with priority %u and protocol 0x%04x",
-			now.vlan.proto != w->vlan.proto ? "vlanProto" : "qos", now.vlan.id,
+			"%s: the adapter has accepted it, and does not have it: it is in VLAN %u with priority %u and protocol 0x%04x",
+			now.vlan.id != w->vlan.id ? "vlan" : now.vlan.qos != w->vlan.qos ? "vf.qos" : "vf.vlanProto", now.vlan.id,
 			now.vlan.qos, now.vlan.proto);
 	for (int i = 0; i < VF_NUMBER_MAX; i++)
 		if (w->numbers[i].set && w->numbers[i].v != now.numbers[i])
 			return err_set(err, ERR_INVALID,
-				"%s: the adapter has accepted %lld, and has %u", options[i],
+				"%s: the adapter has accepted %lld, and has %u", port_parameters[i],
 				(long long)w->numbers[i].v, now.numbers[i]);
 	return 0;
 }
@@ -243,44 +252,45 @@ int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {
 	const struct wish w = wish_of(a);
-	struct vf_port now = {0};
+	struct vf_port now = {0}, before;
+	bool sets_vlan;
 	int rc;
 
 	if (!w.has_vlan && !w.has_numbers)
 		return 0;
-	rc = get_port(host, vf, &now, err);
+	rc = port_read(host, vf, &now, err);
 	if (rc < 0 || (rc > 0 && w.has_numbers))
 		return -1;
-	if (w.has_vlan && (rc > 0 || !is_same_vlan(&now.vlan, &w.vlan)) &&
-		nl_vf_set_vlan(host, vf->pf_name, vf->id, &w.vlan, err) < 0)
+	before = now;
+	sets_vlan = w.has_vlan && (rc > 0 || !is_same_vlan(&now.vlan, &w.vlan));
+	if (sets_vlan && write_vlan(host, vf, &w.vlan, err) < 0)
 		return -1;
-	if (!a->config->vf)
-		return 0;
 	for (int i = 0; i < VF_NUMBER_MAX; i++)
 		if (set_number(host, vf, (enum vf_number)i, w.numbers, &now, err) < 0)
 			return -1;
+	if (!sets_vlan && memcmp(before.numbers, now.numbers, sizeof(now.numbers)) == 0)
+		return 0;
 	return check_result(host, vf, &w, err);
 }
 
 /* --- after the claim ---------------------------------------------------------------------- */
 
-/* Of a port whose VLAN cannot be read (is_known is false) all that is known is that the claim set it. */
-static int restore_vlan(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
-	const struct vf_state *state, const struct vf_vlan *now, bool is_known, struct err *err)
+/* The VLAN that the port is to return to. Returns false if it stays in its present one. Of a port whose VLAN cannot be read
+ * (now is NULL) all that is known is that the claim set it. */
+static bool choose_vlan(const struct device_alloc *a, const struct pci_vf *vf,
+	const struct vf_state *state, const struct vf_vlan *now, struct vf_vlan *ret)
 {
-	const struct vf_vlan before =
-		state->port_vlan ? vf_vlan_of(state->port_vlan) : no_vlan;
-
-	if (is_known && is_same_vlan(now, &before))
-		return 0;
-	if (is_known && !a->by_cni.v && now->id != a->config->vlan.v) {
-		LOG(WARN, FIELDS(F("device", a->device->name), F("claim", a->claim_uid)),
-			"left alone: virtual function %u of %s is in VLAN %u, not in the "
-			"claim's %lld",
-			vf->id, vf->pf_name, now->id, (long long)a->config->vlan.v);
-		return 0;
-	}
-	return nl_vf_set_vlan(host, vf->pf_name, vf->id, &before, err);
+	*ret = state->port_vlan ? vf_vlan_of(state->port_vlan) : no_vlan;
+	if (!now)
+		return true;
+	if (is_same_vlan(now, ret))
+		return false;
+	if (a->by_cni.v || now->id == a->config->vlan.v)
+		return true;
+	LOG(WARN, FIELDS(F("device", a->device->name), F("claim", a->claim_uid)),
+		"left alone: virtual function %u of %s is in VLAN %u, not in the claim's %lld",
+		vf->id, vf->pf_name, now->id, (long long)a->config->vlan.v);
+	return false;
 }
 
 /* The numbers that are to be as before: what the claim asked for, where the port still has that. */
@@ -301,18 +311,25 @@ static void choose_numbers(const struct device_alloc *a, const struct pci_vf *vf
 		else
 			LOG(WARN, FIELDS(F("device", a->device->name), F("claim", a->claim_uid)),
 				"left alone: %s of virtual function %u of %s is %u, not the claim's %lld",
-				options[i], vf->id, vf->pf_name, now->numbers[i],
+				port_parameters[i], vf->id, vf->pf_name, now->numbers[i],
 				(long long)w.numbers[i].v);
 	}
 }
 
-/* A limit that an adapter does not take back is reported, and the restore goes on: some refuse every rate while
- * their wire has no link. For those in `must`, 1 << VF_*, a refusal is a failure. */
-static int restore_numbers(struct nl *host, const struct device_alloc *a,
-	const struct pci_vf *vf, const struct rec_int before[static VF_NUMBER_MAX], unsigned must,
+/* Gives the port these numbers and reads it back, with the VLAN that was written before, if one was. A limit that an adapter
+ * does not take back is reported, and the restore goes on: some refuse every rate while their wire has no link. For those in
+ * `must`, 1 << VF_*, a refusal is a failure. */
+static int restore_numbers(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
+	const struct vf_vlan *vlan, const struct rec_int before[static VF_NUMBER_MAX], unsigned must,
 	struct vf_port *now, struct err *err)
 {
+	struct wish expected = {.has_vlan = vlan, .vlan = vlan ? *vlan : no_vlan};
+
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
+		if (must >> i & 1 && before[i].set && before[i].v != now->numbers[i]) {
+			expected.numbers[i] = before[i];
+			expected.has_numbers = true;
+		}
 		if (set_number(host, vf, (enum vf_number)i, before, now, err) == 0)
 			continue;
 		if ((must >> i & 1) || !link_is_refusal(err))
@@ -322,39 +339,7 @@ static int restore_numbers(struct nl *host, const struct device_alloc *a,
 				F("err", err->message)),
 			"a setting of the port is not as before the claim");
 	}
-	return 0;
-}
-
-static void set_mac(struct nl *host, const struct pci_vf *vf, const char *mac)
-{
-	struct err err;
-
-	if (nl_vf_set_mac(host, vf->pf_name, vf->id, mac, &err) < 0)
-		LOG(WARN, FIELDS(F("device", vf->addr), F("err", err.message)),
-			"the MAC address of the port is not as before the claim");
-}
-
-/* An adapter lets a function choose its own address only while its port has none that was set by the physical
- * function. */
-static void release_mac(
-	struct nl *host, const struct pci_vf *vf, const struct vf_state *state, const struct vf_port *now)
-{
-	if (state->port_mac && *now->mac && strcmp(state->port_mac, now->mac) != 0)
-		set_mac(host, vf, VF_NO_MAC);
-}
-
-int port_restore_mac(
-	struct nl *host, const struct pci_vf *vf, const struct vf_state *state, struct err *err)
-{
-	struct vf_port now = {0};
-	int rc;
-
-	if (!state->port_mac)
-		return 0;
-	rc = get_port(host, vf, &now, err);
-	if (rc == 0 && *now.mac && strcmp(state->port_mac, now.mac) != 0)
-		set_mac(host, vf, state->port_mac);
-	return MIN(rc, 0);
+	return expected.has_vlan || expected.has_numbers ? check_result(host, vf, &expected, err) : 0;
 }
 
 int port_restore(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
@@ -364,21 +349,22 @@ int port_restore(struct nl *host, const struct device_alloc *a, const struct pci
 	const bool all = w.by_cni && state->port_vlan;
 	struct rec_int before[VF_NUMBER_MAX];
 	struct vf_port now = {0};
+	struct vf_vlan vlan;
+	bool sets_vlan;
 	int rc;
 
-	if (!port_is_claimed(a) && !all)
+	if (!w.has_vlan && !w.has_numbers && !all)
 		return 0;
-	rc = get_port(host, vf, &now, err);
+	rc = port_read(host, vf, &now, err);
 	if (rc < 0)
 		return -1;
-	if ((w.has_vlan || all) && restore_vlan(host, a, vf, state, &now.vlan, rc == 0, err) < 0)
+	sets_vlan = (w.has_vlan || all) && choose_vlan(a, vf, state, rc == 0 ? &now.vlan : NULL, &vlan);
+	if (sets_vlan && write_vlan(host, vf, &vlan, err) < 0)
 		return -1;
-	if (rc > 0 || (!w.has_numbers && !all))
+	if (rc > 0)
 		return 0;
-	if (all)
-		release_mac(host, vf, state, &now);
 	choose_numbers(a, vf, state, &now, before);
-	return restore_numbers(host, a, vf, before, 1 << VF_TRUST | 1 << VF_SPOOF_CHECK, &now, err);
+	return restore_numbers(host, a, vf, sets_vlan ? &vlan : NULL, before, 1 << VF_TRUST | 1 << VF_SPOOF_CHECK, &now, err);
 }
 
 int port_leave(
@@ -386,39 +372,29 @@ int port_leave(
 {
 	struct rec_int before[VF_NUMBER_MAX];
 	struct vf_port now = {0};
-	const int rc = get_port(host, vf, &now, err);
+	const int rc = port_read(host, vf, &now, err);
+	const bool is_in_vlan = !is_same_vlan(&now.vlan, &no_vlan);
 
 	if (rc < 0)
-		return shows_no_port(err) ? 0 : -1;
+		return port_is_not_shown(err) ? 0 : -1;
 	if (rc > 0)
-		return nl_vf_set_vlan(host, vf->pf_name, vf->id, &no_vlan, err);
-	if (!is_same_vlan(&now.vlan, &no_vlan)) {
+		return write_vlan(host, vf, &no_vlan, err);
+	if (is_in_vlan) {
 		LOG(WARN, FIELDS(F("device", vf->addr), F("claim", a->claim_uid)),
 			"virtual function %u of %s is removed from VLAN %u; the VLAN of its port before the claim is unknown",
 			vf->id, vf->pf_name, now.vlan.id);
-		if (nl_vf_set_vlan(host, vf->pf_name, vf->id, &no_vlan, err) < 0)
+		if (write_vlan(host, vf, &no_vlan, err) < 0)
 			return -1;
 	}
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
-		const uint32_t value = usual(&now, (enum vf_number)i);
+		const uint32_t value = usual(vf, &now, (enum vf_number)i);
 
 		before[i] = (struct rec_int){.v = value, .set = now.known >> i & 1};
 		if (before[i].set && now.numbers[i] != value)
 			LOG(WARN, FIELDS(F("device", vf->addr), F("claim", a->claim_uid)),
 				"%s of virtual function %u of %s becomes %u from %u; what it was before the claim is unknown",
-				options[i], vf->id, vf->pf_name, value, now.numbers[i]);
+				port_parameters[i], vf->id, vf->pf_name, value, now.numbers[i]);
 	}
 	/* some adapters begin without the spoof check, and have none to switch on */
-	return restore_numbers(host, a, vf, before, 1 << VF_TRUST, &now, err);
-}
-
-void port_return_mac(struct nl *host, const struct pci_vf *vf, const char *mac, const char *own)
-{
-	LOG(WARN, FIELDS(F("device", vf->addr)),
-		"a pod with the physical function has changed the MAC address of virtual function %u of %s; it becomes %s again",
-		vf->id, vf->pf_name, mac);
-	set_mac(host, vf, VF_NO_MAC);
-	/* the function reports its own address when it is up again */
-	if (strcmp(mac, VF_NO_MAC) != 0 && strcmp(mac, own) != 0)
-		set_mac(host, vf, mac);
+	return restore_numbers(host, a, vf, is_in_vlan ? &no_vlan : NULL, before, 1 << VF_TRUST, &now, err);
 }

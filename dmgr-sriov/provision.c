@@ -3,8 +3,8 @@
  * The child is forked before its parent drops its privileges. It drops all except that it is
  * root, who owns the files in sysfs. It carries out one request at a time: an address and a
  * number. A driver may hang in the write, so the parent waits for a limited time; a later call
- * reads the answer. If that answer is a failure, the call that reads it returns the failure and
- * does not retry at once, because other calls are waiting.
+ * reads the answer, and returns it. After a failure that call does not retry at once, because other
+ * calls are waiting. Only the child opens sriov_numvfs, because a read waits for any write.
  *
  * The parent decides what is written. The child checks only that a function to be reset is a
  * virtual one, so that no other device can lose its driver. When nothing is left to write the
@@ -22,6 +22,8 @@
 
 #include "common/base/child.h"
 #include "common/base/log.h"
+#include "common/netdev/sysfs.h"
+#include "common/wire/rec.h"
 #include "dmgr-sriov/pci_pf.h"
 #include "dmgr-sriov/sandbox.h"
 
@@ -30,12 +32,19 @@ struct request {
 	unsigned count; /* of virtual functions to make; 0: it is one, and is reset */
 };
 
+struct answer {
+	int sys;
+	unsigned count; /* of virtual functions that exist afterwards */
+};
+
 struct provisioner {
 	int fd;                 /* -1: the child has ended or was stopped */
 	struct request pending; /* addr is "" when nothing is */
-	struct request late;    /* failed, the last that no call waited for; addr may be "" */
-	int late_sys;           /* why */
-	bool is_news;           /* this call has read it */
+	struct request last;    /* the last that was answered, but for a successful reset; addr may be "" */
+	struct answer answer;   /* to that */
+	bool is_news;           /* no call has returned it yet */
+	struct strmap failures; /* why the last try to create functions has failed, by address */
+	struct strlist reset;   /* functions whose reset is complete, until provisioner_forget() */
 	struct strlist logged;  /* texts; each is logged once */
 };
 
@@ -49,13 +58,23 @@ static int write_file(int sys_fd, const char *path, const char *text)
 	return fd < 0 || write(fd, text, strlen(text)) < 0 ? errno : 0;
 }
 
-static int write_count(int sys_fd, const struct request *r)
+/* A driver may create fewer functions, or none, and report success (bnxt_sriov_configure()). After EBUSY another process,
+ * perhaps the child of an earlier dmgr-sriov, may have created them. */
+static struct answer write_count(int sys_fd, const struct request *r)
 {
 	cleanup_free char *path = xasprintf("bus/pci/devices/%s/sriov_numvfs", r->addr);
+	struct answer answer = {0};
 	char digits[16];
+	struct err none;
+	int64_t count;
 
 	(void)snprintf(digits, sizeof(digits), "%u", r->count);
-	return write_file(sys_fd, path, digits);
+	answer.sys = write_file(sys_fd, path, digits);
+	if (sysfs_read_number(sys_fd, path, 0, PCI_MAX_VFS, &count, &none) == 0)
+		answer.count = (unsigned)count;
+	if (answer.sys == EBUSY && answer.count == r->count)
+		answer.sys = 0;
+	return answer;
 }
 
 /* One without a driver is one whose reset was cut off. */
@@ -73,18 +92,18 @@ static int bind_anew(int sys_fd, const char *addr)
 					 : sys;
 }
 
-static int serve_one(int sys_fd, const struct request *r)
+static struct answer serve_one(int sys_fd, const struct request *r)
 {
 	if (!pci_addr_ok(r->addr))
-		return EINVAL;
-	return r->count ? write_count(sys_fd, r) : bind_anew(sys_fd, r->addr);
+		return (struct answer){.sys = EINVAL};
+	return r->count ? write_count(sys_fd, r) : (struct answer){.sys = bind_anew(sys_fd, r->addr)};
 }
 
 static int serve(int fd, int sys_fd)
 {
+	struct answer answer;
 	struct request r;
 	ssize_t n;
-	int sys;
 
 	for (;;) {
 		do
@@ -93,8 +112,8 @@ static int serve(int fd, int sys_fd)
 		if (n != sizeof(r))
 			return 0;
 		r.addr[sizeof(r.addr) - 1] = '\0';
-		sys = serve_one(sys_fd, &r);
-		if (send(fd, &sys, sizeof(sys), MSG_NOSIGNAL) != sizeof(sys))
+		answer = serve_one(sys_fd, &r);
+		if (send(fd, &answer, sizeof(answer), MSG_NOSIGNAL) != sizeof(answer))
 			return 0;
 	}
 }
@@ -130,6 +149,8 @@ void provisioner_end(struct provisioner *p)
 	if (!p)
 		return;
 	close_fd(&p->fd);
+	strmap_fini(&p->failures);
+	strlist_fini(&p->reset);
 	strlist_fini(&p->logged);
 	free(p);
 }
@@ -139,26 +160,44 @@ bool provisioner_has_ended(const struct provisioner *p)
 	return p->fd < 0;
 }
 
+int provisioner_fd(const struct provisioner *p)
+{
+	return p->fd;
+}
+
 /* --- asking it ---------------------------------------------------------------------------- */
 
-/* Returns 0 with the child's errno, 1 if there is no answer yet, -1 if there is no child. */
-static int read_answer(struct provisioner *p, unsigned wait_ms, int *ret)
+/* Returns whether an answer has come, or the child has ended. */
+static bool read_answer(struct provisioner *p, unsigned wait_ms)
 {
 	struct pollfd poll_fd = {.fd = p->fd, .events = POLLIN};
-	ssize_t n;
+	const struct request asked = p->pending;
+	struct answer answer;
 	int rc;
 
+	if (p->fd < 0)
+		return false;
 	do
-		rc = poll(&poll_fd, 1, (int)wait_ms);
+		rc = poll(&poll_fd, 1, *asked.addr ? (int)wait_ms : 0);
 	while (rc < 0 && errno == EINTR);
 	if (rc <= 0)
-		return 1;
-	n = recv(p->fd, ret, sizeof(*ret), MSG_DONTWAIT);
+		return false;
 	p->pending = (struct request){0};
-	if (n == sizeof(*ret))
-		return 0;
-	close_fd(&p->fd);
-	return -1;
+	if (recv(p->fd, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer)) {
+		close_fd(&p->fd);
+	} else if (asked.count == 0 && answer.sys == 0) {
+		strlist_add(&p->reset, asked.addr);
+	} else {
+		p->last = asked;
+		p->answer = answer;
+		p->is_news = true;
+	}
+	return true;
+}
+
+bool provisioner_woken(struct provisioner *p)
+{
+	return read_answer(p, 0);
 }
 
 static int no_child(struct err *err)
@@ -178,83 +217,76 @@ static int still_at_it(const struct provisioner *p, struct err *err)
 		p->pending.addr, p->pending.count);
 }
 
-static int refused(const struct request *r, int sys, struct err *err)
+/* What the last answer means. */
+static int outcome(const struct provisioner *p, struct err *err)
 {
+	const struct request *r = &p->last;
+
 	if (r->count == 0)
-		return err_errno(err, sys, "resetting virtual function %s", r->addr);
-	return err_errno(
-		err, sys, "bus/pci/devices/%s/sriov_numvfs: writing %u", r->addr, r->count);
+		return err_errno(err, p->answer.sys, "resetting virtual function %s", r->addr);
+	if (p->answer.sys)
+		return err_errno(
+			err, p->answer.sys, "bus/pci/devices/%s/sriov_numvfs: writing %u", r->addr, r->count);
+	if (p->answer.count == 0)
+		return err_set(err, ERR_UNAVAILABLE,
+			"its driver has reported success and created no virtual function; some drivers need the interface to be up (bringUp: true)");
+	return 0;
 }
 
-/* The reason of the earlier failure is more useful than that a retry is running. */
-static int not_yet(const struct provisioner *p, const struct pci_pf *pf, struct err *err)
+static bool has_news(const struct provisioner *p, const char *addr)
 {
-	if (strcmp(p->pending.addr, pf->addr) == 0 && strcmp(p->late.addr, pf->addr) == 0)
-		return refused(&p->late, p->late_sys, err);
-	return still_at_it(p, err);
+	return p->is_news && strcmp(p->last.addr, addr) == 0;
 }
 
-/* The answer to what an earlier call did not wait for. */
-static void read_late(struct provisioner *p, unsigned wait_ms)
-{
-	const struct request asked = p->pending;
-	int sys;
-
-	if (p->fd < 0 || !*asked.addr || read_answer(p, wait_ms, &sys) != 0)
-		return;
-	p->late = sys ? asked : (struct request){0};
-	p->late_sys = sys;
-	p->is_news = sys != 0;
-}
-
-/* 0, 1: it is not done yet, or -1. */
-static int send_request(struct provisioner *p, const char *addr, unsigned count,
-	unsigned wait_ms, struct err *err)
+static void send_request(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms)
 {
 	struct request r = {.count = count};
-	int sys, rc;
 
+	if (p->fd < 0 || *p->pending.addr)
+		return;
 	(void)snprintf(r.addr, sizeof(r.addr), "%s", addr);
-	p->pending = r;
 	if (send(p->fd, &r, sizeof(r), MSG_NOSIGNAL) < 0) {
 		close_fd(&p->fd);
-		p->pending = (struct request){0};
-		return no_child(err);
+		return;
 	}
-	rc = read_answer(p, wait_ms, &sys);
-	if (rc < 0)
-		return no_child(err);
-	if (rc > 0)
-		return 1;
-	return sys ? refused(&r, sys, err) : 0;
+	p->pending = r;
+	(void)read_answer(p, wait_ms);
 }
 
-static int ask(struct provisioner *p, const struct pci_pf *pf, unsigned count, unsigned wait_ms,
-	struct err *err)
+/* Sends the request, unless an answer for this function is waiting or the child is busy. */
+static int ask(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms, struct err *err)
 {
-	int rc;
-
+	if (!has_news(p, addr) && !strlist_has(&p->reset, addr))
+		send_request(p, addr, count, wait_ms);
+	if (strlist_has(&p->reset, addr))
+		return 0;
+	if (has_news(p, addr)) {
+		p->is_news = false;
+		if (outcome(p, err) == 0)
+			return 0;
+		if (count)
+			strmap_set(&p->failures, addr, err->message);
+		return -1;
+	}
 	if (p->fd < 0)
 		return no_child(err);
-	if (p->is_news && strcmp(p->late.addr, pf->addr) == 0)
-		return refused(&p->late, p->late_sys, err);
-	if (*p->pending.addr) /* of another interface, or of this one */
-		return not_yet(p, pf, err);
-	rc = send_request(p, pf->addr, count, wait_ms, err);
-	return rc > 0 ? not_yet(p, pf, err) : rc;
+	/* the reason of the earlier failure is more useful than that a retry is running */
+	if (strcmp(p->pending.addr, addr) == 0 && strmap_get(&p->failures, addr))
+		return err_set(err, ERR_INTERNAL, "%s", strmap_get(&p->failures, addr));
+	return still_at_it(p, err);
 }
 
 int provisioner_reset(struct provisioner *p, const char *vf_addr, struct err *err)
 {
-	int rc;
+	/* not for the creation of functions, which takes longer than any caller waits */
+	(void)read_answer(p, p->pending.count == 0 ? RESET_WAIT_MS : 0);
+	return ask(p, vf_addr, 0, RESET_WAIT_MS, err);
+}
 
-	read_late(p, RESET_WAIT_MS);
-	if (p->fd < 0)
-		return no_child(err);
-	if (*p->pending.addr)
-		return still_at_it(p, err);
-	rc = send_request(p, vf_addr, 0, RESET_WAIT_MS, err);
-	return rc > 0 ? still_at_it(p, err) : rc;
+void provisioner_forget(struct provisioner *p, const char *vf_addr)
+{
+	if (p)
+		strlist_remove(&p->reset, vf_addr);
 }
 
 /* --- what is configured ------------------------------------------------------------------- */
@@ -304,20 +336,6 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 	note(p, notes, LOG_WARN, iface, text);
 }
 
-static int make(struct provisioner *p, int sys_fd, const struct pci_pf *pf,
-	const struct provision_iface *iface, unsigned wait_ms, struct err *err)
-{
-	struct pci_pf again;
-
-	if (ask(p, pf, iface->count, wait_ms, err) == 0)
-		return 0;
-	/* another process, perhaps the child of an earlier dmgr-sriov, may have been faster */
-	if (err->sys == EBUSY && pci_pf_read(sys_fd, pf->addr, &again, err) == 0 &&
-		again.num_vfs == iface->count)
-		return 0;
-	return -1;
-}
-
 /* Whether it is done. */
 static bool work_off(struct provisioner *p, int sys_fd, const struct provision_iface *iface,
 	unsigned wait_ms, struct strlist *notes)
@@ -337,18 +355,22 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 		note(p, notes, LOG_ERROR, iface, err.message);
 		return false;
 	}
-	if (pf.num_vfs > 0) {
+	/* while they are being created there are some already */
+	if (pf.num_vfs > 0 && strcmp(p->pending.addr, pf.addr) != 0 && !has_news(p, pf.addr)) {
 		leave_alone(p, &pf, iface, notes);
 		return true;
 	}
 	if (iface->count == 0)
 		return true;
-	if (make(p, sys_fd, &pf, iface, wait_ms, &err) < 0) {
+	if (ask(p, pf.addr, iface->count, wait_ms, &err) < 0) {
 		note(p, notes, level_of(&err), iface, err.message);
 		return false;
 	}
 	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual functions were made",
-		iface->count);
+		p->answer.count);
+	pf.num_vfs = p->answer.count;
+	if (pf.num_vfs != iface->count)
+		leave_alone(p, &pf, iface, notes);
 	return true;
 }
 
@@ -357,8 +379,7 @@ int provision(struct provisioner *p, int sys_fd, const struct provision_iface *i
 {
 	bool all = true;
 
-	p->is_news = false;
-	read_late(p, wait_ms);
+	(void)read_answer(p, wait_ms);
 	for (size_t i = 0; i < n; i++)
 		all &= work_off(p, sys_fd, &ifaces[i], wait_ms, notes);
 	if (all && !keep_child && !*p->pending.addr)

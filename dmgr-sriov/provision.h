@@ -31,6 +31,11 @@ void provisioner_end(struct provisioner *p);
 /* Whether the child has ended, so that nothing can be created or reset any more. */
 bool provisioner_has_ended(const struct provisioner *p);
 
+/* A descriptor that is readable when the child has answered or ended; -1 after that. It is closed without notice. */
+int provisioner_fd(const struct provisioner *p);
+/* Reads from it without waiting. Returns whether provision() has something to continue with. */
+bool provisioner_woken(struct provisioner *p);
+
 /* Creates the configured functions, and waits at most wait_ms for a driver. Adds a note for each
  * interface that is not as configured. Returns 0 when all is done; the child has then ended, unless
  * keep_child. Returns 1 if the next call must continue. */
@@ -39,5 +44,8 @@ int provision(struct provisioner *p, int sys_fd, const struct provision_iface *i
 
 /* Unbinds the virtual function from its driver, if it has one, and lets the kernel bind a driver
  * again. This creates a new link on the host, whatever namespace the old one was in. ERR_BUSY: not
- * complete yet; call it again. */
+ * complete yet; call it again. Once it is complete, also later than a call has waited, calls succeed
+ * without another reset. */
 int provisioner_reset(struct provisioner *p, const char *vf_addr, struct err *err);
+/* The next provisioner_reset() of this function resets it again. p may be NULL. */
+void provisioner_forget(struct provisioner *p, const char *vf_addr);

@@ -34,11 +34,11 @@ const struct privileges sriov_privileges = {
 
 static const struct file_rule provision_files[] = {
 	{"<sysfs-root>/bus/pci", FILE_WRITE, 0},
-	{"<sysfs-root>/devices", FILE_WRITE, 0},
+	{"<sysfs-root>/devices", FILE_READ | FILE_WRITE, 0},
 };
 
 static const char *const provision_syscalls[] = {
-	"openat", /* sriov_numvfs, unbind and drivers_probe, for writing */
+	"openat", /* sriov_numvfs, unbind and drivers_probe, for writing; sriov_numvfs is read back */
 };
 
 const struct privileges sriov_provision_privileges = {

@@ -92,13 +92,13 @@ static int open_events(struct sriov *s, struct err *err)
 	s->uevent_fd = uevent_open(err);
 	if (s->uevent_fd < 0)
 		return -1;
-	s->links_fd = link_reports_open(err);
+	s->links_fd = link_reports_open(true, err);
 	if (s->links_fd < 0)
 		return -1;
 	s->wake_fd = epoll_create1(EPOLL_CLOEXEC);
 	if (s->wake_fd < 0)
 		return err_errno(err, errno, "epoll_create1");
-	if (add_to_wake(s, s->uevent_fd, err) < 0)
+	if (add_to_wake(s, s->uevent_fd, err) < 0 || add_to_wake(s, provisioner_fd(s->provisioner), err) < 0)
 		return -1;
 	return add_to_wake(s, s->links_fd, err);
 }

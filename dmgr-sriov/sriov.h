@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Devices that are SR-IOV virtual functions in legacy mode, or physical functions. The ctx of all operations is a struct sriov.
+ * Devices that are SR-IOV virtual functions, or physical functions. The ctx of all operations is a struct sriov.
  */
 
 #include "common/manager/damper.h"
@@ -10,6 +10,7 @@
 #include "common/netdev/nl.h"
 #include "dmgr-sriov/pci.h"
 #include "dmgr-sriov/provision.h"
+#include "dmgr-sriov/representors.h"
 #include "dmgr-sriov/type.h"
 #include "common/netdev/uplink.h"
 
@@ -17,7 +18,9 @@
 struct seen_vf {
 	char addr[PCI_ADDR_SIZE];
 	char if_name[IFNAMSIZ]; /* its link; "": not on the host */
+	int ifindex;            /* of that link when it was last on the host; 0: unknown */
 	bool had_link;          /* its link was on the host then or earlier */
+	bool is_used;           /* by the node, so it is not offered */
 };
 
 /* A physical function when its link was last on the host. */
@@ -27,6 +30,8 @@ struct seen_pf {
 	int64_t link_speed, mtu;
 	struct uplink uplink;
 	struct strlist altnames;
+	struct representors representors;
+	struct damper admin; /* bad: its link is down, which leaves its virtual functions without one */
 	struct damper carrier;
 	bool lost_carrier; /* carrier.is_bad as the log has it */
 	struct damper presence; /* of the device; bad: the driver has detached the link from it */
@@ -43,7 +48,7 @@ struct sriov {
 	struct manager_host host;
 	int sys_fd, uevent_fd;
 	int links_fd; /* common/netdev/link_reports.h */
-	int wake_fd;  /* readable when uevent_fd or links_fd is */
+	int wake_fd;  /* readable when uevent_fd, links_fd or the provisioner's is */
 	const char *sysfs_root; /* borrowed from the command line */
 	struct provisioner *provisioner;
 	struct sriov_config config;

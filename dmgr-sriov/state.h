@@ -35,7 +35,9 @@ struct vf_state {
 				      * link */
 	struct port_vlan *port_vlan; /* NULL unless the claim sets a VLAN */
 	struct port_numbers *port;   /* NULL unless the claim sets any */
-	char *port_mac;              /* NULL unless a CNI plugin may change it; then the three have all */
+	char *port_mac;              /* NULL: nothing of the claim changes it. For a CNI plugin the three have all */
+	char *port_boot;             /* ID of the boot in which port_mac was read; NULL: unknown */
+	struct rec_bool chose_mac;   /* true: the port had no address of an administrator; unset: it had, or unknown */
 	/* of a physical function before the claim */
 	char *vf_macs;   /* MAC addresses of its functions' ports: nl_vf_list_macs() */
 	char *port_link; /* speed, duplex and autonegotiation: ethtool_link_read(); or NULL */

@@ -18,6 +18,8 @@ static const struct rec_field sriov_iface_fields[] = {
 		"physical function"),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
 		"virtual functions to make if it has none; default 0"),
+	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,
+		"bring its link up whenever it is down; default false"),
 };
 static REC_DESC(rec_sriov_iface, struct sriov_iface, "an interface", sriov_iface_fields, NULL,
 	"a physical function whose virtual functions are made at start");

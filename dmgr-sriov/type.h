@@ -6,6 +6,7 @@
 struct sriov_iface {
 	char *if_name;
 	struct rec_int vf_count;
+	struct rec_bool bring_up;
 };
 
 struct sriov_config {

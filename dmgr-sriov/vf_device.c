@@ -46,6 +46,10 @@ struct packed *vf_attributes(const struct vf_state *s, const struct pci_vf *vf, 
 	put_limit(&a, "maxMTU", mtu, &(const struct rec_int){0});
 	put_limit(&a, "rxQueues", vf ? vf->rx_queues : 0, &s->rx_queues);
 	put_limit(&a, "txQueues", vf ? vf->tx_queues : 0, &s->tx_queues);
+	if (vf && vf->uplink)
+		attribute_put_text(&a, "eswitchMode", eswitch_mode_names[vf->uplink->devlink.eswitch]);
+	if (vf)
+		attribute_put_text(&a, "representor", vf->representor);
 	return attributes_take(&a);
 }
 

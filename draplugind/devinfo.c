@@ -36,7 +36,7 @@ static int open_dir(const char *dir, struct err *err)
 	return fd < 0 ? err_errno(err, errno, "directory of DeviceInfo files, %s", dir) : fd;
 }
 
-int devinfo_write(const char *dir, const struct multus_device *device, struct err *err)
+int devinfo_write(const char *dir, const struct multus_device *device, const char *representor, struct err *err)
 {
 	cleanup_free char *name = devinfo_name(device->resource_name, device->device_id);
 	cleanup_free char *text = NULL;
@@ -48,8 +48,8 @@ int devinfo_write(const char *dir, const struct multus_device *device, struct er
 	fd = open_dir(dir, err);
 	if (fd < 0)
 		return -1;
-	info = json_pack("{s:s, s:s, s:{s:s}}", "type", "pci", "version", DEVINFO_VERSION, "pci", "pci-address",
-		device->device_id);
+	info = json_pack("{s:s, s:s, s:{s:s, s:s*}}", "type", "pci", "version", DEVINFO_VERSION, "pci", "pci-address",
+		device->device_id, "representor-device", representor);
 	text = json_dumps(info, JSON_COMPACT);
 	json_decref(info);
 	if (tree_holds(fd, name, text, strlen(text)))

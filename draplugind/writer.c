@@ -181,8 +181,10 @@ static int write_devinfo(struct writer *w, const struct claim_prepare_result *pr
 {
 	for (size_t i = 0; i < prepared->devices.n; i++) {
 		const struct multus_device *multus = prepared->devices.v[i].multus;
+		cleanup_free char *representor =
+			multus ? packed_text(prepared->devices.v[i].attributes, "representor", "string") : NULL;
 
-		if (multus && devinfo_write(w->devinfo_dir, multus, err) < 0)
+		if (multus && devinfo_write(w->devinfo_dir, multus, representor, err) < 0)
 			return -1;
 	}
 	return 0;

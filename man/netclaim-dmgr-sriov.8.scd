@@ -8,6 +8,8 @@ netclaim-dmgr-sriov - device manager of netclaim for SR-IOV functions
 
 */usr/libexec/netclaim/dmgr-sriov* [_OPTION_]...
 
+*/usr/libexec/netclaim/dmgr-sriov selftest* [*--sysfs-root*=_DIR_] _INTERFACE_
+
 # DESCRIPTION
 
 *dmgr-sriov* offers the SR-IOV virtual functions (VFs) of the node's network adapters: those
@@ -18,7 +20,8 @@ When a claim for a virtual function is prepared, dmgr-sriov writes the claim's U
 alias of its interface, has the adapter put the function into the claim's VLAN, and sets what
 else the claim asks of the function's port and of the interface's driver. When the
 pod's sandbox starts, it moves the interface into the pod, names it as the claim specifies,
-or else as on the host, and brings it up; the workload configures the addresses. When the
+or else as on the host, and brings it up. While its port has settings of the claim, the
+interface is down on the host. When the
 sandbox ends the interface returns to the host, and when the claim is unprepared the
 previous port settings and alias are restored.
 
@@ -70,7 +73,8 @@ _sysBusPCIDevPath_
 
 _ifaces_
 	Physical functions for which virtual functions are created: _ifName_, the name or an
-	alternative name of the interface, and _vfCount_, the number, by default 0.
+	alternative name of the interface, and _vfCount_, the number, by default 0. With
+	_bringUp: true_ the interface is brought up whenever it is down, unless a claim has it.
 
 _resetFunctions_
 	Whether a virtual function is unbound from its driver and bound again when its claim
@@ -88,11 +92,18 @@ dmgr-sriov creates virtual functions once, when it has received its configuratio
 - When all of them exist, dmgr-sriov creates no more before its next start. If an interface
   loses its functions, a note says to restart. If a changed configuration has functions to
   create, dmgr-sriov exits, to be started anew.
-- dmgr-sriov waits up to 15 seconds for a slow driver, and then continues in the background.
-  It offers the virtual functions as soon as they exist.
+- dmgr-sriov waits up to 15 seconds for a slow driver, or one second if the node has other
+  virtual functions, and then continues in the background. It offers the virtual functions as
+  soon as they exist. With _resetFunctions_, claims cannot be unprepared meanwhile.
+- The number is read back. A driver that has created none is asked again; one that has created
+  fewer is reported.
 
 A virtual function is not offered, and *statctl status* shows the reason,
 
+- if the node uses its interface: as a port of a bridge, bond or VRF, below another interface
+  such as a VLAN, or for a default route of any table,
+- if it is an InfiniBand function, or has no physical function on this node, as in a virtual
+  machine,
 - if it has no driver,
 - if its physical function has no interface on the host,
 - if its driver has not created an interface, or the interface is in a network namespace
@@ -179,6 +190,15 @@ _distinctAttribute_ of claims: see *SELECTING FUNCTIONS*.
 |  _switchID_
 :  string
 :  the switch in the adapter, if it has one
+|  _eswitchMode_
+:  string
+:  the mode of that switch, legacy or switchdev
+|  _representor_
+:  string
+:  in switchdev mode, the interface that represents the function on the host
+
+A ResourceSlice has room for 32 attributes and capacities of a device, which is enough for all
+of these. Of a device with more, the last ones without a domain are only in the claim's metadata file.
 
 The capacity _bandwidth_ is the speed of the physical function's link in bits per second, like 25G.
 All functions of the port share it. From Kubernetes 1.36 on, a claim that requests 10G gets a function
@@ -223,8 +243,11 @@ _vlan_
 
 _vf_
 	The other settings of the function's port: _qos_ and _vlanProto_ of the VLAN,
-	_spoofChk_, _trust_, _linkState_, _minTxRate_ and _maxTxRate_, as *ip-link*(8) sets
-	them with _vf_.
+	_mac_, _spoofChk_, _trust_, _linkState_, _minTxRate_ and _maxTxRate_, as *ip-link*(8) sets
+	them with _vf_. With _spoofChk: true_ port and interface get the same MAC address.
+
+_interface.hardwareAddr_
+	As _vf.mac_. Where the adapter has no address at the port, only the interface gets it.
 
 _ethtool_
 	Settings of the interface's driver: _channels_, _rss_, _rings_, _coalesce_,
@@ -239,12 +262,21 @@ function. A feature that the driver does not let be changed is refused, too, if 
 the claim asks. If a driver rounds a number, such as the size of a ring, a warning in the log
 shows the result.
 
+Each setting of the port is read back. A request that an adapter refuses because it is being
+reset is repeated for 2.5 seconds, during which other pods wait; after that the call fails as busy, and is retried. A function
+whose port cannot be read is neither prepared nor freed.
+
 dmgr-sriov sets the VLAN through the physical function, before the interface moves into the
 pod, so that not even root in the pod can leave the VLAN; the same is true for the settings
 of _vf_. When the claim is unprepared, what the claim has changed of the port is restored, the
 VLAN with its priority and protocol; a setting that another program has changed meanwhile is
 left unchanged, with a warning. Some adapters refuse a rate while their physical function has
 no link: a warning says so, and the rate stays.
+
+The port's MAC address is restored whatever the pod has set. On most adapters an address that an
+administrator has set at the port keeps the function from choosing another. That is restored,
+too. For a function without an interface it cannot be found out, so after a claim that has
+changed the address, the restored one counts as set by the administrator.
 
 For an adapter with more than 256 virtual functions (Linux 7.3 and later) or about 335
 (before), the kernel may be unable to report all VLANs (_the kernel's answer is cut_). The
@@ -292,8 +324,8 @@ DeviceClass selects only physical functions of a pool that offers both:
 !has(device.attributes["networkdriver.cilium.io"].vfID)
 ```
 
-It is not offered while the node uses its interface, or that of one of its virtual functions: as a port
-of a bridge or bond, below another interface such as a VLAN, or for a default route.
+It is not offered while the node uses its interface, or that of one of its virtual functions, or in
+switchdev mode.
 Nor is it while a claim has one of its virtual functions that no pool offers any more, or that no
 longer exists. If the offer changes after the scheduler has allocated a device and before the kubelet
 prepares it, the device may be allocated a second time as a part of the other; statd refuses the claim
@@ -303,7 +335,7 @@ that is prepared last.
 
 A virtual function that is bound to _vfio-pci_, or to another driver for user-space programs
 (_uio\_pci\_generic_, _igb\_uio_), has no interface. It is offered without _kernelIfName_.
-Its VLAN and the settings of _vf_ are set and restored as for any other function, _ethtool_ is
+Its VLAN, its MAC address and the settings of _vf_ are set and restored as for any other function, _ethtool_ is
 refused, and nothing is moved into the pod:
 the pod finds the function by _resource.kubernetes.io/pciBusID_ in the claim's metadata.
 netclaim does not provide the VFIO device file.
@@ -324,7 +356,7 @@ claim's status. When it returns to the host these are restored:
   packets over queues (RSS); of a physical function also speed, duplex and autonegotiation
 - permanent addresses, and how IPv6 generates addresses
 - up to 32 routes with one next hop, and up to 32 permanent neighbours
-- whether it was up
+- its master, and whether it was up
 - its ifindex, if it is still free and the kernel is 5.13 or later
 
 Routes with several next hops, sysctls of the interface, addresses with a lifetime, and the
@@ -350,6 +382,18 @@ the host. The pod may have removed or changed the alias, so dmgr-sriov identifie
 interface by its PCI address and never by its alias. It then restores the interface, marks
 it again, and sets the claim's settings of the port. Until the interface is back the unprepare
 fails and the kubelet retries.
+
+# SELF-TEST
+
+*dmgr-sriov selftest* _INTERFACE_ checks the adapter whose physical function has this interface,
+without statd. It needs root, an interface that is up, and a virtual function with an interface.
+It refuses an adapter of which a claim or another network namespace has a function.
+
+For each of several claims it prepares the adapter's last function that the node does not use,
+attaches it to a new network namespace, detaches and unprepares it, and compares port and
+interface with their state before. It prints the versions of kernel, driver and firmware, and a
+line for each claim: _ok_ with the time of each step, _refused_ with the adapter's reason, or
+_FAILED_. The exit status is 1 if one has failed.
 
 # NOTES
 

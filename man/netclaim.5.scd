@@ -78,8 +78,9 @@ _dummy_
 
 _sriov_
 	SR-IOV virtual functions, *netclaim-dmgr-sriov*(8). _enabled_; _ifaces_, a list of
-	_ifName_, the interface of a physical function or an alternative name of it, and
-	_vfCount_, the number of virtual functions to create if it has none, by default 0;
+	_ifName_, the interface of a physical function or an alternative name of it,
+	_vfCount_, the number of virtual functions to create if it has none, by default 0, and
+	_bringUp_, whether the interface is brought up whenever it is down, by default false;
 	_sysBusPCIDevPath_, the path of sysfs, which must be the one that the manager was
 	started with; _resetFunctions_, whether a function is reset after each claim, by
 	default false.
@@ -469,7 +470,8 @@ _name_
 	The same as _podIfName_. Use one of them.
 
 _hardwareAddr_
-	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address.
+	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address. A virtual
+	function gets it at its port, too, also one that has no interface.
 
 _mtu_
 	The MTU in bytes, 68 to 65535. The adapter may allow less. IPv6 needs at least 1280.
@@ -686,6 +688,10 @@ _qos_
 
 _vlanProto_
 	The protocol of the VLAN's tag: _802.1q_, the default, or _802.1ad_.
+
+_mac_
+	The MAC address of the function, at its port and on its interface. It has the effect of
+	_interface.hardwareAddr_, and can also be used in a pool that Multus attaches.
 
 _spoofChk_
 	Whether frames are dropped whose source is not the function's own address.

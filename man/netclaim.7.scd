@@ -176,7 +176,7 @@ The device managers follow the events of the kernel, and report what is wrong wi
 [[ *Fault*
 :[ *Meaning*
 |  _no-carrier_
-:  the port is up, and has no link: that of the physical function, or the interface of the receive queues
+:  the port is up, and has no link: that of the physical function, or the interface of the receive queues. Also the virtual functions of a port that is down
 |  _no-driver_
 :  a virtual function has lost its driver since it was prepared for a claim
 |  _pci-error_

@@ -6,7 +6,7 @@ set -euo pipefail
 
 build=(gcc make pkg-config libc6-dev libuv1-dev libnghttp2-dev libnanopb-dev nanopb
 	protobuf-compiler python3-protobuf libjansson-dev libyaml-dev libcurl4-openssl-dev libc-ares-dev libnl-3-dev
-	libnl-route-3-dev
+	libnl-genl-3-dev libnl-route-3-dev
 	libcap-ng-dev libseccomp-dev uthash-dev scdoc)
 deb=(debhelper)
 demo=(iproute2 util-linux python3-grpcio python3-msgpack)
@@ -17,7 +17,7 @@ tests=(clang clang-tidy cppcheck check libsubunit-dev jq procps strace shellchec
 	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
 	lintian clang-format-19 python3-mypy python3-venv)
 # what release 0.1.0 needs besides, which tests/compat builds
-tests+=(libnl-genl-3-dev libsmartcols-dev)
+tests+=(libsmartcols-dev)
 ruff_version=0.17.8
 
 # promtool's package is that of the server, which would be started: only the tool is taken from it

@@ -68,6 +68,7 @@ static const struct phrase {
 	{"vlan", "VLAN $"},
 	{"vf.vlanProto", " by $"},
 	{"vf.qos", " priority $"},
+	{"vf.mac", "MAC address $ at the port"},
 	{"vf.spoofChk", "spoof check $"},
 	{"vf.trust", "trust $"},
 	{"vf.linkState", "link state $"},

@@ -71,7 +71,7 @@ static void put_uplink(struct attributes *a, const struct uplink *uplink)
 	put_bool(a, "carrier", uplink->has_carrier);
 	attribute_put_text(a, "switchID", uplink->switch_id);
 	attribute_put_text(a, "portName", uplink->port_name);
-	attribute_put_text(a, "portFlavour", uplink->flavour);
+	attribute_put_text(a, "portFlavour", uplink->devlink.flavour);
 	attribute_put_text(a, "firmwareVersion", uplink->driver.firmware);
 }
 

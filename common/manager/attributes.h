@@ -3,8 +3,9 @@
 
 /*
  * Attributes that devices of several managers have: by them, pools, device classes and claims select devices, and claims
- * ask for devices that belong together. An attribute whose value is unknown is left out. A device has at most 32
- * attributes and capacities (statd/slices/slice_limits.h), and two of them are statd's.
+ * ask for devices that belong together. An attribute whose value is unknown is left out. A ResourceSlice has room
+ * for 32 attributes and capacities of a device, of which statd uses up to four. Add the important ones first: those that do
+ * not fit are only in the claim's metadata file (statd/slices/slice_limits.h).
  *
  * What a claim changes, and what changes while a link is in a pod, is no attribute: each change rewrites a
  * ResourceSlice.

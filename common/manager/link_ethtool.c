@@ -127,7 +127,8 @@ static int check_rss(
 	struct strlist now = {0};
 	bool is_known = false;
 
-	ethtool_rss_read(&s->host->nl, s->link.name, &now);
+	if (ethtool_rss_read(&s->host->nl, s->link.name, &now, err) < 0)
+		return -1;
 	for (size_t i = 0; i < now.n; i++)
 		is_known |= str_has_prefix(now.v[i], text);
 	strlist_fini(&now);

@@ -34,6 +34,7 @@
 #include "common/base/log.h"
 #include "common/manager/link_restore.h"
 #include "common/manager/link_setup.h"
+#include "common/netdev/patience.h"
 
 /* --- finding ------------------------------------------------------------------------------ */
 
@@ -337,6 +338,23 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 		g->ret->mac = xstrdup(link->mac);
 }
 
+/* Only a device of a bus is reset. A link that the pod has taken away is not waited for. */
+static int set_up_patiently(const struct giving *g, const struct link_setup *setup, const struct link_info *link,
+	struct err *err)
+{
+	struct patience patience = {0};
+	int rc = link_setup(setup, link, g->a->keep_down.v, err);
+
+	while (rc < 0 && g->origin->parent && patience_waits(&patience, err)) {
+		cleanup_link_info struct link_info now = {0};
+
+		if (nl_link_get_by_index(setup->pod, link->ifindex, &now, err) < 0)
+			return -1;
+		rc = link_setup(setup, &now, g->a->keep_down.v, err);
+	}
+	return rc;
+}
+
 /* A link that is up in the pod and has all that its claim asks for is the pod's to change: if it has another name by now,
  * the pod has given it that; which may be no text, and then it is called by the name that it was given. 1 if nothing had to
  * be done. */
@@ -359,7 +377,7 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		nl_link_del_altname(g->ends->pod, link->ifindex, g->a->if_name, err) < 0)
 		return -1;
 	if (link_rename(g->ends->pod, link, g->a->if_name, err) < 0 ||
-		link_setup(&setup, link, g->a->keep_down.v, err) < 0)
+		set_up_patiently(g, &setup, link, err) < 0)
 		return -1;
 	answer(g, link, g->a->if_name);
 	return 0;
@@ -431,6 +449,8 @@ static int move_in_by_steps(const struct giving *g, const struct link_info *link
 
 static int move_in(const struct giving *g, const struct link_info *link, struct err *err)
 {
+	cleanup_link_info struct link_info inside = {0};
+	struct err none;
 	const int fd = g->ends->pod_netns_fd;
 	int rc;
 
@@ -442,6 +462,10 @@ static int move_in(const struct giving *g, const struct link_info *link, struct 
 		rc = nl_link_move_up(g->ends->host, link->ifindex, fd, g->a->if_name, err);
 	if (rc == 0)
 		answer(g, link, g->a->if_name);
+	/* it has moved, and its driver cannot bring it up yet */
+	else if (g->origin->parent && errno_is_transient(err->sys) &&
+		 link_find(g->ends->pod, g->mark, g->origin, g->a->if_name, &inside, &none) == 0)
+		rc = MIN(finish(g, &inside, err), 0);
 	return rc;
 }
 

@@ -12,7 +12,6 @@
 #include "common/wire/check.h"
 
 #define MAX_ALTNAMES 64 /* what udev gives is a handful */
-#define BOOT_SIZE    40 /* a UUID */
 
 /* --- text --------------------------------------------------------------------------------- */
 
@@ -130,6 +129,8 @@ static const struct rec_field link_origin_fields[] = {
 		"IN6_ADDR_GEN_MODE_* (linux/if_link.h)"),
 	REC_INT(struct link_origin, ifindex, "IfIndex", REC_OPTIONAL, 1, INT32_MAX,
 		"number on the host"),
+	REC_STR(struct link_origin, master, "Master", REC_OPTIONAL, ENCODED(IFNAMSIZ) - 1, NULL,
+		"bridge, bond or VRF that it was a port of"),
 	REC_BOOL(struct link_origin, up, "Up", REC_OPTIONAL, "administratively"),
 	REC_RECS(struct link_origin, addresses, "Addresses", REC_OPTIONAL, MAX_ORIGIN_ADDRESSES,
 		struct origin_address, &rec_origin_address, "permanent addresses"),
@@ -143,7 +144,7 @@ static const struct rec_field link_origin_fields[] = {
 		"kind of virtual link; unset: a device of a bus"),
 	REC_STR(struct link_origin, parent, "Parent", REC_OPTIONAL, LINK_PARENT_SIZE - 1, NULL,
 		"its device on the bus"),
-	REC_STR(struct link_origin, boot, "Boot", REC_OPTIONAL, BOOT_SIZE - 1, NULL,
+	REC_STR(struct link_origin, boot, "Boot", REC_OPTIONAL, LINK_BOOT_SIZE - 1, NULL,
 		"boot of the node (/proc/sys/kernel/random/boot_id)"),
 };
 REC_DESC(rec_link_origin, struct link_origin, "link", link_origin_fields, NULL,
@@ -153,7 +154,7 @@ REC_DESC(rec_link_origin, struct link_origin, "link", link_origin_fields, NULL,
 
 const char *link_boot(void)
 {
-	static char boot[BOOT_SIZE];
+	static char boot[LINK_BOOT_SIZE];
 	cleanup_close int fd = -1;
 	ssize_t n;
 
@@ -235,6 +236,18 @@ static int read_routing(
 	return 0;
 }
 
+static int read_master(struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
+{
+	cleanup_link_info struct link_info master = {0};
+
+	if (!link->master)
+		return 0;
+	if (nl_link_get_by_index(nl, (int)link->master, &master, err) < 0)
+		return -1;
+	ret->master = link_text_encode(master.name);
+	return 0;
+}
+
 int link_origin_read(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
@@ -263,7 +276,7 @@ int link_origin_read(
 
 		strlist_add(&ret->altnames, altname);
 	}
-	if (nl_address_list(nl, link->ifindex, &addresses, err) < 0)
+	if (read_master(nl, link, ret, err) < 0 || nl_address_list(nl, link->ifindex, &addresses, err) < 0)
 		return -1;
 	keep_addresses(ret, &addresses);
 	return 0;
@@ -275,7 +288,5 @@ int link_origin_of(
 	if (link_origin_read(nl, link, ret, err) < 0 || read_routing(nl, link, ret, err) < 0)
 		return -1;
 	/* a virtual link ends with its claim, so it has no next owner */
-	if (!*link->kind)
-		ethtool_read(nl, link->name, &ret->ethtool);
-	return 0;
+	return *link->kind ? 0 : ethtool_read(nl, link->name, &ret->ethtool, err);
 }

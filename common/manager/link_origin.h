@@ -20,6 +20,7 @@ struct link_origin {
 	struct strlist ethtool;           /* common/netdev/ethtool.h; empty: unknown */
 	struct rec_int flags, addr_gen_mode;
 	struct rec_int ifindex; /* restored if no other link has it */
+	char *master;           /* name of the link that it was a port of */
 	struct rec_bool up;
 	struct REC_LIST(struct origin_address) addresses;
 	/* without those that the kernel adds itself */
@@ -40,6 +41,7 @@ char *link_text_encode(const char *bytes);
 /* Writes at most size - 1 bytes and a NUL. */
 void link_text_decode(const char *text, char *out, size_t size);
 
+#define LINK_BOOT_SIZE 40 /* a UUID */
 /* The kernel's ID of this boot; "" if it cannot be read. The first call opens a file. */
 const char *link_boot(void);
 

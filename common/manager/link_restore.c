@@ -4,8 +4,8 @@
  *
  * What a pod can set (do_setlink(), net/core/rtnetlink.c) and a move keeps would reach the next
  * pod: it is in the record or, as BPF programs of XDP and tcx, detached. Nothing is needed for
- * - what the move ends (__dev_change_net_namespace(), net/core/dev.c): qdiscs and tc filters, the
- *   master, more addresses of the link layer, sysctls, the token of IPv6;
+ * - what the move ends (__dev_change_net_namespace(), net/core/dev.c): qdiscs and tc filters, a
+ *   master in the pod, more addresses of the link layer, sysctls, the token of IPv6;
  * - links on top, which link_move.c deletes in the pod;
  * - IFLA_OPERSTATE, which the kernel sets when the link goes up;
  * - what no virtual function has: IFLA_MAP, IFLA_CARRIER, IFLA_VFINFO_LIST, IFLA_VF_PORTS.
@@ -24,6 +24,7 @@
 #include <inttypes.h>
 #include <linux/if_addr.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/random.h>
 
 #include "common/base/log.h"
@@ -218,7 +219,7 @@ static int restore_mac(struct restoring *r, struct err *err)
 {
 	const char *mac = r->origin->mac;
 
-	if (!mac || strcmp(mac, r->link->mac) == 0 ||
+	if (!mac || strcasecmp(mac, r->link->mac) == 0 ||
 		(!r->from_pod && !link_is_of_this_boot(r->origin)))
 		return 0;
 	if (r->link->up) {
@@ -248,8 +249,9 @@ static int restore_ethtool(struct restoring *r, struct err *err)
 
 	if (was->n == 0 || !link_is_of_this_boot(r->origin))
 		return 0;
-	ethtool_read(r->host, r->link->name, &is);
-	rc = ethtool_restore(r->host, r->link->name, was, &is, err);
+	rc = ethtool_read(r->host, r->link->name, &is, err);
+	if (rc == 0)
+		rc = ethtool_restore(r->host, r->link->name, was, &is, err);
 	strlist_fini(&is);
 	return rc;
 }
@@ -286,6 +288,23 @@ static int restore_addr_gen_mode(struct restoring *r, struct err *err)
 	if (!was->set || r->link->addr_gen_mode < 0 || r->link->addr_gen_mode == was->v)
 		return 0;
 	return nl_link_set_addr_gen_mode(r->host, r->link->ifindex, (int)was->v, err);
+}
+
+/* Before it is up: a bond takes only links that are down. */
+static int restore_master(struct restoring *r, struct err *err)
+{
+	cleanup_link_info struct link_info master = {0};
+	char name[IFNAMSIZ];
+
+	if (!r->origin->master || r->link->master)
+		return 0;
+	link_text_decode(r->origin->master, name, sizeof(name));
+	if (nl_link_get(r->host, name, &master, err) == 0)
+		return nl_link_set_master(r->host, r->link->ifindex, master.ifindex, err);
+	if (err->kind != ERR_NOT_FOUND)
+		return -1;
+	note_refusal(r, err);
+	return 0;
 }
 
 static int restore_up(struct restoring *r, struct err *err)
@@ -389,7 +408,7 @@ static void restore(struct restoring *r)
 		restore_altnames, /* first: its name might have become one of them */
 		restore_name, detach_tcx, detach_xdp, restore_numbers_first, restore_mac,
 		restore_broadcast, restore_ethtool, add_altnames, restore_flags,
-		restore_addr_gen_mode, restore_up,
+		restore_addr_gen_mode, restore_master, restore_up,
 		restore_addresses, /* up: else those of IPv6 are lost again, and so are the next */
 		restore_routes, restore_address_flags, restore_neighbors,
 	};
@@ -463,7 +482,7 @@ static void compare(struct buf *to, const struct link_origin *was, const struct 
 	const bool same_boot = link_is_of_this_boot(was);
 
 	compare_text(to, "name", was->name, is->name);
-	if (same_boot)
+	if (same_boot && !(was->mac && is->mac && strcasecmp(was->mac, is->mac) == 0))
 		compare_text(to, "address", was->mac, is->mac);
 	compare_text(to, "broadcast address", was->broadcast, is->broadcast);
 	for (int i = 0; i < LINK_NUMBER_MAX; i++)
@@ -479,6 +498,7 @@ static void compare(struct buf *to, const struct link_origin *was, const struct 
 	compare_int(to, "addrgenmode", &was->addr_gen_mode, &is->addr_gen_mode);
 	if (same_boot)
 		compare_int(to, "ifindex", &was->ifindex, &is->ifindex);
+	compare_text(to, "master", was->master, is->master);
 	if (was->up.set && was->up.v != is->up.v)
 		add(to, was->up.v ? "is down, was up" : "is up, was down");
 	compare_lists(to, "alternative name", &was->altnames, &is->altnames);

@@ -51,6 +51,7 @@ static int refuse_program(struct err *err)
 {
 	if (err->sys == EBUSY)
 		(void)err_wrap(err, "a BPF link, which is pinned or belongs to a process, holds a program");
+	err->sys = 0; /* it is no reset of the adapter, which would be waited for */
 	return err_wrap(err, "interface.disableEbpfPrograms");
 }
 

@@ -156,10 +156,10 @@ static int discover(
 	uv_update_time(&m->loop);
 	m->looked_at = uv_now(&m->loop);
 	m->is_due = false;
+	if (rc != 0)
+		(void)uv_timer_start(&m->rediscover, on_rediscover, RETRY_MS, 0);
 	if (rc < 0)
 		return err_wrap(err, "discovering devices");
-	if (rc > 0)
-		(void)uv_timer_start(&m->rediscover, on_rediscover, RETRY_MS, 0);
 	*ret_hash = fit(m, ret);
 	return 0;
 }
@@ -415,7 +415,7 @@ static int run(struct manager *m)
 
 /* In a container the host's directory is mounted where the Cilium Network Driver expects it; on a
  * node without containers there is only one. */
-static const char *default_sysfs_root(void)
+const char *manager_default_sysfs_root(void)
 {
 	return access("/host/sys", F_OK) == 0 ? "/host/sys" : "/sys";
 }
@@ -426,7 +426,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 	struct manager_options options = {
 		.base = DAEMON_DEFAULTS,
 		.statd = STATD_CLIENT_DEFAULTS,
-		.sysfs_root = default_sysfs_root(),
+		.sysfs_root = manager_default_sysfs_root(),
 	};
 	cleanup_free char *name = xstrdup(ops->type->name);
 	const struct statd_client_role role = {

@@ -142,6 +142,9 @@ struct manager_ops {
 int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *host,
 	const struct privileges *privileges, const char *summary, int argc, char **argv);
 
+/* The default of --sysfs-root. */
+const char *manager_default_sysfs_root(void);
+
 /* --- for the common part itself, and tests of managers ------------------------------------- */
 
 /* ret is zeroed, also after a failure. */

@@ -6,6 +6,7 @@
 #include <netlink/attr.h>
 
 #include "common/netdev/nl_generic.h"
+#include "common/netdev/pci_function.h"
 
 /* enum devlink_port_flavour */
 static const char *const flavours[] = {
@@ -18,6 +19,8 @@ static const char *const flavours[] = {
 	[DEVLINK_PORT_FLAVOUR_UNUSED] = "unused",
 	[DEVLINK_PORT_FLAVOUR_PCI_SF] = "pcisf",
 };
+
+const char *const eswitch_mode_names[] = {[ESWITCH_LEGACY] = "legacy", [ESWITCH_SWITCHDEV] = "switchdev"};
 
 static bool read_u16(const struct nlattr *attr, uint16_t *ret)
 {
@@ -52,18 +55,44 @@ static int on_port(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-const char *devlink_port_flavour(struct nl *generic, int ifindex)
+static int on_eswitch(struct nl_msg *msg, void *ctx)
+{
+	struct devlink_view *view = ctx;
+	uint16_t mode;
+
+	if (read_u16(nl_generic_find(msg, DEVLINK_ATTR_ESWITCH_MODE), &mode))
+		view->eswitch = mode == DEVLINK_ESWITCH_MODE_LEGACY ? ESWITCH_LEGACY : ESWITCH_SWITCHDEV;
+	return NL_OK;
+}
+
+/* A list that names no device takes the lock of each, also of virtual functions whose drivers are starting. */
+static void ask(struct nl *generic, struct nl_msg *msg, const struct link_info *link, struct nl_answer *a)
+{
+	struct err none;
+
+	if (pci_addr_ok(link->parent)) {
+		nl_put_text(msg, DEVLINK_ATTR_BUS_NAME, "pci", sizeof("pci"));
+		nl_put_text(msg, DEVLINK_ATTR_DEV_NAME, link->parent, sizeof(link->parent));
+	}
+	(void)nl_talk(generic, msg, a, &none);
+	nlmsg_free(msg);
+}
+
+struct devlink_view devlink_read(struct nl *generic, const struct link_info *link)
 {
 	uint16_t family = 0;
-	struct search s = {.ifindex = (uint32_t)ifindex};
+	struct devlink_view view = {0};
+	struct search s = {.ifindex = (uint32_t)link->ifindex};
 	struct nl_answer of_family = {.on_message = on_family, .ctx = &family},
-			 of_ports = {.on_message = on_port, .ctx = &s};
-	cleanup_nl_msg struct nl_msg *msg = NULL;
+			 of_ports = {.on_message = on_port, .ctx = &s},
+			 of_eswitch = {.on_message = on_eswitch, .ctx = &view};
 	struct err none;
 
 	if (nl_generic_ask_family(generic, DEVLINK_GENL_NAME, &of_family, &none) < 0 || !family)
-		return NULL;
-	msg = nl_generic_request(family, NLM_F_DUMP, DEVLINK_CMD_PORT_GET);
-	(void)nl_talk(generic, msg, &of_ports, &none);
-	return s.flavour;
+		return view;
+	ask(generic, nl_generic_request(family, NLM_F_DUMP, DEVLINK_CMD_PORT_GET), link, &of_ports);
+	view.flavour = s.flavour;
+	if (pci_addr_ok(link->parent))
+		ask(generic, nl_generic_request(family, 0, DEVLINK_CMD_ESWITCH_GET), link, &of_eswitch);
+	return view;
 }

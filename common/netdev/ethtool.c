@@ -16,6 +16,8 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
+#include "common/netdev/patience.h"
+
 #define WORDS          32 /* the longest structure, of coalescing, has 23 */
 #define FEATURE_BLOCKS 4  /* of 32 features each; Linux 7 has 2 */
 
@@ -75,20 +77,31 @@ static void add_text(struct strlist *to, const char *name, const uint32_t words[
 	strlist_add(to, text.data);
 }
 
-void ethtool_read(struct nl *nl, const char *name, struct strlist *ret)
+/* Drivers have many errors for a setting that they lack: EOPNOTSUPP, EINVAL, and EIO for a port without a module. */
+int ethtool_read_failed(const char *what, struct err *err)
+{
+	return errno_is_transient(errno) ? err_errno(err, errno, "reading %s", what) : 0;
+}
+
+int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
 		uint32_t words[WORDS] = {settings[i].get};
 
 		if (settings[i].get == ETHTOOL_GFEATURES)
 			words[1] = FEATURE_BLOCKS;
-		if (ethtool_call(nl, name, words) < 0)
+		if (ethtool_call(nl, name, words) < 0) {
+			if (ethtool_read_failed(settings[i].name, err) < 0)
+				return -1;
 			continue;
+		}
 		if (settings[i].get == ETHTOOL_GFEATURES)
 			make_request_of_features(words);
+		if (settings[i].get == ETHTOOL_GFECPARAM)
+			words[1] = 0; /* active_fec is no setting: it changes with the carrier */
 		add_text(ret, settings[i].name, words);
 	}
-	ethtool_rss_read(nl, name, ret);
+	return ethtool_rss_read(nl, name, ret, err);
 }
 
 /* The numbers of a setting; "" if the list has it not. */
@@ -138,10 +151,9 @@ static int restore_rss(
 	struct nl *nl, const char *name, const struct strlist *was, struct err *err)
 {
 	struct strlist is = {0};
-	int rc = 0;
+	int rc = ethtool_rss_read(nl, name, &is, err);
 
-	ethtool_rss_read(nl, name, &is);
-	if (has_other_rss(was, &is))
+	if (rc == 0 && has_other_rss(was, &is))
 		rc = ethtool_rss_restore(nl, name, find(was, "rss"), find(was, "rsskey"), err);
 	strlist_fini(&is);
 	return rc;

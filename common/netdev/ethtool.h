@@ -19,8 +19,11 @@
  * command. Returns like ioctl(2). */
 int ethtool_call(struct nl *nl, const char *name, void *request);
 
-/* Adds the driver's settings to *ret, except those whose numbers are all zero. */
-void ethtool_read(struct nl *nl, const char *name, struct strlist *ret);
+/* Adds the driver's settings to *ret, except those whose numbers are all zero. Fails if the driver cannot answer
+ * now, as during a reset. */
+int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err);
+/* After an ethtool_call() that has failed to read a setting. Returns 0 if errno means that the driver does not have it. */
+int ethtool_read_failed(const char *what, struct err *err);
 /* Restores each setting that differs between `is` and `was`; a setting that a list lacks is zero in
  * it. Continues after a refused setting, and returns the first failure. */
 int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,
@@ -30,7 +33,7 @@ int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,
 
 /* Adds "rss=80 0 1 2", a table of 0x80 entries that repeats the queues 0 to 2, and "rsskey=28 ...", the key of
  * the hash with 0x28 bytes, if the driver has them. A table is left out if it would need more than ETHTOOL_TEXT_SIZE. */
-void ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret);
+int ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err);
 /* The same texts, or "" for what is to stay. */
 int ethtool_rss_restore(
 	struct nl *nl, const char *name, const char *table, const char *key, struct err *err);

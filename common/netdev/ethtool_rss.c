@@ -60,14 +60,14 @@ static void add_text(
 		strlist_add(to, text->data);
 }
 
-void ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret)
+int ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err)
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 	cleanup_buf struct buf table = {0}, key = {0};
 	uint32_t size, key_size;
 
 	if (read_rss(nl, name, r) < 0)
-		return;
+		return ethtool_read_failed("RSS", err);
 	size = r->head.indir_size;
 	key_size = r->head.key_size;
 	if (size) {
@@ -78,6 +78,7 @@ void ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret)
 		buf_printf(&key, "rsskey=%x", key_size);
 		add_text(ret, &key, table_of(r) + size, (key_size + 3) / 4);
 	}
+	return 0;
 }
 
 /* Returns how many numbers the text has, at most max. */
@@ -94,9 +95,15 @@ static uint32_t parse(const char *text, uint32_t *ret, uint32_t max)
 	return n;
 }
 
-static int set(struct nl *nl, const char *name, union rss *r, const char *what, struct err *err)
+/* Makes a request of what was read. The byte after hfunc is input_xfrm from Linux 6.8 on; it is sent back as it is, because
+ * 0 would turn symmetric hashing off (mlx5e_set_rxfh()). */
+static int set(struct nl *nl, const char *name, union rss *r, uint32_t table_size, uint32_t key_size, const char *what,
+	struct err *err)
 {
 	r->head.cmd = ETHTOOL_SRSSH;
+	r->head.indir_size = table_size;
+	r->head.key_size = key_size;
+	r->head.hfunc = 0; /* no change */
 	if (ethtool_call(nl, name, r) < 0)
 		return err_errno(err, errno, "%s", what);
 	return 0;
@@ -106,7 +113,9 @@ int ethtool_rss_reset(struct nl *nl, const char *name, struct err *err)
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	return set(nl, name, r, "setting the driver's own RSS table", err);
+	if (read_rss(nl, name, r) < 0)
+		return err_errno(err, errno, "reading RSS");
+	return set(nl, name, r, 0, 0, "setting the driver's own RSS table", err);
 }
 
 /* queues NULL: the first n */
@@ -115,19 +124,16 @@ static int set_table(struct nl *nl, const char *name, union rss *r, const uint32
 {
 	const uint32_t size = r->head.indir_size;
 
-	r->head = (struct ethtool_rxfh){.indir_size = size};
 	for (uint32_t i = 0; i < size; i++)
 		table_of(r)[i] = queues ? queues[i % n] : i % n;
-	return set(nl, name, r, "setting the RSS table", err);
+	return set(nl, name, r, size, 0, "setting the RSS table", err);
 }
 
 static int set_key(struct nl *nl, const char *name, union rss *r, const void *key, size_t len,
 	struct err *err)
 {
-	r->head = (struct ethtool_rxfh){
-		.indir_size = ETH_RXFH_INDIR_NO_CHANGE, .key_size = (uint32_t)len};
 	memcpy(table_of(r), key, len);
-	return set(nl, name, r, "setting the RSS key", err);
+	return set(nl, name, r, ETH_RXFH_INDIR_NO_CHANGE, (uint32_t)len, "setting the RSS key", err);
 }
 
 int ethtool_rss_restore(

@@ -8,66 +8,122 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/filter.h>
+#include <linux/if_addr.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netlink/msg.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 
 #include "common/base/log.h"
-#include "common/netdev/nl.h"
+#include "common/netdev/nl_route.h"
 #include "common/netdev/reports.h"
 
 #define MESSAGE_SIZE 16384 /* one without virtual functions is some 2 KiB */
-#define MAX_FILTERED 200   /* jumps of a filter go over at most 255 instructions */
+#define MAX_RANGES   200   /* of indexes in the filter, which older kernels limit to 20 KiB */
 
 #define WHAT "reports of links"
 
 #define LOWER_UP (1u << 16) /* IFF_LOWER_UP of linux/if.h, which cannot be included beside net/if.h */
 
-int link_reports_open(struct err *err)
+#define GROUP(number_) (1u << ((number_) - 1))
+
+int link_reports_open(bool with_routes, struct err *err)
 {
+	const uint32_t of_routes = GROUP(RTNLGRP_IPV4_ROUTE) | GROUP(RTNLGRP_IPV6_ROUTE) | GROUP(RTNLGRP_IPV4_IFADDR) |
+				   GROUP(RTNLGRP_NEXTHOP);
 	cleanup_close int fd = reports_open(NETLINK_ROUTE, WHAT, err);
 
 	if (fd < 0)
 		return -1;
 	link_reports_watch(fd, NULL, 0);
-	if (reports_join(fd, 1 << (RTNLGRP_LINK - 1), WHAT, err) < 0)
+	if (reports_join(fd, GROUP(RTNLGRP_LINK) | (with_routes ? of_routes : 0), WHAT, err) < 0)
 		return -1;
 	return take_fd(&fd);
 }
 
-/* Fields of a message are in the byte order of the host, and a filter reads that of the
- * network. Returns the instructions. */
-static unsigned short make_filter(struct sock_filter *to, const int *ifindexes, size_t n)
-{
-	unsigned short at = 0;
+struct filter {
+	struct sock_filter v[3 * MAX_RANGES + 32];
+	unsigned short n;
+};
 
-	to[at++] = (struct sock_filter)BPF_STMT(
-		BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type));
-	to[at++] = (struct sock_filter)BPF_JUMP(
-		BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWLINK), 0, (uint8_t)(n + 1));
-	to[at++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
-		NLMSG_HDRLEN + offsetof(struct ifinfomsg, ifi_index));
-	for (size_t i = 0; i < n; i++)
-		to[at++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
-			htonl((uint32_t)ifindexes[i]), (uint8_t)(n - i), 0);
-	to[at++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0);
-	to[at++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, UINT32_MAX);
-	return at;
+#define PASS UINT32_MAX
+#define DROP 0
+
+static void put(struct filter *f, uint16_t code, uint32_t k, uint8_t if_true, uint8_t if_false)
+{
+	f->v[f->n++] = (struct sock_filter)BPF_JUMP(code, k, if_true, if_false);
+}
+
+/* Ends with the routes and nexthops decided, and goes on for links and addresses. A filter reads the byte order of the
+ * network, and a message has that of the host. */
+static void put_types(struct filter *f)
+{
+	const uint16_t equals = BPF_JMP | BPF_JEQ | BPF_K;
+
+	put(f, BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type), 0, 0);
+	put(f, equals, htons(RTM_NEWLINK), 9, 0);
+	put(f, equals, htons(RTM_DELADDR), 8, 0);
+	put(f, equals, htons(RTM_NEWNEXTHOP), 5, 0);
+	put(f, equals, htons(RTM_DELNEXTHOP), 4, 0);
+	put(f, equals, htons(RTM_NEWROUTE), 1, 0);
+	put(f, equals, htons(RTM_DELROUTE), 0, 3);
+	put(f, BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_dst_len), 0, 0);
+	put(f, BPF_JMP | BPF_JGT | BPF_K, DEFAULT_ROUTE_MAX_LEN, 1, 0);
+	put(f, BPF_RET | BPF_K, PASS, 0, 0);
+	put(f, BPF_RET | BPF_K, DROP, 0, 0);
+}
+
+_Static_assert(offsetof(struct ifinfomsg, ifi_index) == offsetof(struct ifaddrmsg, ifa_index), "one place for both");
+
+/* Loads the link's index as a number, byte by byte from the most significant one. */
+static void put_index(struct filter *f)
+{
+	const uint32_t at = NLMSG_HDRLEN + offsetof(struct ifinfomsg, ifi_index);
+
+	for (uint32_t i = 0; i < 4; i++) {
+		if (i > 0) {
+			put(f, BPF_ALU | BPF_LSH | BPF_K, 8, 0, 0);
+			put(f, BPF_MISC | BPF_TAX, 0, 0, 0);
+		}
+		put(f, BPF_LD | BPF_B | BPF_ABS, at + (htonl(1) == 1 ? i : 3 - i), 0, 0);
+		if (i > 0)
+			put(f, BPF_ALU | BPF_OR | BPF_X, 0, 0, 0);
+	}
+}
+
+/* The links of an adapter's functions mostly have consecutive indexes. The last range covers all that are left. */
+static void put_ranges(struct filter *f, const int *sorted, size_t n)
+{
+	for (size_t first = 0, last = 0, ranges = 1; first < n; first = ++last, ranges++) {
+		while (last + 1 < n && (ranges == MAX_RANGES || sorted[last + 1] - sorted[last] <= 1))
+			last++;
+		put(f, BPF_JMP | BPF_JGE | BPF_K, (uint32_t)sorted[first], 0, 2);
+		put(f, BPF_JMP | BPF_JGT | BPF_K, (uint32_t)sorted[last], 1, 0);
+		put(f, BPF_RET | BPF_K, PASS, 0, 0);
+	}
+	put(f, BPF_RET | BPF_K, DROP, 0, 0);
+}
+
+static int compare_indexes(const void *a, const void *b)
+{
+	return *(const int *)a - *(const int *)b;
 }
 
 void link_reports_watch(int fd, const int *ifindexes, size_t n)
 {
-	struct sock_filter filter[MAX_FILTERED + 5];
-	struct sock_fprog program = {.filter = filter};
+	cleanup_free int *sorted = xcalloc(n + 1, sizeof(*sorted));
+	struct filter filter = {0};
+	struct sock_fprog program = {.filter = filter.v};
 
-	if (n > MAX_FILTERED) {
-		LOG(WARN, NO_FIELDS,
-			"changes of links beyond the first %d are detected with a delay",
-			MAX_FILTERED);
-		n = MAX_FILTERED;
-	}
-	program.len = make_filter(filter, ifindexes, n);
+	if (n)
+		memcpy(sorted, ifindexes, n * sizeof(*sorted));
+	qsort(sorted, n, sizeof(*sorted), compare_indexes);
+	put_types(&filter);
+	put_index(&filter);
+	put_ranges(&filter, sorted, n);
+	program.len = filter.n;
 	if (fd >= 0 &&
 		setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
 		LOG(WARN, FIELDS(F("err", strerror(errno))),
@@ -89,6 +145,24 @@ static void read_altnames(struct strlist *to, struct nlattr *list)
 	}
 }
 
+/* The kernel removes the IPv4 routes of an address with it, and does not report them. */
+static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
+{
+	const struct ifaddrmsg *address = nlmsg_data(header);
+
+	ret->is_of_routes = true;
+	switch (header->nlmsg_type) {
+	case RTM_NEWROUTE:
+	case RTM_DELROUTE:
+	case RTM_NEWNEXTHOP:
+	case RTM_DELNEXTHOP: return true;
+	case RTM_DELADDR:
+		ret->ifindex = nlmsg_valid_hdr(header, sizeof(*address)) ? (int)address->ifa_index : 0;
+		return ret->ifindex != 0;
+	default: return false;
+	}
+}
+
 bool link_report_read(const void *message, size_t len, struct link_report *ret)
 {
 	struct nlattr *attrs[IFLA_MAX + 1];
@@ -96,10 +170,14 @@ bool link_report_read(const void *message, size_t len, struct link_report *ret)
 	const struct ifinfomsg *body;
 
 	*ret = (struct link_report){.mtu = -1};
-	if (!nlmsg_ok(header, (int)len) || header->nlmsg_type != RTM_NEWLINK ||
-		nlmsg_parse(header, sizeof(*body), attrs, IFLA_MAX, NULL) < 0)
+	if (!nlmsg_ok(header, (int)len))
+		return false;
+	if (header->nlmsg_type != RTM_NEWLINK)
+		return read_routing(header, ret);
+	if (nlmsg_parse(header, sizeof(*body), attrs, IFLA_MAX, NULL) < 0)
 		return false;
 	body = nlmsg_data(header);
+	ret->has_master = attrs[IFLA_MASTER];
 	ret->ifindex = body->ifi_index;
 	ret->flags = body->ifi_flags;
 	if (attrs[IFLA_MTU] && nla_len(attrs[IFLA_MTU]) >= (int)sizeof(uint32_t))

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Changes of links for which there are no uevents: MTU, flags and alternative names (RTNLGRP_LINK
- * of rtnetlink(7)). */
+/* Changes of links for which there are no uevents: MTU, flags, master and alternative names (RTNLGRP_LINK
+ * of rtnetlink(7)); on request also changes of default routes. */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -13,17 +13,19 @@
 
 struct link_report {
 	int ifindex;
+	bool is_of_routes; /* default routes may have changed: of this link, or with ifindex 0 of any; the rest is unset */
+	bool has_master;
 	unsigned flags; /* IFF_* */
 	int64_t mtu; /* -1: unknown */
 	struct strlist altnames;
 };
 
-/* Opens a non-blocking socket. It reports nothing before link_reports_watch(). */
-int link_reports_open(struct err *err);
-/* Reports changes of these links only, because links of pods change all the time. Does nothing if
- * fd is -1. */
+/* Opens a non-blocking socket. It reports no link before link_reports_watch(). */
+int link_reports_open(bool with_routes, struct err *err);
+/* Reports changes of these links, because links of pods change all the time; of very many links also
+ * those of some others. Does nothing if fd is -1. */
 void link_reports_watch(int fd, const int *ifindexes, size_t n);
-/* Parses one message, aligned as a struct nlmsghdr. Returns false if it reports no link; otherwise
+/* Parses one message, aligned as a struct nlmsghdr. Returns false if it is no such report; otherwise
  * the caller frees altnames with strlist_fini(). */
 bool link_report_read(const void *message, size_t len, struct link_report *ret);
 /* Whether a link with these IFF_* has a carrier. One that an administrator has set down needs none. */

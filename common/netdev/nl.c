@@ -245,7 +245,7 @@ int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *
 	int rc = -NLE_MSG_TRUNC;
 
 	listen_for(nl->sock, a);
-	if (!is_dump) {
+	if (!is_dump && !a->is_long) {
 		nl_socket_disable_msg_peek(nl->sock);
 		rc = exchange(nl, msg, a);
 	}

@@ -69,6 +69,7 @@ struct link_info {
 	int addr_gen_mode; /* IN6_ADDR_GEN_MODE_* (linux/if_link.h); -1: no IPv6 */
 	uint32_t master;    /* index of the bridge, bond or VRF that it is a port of; 0: none */
 	uint32_t lower;     /* index of the link that it is on top of, as a VLAN is; 0: none in this namespace */
+	bool is_immovable;  /* it cannot change its namespace; reported from Linux 6.15 on */
 	uint32_t vrf_table; /* of a VRF; 0: it is none */
 	char alias[LINK_ALIAS_SIZE];
 	char parent[LINK_PARENT_SIZE]; /* its device on a bus: "0000:01:10.0"; "" if none */
@@ -250,12 +251,13 @@ struct vf_port {
 	char mac[VF_MAC_SIZE]; /* "02:00:00:00:00:01"; all zero if it does not; "": not reported */
 };
 
-/* ERR_NOT_FOUND: the link has no virtual function with this index. Returns 1 if it has one, but the
- * kernel's answer is truncated before it; err has the details. */
+/* ERR_NOT_FOUND: the link has no virtual function with this index, or its driver has no settings for them. ERR_BUSY
+ * with EAGAIN: the driver does not report the function now. Returns 1 if the kernel's answer is truncated before it;
+ * err has the details. */
 int nl_vf_get(
 	struct nl *nl, const char *pf_name, unsigned vf, struct vf_port *ret, struct err *err);
 /* The MAC addresses of all ports, by the functions' index, each VF_MAC_DIGITS hexadecimal digits. Those that the kernel's answer
- * does not show are missing at the end. The caller frees it; NULL: a failure. */
+ * does not show are missing at the end. The caller frees it; NULL: a failure, or ERR_BUSY as above. */
 #define VF_MAC_DIGITS 12
 char *nl_vf_list_macs(struct nl *nl, const char *pf_name, struct err *err);
 /* VF_NO_MAC: the function may choose its address itself again. */

@@ -1,26 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Without libnl-genl: its functions read answers by themselves, and not with the checks of nl_talk(). */
+/* libnl-genl builds the requests and finds the attributes. Its own lookup of a family is not used, because it reads
+ * the answer without the checks of nl_talk(). */
 #include "common/netdev/nl_generic.h"
 
 #include <linux/genetlink.h>
 #include <netlink/attr.h>
+#include <netlink/genl/genl.h>
 
 #define VERSION 1 /* of every family that is used here */
 
 struct nl_msg *nl_generic_request(uint16_t family, int flags, uint8_t command)
 {
-	const struct genlmsghdr head = {.cmd = command, .version = VERSION};
+	struct nl_msg *msg = nlmsg_alloc();
 
-	return nl_request(family, flags, &head, sizeof(head));
+	if (!msg || !genlmsg_put(msg, NL_AUTO_PORT, NL_AUTO_SEQ, family, 0, flags | NLM_F_REQUEST | NLM_F_ACK,
+			    command, VERSION))
+		out_of_memory();
+	return msg;
 }
 
 const struct nlattr *nl_generic_find(struct nl_msg *msg, int attr)
 {
-	const struct nlmsghdr *h = nlmsg_hdr(msg);
+	struct nlmsghdr *h = nlmsg_hdr(msg);
 
-	if (!nlmsg_valid_hdr(h, GENL_HDRLEN))
+	if (!genlmsg_valid_hdr(h, 0))
 		return NULL;
-	return nla_find(nlmsg_attrdata(h, GENL_HDRLEN), nlmsg_attrlen(h, GENL_HDRLEN), attr);
+	return nla_find(genlmsg_attrdata(genlmsg_hdr(h), 0), genlmsg_attrlen(genlmsg_hdr(h), 0), attr);
 }
 
 const struct nlattr *nl_generic_find_in(const struct nlattr *nest, int attr)

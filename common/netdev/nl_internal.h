@@ -17,6 +17,7 @@ struct nl_answer {
 	int (*on_message)(struct nl_msg *msg, void *ctx);
 	void *ctx;
 	uint64_t end_ms; /* deadline, as now_ms(); 0: none */
+	bool is_long;    /* it may exceed a page, and is too costly to be asked for twice */
 	/* set after a refusal: where the refused attribute begins in the request; 0: unknown */
 	uint32_t refused_at;
 	/* used by nl_talk() only */

@@ -17,7 +17,8 @@
 /* IFLA_GSO_IPV4_MAX_SIZE and its like, of Linux 6.3 (linux/if_link.h) */
 #define ATTR_GSO_IPV4_MAX_SIZE 63
 #define ATTR_GRO_IPV4_MAX_SIZE 64
-#define ATTR_MAX               ATTR_GRO_IPV4_MAX_SIZE
+#define ATTR_NETNS_IMMUTABLE   67 /* of Linux 6.15 */
+#define ATTR_MAX               ATTR_NETNS_IMMUTABLE
 _Static_assert(ATTR_MAX >= IFLA_AF_SPEC && ATTR_MAX >= IFLA_GRO_MAX_SIZE, "one table for all");
 
 void link_info_fini(struct link_info *link)
@@ -86,6 +87,10 @@ static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
 	if (strcmp(ret->kind, LINK_KIND_VRF) == 0 && attrs[IFLA_INFO_DATA] &&
 		nla_parse_nested(vrf, IFLA_VRF_MAX, attrs[IFLA_INFO_DATA], NULL) == 0)
 		(void)read_u32(vrf[IFLA_VRF_TABLE], &ret->vrf_table);
+	/* it has no IFLA_LINK */
+	if (strcmp(ret->kind, "vxlan") == 0 && attrs[IFLA_INFO_DATA])
+		(void)read_u32(nla_find(nla_data(attrs[IFLA_INFO_DATA]), nla_len(attrs[IFLA_INFO_DATA]), IFLA_VXLAN_LINK),
+			&ret->lower);
 }
 
 static void read_altnames(struct strlist *out, const struct nlattr *list)
@@ -189,8 +194,11 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	read_numbers(ret, attrs);
 	(void)read_u32(attrs[IFLA_MAX_MTU], &ret->max_mtu);
 	(void)read_u32(attrs[IFLA_MASTER], &ret->master);
-	if (!attrs[IFLA_LINK_NETNSID])
+	if (attrs[IFLA_LINK_NETNSID])
+		ret->lower = 0;
+	else
 		(void)read_u32(attrs[IFLA_LINK], &ret->lower);
+	ret->is_immovable = nl_u8_or_0(attrs[ATTR_NETNS_IMMUTABLE]);
 	(void)read_u32(attrs[IFLA_NUM_RX_QUEUES], &ret->rx_queues);
 	(void)read_u32(attrs[IFLA_NUM_TX_QUEUES], &ret->tx_queues);
 	read_switch_id(ret->switch_id, attrs[IFLA_PHYS_SWITCH_ID]);

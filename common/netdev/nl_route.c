@@ -142,72 +142,35 @@ int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err
 	return 0;
 }
 
-struct default_search {
-	const struct link_list *links;
-	const struct link_info *found;
-};
-
-/* Next hops follow each other as attributes do. */
-static bool has_hop(const struct nlattr *hops, uint32_t ifindex)
-{
-	const char *at = hops ? nla_data(hops) : NULL;
-	size_t left = hops ? (size_t)nla_len(hops) : 0;
-	struct rtnexthop hop;
-	size_t len;
-
-	while (left >= sizeof(hop)) {
-		memcpy(&hop, at, sizeof(hop));
-		if ((uint32_t)hop.rtnh_ifindex == ifindex)
-			return true;
-		len = (size_t)RTNH_ALIGN(hop.rtnh_len);
-		if (len < sizeof(hop) || len >= left)
-			return false;
-		at += len;
-		left -= len;
-	}
-	return false;
-}
-
 static int on_default(struct nl_msg *msg, void *ctx)
 {
-	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
-	struct default_search *s = ctx;
-	struct nlattr *attrs[RTA_MAX + 1];
+	const struct nlmsghdr *h = nlmsg_hdr(msg);
+	const struct rtmsg *body = nlmsg_data(h);
+	bool *is_found = ctx;
 
-	if (nlmsg_hdr(msg)->nlmsg_type == RTM_NEWROUTE && body->rtm_dst_len == 0 &&
-		body->rtm_type == RTN_UNICAST &&
-		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, RTA_MAX, NULL) == 0)
-		for (size_t i = 0; !s->found && i < s->links->n; i++) {
-			const uint32_t ifindex = (uint32_t)s->links->v[i].ifindex;
-
-			if (nl_u32_or_0(attrs[RTA_OIF]) == ifindex ||
-				has_hop(attrs[RTA_MULTIPATH], ifindex))
-				s->found = &s->links->v[i];
-		}
+	*is_found |= h->nlmsg_type == RTM_NEWROUTE && nlmsg_valid_hdr(h, sizeof(*body)) &&
+		     body->rtm_dst_len <= DEFAULT_ROUTE_MAX_LEN && body->rtm_type == RTN_UNICAST;
 	return NL_OK;
 }
 
 static void forget_default(void *ctx)
 {
-	struct default_search *s = ctx;
-
-	s->found = NULL;
+	*(bool *)ctx = false;
 }
 
-int nl_route_find_default(
-	struct nl *nl, const struct link_list *links, const struct link_info **ret, struct err *err)
+/* The kernel's filter knows every way in which a route can use a link: fib_info_nh_uses_dev(), fib6_info_uses_dev(). */
+int nl_route_has_default(struct nl *nl, int ifindex, bool *ret, struct err *err)
 {
 	static const int families[] = {AF_INET, AF_INET6};
 
-	*ret = NULL;
+	*ret = false;
 	for (size_t i = 0; !*ret && i < ARRAY_SIZE(families); i++) {
 		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
 		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
-		struct default_search s = {.links = links};
 
-		if (nl_collect(nl, msg, on_default, forget_default, &s, err) < 0)
+		nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
+		if (nl_collect(nl, msg, on_default, forget_default, ret, err) < 0)
 			return err_wrap(err, "looking for default routes");
-		*ret = s.found;
 	}
 	return 0;
 }

@@ -34,9 +34,11 @@ void route_list_fini(struct route_list *list);
 
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
 int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
-/* Finds one of these links by which a default route is, in any table. *ret is NULL if there is none. */
-int nl_route_find_default(
-	struct nl *nl, const struct link_list *links, const struct link_info **ret, struct err *err);
+/* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
+ * 128.0.0.0/1, or as 2000::/3. */
+#define DEFAULT_ROUTE_MAX_LEN 3
+/* Whether a default route of any table uses the link: directly, as one of several next hops, or by a nexthop object. */
+int nl_route_has_default(struct nl *nl, int ifindex, bool *ret, struct err *err);
 /* Whether the table has no route at all. */
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
 

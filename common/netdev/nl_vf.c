@@ -12,18 +12,31 @@
  * show any function, and Linux 7.3 lists the first 256 functions only. There is no other
  * way: devlink has functions of switchdev mode only, and no VLAN. RTEXT_FILTER_SKIP_STATS, which
  * leaves out as much again, is asked for.
+ *
+ * The kernel leaves a function out of the list, without an error, while its driver cannot report it
+ * (rtnl_fill_vfinfo()). That is how a reset of the function or its adapter looks from here.
+ *
+ * libnl-route builds the requests. The list is read here, because libnl-route trusts its length.
  */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
+#include <netlink/errno.h>
+#include <netlink/route/link.h>
+#include <netlink/route/link/sriov.h>
 #include <string.h>
 
 #include "common/netdev/nl_internal.h"
 
+#define MAX_LISTED 256 /* rtnl_vfinfo_cap(), net/core/rtnetlink.c of Linux 7.3 */
+
 struct sought {
 	unsigned vf, vf_count;
+	bool has_list; /* false: the driver has no ndo_get_vf_config() */
+	bool is_torn;  /* the list is not as the kernel makes it */
+	unsigned n_listed, last_listed;
 	bool found;
 	struct vf_port port;
 	struct buf *macs; /* NULL: not asked for */
@@ -32,17 +45,18 @@ struct sought {
 /* A setting that ndo_get_vf_config() leaves out (rtnl_fill_vfinfo()). */
 #define NOT_REPORTED UINT32_MAX
 
-/* What each looks like in an answer and in a request: the function's index, then the value. */
+/* In an answer each is the function's index, then the value. */
 static const struct number {
 	const char *name;
 	int attr;
 	size_t at; /* of the value, in words */
+	void (*set)(struct rtnl_link_vf *change, uint32_t value); /* NULL: a rate */
 } numbers[VF_NUMBER_MAX] = {
-	[VF_MIN_TX_RATE] = {"rates", IFLA_VF_RATE, 1}, /* struct ifla_vf_rate */
-	[VF_MAX_TX_RATE] = {"rates", IFLA_VF_RATE, 2},
-	[VF_SPOOF_CHECK] = {"spoof check", IFLA_VF_SPOOFCHK, 1},
-	[VF_LINK_STATE] = {"link state", IFLA_VF_LINK_STATE, 1},
-	[VF_TRUST] = {"trust", IFLA_VF_TRUST, 1},
+	[VF_MIN_TX_RATE] = {"rates", IFLA_VF_RATE, 1, NULL}, /* struct ifla_vf_rate */
+	[VF_MAX_TX_RATE] = {"rates", IFLA_VF_RATE, 2, NULL},
+	[VF_SPOOF_CHECK] = {"spoof check", IFLA_VF_SPOOFCHK, 1, rtnl_link_vf_set_spoofchk},
+	[VF_LINK_STATE] = {"link state", IFLA_VF_LINK_STATE, 1, rtnl_link_vf_set_linkstate},
+	[VF_TRUST] = {"trust", IFLA_VF_TRUST, 1, rtnl_link_vf_set_trust},
 };
 
 /* The list has one entry in the kernels there are; it has the protocol, and IFLA_VF_VLAN, for
@@ -128,7 +142,12 @@ static void add_mac(const struct nlattr *info, struct buf *macs)
 static void read_vf(const struct nlattr *info, struct sought *s)
 {
 	struct nlattr *attrs[IFLA_VF_MAX + 1];
+	const struct nlattr *first = nla_data(info);
 
+	/* each of its attributes begins with the function's index */
+	if (nla_ok(first, nla_len(info)))
+		s->last_listed = nl_u32_or_0(first);
+	s->n_listed++;
 	if (s->macs)
 		add_mac(info, s->macs);
 	if (s->found || nla_parse(attrs, IFLA_VF_MAX, nla_data(info), nla_len(info), NULL) < 0 ||
@@ -148,12 +167,13 @@ static void read_list(const struct nlattr *list, int left, struct sought *s)
 {
 	const struct nlattr *info = nla_data(list);
 
+	s->has_list = true;
 	left -= (int)sizeof(*list);
 	for (; nla_ok(info, left) && nla_type(info) == IFLA_VF_INFO; info = nla_next(info, &left))
 		read_vf(info, s);
 	/* otherwise it is not as the kernel makes it, and what was read may be anything */
-	if ((uint16_t)((const char *)info - (const char *)list) != list->nla_len)
-		s->found = false;
+	s->is_torn = (uint16_t)((const char *)info - (const char *)list) != list->nla_len;
+	s->found &= !s->is_torn;
 }
 
 static int on_pf(struct nl_msg *msg, void *ctx)
@@ -182,30 +202,37 @@ static int on_pf(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void put_name(struct nl_msg *msg, const char *name)
-{
-	nl_put(msg, IFLA_IFNAME, name, strnlen(name, IFNAMSIZ - 1) + 1);
-}
-
 /* EMSGSIZE is no failure: the answer is cut. */
 static int look_for(struct nl *nl, const char *pf_name, struct sought *s, struct err *err)
 {
 	cleanup_nl_msg struct nl_msg *msg = nl_link_request(RTM_GETLINK, 0, 0);
-	struct nl_answer a = {.on_message = on_pf, .ctx = s};
+	struct nl_answer a = {.on_message = on_pf, .ctx = s, .is_long = true};
 
-	put_name(msg, pf_name);
+	nl_put(msg, IFLA_IFNAME, pf_name, strnlen(pf_name, IFNAMSIZ - 1) + 1);
 	nl_put_u32(msg, IFLA_EXT_MASK, RTEXT_FILTER_VF | RTEXT_FILTER_SKIP_STATS);
 	if (nl_talk(nl, msg, &a, err) == 0)
 		return 0;
 	return err->sys == EMSGSIZE ? 1 : err_wrap(err, "looking up link '%s'", pf_name);
 }
 
+static int not_listed(const char *pf_name, struct err *err)
+{
+	(void)err_set(err, ERR_BUSY, "link '%s' does not report it now, as while an adapter is reset", pf_name);
+	err->sys = EAGAIN;
+	return -1;
+}
+
 char *nl_vf_list_macs(struct nl *nl, const char *pf_name, struct err *err)
 {
 	struct buf macs = BUF_INIT;
 	struct sought s = {.macs = &macs};
+	int rc = look_for(nl, pf_name, &s, err);
 
-	if (look_for(nl, pf_name, &s, err) >= 0)
+	if (rc == 0 && s.has_list && s.n_listed < MIN(s.vf_count, (unsigned)MAX_LISTED)) {
+		(void)not_listed(pf_name, err);
+		rc = err_wrap(err, "a virtual function");
+	}
+	if (rc >= 0)
 		return buf_take(&macs);
 	buf_fini(&macs);
 	return NULL;
@@ -219,55 +246,72 @@ int nl_vf_get(
 
 	if (rc < 0)
 		return -1;
-	if (rc == 0 && !s.found && vf >= s.vf_count)
+	if (s.found) {
+		*ret = s.port;
+		return 0;
+	}
+	if (rc == 0 && vf >= s.vf_count)
 		return err_set(err, ERR_NOT_FOUND, "link '%s' has no virtual function %u",
 			pf_name, vf);
-	if (!s.found) {
-		(void)err_set(err, ERR_UNAVAILABLE,
-			"the kernel's answer about link '%s' is cut and does not show virtual "
-			"function %u: it has no more than 64 KiB for all of them",
-			pf_name, vf);
-		return 1;
-	}
-	*ret = s.port;
-	return 0;
+	if (rc == 0 && !s.has_list)
+		return err_set(err, ERR_NOT_FOUND, "the driver of link '%s' has no settings for its virtual functions",
+			pf_name);
+	if (rc == 0 && !s.is_torn && !(vf >= MAX_LISTED && s.last_listed == MAX_LISTED - 1))
+		return not_listed(pf_name, err);
+	(void)err_set(err, ERR_UNAVAILABLE,
+		"the kernel's answer about link '%s' is cut and does not show virtual "
+		"function %u: it has no more than 64 KiB for all of them",
+		pf_name, vf);
+	return 1;
 }
 
-/* A request about one function; the attribute of the setting follows. */
-struct change {
-	struct nl_msg *msg;
-	struct nlattr *list, *info;
-};
+/* --- changing ----------------------------------------------------------------------------- */
 
-static struct change begin_change(const char *pf_name)
+static struct rtnl_link_vf *change_new(unsigned vf)
 {
-	struct change c = {.msg = nl_change(0)};
+	struct rtnl_link_vf *change = rtnl_link_vf_alloc();
 
-	put_name(c.msg, pf_name);
-	c.list = nl_nest(c.msg, IFLA_VFINFO_LIST);
-	c.info = nl_nest(c.msg, IFLA_VF_INFO);
-	return c;
+	if (!change)
+		out_of_memory();
+	rtnl_link_vf_set_index(change, vf);
+	return change;
 }
 
-static int send_change(struct nl *nl, struct change *c, struct err *err)
+/* Sends the change, and frees it. */
+static int change_send(struct nl *nl, const char *pf_name, struct rtnl_link_vf *change, struct err *err)
 {
-	(void)nla_nest_end(c->msg, c->info);
-	(void)nla_nest_end(c->msg, c->list);
-	return nl_command(nl, c->msg, err);
+	struct rtnl_link *link = rtnl_link_alloc();
+	struct nl_msg *msg = NULL;
+	int rc;
+
+	if (!link)
+		out_of_memory();
+	rtnl_link_set_name(link, pf_name);
+	rc = rtnl_link_vf_add(link, change);
+	if (rc == 0)
+		rc = rtnl_link_build_add_request(link, NLM_F_REQUEST | NLM_F_ACK, &msg);
+	rtnl_link_vf_put(change);
+	rtnl_link_put(link);
+	if (rc < 0)
+		return err_set(err, ERR_INTERNAL, "building the request: %s", nl_geterror(rc));
+	nlmsg_hdr(msg)->nlmsg_type = RTM_SETLINK; /* libnl-route builds this type only for a link from its cache */
+	return nl_command(nl, msg, err);
 }
 
 int nl_vf_set_mac(struct nl *nl, const char *pf_name, unsigned vf, const char *mac, struct err *err)
 {
+	cleanup_nl_addr struct nl_addr *address = NULL;
 	uint8_t bytes[LINK_MAC_SIZE / 3];
-	struct ifla_vf_mac v = {.vf = vf};
-	struct change c;
+	struct rtnl_link_vf *change;
 
 	if (nl_parse_mac(mac, bytes) != ETH_ALEN)
 		return err_set(err, ERR_INVALID, "'%s' is not an Ethernet address", mac);
-	memcpy(v.mac, bytes, ETH_ALEN);
-	c = begin_change(pf_name);
-	nl_put(c.msg, IFLA_VF_MAC, &v, sizeof(v));
-	if (send_change(nl, &c, err) < 0)
+	address = nl_addr_build(AF_LLC, bytes, ETH_ALEN);
+	if (!address)
+		out_of_memory();
+	change = change_new(vf);
+	rtnl_link_vf_set_addr(change, address);
+	if (change_send(nl, pf_name, change, err) < 0)
 		return err_wrap(err, "setting the address of virtual function %u on link '%s' to %s", vf, pf_name, mac);
 	return 0;
 }
@@ -275,23 +319,18 @@ int nl_vf_set_mac(struct nl *nl, const char *pf_name, unsigned vf, const char *m
 int nl_vf_set_vlan(struct nl *nl, const char *pf_name, unsigned vf, const struct vf_vlan *vlan,
 	struct err *err)
 {
-	struct change c = begin_change(pf_name);
+	struct rtnl_link_vf *change = change_new(vf);
+	nl_vf_vlans_t *vlans = NULL;
 
-	if (vlan->proto == ETH_P_8021Q) {
-		const struct ifla_vf_vlan v = {.vf = vf, .vlan = vlan->id, .qos = vlan->qos};
-
-		nl_put(c.msg, IFLA_VF_VLAN, &v, sizeof(v));
-	} else {
-		const struct ifla_vf_vlan_info v = {.vf = vf,
-			.vlan = vlan->id,
-			.qos = vlan->qos,
-			.vlan_proto = htons(vlan->proto)};
-		struct nlattr *vlans = nl_nest(c.msg, IFLA_VF_VLAN_LIST);
-
-		nl_put(c.msg, IFLA_VF_VLAN_INFO, &v, sizeof(v));
-		(void)nla_nest_end(c.msg, vlans);
-	}
-	if (send_change(nl, &c, err) < 0)
+	if (rtnl_link_vf_vlan_alloc(&vlans, 1) < 0)
+		out_of_memory();
+	vlans->vlans[0] = (nl_vf_vlan_info_t){.vf_vlan = vlan->id, .vf_vlan_qos = vlan->qos};
+	/* libnl-route copies the protocol into the request as it is, and takes 0 for 802.1Q */
+	if (vlan->proto != ETH_P_8021Q)
+		vlans->vlans[0].vf_vlan_proto = htons(vlan->proto);
+	rtnl_link_vf_set_vlans(change, vlans);
+	rtnl_link_vf_vlan_put(vlans);
+	if (change_send(nl, pf_name, change, err) < 0)
 		return err_wrap(err, "setting %sVLAN %u of virtual function %u on link '%s'",
 			vlan->proto == ETH_P_8021Q ? "" : "802.1ad ", vlan->id, vf, pf_name);
 	return 0;
@@ -301,22 +340,18 @@ int nl_vf_set_number(struct nl *nl, const char *pf_name, unsigned vf, enum vf_nu
 	const uint32_t values[static VF_NUMBER_MAX], struct err *err)
 {
 	const struct number *n = &numbers[which];
-	struct change c = begin_change(pf_name);
+	struct rtnl_link_vf *change = change_new(vf);
+	struct nl_vf_rate rate = {.api = RTNL_LINK_VF_RATE_API_NEW,
+		.min_tx_rate = values[VF_MIN_TX_RATE],
+		.max_tx_rate = values[VF_MAX_TX_RATE]};
 
-	if (n->attr == IFLA_VF_RATE) {
-		const struct ifla_vf_rate rate = {.vf = vf,
-			.min_tx_rate = values[VF_MIN_TX_RATE],
-			.max_tx_rate = values[VF_MAX_TX_RATE]};
-
-		nl_put(c.msg, IFLA_VF_RATE, &rate, sizeof(rate));
-	} else {
-		const uint32_t words[] = {vf, values[which]};
-
-		nl_put(c.msg, n->attr, words, sizeof(words));
-	}
-	if (send_change(nl, &c, err) == 0)
+	if (n->set)
+		n->set(change, values[which]);
+	else
+		rtnl_link_vf_set_rate(change, &rate);
+	if (change_send(nl, pf_name, change, err) == 0)
 		return 0;
-	if (n->attr == IFLA_VF_RATE)
+	if (!n->set)
 		return err_wrap(err,
 			"setting the rates of virtual function %u on link '%s' to %u and %u Mbit/s",
 			vf, pf_name, values[VF_MIN_TX_RATE], values[VF_MAX_TX_RATE]);

@@ -10,6 +10,8 @@
 #include "common/netdev/pci_link.h"
 
 #include <limits.h>
+#include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/util.h"
@@ -109,22 +111,44 @@ struct own_link {
 	int fd; /* its directory */
 };
 
-/* "pf0vf1", "pf0sf2", "c1pf0vf1": a representor, which in switchdev mode is beside the
- * function's own link (Documentation/networking/devlink/devlink-port.rst). */
+/* Reads a word and a number at *text, and goes past them. Returns the number, or -1 if there is something else. */
+static int take_number(const char **text, const char *word)
+{
+	const char *end = past(*text, word), *digits = *text;
+
+	if (!end || end - digits > (ptrdiff_t)strlen(word) + 5)
+		return -1;
+	*text = end;
+	return (int)strtol(digits + strlen(word), NULL, 10);
+}
+
+/* "pf0vf1", "c1pf0sf2", "pf0": __devlink_port_phys_port_name_get(), net/devlink/port.c. "p0pf0vf1": sfc. "1": drivers
+ * before devlink named their ports. */
+bool representor_parse(const char *port_name, struct representor_name *ret)
+{
+	const char *at = port_name;
+
+	*ret = (struct representor_name){.pf = -1, .vf = take_number(&at, "")};
+	if (ret->vf >= 0)
+		return !*at;
+	(void)take_number(&at, "p");
+	ret->is_external = take_number(&at, "c") > 0;
+	ret->pf = take_number(&at, "pf");
+	ret->vf = take_number(&at, "vf");
+	if (ret->vf < 0)
+		(void)take_number(&at, "sf");
+	return !*at && (ret->pf >= 0 || ret->vf >= 0);
+}
+
+/* In switchdev mode the representors are beside the function's own link. */
 static bool is_representor(int link)
 {
+	struct representor_name name;
 	char text[32];
-	const char *pf, *end;
 	struct err none;
 
-	if (sysfs_read_text(link, "phys_port_name", text, sizeof(text), &none) < 0)
-		return false;
-	pf = past(text, "c");
-	pf = past(pf ? pf : text, "pf");
-	end = past(pf, "vf");
-	if (!end)
-		end = past(pf, "sf");
-	return end && !*end;
+	return sysfs_read_text(link, "phys_port_name", text, sizeof(text), &none) == 0 &&
+	       representor_parse(text, &name);
 }
 
 static bool keep_own_link(void *ctx, int dir, const char *name)
@@ -228,7 +252,7 @@ static bool stop_at_name(void *ctx, int dir, const char *name)
 	cleanup_close int link = -1;
 	struct err none;
 
-	if (strcmp(name, s->name) != 0 || (link = sysfs_open_dir(dir, name, &none)) < 0)
+	if (strcmp(name, s->name) != 0 || (link = sysfs_open_dir(dir, name, &none)) < 0 || is_representor(link))
 		return true;
 	read_numbers(link, name, s->found);
 	return false;
@@ -241,4 +265,29 @@ bool pci_link_find(int device, const char *name, struct pci_link *ret)
 	*ret = PCI_LINK_INIT;
 	for_each_link(device, stop_at_name, &s);
 	return *ret->name;
+}
+
+static bool stop_at_upper(void *ctx, int dir UNUSED, const char *name)
+{
+	bool *has_upper = ctx;
+
+	*has_upper |= str_has_prefix(name, "upper_");
+	return !*has_upper;
+}
+
+static bool look_for_upper(void *ctx, int dir, const char *name)
+{
+	struct err none;
+
+	(void)sysfs_for_each_in(dir, name, DT_UNKNOWN, stop_at_upper, ctx, &none);
+	return true;
+}
+
+/* __netdev_adjacent_dev_insert(), net/core/dev.c */
+bool pci_link_has_upper(int device)
+{
+	bool has_upper = false;
+
+	for_each_link(device, look_for_upper, &has_upper);
+	return has_upper;
 }

@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "common/netdev/devlink.h"
-
 void uplink_read(struct nl *nl, struct nl *generic, const struct link_info *link, struct uplink *ret)
 {
 	*ret = (struct uplink){.is_known = true, .has_carrier = link->flags & LINK_CARRIER};
@@ -12,5 +10,5 @@ void uplink_read(struct nl *nl, struct nl *generic, const struct link_info *link
 	memcpy(ret->port_name, link->port_name, sizeof(ret->port_name));
 	ethtool_driver_read(nl, link->name, &ret->driver);
 	if (generic->sock)
-		ret->flavour = devlink_port_flavour(generic, link->ifindex);
+		ret->devlink = devlink_read(generic, link);
 }

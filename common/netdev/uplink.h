@@ -4,13 +4,14 @@
 /* The port and adapter behind a link on the host, which all devices that use the port share: of a physical function
  * its virtual functions, of an interface its receive queues. */
 
+#include "common/netdev/devlink.h"
 #include "common/netdev/ethtool_driver.h"
 
 struct uplink {
 	bool is_known; /* false: the link was not on the host yet */
 	bool has_carrier;
 	char switch_id[LINK_SWITCH_SIZE], port_name[IFNAMSIZ]; /* as in struct link_info */
-	const char *flavour; /* of its port, as devlink(8) has it; NULL: unknown */
+	struct devlink_view devlink;
 	struct ethtool_driver driver;
 };
 

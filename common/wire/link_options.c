@@ -311,6 +311,7 @@ FIELDS_OF(vf_fields){
 	REC_INT(struct vf_options, qos, "qos", REC_OPTIONAL, 0, 7, "priority of its frames in the VLAN"),
 	REC_ENUM(struct vf_options, vlan_proto, "vlanProto", REC_OPTIONAL, enum vlan_proto, vlan_proto_names,
 		"of the VLAN's tag; unset: 802.1q"),
+	REC_STR(struct vf_options, mac, "mac", REC_OPTIONAL, 0, check_mac, "MAC address of the function, set at its port"),
 	REC_BOOL(struct vf_options, spoof_check, "spoofChk", REC_OPTIONAL,
 		"drop frames with another source than its own"),
 	REC_BOOL(struct vf_options, trust, "trust", REC_OPTIONAL,
@@ -438,6 +439,11 @@ const struct interface_options *config_interface(const struct device_config *con
 	static const struct interface_options none = {0};
 
 	return config && config->interface ? config->interface : &none;
+}
+
+const char *config_mac(const struct device_config *config)
+{
+	return config && config->vf && config->vf->mac ? config->vf->mac : config_interface(config)->mac;
 }
 
 bool config_has_addresses(const struct device_config *config)

@@ -124,6 +124,7 @@ extern const char *const vf_link_state_names[];
 struct vf_options {
 	struct rec_int vlan; /* becomes device_config.vlan */
 	struct rec_int qos;
+	char *mac;
 	struct REC_ENUM_OF(enum vlan_proto) vlan_proto;
 	struct rec_bool spoof_check, trust;
 	struct REC_ENUM_OF(enum vf_link_state) link_state;
@@ -160,6 +161,8 @@ extern const struct rec_desc rec_parameters; /* the fields that a claim can set 
 
 /* These accept NULL. The options of the interface, or unset ones. */
 const struct interface_options *config_interface(const struct device_config *config);
+/* The MAC address that is asked for, by either of the two parameters; NULL: none. */
+const char *config_mac(const struct device_config *config);
 /* Whether netclaim gives the link addresses, in whatever way. */
 bool config_has_addresses(const struct device_config *config);
 /* Whether the claim, or its address pool, has "routes: []". */

@@ -426,6 +426,11 @@ spec:
                                   ifName:
                                     description: Name of its interface on the host, or an alternative name of it.
                                     type: string
+                                  bringUp:
+                                    description: >-
+                                      Whether its interface is brought up whenever it is down. Default false: its virtual
+                                      functions then have the fault no-carrier.
+                                    type: boolean
                                   vfCount:
                                     description: >-
                                       Number of virtual functions to create if it has none. Existing ones are kept,

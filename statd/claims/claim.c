@@ -352,7 +352,7 @@ static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 			strlist_add(&ret->addresses, row->addresses.v[i]);
 		return;
 	}
-	ret->mac = xstrdup_opt(options->mac ? options->mac : row->prepared->mac);
+	ret->mac = xstrdup_opt(config_mac(row->config) ? config_mac(row->config) : row->prepared->mac);
 	for (size_t i = 0; i < options->addresses.n; i++)
 		strlist_add(&ret->addresses, options->addresses.v[i].address);
 }

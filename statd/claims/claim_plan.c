@@ -206,9 +206,20 @@ static const char *link_parameter(const struct device_config *c)
 				 : NULL;
 }
 
+/* A virtual function gets its MAC address at its port, and needs no link for that. */
+static const char *link_parameter_of(const struct device_config *config, const struct device *device)
+{
+	const struct interface_options only_mac = {.mac = config_interface(config)->mac};
+	struct device_config rest = *config;
+
+	if (device->part_of && only_mac.mac && rec_equal(&rec_interface_options, config->interface, &only_mac))
+		rest.interface = NULL;
+	return link_parameter(&rest);
+}
+
 static int check_link(const struct plan_item *item, const struct device *device, struct err *err)
 {
-	const char *parameter = link_parameter(&item->config);
+	const char *parameter = link_parameter_of(&item->config, device);
 
 	if (parameter && !item->manager->moves_link)
 		return err_set(err, ERR_INVALID,

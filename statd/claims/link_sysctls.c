@@ -31,7 +31,7 @@ static bool needs_dad(const struct device_config *c)
 	for (size_t n = 0; n < i->addresses.n; n++)
 		if (is_ipv6(i->addresses.v[n].address) && !i->addresses.v[n].no_dad.v)
 			return true;
-	return (i->addressing.v == ADDRESSING_SLAAC && i->mac) ||
+	return (i->addressing.v == ADDRESSING_SLAAC && config_mac(c)) ||
 	       strmap_get(&c->sysctl_ipv6, "dad_transmits");
 }
 

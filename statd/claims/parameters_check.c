@@ -6,6 +6,7 @@
  */
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 
 #include "common/wire/check.h"
 #include "statd/claims/parameters.h"
@@ -14,6 +15,12 @@
 
 static int check_port(const struct device_config *c, struct err *err)
 {
+	const char *of_link = config_interface(c)->mac;
+
+	if (of_link && strcasecmp(of_link, config_mac(c)) != 0)
+		return err_set(err, ERR_INVALID,
+			"parameters.vf.mac: is %s, and interface.hardwareAddr is %s: a function has one address, set one of them",
+			config_mac(c), of_link);
 	if (!c->vf || c->vlan.v)
 		return 0;
 	if (c->vf->qos.v)

@@ -487,10 +487,8 @@ struct packed *publish_metadata(const struct device *device, const char *pool, c
 	json_t *object = json_pack(
 		"{s:s, s:o}", "name", device->name, "attributes", all_attributes(device, pool, manager, multus));
 	struct packed *attributes;
-	char *note = NULL;
 
-	(void)slice_limits_apply(object, &note);
-	free(note);
+	slice_limits_filter(object);
 	attributes = packed_new(json_object_get(object, "attributes"));
 	json_decref(object);
 	return attributes;

@@ -368,6 +368,48 @@ static int refuse(struct buf *text, char **ret_note)
 	return -1;
 }
 
+static size_t count_entries(const json_t *device)
+{
+	return json_object_size(json_object_get(device, "attributes")) +
+	       json_object_size(json_object_get(device, "capacity"));
+}
+
+/* Device classes select by statd's own attributes, and other drivers and Multus read those that have a domain. */
+static bool is_essential(const char *name)
+{
+	return strchr(name, '/') || strcmp(name, "pool") == 0 || strcmp(name, "deviceManager") == 0;
+}
+
+/* Removes attributes until the device fits, the last ones first. */
+static void make_room(json_t *device, struct notes *notes)
+{
+	json_t *attributes = json_object_get(device, "attributes"), *value;
+	struct strlist spare = {0};
+	const char *name;
+	struct err why;
+
+	if (count_entries(device) <= SLICE_MAX_ENTRIES)
+		return;
+	(void)err_set(&why, ERR_INVALID, "a ResourceSlice has room for %d; it is in the claim's metadata file",
+		SLICE_MAX_ENTRIES);
+	json_object_foreach (attributes, name, value)
+		if (!is_essential(name))
+			strlist_add(&spare, name);
+	for (size_t i = spare.n; i-- > 0 && count_entries(device) > SLICE_MAX_ENTRIES;) {
+		note(notes, "attribute", spare.v[i], &why);
+		(void)json_object_del(attributes, spare.v[i]);
+	}
+	strlist_fini(&spare);
+}
+
+void slice_limits_filter(json_t *device)
+{
+	struct notes notes = {.text = BUF_INIT};
+
+	filter(device, "attributes", "attribute", check_attribute, &notes);
+	buf_fini(&notes.text);
+}
+
 int slice_limits_apply(json_t *device, char **ret_note)
 {
 	const char *name = json_string_value(json_object_get(device, "name"));
@@ -382,8 +424,8 @@ int slice_limits_apply(json_t *device, char **ret_note)
 	drop_policies(device);
 	filter(device, "attributes", "attribute", check_attribute, &notes);
 	filter(device, "capacity", "capacity", check_capacity, &notes);
-	n = json_object_size(json_object_get(device, "attributes")) +
-	    json_object_size(json_object_get(device, "capacity"));
+	make_room(device, &notes);
+	n = count_entries(device);
 	if (n > SLICE_MAX_ENTRIES) {
 		buf_fini(&notes.text);
 		buf_printf(&notes.text,

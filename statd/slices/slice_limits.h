@@ -17,7 +17,10 @@
 #define SLICE_MAX_COUNTER_SETS 8
 #define SLICE_MAX_ENTRIES 32 /* attributes and capacities of one device */
 
-/* Removes invalid parts from device, an object of spec.devices. Returns 0 if nothing was removed; 1
+/* Removes the invalid attributes of a device, and keeps any number of valid ones. */
+void slice_limits_filter(json_t *device);
+
+/* Removes invalid parts from device, an object of spec.devices, and its last attributes if it has too many. Returns 0 if nothing was removed; 1
  * if something was, which *ret_note describes; -1 if the device cannot be published at all, for the
  * reason in *ret_note. The caller frees the note, of at most SLICE_LIMITS_MAX_NOTE bytes. */
 int slice_limits_apply(json_t *device, char **ret_note);

@@ -11,6 +11,7 @@ from cluster_measures import cluster
 from node import DAEMONS, MANAGER, MAX_DEVICES, Node, Sample, kernel_namespaces, reset_peak
 from options_measures import options
 from report import median, slope
+from creation_measures import creation
 from sriov_measures import sriov
 from start_measures import starts
 
@@ -349,5 +350,5 @@ def division(report, _chosen):
                  [[str(nodes), first / 1e6, first // nodes, later / 1e6, size >> 10] for nodes, first, later, size in rows])
 
 
-ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "cluster": cluster,
+ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "cluster": cluster,
        "claims": claims, "options": options, "starts": starts, "plan": plan, "division": division, "leak": leak}

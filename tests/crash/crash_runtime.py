@@ -81,7 +81,7 @@ class FakePods:
         self.manager = manager
         manager.equip(self.check)
         inside = ["nsenter", f"--net={self.host.path}", "--"] if self.host else []
-        self.via = {"netnsd": inside, manager.name: inside}
+        self.via = {"netnsd": inside, manager.name: inside + manager.wrap(self.host)}
         self.runtime = fake_runtime.Runtime(path).listen()
         self.plugin = None
         self.live = {}  # sandbox id -> its description, as plugins get it
@@ -96,6 +96,7 @@ class FakePods:
         self.ended.set()
         self.thread.join()
         self.runtime.stop()
+        self.manager.unwrap()
         if self.host:
             self.host.__exit__()
 

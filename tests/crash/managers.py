@@ -29,12 +29,20 @@ class Manager:
     shared = False  # several claims have the same device at once
     by_cni = False  # Multus has a CNI plugin move its devices
     has_ports = False  # its devices are virtual functions
+    resets = False  # its adapter can be reset
     parts = {}  # virtual function -> the port that it is a part of, where claims can have the whole port, too
     amend = None  # changes messages of the manager, before statd has them
     statd_arguments = ()
 
     def equip(self, check):
         """Makes what the host has before its daemons start; check runs a command there."""
+
+    def wrap(self, _host):
+        """The command through which the manager is started, inside the node's network namespace."""
+        return []
+
+    def unwrap(self):
+        """Ends what that has begun."""
 
     @staticmethod
     def snapshot():

@@ -7,17 +7,23 @@
 
 #include "common/netdev/nl.h"
 #include "common/netdev/link_reports.h"
+#include "common/netdev/pci_link.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	/* of its own size, so that a byte too far is seen, and aligned */
 	cleanup_free char *message = malloc(size);
+	cleanup_free char *port_name = NULL;
+	struct representor_name name;
 	struct link_report report;
 
 	if (!message || size == 0)
 		return 0;
 	memcpy(message, data, size);
+	port_name = xmemdup0(message, size);
+	if (representor_parse(port_name, &name))
+		assert(name.pf >= 0 || name.vf >= 0);
 	if (!link_report_read(message, size, &report))
 		return 0;
 	assert(report.mtu >= -1 && report.mtu <= UINT32_MAX);

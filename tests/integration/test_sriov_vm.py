@@ -689,8 +689,9 @@ def test_reclaim_of_what_the_kernel_returned(manager, dressed_alone, name, alias
     assert vlan_of(pf, 2) == 1001
     during = sriovlib.snapshot()
     assert during[0][own].pop("ifalias") == f"netclaim:{prepared['claimUID']}:{device_name(addr)}"
-    assert during[0][own] == {k: v for k, v in before[0][own].items() if k != "ifalias"}
-    assert during[1][own] == before[1][own]
+    down = before[0][own] | {"flags": [flag for flag in before[0][own]["flags"] if flag != "UP"]}
+    assert during[0][own] == {k: v for k, v in down.items() if k != "ifalias"}
+    assert during[1][own] == [], "it is in the claim's VLAN"
     assert manager.call("device.reclaim", prepared) == {}
     assert manager.call("device.free", prepared) == {}
     assert vlan_of(pf, 2) == 0

@@ -77,6 +77,7 @@ class World:
     carrier: object = True  # of the queues' port; UNSURE: it has one again, and the fault may still be shown
     parts: dict = field(default_factory=dict)  # virtual function -> its port, if claims can have either
     absent: frozenset = frozenset()  # devices that no claim can be given: ports that no pool offers, functions that were removed
+    resets: bool = False  # the adapter can be reset
 
     def __hash__(self):
         return hash(repr(self))
@@ -642,6 +643,11 @@ def carrier(world, there):
     yield OK, replace(world, carrier=there and (world.carrier or UNSURE))
 
 
+def reset(world, seconds):
+    """The adapter begins a short reset, which the next steps meet. It changes no outcome."""
+    yield OK, world
+
+
 def offer(world, ports):
     """From now on pools offer ports, too, or no longer: statd reads its configuration when it starts."""
     yield from restart(lacking(world, world.parts.values(), ports), "statd")
@@ -845,7 +851,7 @@ def interrupted(world, step, daemon, at):
 
 
 STEPS = {f.__name__: f for f in (publish, edit, entry, delete, api, written, prepare, unprepare, rescue, run, create, stop,
-                                 vanish, launch, finish, returned, spoil, bury, jam, carrier, offer, functions, cni,
+                                 vanish, launch, finish, returned, spoil, bury, jam, carrier, reset, offer, functions, cni,
                                  slow, update, boot, restart, without, damage, starved, during, interrupted)}
 HINDERED = {"starved", "during", "interrupted"}  # steps that something gets in the way of
 

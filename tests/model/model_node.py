@@ -416,6 +416,10 @@ class Machine:
         self.manager.set_carrier(self.pods.check, there)
         return OK, ""
 
+    def do_reset(self, seconds):
+        self.manager.adapter.reset(seconds)
+        return OK, ""
+
     def do_offer(self, ports):
         self.manager.offers_ports = ports
         with self.node.changing:

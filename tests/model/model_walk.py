@@ -37,6 +37,7 @@ import machine as model
 import managers
 import mprpc
 import procs as procs_module
+import simulated
 import walk_jobs
 from crash_node import Lost, wait_for
 from machine import REFUSED, SKIPPED, UNASKED
@@ -54,9 +55,9 @@ PODS = ("p0", "p1", "p2")
 CALLS = ("prepare", "unprepare", "run", "create", "stop", "command")  # in which the daemons have work
 LOSES = ("starved", "interrupted", "during", "without", "restart", "damage")  # calls without an answer are possible
 AGAIN_SECONDS = 3  # after which nrihookd has asked again for what had no answer
-KINDS = {**managers.KINDS, "multus": lambda: managers.dummy(managers.Multus)}
+KINDS = {**managers.KINDS, **simulated.KINDS, "multus": lambda: managers.dummy(managers.Multus)}
 NO_LINKS = ("spoil", "mark", "command")  # no steps of these kinds where devices are no links
-NO_DAEMON = ("publish", "edit", "entry", "delete", "api")  # nothing is to be seen after these
+NO_DAEMON = ("publish", "edit", "entry", "delete", "api", "reset")  # nothing is to be seen after these
 
 
 def described(error):
@@ -161,6 +162,8 @@ class Chooser:
             yield 4, "jam", lambda: {"do": "rescue", "device": pick(stuck)}
         if world.n_queues and not world.leases and world.carrier != model.UNSURE:  # once a walk: it takes seconds to be a fault
             yield (0.7 if world.carrier else 4), "carrier", lambda: {"do": "carrier", "there": not world.carrier}
+        if world.resets:
+            yield 6, "reset", lambda: {"do": "reset", "seconds": pick((0.1, 0.3, 0.9))}
         if world.parts:
             ports, functions = (world.absent.isdisjoint(devices) for devices in (world.parts.values(), world.parts))
             yield (1.5 if ports else 4), "offer", lambda: {"do": "offer", "ports": not ports}
@@ -297,7 +300,7 @@ def unsure(wanted, found):
 def first_world(manager):
     if manager.shared:
         return model.World(manager.physical, n_queues=manager.count, leases=manager.leases)
-    return model.World(manager.physical, by_cni=manager.by_cni, parts=manager.parts)
+    return model.World(manager.physical, by_cni=manager.by_cni, parts=manager.parts, resets=manager.resets)
 
 
 class Walk:
@@ -594,7 +597,8 @@ def parse():
     parser.add_argument("--steps", type=int, default=STEPS, metavar="N", help=f"of a walk ({STEPS})")
     parser.add_argument("--manager", choices=tuple(KINDS), default="dummy",
                         help="whose devices; sriov: functions of real adapters; ports: a port and its functions; rxqueue: receive queues; "
-                             "leases: these leased to the pods' interfaces; multus: dummy links that Multus attaches")
+                             "leases: these leased to the pods' interfaces; multus: dummy links that Multus attaches; "
+                             "the others: functions of a simulated adapter with that driver")
     parser.add_argument("--without", action="append", default=[], metavar="KIND", help="no steps of this kind")
     parser.add_argument("--shorten", type=float, default=SHORTEN_SECONDS, metavar="S",
                         help=f"take no longer to make a walk short ({SHORTEN_SECONDS})")

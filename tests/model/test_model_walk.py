@@ -8,6 +8,7 @@ import pytest
 
 import managers
 import model_walk
+import simulated
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
 
@@ -18,6 +19,7 @@ QUEUE_WALKS = 2
 MULTUS_WALKS = 2
 SRIOV_STEPS = 30
 LEASE_STEPS = 15
+SIMULATED_STEPS = 30
 SHORTEN_SECONDS = 60
 
 
@@ -91,6 +93,15 @@ def test_receive_queues(queues, seed):
 @pytest.mark.parametrize("seed", range(1, 1 + MULTUS_WALKS))
 def test_links_that_multus_attaches(by_multus, seed):
     walk(by_multus, seed)
+
+
+@pytest.mark.parametrize("seed, driver", list(enumerate(simulated.KINDS, 1)))
+def test_simulated_adapters(seed, driver):
+    walker = model_walk.Walker(simulated.KINDS[driver]())
+    try:
+        walk(walker, seed, steps=SIMULATED_STEPS)
+    finally:
+        walker.close(failed=True)
 
 
 @pytest.mark.in_vm

@@ -59,7 +59,7 @@ static void write_and_check(void)
 {
 	struct stat st;
 
-	ck_assert_msg(devinfo_write(t.dir, &vf, &t.err) == 0, "%s", t.err.message);
+	ck_assert_msg(devinfo_write(t.dir, &vf, NULL, &t.err) == 0, "%s", t.err.message);
 	ck_assert(tree_holds(t.fd, NAME, TEXT, sizeof(TEXT) - 1));
 	ck_assert_int_eq(fstatat(t.fd, NAME, &st, AT_SYMLINK_NOFOLLOW), 0);
 	ck_assert_uint_eq(st.st_mode, S_IFREG | 0444);
@@ -88,9 +88,9 @@ START_TEST(a_missing_directory_matters_to_a_device_that_needs_it)
 	struct strlist all = {0};
 
 	strlist_add(&all, NAME);
-	ck_assert_int_eq(devinfo_write("/nonexistent", &dummy, &t.err), 0);
+	ck_assert_int_eq(devinfo_write("/nonexistent", &dummy, NULL, &t.err), 0);
 	ck_assert_int_eq(devinfo_remove("/nonexistent", &all, &t.err), 0);
-	ck_assert_int_eq(devinfo_write("/nonexistent", &vf, &t.err), -1);
+	ck_assert_int_eq(devinfo_write("/nonexistent", &vf, NULL, &t.err), -1);
 	ck_assert_str_eq(t.err.message, "directory of DeviceInfo files, /nonexistent: No such file or directory");
 	strlist_fini(&all);
 }

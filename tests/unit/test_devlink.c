@@ -71,6 +71,11 @@ static void tear_down(void)
 	nl_fini(&generic);
 }
 
+static const char *flavour_of(int ifindex)
+{
+	return devlink_read(&generic, &(const struct link_info){.ifindex = ifindex}).flavour;
+}
+
 START_TEST(flavour_is_that_of_the_links_port)
 {
 	const int end = 0;
@@ -80,13 +85,13 @@ START_TEST(flavour_is_that_of_the_links_port)
 	add_port(9, UINT16_MAX);
 	(void)add(NLMSG_DONE, NLM_F_MULTI, &end, sizeof(end));
 	answer();
-	ck_assert_str_eq(devlink_port_flavour(&generic, 8), "physical");
+	ck_assert_str_eq(flavour_of(8), "physical");
 	answer();
-	ck_assert_str_eq(devlink_port_flavour(&generic, 7), "pcivf");
+	ck_assert_str_eq(flavour_of(7), "pcivf");
 	answer();
-	ck_assert_ptr_null(devlink_port_flavour(&generic, 9));
+	ck_assert_ptr_null(flavour_of(9));
 	answer();
-	ck_assert_ptr_null(devlink_port_flavour(&generic, 1));
+	ck_assert_ptr_null(flavour_of(1));
 }
 END_TEST
 
@@ -99,7 +104,7 @@ START_TEST(kernel_without_devlink)
 	n_messages = 0;
 	(void)add(NLMSG_ERROR, 0, &none, sizeof(none));
 	answer();
-	ck_assert_ptr_null(devlink_port_flavour(&generic, 8));
+	ck_assert_ptr_null(flavour_of(8));
 }
 END_TEST
 

@@ -21,7 +21,7 @@ static void set_up(void)
 	ck_assert_msg(unshare(CLONE_NEWNET) == 0, "unshare: %s", strerror(errno));
 	ck_assert_int_eq(nl_init(&nl, -1, &err), 0);
 	ck_assert_int_eq(nl_link_add(&nl, "eth7", "veth", NULL, 0, &err), 0);
-	ethtool_read(&nl, "eth7", &before);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &before, &(struct err){0}), 0);
 	ck_assert_int_eq(nl_init_generic(&generic, -1, &err), 0);
 	ck_assert_msg(ethtool_open(&generic, "eth7", &eth7, &err) == 0, "%s", err.message);
 	ck_assert_int_eq(ethtool_read_bits(&eth7, true, &bits, &err), 0);
@@ -58,12 +58,12 @@ START_TEST(features_are_as_before)
 			&none, str_has_prefix(before.v[i], "features=") ? text : before.v[i]);
 	ck_assert_msg(
 		ethtool_restore(&nl, "eth7", &none, &before, &err) == 0, "%s", err.message);
-	ethtool_read(&nl, "eth7", &after);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
 	ck_assert_ptr_nonnull(strstr(find(&after, "features="), text));
 	ck_assert_msg(
 		ethtool_restore(&nl, "eth7", &before, &after, &err) == 0, "%s", err.message);
 	strlist_fini(&after);
-	ethtool_read(&nl, "eth7", &after);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
 	ck_assert_str_eq(find(&after, "features="), find(&before, "features="));
 	strlist_fini(&none);
 }
@@ -104,7 +104,7 @@ START_TEST(features_are_set_by_their_names_and_groups)
 	ck_assert_msg(ethtool_set_bits(&eth7, &bits, &err) == 0, "%s", err.message);
 	ck_assert(!bit_of(names[0])->is_on);
 	ck_assert(bit_of("tx-tcp6-segmentation")->is_on == (_i == 0));
-	ethtool_read(&nl, "eth7", &after);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
 	ck_assert_int_eq(ethtool_restore(&nl, "eth7", &before, &after, &err), 0);
 	ck_assert(bit_of(names[0])->is_on);
 }

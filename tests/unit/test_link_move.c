@@ -390,6 +390,23 @@ START_TEST(give_moves_names_and_brings_up)
 }
 END_TEST
 
+START_TEST(link_returns_into_its_bridge)
+{
+	cleanup_link_info struct link_info link = get(&t.host, LINK), bridge = {0}, port = {0}, back = {0};
+
+	OK(nl_link_add(&t.host, "br0", "bridge", "02:00:00:00:00:b0", 0, &t.err));
+	bridge = get(&t.host, "br0");
+	OK(nl_link_set_master(&t.host, link.ifindex, bridge.ifindex, &t.err));
+	port = get(&t.host, LINK);
+	rec_fini(&rec_link_origin, &t.origin);
+	OK(link_origin_of(&t.host, &port, &t.origin, &t.err));
+	give_ok(NET1, NET1, false);
+	ck_assert_int_eq(take(), 0);
+	back = get(&t.host, LINK);
+	ck_assert_int_eq(back.master, bridge.ifindex);
+}
+END_TEST
+
 START_TEST(giving_again_changes_nothing)
 {
 	give_ok(NET1, NET1, false);
@@ -1441,6 +1458,7 @@ static Suite *suite(void)
 
 	tcase_add_checked_fixture(c, set_up, tear_down);
 	tcase_add_test(c, give_moves_names_and_brings_up);
+	tcase_add_test(c, link_returns_into_its_bridge);
 	tcase_add_test(c, giving_again_changes_nothing);
 	tcase_add_test(c, link_that_is_kept_down_is_brought_up_by_the_next_call);
 	tcase_add_test(c, link_renamed_by_the_pod_is_left_so);

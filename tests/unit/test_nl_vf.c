@@ -22,6 +22,7 @@ static struct {
 	char bytes[MAX_ANSWER] __attribute__((aligned(NLMSG_ALIGNTO)));
 	size_t len;
 	int refuse; /* errno, 0: it answers */
+	uint32_t unlisted_from, unlisted_to; /* these functions are not in the list; the last always is */
 	struct err err;
 } kernel;
 
@@ -91,7 +92,8 @@ static void answer(uint32_t vf_count, size_t padding)
 	(void)put(IFLA_NUM_VF, &vf_count, sizeof(vf_count));
 	list = put(IFLA_VFINFO_LIST, NULL, 0);
 	for (uint32_t i = 0; i + 1 < vf_count; i++)
-		put_vf(i, VLAN_OF(i));
+		if (i < kernel.unlisted_from || i >= kernel.unlisted_to)
+			put_vf(i, VLAN_OF(i));
 	last = (void *)(kernel.bytes + kernel.len);
 	if (vf_count)
 		put_vf(vf_count - 1, VLAN_OF(vf_count - 1));
@@ -244,6 +246,19 @@ START_TEST(list_of_another_length_than_its_entries_is_not_believed)
 }
 END_TEST
 
+START_TEST(function_that_its_driver_leaves_out_is_busy)
+{
+	kernel.unlisted_from = 1;
+	kernel.unlisted_to = 300;
+	answer(302, 0);
+	kernel.unlisted_to = 0;
+	ck_assert_int_eq(get(300, &(struct vf_port){0}), 0);
+	ck_assert_int_eq(get(_i ? 299 : 1, &(struct vf_port){0}), -1);
+	ck_assert_int_eq(kernel.err.kind, ERR_BUSY);
+	ck_assert_ptr_null(nl_vf_list_macs(NULL, "ens1f0", &kernel.err));
+}
+END_TEST
+
 static Suite *suite(void)
 {
 	Suite *s = suite_create("nl_vf");
@@ -254,6 +269,7 @@ static Suite *suite(void)
 	tcase_add_test(c, list_that_ends_at_the_wrap_is_read);
 	tcase_add_test(c, answer_that_the_kernel_cannot_give_is_said_to_be_cut);
 	tcase_add_test(c, answer_whose_end_is_missing_is_said_to_be_cut);
+	tcase_add_loop_test(c, function_that_its_driver_leaves_out_is_busy, 0, 2);
 	tcase_add_test(c, list_of_another_length_than_its_entries_is_not_believed);
 	suite_add_tcase(s, c);
 	return s;

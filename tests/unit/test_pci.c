@@ -483,7 +483,7 @@ END_TEST
 START_TEST(representor_is_not_the_physical_function)
 {
 	static const char *const representors[] = {
-		"pf0vf0", "pf0vf127", "pf1sf3", "c1pf0vf2", "c0pf0sf88"};
+		"pf0vf0", "pf0vf127", "pf1sf3", "c1pf0vf2", "c0pf0sf88", "pf0", "c1pf0", "p0pf0vf0", "vf0", "7"};
 
 	put_pair();
 	put(PF, "net/ens1f0/phys_port_name", "p0\n");
@@ -499,7 +499,7 @@ END_TEST
 START_TEST(port_name_of_another_form_is_no_representor)
 {
 	static const char *const names[] = {
-		"p0", "", "pf0", "pfvf", "pf0vf", "pf0vf1x", "vf0", "xpf0vf1", "c1p0", "pf0v1"};
+		"p0", "p0s1", "", "pfvf", "pf0vf", "pf0vf1x", "xpf0vf1", "c1p0", "pf0v1", "0a"};
 
 	put_pair();
 	put(PF, "net/ens1f0/dev_port", "5\n");
@@ -1146,15 +1146,12 @@ START_TEST(numbers_of_a_physical_function_have_bounds)
 
 	put_pair();
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		put(PF, "sriov_numvfs", bad[i]);
+		put(PF, "sriov_totalvfs", bad[i]);
 		ck_assert_int_eq(pci_pf_read(t.fd, PF, &pf, &t.err), -1);
 		ck_assert_int_eq(t.err.kind, ERR_INVALID);
 		ck_assert_ptr_nonnull(
-			strstr(t.err.message, "physical function " PF ": sriov_numvfs: "));
+			strstr(t.err.message, "physical function " PF ": sriov_totalvfs: "));
 	}
-	forget(PF, "sriov_numvfs");
-	ck_assert_int_eq(pci_pf_read(t.fd, PF, &pf, &t.err), -1);
-	ck_assert_int_eq(t.err.kind, ERR_UNAVAILABLE);
 	forget(PF, "sriov_totalvfs");
 	ck_assert_int_eq(pci_pf_read(t.fd, PF, &pf, &t.err), -1);
 	ck_assert_int_eq(t.err.kind, ERR_NOT_FOUND);
@@ -1208,8 +1205,8 @@ START_TEST(many_are_read_with_few_calls)
 	scan_ok(MANY, 0);
 	/* the device, net */
 	ck_assert_uint_le(calls.opens, 2 * MANY + 20);
-	/* as any other device, for its link, and for the list of its functions */
-	ck_assert_uint_eq(calls.opens_of_pf, 3);
+	/* twice as any other device, for its link, and for the list of its functions */
+	ck_assert_uint_eq(calls.opens_of_pf, 4);
 	for (unsigned i = 0; i < MANY; i++) {
 		ck_assert_uint_eq(t.scan.vfs[i].id, i);
 		ck_assert(i == 0 || strcmp(t.scan.vfs[i - 1].addr, t.scan.vfs[i].addr) < 0);

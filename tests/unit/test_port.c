@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "dmgr-sriov/port.h"
+#include "dmgr-sriov/port_mac.h"
 #include "tests/unit/unit.h"
 
 int __wrap_nl_vf_get(
@@ -352,19 +353,31 @@ START_TEST(whatever_a_cni_plugin_changes_is_restored)
 	have(as_claimed);
 	port.vlan.id = 55;
 	(void)snprintf(port.mac, sizeof(port.mac), CNI_MAC);
+	ck_assert_msg(port_mac_restore(NULL, &a, &vf, &(struct link_info){0}, &state, &err) == 0, "%s", err.message);
+	ck_assert_str_eq(port.mac, OWN_MAC);
 	ck_assert_msg(port_restore(NULL, &a, &vf, &state, &err) == 0, "%s", err.message);
 	ck_assert_uint_eq(port.vlan.id, 7);
 	check_numbers(as_made);
-	ck_assert_str_eq(port.mac, VF_NO_MAC);
-	if (_i) /* the function has set its own */
-		(void)snprintf(port.mac, sizeof(port.mac), OWN_MAC);
-	is_written = false;
-	ck_assert_int_eq(port_restore_mac(NULL, &vf, &state, &err), 0);
-	ck_assert_str_eq(port.mac, OWN_MAC);
-	ck_assert_int_eq(is_written, !_i);
 	is_written = false;
 	ck_assert_int_eq(port_restore(NULL, &a, &vf, &state, &err), 0);
 	ck_assert(!is_written);
+	rec_fini(&rec_vf_state, &state);
+}
+END_TEST
+
+START_TEST(an_address_of_an_earlier_boot_is_not_restored)
+{
+	struct link_info none = {0};
+	struct vf_state state = {0};
+
+	have(as_made);
+	(void)snprintf(port.mac, sizeof(port.mac), OWN_MAC);
+	ck_assert_int_eq(port_record(NULL, &without, &vf, &none, &state, &err), 0);
+	if (_i)
+		*state.port_boot = 'x';
+	(void)snprintf(port.mac, sizeof(port.mac), CNI_MAC);
+	ck_assert_int_eq(port_mac_restore(NULL, &without, &vf, &none, &state, &err), 0);
+	ck_assert_str_eq(port.mac, _i ? CNI_MAC : OWN_MAC);
 	rec_fini(&rec_vf_state, &state);
 }
 END_TEST
@@ -400,6 +413,7 @@ int main(void)
 	tcase_add_loop_test(tc, leftover_is_neither_trusted_nor_limited, 0, 2);
 	tcase_add_loop_test(tc, priority_and_protocol_need_a_vlan, 0, 2);
 	tcase_add_loop_test(tc, whatever_a_cni_plugin_changes_is_restored, 0, 2);
+	tcase_add_loop_test(tc, an_address_of_an_earlier_boot_is_not_restored, 0, 2);
 	tcase_add_test(tc, a_port_that_no_cni_plugin_can_change_is_no_failure);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);

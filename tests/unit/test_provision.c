@@ -77,6 +77,14 @@ static void add_pf(const char *addr, const char *if_name, const char *total, con
 	put(addr, "sriov_numvfs", num);
 }
 
+/* As the kernel shows them. */
+static void put_two_functions(const char *addr)
+{
+	put(addr, "sriov_numvfs", "2\n");
+	put(addr, "virtfn0", "");
+	put(addr, "virtfn1", "");
+}
+
 static char *get(const char *addr, const char *name)
 {
 	cleanup_free char *path = xasprintf("bus/pci/devices/%s/%s", addr, name);
@@ -264,7 +272,7 @@ END_TEST
 
 START_TEST(what_is_there_is_left_alone)
 {
-	put(PF0, "sriov_numvfs", "2\n");
+	put_two_functions(PF0);
 	start();
 	ck_assert_int_eq(ask_one("pf0", 2, WAIT_MS), 0);
 	ck_assert_uint_eq(notes.n, 0);
@@ -309,7 +317,7 @@ START_TEST(all_that_is_wrong_is_told)
 {
 	const struct provision_iface ifaces[] = {{"pf9", 1, ""}, {"pf1", 1, ""}, {"pf0", 5, ""}};
 
-	put(PF1, "sriov_numvfs", "2\n");
+	put_two_functions(PF1);
 	start();
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 1);
 	ck_assert_uint_eq(notes.n, 3);

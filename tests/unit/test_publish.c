@@ -465,6 +465,7 @@ START_TEST(too_much_to_tell)
 {
 	cleanup_buf struct buf text = BUF_INIT;
 	cleanup_free char *fits = NULL;
+	struct packed *metadata;
 
 	USE_POOLS("{'name': 'p', 'filter': {}}");
 	buf_puts(&text, "[{'name': 'd', 'state': {}, 'attributes': {'a0': {'int': 0}");
@@ -475,9 +476,12 @@ START_TEST(too_much_to_tell)
 	assert_note("d", "p", NULL);
 	buf_puts(&text, "}, 'capacity': {'c': {'value': '1'}}}]");
 	report(MANAGER_DUMMY, text.data);
-	assert_note("d", NULL,
-		"device has 33 attributes and capacities, at most 32 can be published");
-	assert_published("");
+	assert_note("d", "p",
+		"attribute 'a29' is left out: a ResourceSlice has room for 32; it is in the claim's metadata file");
+	assert_published("d:p");
+	metadata = publish_metadata(device_row_get(&tables, "d")->device, "p", "dummy", NULL);
+	ck_assert_uint_eq(packed_size(metadata), 32);
+	free(metadata);
 }
 END_TEST
 

@@ -20,7 +20,7 @@ static const struct nic nic = {
 		.has_carrier = true,
 		.switch_id = "e8ebd3000300",
 		.port_name = "p1",
-		.flavour = "physical",
+		.devlink.flavour = "physical",
 		.driver = {.version = "7.3.4", .firmware = "16.35.2000"}},
 };
 

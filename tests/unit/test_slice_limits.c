@@ -273,10 +273,13 @@ START_TEST(how_many)
 	}
 	ck_assert_int_eq(slice_limits_apply(device, &first), 1);
 	ck_assert_uint_eq(json_object_size(entries), 30);
-	(void)json_object_set_new(entries, "one", json_pack("{s:i}", "int", 1));
-	ck_assert_int_eq(slice_limits_apply(device, &second), -1);
-	ck_assert_str_eq(
-		second, "device has 33 attributes and capacities, at most 32 can be published");
+	(void)json_object_set_new(entries, "pool", json_pack("{s:i}", "int", 1));
+	(void)json_object_set_new(entries, "example.com/id", json_pack("{s:i}", "int", 1));
+	ck_assert_int_eq(slice_limits_apply(device, &second), 1);
+	ck_assert_ptr_nonnull(strstr(second, "attribute 'a28' is left out: a ResourceSlice has room for 32"));
+	ck_assert_uint_eq(json_object_size(entries), 30);
+	ck_assert(json_object_get(entries, "a27") && json_object_get(entries, "pool") &&
+		  json_object_get(entries, "example.com/id"));
 	json_decref(device);
 }
 END_TEST

@@ -303,7 +303,7 @@ START_TEST(attributes_of_port_and_driver)
 		.has_carrier = true,
 		.switch_id = "e8ebd3000300",
 		.port_name = "p0",
-		.flavour = "physical",
+		.devlink.flavour = "physical",
 		.driver = {.firmware = "16.35.2000"},
 	};
 	struct pci_vf vf = seen;

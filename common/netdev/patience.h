@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Repeats a request while an adapter is resetting. Many settings reset a virtual function, and its driver refuses the next
+ * request until that is over:
+ *
+ *	struct patience patience = {0};
+ *
+ *	while (request(err) < 0)
+ *		if (!patience_waits(&patience, err))
+ *			return -1;
+ *
+ * The process serves nothing else meanwhile, so the time is short. A longer reset is left to the caller of the manager.
+ */
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "common/base/err.h"
+
+struct patience {
+	uint64_t end_ms; /* 0: nothing has failed yet */
+};
+
+/* Whether a driver that answers with this errno may accept the same request a moment later. ENODEV is among them because a
+ * driver detaches its link during a reset (iavf_reset_task() of Linux 6.1). */
+bool errno_is_transient(int sys);
+
+/* After a failure. If it is transient and there is time left, pauses and returns true. */
+bool patience_waits(struct patience *patience, const struct err *err);

@@ -1,0 +1,419 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each check is one claim: observe and setup, attach to a network namespace of this process, detach, free. It passes if the
+ * link is up in that namespace, and port and link are as before afterwards. A parameter that the adapter does not have must be
+ * refused by the setup, and change nothing.
+ *
+ * Signals are blocked during a check. After SIGKILL the link has the mark of an unknown claim, and a dmgr-sriov frees it at its
+ * next start.
+ */
+#include "dmgr-sriov/selftest.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "common/base/cli.h"
+#include "common/manager/node_use.h"
+#include "dmgr-sriov/look.h"
+#include "dmgr-sriov/pci_pf.h"
+#include "dmgr-sriov/port_access.h"
+#include "dmgr-sriov/vf_device.h"
+
+#define POD_IF_NAME "net1"
+#define TEST_MAC                                                                               \
+	"\"02:00:5e:00:53:42\"" /* of the block for documentation (RFC 7042), locally administered */
+
+static const struct check {
+	const char *name, *parameters;
+} checks[] = {
+	{"no parameters", "{}"},
+	{"vlan", "{\"vlan\": 1001}"},
+	{"vf.qos", "{\"vlan\": 1001, \"vf\": {\"qos\": 3}}"},
+	{"vf.vlanProto 802.1ad", "{\"vlan\": 1001, \"vf\": {\"vlanProto\": \"802.1ad\"}}"},
+	{"vf.mac", "{\"vf\": {\"mac\": " TEST_MAC "}}"},
+	{"interface.hardwareAddr", "{\"interface\": {\"hardwareAddr\": " TEST_MAC "}}"},
+	{"vf.spoofChk true", "{\"vf\": {\"spoofChk\": true}}"},
+	{"vf.spoofChk false", "{\"vf\": {\"spoofChk\": false}}"},
+	{"vf.trust", "{\"vf\": {\"trust\": true}}"},
+	{"vf.linkState enable", "{\"vf\": {\"linkState\": \"enable\"}}"},
+	{"vf.linkState disable", "{\"vf\": {\"linkState\": \"disable\"}}"},
+	{"vf.minTxRate", "{\"vf\": {\"minTxRate\": 100}}"},
+	{"vf.maxTxRate", "{\"vf\": {\"maxTxRate\": 500}}"},
+	{"ethtool after vlan",
+		"{\"vlan\": 1001, \"ethtool\": {\"features\": {\"tso\": false}}}"},
+	{"several at once", "{\"vlan\": 1001, \"vf\": {\"mac\": " TEST_MAC
+			    ", \"trust\": true, \"spoofChk\": true}}"},
+};
+
+struct selftest {
+	struct sriov s;
+	struct pci_vf vf; /* the one that is tested */
+	struct nl pod;
+	struct link_ends ends;
+};
+
+/* --- the function ------------------------------------------------------------------------- */
+
+/* Chooses the last function that has a link and that the node does not use. */
+static int choose_function(struct selftest *t, const struct pci_pf *pf, struct err *err)
+{
+	cleanup_uppers struct uppers uppers = {0};
+	struct nl *host = &t->s.host.nl;
+	struct err unfit;
+
+	if (uppers_read(host, &uppers, err) < 0)
+		return -1;
+	for (size_t i = 0; i < t->s.scan.n_vfs; i++) {
+		const struct pci_vf *vf = &t->s.scan.vfs[i];
+		cleanup_link_info struct link_info link = {0};
+
+		if (vf->why || strcmp(vf->pf_addr, pf->addr) != 0 ||
+			pci_driver_has_no_link(vf->driver))
+			continue;
+		if (!*vf->if_name || nl_link_get(host, vf->if_name, &link, &unfit) < 0 ||
+			link_is_marked(&link))
+			return err_set(err, ERR_BUSY,
+				"its virtual function %s is in use; the checks may reset the "
+				"adapter, so drain the node first",
+				vf->addr);
+		if (node_use_check(host, &uppers, &link, "it", &unfit) == 0)
+			t->vf = *vf;
+	}
+	if (*t->vf.addr)
+		return 0;
+	return err_set(err, ERR_NOT_FOUND,
+		"it has no virtual function with a link that the node does without; if it has "
+		"none, create one: echo 1 > /sys/bus/pci/devices/%s/sriov_numvfs",
+		pf->addr);
+}
+
+static int check_port_is_up(
+	struct selftest *t, const char *if_name, struct pci_pf *ret, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+
+	if (strlen(if_name) >= LINK_ALTNAME_SIZE)
+		return err_set(err, ERR_INVALID, "no interface has so long a name");
+	if (nl_link_get(&t->s.host.nl, if_name, &link, err) < 0 ||
+		pci_pf_by_name(t->s.sys_fd, link.name, ret, err) < 0)
+		return -1;
+	if (!link.up)
+		return err_set(err, ERR_UNAVAILABLE,
+			"it is down; bring it up first: ip link set %s up", link.name);
+	return 0;
+}
+
+/* Creates the namespace that stands for the pod's. It ends with this process. */
+static int open_ends(struct selftest *t, struct err *err)
+{
+	static const char own[] = "/proc/thread-self/ns/net";
+	struct manager_host *host = &t->s.host;
+
+	host->netns_fd = open(own, O_RDONLY | O_CLOEXEC);
+	if (host->netns_fd < 0 || unshare(CLONE_NEWNET) < 0)
+		return err_errno(err, errno, "creating a network namespace, which needs root");
+	t->ends = (struct link_ends){.host = &host->nl,
+		.pod = &t->pod,
+		.host_netns_fd = host->netns_fd,
+		.pod_netns_fd = open(own, O_RDONLY | O_CLOEXEC)};
+	if (nl_init(&t->pod, -1, err) < 0)
+		return -1;
+	if (t->ends.pod_netns_fd < 0 || setns(host->netns_fd, CLONE_NEWNET) < 0)
+		return err_errno(err, errno, "returning to the host's network namespace");
+	return nl_init(&host->nl, -1, err) < 0 ? -1 : nl_init_generic(&host->generic, -1, err);
+}
+
+static int selftest_open(struct selftest *t, const char *if_name, struct err *err)
+{
+	struct pci_pf pf;
+	int rc;
+
+	t->s.sys_fd = pci_open(t->s.sysfs_root, err);
+	if (t->s.sys_fd < 0 || open_ends(t, err) < 0)
+		return -1;
+	if (check_port_is_up(t, if_name, &pf, err) < 0 || look_begin(&t->s, err) < 0)
+		return err_wrap(err, "interface %.128s", if_name);
+	look_see(&t->s);
+	rc = choose_function(t, &pf, err);
+	look_complete(&t->s, NULL, &t->vf);
+	look_end(&t->s);
+	return rc < 0 ? err_wrap(err, "interface %s", pf.name) : 0;
+}
+
+static void selftest_close(struct selftest *t)
+{
+	nl_fini(&t->pod);
+	nl_fini(&t->s.host.generic);
+	nl_fini(&t->s.host.nl);
+	close_fd(&t->ends.pod_netns_fd);
+	close_fd(&t->s.host.netns_fd);
+	sriov_close(&t->s);
+}
+
+/* --- before and after --------------------------------------------------------------------- */
+
+/* Describes port and link, one setting a line. A port that shows no address may learn that of its link at any time. */
+static int describe(struct selftest *t, struct strlist *ret, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct link_origin origin = {0};
+	struct nl *host = &t->s.host.nl;
+	struct vf_port port = {0};
+	cleanup_buf struct buf text = BUF_INIT;
+	char *saved;
+	int rc;
+
+	if (port_read(host, &t->vf, &port, err) < 0 && !port_is_not_shown(err))
+		return -1;
+	rc = nl_link_get(host, t->vf.if_name, &link, err) < 0
+		     ? -1
+		     : link_origin_of(host, &link, &origin, err);
+	buf_printf(&text, "port VLAN %u, priority %u\nport MAC address %s\n", port.vlan.id,
+		port.vlan.qos, port.has_mac ? port.mac : link.mac);
+	for (int i = 0; i < VF_NUMBER_MAX; i++)
+		buf_printf(&text, "%s %u\n", port_parameters[i], port.numbers[i]);
+	buf_printf(&text,
+		"link MAC address %s\nlink %s\nalias \"%s\"\nMTU %u\n%zu addresses\n%zu "
+		"routes\n",
+		link.mac, link.up ? "up" : "down", link.alias, link.numbers[LINK_MTU],
+		origin.addresses.n, origin.routes.n);
+	for (const char *line = strtok_r(text.data, "\n", &saved); line;
+		line = strtok_r(NULL, "\n", &saved))
+		strlist_add(ret, line);
+	for (size_t i = 0; i < origin.ethtool.n; i++)
+		strlist_add(ret, origin.ethtool.v[i]);
+	rec_fini(&rec_link_origin, &origin);
+	return rc;
+}
+
+static int check_as_before(struct selftest *t, const struct strlist *before, struct err *err)
+{
+	struct strlist after = {0};
+	int rc = describe(t, &after, err);
+
+	for (size_t i = 0; rc == 0 && i < MAX(before->n, after.n); i++) {
+		const char *was = i < before->n ? before->v[i] : "nothing",
+			   *is = i < after.n ? after.v[i] : "nothing";
+
+		if (strcmp(was, is) != 0)
+			rc = err_set(
+				err, ERR_INTERNAL, "afterwards it has %s, and had %s", is, was);
+	}
+	strlist_fini(&after);
+	return rc;
+}
+
+/* --- one claim ---------------------------------------------------------------------------- */
+
+enum step { STEP_PREPARE, STEP_ATTACH, STEP_DETACH, STEP_UNPREPARE, STEP_MAX };
+static const char *const step_names[STEP_MAX] = {"prepare", "attach", "detach", "unprepare"};
+
+/* Runs an operation that returns the device, and keeps that as statd does. */
+static int advance(
+	struct selftest *t, struct device_alloc *a, manager_device_op *op, struct err *err)
+{
+	struct device next = {0};
+
+	if (manager_device_run(&sriov_ops, &t->s, &t->s.host, a, op, &next, err) < 0)
+		return -1;
+	rec_fini(&rec_device, a->device);
+	*a->device = next;
+	return 0;
+}
+
+static int attach(struct selftest *t, struct manager_device *d,
+	const struct device_attach *request, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct device_attach_result result = {0};
+	const char *mac = config_mac(d->alloc->config);
+	const int rc = sriov_attach(&t->s, d, request, &t->ends, &result, err);
+
+	rec_fini(api_method_info(API_DEVICE_ATTACH)->result, &result);
+	if (rc < 0 || nl_link_get(&t->pod, POD_IF_NAME, &link, err) < 0)
+		return -1;
+	if (!link.up || (mac && strcmp(mac, link.mac) != 0))
+		return err_set(err, ERR_INTERNAL,
+			"in the pod the link is %s, with the address %s",
+			link.up ? "up" : "down", link.mac);
+	return 0;
+}
+
+static int run_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
+{
+	const struct device_attach request = {
+		.allocation = a, .if_name = (char[]){POD_IF_NAME}};
+	cleanup_manager_device struct manager_device d = {0};
+
+	if (step == STEP_PREPARE)
+		return advance(t, a, sriov_observe, err) < 0 ? -1
+							     : advance(t, a, sriov_setup, err);
+	if (manager_device_open(&sriov_ops, &t->s.host, a, &d, err) < 0)
+		return -1;
+	if (step == STEP_ATTACH)
+		return attach(t, &d, &request, err);
+	return step == STEP_DETACH ? sriov_detach(&t->s, &d, &request, &t->ends, err)
+				   : sriov_free(&t->s, &d, err);
+}
+
+/* After a failure the later steps still run, because they return the function. Returns 1 if the prepare has refused the
+ * parameters; err has the reason, or the first failure. */
+static int run_claim(
+	struct selftest *t, struct device_alloc *a, struct buf *times, struct err *err)
+{
+	int rc = 0;
+
+	for (enum step step = STEP_PREPARE; step < STEP_MAX; step++) {
+		const uint64_t began_ms = now_ms();
+		struct err failure;
+
+		if (run_step(t, a, step, &failure) < 0 && rc == 0) {
+			*err = failure;
+			if (step == STEP_PREPARE)
+				return failure.kind == ERR_INVALID
+					       ? 1
+					       : err_wrap(err, "%s", step_names[step]);
+			rc = err_wrap(err, "%s", step_names[step]);
+		}
+		buf_printf(times, "%s%s %llu ms", times->len ? ", " : "", step_names[step],
+			(unsigned long long)(now_ms() - began_ms));
+	}
+	return rc;
+}
+
+/* As run_claim(). */
+static int run_check(
+	struct selftest *t, const struct check *check, struct buf *times, struct err *err)
+{
+	json_t *parameters = json_loads(check->parameters, 0, NULL);
+	struct device_config config = {0};
+	struct device device = {0};
+	struct device_alloc a = {
+		.device = &device, .claim_uid = (char[]){"selftest"}, .config = &config};
+	struct strlist before = {0};
+	struct vf_state state;
+	struct err differs;
+	int rc = rec_decode(
+		&rec_device_config, parameters, REC_STRICT, "parameters", NULL, &config, err);
+
+	vf_state_of(&t->vf, &state);
+	vf_make_device(&state, &t->vf, 0, &device);
+	if (rc == 0)
+		rc = describe(t, &before, err);
+	if (rc == 0)
+		rc = run_claim(t, &a, times, err);
+	if (rc >= 0 && check_as_before(t, &before, &differs) < 0) {
+		*err = differs;
+		rc = -1;
+	}
+	strlist_fini(&before);
+	rec_fini(&rec_vf_state, &state);
+	rec_fini(&rec_device, &device);
+	rec_fini(&rec_device_config, &config);
+	json_decref(parameters);
+	return rc;
+}
+
+/* --- the report --------------------------------------------------------------------------- */
+
+static const char *or_unknown(const char *text)
+{
+	return text && *text ? text : "unknown";
+}
+
+static void print_head(const struct selftest *t)
+{
+	static const struct uplink none;
+	const struct uplink *uplink = t->vf.uplink ? t->vf.uplink : &none;
+	struct utsname system = {0};
+	struct pci_pf pf;
+	struct err unknown;
+
+	(void)uname(&system);
+	(void)pci_pf_read(t->s.sys_fd, t->vf.pf_addr, &pf, &unknown);
+	printf("netclaim  %s on Linux %s (%s)\n", NETCLAIM_VERSION, system.release,
+		system.machine);
+	printf("port      %s at %s, driver %s, firmware %s, mode %s, %s, %u of %u functions\n",
+		pf.name, pf.addr, or_unknown(pf.driver), or_unknown(uplink->driver.firmware),
+		or_unknown(eswitch_mode_names[uplink->devlink.eswitch]),
+		uplink->has_carrier ? "carrier" : "no carrier", pf.num_vfs, pf.total_vfs);
+	printf("function  %s at %s, driver %s %s, PCI ID %s:%s\n\n", t->vf.if_name, t->vf.addr,
+		t->vf.driver, or_unknown(t->vf.driver_version), t->vf.vendor, t->vf.device_id);
+}
+
+/* Returns the number of checks that failed. */
+static unsigned run_checks(struct selftest *t)
+{
+	unsigned n_refused = 0, n_failed = 0;
+	sigset_t all, before;
+
+	(void)sigfillset(&all);
+	for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
+		cleanup_buf struct buf times = BUF_INIT;
+		struct err err = ERR_INIT;
+		int rc;
+
+		(void)fflush(stdout);
+		(void)sigprocmask(SIG_BLOCK, &all, &before);
+		rc = run_check(t, &checks[i], &times, &err);
+		(void)sigprocmask(SIG_SETMASK, &before, NULL);
+		n_refused += rc > 0;
+		n_failed += rc < 0;
+		printf("%-8s  %-22s  %s\n",
+			rc == 0  ? "ok"
+			: rc > 0 ? "refused"
+				 : "FAILED",
+			checks[i].name, rc == 0 ? times.data : err.message);
+	}
+	printf("\n%zu ok, %u refused by the adapter, %u failed\n",
+		ARRAY_SIZE(checks) - n_refused - n_failed, n_refused, n_failed);
+	return n_failed;
+}
+
+static const struct cli_option options_table[] = {
+	{.name = "sysfs-root",
+		.type = CLI_PATH,
+		.offset = 0,
+		.arg = "DIR",
+		.doc = "where the host's sysfs is"},
+};
+
+static const struct cli cli = {
+	.program = "dmgr-sriov selftest",
+	.summary = "Check which parameters of a claim work on an adapter that is not in use, "
+		   "and print a report.",
+	.operands = "INTERFACE",
+	.options = options_table,
+	.n_options = ARRAY_SIZE(options_table),
+};
+
+int selftest_main(int argc, char **argv)
+{
+	struct selftest t = {.s = SRIOV_INIT, .ends.pod_netns_fd = -1};
+	struct err err = ERR_INIT;
+	int first, status = EXIT_FAILURE;
+
+	log_init("dmgr-sriov", LOG_WARN);
+	t.s.host.netns_fd = -1;
+	t.s.sysfs_root = manager_default_sysfs_root();
+	cli_parse(&cli, argc, argv, &t.s.sysfs_root, &first);
+	if (first != argc - 1) {
+		fputs("dmgr-sriov selftest: name one physical function's interface\nTry "
+		      "'dmgr-sriov selftest --help'.\n",
+			stderr);
+		return 2;
+	}
+	if (selftest_open(&t, argv[first], &err) < 0) {
+		fprintf(stderr, "dmgr-sriov selftest: %s\n", err.message);
+	} else {
+		print_head(&t);
+		status = run_checks(&t) ? EXIT_FAILURE : EXIT_SUCCESS;
+	}
+	selftest_close(&t);
+	return status;
+}

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""dmgr-sriov on a simulated adapter (lib/adapters.py), as a manager of managers.py."""
+
+import contextlib
+import functools
+import pathlib
+import tempfile
+
+import managers
+import netclaim as nc
+import nsfd
+import procs
+import world
+from adapter_drivers import DRIVERS
+from adapters import Simulation
+
+COUNT = 3
+ADDRESSES = [f"0000:3b:02.{index}" for index in range(COUNT)]
+MAC = "02:00:00:00:0f:01"
+KEPT = ("ifname", "address", "mtu", "ifalias")
+
+
+class Simulated(managers.Manager):
+    """Functions that are up on the host. A claim gives each a VLAN, and one a MAC address."""
+
+    name = program = "dmgr-sriov"
+    physical = own_host = resets = True
+    devices = tuple(address.replace(":", "-").replace(".", "-") for address in ADDRESSES)
+
+    def __init__(self, driver):
+        self.driver = driver
+        self.has_ports = DRIVERS[driver].eswitch != "switchdev"
+        self.stack = contextlib.ExitStack()
+        self.adapter = self.arguments = None
+        self.original = {}  # device -> (link, port)
+
+    def configuration(self):
+        pools = [
+            {"name": device, "filter": {"pciAddrs": [address]}}
+            for device, address in zip(self.devices, ADDRESSES, strict=True)
+        ]
+        return nc.config({"sriov": {"enabled": True}}, pools)
+
+    def clear(self):
+        """The namespace and its adapter are new ones."""
+
+    def wrap(self, host):
+        directory = pathlib.Path(
+            self.stack.enter_context(tempfile.TemporaryDirectory(dir=procs.MEMORY))
+        )
+        wire = self.stack.enter_context(nsfd.Netns())
+        simulation = self.stack.enter_context(Simulation(directory, host, wire))
+        self.adapter = simulation.add(self.driver, "port0", COUNT)
+        world.configure(host, *(f"link set {f.name} up" for f in self.adapter.functions))
+        self.arguments = ("--sysfs-root", simulation.tree.path)
+        return simulation.via
+
+    def unwrap(self):
+        self.stack.close()
+
+    def parameters(self, number):
+        vlan = {"vlan": 100 + number} if self.has_ports else {}
+        return vlan | ({"vf": {"mac": MAC}} if number == 1 else {})
+
+    def _function(self, link):
+        found = (f for f in self.adapter.functions if f.far_index == link.get("link_index"))
+        return next(found, None)
+
+    def is_device(self, link):
+        return bool(self._function(link))
+
+    def device_named(self, link, _pod_names=()):
+        return self._function(link).device
+
+    @staticmethod
+    def settled(link):
+        return {key: link.get(key) for key in KEPT} | {"up": "UP" in link["flags"]}
+
+    def remember(self):
+        for function in self.adapter.functions:
+            link = dict.fromkeys(KEPT) | {"ifname": function.name, "mtu": 1500, "up": True}
+            link["address"] = function.mac.hex(":")
+            self.original[function.device] = link, function.port.copy()
+
+    def _unlike(self, link, wanted):
+        now = self.settled(link)
+        return "".join(f", with {k} {now[k]}, not {v}" for k, v in wanted.items() if now[k] != v)
+
+    def unlike_free(self, device, link, _links):
+        was, port = self.original[device]
+        now = self._function(link).port
+        return self._unlike(link, was) + ("" if now == port else f", with {now}, not {port}")
+
+    def unlike_prepared(self, device, link, links):
+        parameters = self.parameters(self.devices.index(device))
+        wanted = {key: self.original[device][0][key] for key in ("ifname", "mtu", "address")}
+        wanted |= {"up": not parameters} | ({"address": MAC} if "vf" in parameters else {})
+        return self._unlike(link, wanted) + self.unlike_attached(device, links)
+
+    def unlike_attached(self, device, _links):
+        number = self.devices.index(device)
+        vlan, wanted = self.adapter.functions[number].port.vlan[0], self.parameters(number)
+        return "" if vlan == wanted.get("vlan", 0) else f", in VLAN {vlan}"
+
+
+KINDS = {driver: functools.partial(Simulated, driver) for driver in DRIVERS}
