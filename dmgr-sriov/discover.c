@@ -14,7 +14,6 @@
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
-#include "common/manager/node_use.h"
 #include "common/wire/check.h"
 #include "dmgr-sriov/link_table.h"
 #include "dmgr-sriov/look.h"
@@ -45,7 +44,6 @@ struct function {
 struct offering {
 	struct sriov *s;
 	struct link_table links; /* of all functions that have one on the host */
-	struct uppers uppers;
 	struct device_list *to;
 };
 
@@ -92,7 +90,7 @@ static void say_why_not(const struct offering *o, struct function *f)
 		struct err use;
 
 		if ((pci_is_physical(vf) ? physical_check_unused(s, vf->addr, f->link, &use)
-					 : node_use_check(&s->host.nl, &o->uppers, f->link, "it", &use)) < 0)
+					 : node_use_check(&s->host.nl, &o->links.uppers, f->link, "it", &use)) < 0)
 			f->why = use;
 	}
 }
@@ -252,7 +250,7 @@ static void note_unreadable_pfs(struct sriov *s, struct device_list *to)
 	}
 }
 
-static void read_links(struct sriov *s, struct link_table *ret)
+static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
 {
 	const struct pci_scan *scan = &s->scan;
 	cleanup_free const char **names = xcalloc(scan->n_vfs, sizeof(*names));
@@ -261,16 +259,15 @@ static void read_links(struct sriov *s, struct link_table *ret)
 	for (size_t i = 0; i < scan->n_vfs; i++)
 		if (*scan->vfs[i].if_name)
 			names[n++] = scan->vfs[i].if_name;
-	link_table_read(&s->host.nl, names, n, ret);
+	return link_table_read(&s->host.nl, names, n, ret, err);
 }
 
 static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 {
 	struct offering o = {.s = s, .to = to};
 
-	if (s->scan.n_vfs && uppers_read(&s->host.nl, &o.uppers, err) < 0)
+	if (read_links(s, &o.links, err) < 0)
 		return -1;
-	read_links(s, &o.links);
 	to->devices.v =
 		xcalloc(s->scan.n_vfs, sizeof(*to->devices.v));
 	for (size_t i = 0; i < s->scan.n_vfs; i++)
@@ -279,7 +276,6 @@ static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 	for (size_t i = 0; i < s->scan.skipped.n; i++)
 		manager_note(&s->host, to, LOG_INFO, s->scan.skipped.v[i]);
 	look_watch(s);
-	uppers_fini(&o.uppers);
 	link_table_fini(&o.links);
 	return 0;
 }

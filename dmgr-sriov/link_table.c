@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#define FEW 16 /* a host has some hundred links, and to list one takes a third of asking for it */
-
 /* Sorted, each once. */
 struct wanted {
 	const char **names;
@@ -40,14 +38,27 @@ static bool is_wanted(const void *ctx, const struct link_info *link)
 	return bsearch(&name, w->names, w->n, sizeof(*w->names), compare_names);
 }
 
-static void ask_for_each(struct nl *nl, const struct wanted *w, struct link_list *ret)
+static bool is_needed(const void *ctx, const struct link_info *link)
 {
-	struct err err;
+	return is_wanted(ctx, link) || link_is_upper(link);
+}
 
-	ret->v = xcalloc(w->n, sizeof(*ret->v));
-	for (size_t i = 0; i < w->n; i++)
-		if (nl_link_get(nl, w->names[i], &ret->v[ret->n], &err) == 0)
-			ret->n++;
+/* Removes the links that are not wanted from the list, and returns them. */
+static struct link_list take_others(struct link_list *list, const struct wanted *w)
+{
+	struct link_list others = {0};
+	size_t n = 0, allocated = 0;
+
+	for (size_t i = 0; i < list->n; i++) {
+		if (is_wanted(w, &list->v[i])) {
+			list->v[n++] = list->v[i];
+			continue;
+		}
+		others.v = array_grown(others.v, others.n, &allocated, sizeof(*others.v));
+		others.v[others.n++] = list->v[i];
+	}
+	list->n = n;
+	return others;
 }
 
 static int compare_links(const void *a, const void *b)
@@ -57,18 +68,20 @@ static int compare_links(const void *a, const void *b)
 	return strcmp(la->name, lb->name);
 }
 
-void link_table_read(
-	struct nl *nl, const char *const *names, size_t n_names, struct link_table *ret)
+int link_table_read(
+	struct nl *nl, const char *const *names, size_t n_names, struct link_table *ret, struct err *err)
 {
 	struct wanted w = wanted_of(names, n_names);
-	struct err err;
+	int rc = 0;
 
 	*ret = (struct link_table){0};
-	if (w.n <= FEW || nl_link_find_all(nl, is_wanted, &w, &ret->links, &err) < 0)
-		ask_for_each(nl, &w, &ret->links);
+	if (w.n)
+		rc = nl_link_find_all(nl, is_needed, &w, &ret->links, err);
+	ret->uppers = uppers_of(take_others(&ret->links, &w));
 	if (ret->links.n)
 		qsort(ret->links.v, ret->links.n, sizeof(*ret->links.v), compare_links);
 	free(w.names);
+	return rc;
 }
 
 static int compare_name(const void *name, const void *link)
@@ -90,4 +103,5 @@ const struct link_info *link_table_find(const struct link_table *table, const ch
 void link_table_fini(struct link_table *table)
 {
 	link_list_fini(&table->links);
+	uppers_fini(&table->uppers);
 }

@@ -7,7 +7,7 @@
 #include "common/netdev/nl_route.h"
 
 /* The two ends of a pair name each other as their lower link. */
-static bool is_upper(const void *ctx UNUSED, const struct link_info *link)
+bool link_is_upper(const struct link_info *link)
 {
 	return link->lower && strcmp(link->kind, "veth") != 0 &&
 	       strcmp(link->kind, "netkit") != 0;
@@ -20,14 +20,25 @@ static int compare_lowers(const void *a, const void *b)
 	return (la->lower > lb->lower) - (la->lower < lb->lower);
 }
 
+struct uppers uppers_of(struct link_list links)
+{
+	if (links.n)
+		qsort(links.v, links.n, sizeof(*links.v), compare_lowers);
+	return (struct uppers){links};
+}
+
+static bool matches_upper(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link_is_upper(link);
+}
+
 int uppers_read(struct nl *host, struct uppers *ret, struct err *err)
 {
-	*ret = (struct uppers){0};
-	if (nl_link_find_all(host, is_upper, NULL, &ret->links, err) < 0)
-		return -1;
-	if (ret->links.n)
-		qsort(ret->links.v, ret->links.n, sizeof(*ret->links.v), compare_lowers);
-	return 0;
+	struct link_list links = {0};
+	const int rc = nl_link_find_all(host, matches_upper, NULL, &links, err);
+
+	*ret = uppers_of(links);
+	return rc;
 }
 
 void uppers_fini(struct uppers *uppers)

@@ -17,6 +17,9 @@ struct uppers {
 	struct link_list links; /* sorted by the index of the lower link */
 };
 
+bool link_is_upper(const struct link_info *link);
+/* Takes a list of such links, for a caller that lists the host's links itself. */
+struct uppers uppers_of(struct link_list links);
 /* Lists all links of the host. Call uppers_fini() for *ret, also after a failure. */
 int uppers_read(struct nl *host, struct uppers *ret, struct err *err);
 void uppers_fini(struct uppers *uppers);

@@ -74,7 +74,7 @@ static void check_all(size_t n)
 {
 	cleanup_link_table struct link_table table;
 
-	link_table_read(&nl, names, n, &table);
+	ck_assert_int_eq(link_table_read(&nl, names, n, &table, &err), 0);
 	ck_assert_uint_eq(table.links.n, n);
 	for (size_t i = 0; i < n; i++) {
 		const struct link_info *link = link_table_find(&table, names[i]);
@@ -96,19 +96,14 @@ START_TEST(many_links_are_listed_once)
 }
 END_TEST
 
-START_TEST(few_links_are_asked_for)
+START_TEST(a_listing_that_fails_is_a_failure)
 {
-	check_all(3);
-	ck_assert_uint_eq(n_listings, 0);
-	ck_assert_uint_eq(n_requests, 3);
-}
-END_TEST
+	cleanup_link_table struct link_table table;
 
-START_TEST(a_listing_that_fails_is_replaced_by_requests)
-{
 	listing_fails = true;
-	check_all(MANY);
-	ck_assert_uint_eq(n_requests, MANY);
+	ck_assert_int_eq(link_table_read(&nl, names, MANY, &table, &err), -1);
+	listing_fails = false;
+	ck_assert_int_eq(err.kind, ERR_BUSY);
 }
 END_TEST
 
@@ -117,15 +112,14 @@ START_TEST(names_may_repeat_and_name_nothing)
 	static const char *const few[] = {"br1", "missing", "", "br1", "br0"};
 	cleanup_link_table struct link_table table;
 
-	link_table_read(&nl, few, ARRAY_SIZE(few), &table);
+	ck_assert_int_eq(link_table_read(&nl, few, ARRAY_SIZE(few), &table, &err), 0);
 	ck_assert_uint_eq(table.links.n, 2);
 	ck_assert_ptr_null(link_table_find(&table, "missing"));
 	ck_assert_ptr_nonnull(link_table_find(&table, "br0"));
 	link_table_fini(&table);
-	ck_assert_uint_eq(n_requests, 3);
 	names[5] = "missing";
 	names[6] = names[7];
-	link_table_read(&nl, names, MANY, &table);
+	ck_assert_int_eq(link_table_read(&nl, names, MANY, &table, &err), 0);
 	ck_assert_uint_eq(table.links.n, MANY - 2);
 	ck_assert_ptr_null(link_table_find(&table, "missing"));
 }
@@ -135,7 +129,7 @@ START_TEST(nothing_is_asked_for_no_names)
 {
 	cleanup_link_table struct link_table table;
 
-	link_table_read(&nl, NULL, 0, &table);
+	ck_assert_int_eq(link_table_read(&nl, NULL, 0, &table, &err), 0);
 	ck_assert_ptr_null(link_table_find(&table, "br0"));
 	ck_assert_uint_eq(n_requests + n_listings, 0);
 }
@@ -148,8 +142,7 @@ int main(void)
 
 	tcase_add_checked_fixture(tc, set_up, tear_down);
 	tcase_add_test(tc, many_links_are_listed_once);
-	tcase_add_test(tc, few_links_are_asked_for);
-	tcase_add_test(tc, a_listing_that_fails_is_replaced_by_requests);
+	tcase_add_test(tc, a_listing_that_fails_is_a_failure);
 	tcase_add_test(tc, names_may_repeat_and_name_nothing);
 	tcase_add_test(tc, nothing_is_asked_for_no_names);
 	suite_add_tcase(suite, tc);
