@@ -276,7 +276,9 @@ no link: a warning says so, and the rate stays.
 The port's MAC address is restored whatever the pod has set. On most adapters an address that an
 administrator has set at the port keeps the function from choosing another. That is restored,
 too. For a function without an interface it cannot be found out, so after a claim that has
-changed the address, the restored one counts as set by the administrator.
+changed the address, the restored one counts as set by the administrator. The same holds if statd
+or dmgr-sriov was killed while it prepared that claim. _ip link set PF vf N mac 00:00:00:00:00:00_
+lets the function choose its address again.
 
 For an adapter with more than 256 virtual functions (Linux 7.3 and later) or about 335
 (before), the kernel may be unable to report all VLANs (_the kernel's answer is cut_). The
