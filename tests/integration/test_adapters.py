@@ -65,7 +65,7 @@ def snapshot(node, function):
 
 def assert_as_before(node, function, before):
     assert snapshot(node, function) == before
-    assert "level=error" not in node.manager.log.lower()
+    assert "Z error " not in node.manager.log
     assert "could not be restored" not in node.manager.log
 
 
