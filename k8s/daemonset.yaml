@@ -57,7 +57,7 @@ spec:
           type: spc_t # other types may not use the sockets of the kubelet and of the container runtime
       containers:
         - name: statd
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - statd
@@ -123,7 +123,7 @@ spec:
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
               readOnly: true
         - name: draplugind
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - draplugind
@@ -159,7 +159,7 @@ spec:
             - name: devinfo
               mountPath: /var/run/k8s.cni.cncf.io/devinfo/dp
         - name: nrihookd
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - nrihookd
@@ -201,7 +201,7 @@ spec:
               mountPropagation: HostToContainer # namespaces of pods are mounted here after the start
               readOnly: true
         - name: netnsd
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - netnsd
@@ -239,7 +239,7 @@ spec:
             - name: proc-sys-net # the container's own is read-only
               mountPath: /host/proc/sys/net
         - name: dmgr-dummy
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-dummy
@@ -272,7 +272,7 @@ spec:
               mountPath: /run/netclaim
               readOnly: true
         - name: dmgr-sriov
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-sriov
@@ -315,7 +315,7 @@ spec:
             - name: sys-devices
               mountPath: /host/sys/devices
         - name: dmgr-rxqueue
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-rxqueue
@@ -356,7 +356,7 @@ spec:
               mountPath: /host/sys/devices
               readOnly: true
         - name: dmgr-macvlan
-          image: localhost/netclaim:0.3.0
+          image: localhost/netclaim:0.4.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-macvlan
