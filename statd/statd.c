@@ -417,6 +417,7 @@ void statd_fini(struct statd *s)
 	strlist_fini(&s->broken);
 	strmap_fini(&s->broken_devices);
 	strmap_fini(&s->address_turns.last);
+	address_wants_fini(&s->address_turns.wants);
 	strlist_fini(&s->from_status);
 	free(s->waiting);
 	history_fini(&s->history);

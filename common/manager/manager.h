@@ -154,6 +154,9 @@ struct manager_ops {
 	 * device of this manager; then *ret, which is zeroed, is a device that free() can free. */
 	bool (*leftover)(void *ctx, const struct link_info *link, const char *device,
 		struct device *ret);
+	/* NULL if no device has one. Writes the name of the host's link whose network the device is in, apart from a
+	 * VLAN: the parent of a child, the physical function of a VF. Returns false if there is none. */
+	bool (*uplink)(void *ctx, const struct manager_device *d, char out[static IFNAMSIZ]);
 	/* NULL if no device has a port that counts its traffic. Fills ret[i] for each device of the request
 	 * that has no link. */
 	void (*count_ports)(void *ctx, const struct device_count *request, struct device_traffic *ret);

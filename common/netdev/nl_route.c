@@ -255,7 +255,7 @@ int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, 
 	return 0;
 }
 
-/* --- adding ------------------------------------------------------------------------------- */
+/* --- adding and deleting ------------------------------------------------------------------ */
 
 static int add_next_hop(struct rtnl_route *to, int ifindex, const struct link_route *r, struct err *err)
 {
@@ -303,7 +303,8 @@ static int describe(struct rtnl_route *to, int ifindex, const struct link_route 
 	return add_next_hop(to, ifindex, r, err);
 }
 
-int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
+static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags, int ifindex,
+	const struct link_route *route, struct err *err)
 {
 	struct rtnl_route *object = rtnl_route_alloc();
 	struct nl_msg *msg = NULL;
@@ -312,7 +313,7 @@ int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, str
 	if (!object)
 		out_of_memory();
 	rc = describe(object, ifindex, route, err);
-	if (rc == 0 && (rc = rtnl_route_build_add_request(object, NLM_F_EXCL, &msg)) < 0)
+	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
 		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
 	rtnl_route_put(object);
 	if (rc < 0)
@@ -320,4 +321,14 @@ int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, str
 	if (route->pref)
 		nl_put(msg, RTA_PREF, &route->pref, sizeof(route->pref));
 	return nl_command(nl, msg, err);
+}
+
+int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, ifindex, route, err);
+}
+
+int nl_route_del(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_del_request, 0, ifindex, route, err) < 0 && err->sys != ESRCH ? -1 : 0;
 }

@@ -56,3 +56,5 @@ int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, 
 /* The link must be up. ERR_CONFLICT: the table has a route to this destination with the same metric, maybe by another
  * link. */
 int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err);
+/* Deletes a route as it was listed or added. It is no error if there is none. */
+int nl_route_del(struct nl *nl, int ifindex, const struct link_route *route, struct err *err);

@@ -414,6 +414,7 @@ struct address_device {
 	struct rec_int iaid;
 	struct rec_bool broadcast; /* the link receives nothing else before it has an address */
 	struct strlist taken; /* addresses that other devices have, and that are declined */
+	struct strlist of_node; /* the node's addresses and next hops, in spans; none of them is requested */
 };
 struct address_leased {
 	char *id, *address;

@@ -64,6 +64,8 @@ FIELDS_OF(address_device_fields){
 	REC_BOOL(struct address_device, broadcast, "broadcast", REC_OPTIONAL, "servers must answer by broadcast"),
 	REC_STRLIST(struct address_device, taken, "taken", REC_OPTIONAL, 0, check_ip_prefix,
 		"addresses of other devices, which are declined"),
+	REC_STRLIST(struct address_device, of_node, "ofNode", REC_OPTIONAL, 0, check_ip_span,
+		"addresses and next hops of the node, which are not requested"),
 };
 REC_DESC(rec_address_device, struct address_device, "device", address_device_fields, NULL, "a device with an address");
 

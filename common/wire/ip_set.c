@@ -277,3 +277,23 @@ bool ip_set_equal(const struct ip_set *a, const struct ip_set *b)
 {
 	return a->n == b->n && (a->n == 0 || memcmp(a->v, b->v, a->n * sizeof(*a->v)) == 0);
 }
+
+struct ip_set ip_set_parse(const struct strlist *spans)
+{
+	struct ip_set set = {0};
+	struct ip_span span;
+
+	for (size_t i = 0; i < spans->n; i++)
+		if (ip_span_parse(spans->v[i], &span))
+			ip_set_append(&set, span);
+	ip_set_sort(&set);
+	return set;
+}
+
+void ip_set_format(const struct ip_set *set, struct strlist *to)
+{
+	char text[IP_SPAN_TEXT_SIZE];
+
+	for (size_t i = 0; i < set->n; i++)
+		strlist_add(to, ip_span_format(&set->v[i], text));
+}

@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "common/base/util.h"
+
 /* An address as a number. Those of IPv4 are in ::ffff:0:0/96. */
 struct ip {
 	uint64_t high, low;
@@ -49,6 +51,10 @@ void ip_set_fini(struct ip_set *set);
 /* Builds a large set in n log n steps: append spans in any order, then sort before any other use. */
 void ip_set_append(struct ip_set *set, struct ip_span span);
 void ip_set_sort(struct ip_set *set);
+
+/* Texts of spans, as ip_span_parse() takes them. Other texts are ignored. */
+struct ip_set ip_set_parse(const struct strlist *spans);
+void ip_set_format(const struct ip_set *set, struct strlist *to);
 
 void ip_set_add(struct ip_set *set, const struct ip_set *other);
 /* These take logarithmic time in the spans of other that they do not touch. */

@@ -107,6 +107,13 @@ static void list_in_use(const struct tables *tables, const struct address_use *u
 	ip_set_sort(ret);
 }
 
+static void set_wanted(const struct address_pool *pool, bool v6, bool is_wanted, struct address_wants *wants)
+{
+	for (size_t i = 0; i < pool->ranges.n; i++)
+		if (is_ipv6(pool->ranges.v[i].subnet) == v6)
+			(is_wanted ? address_wants_add : address_wants_remove)(wants, pool->ranges.v[i].subnet);
+}
+
 /* Adds an address of this family, if the pool has the family. */
 static int take_of_family(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
 	struct address_turns *turns, struct address_result *to, struct err *err)
@@ -127,10 +134,12 @@ static int take_of_family(const struct address_pool *pool, bool v6, const struct
 		strlist_add(&to->addresses, address);
 		if (range->gateway)
 			strlist_add(&to->gateways, range->gateway);
+		set_wanted(pool, v6, false, &turns->wants);
 		return 0;
 	}
 	if (!has_family)
 		return 0;
+	set_wanted(pool, v6, true, &turns->wants);
 	return err_set(err, ERR_BUSY, "address pool %s has no free %s address", pool->name, v6 ? "IPv6" : "IPv4");
 }
 
@@ -149,6 +158,8 @@ static int take_from_pool(const struct address_pool *pool, const struct ip_set *
 {
 	struct address_result with_routes;
 
+	for (size_t i = 0; i < pool->without_part.n; i++)
+		address_wants_add(&turns->wants, pool->without_part.v[i]);
 	if (address_pool_check_safe(pool, err) < 0 || address_pool_check_part(pool, err) < 0 ||
 		take_of_family(pool, false, in_use, turns, ret, err) < 0 ||
 		take_of_family(pool, true, in_use, turns, ret, err) < 0 ||

@@ -8,12 +8,14 @@
  * node's records. A claim keeps its address as long as its device, and what frees the device frees the address.
  */
 
+#include "statd/claims/address_wants.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 
-/* What was given last. */
+/* What was given last, and what could not be given. */
 struct address_turns {
 	struct strmap last; /* subnet -> address */
+	struct address_wants wants;
 };
 
 /* What is in use beside the rows. */

@@ -71,6 +71,9 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 			rc = resolve_item(
 				g->s, plan->claim->metadata->uid, &plan->items[i], &given, err);
 	strlist_fini(&given);
+	if (g->s->address_turns.wants.has_changed)
+		cluster_state_changed(&g->s->cluster);
+	g->s->address_turns.wants.has_changed = false;
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
 		rc = check_who_attaches(g, &plan->items[i], err);
 	return rc;
