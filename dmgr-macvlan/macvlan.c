@@ -33,6 +33,14 @@ static int watch(const void *ctx)
 	return m->links_fd;
 }
 
+static bool uplink(void *ctx UNUSED, const struct manager_device *d, char out[static IFNAMSIZ])
+{
+	const struct child_state *s = d->state;
+
+	(void)snprintf(out, IFNAMSIZ, "%s", s->parent);
+	return true;
+}
+
 void macvlan_fini(struct macvlan *m)
 {
 	rec_fini(manager_macvlan.config, &m->config);
@@ -61,4 +69,5 @@ const struct manager_ops macvlan_ops = {
 	.attach = macvlan_attach,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,
+	.uplink = uplink,
 };

@@ -139,6 +139,20 @@ static int watch(const void *ctx)
 	return s->wake_fd;
 }
 
+/* The name is read now, because it may have changed since the function was prepared. */
+static bool uplink(void *ctx, const struct manager_device *d, char out[static IFNAMSIZ])
+{
+	const struct vf_state *state = d->state;
+	const struct sriov *s = ctx;
+
+	if (state->is_nic.v || vf_state_is_physical(state))
+		return false;
+	if (state->pf_addr && *state->pf_addr)
+		return pci_look(s->sys_fd, state->pf_addr, out) == PCI_PF && *out;
+	(void)snprintf(out, IFNAMSIZ, "%s", state->pf_name ? state->pf_name : "");
+	return *out != '\0';
+}
+
 const struct manager_ops sriov_ops = {
 	.type = &manager_sriov,
 	.reads_sysfs = true,
@@ -163,5 +177,6 @@ const struct manager_ops sriov_ops = {
 	.detach = sriov_detach,
 	.reclaim = sriov_reclaim,
 	.leftover = sriov_leftover,
+	.uplink = uplink,
 	.count_ports = sriov_count_ports,
 };

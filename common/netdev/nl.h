@@ -72,6 +72,9 @@ struct link_info {
 	uint32_t lower;     /* index of the link that it is on top of, as a VLAN is; 0: none in this namespace */
 	bool is_immovable;  /* it cannot change its namespace; reported from Linux 6.15 on */
 	uint32_t vrf_table; /* of a VRF; 0: it is none */
+	uint16_t vlan;      /* of a VLAN interface; 0: it is none */
+	bool is_8021ad;     /* the tags of a VLAN interface or bridge are not those of 802.1Q */
+	bool filters_vlans; /* of a bridge */
 	char alias[LINK_ALIAS_SIZE];
 	char parent[LINK_PARENT_SIZE]; /* its device on a bus: "0000:01:10.0"; "" if none */
 	uint32_t rx_queues, tx_queues; /* that its driver can have at most; 0: unknown */

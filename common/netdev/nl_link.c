@@ -5,6 +5,7 @@
  * Messages are read here rather than through libnl-route's link objects, which know nothing of
  * alternative names and turn every errno into one of a few codes of their own.
  */
+#include <arpa/inet.h>
 #include <assert.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -77,6 +78,25 @@ static bool read_u32(const struct nlattr *attr, uint32_t *ret)
 	return true;
 }
 
+/* An attribute of IFLA_INFO_DATA with one or two bytes; 0 if there is none. */
+static uint16_t read_short(const struct nlattr *data, int type)
+{
+	const struct nlattr *attr = data ? nla_find(nla_data(data), nla_len(data), type) : NULL;
+
+	return attr && nla_len(attr) >= (int)sizeof(uint16_t) ? nla_get_u16(attr) : nl_u8_or_0(attr);
+}
+
+static void read_tagging(struct link_info *ret, const struct nlattr *data)
+{
+	if (strcmp(ret->kind, "vlan") == 0) {
+		ret->vlan = read_short(data, IFLA_VLAN_ID);
+		ret->is_8021ad = read_short(data, IFLA_VLAN_PROTOCOL) == htons(ETH_P_8021AD);
+	} else if (strcmp(ret->kind, "bridge") == 0) {
+		ret->filters_vlans = read_short(data, IFLA_BR_VLAN_FILTERING);
+		ret->is_8021ad = read_short(data, IFLA_BR_VLAN_PROTOCOL) == htons(ETH_P_8021AD);
+	}
+}
+
 static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
 {
 	struct nlattr *attrs[IFLA_INFO_MAX + 1], *vrf[IFLA_VRF_MAX + 1];
@@ -84,6 +104,7 @@ static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
 	if (!linkinfo || nla_parse_nested(attrs, IFLA_INFO_MAX, linkinfo, NULL) < 0)
 		return;
 	copy_text(ret->kind, sizeof(ret->kind), attrs[IFLA_INFO_KIND]);
+	read_tagging(ret, attrs[IFLA_INFO_DATA]);
 	if (strcmp(ret->kind, LINK_KIND_VRF) == 0 && attrs[IFLA_INFO_DATA] &&
 		nla_parse_nested(vrf, IFLA_VRF_MAX, attrs[IFLA_INFO_DATA], NULL) == 0)
 		(void)read_u32(vrf[IFLA_VRF_TABLE], &ret->vrf_table);

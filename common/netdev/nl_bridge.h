@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The VLANs of a bridge that filters them, as `bridge vlan` shows them. */
+
+#include "common/netdev/nl.h"
+
+/* How the bridge's own interface, or one of its ports, treats one VLAN. */
+struct bridge_port {
+	int ifindex;
+	uint16_t
+		pvid; /* the VLAN of the untagged frames that enter by it; 0: they are dropped */
+	bool is_member, is_untagged;
+};
+
+struct bridge_ports {
+	struct bridge_port *v;
+	size_t n;
+};
+void bridge_ports_fini(struct bridge_ports *ports);
+#define cleanup_bridge_ports __attribute__((cleanup(bridge_ports_fini)))
+
+/* Lists the bridge and its ports. *ret is zeroed. */
+int nl_bridge_ports(
+	struct nl *nl, int bridge, uint16_t vlan, struct bridge_ports *ret, struct err *err);
+/* All zero if the list does not have the link. */
+struct bridge_port bridge_port_find(const struct bridge_ports *ports, int ifindex);
