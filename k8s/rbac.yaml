@@ -59,6 +59,13 @@ rules:
     verbs:
       - associated-node:patch
       - associated-node:update
+  # attach: the subnets of Services, which the routes of a claim must not take from a pod
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - servicecidrs
+    verbs:
+      - list
   # publish: a list and a watch of the node's slices, POST of a new one, PUT of a changed one, DELETE
   # of a superfluous one; admission.yaml restricts this to slices of the node
   - apiGroups:

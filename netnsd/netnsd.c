@@ -101,6 +101,7 @@ static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *
 
 static const struct rpc_service services[] = {
 	{API_NETNS_SOCKET, on_socket},
+	{API_NETNS_CREATE, on_create},
 	{API_NETNS_SYSCTL, on_sysctl},
 	{API_NETNS_RDMA, on_rdma},
 };

@@ -26,6 +26,7 @@ static const char *const syscalls[] = {
 	"prctl",
 	/* in the namespace */
 	"setns",
+	"unshare",
 	"socket", /* AF_NETLINK */
 	"openat2",
 };

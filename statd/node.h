@@ -19,6 +19,7 @@
 #include "statd/offer.h"
 #include "statd/options.h"
 #include "statd/peers.h"
+#include "statd/service_subnets.h"
 #include "statd/slices/publisher.h"
 #include "statd/slices/slice_sink.h"
 #include "statd/store/event.h"
@@ -68,6 +69,7 @@ struct statd {
 	struct records records;
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;
+	struct service_subnets service_subnets;
 	struct retry plugins_retry; /* while a plugin of an address pool is not installed */
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
+#include "statd/address_notes.h"
 #include "statd/empty_pools.h"
 #include "statd/goals/rows.h"
 #include "statd/outside_limits.h"
@@ -422,6 +423,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 	if (s->cluster.overlap.message)
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);
+	address_notes(s, &r.notes);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);
 	add_left_open(s, &r.left_open);

@@ -418,6 +418,8 @@ void statd_fini(struct statd *s)
 	strmap_fini(&s->broken_devices);
 	strmap_fini(&s->address_turns.last);
 	address_wants_fini(&s->address_turns.wants);
+	taken_addresses_fini(&s->address_turns.taken);
+	service_subnets_fini(&s->service_subnets);
 	strlist_fini(&s->from_status);
 	free(s->waiting);
 	history_fini(&s->history);

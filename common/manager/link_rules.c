@@ -5,8 +5,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
-
 /* One without a subnet is for IPv4, as with ip-rule(8). */
 static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
 {

@@ -9,6 +9,8 @@
 /* Of the routes and rules that are added for a claim: RTPROT_* of a number that iproute2's rt_protos does not name. */
 #define LINK_PROTO 110
 
+#define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
+
 /* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  *	link down:  MAC, MTU and other numbers, flags ─▶ VRF ─▶ (sysctls, by netnsd) ─▶ addrgenmode ─▶ addresses ─▶ up
- *	link up:    routes ─▶ rules ─▶ neighbors
+ *	link up:    routes ─▶ rules ─▶ what keeps the cluster on the pod's own interface ─▶ neighbors
  *
  * The order is the kernel's: a port of a VRF loses its routes and its addresses of IPv6 when it becomes one; a MAC address
  * decides on those that are made from it; a link that is down has neither routes nor neighbors.
@@ -310,7 +310,7 @@ bool link_setup_is_complete(const struct link_info *link)
 static bool has_routing(const struct link_setup *s)
 {
 	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
-	       config_interface(s->config)->source_routing.v ||
+	       config_interface(s->config)->source_routing.v || link_cluster_is_touched(&s->cluster, s->config) ||
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
 
@@ -338,7 +338,9 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 	if (!has_routing(s))
 		return 0;
 	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, err) < 0 ||
-		link_rules_add(s->pod, s->config, s->if_name, err) < 0 || set_neighbors(s, link->ifindex, err) < 0)
+		link_rules_add(s->pod, s->config, s->if_name, err) < 0 ||
+		link_cluster_keep(s->pod, link->ifindex, &s->cluster, s->config, err) < 0 ||
+		set_neighbors(s, link->ifindex, err) < 0)
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
 }
@@ -349,7 +351,7 @@ void link_setup_clean(struct nl *pod, const struct device_config *config, const 
 	struct err err = ERR_INIT;
 
 	if ((config && link_rules_remove(pod, config, if_name, &err) < 0) || link_routes_clean(pod, config, &err) < 0 ||
-		(vrf && link_vrf_drop(pod, vrf, &err) < 0))
+		link_cluster_clean(pod, &err) < 0 || (vrf && link_vrf_drop(pod, vrf, &err) < 0))
 		LOG(WARN, FIELDS(F("link", if_name), F("err", err.message)),
 			"what was set beside the link stays in the pod's network namespace");
 }

@@ -6,6 +6,7 @@
  * device_config. Errors name the option.
  */
 
+#include "common/manager/link_cluster.h"
 #include "common/manager/link_mark.h"
 #include "common/manager/link_origin.h"
 #include "common/wire/link_options.h"
@@ -15,6 +16,7 @@ struct link_setup {
 	const struct device_config *config; /* NULL: no options */
 	const struct link_origin *origin;   /* has the addresses and routes that the link inherits */
 	const char *mark, *if_name;         /* of the link in the pod */
+	struct link_cluster cluster;
 };
 
 /* Whether there is anything to do but to bring the link up. */
@@ -43,5 +45,5 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 void link_address_texts(const struct address_list *list, struct strlist *to);
 
 /* Removes what the claim's options have left in the pod's namespace beside the link, which is not there any more: rules,
- * and the VRF if nothing else uses it. A failure is logged: the namespace may end at any moment. */
+ * routes for the cluster, and the VRF if nothing else uses it. A failure is logged: the namespace may end at any moment. */
 void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name);

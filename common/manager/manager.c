@@ -419,9 +419,11 @@ static int open_all(struct manager *m, const struct statd_client_role *role,
 {
 	if (statd_client_open(&m->statd, role, &o->statd, err) < 0)
 		return -1;
+	m->host->net.reports_fd = -1;
 	m->host->netns_fd = netns_open_own(err);
 	if (m->host->netns_fd < 0 || nl_init(&m->host->nl, -1, err) < 0 ||
-		(m->ops->type->moves_link && nl_init_generic(&m->host->generic, -1, err) < 0))
+		(m->ops->type->moves_link &&
+			(nl_init_generic(&m->host->generic, -1, err) < 0 || node_net_open(&m->host->net, err) < 0)))
 		return -1;
 	if (!m->ops->open)
 		return 0;
@@ -509,6 +511,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 	free(host->record);
 	free(host->new_record);
 	prepared_free(host->prepared);
+	node_net_fini(&host->net);
 	nl_fini(&host->generic);
 	nl_fini(&host->nl);
 	close_fd(&host->netns_fd);

@@ -17,6 +17,7 @@
 #include "common/base/log.h"
 #include "common/base/privileges.h"
 #include "common/manager/link_move.h"
+#include "common/manager/node_net.h"
 #include "common/manager/prepared.h"
 #include "common/wire/api.h"
 #include "common/wire/manager_type.h"
@@ -27,6 +28,7 @@ struct manager_host {
 	struct nl nl; /* rtnetlink in the host's network namespace */
 	struct nl generic; /* generic netlink there; only of a manager that moves links */
 	int netns_fd; /* that namespace */
+	struct node_net net; /* only of a manager that moves links */
 	struct prepared *prepared; /* NULL unless uses_prepared */
 	struct strlist noted;      /* notes of the last inventory */
 	bool offers_physical;      /* a pool offers physical functions */

@@ -9,11 +9,13 @@
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
+#include "common/manager/link_ask.h"
 #include "common/manager/link_bond.h"
 #include "common/manager/link_count.h"
 #include "common/manager/link_ethtool.h"
 #include "common/manager/link_probe.h"
 #include "common/manager/link_setup.h"
+#include "common/manager/node_survey.h"
 #include "common/netdev/netns.h"
 #include "common/netdev/rdma.h"
 
@@ -190,7 +192,7 @@ static int serve_recover(struct manager *m, const void *request, const int *fds 
 	return prepare(m, request, m->ops->recover, result, err);
 }
 
-/* --- in the pod and back ------------------------------------------------------------------ */
+/* --- in the pod --------------------------------------------------------------------------- */
 
 static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
 {
@@ -214,6 +216,56 @@ static int serve_probe(struct manager *m, const void *request, const int *fds, v
 
 	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_probe(&pod, request, result, err);
 }
+
+/* --- addresses that others have ----------------------------------------------------------- */
+
+static int update_node_net(const struct manager *m, struct err *err)
+{
+	if (!m->ops->type->moves_link)
+		return err_set(err, ERR_INVALID, "devices of manager '%s' have no link of their own", m->ops->type->name);
+	return node_net_update(&m->host->net, &m->host->nl, err);
+}
+
+/* To statd, ERR_NOT_FOUND means that a manager does not have the method, or that a link is missing. */
+static int without_not_found(int rc, struct err *err)
+{
+	if (rc < 0 && err->kind == ERR_NOT_FOUND)
+		err->kind = ERR_BUSY;
+	return rc;
+}
+
+static int serve_survey(struct manager *m, const void *request, const int *fds UNUSED, void *result, struct err *err)
+{
+	cleanup_manager_device struct manager_device d = {0};
+	const struct device_survey *survey = request;
+
+	if (update_node_net(m, err) < 0 || manager_device_open(m->ops, m->host, survey->allocation, &d, err) < 0)
+		return without_not_found(-1, err);
+	return without_not_found(node_survey(m->ctx, &d, survey, result, err), err);
+}
+
+static int serve_ask(struct manager *m, const void *request, const int *fds UNUSED, void *result, struct err *err)
+{
+	cleanup_manager_device struct manager_device d = {0};
+	const struct device_ask *ask = request;
+	char uplink[IFNAMSIZ];
+	bool has_uplink;
+
+	if (update_node_net(m, err) < 0 ||
+		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
+		return -1;
+	has_uplink = ask->allocation && m->ops->uplink && m->ops->uplink(m->ctx, &d, uplink);
+	return link_ask_on_host(&m->host->nl, &m->host->net, has_uplink ? uplink : NULL, ask, result, err);
+}
+
+static int serve_ask_alone(struct manager *m, const void *request, const int *fds, void *result, struct err *err)
+{
+	cleanup_nl struct nl alone = {0};
+
+	return open_pod(m, fds[0], &alone, err) < 0 ? -1 : link_ask_alone(&alone, request, result, err);
+}
+
+/* --- moving ------------------------------------------------------------------------------- */
 
 /* A device and the two ends between which its link moves. */
 struct moving {
@@ -265,6 +317,11 @@ static int serve_attach(struct manager *m, const void *request, const int *fds, 
 
 	if (moving_init(m, a, fds, &mv, err) < 0)
 		return -1;
+	if (mv.pod.sock && config_has_routing(a->allocation->config)) {
+		if (update_node_net(m, err) < 0)
+			return without_not_found(-1, err);
+		mv.ends.node = &m->host->net;
+	}
 	rc = (is_member(&mv, a) ? bond_member_attach : m->ops->attach)(m->ctx, &mv.device, a, &mv.ends, r, err);
 	if (rc == 0 && mv.pod.sock)
 		r->link = link_place_of(&mv.ends, r->member ? r->member : r->if_name);
@@ -364,6 +421,9 @@ static const struct {
 	[API_DEVICE_CHECK] = {serve_check, {NULL}},
 	[API_DEVICE_ATTACH] = {serve_attach, {"device attached"}},
 	[API_DEVICE_PROBE] = {serve_probe, {NULL}},
+	[API_DEVICE_SURVEY] = {serve_survey, {NULL}},
+	[API_DEVICE_ASK] = {serve_ask, {NULL}},
+	[API_DEVICE_ASK_ALONE] = {serve_ask_alone, {NULL}},
 	[API_DEVICE_RDMA] = {serve_rdma, {NULL}},
 	[API_DEVICE_DETACH] = {serve_detach,
 		{"device detached",
@@ -452,6 +512,9 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_CHECK, serve},
 	{API_DEVICE_ATTACH, serve},
 	{API_DEVICE_PROBE, serve},
+	{API_DEVICE_SURVEY, serve},
+	{API_DEVICE_ASK, serve},
+	{API_DEVICE_ASK_ALONE, serve},
 	{API_DEVICE_RDMA, serve},
 	{API_DEVICE_DETACH, serve},
 	{API_DEVICE_RECLAIM, serve},

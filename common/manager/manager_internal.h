@@ -44,7 +44,7 @@ rpc_handler manager_on_configure, manager_on_restore;
 
 /* --- manager_calls.c ---------------------------------------------------------------------- */
 
-#define N_MANAGER_CALLS 14
+#define N_MANAGER_CALLS 17
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
 /* Calls tidy(). */
 void manager_on_tidy(uv_timer_t *timer);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/netdev/nl_neighbor.h"
 
+#include <errno.h>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -105,4 +106,50 @@ int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neig
 	if (neighbor->proto)
 		nl_put(msg, NDA_PROTOCOL, &neighbor->proto, sizeof(neighbor->proto));
 	return nl_talk(nl, msg, &a, err);
+}
+
+/* --- neighbors that the kernel resolves --------------------------------------------------- */
+
+static int on_entry(struct nl_msg *msg, void *ctx)
+{
+	const struct ndmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	struct nlattr *attrs[NDA_MAX + 1];
+	struct neighbor_entry *entry = ctx;
+
+	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWNEIGH || nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, NDA_MAX, NULL) < 0)
+		return NL_OK;
+	entry->exists = true;
+	entry->is_static = body->ndm_state & (NUD_PERMANENT | NUD_NOARP) || body->ndm_flags & NTF_EXT_LEARNED ||
+			   nl_u32_or_0(attrs[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	nl_format_mac(entry->mac, attrs[NDA_LLADDR]); /* only a valid entry has it */
+	return NL_OK;
+}
+
+/* It is no error if a new entry exists already, or if another one does not. */
+static int talk_of(struct nl *nl, int type, int ifindex, const char *address, struct nl_answer *a, struct err *err)
+{
+	const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
+	const bool is_new = type == RTM_NEWNEIGH;
+	const struct ndmsg body = {.ndm_family = (uint8_t)family, .ndm_ifindex = ifindex, .ndm_flags = is_new ? NTF_USE : 0};
+	cleanup_nl_msg struct nl_msg *msg = nl_request(type, is_new ? NLM_F_CREATE | NLM_F_EXCL : 0, &body, sizeof(body));
+
+	if (nl_put_address(msg, NDA_DST, address, family, err) < 0)
+		return -1;
+	return nl_talk(nl, msg, a, err) < 0 && err->sys != (is_new ? EEXIST : ENOENT) ? -1 : 0;
+}
+
+int nl_neighbor_get(struct nl *nl, int ifindex, const char *address, struct neighbor_entry *ret, struct err *err)
+{
+	*ret = (struct neighbor_entry){0};
+	return talk_of(nl, RTM_GETNEIGH, ifindex, address, &(struct nl_answer){.on_message = on_entry, .ctx = ret}, err);
+}
+
+int nl_neighbor_resolve(struct nl *nl, int ifindex, const char *address, struct err *err)
+{
+	return talk_of(nl, RTM_NEWNEIGH, ifindex, address, &(struct nl_answer){0}, err);
+}
+
+int nl_neighbor_del(struct nl *nl, int ifindex, const char *address, struct err *err)
+{
+	return talk_of(nl, RTM_DELNEIGH, ifindex, address, &(struct nl_answer){0}, err);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Permanent neighbors of a link, over rtnetlink. */
+/* Neighbors of a link, over rtnetlink: permanent ones, and those that the kernel resolves. */
 
 #include "common/netdev/nl.h"
 
@@ -25,3 +25,15 @@ void neighbor_list_fini(struct neighbor_list *list);
 int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+
+/* What the neighbor table has for one address. */
+struct neighbor_entry {
+	bool exists;
+	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
+	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
+};
+int nl_neighbor_get(struct nl *nl, int ifindex, const char *address, struct neighbor_entry *ret, struct err *err);
+/* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
+int nl_neighbor_resolve(struct nl *nl, int ifindex, const char *address, struct err *err);
+/* It is no error if there is no entry. */
+int nl_neighbor_del(struct nl *nl, int ifindex, const char *address, struct err *err);

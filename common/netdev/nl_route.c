@@ -96,7 +96,7 @@ static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, i
 }
 
 struct harvest {
-	int ifindex, family;
+	int ifindex, family; /* ifindex 0: the unicast routes of all links */
 	struct route_list list;
 	size_t n_before; /* of the other family */
 };
@@ -107,8 +107,10 @@ static int on_route(struct nl_msg *msg, void *ctx)
 	struct harvest *h = ctx;
 	int link;
 
-	if (h->list.n == MAX_LISTED_ROUTES || !read_route(msg, h->family, &route, &link) || link != h->ifindex)
+	if (h->list.n == (h->ifindex ? MAX_LISTED_ROUTES : MAX_UNICAST_ROUTES) || !read_route(msg, h->family, &route, &link) ||
+		(h->ifindex ? link != h->ifindex : !link || route.type != RTN_UNICAST))
 		return NL_OK;
+	route.ifindex = h->ifindex ? 0 : link;
 	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(route));
 	h->list.v[h->list.n++] = route;
 	return NL_OK;
@@ -132,14 +134,20 @@ int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err
 
 		h.family = families[i];
 		h.n_before = h.list.n;
-		nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
+		if (ifindex)
+			nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
 		if (nl_collect(nl, msg, on_route, forget, &h, err) < 0) {
 			route_list_fini(&h.list);
-			return err_wrap(err, "listing the routes of link %d", ifindex);
+			return ifindex ? err_wrap(err, "listing the routes of link %d", ifindex) : err_wrap(err, "listing the routes");
 		}
 	}
 	*ret = h.list;
 	return 0;
+}
+
+int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err)
+{
+	return nl_route_list(nl, 0, ret, err);
 }
 
 static int on_default(struct nl_msg *msg, void *ctx)

@@ -21,6 +21,7 @@ struct link_route {
 	uint8_t tos;
 	uint8_t pref;                   /* ICMPV6_ROUTER_PREF_* */
 	bool on_link;                   /* the gateway is on the link even if no subnet has it */
+	int ifindex;                    /* only of nl_route_list_unicast() */
 };
 
 struct route_list {
@@ -34,6 +35,9 @@ void route_list_fini(struct route_list *list);
 
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
 int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
+/* The same for the unicast routes of all links: the first MAX_UNICAST_ROUTES. */
+#define MAX_UNICAST_ROUTES 1024
+int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3

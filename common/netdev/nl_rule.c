@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libnl-route builds the requests. Rules are read here, because its cache has no limit, and a pod may have any number. */
+/* libnl-route builds the requests; it cannot set flags, so these are added to the built message. Rules are read here, because
+ * its cache has no limit, and a pod may have any number. */
 #include "common/netdev/nl_rule.h"
 
 #include <linux/fib_rules.h>
@@ -123,7 +124,11 @@ static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl
 	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
 		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
 	rtnl_rule_put(object);
-	return rc < 0 ? -1 : nl_command(nl, msg, err);
+	if (rc < 0)
+		return -1;
+	if (rule->finds_source)
+		((struct fib_rule_hdr *)nlmsg_data(nlmsg_hdr(msg)))->flags |= FIB_RULE_FIND_SADDR;
+	return nl_command(nl, msg, err);
 }
 
 int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err)

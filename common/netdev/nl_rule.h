@@ -13,6 +13,7 @@ struct link_rule {
 	char incoming[IFNAMSIZ]; /* name of the link that a packet comes in by; "": any */
 	uint32_t table;
 	uint8_t proto; /* RTPROT_* of the program that has added it */
+	bool finds_source; /* IPv6: a lookup without a source matches if the route found would give it this source */
 };
 
 struct rule_list {

@@ -139,6 +139,10 @@ FIELDS_OF(device_attach_fields){
 		"it is not brought up yet"),
 	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
 		"it was attached to this sandbox before"),
+	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL, 2 * MAX_CLUSTER_SUBNETS,
+		check_ip_subnet, "which the pod keeps reaching by its own interface"),
+	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
+		"the subnet of the pods is derived from the pod's own address"),
 };
 static REC_DESC(rec_device_attach, struct device_attach, "attachment", device_attach_fields,
 	NULL, "a device and a sandbox");
@@ -554,6 +558,12 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_DEVICE_PROBE] = {"device.probe", "statd", "manager", &rec_device_probe,
 		&rec_device_probe_result, 10000, 1, 0, true,
 		"returns what an attached link waits for, or announces its addresses; receives a rtnetlink socket of the pod"},
+	[API_DEVICE_SURVEY] = {"device.survey", "statd", "manager", &rec_device_survey, &rec_device_survey_result,
+		10000, 0, 0, true, "returns the node's addresses and next hops; changes nothing in the kernel"},
+	[API_DEVICE_ASK] = {"device.ask", "statd", "manager", &rec_device_ask, &rec_device_ask_result, 10000, 0, 0, true,
+		"asks other hosts for addresses by a link of the node; returns the answers so far"},
+	[API_DEVICE_ASK_ALONE] = {"device.askAlone", "statd", "manager", &rec_device_ask, &rec_device_ask_result,
+		10000, 1, 0, true, "the same by a link that is alone in a namespace; receives a rtnetlink socket of that"},
 	[API_DEVICE_RDMA] = {"device.rdma", "statd", "manager", &rec_device_rdma, &rec_device_result,
 		10000, 2, 0, true,
 		"gives the pod the RDMA device of a link; receives the network namespace and an RDMA netlink socket of it"},

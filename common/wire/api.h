@@ -267,6 +267,8 @@ struct device_audit_result {
 	struct REC_LIST(struct device_alloc) leftovers; /* such that device.free undoes each */
 };
 
+#define MAX_CLUSTER_SUBNETS 32 /* of the configuration, and as many of Services */
+
 /* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
  * namespace already), moves it in, names it and brings it up. One that was kept down is brought
  * up by a second call. Detach takes the same. */
@@ -276,6 +278,8 @@ struct device_attach {
 	const char *sandbox_id;
 	struct rec_bool keep_down; /* it is not to be up before its sysctls are set */
 	struct rec_bool may_be_there; /* it was attached to this sandbox before */
+	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
+	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
 };
 struct device_attach_result {
 	char *if_name;
@@ -308,6 +312,32 @@ extern const char *const link_wait_names[];
 struct device_probe_result {
 	struct REC_ENUM_OF(enum link_wait) waits_for;
 	struct strlist addresses; /* as in struct device_attach_result */
+};
+
+/* Survey: what the node has of the addresses in an allocation's parameters. */
+struct device_survey {
+	struct device_alloc *allocation;
+	struct rec_int hash; /* of the last answer of any manager */
+};
+struct device_survey_result {
+	struct rec_int hash;
+	struct strlist addresses, next_hops; /* of the node, in spans; left out if the hash is that of the request */
+	/* of the allocation's addresses: */
+	struct strlist near;   /* those in a subnet of the node */
+	struct strmap holders; /* address -> link of the node that has it */
+	struct strlist shared; /* those whose holder is in the device's network */
+};
+
+/* One round of asking whether other hosts have addresses. It returns the answers to the rounds before it. */
+struct device_ask {
+	struct strlist addresses;
+	struct rec_bool is_first; /* what the kernel remembers does not count */
+	struct rec_bool is_last;  /* nothing more is sent */
+	struct device_alloc *allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
+	const char *if_name;             /* device.askAlone: the link that asks */
+};
+struct device_ask_result {
+	struct strmap answers; /* address -> MAC address of the host that has it */
 };
 
 /* Traffic, as the pod sees it: RX is what it has received. */
@@ -683,6 +713,9 @@ enum api_method {
 	API_DEVICE_CHECK,
 	API_DEVICE_ATTACH,
 	API_DEVICE_PROBE,
+	API_DEVICE_SURVEY,
+	API_DEVICE_ASK,
+	API_DEVICE_ASK_ALONE,
 	API_DEVICE_RDMA,
 	API_DEVICE_DETACH,
 	API_DEVICE_RECLAIM,

@@ -84,3 +84,46 @@ FIELDS_OF(address_lost_fields){
 		"why there is no lease; unset: there is one again"),
 };
 REC_DESC(rec_address_lost, struct address_lost, "lost lease", address_lost_fields, NULL, "a lease that has ended");
+
+/* --- addresses that others have ----------------------------------------------------------- */
+
+FIELDS_OF(device_survey_fields){
+	REC_SUB(struct device_survey, allocation, "allocation", REC_REQUIRED, struct device_alloc, &rec_device_alloc,
+		"with the addresses that it is to get"),
+	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the last answer"),
+};
+REC_DESC(rec_device_survey, struct device_survey, "survey", device_survey_fields, NULL, "a device that is to get addresses");
+
+FIELDS_OF(device_survey_result_fields){
+	REC_INT(struct device_survey_result, hash, "hash", REC_REQUIRED, 0, MAX_ANY_INT,
+		"of addresses and nextHops, which are left out if the request has the same"),
+	REC_STRLIST(struct device_survey_result, addresses, "addresses", REC_OPTIONAL, 0, check_ip_span, "of the node"),
+	REC_STRLIST(struct device_survey_result, next_hops, "nextHops", REC_OPTIONAL, 0, check_ip_span,
+		"of the node's routes in any table"),
+	REC_STRLIST(struct device_survey_result, near, "near", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"the device's addresses that are in a subnet of the node"),
+	REC_STRMAP(struct device_survey_result, holders, "holders", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"address of the device -> link of the node that has it"),
+	REC_STRLIST(struct device_survey_result, shared, "shared", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"the addresses whose holder is in the device's network"),
+};
+REC_DESC(rec_device_survey_result, struct device_survey_result, "node's network", device_survey_result_fields, NULL,
+	"answer to device.survey");
+
+FIELDS_OF(device_ask_fields){
+	REC_STRLIST(struct device_ask, addresses, "addresses", REC_REQUIRED, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"that are asked for"),
+	REC_BOOL(struct device_ask, is_first, "first", REC_OPTIONAL, "what the kernel remembers does not count"),
+	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
+	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc, &rec_device_alloc,
+		"whose uplink asks for addresses outside the node's subnets"),
+	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"),
+};
+REC_DESC(rec_device_ask, struct device_ask, "question", device_ask_fields, NULL, "one round of ARP and neighbor discovery");
+
+FIELDS_OF(device_ask_result_fields){
+	REC_STRMAP(struct device_ask_result, answers, "answers", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"address -> MAC address of the host that has it"),
+};
+REC_DESC(rec_device_ask_result, struct device_ask_result, "answers", device_ask_result_fields, NULL,
+	"the hosts that have answered");

@@ -40,4 +40,5 @@ extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_ev
 extern const struct rec_desc rec_device_count, rec_device_count_result, rec_traffic_result;
 /* api_address.c */
 extern const struct rec_desc rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost,
-	rec_address_plugins, rec_address_plugins_result;
+	rec_address_plugins, rec_address_plugins_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
+	rec_device_ask_result;

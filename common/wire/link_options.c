@@ -531,6 +531,11 @@ bool config_has_addresses(const struct device_config *config)
 	       (i->addressing.v != ADDRESSING_STATIC && i->addressing.v != ADDRESSING_UNNUMBERED);
 }
 
+bool config_has_routing(const struct device_config *config)
+{
+	return config && (config->routes.n > 0 || config_has_addresses(config));
+}
+
 bool config_refuses_routes(const struct device_config *config)
 {
 	return config && config->learnt && config->learnt->routes.set && !config->learnt->routes.v;

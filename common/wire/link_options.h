@@ -226,6 +226,8 @@ const char *config_mac(const struct device_config *config);
 const char *config_driver(const struct device_config *config);
 /* Whether netclaim gives the link addresses, in whatever way. */
 bool config_has_addresses(const struct device_config *config);
+/* Whether the link has addresses or routes. */
+bool config_has_routing(const struct device_config *config);
 /* Whether the claim, or its address pool, has "routes: []". */
 bool config_refuses_routes(const struct device_config *config);
 

@@ -102,6 +102,7 @@ struct plan_item {
 	/* set while the plan is carried out */
 	struct device *prepared; /* for a device that is to be set up: from the inventory */
 	char *logical_pool;
+	size_t n_static; /* addresses of config that are not from its pool */
 };
 
 struct plan {

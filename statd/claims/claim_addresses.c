@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/claims/claim_addresses.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "common/wire/check.h"
@@ -34,19 +35,70 @@ static void add_gateway(struct device_config *to, char *gateway)
 		add_route(to, &(struct route_option){.destination = everything, .gateway = gateway});
 }
 
+static bool subnet_has(const char *subnet_text, const char *text)
+{
+	struct ip_prefix subnet, other;
+
+	return ip_prefix_parse(subnet_text, &subnet) && ip_prefix_parse(text, &other) && subnet.length <= other.length &&
+	       ip_prefix_has(&subnet, &other);
+}
+
+static bool is_in_own_subnet(const struct device_config *config, const char *text)
+{
+	for (size_t i = 0; i < config->interface->addresses.n; i++)
+		if (subnet_has(config->interface->addresses.v[i].address, text))
+			return true;
+	return false;
+}
+
+/* No router leads to multicast groups, to the link's own subnet, or to another route's gateway. */
+static bool stays_on_link(const struct device_config *config, const struct route_option *route)
+{
+	const char *to = route->destination;
+
+	if (route->scope.v != 0 || route->on_link.v)
+		return true;
+	for (size_t i = 0; i < config->routes.n && !route_is_default(route); i++)
+		if (subnet_has(to, config->routes.v[i].gateway) && !is_in_own_subnet(config, config->routes.v[i].gateway))
+			return true;
+	return subnet_has("224.0.0.0/3", to) || subnet_has("ff00::/8", to) || subnet_has("fe80::/10", to) ||
+	       is_in_own_subnet(config, to);
+}
+
+/* For the routes of a pool. "default" is of IPv4, unless the link has only IPv6. */
+static void use_gateways(struct device_config *to, const struct strlist *gateways)
+{
+	for (size_t n = 0; n < gateways->n; n++)
+		for (size_t i = 0; i < to->routes.n && is_in_own_subnet(to, gateways->v[n]); i++) {
+			struct route_option *route = &to->routes.v[i];
+			const bool has_any_family = gateways->n == 1 && !route->source && strcmp(route->destination, "default") == 0;
+
+			if (!route->gateway && (has_any_family || route_is_ipv6(route) == is_ipv6(gateways->v[n])) &&
+				!stays_on_link(to, route))
+				route->gateway = xstrdup(gateways->v[n]);
+		}
+}
+
+static bool has_own_routes(const struct device_config *config)
+{
+	return config_refuses_routes(config) || (config->routes.n > 0 && !(config->learnt && config->learnt->routes.v));
+}
+
+/* The routes that the device has by now are those of its pool. */
 static void learn_routes(struct device_config *to, const struct address_result *result)
 {
 	const bool has_routes = to->routes.n > 0;
 
-	if (config_refuses_routes(to) || (has_routes && !(to->learnt && to->learnt->routes.v)))
+	if (has_own_routes(to))
 		return;
+	use_gateways(to, &result->gateways);
 	for (size_t i = 0; !has_routes && i < result->routes.n; i++)
 		add_route(to, &result->routes.v[i]);
 	for (size_t i = 0; i < result->gateways.n; i++)
 		add_gateway(to, result->gateways.v[i]);
 }
 
-/* No other host is asked for an address of IPv6: it has come from the one place that gives them out. */
+/* An address of IPv6 skips duplicate address detection, which takes a second: it has come from the one place that gives them out. */
 int config_learn(struct device_config *config, const struct address_result *result, struct err *err)
 {
 	struct interface_options *i = config->interface;
@@ -114,33 +166,100 @@ static void set_wanted(const struct address_pool *pool, bool v6, bool is_wanted,
 			(is_wanted ? address_wants_add : address_wants_remove)(wants, pool->ranges.v[i].subnet);
 }
 
+/* The next address of the first range that has one, which the caller frees; NULL: there is none. */
+static char *next_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded, struct address_turns *turns)
+{
+	for (size_t i = 0; i < pool->ranges.n; i++) {
+		const struct address_range *range = &pool->ranges.v[i];
+		char *address;
+
+		if (is_ipv6(range->subnet) != v6)
+			continue;
+		address = address_range_next(range, excluded, strmap_get(&turns->last, range->subnet));
+		if (!address)
+			continue;
+		strmap_set(&turns->last, range->subnet, address);
+		return address;
+	}
+	return NULL;
+}
+
+/* Addresses that were taken earlier come last: they may be free by now. */
+static char *choose_address(const struct address_pool *pool, bool v6, const struct ip_set *in_use, struct address_turns *turns)
+{
+	cleanup_ip_set struct ip_set avoided = {0};
+	char *address;
+
+	ip_set_add(&avoided, in_use);
+	taken_add_node(&turns->taken, &avoided);
+	taken_add_answers(&turns->taken, TAKEN_SKIP_MS, &avoided);
+	address = next_address(pool, v6, &avoided, turns);
+	if (!address)
+		address = next_address(pool, v6, in_use, turns);
+	set_wanted(pool, v6, !address, &turns->wants);
+	return address;
+}
+
+static int refuse_full(const struct address_pool *pool, bool v6, struct err *err)
+{
+	return err_set(err, ERR_BUSY, "address pool %s has no free %s address", pool->name, v6 ? "IPv6" : "IPv4");
+}
+
 /* Adds an address of this family, if the pool has the family. */
 static int take_of_family(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
 	struct address_turns *turns, struct address_result *to, struct err *err)
 {
+	cleanup_free char *address = NULL;
 	bool has_family = false;
 
-	for (size_t i = 0; i < pool->ranges.n; i++) {
-		const struct address_range *range = &pool->ranges.v[i];
-		cleanup_free char *address = NULL;
-
-		if (is_ipv6(range->subnet) != v6)
-			continue;
-		has_family = true;
-		address = address_range_next(range, in_use, strmap_get(&turns->last, range->subnet));
-		if (!address)
-			continue;
-		strmap_set(&turns->last, range->subnet, address);
-		strlist_add(&to->addresses, address);
-		if (range->gateway)
-			strlist_add(&to->gateways, range->gateway);
-		set_wanted(pool, v6, false, &turns->wants);
-		return 0;
-	}
+	for (size_t i = 0; i < pool->ranges.n; i++)
+		has_family |= is_ipv6(pool->ranges.v[i].subnet) == v6;
 	if (!has_family)
 		return 0;
-	set_wanted(pool, v6, true, &turns->wants);
-	return err_set(err, ERR_BUSY, "address pool %s has no free %s address", pool->name, v6 ? "IPv6" : "IPv4");
+	address = choose_address(pool, v6, in_use, turns);
+	if (!address)
+		return refuse_full(pool, v6, err);
+	strlist_add(&to->addresses, address);
+	return 0;
+}
+
+/* That of the range which has given the address; NULL: it has none. */
+static char *gateway_of(const struct address_pool *pool, const char *address)
+{
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	for (size_t i = 0; i < pool->ranges.n; i++) {
+		cleanup_ip_set struct ip_set range = address_range_set(&pool->ranges.v[i]);
+
+		if (ip_set_has(&range, ip))
+			return pool->ranges.v[i].gateway;
+	}
+	return NULL;
+}
+
+/* Replaces the routes that have come with the device's addresses. The pool's are the last ones, from first on. */
+static void take_routes(const struct address_pool *pool, size_t first, struct device_config *config)
+{
+	const struct interface_options *options = config->interface;
+	struct address_result result = {0};
+
+	if (pool->routes.v && pool->routes.n == 0 && config->routes.n == 0)
+		config_learnt(config)->routes = (struct rec_bool){.v = false, .set = true};
+	if (has_own_routes(config))
+		return;
+	while (config->routes.n > 0)
+		rec_fini(&rec_route_option, &config->routes.v[--config->routes.n]);
+	for (size_t i = 0; i < pool->routes.n; i++)
+		add_route(config, &pool->routes.v[i]);
+	for (size_t i = first; i < options->addresses.n; i++) {
+		const char *gateway = gateway_of(pool, options->addresses.v[i].address);
+
+		if (gateway)
+			strlist_add(&result.gateways, gateway);
+	}
+	learn_routes(config, &result);
+	strlist_fini(&result.gateways);
 }
 
 /* Whether the interface can have n more. */
@@ -156,21 +275,17 @@ static int check_count(const struct interface_options *to, size_t n, struct err 
 static int take_from_pool(const struct address_pool *pool, const struct ip_set *in_use, struct address_turns *turns,
 	struct device_config *config, struct address_result *ret, struct err *err)
 {
-	struct address_result with_routes;
+	const size_t n_static = config->interface->addresses.n;
 
 	for (size_t i = 0; i < pool->without_part.n; i++)
 		address_wants_add(&turns->wants, pool->without_part.v[i]);
 	if (address_pool_check_safe(pool, err) < 0 || address_pool_check_part(pool, err) < 0 ||
 		take_of_family(pool, false, in_use, turns, ret, err) < 0 ||
 		take_of_family(pool, true, in_use, turns, ret, err) < 0 ||
-		check_count(config->interface, MAX(ret->addresses.n, 1u), err) < 0)
+		check_count(config->interface, MAX(ret->addresses.n, 1u), err) < 0 || config_learn(config, ret, err) < 0)
 		return -1;
-	if (pool->routes.v && pool->routes.n == 0 && config->routes.n == 0)
-		config_learnt(config)->routes = (struct rec_bool){.v = false, .set = true};
-	with_routes = *ret;
-	with_routes.routes.v = pool->routes.v;
-	with_routes.routes.n = pool->routes.n;
-	return config_learn(config, &with_routes, err);
+	take_routes(pool, n_static, config);
+	return 0;
 }
 
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
@@ -196,6 +311,59 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	return rc;
 }
 
+/* Says who has the addresses of a family. If no pod has one, waiting for a pod's end would not help. */
+static int refuse_taken(const struct address_pool *pool, const char *tried, const struct ip_set *of_rows,
+	const struct taken_addresses *taken, uint64_t search_ms, struct err *err)
+{
+	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = {0}, node = {0}, of_pods = {0}, of_node = {0};
+	cleanup_free char *answers = NULL, *needed = NULL;
+	char first[IP_TEXT_SIZE];
+	struct ip_span ipv4, own;
+
+	(void)ip_span_of_subnet("0.0.0.0/0", &ipv4);
+	ranges = ip_set_common(&all, &(struct ip_set){&ipv4, 1});
+	if (is_ipv6(tried)) {
+		ip_set_remove(&all, &ranges);
+		ip_set_fini(&ranges);
+		ip_set_add(&ranges, &all);
+	}
+	(void)ip_parse(tried, &own.first);
+	own.last = own.first;
+	of_pods = ip_set_common(&ranges, of_rows);
+	ip_set_remove(&of_pods, &(struct ip_set){&own, 1});
+	taken_add_node(taken, &node);
+	of_node = ip_set_common(&ranges, &node);
+	if (of_node.n > 0)
+		needed = xasprintf(", the node needs %" PRIu64 " as its own addresses or next hops, such as %s",
+			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
+	answers = taken_describe_answers(taken, &ranges, search_ms);
+	return err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
+		"address pool %s has no free %s address: pods have %" PRIu64 "%s%s%s", pool->name,
+		is_ipv6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
+		answers ? answers : "");
+}
+
+int claim_replace_address(const struct address_pool *pool, const struct tables *tables, struct address_turns *turns,
+	const struct address_swap *swap, struct device_config *config, struct err *err)
+{
+	char **address = &config->interface->addresses.v[swap->at].address;
+	cleanup_ip_set struct ip_set of_rows = {0}, in_use = {0};
+	struct strlist none = {0};
+	char *other;
+
+	list_in_use(tables, &(struct address_use){.given = &none}, config, &of_rows);
+	ip_set_add(&in_use, &of_rows);
+	taken_add_node(&turns->taken, &in_use);
+	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
+	other = choose_address(pool, is_ipv6(*address), &in_use, turns);
+	if (!other)
+		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);
+	free(*address);
+	*address = other;
+	take_routes(pool, swap->n_static, config);
+	return 0;
+}
+
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables)
 {
 	struct ip_set all = {0};
@@ -210,4 +378,19 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 	}
 	ip_set_sort(&all);
 	return all;
+}
+
+void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to)
+{
+	cleanup_ip_set struct ip_set all = {0};
+
+	taken_add_node(taken, &all);
+	taken_add_answers(taken, TAKEN_SKIP_MS, &all);
+	for (size_t i = 0; i < pools->pools.n; i++) {
+		cleanup_ip_set struct ip_set ranges = address_pool_set(&pools->pools.v[i]);
+		cleanup_ip_set struct ip_set skipped = ip_set_common(&ranges, &all);
+
+		if (!pools->pools.v[i].node_local.v)
+			ip_set_add(to, &skipped);
+	}
 }

@@ -9,6 +9,7 @@
  */
 
 #include "statd/claims/address_wants.h"
+#include "statd/claims/taken_addresses.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 
@@ -16,6 +17,7 @@
 struct address_turns {
 	struct strmap last; /* subnet -> address */
 	struct address_wants wants;
+	struct taken_addresses taken;
 };
 
 /* What is in use beside the rows. */
@@ -31,9 +33,21 @@ struct address_use {
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);
 
+/* An address of a range that has turned out to be taken. */
+struct address_swap {
+	size_t at, n_static; /* its index in the parameters, where the claim's own come first */
+	uint64_t search_ms;  /* for how long addresses have been tried for this device */
+};
+/* Gives the device another address of the same family, and the routes for it. The node's addresses in turns must be up to
+ * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */
+int claim_replace_address(const struct address_pool *pool, const struct tables *tables, struct address_turns *turns,
+	const struct address_swap *swap, struct device_config *config, struct err *err);
+
 /* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or
  * are to be none; the MTU, unless the claim has one. Fails if the interface cannot have that many addresses. */
 int config_learn(struct device_config *config, const struct address_result *result, struct err *err);
 
 /* The addresses of all claims that have a pool, but for those of DHCP and of pools with nodeLocal. */
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);
+/* Adds the addresses that are skipped in the ranges of pools without nodeLocal. */
+void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to);

@@ -26,6 +26,18 @@ char *address_range_next(const struct address_range *r, const struct ip_set *in_
 	return xasprintf("%s%s", ip_format((later.n ? later : unused).v[0].first, text), strchr(r->subnet, '/'));
 }
 
+struct ip_set address_pool_set(const struct address_pool *pool)
+{
+	struct ip_set all = {0};
+
+	for (size_t i = 0; i < pool->ranges.n; i++) {
+		cleanup_ip_set struct ip_set range = address_range_set(&pool->ranges.v[i]);
+
+		ip_set_add(&all, &range);
+	}
+	return all;
+}
+
 /* --- records ------------------------------------------------------------------------------ */
 
 static const struct rec_field pool_fields[] = {
@@ -38,6 +50,8 @@ static const struct rec_field pool_fields[] = {
 		"instead of ranges: {}, for a DHCP server in the device's network"),
 	REC_RECS(struct address_pool, routes, "routes", REC_CLEARS, MAX_LINK_ROUTES, struct route_option,
 		&rec_route_option, "for pods whose claims ask for no routes"),
+	REC_BOOL(struct address_pool, conflict_detection, "conflictDetection", REC_OPTIONAL,
+		"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"),
 	REC_BOOL(struct address_pool, node_local, "nodeLocal", REC_OPTIONAL,
 		"each node has a network of its own, so all nodes may have the same ranges"),
 	REC_INT(struct address_pool, per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,
@@ -87,6 +101,8 @@ static int check_pool(const void *rec, struct err *err)
 			pool->per_node.set ? "addressesPerNode" : "nodeLocal");
 	if (pool->node_local.v && pool->per_node.set)
 		return err_set(err, ERR_INVALID, "addressesPerNode: the ranges of a pool with nodeLocal are not divided: remove one of them");
+	if (pool->dhcp && pool->conflict_detection.set)
+		return err_set(err, ERR_INVALID, "conflictDetection: is for a pool with ranges or ipam, since a DHCP server checks its addresses itself: remove it");
 	if (pool->reconciler_disabled.set && !pool->ipam)
 		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
 	return pool->ipam ? check_plugin(pool, err) : 0;

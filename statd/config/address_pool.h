@@ -16,6 +16,7 @@ struct address_pool {
 	struct packed *ipam; /* the "ipam" of a network configuration of CNI */
 	struct empty *dhcp;  /* a server in the device's network */
 	struct REC_LIST(struct route_option) routes; /* of pods whose claims ask for no routes */
+	struct rec_bool conflict_detection; /* unset: for ranges in a subnet of the node */
 	/* of ranges, for operatord and from it */
 	struct rec_bool node_local;
 	struct rec_int per_node;
@@ -39,6 +40,9 @@ int address_pool_check_safe(const struct address_pool *pool, struct err *err);
 int address_pool_check_part(const struct address_pool *pool, struct err *err);
 /* The name of its plugin, the caller's; NULL: it has none. */
 char *address_pool_plugin(const struct address_pool *pool);
+
+/* The addresses of all its ranges. */
+struct ip_set address_pool_set(const struct address_pool *pool);
 
 /* A free address with the length of its subnet, the caller's to free: the first behind `last`, which was given last,
  * so that an address is given again as late as possible. in_use: addresses of any subnets. last may be NULL. NULL: all

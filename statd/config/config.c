@@ -65,6 +65,8 @@ static const struct rec_field spec_fields[] = {
 		struct device_attributes, &rec_device_attributes, "attributes that the administrator sets"),
 	REC_RECS(struct node_config_spec, address_pools.pools, "addressPools", REC_OPTIONAL, MAX_POOLS,
 		struct address_pool, &rec_address_pool, "IP addresses for the interfaces of pods"),
+	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
+		check_ip_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
 		&rec_device_taints, "taints of devices with faults"),
 };

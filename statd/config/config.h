@@ -35,6 +35,7 @@ struct node_config_spec {
 	struct manager_configs *managers;
 	struct pool_list pools;
 	struct address_pool_list address_pools;
+	struct strlist cluster_subnets;
 	struct device_taints *taints;
 };
 extern const struct rec_desc rec_node_config_spec;

@@ -87,21 +87,30 @@ static bool has_address(const struct alloc_row *row, struct ip ip)
 	return false;
 }
 
-/* The other device's claim may be another tenant's, so only the device is named. */
-static int check_unique(const struct statd *s, const struct alloc_row *row, const char *address,
-	struct err *err)
+const struct alloc_row *row_find_rival(
+	const struct statd *s, const struct alloc_row *row, const char *address)
 {
-	cleanup_free char *source = row_address_source(row);
 	struct ip ip = {0};
 
 	(void)ip_parse(address, &ip);
 	for (const struct table_row *at = table_first(s->tables.allocations); at;
 		at = table_next(at))
 		if (has_address(alloc_row_of(at), ip) && is_rival(row, alloc_row_of(at)))
-			return err_set(err, ERR_BUSY,
-				"%s has given %s, which device %s has already", source, address,
-				alloc_row_of(at)->device_name);
-	return 0;
+			return alloc_row_of(at);
+	return NULL;
+}
+
+/* The other device's claim may be another tenant's, so only the device is named. */
+static int check_unique(const struct statd *s, const struct alloc_row *row, const char *address,
+	struct err *err)
+{
+	const struct alloc_row *rival = row_find_rival(s, row, address);
+	cleanup_free char *source = row_address_source(row);
+
+	if (!rival)
+		return 0;
+	return err_set(err, ERR_BUSY, "%s has given %s, which device %s has already", source,
+		address, rival->device_name);
 }
 
 int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,

@@ -2,6 +2,7 @@
 /*
  * The goal of an attach: all devices of the pod are in its sandbox, or none of the new ones.
  *
+ *	READ the subnets of Services, if they are needed
  *	CHOOSE ─▶ leave an older sandbox ─▶ check names ─▶ attach each ─▶ probe, files ─▶ COMMIT ─▶ answer
  *	                       └────────────────┴───────────────┴───────────┴─▶ UNDO: detach ─▶ answer
  *
@@ -73,6 +74,37 @@ static void enter_queues(struct attach *at)
 		(void)queue_add_claim(&at->goal, claims.v[i]);
 	strlist_fini(&claims);
 	queue_enter(&at->goal);
+}
+
+/* Whether a device that is not in the sandbox yet gets routes, which may cover the Services. */
+static bool gets_routes(const struct attach *at)
+{
+	FOR_EACH_ROW (row_at, at->goal.s, ALLOC_BY_POD, at->pod.uid) {
+		const struct alloc_row *row = alloc_row_of(row_at);
+		const enum addressing addressing = config_interface(row->config)->addressing.v;
+
+		if (row->config && !str_equal(row->sandbox_id, at->pod.sandbox_id) &&
+			(row->config->routes.n > 0 || addressing == ADDRESSING_SLAAC ||
+				addressing == ADDRESSING_INHERIT))
+			return true;
+	}
+	return false;
+}
+
+static void on_services_read(void *goal)
+{
+	goal_resume(goal);
+}
+
+static void read_services(struct goal *g)
+{
+	struct statd *s = g->s;
+
+	if (s->stopping || !service_subnets_are_due(&s->service_subnets, s->cluster.kube) ||
+		!gets_routes(attach_of(g)))
+		return;
+	goal_wait(g);
+	service_subnets_read(&s->service_subnets, s->cluster.kube, on_services_read, g);
 }
 
 static void choose(struct goal *g)
@@ -293,6 +325,7 @@ void attach_start(
 	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, int *netns_fd)
 {
 	static const struct goal_type type = {.is_urgent = true,
+		.read = read_services,
 		.choose = choose,
 		.commit = commit,
 		.undo = undo,
@@ -307,7 +340,8 @@ void attach_start(
 	}
 	at = xcalloc(1, sizeof(*at));
 	g = &at->goal;
-	goal_init(g, &type, s, call, DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_UNDO));
+	goal_init(g, &type, s, call,
+		DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_UNDO));
 	at->pod = (struct attach_pod){
 		.uid = xstrdup(pod->pod_uid),
 		.name = xstrdup_opt(pod->pod_name),

@@ -32,6 +32,7 @@ void goal_reset(struct goal *g, uint64_t due)
 	err_clear(&g->err);
 	err_clear(&g->cause);
 	g->due = due;
+	g->gets_other_address = false;
 	g->peer = g->silent = PEER_NONE;
 }
 
@@ -267,6 +268,9 @@ char *goal_describe(const struct goal *g)
 			a->is_repeating ? "the driver" : waits[a->waits_for],
 			allocation_row(g, a)->device_name);
 	}
+	if (g->now.step == STEP_LISTEN)
+		return xasprintf("an address for device %s that no other host has",
+			allocation_row(g, &g->allocations.v[g->now.at])->device_name);
 	if (g->peer == PEER_NONE)
 		return xstrdup(g->is_waiting ? "the API server" : "its turn");
 	a = allocation_of_step(g);

@@ -85,15 +85,20 @@ static struct wish dhcp(const struct goal_view *goal, const struct allocation_vi
 static struct wish toward_prepared(
 	const struct goal_view *goal, const struct allocation_view *a)
 {
+	const struct wish address = first_due(a->due, PHASE_ADDRESS, STEP_ADDRESS, STEP_ASK);
 	const struct wish setup = first_due(a->due, PHASE_SETUP, STEP_OBSERVE, STEP_RECOVER);
+	const bool listens = a->due & DUE(STEP_LISTEN);
 
-	if (a->place != PLACE_HOST && (goal->has_failed || !(a->due & DUE(STEP_LEASE))))
+	if (a->place != PLACE_HOST &&
+		(goal->has_failed || !(a->due & (DUE(STEP_LEASE) | DUE(STEP_ASK_ALONE)))))
 		return leave(a);
 	if (goal->has_failed)
 		return nothing;
-	if (a->due & DUE(STEP_ADDRESS))
-		return (struct wish){PHASE_ADDRESS, STEP_ADDRESS};
-	return setup.phase != PHASE_NONE ? repeated(a, PHASE_SETUP, setup.step) : dhcp(goal, a);
+	if (address.phase != PHASE_NONE && !listens)
+		return address;
+	if (setup.phase != PHASE_NONE)
+		return repeated(a, PHASE_SETUP, setup.step);
+	return listens ? (struct wish){PHASE_DHCP, STEP_LISTEN} : dhcp(goal, a);
 }
 
 static struct wish toward_attached(

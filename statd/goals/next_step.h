@@ -26,7 +26,7 @@ enum aim {
 enum place {
 	PLACE_HOST,
 	PLACE_SANDBOX, /* the goal's own */
-	PLACE_OTHER,   /* another sandbox, or the namespace of a DHCP exchange */
+	PLACE_OTHER,   /* another sandbox, or the namespace of a visit */
 };
 
 /* A step is one call to a peer, or one change of the tables. */
@@ -38,11 +38,15 @@ enum goal_step {
 	STEP_RECLAIM, /* the same if the namespace is unknown: the kernel must have returned it */
 	STEP_BEGIN_FREE,
 	STEP_ADDRESS, /* from a plugin */
+	STEP_SURVEY,  /* what the node has of its addresses */
+	STEP_ASK,     /* whether other hosts have them */
+	STEP_LISTEN,  /* between two rounds of that, also in a visit */
 	STEP_OBSERVE,
 	STEP_SETUP,
 	STEP_RECOVER, /* set up again what was prepared and is lost */
-	STEP_VISIT,   /* create the namespace of a DHCP exchange */
+	STEP_VISIT,   /* create the namespace of a DHCP exchange, or of ASK_ALONE */
 	STEP_VISIT_ATTACH,
+	STEP_ASK_ALONE, /* as ASK, by the device's own link */
 	STEP_PACKET_SOCKET,
 	STEP_LEASE,
 	STEP_RELEASE,
@@ -60,7 +64,7 @@ enum goal_step {
 	STEP_RDMA, /* give the sandbox its RDMA device */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
-	STEP_READ,   /* the claim's object */
+	STEP_READ,   /* what it needs of the API server */
 	STEP_CHOOSE, /* the allocations and their aims */
 	STEP_LEFTOVER,
 	STEP_AUDIT,

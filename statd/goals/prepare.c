@@ -34,6 +34,10 @@
 
 #define FIRST_STEPS (DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_UNDO))
 
+/* A plugin that has given a taken address is asked again for so long, also for a command. */
+#define SKIP_MS       5000
+#define SKIP_PAUSE_MS 20
+
 struct prepare {
 	struct goal goal;
 	struct claim_ref ref; /* own copies */
@@ -123,7 +127,8 @@ static void read_claim(struct goal *g)
 	struct prepare *p = prepare_of(g);
 	struct err err;
 
-	if (p->waits_for && (is_replaced(p) || !rpc_call_conn(g->call))) {
+	if (p->waits_for && !rpc_call_is_local(g->call) &&
+		(is_replaced(p) || !rpc_call_conn(g->call))) {
 		(void)err_set(&err, ERR_UNAVAILABLE, "%s", p->waits_for);
 		goal_fail(g, &err);
 		return;
@@ -488,6 +493,10 @@ static bool end_with_error(struct prepare *p, const struct err *err)
 	if (passes && !rpc_call_is_local(g->call) &&
 		(g->s->stopping || !rpc_call_conn(g->call))) {
 		rpc_call_drop(take_ptr(g->call)); /* draplugind repeats it to the next statd */
+	} else if (passes && g->gets_other_address && waited_ms < SKIP_MS && !g->s->stopping &&
+		   !is_replaced(p)) {
+		try_later(p, err, SKIP_PAUSE_MS);
+		return true;
 	} else if (!passes || rpc_call_is_local(g->call) || waited_ms >= limit_ms) {
 		refuse(p, err);
 	} else if (is_replaced(p)) {
@@ -552,6 +561,7 @@ void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_re
 	goal_init(&p->goal, &type, s, call, FIRST_STEPS);
 	p->goal.retry.wakes |= WAKE_DEVICE;
 	p->goal.retry.drop = drop;
+	p->goal.retry.is_of_a_job = rpc_call_is_local(call);
 	p->ref = (struct claim_ref){
 		xstrdup(ref->namespace), xstrdup(ref->name), xstrdup(ref->uid)};
 	p->since_ms = now_ms();

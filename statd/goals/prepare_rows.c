@@ -22,6 +22,7 @@ static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item
 	if (!row)
 		return err_set(err, ERR_NOT_FOUND, "device %s is no longer in the inventory",
 			item->result->device);
+	item->n_static = config_interface(&item->config)->addresses.n;
 	if (claim_take_addresses(&s->config.spec.address_pools, &s->tables, &use,
 		    &s->address_turns, &item->config, err) < 0)
 		return -1;
@@ -96,6 +97,9 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	row_enter_state(&row, STATE_PREPARING);
 	if (row_address_pool(g->s, &row))
 		due |= DUE(STEP_ADDRESS);
+	if ((item->n_static > 0 || row_address_pool(g->s, &row)) && item->manager->moves_link &&
+		row_needs_attach(&row))
+		due |= DUE(STEP_SURVEY);
 	if (row.prepared->observe.v)
 		due |= DUE(STEP_OBSERVE);
 	(void)row_key(&row, &key);
@@ -104,6 +108,7 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	(void)rc;
 	a = goal_add(g, key.data, AIM_PREPARED);
 	a->due = due;
+	a->search = (struct address_search){.since_ms = now_ms(), .n_static = item->n_static};
 	a->is_new = !item->unfinished;
 	a->claim->is_record_due = true;
 }

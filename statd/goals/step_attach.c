@@ -224,6 +224,19 @@ void attach_take_addresses(
 			.if_name = if_name, .mac = mac, .addresses = *addresses});
 }
 
+/* No object of the API has the subnet of all pods. */
+static void add_cluster(const struct statd *s, struct device_attach *to)
+{
+	const struct strlist *configured = &s->config.spec.cluster_subnets;
+	const struct strlist *services = &s->service_subnets.subnets;
+
+	for (size_t i = 0; i < configured->n; i++)
+		strlist_add(&to->cluster_subnets, configured->v[i]);
+	for (size_t i = 0; i < services->n; i++)
+		strlist_add(&to->cluster_subnets, services->v[i]);
+	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
+}
+
 static void call_attach(
 	struct goal *g, struct allocation *a, bool keep_down, step_answer_fn *on_answer)
 {
@@ -231,7 +244,7 @@ static void call_attach(
 	/* its manager then finds the link there, even if the pod has changed its name and mark */
 	const bool may_be_there = a->was_there || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
-	const struct device_attach request = {
+	struct device_attach request = {
 		.allocation = &alloc,
 		.if_name = plan_if_name(row->config, row->prepared),
 		.sandbox_id = g->sandbox->id,
@@ -240,8 +253,11 @@ static void call_attach(
 	};
 	int fds[2];
 
+	if (config_has_routing(row->config))
+		add_cluster(g->s, &request);
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
+	strlist_fini(&request.cluster_subnets);
 }
 
 static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)

@@ -50,7 +50,8 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 	allocation_take(g, a, &row);
 	if (row.unfinished.v) {
 		(void)err_wrap(&wrapped,
-			"device %s does not return from the namespace for DHCP",
+			"device %s does not return from the namespace for DHCP or conflict "
+			"detection",
 			row.device_name);
 	} else {
 		(void)err_wrap(&wrapped, "detaching device %s", row.device_name);

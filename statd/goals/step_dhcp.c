@@ -13,6 +13,8 @@
  * free. While the pod runs, ipam-dhcp has a socket in the pod's namespace (RENEW). Only the first
  * depends on the pool: the row has the address, whatever the configuration says later.
  *
+ * For a pool with conflictDetection the link makes the same visit to ask other hosts (step_ask.c).
+ *
  * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
  * does too, and the device is freed.
  */
@@ -24,7 +26,7 @@
 
 #define DUE_OF_DHCP                                                                            \
 	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
-		DUE(STEP_RELEASE) | DUE(STEP_RENEW))
+		DUE(STEP_RELEASE) | DUE(STEP_RENEW) | DUE(STEP_ASK_ALONE))
 
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
 {
@@ -118,6 +120,8 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 		dhcp_failed(g, a, err);
 	else if (enter(g, a, fds[0], &failure) < 0)
 		dhcp_failed(g, a, &failure);
+	else if (a->due & DUE(STEP_ASK_ALONE))
+		a->due |= DUE(STEP_VISIT_ATTACH);
 	else
 		a->due |= DUE(STEP_VISIT_ATTACH) |
 			  DUE(a->aim == AIM_FREE ? STEP_RELEASE : STEP_LEASE);
@@ -128,7 +132,9 @@ void step_visit(struct goal *g, struct allocation *a)
 	const struct empty nothing = {0};
 	struct err err;
 
-	if (dhcp_check(g->s, allocation_row(g, a), &err) < 0)
+	if (a->due & DUE(STEP_ASK_ALONE))
+		goal_call(g, PEER_NETNSD, API_NETNS_CREATE, &nothing, NULL, on_namespace);
+	else if (dhcp_check(g->s, allocation_row(g, a), &err) < 0)
 		dhcp_failed(g, a, &err);
 	else
 		goal_call(g, PEER_NETNSD_DHCP, API_NETNS_CREATE, &nothing, NULL, on_namespace);
@@ -189,11 +195,15 @@ void step_packet_socket(struct goal *g, struct allocation *a)
 static void take_lease(
 	struct goal *g, struct allocation *a, const struct address_result *result)
 {
+	const char *why = taken_node_use(&g->s->address_turns.taken, result->addresses.v[0]);
 	struct alloc_row row;
 	struct err err;
 
 	allocation_take(g, a, &row);
-	if (row_learn(g->s, &row, result, &err) < 0)
+	if (why)
+		(void)err_set(&err, ERR_BUSY, "the DHCP server has given %s, but %s",
+			result->addresses.v[0], why);
+	if (why || row_learn(g->s, &row, result, &err) < 0)
 		goal_fail(g, &err);
 	/* also of a lease that is refused, so that the undo gives it back */
 	row.leased = xstrdup(result->addresses.v[0]);
@@ -247,12 +257,17 @@ void step_lease(struct goal *g, struct allocation *a)
 	cleanup_free char *id = row_address_id(row);
 	struct address_device request = {
 		.id = id, .iaid = iaid_of(row), .broadcast = row->prepared->shares_mac};
+	cleanup_ip_set struct ip_set of_node = {0};
 
 	row_rival_addresses(g->s, row, &request.taken);
+	taken_add_node(&g->s->address_turns.taken, &of_node);
+	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
+	ip_set_format(&of_node, &request.of_node);
 	goal_call(g, PEER_IPAM_DHCP, API_ADDRESS_LEASE, &request, &g->sockets.packet_fd,
 		on_asked);
 	close_fd(&g->sockets.packet_fd);
 	strlist_fini(&request.taken);
+	strlist_fini(&request.of_node);
 }
 
 void step_release(struct goal *g, struct allocation *a)

@@ -17,7 +17,7 @@ static void socket_failed(struct goal *g, struct allocation *failed, const struc
 	const struct alloc_row *row = allocation_row(g, failed);
 	struct err wrapped = *err;
 
-	if (failed->due & (DUE(STEP_LEASE) | DUE(STEP_RELEASE))) {
+	if (failed->due & (DUE(STEP_LEASE) | DUE(STEP_RELEASE) | DUE(STEP_ASK_ALONE))) {
 		dhcp_failed(g, failed, err);
 	} else if (failed->aim == AIM_ATTACHED &&
 		   (!row_is_in_a_sandbox(row) || str_equal(row->sandbox_id, g->sandbox->id))) {

@@ -46,6 +46,18 @@ step_fn step_files;
 /* step_address.c: pools whose addresses come from a plugin */
 step_fn step_address;
 
+/* step_survey.c: addresses that the node has */
+step_fn step_survey;
+/* An address of the allocation's parameters, borrowed until the row changes. */
+const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
+/* For an address of a pool that is taken; why: "the node has it". Replaces it, or fails the goal and returns -1. */
+int address_skip(struct goal *g, struct allocation *a, size_t i, const char *why);
+/* The same for a static address, which stays. */
+void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
+
+/* step_ask.c: addresses that other hosts have */
+step_fn step_ask, step_ask_alone, step_listen;
+
 /* step_dhcp.c */
 step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
 /* Fails unless the device of this row can have an address from its DHCP pool now. */

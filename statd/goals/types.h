@@ -44,6 +44,15 @@ struct turn {
 	struct turn *sibling;     /* of the same goal */
 };
 
+/* The search for addresses that neither the node nor another host has. */
+struct address_search {
+	uint64_t since_ms;
+	struct rec_int hash; /* of the survey that is under way */
+	size_t n_static;     /* the first addresses of the parameters are the claim's own */
+	uint32_t asked;      /* a bit for each address that other hosts are asked for */
+	unsigned round, n_skipped;
+};
+
 /* What a goal wants of one row of the allocations table, and how far it is. */
 struct allocation {
 	char *key;
@@ -53,6 +62,7 @@ struct allocation {
 	enum allocation_state before; /* to which it returns if nothing was changed */
 	uint64_t wait_ms;         /* since when it waits: for its link, or an unfinished call */
 	enum link_wait waits_for; /* by the last probe */
+	struct address_search search;
 	bool has_failed;
 	bool is_new;        /* this goal has inserted the row */
 	bool is_touched;    /* a manager may have changed the device */
@@ -113,8 +123,9 @@ struct goal {
 	const struct strlist *pod_ips; /* of that sandbox */
 	struct audit *audit;           /* of STEP_AUDIT and STEP_LEFTOVER */
 	struct pod_sockets sockets;
-	struct err err;   /* all failures */
-	struct err cause; /* of an undo; err then has the failures of the undo */
+	struct err err;          /* all failures */
+	struct err cause;        /* of an undo; err then has the failures of the undo */
+	bool gets_other_address; /* another try gets further, since a plugin is asked again */
 	/* the step that runs */
 	struct next now;
 	bool is_waiting;

@@ -30,6 +30,8 @@ static const struct {
 	[EVENT_PREPARE_WAITS] = {"PrepareWaiting", "Normal", "Prepare"},
 	[EVENT_ATTACH_WAITS] = {"AttachWaiting", "Normal", "Attach"},
 	[EVENT_OUTSIDE_LIMITS] = {"OutsideLimits", "Warning", "Configure"},
+	[EVENT_ADDRESS_SKIPPED] = {"AddressSkipped", "Warning", "Prepare"},
+	[EVENT_ADDRESS_CONFLICT] = {"AddressConflict", "Warning", "Prepare"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

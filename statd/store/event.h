@@ -23,6 +23,8 @@ enum event_reason {
 	EVENT_PREPARE_WAITS,  /* claim: what its prepare waits for */
 	EVENT_ATTACH_WAITS,   /* pod: what its attach waits for */
 	EVENT_OUTSIDE_LIMITS, /* pod: its device would be refused under the present limits */
+	EVENT_ADDRESS_SKIPPED,  /* pod: another host has an address of its pool */
+	EVENT_ADDRESS_CONFLICT, /* pod: something else has its static address */
 	EVENT_REASON_MAX
 };
 

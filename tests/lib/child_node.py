@@ -22,27 +22,33 @@ class ChildNode(AdapterNode):
         world.node.ip(f"link set {PARENT} up")
         world.node.links()  # has the kernel update the carrier now
 
-    def start(self, *ifaces, sriov=None, address_pools=(), statd=()):
-        """ifaces: of the manager's configuration, by default four children of PARENT."""
+    def start(self, *ifaces, sriov=None, address_pools=(), statd=(), spec=None):
+        """ifaces: of the manager's configuration, by default four children of PARENT. spec: more
+        fields of the configuration."""
         ifaces = [{"parentIfName": PARENT, "count": 4} | iface for iface in ifaces or [{}]]
         managers = {"macvlan": {"enabled": True, "ifaces": ifaces}}
         managers |= {"sriov": {"enabled": True} | sriov} if sriov is not None else {}
         pool = {"name": "lan", "filter": {}, "offer": ["virtualFunctions", "physicalFunctions"]}
         config = nc.config(managers, [pool])
         config["spec"]["addressPools"] = list(address_pools)
+        config["spec"] |= spec or {}
         self.configure(config)
         on_node = self.world.node.inside()
         self.start_statd(*statd, hook="--standalone" not in statd)
         self.start_netnsd(via=on_node)
         self.start_manager()
         if sriov is not None:
-            self.start_sriov("--sysfs-root", self.tree.path, via=on_node)
+            trap = self.simulation.via if self.simulation else ()
+            self.start_sriov("--sysfs-root", self.tree.path, via=self.world.node.inside(*trap))
             self.wait_peer("dmgr-sriov", "published", 30)
         if any("dhcp" in pool for pool in address_pools):
             self.start_netnsd_dhcp(via=on_node)
             self.start_ipam_dhcp()
             self.wait_peer("netnsd-dhcp", "connected", 30)
             self.wait_peer("ipam-dhcp", "registered", 30)
+        if any("ipam" in pool for pool in address_pools):
+            self.start_ipam_cni("--plugin-dir", "/usr/lib/cni", via=on_node)
+            self.wait_peer("ipam-cni", "connected", 30)
         self.wait_peer("netnsd", "connected", 30)
         self.wait_ready()
 

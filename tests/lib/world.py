@@ -1,19 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
 """The networks around netclaim as a user has them, made of network namespaces.
 
-    peer                      node                      pod
-    router ──── veth ──── uplink0 (default routes)
-                          podN ─────── veth ─────── eth0 (default routes)
-    wire (bridge) ─ veth ─ the links of cable(), which netclaim gives to pods
+    peer                        node                      pod
+    router (bridge) ─ veth ─ uplink0 (default routes)
+       │ │                      podN ─────── veth ─────── eth0 (default routes)
+       │ └ host, second_node and its second_pod, each made when a test first uses it
+    wire (bridge) ─── veth ─ the links of cable(), which netclaim gives to pods
 
-The pod's network is that of Cilium: eth0 has a host address of each family and default routes
-by the node, which forwards. The peer is the node's router, and a host on the devices' network.
+The peer is the router of the node's LAN, and a host on the devices' network. The node forwards for
+its pods, whose network is one of POD_NETWORK_KINDS:
+
+    cilium   eth0 has host addresses; its gateway is an address on the node's end
+    calico   the node's end has no address, so the node sends from that of its uplink
+    flannel  eth0 is in the subnet of a bridge, and has a route to the pods of all nodes
 """
 
 import contextlib
 import functools
 import itertools
 import os
+import socket
 import subprocess
 
 import netns
@@ -23,11 +29,22 @@ UPLINK = "uplink0"
 # Each pair is an IPv4 and an IPv6 address.
 ROUTER = ("192.0.2.1", "2001:db8:1::1")
 NODE = ("192.0.2.10", "2001:db8:1::10")
+SECOND_NODE = ("192.0.2.11", "2001:db8:1::11")
+HOST = ("192.0.2.2", "2001:db8:1::2")  # on the LAN, and unknown to the node
+LAN = "router"  # the peer's bridge
+LAN_SUBNETS = ("192.0.2.0/24", "2001:db8:1::/64")
+SECOND_POD = ("10.244.255.2", "fd00:244::2:2")
+SERVICES = ("10.43.0.0/16", "fd00:43::/112")
+SERVICE = ("10.43.0.10", "fd00:43::a")  # on the second node; only the node has a route to it
+POD_NETWORK_KINDS = ("cilium", "calico", "flannel")
 POD_GATEWAY = ("10.244.0.1", "fd00:244::1")
+BRIDGE_GATEWAY = ("10.244.254.1", "fd00:244::3:1")  # of flannel
 POD_NETWORKS = ("10.244.0.0/16", "fd00:244::/64")
 WIRE = "wire"
 PEER = ("10.8.0.1", "fd00:8::1")  # on the wire, in a /24 and a /64
 OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default route leads there
+
+FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
 
 POD_LINKS = {"lo", "eth0"}
 FIRST_INDEX = 1_000_000  # of the pairs of eth0: above those of all other links
@@ -63,47 +80,87 @@ def _spare_node(_pid):
     return nsfd.Netns()
 
 
-def add_pod_network(pod, node=None):
+def _cilium(end, own):
+    """The commands for the node and for the pod."""
+    on_node = (
+        *_addresses(end, POD_GATEWAY, (32, 128)),
+        f"address add fe80::1/64 dev {end} nodad",  # for neighbor discovery when it forwards
+        *(f"route add {address} dev {end}" for address in own),
+    )
+    return on_node, (
+        *_addresses("eth0", own, (32, 128)),
+        *(f"route add {gateway} dev eth0" for gateway in POD_GATEWAY),
+        *(f"route add default via {gateway} dev eth0" for gateway in POD_GATEWAY),
+    )
+
+
+def _calico(end, own):
+    """A permanent neighbor stands in for proxy ARP."""
+    mac = "ee:ee:ee:ee:ee:ee"
+    on_node = (
+        f"link set {end} address {mac} addrgenmode none",
+        f"link set {end} up",
+        f"address add fe80::1/64 dev {end} nodad",
+        *(f"route add {address} dev {end}" for address in own),
+    )
+    return on_node, (
+        *_addresses("eth0", own, (32, 128)),
+        f"neighbor add 169.254.1.1 lladdr {mac} dev eth0",
+        "route add 169.254.1.1 dev eth0",
+        *(f"route add default via {gateway} dev eth0" for gateway in ("169.254.1.1", "fe80::1")),
+    )
+
+
+def _flannel(end, own):
+    return (f"link set {end} master cni0 up",), (
+        *_addresses("eth0", own, (24, 112)),
+        *(f"route add {to} via {by}" for to, by in zip(POD_NETWORKS, BRIDGE_GATEWAY, strict=True)),
+        *(f"route add default via {gateway}" for gateway in BRIDGE_GATEWAY),
+    )
+
+
+def add_pod_network(pod, node=None, kind="cilium", own=None):
     """Does what the cluster's network plugin does for a sandbox. Returns eth0's addresses."""
     node = node or _spare_node(os.getpid())
     number = next(_pod_numbers) % (250 * 250)
-    own = (f"10.244.{1 + number // 250}.{1 + number % 250}", f"fd00:244::1:{number:x}")
+    if kind == "flannel":
+        own = (f"10.244.254.{2 + number % 250}", f"fd00:244::3:{2 + number:x}")
+    own = own or (f"10.244.{1 + number // 250}.{1 + number % 250}", f"fd00:244::1:{number:x}")
     end = f"pod{number}"
+    on_node, in_pod = {"cilium": _cilium, "calico": _calico, "flannel": _flannel}[kind](end, own)
     # Cilium makes the pair on the node, so no link that moves into the pod has the index of eth0.
     index = FIRST_INDEX + 2 * number
     configure(
         node,
         f"link add {end} index {index} type veth peer name eth0 index {index + 1} netns {pod.path}",
-        *_addresses(end, POD_GATEWAY, (32, 128)),
-        f"address add fe80::1/64 dev {end} nodad",  # for neighbor discovery when it forwards
-        *(f"route add {address} dev {end}" for address in own),
+        *on_node,
     )
     configure(
         pod,
         "link set lo up",
-        *_addresses("eth0", own, (32, 128)),
+        *in_pod,
         "address add fe80::2/64 dev eth0 nodad",
-        *(f"route add {gateway} dev eth0" for gateway in POD_GATEWAY),
-        *(f"route add default via {gateway} dev eth0" for gateway in POD_GATEWAY),
         "link show eth0",  # has the kernel update the link's state now, not up to a second later
     )
+    if kind == "flannel":
+        configure(node, f"link show {end}", "link show cni0")
     return own
 
 
 class Pod(nsfd.Netns):
     """A sandbox with eth0 and default routes, which exists as long as its descriptor."""
 
-    def __init__(self, node=None, of_user=False):
+    def __init__(self, node=None, of_user=False, network="cilium"):
         super().__init__(of_user)
-        self.addresses = add_pod_network(self, node)
+        self.addresses = add_pod_network(self, node, network)
 
 
 class NamedPod(netns.Netns):
     """The same in /run/netns, where nrihookd and netclaim-run look for namespaces."""
 
-    def __init__(self, node=None):
+    def __init__(self, node=None, network="cilium"):
         super().__init__()
-        self.addresses = add_pod_network(self, node)
+        self.addresses = add_pod_network(self, node, network)
 
 
 def reaches(namespace, address):
@@ -112,20 +169,42 @@ def reaches(namespace, address):
     return subprocess.run(ping, capture_output=True, check=False).returncode == 0
 
 
+def source_seen(client, server, address, source="", seconds=3):
+    """Connects by TCP. Returns the client's address as the server sees it, or None."""
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
+    with server.entered():
+        listener = socket.create_server(("", 0), family=family)
+    with client.entered():
+        caller = socket.socket(family)
+    with listener, caller:
+        listener.settimeout(seconds)
+        caller.settimeout(seconds)
+        caller.bind((source, 0))
+        if caller.connect_ex((address, listener.getsockname()[1])) != 0:
+            return None
+        accepted, (seen, *_) = listener.accept()
+        accepted.close()
+        return seen
+
+
 class World(contextlib.ExitStack):
     """A node, its peer and any number of pods. All of them end with the `with` statement."""
 
-    def __init__(self):
+    def __init__(self, network="cilium"):
         super().__init__()
+        self.network = network
         self.node = self.enter_context(nsfd.Netns())
         self.peer = self.enter_context(nsfd.Netns())
         configure(
             self.peer,
             "link set lo up",
             *(f"address add {address} dev lo" for address in OUTSIDE),
-            f"link add router type veth peer name {UPLINK} netns {self.node.path}",
-            *_addresses("router", ROUTER, (24, 64)),
-            "address add fe80::1/64 dev router nodad",
+            f"link add {LAN} address 02:00:00:00:01:01 type bridge mcast_snooping 0",
+            f"link add far-{UPLINK} type veth peer name {UPLINK} netns {self.node.path}",
+            f"link set far-{UPLINK} addrgenmode none",
+            f"link set far-{UPLINK} master {LAN} up",
+            *_addresses(LAN, ROUTER, (24, 64)),
+            f"address add fe80::1/64 dev {LAN} nodad",
             *(
                 f"route add {pods} via {node}"
                 for pods, node in zip(POD_NETWORKS, NODE, strict=True)
@@ -140,16 +219,69 @@ class World(contextlib.ExitStack):
             f"address add fe80::10/64 dev {UPLINK} nodad",
             *(f"route add default via {router}" for router in ROUTER),
         )
-        self.node.run("sysctl", "-w", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+        self.node.run("sysctl", "-w", *FORWARDING)
+        configure(self.peer, f"link show far-{UPLINK}", f"link show {LAN}")
+        if network == "flannel":
+            configure(
+                self.node,
+                "link add cni0 address 02:00:00:00:02:01 type bridge mcast_snooping 0",
+                *_addresses("cni0", BRIDGE_GATEWAY, (24, 112)),
+                "address add fe80::1/64 dev cni0 nodad",
+            )
 
-    def cable(self, name):
-        """Gives the node a link of this name, down, whose other end is on the wire."""
+    def cable(self, name, to=WIRE):
+        """Gives the node a link of this name, down, whose other end is on the wire or the LAN."""
         configure(
             self.peer,
             f"link add far-{name} type veth peer name {name} netns {self.node.path}",
-            f"link set far-{name} master {WIRE} up",
+            f"link set far-{name} master {to} up",
         )
 
     def pod(self, kind=Pod):
         """A new sandbox on the node; kind is Pod or NamedPod."""
-        return self.enter_context(kind(self.node))
+        return self.enter_context(kind(self.node, network=self.network))
+
+    def _join_lan(self, name, addresses):
+        made = self.enter_context(nsfd.Netns())
+        configure(
+            self.peer,
+            f"link add far-{name} type veth peer name {UPLINK} netns {made.path}",
+            f"link set far-{name} master {LAN} up",
+        )
+        configure(
+            made,
+            "link set lo up",
+            *_addresses(UPLINK, addresses, (24, 64)),
+            f"address add fe80::{addresses[1].rpartition(':')[2]}/64 dev {UPLINK} nodad",
+            *(f"route add default via {router}" for router in ROUTER),
+            f"link show {UPLINK}",
+        )
+        configure(self.peer, f"link show far-{name}")
+        self.peer.run("sysctl", "-w", *FORWARDING)
+        return made
+
+    @functools.cached_property
+    def host(self):
+        """Another host on the LAN. It reaches the node's pods by the router."""
+        return self._join_lan("host", HOST)
+
+    @functools.cached_property
+    def second_node(self):
+        """The nodes route to each other's pods directly."""
+        second = self._join_lan("second", SECOND_NODE)
+        second.run("sysctl", "-w", *FORWARDING)
+        for family in 0, 1:
+            configure(
+                second,
+                f"route add {POD_NETWORKS[family]} via {NODE[family]}",
+                f"address add {SERVICE[family]} dev lo",
+            )
+            behind = SECOND_POD[family], SERVICES[family]
+            configure(self.node, *(f"route add {to} via {SECOND_NODE[family]}" for to in behind))
+        return second
+
+    @functools.cached_property
+    def second_pod(self):
+        pod = self.enter_context(nsfd.Netns())
+        pod.addresses = add_pod_network(pod, self.second_node, "calico", SECOND_POD)
+        return pod

@@ -1,0 +1,473 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A table has a copy of the routes that the pod's own network has made, and rules lead there:
+ *
+ *	from <address of eth0>                    answers leave where their request has arrived
+ *	to <address of the node>, without source  a socket that is not bound reaches the node as before
+ *
+ * A socket that is bound to the claimed link or to its address matches neither, so it still
+ * reaches a node that is in the link's network. The subnets of the cluster get routes by eth0 in the
+ * main table, where a more specific route of any claimed link wins by itself.
+ *
+ * The rules come last before the main table, so that those of service meshes, VPNs and other
+ * plugins keep their effect, but before the claim's own. All links of a pod share the table. The
+ * rules are added first and deleted last, so they show after a kill that there is something to delete.
+ */
+#include "common/manager/link_cluster.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/manager/link_mark.h"
+#include "common/manager/link_net.h"
+#include "common/manager/link_rules.h"
+#include "common/wire/check.h"
+
+#define CLUSTER_PROTO  (LINK_PROTO + 2)
+#define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
+#define CLUSTER_METRIC 65535      /* behind a claim's route to the same destination */
+#define MAX_SOURCES    4          /* addresses of eth0 in one family; Kubernetes has one */
+#define MAX_NODE_RULES 200        /* of one family: each is compared with each new connection */
+#define NO_ROUTE       (-1)
+
+/* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
+#define GUESSED_LENGTH_IPV4 16
+#define GUESSED_LENGTH_IPV6 48
+
+/* One family of a pod. */
+struct keeping {
+	struct nl *pod;
+	int ifindex; /* of the claimed link */
+	const struct link_cluster *cluster;
+	const struct device_config *config;
+	const struct link_list *claimed;
+	const struct route_list *routes;
+	bool v6;
+	const struct link_route *own_default;
+	char sources[MAX_SOURCES][ADDRESS_SIZE]; /* of eth0, with the length of one address */
+	size_t n_sources;
+	bool uses_source; /* the claim sends from an address of eth0 */
+	uint32_t priority;
+};
+
+/* --- whether there is something to do ----------------------------------------------------- */
+
+static bool overlaps(const struct ip_set *set, struct ip_span span)
+{
+	cleanup_ip_set struct ip_set both = ip_set_common(&(struct ip_set){&span, 1}, set);
+
+	return both.n > 0;
+}
+
+static bool is_near(const struct link_cluster *c, const char *address)
+{
+	struct ip_span subnet, other;
+
+	if (!ip_span_of_subnet(address, &subnet))
+		return false;
+	for (size_t i = 0; i < c->subnets->n; i++)
+		if (ip_span_of_subnet(c->subnets->v[i], &other) &&
+			overlaps(&(struct ip_set){&other, 1}, subnet))
+			return true;
+	return overlaps(&c->node->subnets, subnet) || overlaps(&c->node->addresses, subnet) ||
+	       overlaps(&c->node->next_hops, subnet);
+}
+
+/* Of SLAAC and Inherit the parameters do not show the subnets. */
+static bool may_be_near(const struct link_cluster *c, const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	for (size_t i = 0; i < options->addresses.n; i++)
+		if (is_near(c, options->addresses.v[i].address))
+			return true;
+	return options->addressing.v == ADDRESSING_SLAAC ||
+	       options->addressing.v == ADDRESSING_INHERIT;
+}
+
+bool link_cluster_is_touched(const struct link_cluster *c, const struct device_config *config)
+{
+	if (!c->node || !config || config_interface(config)->vrf)
+		return false;
+	return config->routes.n > 0 || may_be_near(c, config);
+}
+
+/* --- the pod's routes --------------------------------------------------------------------- */
+
+static bool is_own(const struct keeping *k, const struct link_route *route)
+{
+	for (size_t i = 0; i < k->claimed->n; i++)
+		if (k->claimed->v[i].ifindex == route->ifindex)
+			return false;
+	return is_ipv6(route->destination) == k->v6 && route->table == RT_TABLE_MAIN &&
+	       route->ifindex != k->ifindex && route->proto != CLUSTER_PROTO &&
+	       !address_is_link_local(route->destination);
+}
+
+/* The length of the route's prefix, if that contains all of the destination. */
+static int length_if_covers(const struct link_route *route, const struct ip_prefix *destination)
+{
+	struct ip_prefix prefix;
+
+	if (!ip_prefix_parse(route->destination, &prefix) ||
+		prefix.length > destination->length || !ip_prefix_has(&prefix, destination))
+		return NO_ROUTE;
+	return (int)prefix.length;
+}
+
+/* The route that the pod has used without claimed links; NULL: none. */
+static const struct link_route *find_own(const struct keeping *k, const struct ip_prefix *to)
+{
+	const struct link_route *best = NULL;
+	int best_length = NO_ROUTE;
+
+	for (size_t i = 0; i < k->routes->n; i++) {
+		const struct link_route *route = &k->routes->v[i];
+		const int length = is_own(k, route) ? length_if_covers(route, to) : NO_ROUTE;
+
+		if (length > best_length ||
+			(best && length == best_length && route->metric < best->metric)) {
+			best = route;
+			best_length = length;
+		}
+	}
+	return best;
+}
+
+/* Whether packets without a source may take this route of the claimed link. */
+static bool is_in_force(const struct keeping *k, const struct link_route *route)
+{
+	if (route->ifindex != k->ifindex || is_ipv6(route->destination) != k->v6)
+		return false;
+	if (route->table != RT_TABLE_MAIN)
+		return k->config->rules.n > 0;
+	return !strstr(route->destination, "/0") || route->metric < k->own_default->metric;
+}
+
+/* The longest prefix by which the claimed link covers the destination. A default route from a router
+ * comes later. */
+static int claimed_length(const struct keeping *k, const struct ip_prefix *destination)
+{
+	const struct interface_options *options = config_interface(k->config);
+	const bool prefers_router =
+		k->v6 && options->default_route.v == DEFAULT_ROUTE_PREFERRED;
+	int length = prefers_router ? 0 : NO_ROUTE;
+
+	for (size_t i = 0; i < k->routes->n; i++)
+		if (is_in_force(k, &k->routes->v[i]))
+			length = MAX(length, length_if_covers(&k->routes->v[i], destination));
+	return length;
+}
+
+static bool has_routes_in_force(const struct keeping *k)
+{
+	for (size_t i = 0; i < k->routes->n; i++)
+		if (is_in_force(k, &k->routes->v[i]) && k->routes->v[i].proto != RTPROT_KERNEL)
+			return true;
+	return false;
+}
+
+static int add_route_once(const struct keeping *k, struct link_route route, struct err *err)
+{
+	route.proto = CLUSTER_PROTO;
+	if (nl_route_add(k->pod, route.ifindex, &route, err) < 0 && err->kind != ERR_CONFLICT)
+		return err_wrap(err, "route to %s", route.destination);
+	return 0;
+}
+
+static int copy_own_routes(const struct keeping *k, bool with_gateway, struct err *err)
+{
+	for (size_t i = 0; i < k->routes->n; i++) {
+		struct link_route copy = k->routes->v[i];
+
+		if (!is_own(k, &copy) || (*copy.gateway != '\0') != with_gateway)
+			continue;
+		copy.table = CLUSTER_TABLE;
+		if (add_route_once(k, copy, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
+/* --- the addresses of eth0 ---------------------------------------------------------------- */
+
+static bool is_usable(const struct keeping *k, const struct link_address *a)
+{
+	return is_ipv6(a->local) == k->v6 && a->scope < RT_SCOPE_LINK;
+}
+
+static int read_sources(struct keeping *k, struct err *err)
+{
+	cleanup_address_list struct address_list own = {0};
+
+	if (nl_address_list_all(k->pod, k->own_default->ifindex, &own, err) < 0)
+		return -1;
+	for (size_t i = 0; i < own.n && k->n_sources < MAX_SOURCES; i++)
+		if (is_usable(k, &own.v[i]))
+			(void)snprintf(k->sources[k->n_sources++], ADDRESS_SIZE, "%.*s/%d",
+				(int)strcspn(own.v[i].local, "/"), own.v[i].local,
+				k->v6 ? 128 : 32);
+	return 0;
+}
+
+/* A route has an address of eth0 as its source if it names one, or if its link has none. */
+static bool claim_uses_source(const struct keeping *k)
+{
+	const struct interface_options *options = config_interface(k->config);
+	bool has_address = options->addressing.v == ADDRESSING_INHERIT ||
+			   (k->v6 && options->addressing.v == ADDRESSING_SLAAC);
+
+	for (size_t i = 0; i < options->addresses.n; i++)
+		has_address |= is_ipv6(options->addresses.v[i].address) == k->v6;
+	for (size_t i = 0; i < k->routes->n; i++)
+		for (size_t n = 0; n < k->n_sources; n++)
+			if (is_in_force(k, &k->routes->v[i]) &&
+				address_is_source(k->sources[n], k->routes->v[i].source))
+				return true;
+	return !has_address && has_routes_in_force(k);
+}
+
+/* --- rules -------------------------------------------------------------------------------- */
+
+static int choose_priority(struct keeping *k, struct err *err)
+{
+	cleanup_rule_list struct rule_list of_claims = {0};
+
+	k->priority = PRIORITY_MAIN - 1;
+	if (nl_rule_list(k->pod, k->v6 ? AF_INET6 : AF_INET, LINK_PROTO, &of_claims, err) < 0)
+		return -1;
+	for (size_t i = 0; i < of_claims.n; i++)
+		k->priority = MIN(k->priority, MAX(of_claims.v[i].priority, 2u) - 1);
+	return 0;
+}
+
+static int add_rule_once(
+	const struct keeping *k, const char *source, const char *destination, struct err *err)
+{
+	struct link_rule rule = {
+		.family = k->v6 ? AF_INET6 : AF_INET,
+		.priority = k->priority,
+		.table = CLUSTER_TABLE,
+		.proto = CLUSTER_PROTO,
+		.finds_source = k->v6 && *source && *destination,
+	};
+
+	(void)snprintf(rule.source, sizeof(rule.source), "%s", source);
+	(void)snprintf(rule.destination, sizeof(rule.destination), "%s", destination);
+	if (nl_rule_add(k->pod, &rule, err) < 0 && err->kind != ERR_CONFLICT)
+		return err_wrap(err, "rule for %s", *destination ? destination : source);
+	return 0;
+}
+
+/* A lookup without a source has 0.0.0.0 in IPv4. In IPv6 it matches a rule only by the source that
+ * the route would give it: fib6_rule_saddr(), net/ipv6/fib6_rules.c. */
+static int add_node_rule(const struct keeping *k, const char *address, struct err *err)
+{
+	if (k->uses_source)
+		return add_rule_once(k, "", address, err);
+	if (!k->v6)
+		return add_rule_once(k, "0.0.0.0/32", address, err);
+	for (size_t i = 0; i < k->n_sources; i++)
+		if (add_rule_once(k, k->sources[i], address, err) < 0)
+			return -1;
+	return 0;
+}
+
+static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *address)
+{
+	struct ip_prefix subnet;
+
+	for (size_t i = 0; i < c->subnets->n; i++)
+		if (ip_prefix_parse(c->subnets->v[i], &subnet) &&
+			ip_prefix_has(&subnet, address))
+			return true;
+	return false;
+}
+
+/* A router may advertise any of the node's subnets of IPv6. A route of the claim to this very
+ * address is meant. With IPVS the node has the address of each Service. */
+static bool needs_node_rule(
+	const struct keeping *k, const struct own_address *a, const char *text)
+{
+	const struct link_route *own;
+	struct ip_prefix address;
+	int length;
+
+	if (!ip_prefix_parse(text, &address) || !(own = find_own(k, &address)))
+		return false;
+	length = claimed_length(k, &address);
+	if (length == (int)address.bits ||
+		(!own_address_has_subnet(a) && is_in_cluster(k->cluster, &address)))
+		return false;
+	if (k->v6 && own_address_has_subnet(a))
+		length = MAX(length, (int)a->length);
+	return length != NO_ROUTE &&
+	       (k->config->rules.n > 0 || length >= length_if_covers(own, &address));
+}
+
+/* If there are too many, the addresses with a subnet come first: the others are virtual ones. */
+static int add_node_rules(const struct keeping *k, struct err *err)
+{
+	const struct node_net *node = k->cluster->node;
+	size_t n = 0;
+
+	for (size_t i = 0; i < 2 * node->own.n && n < MAX_NODE_RULES; i++) {
+		const struct own_address *a = &node->own.v[i % node->own.n];
+		char text[IP_TEXT_SIZE], host[ADDRESS_SIZE];
+
+		if (ip_is_v6(a->ip) != k->v6 ||
+			own_address_has_subnet(a) != (i < node->own.n) ||
+			(a > node->own.v && ip_compare(a[-1].ip, a->ip) == 0 &&
+				own_address_has_subnet(&a[-1]) == own_address_has_subnet(a)))
+			continue;
+		(void)snprintf(
+			host, sizeof(host), "%s/%d", ip_format(a->ip, text), k->v6 ? 128 : 32);
+		if (!needs_node_rule(k, a, host))
+			continue;
+		if (add_node_rule(k, host, err) < 0)
+			return -1;
+		n++;
+	}
+	return 0;
+}
+
+/* --- the subnets of the cluster ----------------------------------------------------------- */
+
+/* longest: the claimed link keeps the subnet if it covers it by a longer prefix. */
+static int keep_subnet(const struct keeping *k, const char *text, int longest, struct err *err)
+{
+	const struct link_route *own;
+	struct link_route route;
+	struct ip_prefix subnet;
+	int length;
+
+	if (is_ipv6(text) != k->v6 || !ip_prefix_parse(text, &subnet) ||
+		!(own = find_own(k, &subnet)))
+		return 0;
+	length = claimed_length(k, &subnet);
+	if (length == NO_ROUTE || length > longest || length >= (int)subnet.length ||
+		length < length_if_covers(own, &subnet))
+		return 0;
+	route = *own;
+	route.metric = CLUSTER_METRIC;
+	(void)address_normalize(text, route.destination);
+	return add_route_once(k, route, err);
+}
+
+static int keep_guessed_pods(const struct keeping *k, struct err *err)
+{
+	const int length = k->v6 ? GUESSED_LENGTH_IPV6 : GUESSED_LENGTH_IPV4;
+	char text[ADDRESS_SIZE], first[IP_TEXT_SIZE];
+	struct ip_span span;
+
+	(void)snprintf(text, sizeof(text), "%.*s/%d", (int)strcspn(k->sources[0], "/"),
+		k->sources[0], length);
+	if (!ip_span_of_subnet(text, &span))
+		return 0;
+	(void)snprintf(text, sizeof(text), "%s/%d", ip_format(span.first, first), length);
+	return keep_subnet(k, text, DEFAULT_ROUTE_MAX_LEN, err);
+}
+
+/* A rule that only sends a destination to the main table asks for the pod's own default route. */
+static bool is_exception(const struct keeping *k, const struct rule_option *rule)
+{
+	return config_interface(k->config)->default_route.v == DEFAULT_ROUTE_PREFERRED &&
+	       rule->destination && !rule->source && !rule->mark.set && !rule->incoming.v &&
+	       (rule->table.v == 0 || rule->table.v == RT_TABLE_MAIN);
+}
+
+static int keep_subnets(const struct keeping *k, struct err *err)
+{
+	for (size_t i = 0; i < k->cluster->subnets->n; i++)
+		if (keep_subnet(k, k->cluster->subnets->v[i], INT32_MAX, err) < 0)
+			return -1;
+	for (size_t i = 0; i < k->config->rules.n; i++)
+		if (is_exception(k, &k->config->rules.v[i]) &&
+			keep_subnet(k, k->config->rules.v[i].destination, DEFAULT_ROUTE_MAX_LEN,
+				err) < 0)
+			return -1;
+	return k->cluster->guesses_pods ? keep_guessed_pods(k, err) : 0;
+}
+
+/* --- adding and removing ------------------------------------------------------------------ */
+
+static int keep_family(struct keeping k, bool v6, struct err *err)
+{
+	const struct ip_prefix everything = {.bits = v6 ? 128 : 32};
+
+	k.v6 = v6;
+	k.own_default = find_own(&k, &everything);
+	if (!k.own_default || (!may_be_near(k.cluster, k.config) && !has_routes_in_force(&k)))
+		return 0;
+	if (read_sources(&k, err) < 0 || choose_priority(&k, err) < 0)
+		return -1;
+	if (k.n_sources == 0)
+		return 0;
+	k.uses_source = claim_uses_source(&k);
+	/* if the claim sends from these addresses, only what stays in the pod matches */
+	for (size_t i = 0; i < k.n_sources; i++)
+		if (add_rule_once(&k, k.sources[i], k.uses_source ? k.sources[i] : "", err) < 0)
+			return -1;
+	if (add_node_rules(&k, err) < 0 || copy_own_routes(&k, false, err) < 0 ||
+		copy_own_routes(&k, true, err) < 0)
+		return -1;
+	return keep_subnets(&k, err);
+}
+
+static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link_is_marked(link);
+}
+
+int link_cluster_keep(struct nl *pod, int ifindex, const struct link_cluster *c,
+	const struct device_config *config, struct err *err)
+{
+	cleanup_route_list struct route_list routes = {0};
+	cleanup_link_list struct link_list claimed = {0};
+	const struct keeping k = {.pod = pod,
+		.ifindex = ifindex,
+		.cluster = c,
+		.config = config,
+		.claimed = &claimed,
+		.routes = &routes};
+
+	if (!link_cluster_is_touched(c, config))
+		return 0;
+	if (nl_link_find_all(pod, is_claimed, NULL, &claimed, err) < 0 ||
+		nl_route_list_unicast(pod, &routes, err) < 0 ||
+		keep_family(k, false, err) < 0 || keep_family(k, true, err) < 0)
+		return err_wrap(err, "keeping the cluster on the pod's own interface");
+	return 0;
+}
+
+static int delete_rules(struct nl *pod, const struct rule_list *rules, struct err *err)
+{
+	for (size_t i = 0; i < rules->n; i++)
+		if (nl_rule_del(pod, &rules->v[i], err) < 0 && err->kind != ERR_NOT_FOUND)
+			return -1;
+	return 0;
+}
+
+int link_cluster_clean(struct nl *pod, struct err *err)
+{
+	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
+	cleanup_route_list struct route_list routes = {0};
+	cleanup_link_list struct link_list claimed = {0};
+
+	if (nl_rule_list(pod, AF_INET, CLUSTER_PROTO, &ipv4, err) < 0 ||
+		nl_rule_list(pod, AF_INET6, CLUSTER_PROTO, &ipv6, err) < 0)
+		return -1;
+	if (ipv4.n + ipv6.n == 0)
+		return 0;
+	if (nl_link_find_all(pod, is_claimed, NULL, &claimed, err) < 0)
+		return -1;
+	if (claimed.n > 0)
+		return 0;
+	if (nl_route_list_unicast(pod, &routes, err) < 0)
+		return -1;
+	for (size_t i = 0; i < routes.n; i++)
+		if (routes.v[i].proto == CLUSTER_PROTO &&
+			nl_route_del(pod, routes.v[i].ifindex, &routes.v[i], err) < 0)
+			return -1;
+	return delete_rules(pod, &ipv4, err) < 0 ? -1 : delete_rules(pod, &ipv6, err);
+}

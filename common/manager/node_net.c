@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/manager/node_net.h"
+
+#include <linux/netlink.h>
+#include <stdlib.h>
+
+#include "common/base/hash.h"
+#include "common/netdev/node_addresses.h"
+#include "common/netdev/reports.h"
+#include "common/wire/check.h"
+
+int node_net_open(struct node_net *net, struct err *err)
+{
+	*net = (struct node_net){
+		.reports_fd = reports_open(NETLINK_ROUTE, "reports of addresses", err)};
+	return net->reports_fd < 0 ? -1 : 0;
+}
+
+static void forget_network(struct node_net *net)
+{
+	free(take_ptr(net->own.v));
+	net->own.n = net->own.max = 0;
+	ip_set_fini(&net->addresses);
+	ip_set_fini(&net->next_hops);
+	ip_set_fini(&net->subnets);
+}
+
+void node_net_fini(struct node_net *net)
+{
+	forget_network(net);
+	close_fd(&net->reports_fd);
+}
+
+bool own_address_has_subnet(const struct own_address *a)
+{
+	return ip_compare(a->subnet.first, a->subnet.last) != 0;
+}
+
+static bool own_address_of(const struct node_address *from, struct own_address *ret)
+{
+	struct ip_prefix prefix;
+
+	if (!ip_prefix_parse(from->text, &prefix))
+		return false;
+	*ret = (struct own_address){.ifindex = from->ifindex, .length = prefix.length};
+	return ip_parse(from->text, &ret->ip) && ip_span_of_subnet(from->text, &ret->subnet);
+}
+
+static int compare_own(const void *left, const void *right)
+{
+	const struct own_address *a = left, *b = right;
+	const int order = ip_compare(a->ip, b->ip);
+
+	return order ? order : (a->ifindex > b->ifindex) - (a->ifindex < b->ifindex);
+}
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+struct listing {
+	struct node_net *net;
+	size_t n_sorted; /* spans of next_hops when they were last sorted */
+};
+
+/* A router has a million routes and few next hops, so repetitions are merged on the way. */
+static void add_next_hop(struct listing *l, struct ip ip)
+{
+	struct ip_set *hops = &l->net->next_hops;
+
+	ip_set_append(hops, (struct ip_span){ip, ip});
+	if (hops->n > 2 * l->n_sorted + 64) {
+		ip_set_sort(hops);
+		l->n_sorted = hops->n;
+	}
+}
+
+static void on_listed(void *listing, const struct node_address *address)
+{
+	struct listing *l = listing;
+	struct node_net *net = l->net;
+	struct own_address a;
+
+	if (!own_address_of(address, &a))
+		return;
+	if (!a.ifindex) {
+		add_next_hop(l, a.ip);
+		return;
+	}
+	net->own.v = array_grown(net->own.v, net->own.n, &net->own.max, sizeof(a));
+	net->own.v[net->own.n++] = a;
+	ip_set_append(&net->addresses, (struct ip_span){a.ip, a.ip});
+	if (own_address_has_subnet(&a))
+		ip_set_append(&net->subnets, a.subnet);
+}
+
+static uint64_t hash_of(const struct ip_set *set)
+{
+	return set->n > 0 ? hash_bytes_64(set->v, set->n * sizeof(*set->v)) : 0;
+}
+
+static int read_network(struct node_net *net, struct nl *host, struct err *err)
+{
+	struct listing l = {.net = net};
+	uint64_t hashes[2];
+
+	forget_network(net);
+	if (node_addresses_list(host, on_listed, &l, err) < 0)
+		return -1;
+	if (net->own.n > 0)
+		qsort(net->own.v, net->own.n, sizeof(*net->own.v), compare_own);
+	ip_set_sort(&net->addresses);
+	ip_set_sort(&net->next_hops);
+	ip_set_sort(&net->subnets);
+	hashes[0] = hash_of(&net->addresses);
+	hashes[1] = hash_of(&net->next_hops);
+	net->hash = (int64_t)(hash_bytes_64(hashes, sizeof(hashes)) >> 1);
+	net->is_current = true;
+	return 0;
+}
+
+/* --- changes ------------------------------------------------------------------------------ */
+
+static bool is_known(const struct node_net *net, const struct own_address *a)
+{
+	if (!a->ifindex)
+		return ip_set_has(&net->next_hops, a->ip);
+	return net->own.n > 0 && bsearch(a, net->own.v, net->own.n, sizeof(*a), compare_own);
+}
+
+/* The kernel also reports an address whose lifetime a router or DHCP server has renewed. */
+static void on_changed(void *ctx, const struct node_address *address)
+{
+	struct node_net *net = ctx;
+	struct own_address a;
+
+	if (net->is_current && own_address_of(address, &a))
+		net->is_current = !address->is_removed && is_known(net, &a);
+}
+
+int node_net_update(struct node_net *net, struct nl *host, struct err *err)
+{
+	if (!net->is_watched && node_addresses_watch(net->reports_fd, err) < 0)
+		return -1;
+	net->is_watched = true;
+	if (!node_addresses_drain(net->reports_fd, on_changed, net))
+		net->is_current = false;
+	return net->is_current ? 0 : read_network(net, host, err);
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * What the node knows of its networks: its addresses, their subnets, and its next hops.
+ *
+ * It is read when a claim with addresses first needs it. From then on the kernel reports changes,
+ * but no event loop waits for them: they are read at the next use. So the view is never out of
+ * date when it is used, and a node whose routes change does not wake the manager.
+ */
+
+#include "common/netdev/nl.h"
+#include "common/wire/ip_set.h"
+
+/* One address of one link. */
+struct own_address {
+	struct ip ip;
+	struct ip_span subnet;
+	int ifindex;
+	unsigned length; /* of the subnet's prefix */
+};
+
+struct node_net {
+	int reports_fd;
+	bool is_watched, is_current;
+	struct {
+		struct own_address *v;
+		size_t n, max;
+	} own; /* sorted by address */
+	struct ip_set addresses, next_hops;
+	struct ip_set subnets; /* those with more than one address */
+	int64_t hash;          /* of addresses and next_hops; not negative */
+};
+
+/* Call it before the process is confined. */
+int node_net_open(struct node_net *net, struct err *err);
+void node_net_fini(struct node_net *net);
+/* Brings the view up to date. */
+int node_net_update(struct node_net *net, struct nl *host, struct err *err);
+
+bool own_address_has_subnet(const struct own_address *a);

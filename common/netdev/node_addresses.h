@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The addresses of all links of a network namespace, and the next hops of its routes in any table.
+ * Loopback addresses and link-local ones of IPv6 are left out: no pool has them.
+ */
+
+#include "common/netdev/nl.h"
+
+struct node_address {
+	char text[ADDRESS_SIZE]; /* "10.0.0.2/24"; a next hop has no length */
+	int ifindex;             /* of the link that has it; 0: it is a next hop */
+	bool is_removed;         /* in a report: its address or route was deleted */
+};
+typedef void node_address_fn(void *ctx, const struct node_address *address);
+
+/* Calls each() for all of them. It may be called several times for the same one. */
+int node_addresses_list(struct nl *nl, node_address_fn *each, void *ctx, struct err *err);
+
+/* Has the kernel report changes on a socket of reports_open(). */
+int node_addresses_watch(int fd, struct err *err);
+/* Calls each() for what has changed since the last call. Returns false if reports were lost. */
+bool node_addresses_drain(int fd, node_address_fn *each, void *ctx);
+/* Calls each() for the addresses in these messages of rtnetlink. */
+void node_addresses_parse(void *messages, size_t len, node_address_fn *each, void *ctx);

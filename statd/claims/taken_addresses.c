@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/claims/taken_addresses.h"
+
+#include <string.h>
+
+#define MAX_NAMED   3 /* hosts in one description */
+#define MIN_PROXIED 8 /* addresses of one host that suggest a proxy */
+
+void taken_addresses_fini(struct taken_addresses *t)
+{
+	ip_set_fini(&t->of_node);
+	ip_set_fini(&t->next_hops);
+	free(t->answers.v);
+	*t = (struct taken_addresses){0};
+}
+
+/* --- the node ----------------------------------------------------------------------------- */
+
+void taken_set_node(struct taken_addresses *t, const struct device_survey_result *survey)
+{
+	ip_set_fini(&t->of_node);
+	ip_set_fini(&t->next_hops);
+	t->of_node = ip_set_parse(&survey->addresses);
+	t->next_hops = ip_set_parse(&survey->next_hops);
+	t->hash = survey->hash;
+}
+
+const char *taken_node_use(const struct taken_addresses *t, const char *address)
+{
+	struct ip ip;
+
+	if (!ip_parse(address, &ip))
+		return NULL;
+	if (ip_set_has(&t->of_node, ip))
+		return "the node has it";
+	return ip_set_has(&t->next_hops, ip) ? "the node uses it as a next hop" : NULL;
+}
+
+void taken_add_node(const struct taken_addresses *t, struct ip_set *to)
+{
+	ip_set_add(to, &t->of_node);
+	ip_set_add(to, &t->next_hops);
+}
+
+/* --- other hosts -------------------------------------------------------------------------- */
+
+static void drop_answer(struct taken_addresses *t, size_t at)
+{
+	struct taken_answer *v = t->answers.v;
+
+	memmove(&v[at], &v[at + 1], (--t->answers.n - at) * sizeof(*v));
+}
+
+void taken_set_answer(struct taken_addresses *t, const char *address, const char *mac)
+{
+	struct taken_answer answer = {.at_ms = now_ms()};
+
+	if (!ip_parse(address, &answer.ip))
+		return;
+	for (size_t i = t->answers.n; i-- > 0;)
+		if (ip_compare(t->answers.v[i].ip, answer.ip) == 0)
+			drop_answer(t, i);
+	if (!mac)
+		return;
+	if (t->answers.n == TAKEN_MAX_ANSWERS)
+		drop_answer(t, 0);
+	(void)snprintf(answer.mac, sizeof(answer.mac), "%s", mac);
+	str_sanitize(answer.mac);
+	t->answers.v = array_grown(t->answers.v, t->answers.n, &t->answers.max, sizeof(answer));
+	t->answers.v[t->answers.n++] = answer;
+}
+
+static size_t first_recent(const struct taken_addresses *t, uint64_t max_age_ms)
+{
+	const uint64_t now = now_ms();
+	size_t i = 0;
+
+	while (i < t->answers.n && now - t->answers.v[i].at_ms > max_age_ms)
+		i++;
+	return i;
+}
+
+void taken_add_answers(const struct taken_addresses *t, uint64_t max_age_ms, struct ip_set *to)
+{
+	for (size_t i = first_recent(t, max_age_ms); i < t->answers.n; i++)
+		ip_set_append(to, (struct ip_span){t->answers.v[i].ip, t->answers.v[i].ip});
+	ip_set_sort(to);
+}
+
+char *taken_describe_answers(
+	const struct taken_addresses *t, const struct ip_set *of, uint64_t max_age_ms)
+{
+	const struct taken_answer *last = NULL;
+	struct buf text = BUF_INIT;
+	char address[IP_TEXT_SIZE];
+	size_t n = 0, n_of_last = 0;
+
+	for (size_t i = first_recent(t, max_age_ms); i < t->answers.n; i++) {
+		const struct taken_answer *a = &t->answers.v[i];
+
+		if (!ip_set_has(of, a->ip))
+			continue;
+		n_of_last = last && strcmp(last->mac, a->mac) == 0 ? n_of_last + 1 : 1;
+		last = a;
+		if (n++ < MAX_NAMED)
+			buf_printf(&text, "%s%s answers for %s", n > 1 ? ", " : "", a->mac,
+				ip_format(a->ip, address));
+	}
+	if (n > MAX_NAMED)
+		buf_printf(&text, ", and %zu more addresses are taken", n - MAX_NAMED);
+	if (n_of_last >= MIN_PROXIED)
+		buf_printf(&text,
+			"; if %s is a proxy that answers for every address, set "
+			"conflictDetection: false in the pool",
+			last->mac);
+	return last ? buf_take(&text) : NULL;
+}

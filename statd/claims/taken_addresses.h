@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Addresses that have no row and are not free: the node's own, its next hops, and those for which
+ * another host has answered. Nothing of it is stored. It only saves asking again, because each
+ * address is checked before a pod gets it.
+ */
+
+#include "common/wire/api.h"
+#include "common/wire/ip_set.h"
+
+#define TAKEN_SKIP_MS     600000 /* so long an address is not tried again while others are free */
+#define TAKEN_MAX_ANSWERS 1024
+#define TAKEN_MAC_SIZE    18
+
+struct taken_answer {
+	struct ip ip;
+	uint64_t at_ms; /* now_ms() */
+	char mac[TAKEN_MAC_SIZE];
+};
+
+struct taken_addresses {
+	struct ip_set of_node, next_hops;
+	struct rec_int hash; /* of these two, as a manager has reported it */
+	struct {
+		struct taken_answer *v;
+		size_t n, max;
+	} answers; /* the oldest first */
+};
+
+void taken_addresses_fini(struct taken_addresses *t);
+void taken_set_node(struct taken_addresses *t, const struct device_survey_result *survey);
+/* mac: of the host that has answered; NULL: none has. */
+void taken_set_answer(struct taken_addresses *t, const char *address, const char *mac);
+
+/* Why the node needs the address, as in "the node has it"; NULL: it does not. */
+const char *taken_node_use(const struct taken_addresses *t, const char *address);
+/* Adds the node's addresses and next hops. */
+void taken_add_node(const struct taken_addresses *t, struct ip_set *to);
+/* Adds the addresses for which a host has answered in the last max_age_ms. */
+void taken_add_answers(const struct taken_addresses *t, uint64_t max_age_ms, struct ip_set *to);
+/* Describes the answers for these addresses in the last max_age_ms: "02:00:00:00:00:01 answers for
+ * 10.0.0.2". NULL: there are none. The caller frees it. */
+char *taken_describe_answers(
+	const struct taken_addresses *t, const struct ip_set *of, uint64_t max_age_ms);

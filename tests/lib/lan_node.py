@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+"""netclaim on the node of a World, with devices of each kind on the LAN of the node's uplink."""
+
+import json
+
+from adapter_node import Use
+from adapters import Simulation
+from child_node import ChildNode
+from dhcpd import Dhcpd
+from world import LAN, LAN_SUBNETS, ROUTER, UPLINK
+
+PORT = "0000:3b:00.0"
+# kind -> a device, and what its claim needs
+DEVICES = {
+    "macvlan": (f"{UPLINK}-0", {}),
+    "ipvlan": (f"{UPLINK}-0", {"type": "IPVLAN"}),
+    "vf": ("0000-3b-02-0", {}),
+    "nic": ("0000-3b-00-0", {}),
+}
+RANGE = {"subnet": LAN_SUBNETS[0], "gateway": ROUTER[0]}
+RANGE6 = {"subnet": LAN_SUBNETS[1], "gateway": ROUTER[1]}
+OF_POOL = {"addressPool": "lan"}
+
+
+class LanNode(ChildNode):
+    """The uplink is the parent of children, and the physical function of the VF."""
+
+    def start_on_lan(self, kind="macvlan", pool=None, **more):
+        """pool: the fields of the address pool "lan"."""
+        self.kind = kind
+        sriov = None
+        if kind == "vf":
+            self.tree.pf(PORT, UPLINK, total=8, numvfs=1)
+            self.tree.vf(PORT, 0, "0000:3b:02.0", "fn0")
+            self.world.cable("fn0", LAN)
+            sriov = {}
+        elif kind == "nic":
+            world = self.world
+            (self.directory / "adapters").mkdir()
+            simulation = Simulation(self.directory / "adapters", world.node, world.peer)
+            self.simulation, self.tree = world.enter_context(simulation), simulation.tree
+            nic = simulation.add("ice", "nic0")
+            self.tree.set(nic.address, sriov_totalvfs=None, sriov_numvfs=None)
+            nic.wanted_bridge = lambda: LAN
+            nic.connect()
+            world.node.ip("link set nic0 down")
+            sriov = {"nics": ["nic0"]}
+        pools = [{"name": "lan"} | pool] if pool else []
+        self.start({"parentIfName": UPLINK}, sriov=sriov, address_pools=pools, **more)
+
+    def claim(self, interface, child=0, **parameters):
+        """A claim for the device, or for another child. interface: that part of its parameters."""
+        device, needs = DEVICES[self.kind]
+        parameters = {"podIfName": "net1", "interface": needs | interface} | parameters
+        return Use(self, f"{UPLINK}-{child}" if child else device, parameters)
+
+    def serve(self, *more, addresses="192.0.2.100,192.0.2.150"):
+        """Starts the router's DHCP server, until the end of the World."""
+        server = Dhcpd(self.directory, self.world.peer, LAN)
+        self.world.callback(server.stop)
+        return server.start(*more, addresses=addresses)
+
+    def plugin_state(self):
+        return {"dataDir": str(self.directory / "cni")}
+
+    def notes(self):
+        return "\n".join(self.status().get("notes") or ())
+
+
+def addresses_of(pod):
+    """The global addresses of net1, without their lengths."""
+    (link,) = json.loads(pod.ip("-j address show net1"))
+    return [a["local"] for a in link["addr_info"] if a["scope"] == "global"]
