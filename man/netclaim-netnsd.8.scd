@@ -13,7 +13,8 @@ netclaim-netnsd - enter the network namespaces of pods for netclaim
 *netnsd* is the only daemon of netclaim that enters pods' network namespaces. It does three
 things for *netclaim-statd*(8), each inside a namespace that it receives as a file
 descriptor: it opens a netlink socket there and returns it, it writes sysctls of an
-interface, and it moves an RDMA device back to the host.
+interface, and it moves an RDMA device back to the host. It also creates the empty namespace
+in which a link asks other hosts for its address (_conflictDetection_ in *netclaim*(5)).
 
 To open a socket netnsd enters the namespace and returns at once; if the kernel does not let
 it return, it exits. A child process writes the sysctls: it enters the namespace and exits,

@@ -94,6 +94,10 @@ _spec.pools_
 _spec.addressPools_
 	IP addresses for the interfaces of pods.
 
+_spec.clusterSubnets_
+	Up to 32 subnets of the cluster's pods and Services. A pod keeps reaching them by its own
+	interface, although a route of a claim covers them; see *Routing*.
+
 _spec.deviceTaints_
 	The taints of devices with faults.
 
@@ -265,7 +269,12 @@ The metadata file of a claim has all.
 
 A claim gets an address from a pool that its parameter _interface.addressPool_ names, and
 keeps it as long as its device. A pool has a unique _name_, one of _ranges_, _ipam_ and _dhcp_, and
-_routes_ in the form of the parameter of that name, for claims without _routes_ of their own.
+_routes_ in the form of the parameter of that name, for claims without _routes_ of their own. A
+route without a _gateway_ has that of the range, the plugin or the DHCP server. It stays on the
+link if it has _scope: 253_ or _onLink_, or leads to multicast groups, into the interface's subnet
+or to another route's gateway.
+
+No pool gives an address that the node has, or uses as a next hop in any routing table.
 
 _ranges_ is a list of up to 64. A range
 has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
@@ -282,8 +291,13 @@ themselves are not given to others.
           gateway: 10.20.0.1
       routes:
         - destination: 10.0.0.0/8
-          gateway: 10.20.0.1
 ```
+
+_conflictDetection_ says whether other hosts are asked for an address, by ARP or neighbor
+solicitation, before a pod gets it. If one answers within 32 ms, the pod gets another address.
+Without the field the node asks for those addresses of ranges that are in one of its subnets. With
+_true_ the device itself asks for every address, also for those of a plugin; with _false_ none is
+asked for. A claim is refused after 256 addresses that are taken.
 
 Each node gives addresses for itself, so the ranges of two NodeConfigs must not overlap.
 *netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. A pool with
@@ -645,7 +659,8 @@ _addressing_
 
 _addresses_
 	Up to 16 IP addresses. Each is a text like _10.0.0.2/24_, or a map with the following
-	fields.
+	fields. One that the node has in the device's network is refused. Another conflict gives the
+	Event _AddressConflict_.
 
 _addresses[].address_
 	The address with the length of its subnet. Required.
@@ -723,6 +738,19 @@ No route of the pod is changed. A route from a pool, a plugin, a DHCP server or 
 metric than the pod's other routes to its destination. So does a route of the claim whose metric is
 taken, if it is a default route or the other route is another device's; any other conflict refuses
 the pod.
+
+If the interface is in a subnet of the node, or has routes, netclaim keeps on the pod's own interface
+
+- the packets from the pod's own address, and those of unbound sockets to up to 200 addresses of
+  the node in each family, by rules for the table 2110000000;
+- the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, by routes with the
+  metric 65535;
+- without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
+  a default route;
+- with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.
+
+A route of the interface to the very same destination, or a more specific one, has priority. These
+rules and routes have the protocol 112, and are deleted with the pod's last device.
 
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.

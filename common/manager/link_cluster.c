@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/log.h"
 #include "common/manager/link_mark.h"
 #include "common/manager/link_net.h"
 #include "common/manager/link_rules.h"
@@ -391,6 +392,16 @@ static int keep_subnets(const struct keeping *k, struct err *err)
 
 /* --- adding and removing ------------------------------------------------------------------ */
 
+static int skip_if_unsupported(const struct err *err)
+{
+	if (!nl_lacks_rules(err))
+		return -1;
+	LOG(WARN, FIELDS(F("err", err->message)),
+		"the kernel has no policy routing, so a pod may lose its node and cluster to "
+		"the routes of its claim");
+	return 0;
+}
+
 static int keep_family(struct keeping k, bool v6, struct err *err)
 {
 	const struct ip_prefix everything = {.bits = v6 ? 128 : 32};
@@ -407,7 +418,7 @@ static int keep_family(struct keeping k, bool v6, struct err *err)
 	/* if the claim sends from these addresses, only what stays in the pod matches */
 	for (size_t i = 0; i < k.n_sources; i++)
 		if (add_rule_once(&k, k.sources[i], k.uses_source ? k.sources[i] : "", err) < 0)
-			return -1;
+			return skip_if_unsupported(err);
 	if (add_node_rules(&k, err) < 0 || copy_own_routes(&k, false, err) < 0 ||
 		copy_own_routes(&k, true, err) < 0)
 		return -1;

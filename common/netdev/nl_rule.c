@@ -3,6 +3,7 @@
  * its cache has no limit, and a pod may have any number. */
 #include "common/netdev/nl_rule.h"
 
+#include <errno.h>
 #include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -68,12 +69,18 @@ static void forget(void *ctx)
 	rule_list_fini(&h->list);
 }
 
+bool nl_lacks_rules(const struct err *err)
+{
+	return err->sys == EAFNOSUPPORT || err->sys == EOPNOTSUPP;
+}
+
 int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err)
 {
 	const struct fib_rule_hdr body = {.family = (uint8_t)family};
 	struct harvest h = {.family = family, .proto = proto};
 
-	if (nl_collect(nl, nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body)), on_rule, forget, &h, err) < 0)
+	if (nl_collect(nl, nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body)), on_rule, forget, &h, err) < 0 &&
+		!nl_lacks_rules(err))
 		return err_wrap(err, "listing the rules of IPv%c", family == AF_INET ? '4' : '6');
 	*ret = h.list;
 	return 0;

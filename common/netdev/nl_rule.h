@@ -28,6 +28,8 @@ void rule_list_fini(struct rule_list *list);
 /* Lists the rules of this family that look into a table, the first MAX_LISTED_RULES. proto: only those with this number;
  * 0: all. *ret is zeroed. */
 int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err);
+/* Whether the error means that the kernel has no rules of this family, as with ipv6.disable=1. It lists none then. */
+bool nl_lacks_rules(const struct err *err);
 /* ERR_CONFLICT: there is the same rule. */
 int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err);
 int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err);

@@ -562,7 +562,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		10000, 0, 0, true, "returns the node's addresses and next hops; changes nothing in the kernel"},
 	[API_DEVICE_ASK] = {"device.ask", "statd", "manager", &rec_device_ask, &rec_device_ask_result, 10000, 0, 0, true,
 		"asks other hosts for addresses by a link of the node; returns the answers so far"},
-	[API_DEVICE_ASK_ALONE] = {"device.askAlone", "statd", "manager", &rec_device_ask, &rec_device_ask_result,
+	[API_DEVICE_ASK_ALONE] = {"device.solicit", "statd", "manager", &rec_device_ask, &rec_device_ask_result,
 		10000, 1, 0, true, "the same by a link that is alone in a namespace; receives a rtnetlink socket of that"},
 	[API_DEVICE_RDMA] = {"device.rdma", "statd", "manager", &rec_device_rdma, &rec_device_result,
 		10000, 2, 0, true,

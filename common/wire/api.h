@@ -334,7 +334,7 @@ struct device_ask {
 	struct rec_bool is_first; /* what the kernel remembers does not count */
 	struct rec_bool is_last;  /* nothing more is sent */
 	struct device_alloc *allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
-	const char *if_name;             /* device.askAlone: the link that asks */
+	const char *if_name;             /* device.solicit: the link that asks */
 };
 struct device_ask_result {
 	struct strmap answers; /* address -> MAC address of the host that has it */

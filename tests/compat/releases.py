@@ -16,6 +16,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMMITS = {"0.1.0": "1b2788c", "0.2.0": "1594f87"}  # oldest first; a new release adds its own
+BUILDABLE = COMMITS | {"0.3.0": "d362fe0"}  # with the one that only benchmarks compare with
 STAND_IN = "tests/bench/dmgr-standin"
 
 
@@ -56,11 +57,11 @@ def directory_of(version):
     home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
     cache = pathlib.Path(os.environ.get("NETCLAIM_CACHE") or pathlib.Path(home) / "netclaim")
     compiler = output_of("gcc", "-dumpfullversion").strip()
-    return cache / "releases" / f"{COMMITS[version]}-gcc-{compiler}"
+    return cache / "releases" / f"{BUILDABLE[version]}-gcc-{compiler}"
 
 
 def build(version, source):
-    commit = COMMITS[version]
+    commit = BUILDABLE[version]
     print(f"building netclaim {version} from commit {commit}, once", flush=True)
     shutil.rmtree(source, ignore_errors=True)
     source.mkdir()

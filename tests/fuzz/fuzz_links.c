@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One report of the kernel's, of a link that has changed. */
+/* One report of the kernel's, of a link, an address or a route that has changed. */
 #include <assert.h>
 #include <linux/netlink.h>
 #include <stdlib.h>
@@ -7,8 +7,14 @@
 
 #include "common/netdev/nl.h"
 #include "common/netdev/link_reports.h"
+#include "common/netdev/node_addresses.h"
 #include "common/netdev/pci_link.h"
 #include "tests/fuzz/fuzz.h"
+
+static void on_address(void *ctx UNUSED, const struct node_address *address)
+{
+	assert(*address->text && address->ifindex >= 0 && strlen(address->text) < ADDRESS_SIZE);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -24,6 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	port_name = xmemdup0(message, size);
 	if (representor_parse(port_name, &name))
 		assert(name.pf >= 0 || name.vf >= 0);
+	node_addresses_parse(message, size, on_address, NULL);
 	if (!link_report_read(message, size, &report))
 		return 0;
 	assert(report.mtu >= -1 && report.mtu <= UINT32_MAX);

@@ -239,6 +239,7 @@ def test_rights():
         ("resource.k8s.io", "resourceclaims/status"): {"patch", "update"},
         ("resource.k8s.io", "resourceclaims/driver", DRIVER): {"associated-node:patch", "associated-node:update"},
         ("resource.k8s.io", "resourceslices"): {"list", "watch", "create", "update", "delete"},
+        ("networking.k8s.io", "servicecidrs"): {"list"},
         ("", "nodes"): {"get"},
         ("", "pods"): {"list"},
         ("events.k8s.io", "events"): {"create"},

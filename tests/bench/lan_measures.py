@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A macvlan with an address: in the node's subnet, where other hosts are asked, and outside it.
+
+The claims take turns with those of the last release, so that the machine's other work meets all.
+"""
+
+import contextlib
+import os
+import types
+from collections import defaultdict
+
+import netclaim as nc
+import procs
+import releases
+from children_measures import PARENT, ip, pause
+from node import Node, daemons_with
+from world import add_pod_network
+
+OTHERS = 8  # claims that are prepared at the same time as the one that is timed
+LAN = {"subnet": "192.0.2.0/24", "rangeStart": "192.0.2.100"}
+OUTSIDE = {"name": "outside", "ranges": [{"subnet": "172.20.0.0/24"}]}
+POOLS = [
+    OUTSIDE,
+    {"name": "lan", "ranges": [LAN]},
+    {"name": "unasked", "ranges": [LAN], "conflictDetection": False},
+    {"name": "by-device", "ranges": [LAN], "conflictDetection": True},
+]
+HOST = types.SimpleNamespace(path=f"/proc/{os.getpid()}/ns/net")
+
+
+@contextlib.contextmanager
+def node_on_lan(directory, build, address_pools):
+    with Node(directory=directory, build=build) as node:
+        ifaces = [{"parentIfName": PARENT, "count": 1 + OTHERS}]
+        pools = [{"name": "fast-net", "filter": {"deviceManagers": ["macvlan"]}}]
+        config = nc.config({"macvlan": {"enabled": True, "ifaces": ifaces}}, pools)
+        config["spec"]["addressPools"] = address_pools
+        node.configure(config)
+        node.daemon_names = daemons_with("dmgr-macvlan")
+        node.start()
+        node.pod = node.netns("pod")
+        add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
+        yield node
+
+
+def claim_of(node, pool, child=0):
+    parameters = {"podIfName": "net1", "interface": {"addressPool": pool}}
+    return node.claim(f"{PARENT}-{child}", config=[nc.opaque(parameters)])
+
+
+def start_of_a_pod(node, pool):
+    """Nanoseconds of the prepare and RunPodSandbox."""
+    claim = claim_of(node, pool)
+    pause()
+    took = claim.prepare() + claim.run(node.pod)
+    claim.stop(node.pod)
+    claim.unprepare()
+    node.wait_status_written()
+    return took
+
+
+def prepare_behind(node, pool):
+    """Nanoseconds of a prepare outside the node's subnets, which arrives after those of others."""
+    claims = [claim_of(node, pool, 1 + i) for i in range(OTHERS)] + [claim_of(node, "outside")]
+    pause()
+    *_, took = node.kubelet_peer.ask("prepare", *(word for c in claims for word in c.words))
+    for claim in claims:
+        claim.unprepare()
+    node.wait_status_written()
+    return took
+
+
+def lan(report, chosen):
+    version = [*releases.BUILDABLE][-1]
+    old_build = releases.released(version).build
+    times = defaultdict(list)
+    ip(f"link add {PARENT} up type veth peer name wire")
+    ip("link set wire up")
+    ip(f"address add 192.0.2.10/24 dev {PARENT}")
+    with contextlib.ExitStack() as stack:
+        stack.callback(ip, f"link delete {PARENT}")
+        old = stack.enter_context(node_on_lan(chosen.dir, old_build, [OUTSIDE]))
+        new = stack.enter_context(node_on_lan(chosen.dir, procs.BUILD, POOLS))
+        for _ in range(min(chosen.reps, 100)):
+            times["released"].append(start_of_a_pod(old, "outside"))
+            for pool in POOLS:
+                times[pool["name"]].append(start_of_a_pod(new, pool["name"]))
+            for pool in "unasked", "lan":
+                times["behind", pool].append(prepare_behind(new, pool))
+    released, outside = f"outside the node's subnets, {version}", "outside the node's subnets"
+    rows = [
+        (released, times["released"], None),
+        (outside, times["outside"], released),
+        ("in its subnet, conflictDetection: false", times["unasked"], outside),
+        ("in its subnet", times["lan"], outside),
+        ("conflictDetection: true", times["by-device"], outside),
+    ]
+    report.latencies("lan", "Prepare and RunPodSandbox of a macvlan with an address", rows)
+    quiet = f"behind {OTHERS} claims that ask no one"
+    rows = [
+        (quiet, times["behind", "unasked"], None),
+        (f"behind {OTHERS} claims that ask", times["behind", "lan"], quiet),
+    ]
+    report.latencies("lan_others", "A prepare outside the node's subnets", rows)
