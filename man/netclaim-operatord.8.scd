@@ -58,6 +58,14 @@ doubles when three quarters of it are in use. A changed part is written at once,
 rollout. An address goes to another node only when its node has reported that no pod has it, or
 some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
 
+No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
+gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each
+Node the first 64 addresses count, because a node writes its own status.
+
+A part has at most 8 spans of consecutive addresses for each family of a pool, or 24 if
+_addressesPerNode_ needs more. Where the addresses of Nodes cut a range into small spans, a node
+gets the largest ones.
+
 The parts are recorded in the ConfigMap _netclaim-addresses_, in the namespace of the Lease. While
 that cannot be read or written, no part changes, and _RolledOut_ has the reason
 _AddressesNotDivided_. The condition _AddressesExhausted_ of a ClusterConfig is _True_ while a node

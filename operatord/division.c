@@ -7,26 +7,33 @@
  * A node begins with a small part, which doubles when three quarters of it are in use. So a range needs no
  * plan of how many nodes and pods there will be. If a node needs addresses and none are free, nodes that
  * have some to spare give up half of these.
+ *
+ * The addresses of Nodes are in no part. They are not in the ledger either: each decision reads them anew.
  */
 #include "operatord/division.h"
 
 #include <utlist.h>
 
+#include "operatord/free_spans.h"
+
 /* The API server ends a request after this time. Until then a write of a former leader may still put
  * addresses into a NodeConfig, and the report of a deleted node may be on its way. */
 #define SETTLE_S 60
 
-#define MAX_FIRST_PART 64
-#define MAX_SPANS      8 /* of a node in a supply: release 0.2.0 accepts 16 ranges in a pool */
+#define MAX_FIRST_PART  64
+#define MAX_SPANS       8 /* of a node in a supply: release 0.2.0 accepts 16 ranges in a pool */
+/* The same if addressesPerNode cannot be met otherwise. Later releases accept 64 ranges, for both families. */
+#define MAX_FIXED_SPANS 24
 /* Addresses in use outside a node's own that are kept from the others. A compromised node could name all. */
-#define MAX_STRAYS     256
+#define MAX_STRAYS      256
 
 struct division {
 	struct world *w;
 	int64_t hold_s, now_s, next_s;
-	struct ip_set divided; /* the ranges of all ClusterConfigs */
-	struct ip_set taken;   /* by any node, in its part or retired */
-	struct ip_set shared;  /* retired by several nodes */
+	struct ip_set divided;  /* the ranges of all ClusterConfigs */
+	struct ip_set of_nodes; /* the addresses of Nodes in these ranges */
+	struct ip_set taken;    /* by any node: in its part, retired, or as its own address */
+	struct ip_set shared;   /* retired by several nodes */
 };
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
@@ -164,6 +171,23 @@ static void retire_unwanted(struct row *row)
 		retire(row, &unwanted);
 }
 
+static void retire_node_addresses(struct division *d)
+{
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set own =
+			ip_set_common(&row->node_addresses, &d->divided);
+
+		append_all(&d->of_nodes, &own);
+	}
+	ip_set_sort(&d->of_nodes);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set found =
+			ip_set_common(&row->draft.part, &d->of_nodes);
+
+		retire(row, &found);
+	}
+}
+
 /* Pods that began before the division have addresses from anywhere in the range. */
 static void retire_strays(const struct division *d, struct row *row)
 {
@@ -224,7 +248,8 @@ struct giving {
 	struct supply *supply;
 	struct row *rows;
 	size_t n_rows;
-	struct ip_set free, given;
+	struct free_spans free;
+	struct ip_set given;
 	uint64_t n_free;
 };
 
@@ -244,24 +269,39 @@ static struct stock stock_of(const struct row *row, const struct supply *supply)
 	return stock;
 }
 
-/* Retires what the node has of the supply beyond n addresses and MAX_SPANS. */
+/* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it keeps
+ * the number of spans that it has. */
+static size_t max_spans(const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set held = {0};
+
+	if (!supply->per_node)
+		return MAX_SPANS;
+	if (row->reports_in_use)
+		return MAX_FIXED_SPANS;
+	held = ip_set_common(&row->holding.part, &supply->ranges);
+	return MIN(MAX(held.n, (size_t)MAX_SPANS), (size_t)MAX_FIXED_SPANS);
+}
+
+/* Retires what the node has of the supply beyond n addresses and max_spans(). */
 static void trim(struct row *row, const struct supply *supply, uint64_t n)
 {
 	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
+	const size_t most = max_spans(row, supply);
 	struct ip_set kept;
 
-	if (own.n <= MAX_SPANS && ip_set_count(&own) <= n)
+	if (own.n <= most && ip_set_count(&own) <= n)
 		return;
-	kept = ip_set_take(&own, n, MAX_SPANS);
+	kept = ip_set_take(&own, n, most);
 	ip_set_fini(&kept);
 	retire(row, &own);
 }
 
 static size_t spans_left(const struct row *row, const struct supply *supply)
 {
-	const size_t n_spans = stock_of(row, supply).n_spans;
+	const size_t n_spans = stock_of(row, supply).n_spans, most = max_spans(row, supply);
 
-	return MAX_SPANS - MIN(n_spans, MAX_SPANS);
+	return most - MIN(n_spans, most);
 }
 
 /* Gives the node up to n of its own retired addresses back, unless pods have all of these. */
@@ -272,6 +312,7 @@ static void give_back(const struct giving *g, struct row *row, uint64_t n)
 	cleanup_ip_set struct ip_set back = {0};
 
 	ip_set_remove(&own, &g->d->shared);
+	ip_set_remove(&own, &g->d->of_nodes);
 	back = ip_set_take(&own, n, spans_left(row, g->supply));
 	if (!g->supply->per_node && count_common(&back, &row->in_use) == ip_set_count(&back))
 		return;
@@ -281,8 +322,8 @@ static void give_back(const struct giving *g, struct row *row, uint64_t n)
 
 static void give(struct giving *g, struct row *row, uint64_t n)
 {
-	cleanup_ip_set struct ip_set more =
-		ip_set_take(&g->free, n, spans_left(row, g->supply));
+	cleanup_ip_set struct ip_set more = free_spans_take(
+		&g->free, n, MIN(spans_left(row, g->supply), (size_t)MAX_SPANS));
 
 	ip_set_add(&row->draft.part, &more);
 	append_all(&g->given, &more);
@@ -296,6 +337,21 @@ static void count_short(const struct giving *g, const struct row *row)
 		g->supply->short_node = row->name;
 }
 
+/* Makes room in a part for a larger free span. Returns false if there is no larger one. */
+static bool retire_smallest_span(struct giving *g, struct row *row)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &g->supply->ranges);
+	size_t smallest = 0;
+
+	for (size_t i = 1; i < own.n; i++)
+		if (span_size(own.v[i]) < span_size(own.v[smallest]))
+			smallest = i;
+	if (span_size(own.v[smallest]) >= free_spans_largest(&g->free))
+		return false;
+	retire(row, &(struct ip_set){&own.v[smallest], 1});
+	return true;
+}
+
 static void give_fixed(struct giving *g, struct row *row)
 {
 	const uint64_t wanted = g->supply->per_node;
@@ -306,7 +362,9 @@ static void give_fixed(struct giving *g, struct row *row)
 	if (stock.n == wanted)
 		return;
 	give_back(g, row, wanted - stock.n);
-	give(g, row, wanted - stock_of(row, g->supply).n);
+	while (stock_of(row, g->supply).n < wanted && !free_spans_is_empty(&g->free) &&
+		(spans_left(row, g->supply) > 0 || retire_smallest_span(g, row)))
+		give(g, row, wanted - stock_of(row, g->supply).n);
 	if (stock_of(row, g->supply).n < wanted)
 		count_short(g, row);
 }
@@ -421,11 +479,12 @@ static void ask_for_spare(const struct giving *g)
 static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
 {
 	struct giving g = {.d = d, .supply = supply, .rows = c->rows};
+	const struct ip_set unclaimed = without(&supply->ranges, &d->taken);
 	struct row *row;
 
 	LL_COUNT2(c->rows, row, g.n_rows, next_of_owner);
-	g.free = without(&supply->ranges, &d->taken);
-	g.n_free = ip_set_count(&g.free);
+	g.n_free = ip_set_count(&unclaimed);
+	g.free = free_spans_of(unclaimed);
 	for (row = c->rows; row && supply->per_node; row = row->next_of_owner)
 		give_fixed(&g, row);
 	if (!supply->per_node && g.n_rows > 0)
@@ -434,7 +493,7 @@ static void serve_supply(struct division *d, const struct config *c, struct supp
 		ask_for_spare(&g);
 	supply->n_free = g.n_free;
 	ip_set_add(&d->taken, &g.given);
-	ip_set_fini(&g.free);
+	free_spans_fini(&g.free);
 	ip_set_fini(&g.given);
 }
 
@@ -480,8 +539,10 @@ static void divide(struct division *d)
 		retire_unwanted(row);
 		retire_strays(d, row);
 	}
+	retire_node_addresses(d);
 	retire_contested(d);
 	collect_taken(d);
+	ip_set_add(&d->taken, &d->of_nodes);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
 			serve_supply(d, c, &c->spec.supplies[i]);
@@ -516,6 +577,7 @@ int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 						     row->owner->spec.n_supplies > 0);
 	}
 	ip_set_fini(&d.divided);
+	ip_set_fini(&d.of_nodes);
 	ip_set_fini(&d.taken);
 	ip_set_fini(&d.shared);
 	return d.next_s;

@@ -95,6 +95,8 @@ static void describe_shortage(const struct supply *s, struct buf *to)
 	if (s->n_short > 1)
 		buf_printf(to, " and %zu more", s->n_short - 1);
 	buf_puts(to, s->per_node ? ": enlarge its ranges, or lower addressesPerNode" : ": enlarge its ranges");
+	if (s->per_node && s->n_free > 0)
+		buf_puts(to, " (the free ones are in too many small pieces)");
 	if (s->n_retired > 0)
 		buf_puts(to, " (some are retired: pods may still have them)");
 }

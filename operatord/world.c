@@ -18,6 +18,8 @@
 
 #define MESSAGE_MAX 200 /* bytes of a node's message that are kept */
 #define MAX_IN_USE  8192 /* addresses of a node's report that count: one of each family for a manager's most devices */
+/* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
+#define MAX_NODE_ADDRESSES 64
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
@@ -49,7 +51,8 @@ MEMBERS(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL},
 MEMBERS(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
 MEMBERS(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
 MEMBERS(condition_mask, {"type", NULL}, {"status", NULL});
-MEMBERS(node_status_mask, {"conditions", &condition_mask});
+MEMBERS(address_mask, {"type", NULL}, {"address", NULL});
+MEMBERS(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask});
 MEMBERS(node_mask, {"metadata", &node_metadata_mask}, {"status", &node_status_mask});
 MEMBERS(ledger_mask, {"metadata", &node_metadata_mask}, {"data", NULL});
 
@@ -92,6 +95,7 @@ static void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
+	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	ip_set_fini(&row->in_use);
 	holding_fini(&row->holding);
@@ -102,7 +106,8 @@ static void row_free(struct row *row)
 /* One whose write is under way stays until there is an answer: world_plan() looks again. */
 static void drop_if_unused(struct world *w, struct row *row)
 {
-	if (row->is_node || row->is_down || row->exists || row->write.call || !holding_is_empty(&row->holding))
+	if (row->is_node || row->is_down || row->exists || row->write.call || !holding_is_empty(&row->holding) ||
+		row->node_addresses.n > 0)
 		return;
 	assert(w->rows);
 	HASH_DELETE(hh, w->rows, row);
@@ -111,8 +116,25 @@ static void drop_if_unused(struct world *w, struct row *row)
 
 /* --- nodes -------------------------------------------------------------------------------- */
 
-/* A node that has not reported yet is not down. */
-static void readiness_event(struct row *row, const json_t *object)
+static void read_node_addresses(struct row *row, const json_t *status)
+{
+	const json_t *list = json_object_get(status, "addresses");
+
+	ip_set_fini(&row->node_addresses);
+	for (size_t i = 0; i < json_array_size(list) && row->node_addresses.n < MAX_NODE_ADDRESSES; i++) {
+		const json_t *entry = json_array_get(list, i);
+		const char *type = text_in(entry, "type");
+		struct ip ip;
+
+		if ((str_equal(type, "InternalIP") || str_equal(type, "ExternalIP")) &&
+			ip_parse(text_in(entry, "address"), &ip))
+			ip_set_append(&row->node_addresses, (struct ip_span){ip, ip});
+	}
+	ip_set_sort(&row->node_addresses);
+}
+
+/* Reads a Node of Kubernetes. A node that has not reported yet is not down. */
+static void node_status_event(struct row *row, const json_t *object)
 {
 	const json_t *ready = find_condition(json_object_get(object, "status"), "Ready");
 	const bool is_down = ready && strcmp(text_in(ready, "status"), "True") != 0;
@@ -120,6 +142,13 @@ static void readiness_event(struct row *row, const json_t *object)
 	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
 		row->since_ms = now_ms();
 	row->is_down = is_down;
+	read_node_addresses(row, json_object_get(object, "status"));
+}
+
+static void node_status_deleted(struct row *row)
+{
+	row->is_down = false;
+	ip_set_fini(&row->node_addresses);
 }
 
 static void node_event(struct world *w, struct row *row, const json_t *object)
@@ -127,7 +156,7 @@ static void node_event(struct world *w, struct row *row, const json_t *object)
 	struct labels labels;
 
 	if (!w->has_cilium)
-		readiness_event(row, object);
+		node_status_event(row, object);
 	labels_init(&labels, json_object_get(metadata_of(object), "labels"));
 	if (row->is_node && labels_equal(&labels, &row->labels)) {
 		labels_fini(&labels);
@@ -142,7 +171,8 @@ static void node_deleted(struct world *w, struct row *row)
 {
 	w->replan |= row->is_node;
 	row->is_node = false;
-	row->is_down &= w->has_cilium;
+	if (!w->has_cilium)
+		node_status_deleted(row);
 	labels_fini(&row->labels);
 }
 
@@ -408,7 +438,7 @@ static void row_deleted(struct world *w, struct row *row, enum source source, ui
 	if (source == SOURCE_NODES)
 		node_deleted(w, row);
 	else if (source == SOURCE_READINESS)
-		row->is_down = false;
+		node_status_deleted(row);
 	else
 		object_deleted(row, version);
 	drop_if_unused(w, row);
@@ -437,7 +467,7 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 	else if (source == SOURCE_NODES)
 		node_event(w, row, object);
 	else if (source == SOURCE_READINESS)
-		readiness_event(row, object);
+		node_status_event(row, object);
 	else
 		object_event(row, object);
 }

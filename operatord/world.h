@@ -75,6 +75,7 @@ struct row {
 	bool is_node;
 	bool is_down;       /* its condition Ready is not True */
 	bool seen[SOURCES]; /* by the running or last list */
+	struct ip_set node_addresses; /* InternalIP and ExternalIP in the status of its Node */
 
 	/* the NodeConfig */
 	bool exists;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Prints how long operatord computes when one range of each family is divided among nodes that have nothing
- * yet, and for each later decision: nodes, nanoseconds of both, bytes of the ledger. The first includes
- * writing and reading the ledger, and the spec of every node.
+ * yet, and for each later decision: nodes, nanoseconds of both, bytes of the ledger, and whether the Nodes'
+ * own addresses are scattered through the ranges. The first includes writing and reading the ledger, and
+ * the spec of every node.
  */
 #include "operatord/division.h"
 #include "operatord/ledger.h"
@@ -41,7 +42,18 @@ static size_t divide(struct world *w)
 	return text.len;
 }
 
-static void measure(size_t n_nodes)
+/* Gaps of 0 to some 200 addresses. */
+static json_t *scattered_addresses(size_t node)
+{
+	const size_t host = 2 + 100 * node + node * node % 97;
+
+	return json_pack("[{ss so} {ss so}]", "type", "InternalIP", "address",
+		json_sprintf("10.%zu.%zu.%zu", 32 + (host >> 16), host >> 8 & 255, host & 255),
+		"type", "InternalIP", "address",
+		json_sprintf("fd00:32::%zx:%zx", host >> 16, host & 0xffff));
+}
+
+static void measure(size_t n_nodes, bool is_scattered)
 {
 	struct world w = {0};
 	uint64_t begun, first;
@@ -55,8 +67,10 @@ static void measure(size_t n_nodes)
 			"fd00:32::/64"));
 	for (size_t i = 0; i < n_nodes; i++)
 		tell(&w, SOURCE_NODES,
-			json_pack("{s{so}}", "metadata", "name",
-				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40)));
+			json_pack("{s{so} s{so*}}", "metadata", "name",
+				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40),
+				"status", "addresses",
+				is_scattered ? scattered_addresses(i) : NULL));
 	world_synced(&w, SOURCE_LEDGER, "0");
 	begun = now_ns();
 	bytes = divide(&w);
@@ -64,14 +78,16 @@ static void measure(size_t n_nodes)
 	begun = now_ns();
 	for (int i = 0; i < TIMES; i++)
 		decide(&w);
-	printf("%zu %llu %llu %zu\n", n_nodes, (unsigned long long)first,
-		(unsigned long long)(now_ns() - begun) / TIMES, bytes);
+	printf("%zu %llu %llu %zu %d\n", n_nodes, (unsigned long long)first,
+		(unsigned long long)(now_ns() - begun) / TIMES, bytes, is_scattered);
 	world_fini(&w);
 }
 
 int main(void)
 {
 	for (size_t n = SMALLEST; n <= LARGEST; n *= 2)
-		measure(n);
+		measure(n, false);
+	for (size_t n = SMALLEST; n <= LARGEST; n *= 2)
+		measure(n, true);
 	return 0;
 }

@@ -351,7 +351,8 @@ def division(report, _chosen):
     rows = [[int(word) for word in line.split()] for line in printed.splitlines()]
     report.table("division", "one range of each family, divided by operatord; without the writes of the API server",
                  ["nodes", "first ms", "ns/node", "later ms", "ledger KiB"],
-                 [[str(nodes), first / 1e6, first // nodes, later / 1e6, size >> 10] for nodes, first, later, size in rows])
+                 [[f"{nodes} in the ranges" if scattered else str(nodes), first / 1e6, first // nodes, later / 1e6, size >> 10]
+                  for nodes, first, later, size, scattered in rows])
 
 
 ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "cluster": cluster,

@@ -131,6 +131,35 @@ def test_range_that_is_too_small(operator, nodes):
     lacking.wait_conditions("Valid", "Applied")
 
 
+def test_no_part_has_the_address_of_a_node(operator):
+    """Both families, of a Node that is not selected and of one that gets them later."""
+
+    def set_addresses(name, internal, external):
+        addresses = [
+            {"type": "InternalIP", "address": internal},
+            {"type": "ExternalIP", "address": external},
+        ]
+        operator.patch(f"/api/v1/nodes/{name}/status", {"status": {"addresses": addresses}})
+
+    def wait_part(*hosts):
+        prefixes = ("172.31.0.", "fd00:31::")
+        part = {int(ipaddress.ip_address(f"{p}{host}")) for p in prefixes for host in hosts}
+        wait_for(lambda: parts(operator) == {"n1": part}, 30, lambda: parts(operator))
+
+    operator.make_node("n1", role="worker")
+    operator.make_node("control")
+    set_addresses("control", "172.31.0.2", "fd00:31::2")
+    pools = pool("172.31.0.1", "172.31.0.9", addressesPerNode=3)
+    pools["addressPools"][0]["ranges"].append(
+        {"subnet": "fd00:31::/64", "rangeStart": "fd00:31::1"}
+    )
+    operator.make_config("all", {"matchLabels": {"role": "worker"}}, spec_of("all", **pools))
+    operator.start()
+    wait_part(1, 3, 4)
+    set_addresses("n1", "fd00:31::3", "172.31.0.3")
+    wait_part(1, 4, 5)
+
+
 def test_ranges_of_separate_networks_are_not_divided(operator):
     operator.make_node("n1")
     spec = spec_of("all", **pool("172.31.0.1", "172.31.0.9", nodeLocal=True))

@@ -23,6 +23,7 @@ static struct node {
 	json_t *status; /* NULL: none */
 	int generation;
 	struct ip_set ranges, pods; /* on the machine */
+	struct ip_set addresses;    /* in the status of its Node */
 } nodes[N_NODES];
 
 static struct {
@@ -45,11 +46,26 @@ static void tell(enum source source, bool exists, const char *name, json_t *obje
 	json_decref(object);
 }
 
+static json_t *status_of_node(const struct node *n)
+{
+	json_t *list = json_pack("[{ss ss}]", "type", "Hostname", "address", "10.0.0.1");
+	char text[IP_TEXT_SIZE];
+
+	for (size_t i = 0; i < n->addresses.n; i++)
+		for (struct ip ip = n->addresses.v[i].first;
+			ip_compare(ip, n->addresses.v[i].last) <= 0; ip = ip_after(ip, 1))
+			(void)json_array_append_new(
+				list, json_pack("{ss ss}", "type",
+					      i % 2 ? "ExternalIP" : "InternalIP", "address",
+					      ip_format(ip, text)));
+	return json_pack("{so}", "addresses", list);
+}
+
 static void tell_node(const struct node *n)
 {
 	tell(SOURCE_NODES, n->exists, n->name,
-		json_pack("{s{s{ss}}}", "metadata", "labels", "selected",
-			n->is_selected ? "yes" : "no"));
+		json_pack("{s{s{ss}} so}", "metadata", "labels", "selected",
+			n->is_selected ? "yes" : "no", "status", status_of_node(n)));
 }
 
 static void tell_object(const struct node *n)
@@ -214,6 +230,22 @@ static void set_node(struct node *n, bool exists, bool is_selected)
 	tell_node(n);
 }
 
+/* Gives the Node count addresses, the first of which is 10.0.0.first. */
+static void set_addresses(struct node *n, unsigned first, unsigned step, unsigned count)
+{
+	struct ip base;
+
+	ck_assert(ip_parse("10.0.0.0", &base));
+	ip_set_fini(&n->addresses);
+	for (unsigned i = 0; i < count; i++) {
+		const struct ip ip = ip_after(base, first + i * step);
+
+		ip_set_append(&n->addresses, (struct ip_span){ip, ip});
+	}
+	ip_set_sort(&n->addresses);
+	tell_node(n);
+}
+
 static void settle(void)
 {
 	for (int i = 0; i < 200; i++) {
@@ -244,6 +276,21 @@ static void assert_disjoint(void)
 		ck_abort_msg("two nodes have an address: %s", t.ledger);
 }
 
+static void assert_no_address_of_a_node(void)
+{
+	for (size_t i = 0; i < N_NODES; i++) {
+		cleanup_ip_set struct ip_set part = address_ranges_of_spec(nodes[i].spec);
+
+		for (size_t k = 0; k < N_NODES; k++) {
+			cleanup_ip_set struct ip_set both =
+				ip_set_common(&part, &nodes[k].addresses);
+
+			if (nodes[k].exists && both.n > 0)
+				ck_abort_msg("n%zu has an address of n%zu: %s", i, k, t.ledger);
+		}
+	}
+}
+
 static const struct supply *supply(void)
 {
 	return &t.w.configs->spec.supplies[0];
@@ -265,6 +312,7 @@ static void tear_down(void)
 		json_decref(nodes[i].status);
 		ip_set_fini(&nodes[i].ranges);
 		ip_set_fini(&nodes[i].pods);
+		ip_set_fini(&nodes[i].addresses);
 	}
 	world_fini(&t.w);
 	json_decref(t.spec);
@@ -421,6 +469,109 @@ START_TEST(damaged_ledger_changes_nothing)
 }
 END_TEST
 
+START_TEST(address_of_a_node_leaves_a_part)
+{
+	configure("10.0.0.1", "10.0.0.20", 4);
+	add_nodes(1);
+	(void)start_pods(&nodes[0], 1);
+	set_node(&nodes[1], true, false);
+	set_addresses(&nodes[1], 1, 2, 2); /* the pod has the first one */
+	settle();
+	assert_no_address_of_a_node();
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 4);
+	ck_assert_uint_eq(supply()->n_retired, 1);
+	ck_assert_uint_eq(supply()->n_free, 19 - 4 - 2);
+	restart();
+	ck_assert(!decide(100));
+	end_pod(&nodes[0]);
+	set_node(&nodes[1], false, false);
+	settle();
+	ck_assert_uint_eq(supply()->n_free, 19 - 4);
+}
+END_TEST
+
+START_TEST(node_without_a_cilium_node_keeps_its_address)
+{
+	t.w.has_cilium = true;
+	add_nodes(1);
+	set_addresses(&nodes[1], 2, 1, 1);
+	for (int exists = 1; exists >= 0; exists--) {
+		tell(SOURCE_READINESS, exists, "n1",
+			json_pack("{s{} so}", "metadata", "status", status_of_node(&nodes[1])));
+		tell_node(&nodes[1]);
+		settle();
+		ck_assert(!ip_set_has(&nodes[0].ranges, nodes[1].addresses.v[0].first));
+		ck_assert_uint_eq(
+			supply()->n_free + ip_set_count(&nodes[0].ranges), exists ? 198 : 199);
+	}
+}
+END_TEST
+
+/* Every second address up to 10.0.0.120 is that of a Node. */
+static void scatter_nodes(void)
+{
+	set_node(&nodes[N_NODES - 1], true, false);
+	set_addresses(&nodes[N_NODES - 1], 2, 2, 60);
+}
+
+START_TEST(part_grows_between_nodes)
+{
+	scatter_nodes();
+	add_nodes(1);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), (199 - 60) / 4);
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 60);
+	assert_no_address_of_a_node();
+}
+END_TEST
+
+START_TEST(fixed_parts_between_nodes)
+{
+	scatter_nodes();
+	configure("10.0.0.1", "10.0.0.120", 20);
+	add_nodes(2);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 20);
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 20);
+	json_decref(take_ptr(nodes[0].status));
+	restart();
+	ck_assert(!decide(100));
+
+	configure("10.0.0.1", "10.0.0.120", 28); /* more spans than a part can have */
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 2);
+	configure("10.0.0.1", "10.0.0.200", 28);
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 0);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 28);
+	assert_no_address_of_a_node();
+	assert_disjoint();
+}
+END_TEST
+
+/* Release 0.2.0 does not report its addresses, and accepts 8 ranges of each family. */
+START_TEST(node_that_does_not_report_gets_few_spans)
+{
+	cleanup_ip_set struct ip_set part = {0};
+
+	scatter_nodes();
+	configure("10.0.0.1", "10.0.0.130", 20);
+	set_node(&nodes[0], true, true);
+	while (decide(100))
+		;
+	part = address_ranges_of_spec(nodes[0].spec);
+	ck_assert_uint_eq(part.n, 8);
+	ck_assert_uint_eq(ip_set_count(&part), 10 + 7);
+}
+END_TEST
+
+START_TEST(node_with_many_addresses_withholds_few)
+{
+	set_node(&nodes[0], true, false);
+	set_addresses(&nodes[0], 6, 1, 1000);
+	settle();
+	ck_assert_uint_eq(supply()->n_free, 199 - 64);
+}
+END_TEST
+
 static void random_event(struct node *n)
 {
 	static const char *const ends[] = {"10.0.0.20", "10.0.0.60", "10.0.0.200"};
@@ -431,9 +582,12 @@ static void random_event(struct node *n)
 			(void)start_pod(n);
 	} else if (event < 50) {
 		end_pod(n);
-	} else if (event < 85) {
+	} else if (event < 82) {
 		if (n->exists)
 			sync_node(n);
+	} else if (event < 85) {
+		set_addresses(n, 1 + (unsigned)random() % 60, 1 + (unsigned)random() % 4,
+			(unsigned)random() % 4);
 	} else if (event < 92) {
 		set_node(n, true, random() % 4 > 0);
 	} else if (event < 94) {
@@ -463,8 +617,10 @@ START_TEST(random_events)
 		random_event(&nodes[random() % N_NODES]);
 		(void)decide(50);
 		assert_disjoint();
-		if (step % 300 == 0)
+		if (step % 100 == 0) {
 			settle();
+			assert_no_address_of_a_node();
+		}
 	}
 	/* nothing is lost */
 	for (size_t i = 0; i < N_NODES; i++) {
@@ -495,6 +651,12 @@ int main(void)
 	tcase_add_test(tests, pods_from_before_the_division_keep_their_addresses);
 	tcase_add_test(tests, node_that_lies_takes_little_from_the_others);
 	tcase_add_test(tests, damaged_ledger_changes_nothing);
+	tcase_add_test(tests, address_of_a_node_leaves_a_part);
+	tcase_add_test(tests, node_without_a_cilium_node_keeps_its_address);
+	tcase_add_test(tests, part_grows_between_nodes);
+	tcase_add_test(tests, fixed_parts_between_nodes);
+	tcase_add_test(tests, node_that_does_not_report_gets_few_spans);
+	tcase_add_test(tests, node_with_many_addresses_withholds_few);
 	tcase_add_loop_test(tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : 8);
 	suite_add_tcase(suite, tests);
 	return unit_run(suite);
