@@ -58,6 +58,11 @@ doubles when three quarters of it are in use. A changed part is written at once,
 rollout. An address goes to another node only when its node has reported that no pod has it, or
 some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
 
+When no address is free, the nodes with most unused addresses give up half of them. A node gives up
+its last unused address only for a pod that waits on another node, which that node reports in its
+condition _PodsHaveAddresses_. A node whose own pod waits keeps its last address, and so does a node
+that does not have this condition.
+
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each
 Node the first 64 addresses count, because a node writes its own status.
@@ -68,8 +73,12 @@ gets the largest ones.
 
 The parts are recorded in the ConfigMap _netclaim-addresses_, in the namespace of the Lease. While
 that cannot be read or written, no part changes, and _RolledOut_ has the reason
-_AddressesNotDivided_. The condition _AddressesExhausted_ of a ClusterConfig is _True_ while a node
-lacks addresses and none are free.
+_AddressesNotDivided_.
+
+The condition _AddressesExhausted_ of a ClusterConfig is _True_ while no address is free and a node
+needs one: it has fewer than _addressesPerNode_, or it has no unused address and a pod waits there.
+A node without an unused address also counts if no other node can give one up, or if it does not have
+the condition _PodsHaveAddresses_.
 
 # OPTIONS
 
@@ -149,7 +158,8 @@ lacks addresses and none are free.
 	Addresses of an address pool that are in no node's part, and that pods may still have.
 
 *netclaim_operator_addresses_exhausted_nodes*{config,pool,family} (gauge)
-	Nodes that lack addresses of an address pool, which has none left.
+	Nodes that lack addresses of an address pool, which has none left: those that count for
+	_AddressesExhausted_.
 
 *netclaim_operator_writes_total*{object,result} (counter)
 	Writes to the API server that have ended. _object_ is _nodeconfig_,

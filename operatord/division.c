@@ -8,6 +8,10 @@
  * plan of how many nodes and pods there will be. If a node needs addresses and none are free, nodes that
  * have some to spare give up half of these.
  *
+ * A node gives up its last unused address only for a pod that waits on another node, and only if it reports
+ * that none of its own pods waits. Nodes whose pods wait are served first, so the address does not return.
+ * It moves again only after another pod has begun to wait.
+ *
  * The addresses of Nodes are in no part. They are not in the ledger either: each decision reads them anew.
  */
 #include "operatord/division.h"
@@ -34,6 +38,7 @@ struct division {
 	struct ip_set of_nodes; /* the addresses of Nodes in these ranges */
 	struct ip_set taken;    /* by any node: in its part, retired, or as its own address */
 	struct ip_set shared;   /* retired by several nodes */
+	struct ip_set awaited;  /* the ranges in which a pod waits, and gets no address yet */
 };
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
@@ -251,6 +256,10 @@ struct giving {
 	struct free_spans free;
 	struct ip_set given;
 	uint64_t n_free;
+	/* Nodes that are left without an unused address: those with a pod that waits, and those that
+	 * report that they have none. */
+	size_t n_waiting, n_idle;
+	const char *idle_node;
 };
 
 /* A node's part of a supply. */
@@ -267,6 +276,34 @@ static struct stock stock_of(const struct row *row, const struct supply *supply)
 	ip_set_remove(&own, &row->in_use);
 	stock.n_unused = ip_set_count(&own);
 	return stock;
+}
+
+/* The supply of the other family in the same pool, or NULL. That of IPv4 comes first. */
+static const struct supply *other_family(
+	const struct node_spec *spec, const struct supply *supply)
+{
+	const size_t at = (size_t)(supply - spec->supplies),
+		     other = supply->is_v6 ? at - 1 : at + 1;
+
+	return other < spec->n_supplies && spec->supplies[other].pool == supply->pool
+		       ? &spec->supplies[other]
+		       : NULL;
+}
+
+/* Whether a pod of the node waits for an address of this supply of its owner. A pod needs both families.
+ * It waits for IPv6 only when its node has an address of IPv4, so that two nodes cannot block each other
+ * with one address each. */
+static bool pod_waits(const struct row *row, const struct supply *supply)
+{
+	const struct supply *other;
+
+	if (row->wants.n == 0 || row->is_down || supply->per_node)
+		return false;
+	other = other_family(&row->owner->spec, supply);
+	if (other && supply->is_v6 && stock_of(row, other).n_unused == 0)
+		return false;
+	return count_common(&row->wants, &supply->ranges) > 0 ||
+	       (other && count_common(&row->wants, &other->ranges) > 0);
 }
 
 /* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it keeps
@@ -313,6 +350,8 @@ static void give_back(const struct giving *g, struct row *row, uint64_t n)
 
 	ip_set_remove(&own, &g->d->shared);
 	ip_set_remove(&own, &g->d->of_nodes);
+	if (!g->supply->per_node && row->reports_wants && !pod_waits(row, g->supply))
+		ip_set_remove(&own, &g->d->awaited);
 	back = ip_set_take(&own, n, spans_left(row, g->supply));
 	if (!g->supply->per_node && count_common(&back, &row->in_use) == ip_set_count(&back))
 		return;
@@ -375,16 +414,26 @@ static void give_to_needy(
 {
 	const struct stock stock = stock_of(row, g->supply);
 
-	if (stock.n_spans == MAX_SPANS) /* its pods keep these without a range for them */
+	if (stock.n_spans >= MAX_SPANS) /* its pods keep these without a range for them */
 		trim(row, g->supply, 0);
 	give_back(g, row, UINT64_MAX);
 	if (stock_of(row, g->supply).n_unused == 0)
 		give(g, row, MIN(MAX(stock.n, first_part), MAX(g->n_free / 2 / n_needy, 1u)));
-	if (stock_of(row, g->supply).n_unused == 0)
-		count_short(g, row);
 }
 
-static void give_as_needed(struct giving *g)
+static void count_unserved(struct giving *g, const struct row *row)
+{
+	const bool waits = pod_waits(row, g->supply);
+
+	g->n_waiting += waits;
+	if (waits || !row->reports_wants)
+		count_short(g, row);
+	else if (g->n_idle++ == 0)
+		g->idle_node = row->name;
+}
+
+/* Serves the nodes without an unused address: all, or those with a pod that waits. */
+static void give_to_all_needy(struct giving *g, bool only_waiting)
 {
 	const uint64_t first_part = MAX(MIN(g->n_free / 4 / g->n_rows, MAX_FIRST_PART), 1u);
 	size_t n_needy = 0;
@@ -395,9 +444,21 @@ static void give_as_needed(struct giving *g)
 		trim(row, g->supply, UINT64_MAX);
 		n_needy += stock_of(row, g->supply).n_unused == 0;
 	}
-	for (row = g->rows; row && n_needy > 0; row = row->next_of_owner)
+	for (row = g->rows; row && n_needy > 0; row = row->next_of_owner) {
+		if ((only_waiting && !pod_waits(row, g->supply)) ||
+			stock_of(row, g->supply).n_unused > 0)
+			continue;
+		give_to_needy(g, row, first_part, n_needy--);
 		if (stock_of(row, g->supply).n_unused == 0)
-			give_to_needy(g, row, first_part, n_needy--);
+			count_unserved(g, row);
+	}
+}
+
+static void give_as_needed(struct giving *g)
+{
+	struct row *row;
+
+	give_to_all_needy(g, false);
 	LL_FOREACH2(g->rows, row, next_of_owner)
 	{
 		const struct stock stock = stock_of(row, g->supply);
@@ -431,17 +492,27 @@ static uint64_t count_coming(
 	return ip_set_count(&unused);
 }
 
-static bool can_spare(const struct row *row, const struct supply *supply)
+/* How many unused addresses the node has, if it can give up any; otherwise 0. A node that does not
+ * report waiting pods could not ask for an address again, so it keeps its last one. */
+static uint64_t count_spare(const struct row *row, const struct supply *supply)
 {
+	bool keeps_last = !row->reports_wants;
+	uint64_t n_unused;
+
 	if (!row->owner || row->is_down || !row->is_in_use_current)
-		return false;
+		return 0;
 	for (size_t i = 0; i < row->owner->spec.n_supplies; i++) {
 		const struct supply *own = &row->owner->spec.supplies[i];
 
-		if (own->per_node && count_common(&own->ranges, &supply->ranges) > 0)
-			return false;
+		if ((!own->per_node && !pod_waits(row, own)) ||
+			count_common(&own->ranges, &supply->ranges) == 0)
+			continue;
+		if (own->per_node)
+			return 0;
+		keeps_last = true;
 	}
-	return stock_of(row, supply).n_unused >= 2;
+	n_unused = stock_of(row, supply).n_unused;
+	return n_unused == 1 && keeps_last ? 0 : n_unused;
 }
 
 /* The node keeps half of its unused addresses. Those in use are retired, too, or it would have a span for each. */
@@ -456,45 +527,94 @@ static void spare(struct row *row, const struct supply *supply)
 	retire(row, &own);
 }
 
-/* From the nodes of any ClusterConfig that have most. */
-static void ask_for_spare(const struct giving *g)
+static void spare_last(struct row *row, const struct supply *supply)
 {
-	const uint64_t wanted = g->supply->n_short * MAX(g->supply->per_node, 1u);
+	cleanup_ip_set struct ip_set unused = unused_of(&row->draft.part, row, supply);
+
+	retire(row, &unused);
+}
+
+/* From the nodes of any ClusterConfig that have most; last addresses only for pods that wait. Returns
+ * whether any address is on its way, or would be for such a pod. */
+static bool ask_for_spare(const struct giving *g)
+{
+	uint64_t wanted = (g->supply->n_short + g->n_idle) * MAX(g->supply->per_node, 1u);
 	uint64_t coming = 0, most = 0;
 
 	FOR_EACH_NODE (row, g->d->w) {
+		const uint64_t n_spare = count_spare(row, g->supply);
+
 		coming = sum(coming, count_coming(g->d, row, g->supply));
-		if (can_spare(row, g->supply))
-			most = MAX(most, stock_of(row, g->supply).n_unused);
+		most = MAX(most, n_spare);
 	}
+	if (most == 1)
+		wanted = g->n_waiting;
 	for (struct row *row = g->d->w->rows; row && coming < wanted; row = row->hh.next)
-		if (can_spare(row, g->supply) && stock_of(row, g->supply).n_unused > most / 2) {
-			spare(row, g->supply);
+		if (count_spare(row, g->supply) > most / 2) {
+			(most == 1 ? spare_last : spare)(row, g->supply);
 			coming = sum(coming, count_coming(g->d, row, g->supply));
 		}
+	return coming > 0 || most > 0;
 }
 
 /* --- all supplies ------------------------------------------------------------------------- */
 
-static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
+static struct giving giving_begin(
+	struct division *d, const struct config *c, struct supply *supply)
 {
-	struct giving g = {.d = d, .supply = supply, .rows = c->rows};
 	const struct ip_set unclaimed = without(&supply->ranges, &d->taken);
+	struct giving g = {.d = d,
+		.supply = supply,
+		.rows = c->rows,
+		.n_free = ip_set_count(&unclaimed),
+		.free = free_spans_of(unclaimed)};
 	struct row *row;
 
 	LL_COUNT2(c->rows, row, g.n_rows, next_of_owner);
-	g.n_free = ip_set_count(&unclaimed);
-	g.free = free_spans_of(unclaimed);
-	for (row = c->rows; row && supply->per_node; row = row->next_of_owner)
+	supply->n_short = 0;
+	return g;
+}
+
+static void giving_end(struct giving *g)
+{
+	g->supply->n_free = g->n_free;
+	ip_set_add(&g->d->taken, &g->given);
+	free_spans_fini(&g->free);
+	ip_set_fini(&g->given);
+}
+
+static void serve_waiting_pods(
+	struct division *d, const struct config *c, struct supply *supply)
+{
+	const struct row *row = c->rows;
+	struct giving g;
+
+	while (row && !pod_waits(row, supply))
+		row = row->next_of_owner;
+	if (!row)
+		return;
+	g = giving_begin(d, c, supply);
+	give_to_all_needy(&g, true);
+	if (g.n_waiting > 0)
+		ip_set_add(&d->awaited, &supply->ranges);
+	giving_end(&g);
+}
+
+/* A node on which no pod waits is short only if its next pod would get no address. */
+static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
+{
+	struct giving g = giving_begin(d, c, supply);
+
+	for (struct row *row = c->rows; row && supply->per_node; row = row->next_of_owner)
 		give_fixed(&g, row);
 	if (!supply->per_node && g.n_rows > 0)
 		give_as_needed(&g);
-	if (supply->n_short > 0)
-		ask_for_spare(&g);
-	supply->n_free = g.n_free;
-	ip_set_add(&d->taken, &g.given);
-	free_spans_fini(&g.free);
-	ip_set_fini(&g.given);
+	if (supply->n_short + g.n_idle > 0 && !ask_for_spare(&g)) {
+		if (supply->n_short == 0)
+			supply->short_node = g.idle_node;
+		supply->n_short += g.n_idle;
+	}
+	giving_end(&g);
 }
 
 static void count_retired(const struct division *d)
@@ -545,6 +665,9 @@ static void divide(struct division *d)
 	ip_set_add(&d->taken, &d->of_nodes);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			serve_waiting_pods(d, c, &c->spec.supplies[i]);
+	for (struct config *c = d->w->configs; c; c = c->hh.next)
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
 			serve_supply(d, c, &c->spec.supplies[i]);
 	count_retired(d);
 	FOR_EACH_NODE (row, d->w)
@@ -580,5 +703,6 @@ int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 	ip_set_fini(&d.of_nodes);
 	ip_set_fini(&d.taken);
 	ip_set_fini(&d.shared);
+	ip_set_fini(&d.awaited);
 	return d.next_s;
 }

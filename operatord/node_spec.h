@@ -16,7 +16,7 @@ struct supply {
 
 	/* results of the division */
 	uint64_t n_free, n_retired;
-	size_t n_short;         /* nodes that lack addresses, and get none */
+	size_t n_short;         /* nodes that need addresses, and get none */
 	const char *short_node; /* one of them; valid until the next event */
 };
 

@@ -20,6 +20,7 @@
 #define MAX_IN_USE  8192 /* addresses of a node's report that count: one of each family for a manager's most devices */
 /* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
 #define MAX_NODE_ADDRESSES 64
+#define MAX_WANTS          128 /* subnets of a node's report that count */
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
@@ -98,6 +99,7 @@ static void row_free(struct row *row)
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	ip_set_fini(&row->in_use);
+	ip_set_fini(&row->wants);
 	holding_fini(&row->holding);
 	holding_fini(&row->draft);
 	free(row);
@@ -228,6 +230,25 @@ static void read_in_use(struct row *row, const json_t *object)
 				 json_integer_value(json_object_get(status, "observedGeneration")) == row->generation;
 }
 
+/* An older definition of the NodeConfig drops the subnets. The pods may then wait in any. */
+static void read_wants(struct row *row, const json_t *status)
+{
+	const json_t *condition = find_condition(status, CONDITION_ADDRESSES);
+	const json_t *subnets = json_object_get(condition, CONDITION_SUBNETS);
+	struct ip_span span;
+
+	ip_set_fini(&row->wants);
+	row->reports_wants = condition != NULL;
+	if (!str_equal(text_in(condition, "status"), "False"))
+		return;
+	if (!subnets)
+		ip_set_append(&row->wants, (struct ip_span){.last = {UINT64_MAX, UINT64_MAX}});
+	for (size_t i = 0; i < MIN(json_array_size(subnets), (size_t)MAX_WANTS); i++)
+		if (ip_span_of_subnet(json_string_value(json_array_get(subnets, i)), &span))
+			ip_set_append(&row->wants, span);
+	ip_set_sort(&row->wants);
+}
+
 static void read_ranges(struct row *row, const json_t *spec)
 {
 	row->has_pools = json_object_get(spec, "pools") || json_object_get(spec, "addressPools");
@@ -279,6 +300,7 @@ static void object_event(struct row *row, const json_t *object)
 	row->report = report;
 	set_message(row, condition);
 	read_in_use(row, object);
+	read_wants(row, json_object_get(object, "status"));
 }
 
 /* version: by which it does not exist; what we have written later may still come. */
@@ -287,6 +309,7 @@ static void object_deleted(struct row *row, uint64_t version)
 	row->exists = row->recreate = false;
 	row->held = 0;
 	read_ranges(row, NULL);
+	read_wants(row, NULL);
 	ip_set_fini(&row->in_use);
 	row->reports_in_use = row->is_in_use_current = false;
 	if (version >= row->write.expected)

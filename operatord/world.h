@@ -83,6 +83,7 @@ struct row {
 	bool has_pools;         /* of devices or addresses */
 	bool reports_in_use;    /* there was a report with in_use */
 	bool is_in_use_current; /* it is that of this generation, which the node has accepted */
+	bool reports_wants;     /* its status says whether pods wait for addresses */
 	enum report report;
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
@@ -91,6 +92,7 @@ struct row {
 	int64_t generation;
 	struct ip_set ranges; /* of its address pools */
 	struct ip_set in_use; /* by the last report that had them */
+	struct ip_set wants;  /* the subnets in which pods wait for an address */
 
 	struct holding holding; /* by the ledger */
 

@@ -49,6 +49,8 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 		r->object->status = json_deep_copy(json_object_get(object, "status"));
 		if (r->sends_in_use && !json_object_get(r->object->status, STATUS_IN_USE))
 			r->no_in_use = r->object->generation;
+		if (r->sends_subnets && !verdict_status_has_subnets(r->object->status))
+			r->no_subnets = r->object->generation;
 		config_status_changed(r);
 	} else if (error->status == 404) {
 		r->no_status = r->object->generation;
@@ -70,6 +72,7 @@ static void write_status(struct config_status *r, json_t *status)
 		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
 	json_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
 
+	r->sends_subnets = verdict_status_has_subnets(status);
 	r->sends_in_use = json_object_get(status, STATUS_IN_USE) != NULL;
 	if (!r->sends_in_use && json_object_get(o->status, STATUS_IN_USE))
 		(void)json_object_set_new(status, STATUS_IN_USE, json_null()); /* deletes an earlier list */
@@ -94,6 +97,20 @@ static bool is_settled(struct config_status *r, const struct verdict *v)
 	return !v->may_pass || now_ms() - r->since_ms >= PATIENCE_MS;
 }
 
+/* Sets the timer if the verdict can change without an event. */
+static void look_again(struct config_status *r, const struct verdict *v, bool is_reported)
+{
+	const uint64_t now = now_ms();
+	uint64_t delay_ms = UINT64_MAX;
+
+	if (v->reason)
+		delay_ms = is_reported ? LATER_MS : AGAIN_MS;
+	if (v->wanted_until_ms)
+		delay_ms = MIN(delay_ms, MAX(v->wanted_until_ms, now) - now + MOMENT_MS);
+	if (delay_ms != UINT64_MAX)
+		look_in(r, delay_ms);
+}
+
 static void look(struct config_status *r)
 {
 	const struct config_object *o = r->object;
@@ -107,16 +124,17 @@ static void look(struct config_status *r)
 		r->judge(r->ctx, &v);
 	if (r->no_in_use == o->generation)
 		json_decref(take_ptr(v.in_use));
+	v.omits_subnets = r->no_subnets == o->generation;
 	settled = is_settled(r, &v);
 	if (settled)
 		status = verdict_status(&v, o->status, wall_ms());
-	if (v.reason)
-		look_in(r, settled && !status ? LATER_MS : AGAIN_MS);
+	look_again(r, &v, settled && !status);
 	if (status)
 		write_status(r, status);
 	free(v.message);
 	free(v.empty_pools);
 	json_decref(v.in_use);
+	json_decref(v.wanted);
 }
 
 void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_object *object,

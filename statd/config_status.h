@@ -23,6 +23,8 @@ struct config_status {
 	int64_t no_status;      /* generation at which the API server had no status for the object */
 	bool sends_in_use;      /* the running write has the addresses in use */
 	int64_t no_in_use;      /* generation at which the API server dropped them: its definition is older */
+	int64_t no_subnets;     /* the same two for the subnets in which pods wait */
+	bool sends_subnets;
 	bool has_told;          /* that it has none */
 	char *trouble;          /* the last failure, to log each once */
 	bool is_open;

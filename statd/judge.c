@@ -51,9 +51,33 @@ static json_t *addresses_in_use(const struct statd *s)
 	return list;
 }
 
+static void judge_wants(struct statd *s, struct verdict *ret)
+{
+	const struct address_pool_list *pools = &s->config.spec.address_pools;
+	struct address_wants *wants = &s->address_turns.wants;
+	const uint64_t until_ms = address_wants_expire(wants, pools, now_ms());
+
+	if (!s->cluster.object.is_operators || !address_pools_are_divided(pools))
+		return;
+	ret->wanted_until_ms = until_ms;
+	ret->wanted = json_array();
+	for (size_t i = 0; i < wants->n; i++)
+		(void)json_array_append_new(ret->wanted, json_string(wants->v[i].subnet));
+}
+
+/* The range need not be too small: the node may get an address as soon as a pod waits. */
+static int check_part_while_no_pod_waits(const struct address_pool *pool, struct err *err)
+{
+	if (pool->per_node.set || pool->without_part.n == 0)
+		return address_pool_check_part(pool, err);
+	return err_set(err, ERR_BUSY,
+		"address pool %s: the operator has no part of %s left for this node, and no pod waits for an address",
+		pool->name, pool->without_part.v[0]);
+}
+
 void judge(void *ctx, struct verdict *ret)
 {
-	const struct statd *s = ctx;
+	struct statd *s = ctx;
 	struct strlist lacks = {0};
 	size_t n_lasting;
 
@@ -65,7 +89,9 @@ void judge(void *ctx, struct verdict *ret)
 		ret->reason = reason_of(s, n_lasting > 0);
 		ret->may_pass = n_lasting == 0;
 	}
-	reconfigure_pool_notes(s, address_pool_check_part, &lacks);
+	judge_wants(s, ret);
+	reconfigure_pool_notes(
+		s, s->address_turns.wants.n > 0 ? address_pool_check_part : check_part_while_no_pod_waits, &lacks);
 	if (lacks.n > 0 && !ret->reason)
 		ret->reason = REASON_NO_ADDRESSES;
 	if (ret->reason)

@@ -14,5 +14,10 @@
 #define STATUS_IN_USE       "addressesInUse"
 /* The reason of the condition Applied if a pool has no part of its ranges, and nothing else is missing. */
 #define REASON_NO_ADDRESSES "AddressesExhausted"
+/* A condition that is False while a claim waits for an address from ranges that the operator divides. Its
+ * member then lists their subnets. That is no member of the status itself, because a release that does not
+ * know it replaces all conditions, but would write the status without end to remove another member. */
+#define CONDITION_ADDRESSES "PodsHaveAddresses"
+#define CONDITION_SUBNETS   "subnets"
 
 bool is_written_by_operator(const json_t *object);

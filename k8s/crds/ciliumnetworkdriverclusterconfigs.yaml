@@ -103,7 +103,7 @@ spec:
                     configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
                     InvalidNodeSelector or AddressesNotDivided, and its message names the node or the mistake.
                     AddressesExhausted has status True while an address pool has no address left for a node that
-                    needs one; it is absent if there are no ranges to divide.
+                    needs one, or no unused address at all; it is absent if there are no ranges to divide.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -144,6 +144,14 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
+                      subnets:
+                        description: >-
+                          Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an
+                          address.
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
                       type:
                         description: The kind of condition.
                         type: string

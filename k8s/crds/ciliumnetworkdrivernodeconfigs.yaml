@@ -77,7 +77,9 @@ spec:
                     Accepted is True if the configuration is valid on the node; if not, the node continues with the last
                     valid one. Applied is True if the node runs this configuration, all of it; if not, the message says
                     what is missing, and what helps. AddressesUnique is False while the address ranges of an object that
-                    was made by hand overlap with those of another node, and is absent otherwise.
+                    was made by hand overlap with those of another node, and is absent otherwise. PodsHaveAddresses is
+                    False while a pod waits for an address from ranges that the operator divides, and is absent if
+                    there are no such ranges.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -118,6 +120,14 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
+                      subnets:
+                        description: >-
+                          Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an
+                          address.
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
                       type:
                         description: The kind of condition.
                         type: string

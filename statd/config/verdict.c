@@ -51,6 +51,27 @@ static json_t *make_condition(const struct verdict *v, const json_t *present, co
 		(json_int_t)v->generation);
 }
 
+static json_t *make_addresses_condition(const struct verdict *v, const json_t *present, int64_t now_ms)
+{
+	const size_t n = json_array_size(v->wanted);
+	cleanup_buf struct buf message = BUF_INIT;
+	json_t *condition;
+
+	for (size_t i = 0; i < n; i++)
+		buf_printf(&message, "%s%s", i ? ", " : "a pod waits for an address in ",
+			json_string_value(json_array_get(v->wanted, i)));
+	condition = make_condition(
+		v, present, CONDITION_ADDRESSES, "NoPodWaits", n > 0 ? "PodWaits" : NULL, message.data, now_ms);
+	if (n > 0 && !v->omits_subnets)
+		(void)json_object_set(condition, CONDITION_SUBNETS, v->wanted);
+	return condition;
+}
+
+bool verdict_status_has_subnets(const json_t *status)
+{
+	return json_object_get(condition_of(status, CONDITION_ADDRESSES), CONDITION_SUBNETS) != NULL;
+}
+
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms)
 {
 	const char *reason = v->refused ? VERDICT_NOT_ACCEPTED : v->reason;
@@ -68,6 +89,9 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 	if (v->empty_pools)
 		(void)json_array_append_new(json_object_get(status, "conditions"),
 			make_condition(v, present, "PoolsHaveDevices", NULL, "EmptyPool", v->empty_pools, now_ms));
+	if (v->wanted)
+		(void)json_array_append_new(
+			json_object_get(status, "conditions"), make_addresses_condition(v, present, now_ms));
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
 	if (!json_equal(status, present))

@@ -10,7 +10,8 @@
  *
  * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
  * So is PoolsHaveDevices, while a pool takes no device of the node.
- * For the operator the status also lists the addresses in use.
+ * For the operator the status also lists the addresses in use, and if it divides ranges of the node, the condition
+ * PodsHaveAddresses reports whether a pod waits for one.
  *
  * Pure functions of records.
  */
@@ -34,6 +35,11 @@ struct verdict {
 	const char *overlap; /* with whose address ranges the node's overlap; NULL: nobody's */
 	char *empty_pools;   /* why they are, which the owner of the verdict frees; NULL: none is */
 	json_t *in_use;      /* addresses, which the owner of the verdict frees; NULL: not known */
+	/* Subnets in which pods wait for an address, which the owner of the verdict frees; NULL: the operator
+	 * divides no ranges of this node. */
+	json_t *wanted;
+	uint64_t wanted_until_ms; /* now_ms() at which the first of them expires; 0: there is none */
+	bool omits_subnets;       /* the API server's definition has no member for them */
 };
 
 #define VERDICT_RESTARTING     "Restarting"
@@ -43,6 +49,9 @@ struct verdict {
 #define VERDICT_NOT_ACCEPTED   "NotAccepted"
 
 #define VERDICT_MAX_MESSAGE 1024 /* bytes */
+
+/* Whether a status, which may be NULL, lists subnets in which pods wait. */
+bool verdict_status_has_subnets(const json_t *status);
 
 /* Returns the object's new status, or NULL if present, its status or NULL, already has all of it. */
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms);

@@ -8,12 +8,15 @@ import json
 import random
 
 import pytest
+import yaml
 
+import mprpc
 import netclaim as nc
 import test_operator
-from cluster_netclaim import DUMMY, POOLS, ClusterNetclaim
+from cluster_netclaim import ACCOUNT, DUMMY, POOLS, ClusterNetclaim
+from manifest_cases import NODE_CONFIGS
 from operator_netclaim import CONFIGS, LEDGER, NODES, spec_of
-from procs import wait_for
+from procs import ROOT, wait_for
 
 ONE_VERSION = True
 EXHAUSTED = "AddressesExhausted"
@@ -24,8 +27,8 @@ operator = test_operator.netclaim
 class Node(ClusterNetclaim):
     """statd with a mock of a manager. Its plugin is registered, so that all can be applied."""
 
-    def start(self, devices=4):
-        self.statd = self.start_statd("--prepare-wait", "20")
+    def start(self, devices=4, prepare_wait=20):
+        self.statd = self.start_statd("--prepare-wait", str(prepare_wait))
         found = [nc.dedicated(f"dummy{i}") for i in range(devices)]
         self.manager = nc.MockManager(self, "dummy", found)
         self.start_netnsd()
@@ -85,6 +88,18 @@ def wait_exhausted(operator, status):
     return wait_for(look, 30, lambda: operator.status("all"))
 
 
+def wait_addresses_condition(node, reason):
+    def look():
+        return node.conditions().get("PodsHaveAddresses", ("", ""))[1] == reason
+
+    wait_for(look, 30, node.conditions)
+
+
+def status_writes(node, since):
+    calls = (call for call in node.cluster.calls(ACCOUNT, since) if call.name == node.node)
+    return sum((call.resource, call.subresource) == (NODE_CONFIGS, "status") for call in calls)
+
+
 def test_parts_grow_and_pods_keep_their_addresses(operator, nodes):
     """Each node begins with one address. Then the range moves, and one pod stays behind."""
     operator.make_config("all", spec=node_spec("172.31.0.1", "172.31.0.8"))
@@ -129,6 +144,56 @@ def test_range_that_is_too_small(operator, nodes):
         assert waiting.result()[1] == "172.31.0.3/16"
     wait_exhausted(operator, "False")
     lacking.wait_conditions("Valid", "Applied")
+
+
+def test_node_without_pods_gives_up_its_last_address(operator, nodes):
+    """Two addresses, two nodes, and both pods on one of them."""
+    operator.make_config("all", spec=node_spec("172.31.0.1", "172.31.0.2"))
+    operator.start()
+    for node in nodes:
+        node.start()
+    addresses = {nodes[0].start_pod(name)[1] for name in ("first", "second")}
+    assert addresses == {"172.31.0.1/16", "172.31.0.2/16"}
+    assert "no pod waits" in nodes[1].wait_conditions("Valid", EXHAUSTED)[1]
+    wait_addresses_condition(nodes[0], "NoPodWaits")
+    wait_exhausted(operator, "True")
+
+
+@pytest.fixture
+def definition_without_subnets(operator):
+    """The definition of the NodeConfig as release 0.3.0 has it."""
+    path = ROOT / "k8s/crds/ciliumnetworkdrivernodeconfigs.yaml"
+    older = yaml.safe_load(path.read_text())
+    schema = older["spec"]["versions"][0]["schema"]["openAPIV3Schema"]
+    del schema["properties"]["status"]["properties"]["conditions"]["items"]["properties"]["subnets"]
+    operator.cluster.apply(older)
+    yield
+    operator.cluster.apply(path)
+
+
+@pytest.mark.usefixtures("definition_without_subnets")
+def test_pod_waits_with_an_older_definition(operator, nodes):
+    """The node does not write its status again and again, and it gets the address."""
+    operator.make_config("all", spec=node_spec("172.31.0.1", "172.31.0.1"))
+    first = operator.start("first")
+    for node in nodes:
+        node.start(prepare_wait=2)
+    lacking, having = sorted(nodes, key=lambda node: len(parts(operator)[node.node]))
+    lacking.wait_conditions("Valid", EXHAUSTED)
+    having.wait_conditions("Valid", "Applied")
+    wait_exhausted(operator, "False")
+    first.stop()
+    since = operator.cluster.mark()
+    claim = lacking.ref(lacking.pod_with_claim("app", "storage"))
+    with pytest.raises(mprpc.Error, match="no part of"):
+        lacking.hook.call("claim.prepare", claim, timeout=60)
+    wait_addresses_condition(lacking, "PodWaits")
+    status = operator.cluster.get(f"{NODES}/{lacking.node}")["status"]
+    assert not any("subnets" in condition for condition in status["conditions"])
+    assert status_writes(lacking, since) <= 2
+    operator.start()
+    lacking.wait_conditions("Valid", "Applied")
+    lacking.hook.call("claim.prepare", claim, timeout=60)
 
 
 def test_no_part_has_the_address_of_a_node(operator):

@@ -24,6 +24,8 @@ static struct node {
 	int generation;
 	struct ip_set ranges, pods; /* on the machine */
 	struct ip_set addresses;    /* in the status of its Node */
+	bool is_older;              /* its release does not report pods that wait */
+	bool pod_waits;
 } nodes[N_NODES];
 
 static struct {
@@ -32,6 +34,7 @@ static struct {
 	char *ledger;
 	unsigned version;
 	int64_t now_s;
+	bool drops_subnets; /* the definition of the NodeConfig is older */
 } t;
 
 /* --- the API server ----------------------------------------------------------------------- */
@@ -174,6 +177,13 @@ static bool decide(long percent)
 
 /* --- the nodes ---------------------------------------------------------------------------- */
 
+static json_t *addresses_condition(const struct node *n)
+{
+	return json_pack("{ss ss so*}", "type", CONDITION_ADDRESSES, "status",
+		n->pod_waits ? "False" : "True", CONDITION_SUBNETS,
+		n->pod_waits && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL);
+}
+
 /* The node sees its NodeConfig, and reports. */
 static void sync_node(struct node *n)
 {
@@ -190,6 +200,9 @@ static void sync_node(struct node *n)
 		n->status = json_pack("{si sO s[{ss ss} {ss ss}]}", "observedGeneration",
 			n->generation, STATUS_IN_USE, in_use, "conditions", "type", "Accepted",
 			"status", "True", "type", "Applied", "status", "True");
+	if (n->spec && !n->is_older)
+		(void)json_array_append_new(
+			json_object_get(n->status, "conditions"), addresses_condition(n));
 	json_decref(in_use);
 	tell_object(n);
 }
@@ -209,6 +222,7 @@ static bool start_pod(struct node *n)
 	cleanup_ip_set struct ip_set address = ip_set_take(&unused, 1, 1);
 
 	ip_set_add(&n->pods, &address);
+	n->pod_waits = address.n == 0;
 	return address.n > 0;
 }
 
@@ -328,22 +342,47 @@ static void add_nodes(size_t n)
 	settle();
 }
 
-/* Returns how many have started. */
+/* Returns how many have started. A pod that finds no address tries once more, and then waits. */
 static unsigned start_pods(struct node *n, unsigned most)
 {
 	unsigned started = 0;
 
-	for (; started < most && start_pod(n); started++)
+	for (; started < most; started++) {
+		if (!start_pod(n)) {
+			settle();
+			if (!start_pod(n))
+				break;
+		}
 		settle();
+	}
 	return started;
 }
 
 /* --- tests -------------------------------------------------------------------------------- */
 
-START_TEST(one_node_can_use_nearly_the_whole_range)
+START_TEST(one_node_can_use_the_whole_range)
 {
+	t.drops_subnets = _i;
 	add_nodes(4);
-	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 3); /* the others keep one each */
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199);
+	ck_assert_uint_eq(supply()->n_short, 4);
+	ck_assert_str_eq(supply()->short_node, "n0");
+	ip_set_fini(&nodes[0].pods);
+	nodes[0].pod_waits = false;
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 0);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199);
+	assert_disjoint();
+}
+END_TEST
+
+START_TEST(older_nodes_keep_their_last_address)
+{
+	for (size_t i = 0; i < 4; i++)
+		nodes[i].is_older = i != 1;
+	add_nodes(4);
+	/* it cannot say that its pod waits, so the others keep one each */
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 3);
 	ck_assert_uint_eq(supply()->n_short, 1);
 	ck_assert_str_eq(supply()->short_node, "n0");
 	ip_set_fini(&nodes[0].pods);
@@ -351,6 +390,73 @@ START_TEST(one_node_can_use_nearly_the_whole_range)
 	ck_assert_uint_eq(supply()->n_short, 0);
 	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199 - 3);
 	assert_disjoint();
+}
+END_TEST
+
+START_TEST(last_address_moves_only_for_a_pod_that_waits)
+{
+	configure("10.0.0.1", "10.0.0.1", 0);
+	add_nodes(1);
+	add_nodes(3);
+	ck_assert_uint_eq(nodes[0].ranges.n, 1);
+	ck_assert_uint_eq(supply()->n_short, 0);
+	nodes[1].pod_waits = true;
+	settle();
+	ck_assert_uint_eq(nodes[1].ranges.n, 1);
+
+	nodes[0].pod_waits = nodes[2].pod_waits =
+		true; /* before the first pod has tried again */
+	t.now_s += HOLD_S;
+	settle();
+	ck_assert_uint_eq(nodes[1].ranges.n, 1);
+	ck_assert_uint_eq(supply()->n_short, 2);
+
+	nodes[1].pod_waits = nodes[2].pod_waits = false;
+	settle();
+	ck_assert(start_pod(&nodes[0]));
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 3); /* no pod waits, but the next one would */
+}
+END_TEST
+
+START_TEST(pod_that_waits_in_another_subnet_takes_nothing)
+{
+	(void)json_object_set_new(t.spec, "addressPools",
+		json_pack("[{ss s[{ss ss}]}]", "name", "other", "ranges", "subnet",
+			"10.1.0.0/16", "rangeEnd", "10.1.0.1"));
+	tell_config();
+	add_nodes(1);
+	add_nodes(2);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1), 0);
+}
+END_TEST
+
+START_TEST(last_address_goes_to_another_configuration)
+{
+	configure("10.0.0.1", "10.0.0.1", 0);
+	tell(SOURCE_CONFIGS, true, "rest",
+		json_pack("{s{} s{s{s{ss}} sO}}", "metadata", "spec", "nodeSelector",
+			"matchLabels", "selected", "no", "spec", t.spec));
+	set_node(&nodes[0], true, _i);
+	settle();
+	set_node(&nodes[1], true, !_i);
+	settle();
+	ck_assert_uint_eq(start_pods(&nodes[1], 2), 1);
+}
+END_TEST
+
+START_TEST(two_nodes_with_one_family_each)
+{
+	(void)json_object_set_new(t.spec, "addressPools",
+		json_pack("[{ss s[{ss ss} {ss ss}]}]", "name", "net", "ranges", "subnet",
+			"10.0.0.0/16", "rangeEnd", "10.0.0.1", "subnet", "fd00::/64",
+			"rangeEnd", "fd00::1"));
+	t.ledger = xstrdup("{\"version\": 1, \"nodes\": {\"n0\": {\"part\": [\"10.0.0.1\"]}, "
+			   "\"n1\": {\"part\": [\"fd00::1\"]}}}");
+	nodes[0].pod_waits = nodes[1].pod_waits = true;
+	restart();
+	add_nodes(2);
+	ck_assert_uint_eq(nodes[0].ranges.n, 2);
 }
 END_TEST
 
@@ -580,8 +686,10 @@ static void random_event(struct node *n)
 	if (event < 35) {
 		if (n->exists && n->spec)
 			(void)start_pod(n);
-	} else if (event < 50) {
+	} else if (event < 47) {
 		end_pod(n);
+	} else if (event < 50) {
+		n->pod_waits = false;
 	} else if (event < 82) {
 		if (n->exists)
 			sync_node(n);
@@ -610,9 +718,48 @@ static void random_event(struct node *n)
 	}
 }
 
+/* Whether a retired address is free only after a while, because the generation of its node's
+ * NodeConfig has begun anew. The operator waits for that address, and takes no other. */
+static bool is_release_delayed(void)
+{
+	for (const struct row *row = t.w.rows; row; row = row->hh.next)
+		if (row->is_node && row->holding.retired.n > 0 &&
+			row->holding.until_s > t.now_s &&
+			row->generation <= row->holding.generation) {
+			cleanup_ip_set struct ip_set unused =
+				ip_set_common(&row->holding.retired, &supply()->ranges);
+
+			ip_set_remove(&unused, &row->in_use);
+			if (unused.n > 0)
+				return true;
+		}
+	return false;
+}
+
+/* No pod waits while a node that reports none has an unused address. */
+static void assert_no_pod_waits_in_vain(void)
+{
+	bool pod_waits = false, has_unused = false;
+
+	for (size_t i = 0; i < N_NODES && !supply()->per_node; i++) {
+		const struct node *n = &nodes[i];
+		cleanup_ip_set struct ip_set unused = unused_of(n);
+
+		if (!n->exists || !n->is_selected || n->is_older)
+			continue;
+		pod_waits |= n->pod_waits && unused.n == 0;
+		has_unused |= !n->pod_waits && unused.n > 0;
+	}
+	if (pod_waits && has_unused && !is_release_delayed())
+		ck_abort_msg("a pod waits beside an unused address: %s", t.ledger);
+}
+
 START_TEST(random_events)
 {
 	srandom((unsigned)_i);
+	t.drops_subnets = _i % 4 == 3;
+	nodes[0].is_older = nodes[1].is_older = _i % 2;
+	configure("10.0.0.1", _i % 3 ? "10.0.0.20" : "10.0.0.200", 0);
 	for (int step = 0; step < 1500; step++) {
 		random_event(&nodes[random() % N_NODES]);
 		(void)decide(50);
@@ -620,6 +767,7 @@ START_TEST(random_events)
 		if (step % 100 == 0) {
 			settle();
 			assert_no_address_of_a_node();
+			assert_no_pod_waits_in_vain();
 		}
 	}
 	/* nothing is lost */
@@ -643,7 +791,12 @@ int main(void)
 	const char *seeds = getenv("NETCLAIM_SEEDS");
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
-	tcase_add_test(tests, one_node_can_use_nearly_the_whole_range);
+	tcase_add_loop_test(tests, one_node_can_use_the_whole_range, 0, 2);
+	tcase_add_test(tests, older_nodes_keep_their_last_address);
+	tcase_add_test(tests, last_address_moves_only_for_a_pod_that_waits);
+	tcase_add_test(tests, pod_that_waits_in_another_subnet_takes_nothing);
+	tcase_add_loop_test(tests, last_address_goes_to_another_configuration, 0, 2);
+	tcase_add_test(tests, two_nodes_with_one_family_each);
 	tcase_add_test(tests, part_is_stable);
 	tcase_add_loop_test(
 		tests, deleted_node_keeps_its_addresses_for_a_while, 0, ARRAY_SIZE(holds));

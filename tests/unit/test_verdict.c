@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "statd/claims/address_wants.h"
 #include "statd/config/verdict.h"
 #include "tests/unit/unit.h"
 
@@ -97,6 +98,64 @@ START_TEST(long_message)
 }
 END_TEST
 
+START_TEST(pod_that_waits)
+{
+	struct verdict v = {.generation = 1, .wanted = json_array()};
+	json_t *none = verdict_status(&v, NULL, NOW_MS), *waits, *pruned;
+
+	assert_condition(none, 2, "PodsHaveAddresses", "True", "NoPodWaits", NOW);
+	(void)json_array_append_new(v.wanted, json_string("10.0.0.0/24"));
+	waits = verdict_status(&v, none, LATER_MS);
+	assert_condition(waits, 2, "PodsHaveAddresses", "False", "PodWaits", LATER);
+	ck_assert_str_eq(field(waits, 2, "message"), "a pod waits for an address in 10.0.0.0/24");
+	ck_assert(verdict_status_has_subnets(waits));
+	ck_assert_ptr_null(verdict_status(&v, waits, LATER_MS));
+	v.omits_subnets = true;
+	pruned = verdict_status(&v, waits, LATER_MS);
+	ck_assert(pruned && !verdict_status_has_subnets(pruned));
+	ck_assert_ptr_null(verdict_status(&v, pruned, LATER_MS));
+	json_decref(none);
+	json_decref(waits);
+	json_decref(pruned);
+	json_decref(v.wanted);
+}
+END_TEST
+
+START_TEST(wants_end)
+{
+	char subnet[] = "10.0.0.0/24";
+	struct address_range range = {.subnet = subnet};
+	struct address_pool pool = {.ranges = {&range, 1}};
+	const struct address_pool_list pools = {{&pool, 1}};
+	struct address_wants wants = {0};
+	const uint64_t begun_ms = now_ms();
+	uint64_t until_ms;
+
+	strlist_add(&pool.without_part, "fd00::/64");
+	address_wants_add(&wants, "10.9.0.0/24");
+	address_wants_add(&wants, "fd00::/64");
+	address_wants_add(&wants, subnet);
+	ck_assert_uint_ge(address_wants_expire(&wants, &pools, begun_ms), begun_ms + ADDRESS_WANT_MS);
+	ck_assert_uint_eq(wants.n, 2); /* the first is not configured */
+
+	wants.v[0].until_ms = wants.v[1].until_ms = begun_ms;
+	wants.has_changed = false;
+	address_wants_add(&wants, subnet); /* the kubelet tries again */
+	ck_assert(!wants.has_changed);
+	until_ms = address_wants_expire(&wants, &pools, begun_ms);
+	ck_assert_uint_eq(wants.n, 1);
+	ck_assert_str_eq(wants.v[0].subnet, subnet);
+	ck_assert_uint_eq(address_wants_expire(&wants, &pools, until_ms), 0);
+
+	address_wants_add(&wants, subnet);
+	ck_assert(wants.has_changed);
+	pool.node_local.v = true;
+	ck_assert_uint_eq(address_wants_expire(&wants, &pools, begun_ms), 0);
+	address_wants_fini(&wants);
+	strlist_fini(&pool.without_part);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("verdict");
@@ -105,6 +164,8 @@ int main(void)
 	tcase_add_test(tcase, from_refused_to_applied);
 	tcase_add_loop_test(tcase, odd_status, 0, 4);
 	tcase_add_test(tcase, long_message);
+	tcase_add_test(tcase, pod_that_waits);
+	tcase_add_test(tcase, wants_end);
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }
