@@ -249,6 +249,11 @@ spec:
                             type: integer
                             minimum: 1
                             maximum: 65536
+                          conflictDetection:
+                            description: >-
+                              Whether other hosts are asked for an address before a pod gets it. If it is not set, they are asked
+                              if the address is in a subnet of the node.
+                            type: boolean
                           nodeLocal:
                             description: >-
                               Each node has a network of its own, so all nodes may have the same ranges. The operator then does
@@ -342,6 +347,13 @@ spec:
                                 table:
                                   description: Routing table; 0 is the main table, or that of the interface's VRF.
                                   type: integer
+                    clusterSubnets:
+                      description: Subnets of the cluster's pods and Services, which pods keep reaching by their own interface.
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
                     deviceAttributes:
                       description: >-
                         Attributes for selectors and constraints, such as a rail or a switch. A later entry
@@ -587,6 +599,9 @@ spec:
                                   parentIfName:
                                     description: Its name on the host.
                                     type: string
+                                  hostAccess:
+                                    description: Whether the node reaches the macvlan children of this parent. By default it does not.
+                                    type: boolean
                                   count:
                                     description: Number of children that pods can have at a time.
                                     type: integer

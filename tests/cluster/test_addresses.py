@@ -225,6 +225,24 @@ def test_no_part_has_the_address_of_a_node(operator):
     wait_part(1, 4, 5)
 
 
+def test_settings_for_the_lan_reach_the_node(operator):
+    operator.make_node("n1")
+    macvlan = {"enabled": True, "ifaces": [{"parentIfName": "eth0", "hostAccess": True}]}
+    spec = spec_of(
+        "all",
+        clusterSubnets=["10.96.0.0/12"],
+        deviceManagerConfigs={"macvlan": macvlan},
+        **pool("172.31.0.1", "172.31.0.9", conflictDetection=False),
+    )
+    operator.make_config("all", spec=spec)
+    operator.start()
+    operator.wait_rollout("all", "Complete", updated=1)
+    found = operator.cluster.get(f"{NODES}/n1")["spec"]
+    assert found["clusterSubnets"] == ["10.96.0.0/12"]
+    assert found["addressPools"][0]["conflictDetection"] is False
+    assert found["deviceManagerConfigs"]["macvlan"]["ifaces"][0]["hostAccess"] is True
+
+
 def test_ranges_of_separate_networks_are_not_divided(operator):
     operator.make_node("n1")
     spec = spec_of("all", **pool("172.31.0.1", "172.31.0.9", nodeLocal=True))
