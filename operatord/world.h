@@ -75,6 +75,7 @@ struct row {
 	bool is_node;
 	bool is_down;       /* its condition Ready is not True */
 	bool seen[SOURCES]; /* by the running or last list */
+	struct ip_set node_addresses; /* InternalIP and ExternalIP in the status of its Node */
 
 	/* the NodeConfig */
 	bool exists;
@@ -82,6 +83,7 @@ struct row {
 	bool has_pools;         /* of devices or addresses */
 	bool reports_in_use;    /* there was a report with in_use */
 	bool is_in_use_current; /* it is that of this generation, which the node has accepted */
+	bool reports_wants;     /* its status says whether pods wait for addresses */
 	enum report report;
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
@@ -90,6 +92,7 @@ struct row {
 	int64_t generation;
 	struct ip_set ranges; /* of its address pools */
 	struct ip_set in_use; /* by the last report that had them */
+	struct ip_set wants;  /* the subnets in which pods wait for an address */
 
 	struct holding holding; /* by the ledger */
 

@@ -103,7 +103,7 @@ spec:
                     configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
                     InvalidNodeSelector or AddressesNotDivided, and its message names the node or the mistake.
                     AddressesExhausted has status True while an address pool has no address left for a node that
-                    needs one; it is absent if there are no ranges to divide.
+                    needs one, or no unused address at all; it is absent if there are no ranges to divide.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -144,6 +144,14 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
+                      subnets:
+                        description: >-
+                          Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an
+                          address.
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
                       type:
                         description: The kind of condition.
                         type: string
@@ -241,6 +249,11 @@ spec:
                             type: integer
                             minimum: 1
                             maximum: 65536
+                          conflictDetection:
+                            description: >-
+                              Whether other hosts are asked for an address before a pod gets it. If it is not set, they are asked
+                              if the address is in a subnet of the node.
+                            type: boolean
                           nodeLocal:
                             description: >-
                               Each node has a network of its own, so all nodes may have the same ranges. The operator then does
@@ -334,6 +347,13 @@ spec:
                                 table:
                                   description: Routing table; 0 is the main table, or that of the interface's VRF.
                                   type: integer
+                    clusterSubnets:
+                      description: Subnets of the cluster's pods and Services, which pods keep reaching by their own interface.
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
                     deviceAttributes:
                       description: >-
                         Attributes for selectors and constraints, such as a rail or a switch. A later entry
@@ -579,6 +599,9 @@ spec:
                                   parentIfName:
                                     description: Its name on the host.
                                     type: string
+                                  hostAccess:
+                                    description: Whether the node reaches the macvlan children of this parent. By default it does not.
+                                    type: boolean
                                   count:
                                     description: Number of children that pods can have at a time.
                                     type: integer

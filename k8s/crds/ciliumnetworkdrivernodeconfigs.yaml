@@ -77,7 +77,9 @@ spec:
                     Accepted is True if the configuration is valid on the node; if not, the node continues with the last
                     valid one. Applied is True if the node runs this configuration, all of it; if not, the message says
                     what is missing, and what helps. AddressesUnique is False while the address ranges of an object that
-                    was made by hand overlap with those of another node, and is absent otherwise.
+                    was made by hand overlap with those of another node, and is absent otherwise. PodsHaveAddresses is
+                    False while a pod waits for an address from ranges that the operator divides, and is absent if
+                    there are no such ranges.
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -118,6 +120,14 @@ spec:
                           - "True"
                           - "False"
                           - Unknown
+                      subnets:
+                        description: >-
+                          Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an
+                          address.
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
                       type:
                         description: The kind of condition.
                         type: string
@@ -168,6 +178,11 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 65536
+                      conflictDetection:
+                        description: >-
+                          Whether other hosts are asked for an address before a pod gets it. If it is not set, they are asked
+                          if the address is in a subnet of the node.
+                        type: boolean
                       nodeLocal:
                         description: >-
                           Each node has a network of its own, so all nodes may have the same ranges. The operator then does
@@ -261,6 +276,13 @@ spec:
                             table:
                               description: Routing table; 0 is the main table, or that of the interface's VRF.
                               type: integer
+                clusterSubnets:
+                  description: Subnets of the cluster's pods and Services, which pods keep reaching by their own interface.
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
                 deviceAttributes:
                   description: >-
                     Attributes for selectors and constraints, such as a rail or a switch. A later entry
@@ -506,6 +528,9 @@ spec:
                               parentIfName:
                                 description: Its name on the host.
                                 type: string
+                              hostAccess:
+                                description: Whether the node reaches the macvlan children of this parent. By default it does not.
+                                type: boolean
                               count:
                                 description: Number of children that pods can have at a time.
                                 type: integer

@@ -23,6 +23,9 @@ static struct node {
 	json_t *status; /* NULL: none */
 	int generation;
 	struct ip_set ranges, pods; /* on the machine */
+	struct ip_set addresses;    /* in the status of its Node */
+	bool is_older;              /* its release does not report pods that wait */
+	bool pod_waits;
 } nodes[N_NODES];
 
 static struct {
@@ -31,6 +34,7 @@ static struct {
 	char *ledger;
 	unsigned version;
 	int64_t now_s;
+	bool drops_subnets; /* the definition of the NodeConfig is older */
 } t;
 
 /* --- the API server ----------------------------------------------------------------------- */
@@ -45,11 +49,26 @@ static void tell(enum source source, bool exists, const char *name, json_t *obje
 	json_decref(object);
 }
 
+static json_t *status_of_node(const struct node *n)
+{
+	json_t *list = json_pack("[{ss ss}]", "type", "Hostname", "address", "10.0.0.1");
+	char text[IP_TEXT_SIZE];
+
+	for (size_t i = 0; i < n->addresses.n; i++)
+		for (struct ip ip = n->addresses.v[i].first;
+			ip_compare(ip, n->addresses.v[i].last) <= 0; ip = ip_after(ip, 1))
+			(void)json_array_append_new(
+				list, json_pack("{ss ss}", "type",
+					      i % 2 ? "ExternalIP" : "InternalIP", "address",
+					      ip_format(ip, text)));
+	return json_pack("{so}", "addresses", list);
+}
+
 static void tell_node(const struct node *n)
 {
 	tell(SOURCE_NODES, n->exists, n->name,
-		json_pack("{s{s{ss}}}", "metadata", "labels", "selected",
-			n->is_selected ? "yes" : "no"));
+		json_pack("{s{s{ss}} so}", "metadata", "labels", "selected",
+			n->is_selected ? "yes" : "no", "status", status_of_node(n)));
 }
 
 static void tell_object(const struct node *n)
@@ -158,6 +177,13 @@ static bool decide(long percent)
 
 /* --- the nodes ---------------------------------------------------------------------------- */
 
+static json_t *addresses_condition(const struct node *n)
+{
+	return json_pack("{ss ss so*}", "type", CONDITION_ADDRESSES, "status",
+		n->pod_waits ? "False" : "True", CONDITION_SUBNETS,
+		n->pod_waits && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL);
+}
+
 /* The node sees its NodeConfig, and reports. */
 static void sync_node(struct node *n)
 {
@@ -174,6 +200,9 @@ static void sync_node(struct node *n)
 		n->status = json_pack("{si sO s[{ss ss} {ss ss}]}", "observedGeneration",
 			n->generation, STATUS_IN_USE, in_use, "conditions", "type", "Accepted",
 			"status", "True", "type", "Applied", "status", "True");
+	if (n->spec && !n->is_older)
+		(void)json_array_append_new(
+			json_object_get(n->status, "conditions"), addresses_condition(n));
 	json_decref(in_use);
 	tell_object(n);
 }
@@ -193,6 +222,7 @@ static bool start_pod(struct node *n)
 	cleanup_ip_set struct ip_set address = ip_set_take(&unused, 1, 1);
 
 	ip_set_add(&n->pods, &address);
+	n->pod_waits = address.n == 0;
 	return address.n > 0;
 }
 
@@ -211,6 +241,22 @@ static void set_node(struct node *n, bool exists, bool is_selected)
 {
 	n->exists = exists;
 	n->is_selected = is_selected;
+	tell_node(n);
+}
+
+/* Gives the Node count addresses, the first of which is 10.0.0.first. */
+static void set_addresses(struct node *n, unsigned first, unsigned step, unsigned count)
+{
+	struct ip base;
+
+	ck_assert(ip_parse("10.0.0.0", &base));
+	ip_set_fini(&n->addresses);
+	for (unsigned i = 0; i < count; i++) {
+		const struct ip ip = ip_after(base, first + i * step);
+
+		ip_set_append(&n->addresses, (struct ip_span){ip, ip});
+	}
+	ip_set_sort(&n->addresses);
 	tell_node(n);
 }
 
@@ -244,6 +290,21 @@ static void assert_disjoint(void)
 		ck_abort_msg("two nodes have an address: %s", t.ledger);
 }
 
+static void assert_no_address_of_a_node(void)
+{
+	for (size_t i = 0; i < N_NODES; i++) {
+		cleanup_ip_set struct ip_set part = address_ranges_of_spec(nodes[i].spec);
+
+		for (size_t k = 0; k < N_NODES; k++) {
+			cleanup_ip_set struct ip_set both =
+				ip_set_common(&part, &nodes[k].addresses);
+
+			if (nodes[k].exists && both.n > 0)
+				ck_abort_msg("n%zu has an address of n%zu: %s", i, k, t.ledger);
+		}
+	}
+}
+
 static const struct supply *supply(void)
 {
 	return &t.w.configs->spec.supplies[0];
@@ -265,6 +326,7 @@ static void tear_down(void)
 		json_decref(nodes[i].status);
 		ip_set_fini(&nodes[i].ranges);
 		ip_set_fini(&nodes[i].pods);
+		ip_set_fini(&nodes[i].addresses);
 	}
 	world_fini(&t.w);
 	json_decref(t.spec);
@@ -280,22 +342,47 @@ static void add_nodes(size_t n)
 	settle();
 }
 
-/* Returns how many have started. */
+/* Returns how many have started. A pod that finds no address tries once more, and then waits. */
 static unsigned start_pods(struct node *n, unsigned most)
 {
 	unsigned started = 0;
 
-	for (; started < most && start_pod(n); started++)
+	for (; started < most; started++) {
+		if (!start_pod(n)) {
+			settle();
+			if (!start_pod(n))
+				break;
+		}
 		settle();
+	}
 	return started;
 }
 
 /* --- tests -------------------------------------------------------------------------------- */
 
-START_TEST(one_node_can_use_nearly_the_whole_range)
+START_TEST(one_node_can_use_the_whole_range)
 {
+	t.drops_subnets = _i;
 	add_nodes(4);
-	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 3); /* the others keep one each */
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199);
+	ck_assert_uint_eq(supply()->n_short, 4);
+	ck_assert_str_eq(supply()->short_node, "n0");
+	ip_set_fini(&nodes[0].pods);
+	nodes[0].pod_waits = false;
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 0);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199);
+	assert_disjoint();
+}
+END_TEST
+
+START_TEST(older_nodes_keep_their_last_address)
+{
+	for (size_t i = 0; i < 4; i++)
+		nodes[i].is_older = i != 1;
+	add_nodes(4);
+	/* it cannot say that its pod waits, so the others keep one each */
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 3);
 	ck_assert_uint_eq(supply()->n_short, 1);
 	ck_assert_str_eq(supply()->short_node, "n0");
 	ip_set_fini(&nodes[0].pods);
@@ -303,6 +390,73 @@ START_TEST(one_node_can_use_nearly_the_whole_range)
 	ck_assert_uint_eq(supply()->n_short, 0);
 	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199 - 3);
 	assert_disjoint();
+}
+END_TEST
+
+START_TEST(last_address_moves_only_for_a_pod_that_waits)
+{
+	configure("10.0.0.1", "10.0.0.1", 0);
+	add_nodes(1);
+	add_nodes(3);
+	ck_assert_uint_eq(nodes[0].ranges.n, 1);
+	ck_assert_uint_eq(supply()->n_short, 0);
+	nodes[1].pod_waits = true;
+	settle();
+	ck_assert_uint_eq(nodes[1].ranges.n, 1);
+
+	nodes[0].pod_waits = nodes[2].pod_waits =
+		true; /* before the first pod has tried again */
+	t.now_s += HOLD_S;
+	settle();
+	ck_assert_uint_eq(nodes[1].ranges.n, 1);
+	ck_assert_uint_eq(supply()->n_short, 2);
+
+	nodes[1].pod_waits = nodes[2].pod_waits = false;
+	settle();
+	ck_assert(start_pod(&nodes[0]));
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 3); /* no pod waits, but the next one would */
+}
+END_TEST
+
+START_TEST(pod_that_waits_in_another_subnet_takes_nothing)
+{
+	(void)json_object_set_new(t.spec, "addressPools",
+		json_pack("[{ss s[{ss ss}]}]", "name", "other", "ranges", "subnet",
+			"10.1.0.0/16", "rangeEnd", "10.1.0.1"));
+	tell_config();
+	add_nodes(1);
+	add_nodes(2);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1), 0);
+}
+END_TEST
+
+START_TEST(last_address_goes_to_another_configuration)
+{
+	configure("10.0.0.1", "10.0.0.1", 0);
+	tell(SOURCE_CONFIGS, true, "rest",
+		json_pack("{s{} s{s{s{ss}} sO}}", "metadata", "spec", "nodeSelector",
+			"matchLabels", "selected", "no", "spec", t.spec));
+	set_node(&nodes[0], true, _i);
+	settle();
+	set_node(&nodes[1], true, !_i);
+	settle();
+	ck_assert_uint_eq(start_pods(&nodes[1], 2), 1);
+}
+END_TEST
+
+START_TEST(two_nodes_with_one_family_each)
+{
+	(void)json_object_set_new(t.spec, "addressPools",
+		json_pack("[{ss s[{ss ss} {ss ss}]}]", "name", "net", "ranges", "subnet",
+			"10.0.0.0/16", "rangeEnd", "10.0.0.1", "subnet", "fd00::/64",
+			"rangeEnd", "fd00::1"));
+	t.ledger = xstrdup("{\"version\": 1, \"nodes\": {\"n0\": {\"part\": [\"10.0.0.1\"]}, "
+			   "\"n1\": {\"part\": [\"fd00::1\"]}}}");
+	nodes[0].pod_waits = nodes[1].pod_waits = true;
+	restart();
+	add_nodes(2);
+	ck_assert_uint_eq(nodes[0].ranges.n, 2);
 }
 END_TEST
 
@@ -421,6 +575,109 @@ START_TEST(damaged_ledger_changes_nothing)
 }
 END_TEST
 
+START_TEST(address_of_a_node_leaves_a_part)
+{
+	configure("10.0.0.1", "10.0.0.20", 4);
+	add_nodes(1);
+	(void)start_pods(&nodes[0], 1);
+	set_node(&nodes[1], true, false);
+	set_addresses(&nodes[1], 1, 2, 2); /* the pod has the first one */
+	settle();
+	assert_no_address_of_a_node();
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 4);
+	ck_assert_uint_eq(supply()->n_retired, 1);
+	ck_assert_uint_eq(supply()->n_free, 19 - 4 - 2);
+	restart();
+	ck_assert(!decide(100));
+	end_pod(&nodes[0]);
+	set_node(&nodes[1], false, false);
+	settle();
+	ck_assert_uint_eq(supply()->n_free, 19 - 4);
+}
+END_TEST
+
+START_TEST(node_without_a_cilium_node_keeps_its_address)
+{
+	t.w.has_cilium = true;
+	add_nodes(1);
+	set_addresses(&nodes[1], 2, 1, 1);
+	for (int exists = 1; exists >= 0; exists--) {
+		tell(SOURCE_READINESS, exists, "n1",
+			json_pack("{s{} so}", "metadata", "status", status_of_node(&nodes[1])));
+		tell_node(&nodes[1]);
+		settle();
+		ck_assert(!ip_set_has(&nodes[0].ranges, nodes[1].addresses.v[0].first));
+		ck_assert_uint_eq(
+			supply()->n_free + ip_set_count(&nodes[0].ranges), exists ? 198 : 199);
+	}
+}
+END_TEST
+
+/* Every second address up to 10.0.0.120 is that of a Node. */
+static void scatter_nodes(void)
+{
+	set_node(&nodes[N_NODES - 1], true, false);
+	set_addresses(&nodes[N_NODES - 1], 2, 2, 60);
+}
+
+START_TEST(part_grows_between_nodes)
+{
+	scatter_nodes();
+	add_nodes(1);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), (199 - 60) / 4);
+	ck_assert_uint_eq(start_pods(&nodes[0], 1000), 199 - 60);
+	assert_no_address_of_a_node();
+}
+END_TEST
+
+START_TEST(fixed_parts_between_nodes)
+{
+	scatter_nodes();
+	configure("10.0.0.1", "10.0.0.120", 20);
+	add_nodes(2);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 20);
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 20);
+	json_decref(take_ptr(nodes[0].status));
+	restart();
+	ck_assert(!decide(100));
+
+	configure("10.0.0.1", "10.0.0.120", 28); /* more spans than a part can have */
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 2);
+	configure("10.0.0.1", "10.0.0.200", 28);
+	settle();
+	ck_assert_uint_eq(supply()->n_short, 0);
+	ck_assert_uint_eq(ip_set_count(&nodes[0].ranges), 28);
+	assert_no_address_of_a_node();
+	assert_disjoint();
+}
+END_TEST
+
+/* Release 0.2.0 does not report its addresses, and accepts 8 ranges of each family. */
+START_TEST(node_that_does_not_report_gets_few_spans)
+{
+	cleanup_ip_set struct ip_set part = {0};
+
+	scatter_nodes();
+	configure("10.0.0.1", "10.0.0.130", 20);
+	set_node(&nodes[0], true, true);
+	while (decide(100))
+		;
+	part = address_ranges_of_spec(nodes[0].spec);
+	ck_assert_uint_eq(part.n, 8);
+	ck_assert_uint_eq(ip_set_count(&part), 10 + 7);
+}
+END_TEST
+
+START_TEST(node_with_many_addresses_withholds_few)
+{
+	set_node(&nodes[0], true, false);
+	set_addresses(&nodes[0], 6, 1, 1000);
+	settle();
+	ck_assert_uint_eq(supply()->n_free, 199 - 64);
+}
+END_TEST
+
 static void random_event(struct node *n)
 {
 	static const char *const ends[] = {"10.0.0.20", "10.0.0.60", "10.0.0.200"};
@@ -429,11 +686,16 @@ static void random_event(struct node *n)
 	if (event < 35) {
 		if (n->exists && n->spec)
 			(void)start_pod(n);
-	} else if (event < 50) {
+	} else if (event < 47) {
 		end_pod(n);
-	} else if (event < 85) {
+	} else if (event < 50) {
+		n->pod_waits = false;
+	} else if (event < 82) {
 		if (n->exists)
 			sync_node(n);
+	} else if (event < 85) {
+		set_addresses(n, 1 + (unsigned)random() % 60, 1 + (unsigned)random() % 4,
+			(unsigned)random() % 4);
 	} else if (event < 92) {
 		set_node(n, true, random() % 4 > 0);
 	} else if (event < 94) {
@@ -456,15 +718,57 @@ static void random_event(struct node *n)
 	}
 }
 
+/* Whether a retired address is free only after a while, because the generation of its node's
+ * NodeConfig has begun anew. The operator waits for that address, and takes no other. */
+static bool is_release_delayed(void)
+{
+	for (const struct row *row = t.w.rows; row; row = row->hh.next)
+		if (row->is_node && row->holding.retired.n > 0 &&
+			row->holding.until_s > t.now_s &&
+			row->generation <= row->holding.generation) {
+			cleanup_ip_set struct ip_set unused =
+				ip_set_common(&row->holding.retired, &supply()->ranges);
+
+			ip_set_remove(&unused, &row->in_use);
+			if (unused.n > 0)
+				return true;
+		}
+	return false;
+}
+
+/* No pod waits while a node that reports none has an unused address. */
+static void assert_no_pod_waits_in_vain(void)
+{
+	bool pod_waits = false, has_unused = false;
+
+	for (size_t i = 0; i < N_NODES && !supply()->per_node; i++) {
+		const struct node *n = &nodes[i];
+		cleanup_ip_set struct ip_set unused = unused_of(n);
+
+		if (!n->exists || !n->is_selected || n->is_older)
+			continue;
+		pod_waits |= n->pod_waits && unused.n == 0;
+		has_unused |= !n->pod_waits && unused.n > 0;
+	}
+	if (pod_waits && has_unused && !is_release_delayed())
+		ck_abort_msg("a pod waits beside an unused address: %s", t.ledger);
+}
+
 START_TEST(random_events)
 {
 	srandom((unsigned)_i);
+	t.drops_subnets = _i % 4 == 3;
+	nodes[0].is_older = nodes[1].is_older = _i % 2;
+	configure("10.0.0.1", _i % 3 ? "10.0.0.20" : "10.0.0.200", 0);
 	for (int step = 0; step < 1500; step++) {
 		random_event(&nodes[random() % N_NODES]);
 		(void)decide(50);
 		assert_disjoint();
-		if (step % 300 == 0)
+		if (step % 100 == 0) {
 			settle();
+			assert_no_address_of_a_node();
+			assert_no_pod_waits_in_vain();
+		}
 	}
 	/* nothing is lost */
 	for (size_t i = 0; i < N_NODES; i++) {
@@ -487,7 +791,12 @@ int main(void)
 	const char *seeds = getenv("NETCLAIM_SEEDS");
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
-	tcase_add_test(tests, one_node_can_use_nearly_the_whole_range);
+	tcase_add_loop_test(tests, one_node_can_use_the_whole_range, 0, 2);
+	tcase_add_test(tests, older_nodes_keep_their_last_address);
+	tcase_add_test(tests, last_address_moves_only_for_a_pod_that_waits);
+	tcase_add_test(tests, pod_that_waits_in_another_subnet_takes_nothing);
+	tcase_add_loop_test(tests, last_address_goes_to_another_configuration, 0, 2);
+	tcase_add_test(tests, two_nodes_with_one_family_each);
 	tcase_add_test(tests, part_is_stable);
 	tcase_add_loop_test(
 		tests, deleted_node_keeps_its_addresses_for_a_while, 0, ARRAY_SIZE(holds));
@@ -495,6 +804,12 @@ int main(void)
 	tcase_add_test(tests, pods_from_before_the_division_keep_their_addresses);
 	tcase_add_test(tests, node_that_lies_takes_little_from_the_others);
 	tcase_add_test(tests, damaged_ledger_changes_nothing);
+	tcase_add_test(tests, address_of_a_node_leaves_a_part);
+	tcase_add_test(tests, node_without_a_cilium_node_keeps_its_address);
+	tcase_add_test(tests, part_grows_between_nodes);
+	tcase_add_test(tests, fixed_parts_between_nodes);
+	tcase_add_test(tests, node_that_does_not_report_gets_few_spans);
+	tcase_add_test(tests, node_with_many_addresses_withholds_few);
 	tcase_add_loop_test(tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : 8);
 	suite_add_tcase(suite, tests);
 	return unit_run(suite);
