@@ -242,6 +242,10 @@ condition, *AddressesUnique*, which is _False_ and names that node. statd looks 
 change, and every 30 seconds as long as they overlap. Likewise *PoolsHaveDevices* is _False_ while a
 pool takes no device of the node, and says why.
 
+If the operator divides ranges for the node, *PodsHaveAddresses* is _False_ while a pod waits for an
+address from them, and its _subnets_ say where. It is _True_ again when a pod gets such an address,
+or when none has asked for three minutes.
+
 _observedGeneration_ is the _metadata.generation_ that the conditions are about. With Cilium's
 own definition of the object, which has no status, only the log and *statctl status* have
 this.

@@ -45,6 +45,7 @@ static json_t *addresses_in_use(const struct statd *s)
 	if (!s->cluster.object.is_operators || !s->ready || s->has_unreadable || s->broken.n > 0)
 		return NULL;
 	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
+	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &in_use);
 	list = json_array();
 	for (size_t i = 0; i < in_use.n; i++)
 		(void)json_array_append_new(list, json_string(ip_span_format(&in_use.v[i], text)));

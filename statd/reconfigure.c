@@ -247,6 +247,7 @@ void reconfigure(void *ctx, struct node_config *next)
 		rpc_conn_close(draplugind, "its settings have changed");
 	config_fini(&before);
 	cluster_state_changed(&s->cluster);
+	retries_wake(&s->goals.retries, WAKE_DEVICE); /* a claim may wait for an address */
 }
 
 void reconfigure_fini(struct statd *s)

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A range of the node's LAN in a cluster: with the operator, Services and Events."""
+
+import pytest
+
+from cluster_netclaim import ClusterNetclaim
+from operator_netclaim import OperatorNetclaim
+from world import HOST, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
+
+ONE_VERSION = True
+DNS = "10.96.0.10"  # in the subnet of the API server's Services
+
+pytestmark = pytest.mark.needs_root
+
+
+@pytest.fixture
+def operator(cluster, procs, rundir):
+    made = OperatorNetclaim(procs, rundir, cluster)
+    made.clean()
+    yield made
+    procs.finish()
+    procs.all.clear()
+    made.clean()
+
+
+def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
+    """The node's first part is the router's address, and the next has that of a host."""
+    assert world.host
+    (rundir / "node").mkdir()
+    node = ClusterNetclaim(procs, rundir / "node", cluster)
+    ifaces = [{"parentIfName": UPLINK, "count": 2}]
+    ranges = [{"subnet": LAN_SUBNETS[0], "rangeEnd": "192.0.2.6"}]
+    spec = {
+        "deviceManagerConfigs": {"macvlan": {"enabled": True, "ifaces": ifaces}},
+        "pools": [{"name": "lan", "filter": {"deviceManagers": ["macvlan"]}}],
+        "addressPools": [{"name": "lan", "ranges": ranges}],
+    }
+    operator.make_config("all", spec=spec)
+    operator.start()
+    node.start_statd("--prepare-wait", "30")
+    node.start_netnsd(via=world.node.inside())
+    node.start_macvlan(via=world.node.inside())
+    node.wait_published(f"{UPLINK}-0", f"{UPLINK}-1")
+    node.wait_peer("netnsd", "connected", 30)
+    parameters = {
+        "podIfName": "net1",
+        "interface": {"addressPool": "lan", "defaultRoute": "Preferred"},
+        "routes": [{"destination": "default", "gateway": ROUTER[0]}],
+    }
+    node.template("lan", "lan", parameters)
+    claim = node.pod_with_claim("web", "lan")
+    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    pod = world.pod()
+    sandbox = {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "web"}
+    node.hook.call("pod.attach", sandbox, [pod.fd], timeout=30)
+    assert "inet 192.0.2.3/24" in pod.ip("address show net1")
+    assert "dev net1" in pod.ip(f"route get {OUTSIDE[0]}")
+    assert "dev eth0" in pod.ip(f"route get {DNS}")
+    assert f"{HOST[0]}/24 is skipped" in str(node.wait_event("AddressSkipped"))
+
+    node.template("fixed", "lan", {"interface": {"addresses": ["192.0.2.3/24"]}})
+    node.hook.call("claim.prepare", node.ref(node.pod_with_claim("fixed", "fixed")), timeout=60)
+    assert "of this node has it, too" in str(node.wait_event("AddressConflict"))
