@@ -132,7 +132,10 @@ void rxqueue_make_device(const struct rxqueue_state *s, const struct nic *nic, s
 {
 	const char *if_name = s->prepared.v ? s->pod_if_name : s->if_name;
 	cleanup_free char *n = xasprintf("%zu", json_array_size(s->reserved));
+	char function[PCI_ADDR_SIZE] = "";
 
+	if (nic && *nic->function.addr)
+		pci_device_name(nic->function.addr, function);
 	*ret = (struct device){
 		.name = device_name(s->if_name),
 		.if_name = xstrdup(if_name),
@@ -142,5 +145,6 @@ void rxqueue_make_device(const struct rxqueue_state *s, const struct nic *nic, s
 		.capacity = packed_take(json_pack("{s{sss{sss[s]}}}", RXQUEUE_CAPACITY, "value", n,
 			"requestPolicy", "default", "1", "validValues", "1")),
 		.allow_multiple = {true, true},
+		.parent = *function ? xstrdup(function) : NULL, /* no claim gets the function whole */
 	};
 }

@@ -344,8 +344,8 @@ SR-IOV, virtio, a function that was passed into a virtual machine. One that has 
 a physical function, and needs a pool that offers those.
 
 A whole NIC is treated as a physical function is, but needs neither _offer_ nor counters, and can be
-bound to vfio-pci for a claim. It is not offered while the node uses it, or while it is a parent for
-*netclaim-dmgr-macvlan*(8). An entry that matches nothing has a note; unless it is a pattern, the
+bound to vfio-pci for a claim. It is not offered while the node uses it, while it is a parent for
+*netclaim-dmgr-macvlan*(8), or while *netclaim-dmgr-rxqueue*(8) offers its queues. An entry that matches nothing has a note; unless it is a pattern, the
 configuration does not count as applied.
 
 An adapter is offered when it is plugged in. If it is unplugged while a claim has it, what is plugged

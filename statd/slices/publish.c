@@ -335,6 +335,14 @@ static void mind_children(const struct tables *tables, const struct device_row *
 		hide(ret, xasprintf("device stays on the host, for its child %s", child));
 }
 
+static void mind_parent(const struct tables *tables, const struct device_row *row, struct placement *ret)
+{
+	const struct alloc_row *held = ret->pool ? overlap_find_parent(tables, row->device) : NULL;
+
+	if (held)
+		hide(ret, xasprintf("device is a part of %s, which a claim has", held->device_name));
+}
+
 /* Without regard to its parts, or to the device that it is a part of. */
 static void place_alone(const struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const struct device_row *row, struct placement *ret)
@@ -349,6 +357,7 @@ static void place_alone(const struct tables *tables, const struct pool_list *poo
 		place_free(pools, row, ret);
 	mind_attributes(pools, flaw_of(flaws, row->name), row, ret);
 	mind_children(tables, row, ret);
+	mind_parent(tables, row, ret);
 	mind_fronts(flaws, row, ret);
 }
 
@@ -505,6 +514,16 @@ static void annotate_whole_of(struct tables *tables, const struct pool_list *poo
 		annotate_parts(tables, pools, flaws, name);
 }
 
+/* A claim has got a parent, or has freed it. That is rare, so the children of all parents are placed again. */
+static void annotate_children(struct tables *tables, const struct pool_list *pools, const struct flaws *flaws)
+{
+	const struct table_row *at;
+
+	for (at = table_first(tables->devices); at; at = table_next(at))
+		if (device_row_of(at)->device->parent)
+			annotate_row(tables, pools, flaws, device_row_of(at));
+}
+
 void publish_annotate_device(struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const char *name)
 {
@@ -512,6 +531,8 @@ void publish_annotate_device(struct tables *tables, const struct pool_list *pool
 
 	if (!row)
 		return;
+	if (overlap_find_child(tables, row->device))
+		annotate_children(tables, pools, flaws);
 	annotate_row(tables, pools, flaws, row);
 	row = device_row_get(tables, name);
 	if (row->device->parts.set)

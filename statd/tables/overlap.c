@@ -21,10 +21,26 @@ static const struct device *device_of(const struct tables *tables, const struct 
 	return known ? known->device : row->prepared;
 }
 
+const struct alloc_row *overlap_find_parent(const struct tables *tables, const struct device *child)
+{
+	const struct device_row *parent;
+	const struct table_row *held;
+
+	if (!child->parent)
+		return NULL;
+	held = table_index_first(tables->allocations, ALLOC_BY_DEVICE, child->parent);
+	parent = device_row_get(tables, child->parent);
+	if (!held && parent && parent->device->part_of)
+		held = table_index_first(tables->allocations, ALLOC_BY_DEVICE, parent->device->part_of);
+	return alloc_row_of(held);
+}
+
 const struct alloc_row *overlap_find(const struct tables *tables, const struct device *device)
 {
 	const struct table_row *row;
 
+	if (device->parent)
+		return overlap_find_parent(tables, device);
 	if (device->part_of)
 		return alloc_row_of(table_index_first(
 			tables->allocations, ALLOC_BY_DEVICE, device->part_of));

@@ -17,7 +17,7 @@
 #define VLAN(lower, id) "link add link " lower " name " lower "." id " type vlan id " id "\n"
 #define FILTER          "link add br0 type bridge vlan_filtering 1\nlink set p master br0\n"
 
-/* The host has the links p and b, and what the commands of ip(8) and bridge(8) add. */
+/* The host has the links p and q, and what the commands of ip(8) and bridge(8) add. */
 struct row {
 	const char *ip, *link, *uplink;
 	uint16_t vlan;
@@ -64,7 +64,7 @@ static const struct row tagged[] = {
 
 static void run_batch(const char *command, const char *lines)
 {
-	/* NOLINTNEXTLINE(cert-env33-c): p constant */
+	/* NOLINTNEXTLINE(cert-env33-c): a constant */
 	FILE *input = popen(command, "w");
 
 	ck_assert_ptr_nonnull(input);
