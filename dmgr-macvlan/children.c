@@ -2,7 +2,7 @@
 /*
  * Preparing a child changes nothing in the kernel. It decides what the link will be, and refuses what the kernel would refuse in
  * the pod, or would accept at the cost of other children: the mode of ipvlan is one for all children of a parent
- * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c).
+ * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c). node_links.h does the same for the node's own links.
  *
  * The list of prepared children is made anew from statd's records after each connection.
  */
@@ -14,6 +14,7 @@
 
 #include "common/base/quantity.h"
 #include "dmgr-macvlan/macvlan.h"
+#include "dmgr-macvlan/node_links.h"
 
 /* A child has an index of its own in the pod, by which it is found whatever the pod has changed. The pod's other links count from 1. */
 #define FIRST_INDEX 1000
@@ -118,10 +119,36 @@ static int choose_type(
 	return 0;
 }
 
-static int choose_mode(
-	const struct device_config *config, struct child_state *s, struct err *err)
+/* What neither the configuration nor the claim has chosen is as the node's own ipvlan interfaces have it. */
+static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
+	bool has_flag, struct err *err)
 {
-	const struct ipvlan_options *ipvlan = config_interface(config)->ipvlan;
+	cleanup_link_info struct link_info parent = {0};
+	struct child_state *s = d->state;
+	struct node_ipvlan other;
+
+	if (parent_open(m, s, &parent, err) < 0 ||
+		node_ipvlan_find(&m->host, &parent, s, &other, err) < 0)
+		return -1;
+	if (!*other.name)
+		return 0;
+	if (!has_mode && s->mode.v != other.mode)
+		d->note = xasprintf(
+			"its ipvlan mode is %s, like that of the node's interface '%s'",
+			child_mode_names[other.mode], other.name);
+	if (!has_mode)
+		s->mode.v = other.mode;
+	if (!has_flag)
+		s->flag.v = other.flag;
+	return 0;
+}
+
+static int choose_mode(struct macvlan *m, struct manager_device *d, struct err *err)
+{
+	const struct ipvlan_options *ipvlan = config_interface(d->alloc->config)->ipvlan;
+	struct child_state *s = d->state;
+	const bool has_mode = s->mode.set || (ipvlan && ipvlan->mode.set),
+		   has_flag = ipvlan && ipvlan->flag.set;
 	cleanup_free char *configured = xasprintf("the mode %s", child_mode_names[s->mode.v]);
 
 	if (ipvlan && ipvlan->mode.set) {
@@ -136,7 +163,9 @@ static int choose_mode(
 	s->mode.set = s->type.v != CHILD_VLAN;
 	s->flag.v = ipvlan ? ipvlan->flag.v : IPVLAN_BRIDGE;
 	s->flag.set = s->type.v == CHILD_IPVLAN;
-	return 0;
+	return s->flag.set && !(has_mode && has_flag)
+		       ? follow_node(m, d, has_mode, has_flag, err)
+		       : 0;
 }
 
 /* It is chosen now, so that it stays when the pod gets a new sandbox, and is the one that a DHCP server has seen. */
@@ -176,14 +205,14 @@ static int choose_rate(const struct device_alloc *a, struct child_state *s, stru
 	return 0;
 }
 
-static int choose(const struct macvlan *m, struct manager_device *d, struct err *err)
+static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
 	const struct child *known = find(m, d->mark);
 	struct child_state *s = d->state;
 	char number[24];
 
-	if (choose_type(config, s, err) < 0 || choose_mode(config, s, err) < 0 ||
+	if (choose_type(config, s, err) < 0 || choose_mode(m, d, err) < 0 ||
 		choose_mac(config, s, err) < 0 || choose_rate(d->alloc, s, err) < 0)
 		return -1;
 	s->ifindex = (struct rec_int){known ? known->ifindex : free_index(m), true};
@@ -282,16 +311,21 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 
 	if ((!s->ifindex.set && choose(ctx, d, err) < 0) || check_siblings(ctx, d, err) < 0 ||
 		parent_open(ctx, s, &parent, err) < 0 ||
-		check_options(d->alloc->config, s, &parent, err) < 0)
+		check_options(d->alloc->config, s, &parent, err) < 0 ||
+		node_links_check(d->host, &parent, s, err) < 0)
 		return -1;
 	return macvlan_restore(ctx, d, ret, err);
 }
 
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
 {
-	struct child *c = find(ctx, d->mark);
+	struct macvlan *m = ctx;
+	struct child *c = find(m, d->mark);
 
-	if (c)
-		drop(ctx, c);
+	if (!c)
+		return 0;
+	/* the inventory may have a note on it */
+	m->host.is_changed |= m->lacks_parent && c->type == CHILD_VLAN;
+	drop(m, c);
 	return 0;
 }

@@ -21,6 +21,7 @@
 #include "common/manager/link_setup.h"
 #include "common/netdev/nl_child.h"
 #include "dmgr-macvlan/macvlan.h"
+#include "dmgr-macvlan/node_links.h"
 
 #define GROUP_ON_HOST 0x6e636c63 /* "nclc" */
 #define INDEX_STEP    10000      /* to another one, which no other child has as its first */
@@ -159,7 +160,8 @@ static int create(struct macvlan *m, const struct manager_device *d, const char 
 		.sources = &s->sources,
 	};
 
-	if (parent_open(m, s, &parent, err) < 0)
+	if (parent_open(m, s, &parent, err) < 0 ||
+		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;
 	if (d->alloc->config && d->alloc->config->ethtool) {

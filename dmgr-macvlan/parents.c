@@ -18,7 +18,8 @@
 
 /* --- whether a link can be a parent ------------------------------------------------------- */
 
-/* A bridge or bond takes all frames of its port, before macvlan or ipvlan could. */
+/* A bridge, bond, team or Open vSwitch takes all frames of its port, before macvlan or ipvlan could. A VLAN interface takes its
+ * frames before the master, whose VLAN that then no longer is (__netif_receive_skb_core(), net/core/dev.c). */
 static int check_master(struct nl *host, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info master = {0};
@@ -41,7 +42,7 @@ static int check_link(struct nl *host, const struct child_state *s,
 		return err_set(err, ERR_INVALID, "is no Ethernet interface");
 	if (link_is_marked(link))
 		return err_set(err, ERR_CONFLICT, "a claim has the interface itself");
-	if (s->type.v != CHILD_VLAN && check_master(host, link, err) < 0)
+	if (check_master(host, link, err) < 0)
 		return -1;
 	if (s->mode.v == MODE_PASSTHRU &&
 		(uppers_read(host, &uppers, err) < 0 ||
@@ -262,6 +263,25 @@ static void note_limits(
 	}
 }
 
+/* The link of a running pod cannot be deleted from here. */
+static void note_taken_vlans(struct macvlan *m, const char *parent, struct device_list *to)
+{
+	struct link_mark mark;
+
+	for (size_t i = 0; i < m->children.n; i++) {
+		const struct child *c = &m->children.v[i];
+		cleanup_free char *text = NULL;
+
+		if (c->type != CHILD_VLAN || strcmp(c->parent, parent) != 0 ||
+			!link_mark_parse(c->mark, &mark))
+			continue;
+		text = xasprintf("parent %s: its master gets no frames of VLAN %d while the "
+				 "pod of claim %s runs",
+			parent, c->vlan, mark.claim_uid);
+		manager_note(&m->host, to, LOG_WARN, text);
+	}
+}
+
 /* ret->ifindex stays 0 if it is missing. */
 static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct parent *ret,
 	struct device_list *to)
@@ -282,6 +302,8 @@ static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct p
 	if (rc < 0) {
 		m->lacks_parent = true;
 		manager_lack(&m->host, to, LOG_WARN, why.message);
+		if (check_master(&m->host.nl, &link, &why) < 0)
+			note_taken_vlans(m, iface->parent, to);
 		return;
 	}
 	s.parent_device = *ret->device ? ret->device : NULL;

@@ -18,9 +18,13 @@ container runtime does not wait for that. It keeps its MAC address as long as it
 prepared. The parent is not changed.
 
 The children of a parent have its faults: no carrier, also while it is down, and an error of its
-adapter. A parent that is missing, is a port of a bridge or bond, or is not of Ethernet has no
-devices, and *statctl status* shows why. Parents may come and go. No other manager offers a
-parent whole, nor the physical function of a parent that is a virtual one.
+adapter. A parent that is missing, is a port of a bridge, bond, team or Open vSwitch, or is not of
+Ethernet has no devices of any type, and *statctl status* shows why. Parents may come and go. A pod
+keeps its VLAN interface if the parent becomes a port; a note names the claim, because the master
+gets no frames of that VLAN meanwhile.
+
+No other manager offers a parent whole, nor the physical function of a parent that is a virtual one.
+While an older claim has one of these, the children are not offered.
 
 *netclaim-statd*(8) provides the configuration, which must enable the manager.
 
@@ -87,13 +91,20 @@ them. With _ethtool_ the child is created on the host and moved, which takes som
 Refused are
 
 - an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdma_;
-- a VLAN that the parent has already, and a MAC address that another of its children has;
+- a VLAN that the parent has already, or that the node uses on top of a macvlan or ipvlan of the parent;
+- a MAC address that another child of the parent has;
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
   has one setting for all children;
 - for ipvlan _hardwareAddr_, and except in mode _l2_ DHCP and SLAAC.
 
-A conflict with another claim is reported when the claim is prepared, one with an interface of
-another program when the pod starts. Multus cannot attach children.
+A conflict with another claim is reported when the claim is prepared. The node's VLANs and ipvlan
+interfaces are checked then, and again when the pod starts. Other conflicts with an interface of
+another program are reported when the pod starts. Multus cannot attach children.
+
+If the parent has an ipvlan interface that no claim has made, an ipvlan child gets its mode and flag,
+unless the configuration or the claim chooses others: then it is refused. Such an interface is found
+on the host, and in the namespaces that *ip netns list-id* shows, which include those of all pods with
+a veth or netkit pair.
 
 A booked _bandwidth_ limits what the child sends, by *tc-tbf*(8) in the pod. If the kernel
 refuses that, the pod starts, and the claim's status says that it is not enforced.

@@ -70,11 +70,14 @@ struct link_info {
 	int addr_gen_mode; /* IN6_ADDR_GEN_MODE_* (linux/if_link.h); -1: no IPv6 */
 	uint32_t master;    /* index of the bridge, bond or VRF that it is a port of; 0: none */
 	uint32_t lower;     /* index of the link that it is on top of, as a VLAN is; 0: none in this namespace */
+	uint32_t far_lower; /* the same if it is in another namespace, which has the number far_netns_id; 0: none */
+	int far_netns_id;
 	bool is_immovable;  /* it cannot change its namespace; reported from Linux 6.15 on */
 	uint32_t vrf_table; /* of a VRF; 0: it is none */
 	uint16_t vlan;      /* of a VLAN interface; 0: it is none */
 	bool is_8021ad;     /* the tags of a VLAN interface or bridge are not those of 802.1Q */
 	bool filters_vlans; /* of a bridge */
+	uint16_t ipvlan_mode, ipvlan_flags; /* of ipvlan and ipvtap: IPVLAN_MODE_*, IPVLAN_F_* */
 	char alias[LINK_ALIAS_SIZE];
 	char parent[LINK_PARENT_SIZE]; /* its device on a bus: "0000:01:10.0"; "" if none */
 	uint32_t rx_queues, tx_queues; /* that its driver can have at most; 0: unknown */
@@ -134,6 +137,9 @@ int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link
 int nl_link_find_all(struct nl *nl,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx,
 	struct link_list *ret, struct err *err);
+
+/* Lists the links of one kind, which is faster: the kernel leaves out the others. *ret is zeroed. */
+int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, struct err *err);
 
 /* group is IFLA_GROUP, usually 0. The kernel loads the module for this kind if necessary.
  * ERR_CONFLICT: another link has the name. */

@@ -86,7 +86,7 @@ static uint16_t read_short(const struct nlattr *data, int type)
 	return attr && nla_len(attr) >= (int)sizeof(uint16_t) ? nla_get_u16(attr) : nl_u8_or_0(attr);
 }
 
-static void read_tagging(struct link_info *ret, const struct nlattr *data)
+static void read_kind_data(struct link_info *ret, const struct nlattr *data)
 {
 	if (strcmp(ret->kind, "vlan") == 0) {
 		ret->vlan = read_short(data, IFLA_VLAN_ID);
@@ -94,6 +94,9 @@ static void read_tagging(struct link_info *ret, const struct nlattr *data)
 	} else if (strcmp(ret->kind, "bridge") == 0) {
 		ret->filters_vlans = read_short(data, IFLA_BR_VLAN_FILTERING);
 		ret->is_8021ad = read_short(data, IFLA_BR_VLAN_PROTOCOL) == htons(ETH_P_8021AD);
+	} else if (strcmp(ret->kind, "ipvlan") == 0 || strcmp(ret->kind, "ipvtap") == 0) {
+		ret->ipvlan_mode = read_short(data, IFLA_IPVLAN_MODE);
+		ret->ipvlan_flags = read_short(data, IFLA_IPVLAN_FLAGS);
 	}
 }
 
@@ -104,7 +107,7 @@ static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
 	if (!linkinfo || nla_parse_nested(attrs, IFLA_INFO_MAX, linkinfo, NULL) < 0)
 		return;
 	copy_text(ret->kind, sizeof(ret->kind), attrs[IFLA_INFO_KIND]);
-	read_tagging(ret, attrs[IFLA_INFO_DATA]);
+	read_kind_data(ret, attrs[IFLA_INFO_DATA]);
 	if (strcmp(ret->kind, LINK_KIND_VRF) == 0 && attrs[IFLA_INFO_DATA] &&
 		nla_parse_nested(vrf, IFLA_VRF_MAX, attrs[IFLA_INFO_DATA], NULL) == 0)
 		(void)read_u32(vrf[IFLA_VRF_TABLE], &ret->vrf_table);
@@ -217,8 +220,8 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	(void)read_u32(attrs[IFLA_MASTER], &ret->master);
 	if (attrs[IFLA_LINK_NETNSID])
 		ret->lower = 0;
-	else
-		(void)read_u32(attrs[IFLA_LINK], &ret->lower);
+	(void)read_u32(attrs[IFLA_LINK], attrs[IFLA_LINK_NETNSID] ? &ret->far_lower : &ret->lower);
+	ret->far_netns_id = (int)nl_u32_or_0(attrs[IFLA_LINK_NETNSID]);
 	ret->is_immovable = nl_u8_or_0(attrs[ATTR_NETNS_IMMUTABLE]);
 	(void)read_u32(attrs[IFLA_NUM_RX_QUEUES], &ret->rx_queues);
 	(void)read_u32(attrs[IFLA_NUM_TX_QUEUES], &ret->tx_queues);
@@ -333,18 +336,24 @@ int nl_link_count(struct nl *nl, int ifindex, struct link_info *ret, struct rtnl
 }
 
 /* As nl_talk(), and -NLE_DUMP_INTR when links changed meanwhile and one may have been missed. */
-static int dump(struct nl *nl, struct nl_answer *a, struct err *err)
+static int dump(struct nl *nl, const char *kind, struct nl_answer *a, struct err *err)
 {
 	cleanup_nl_msg struct nl_msg *msg = nl_link_request(RTM_GETLINK, NLM_F_DUMP, 0);
 
 	nl_put_u32(msg, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
 	nl_put_netns(nl, msg, IFLA_TARGET_NETNSID);
+	if (kind) {
+		struct nlattr *info = nl_nest(msg, IFLA_LINKINFO);
+
+		nl_put_text(msg, IFLA_INFO_KIND, kind, LINK_KIND_SIZE);
+		(void)nla_nest_end(msg, info);
+	}
 	return nl_talk(nl, msg, a, err);
 }
 
-/* The first max links that match, into *ret. */
-static int list(struct nl *nl, size_t max, bool (*match)(const void *ctx, const struct link_info *link),
-	const void *ctx, struct link_list *ret, struct err *err)
+/* The first max links that match, into *ret. kind is NULL, or that of all links that can match. */
+static int list(struct nl *nl, const char *kind, size_t max,
+	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx, struct link_list *ret, struct err *err)
 {
 	const int tries = nl->is_pods ? NL_POD_DUMP_TRIES : NL_DUMP_TRIES;
 	const uint64_t end_ms = nl->is_pods ? now_ms() + NL_POD_DUMP_MS : 0;
@@ -352,7 +361,7 @@ static int list(struct nl *nl, size_t max, bool (*match)(const void *ctx, const 
 	for (int i = 0; i < tries; i++) {
 		struct harvest h = {.max = max, .match = match, .match_ctx = ctx};
 		struct nl_answer a = {.on_message = on_link, .ctx = &h, .end_ms = end_ms};
-		int rc = dump(nl, &a, err);
+		int rc = dump(nl, kind, &a, err);
 
 		if (rc == 0 || (rc == -NLE_DUMP_INTR && h.links.n == max)) {
 			*ret = h.links;
@@ -371,7 +380,7 @@ int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link
 	struct link_list found = {0};
 
 	*ret = (struct link_info){0};
-	if (list(nl, 1, match, ctx, &found, err) < 0)
+	if (list(nl, NULL, 1, match, ctx, &found, err) < 0)
 		return -1;
 	if (found.n == 0)
 		return err_set(err, ERR_NOT_FOUND, "no such link");
@@ -382,5 +391,16 @@ int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link
 int nl_link_find_all(struct nl *nl, bool (*match)(const void *ctx, const struct link_info *link),
 	const void *ctx, struct link_list *ret, struct err *err)
 {
-	return list(nl, SIZE_MAX, match, ctx, ret, err);
+	return list(nl, NULL, SIZE_MAX, match, ctx, ret, err);
+}
+
+/* The kernel lists all links if the module of the kind is not loaded. */
+static bool has_kind(const void *kind, const struct link_info *link)
+{
+	return strcmp(link->kind, kind) == 0;
+}
+
+int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, struct err *err)
+{
+	return list(nl, kind, SIZE_MAX, has_kind, kind, ret, err);
 }

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The links on top of a parent that no claim has made, and that a new child must leave as they are. */
+
+#include "common/manager/manager.h"
+#include "dmgr-macvlan/state.h"
+
+/* An ipvlan interface of the node or of another program. */
+struct node_ipvlan {
+	char name[IFNAMSIZ]; /* "": there is none */
+	bool is_far;         /* in another network namespace */
+	enum child_mode mode;
+	enum ipvlan_flag flag;
+};
+
+/* Finds an interface whose mode and flag would become those of this ipvlan child. It may find none
+ * if the parent has the child's mode and flag already. */
+int node_ipvlan_find(struct manager_host *host, const struct link_info *parent,
+	const struct child_state *child, struct node_ipvlan *ret, struct err *err);
+
+/* ERR_CONFLICT if the child would change an ipvlan interface, or take a VLAN from the node. */
+int node_links_check(struct manager_host *host, const struct link_info *parent,
+	const struct child_state *child, struct err *err);
