@@ -13,6 +13,7 @@
 #include <sys/random.h>
 
 #include "common/base/quantity.h"
+#include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
 
@@ -21,7 +22,7 @@
 
 /* --- the prepared children ---------------------------------------------------------------- */
 
-static struct child *find(const struct macvlan *m, const char *mark)
+struct child *child_find(const struct macvlan *m, const char *mark)
 {
 	for (size_t i = 0; i < m->children.n; i++)
 		if (strcmp(m->children.v[i].mark, mark) == 0)
@@ -32,20 +33,19 @@ static struct child *find(const struct macvlan *m, const char *mark)
 static void keep(struct macvlan *m, const struct manager_device *d)
 {
 	const struct child_state *s = d->state;
-	struct child *c = find(m, d->mark);
+	struct child *c = child_find(m, d->mark);
 
-	if (c) {
-		free(c->mark);
-	} else {
+	if (!c) {
 		m->children.v = xrealloc(m->children.v, m->children.n + 1, sizeof(*c));
 		c = &m->children.v[m->children.n++];
+		*c = (struct child){.mark = xstrdup(d->mark)};
 	}
-	*c = (struct child){.mark = xstrdup(d->mark),
-		.type = s->type.v,
-		.mode = s->mode.v,
-		.flag = s->flag.v,
-		.vlan = (int)s->vlan.v,
-		.ifindex = (int)s->ifindex.v};
+	c->type = s->type.v;
+	c->mode = s->mode.v;
+	c->flag = s->flag.v;
+	c->vlan = (int)s->vlan.v;
+	c->ifindex = (int)s->ifindex.v;
+	host_access_take_addresses(c, d->alloc->config);
 	(void)snprintf(c->parent, sizeof(c->parent), "%s", s->parent);
 	(void)snprintf(c->mac, sizeof(c->mac), "%s", s->mac ? s->mac : "");
 }
@@ -53,6 +53,7 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 static void drop(struct macvlan *m, struct child *c)
 {
 	free(c->mark);
+	strlist_fini(&c->addresses);
 	*c = m->children.v[--m->children.n];
 }
 
@@ -90,8 +91,8 @@ static int refuse_choice(const struct child_state *s, const char *parameter,
 		s->parent, configured);
 }
 
-static int choose_type(
-	const struct device_config *config, struct child_state *s, struct err *err)
+static int choose_type(const struct macvlan *m, const struct device_config *config,
+	struct child_state *s, struct err *err)
 {
 	static const enum child_type types[] = {[INTERFACE_MACVLAN] = CHILD_MACVLAN,
 		[INTERFACE_IPVLAN] = CHILD_IPVLAN,
@@ -106,6 +107,9 @@ static int choose_type(
 	if (wanted != INTERFACE_PASSTHROUGH) {
 		if (s->type.set && s->type.v != types[wanted])
 			return refuse_choice(s, parameter, configured, err);
+		if (wanted == INTERFACE_IPVLAN && host_access_is_on(m, s->parent))
+			return refuse_choice(
+				s, parameter, "hostAccess, which ipvlan cannot have", err);
 		s->type.v = types[wanted];
 	}
 	s->type.set = true;
@@ -208,11 +212,11 @@ static int choose_rate(const struct device_alloc *a, struct child_state *s, stru
 static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
-	const struct child *known = find(m, d->mark);
+	const struct child *known = child_find(m, d->mark);
 	struct child_state *s = d->state;
 	char number[24];
 
-	if (choose_type(config, s, err) < 0 || choose_mode(m, d, err) < 0 ||
+	if (choose_type(m, config, s, err) < 0 || choose_mode(m, d, err) < 0 ||
 		choose_mac(config, s, err) < 0 || choose_rate(d->alloc, s, err) < 0)
 		return -1;
 	s->ifindex = (struct rec_int){known ? known->ifindex : free_index(m), true};
@@ -320,12 +324,14 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
 {
 	struct macvlan *m = ctx;
-	struct child *c = find(m, d->mark);
+	struct child *c = child_find(m, d->mark);
+	const struct child_state *s = d->state;
 
 	if (!c)
 		return 0;
+	host_access_detach(m, c);
 	/* the inventory may have a note on it */
 	m->host.is_changed |= m->lacks_parent && c->type == CHILD_VLAN;
 	drop(m, c);
-	return 0;
+	return host_access_is_on(m, s->parent) && !host_access_is_needed(m, s->parent) ? 1 : 0;
 }

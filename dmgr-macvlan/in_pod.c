@@ -20,6 +20,7 @@
 #include "common/manager/link_restore.h"
 #include "common/manager/link_setup.h"
 #include "common/netdev/nl_child.h"
+#include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
 
@@ -211,6 +212,27 @@ static void undo(struct nl *pod, const struct manager_device *d, const struct de
 	link_setup_clean(pod, d->alloc->config, a->if_name);
 }
 
+/* Adds to *note. */
+static void add_host_access(struct macvlan *m, const struct manager_device *d, struct nl *pod,
+	int ifindex, char **note)
+{
+	struct child *child = child_find(m, d->mark);
+	cleanup_free char *own =
+		child ? host_access_attach(m, child, d->alloc->config, pod, ifindex) : NULL;
+	cleanup_free char *earlier = own ? take_ptr(*note) : NULL;
+
+	if (own)
+		*note = earlier ? xasprintf("%s; %s", earlier, own) : take_ptr(own);
+}
+
+static void remove_host_access(struct macvlan *m, const struct manager_device *d)
+{
+	struct child *child = child_find(m, d->mark);
+
+	if (child)
+		host_access_detach(m, child);
+}
+
 /* --- the operations ----------------------------------------------------------------------- */
 
 int macvlan_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
@@ -231,26 +253,32 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 	if (mark(ends->pod, d, &link, err) == 0) {
 		note = limit_rate(ends->pod, s, &link);
 		if (link_complete(ends, d->mark, &origin, a, &link, ret, err) == 0) {
+			if (!a->keep_down.v)
+				add_host_access(ctx, d, ends->pod, link.ifindex, &note);
 			ret->note = take_ptr(note);
 			return 0;
 		}
 	}
 	/* in a pod that runs already it stays, however the pod has changed it */
-	if (found < 0 || !a->may_be_there.v)
+	if (found < 0 || !a->may_be_there.v) {
+		remove_host_access(ctx, d);
 		undo(ends->pod, d, a, &link);
+	}
 	return err_wrap(err, "setting up '%s' on parent %s", a->if_name, s->parent);
 }
 
-int macvlan_detach(void *ctx UNUSED, struct manager_device *d, const struct device_attach *a,
+int macvlan_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = origin_of(d);
 
+	remove_host_access(ctx, d);
 	return link_delete_made(ends->pod, d->mark, &origin, a->if_name, err);
 }
 
 /* It ends with its namespace. */
-int macvlan_reclaim(void *ctx UNUSED, struct manager_device *d UNUSED, struct err *err UNUSED)
+int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err UNUSED)
 {
+	remove_host_access(ctx, d);
 	return 1;
 }

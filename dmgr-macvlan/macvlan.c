@@ -2,7 +2,22 @@
 /* The manager as a process: its configuration, what it keeps open, its operations. */
 #include "dmgr-macvlan/macvlan.h"
 
+#include <errno.h>
+#include <sys/epoll.h>
+
 #include "common/netdev/link_reports.h"
+#include "dmgr-macvlan/host_access.h"
+
+static int open_wake(struct macvlan *m, struct err *err)
+{
+	struct epoll_event event = {.events = EPOLLIN};
+
+	m->wake_fd = epoll_create1(EPOLL_CLOEXEC);
+	if (m->wake_fd < 0 || epoll_ctl(m->wake_fd, EPOLL_CTL_ADD, m->links_fd, &event) < 0 ||
+		epoll_ctl(m->wake_fd, EPOLL_CTL_ADD, m->host_reports.fd, &event) < 0)
+		return err_errno(err, errno, "epoll");
+	return 0;
+}
 
 static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
@@ -12,7 +27,9 @@ static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 	if (m->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
 	m->links_fd = link_reports_open(false, err);
-	return m->links_fd < 0 ? -1 : 0;
+	if (m->links_fd < 0 || host_reports_open(&m->host_reports, err) < 0)
+		return -1;
+	return open_wake(m, err);
 }
 
 static int configure(void *ctx, const void *config, struct err *err)
@@ -30,7 +47,24 @@ static int watch(const void *ctx)
 {
 	const struct macvlan *m = ctx;
 
-	return m->links_fd;
+	return m->wake_fd;
+}
+
+static bool woken(void *ctx)
+{
+	struct macvlan *m = ctx;
+	const bool is_changed = host_reports_drain(&m->host_reports, &m->host.nl);
+
+	return macvlan_woken(m) || is_changed;
+}
+
+/* A macvlan of the host that is no longer needed is deleted first: it would count as a use of the parent. */
+static int discover(void *ctx, struct device_list *ret, struct err *err)
+{
+	const bool again = host_access_converge(ctx, ret);
+	const int rc = macvlan_discover(ctx, ret, err);
+
+	return rc == 0 && again ? 1 : rc;
 }
 
 static bool uplink(void *ctx UNUSED, const struct manager_device *d, char out[static IFNAMSIZ])
@@ -47,6 +81,8 @@ void macvlan_fini(struct macvlan *m)
 	macvlan_forget(m);
 	free(m->children.v);
 	free(m->parents.v);
+	close_fd(&m->wake_fd);
+	host_reports_fini(&m->host_reports);
 	close_fd(&m->links_fd);
 	close_fd(&m->sys_fd);
 }
@@ -57,15 +93,16 @@ const struct manager_ops macvlan_ops = {
 	.open = open_all,
 	.configure = configure,
 	.forget = macvlan_forget,
-	.discover = macvlan_discover,
+	.discover = discover,
 	.watch = watch,
-	.woken = macvlan_woken,
+	.woken = woken,
 	.state = &rec_child_state,
 	.check_state = child_state_check,
 	.restore = macvlan_restore,
 	.setup = macvlan_setup,
 	.recover = macvlan_setup,
 	.free = macvlan_free,
+	.tidy = host_access_tidy,
 	.attach = macvlan_attach,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,

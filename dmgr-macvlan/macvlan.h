@@ -7,6 +7,7 @@
 #include "common/manager/manager.h"
 #include "common/netdev/pci_function.h"
 #include "common/netdev/uplink.h"
+#include "dmgr-macvlan/host_reports.h"
 #include "dmgr-macvlan/state.h"
 
 /* An interface of the configuration when it was last read. */
@@ -23,6 +24,9 @@ struct parent {
 		[PCI_ADDR_SIZE]; /* under which it could be offered itself; "": it is no PCI function */
 };
 
+/* Whether a child has a link. statd does not report that when it restores the child. */
+enum child_place { PLACE_UNKNOWN, PLACE_NONE, PLACE_POD };
+
 /* A prepared child. The kernel knows of it only while it is in a pod, and shows it only there. */
 struct child {
 	char *mark;
@@ -31,6 +35,11 @@ struct child {
 	enum child_mode mode;
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
+	/* for host_access.h */
+	enum child_place place;
+	uint64_t attach_number; /* higher: attached later; 0: not by this process */
+	struct strlist addresses;
+	bool has_eui64; /* it gets addresses from routers, made of its MAC address */
 };
 
 struct macvlan {
@@ -39,7 +48,10 @@ struct macvlan {
 	struct REC_LIST(struct parent) parents;
 	struct REC_LIST(struct child) children;
 	int links_fd; /* common/netdev/link_reports.h */
+	struct host_reports host_reports;
+	int wake_fd; /* readable when one of these two is */
 	int sys_fd;
+	uint64_t n_attaches;
 	bool lacks_parent; /* so any link may become one */
 };
 
@@ -57,6 +69,8 @@ int parent_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
 
 /* children.c */
+/* NULL: it is not prepared. */
+struct child *child_find(const struct macvlan *m, const char *mark);
 manager_device_op macvlan_restore, macvlan_setup;
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 void macvlan_forget(void *ctx);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* CAP_NET_ADMIN creates and deletes links. sysfs has the place of a parent's adapter in the node. */
+/* CAP_NET_ADMIN creates and deletes links and routes. sysfs has the place of a parent's adapter in the node. */
 #include "dmgr-macvlan/macvlan.h"
 
 #include <linux/capability.h>

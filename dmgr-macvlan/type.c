@@ -62,6 +62,8 @@ static const struct rec_field macvlan_iface_fields[] = {
 		"offer one device that count claims can share; default false"),
 	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
 		"that the shares may book; default: the speed of the link"),
+	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
+		"the node reaches its macvlan children by their addresses; default false"),
 };
 
 static int check_iface(const void *rec, struct err *err)
@@ -76,6 +78,14 @@ static int check_iface(const void *rec, struct err *err)
 	if (i->sources.n && i->mode.v != MODE_SOURCE)
 		return err_set(
 			err, ERR_INVALID, "sourceMACs: has no effect without \"mode: source\"");
+	if (i->host_access.v && i->type.set && i->type.v != CHILD_MACVLAN)
+		return err_set(err, ERR_INVALID,
+			"hostAccess: needs the type macvlan, and the type is %s",
+			child_type_names[i->type.v]);
+	if (i->host_access.v && i->mode.set && i->mode.v != MODE_BRIDGE)
+		return err_set(err, ERR_INVALID,
+			"hostAccess: needs the mode bridge, and the mode is %s",
+			child_mode_names[i->mode.v]);
 	if (i->bandwidth && !i->shared.v)
 		return err_set(
 			err, ERR_INVALID, "bandwidth: has no effect without \"shared: true\"");

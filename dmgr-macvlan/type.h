@@ -33,6 +33,7 @@ struct macvlan_iface {
 	struct strlist sources;
 	struct rec_bool shared;
 	char *bandwidth; /* NULL: the speed of the parent's link */
+	struct rec_bool host_access;
 };
 
 struct macvlan_config {

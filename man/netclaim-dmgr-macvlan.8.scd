@@ -82,6 +82,10 @@ _bandwidth_
 	speed of its adapter's link, or of the fastest one below a bond. If that is unknown, nothing
 	can be booked.
 
+_hostAccess_
+	Whether the node reaches the macvlan children by their addresses; see *HOST ACCESS*. The default
+	is _false_. It is refused with another type than _macvlan_ or another mode than _bridge_.
+
 # CLAIM PARAMETERS
 
 _interface.type_ and _interface.ipvlan_ choose what the configuration leaves open. _vlan_ makes the
@@ -95,6 +99,7 @@ Refused are
 - a MAC address that another child of the parent has;
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
   has one setting for all children;
+- ipvlan on a parent with _hostAccess_;
 - for ipvlan _hardwareAddr_, and except in mode _l2_ DHCP and SLAAC.
 
 A conflict with another claim is reported when the claim is prepared. The node's VLANs and ipvlan
@@ -108,6 +113,42 @@ a veth or netkit pair.
 
 A booked _bandwidth_ limits what the child sends, by *tc-tbf*(8) in the pod. If the kernel
 refuses that, the pod starts, and the claim's status says that it is not enforced.
+
+# HOST ACCESS
+
+The kernel passes no frames between a macvlan and its parent. With _hostAccess_ the host has a macvlan
+of its own on the parent, named _nchost_ and the parent's index in hexadecimal, and a route by it to
+each address of a child that is in a pod. *ip route show proto 110* lists these routes. Their source
+is the parent's oldest address in the child's subnet. The pod gets a permanent neighbor for that
+address, and reaches the node at it, too.
+
+The host's macvlan has no address. A filter, for which the kernel needs _sch_ingress_ and _cls_bpf_,
+lets only unicast IP without a link-local IPv6 source pass. So it answers no ARP request or neighbor
+solicitation, and gets nothing from a router or a DHCP server. Reverse path filters may be strict.
+
+Routed are the addresses of the allocation: static ones, and those of a range, a DHCP server or a
+plugin. With _addressing: SLAAC_ it is the address that the child's MAC address gives in each /64 subnet of
+the parent, but no temporary or stable-privacy address. An address that the pod adds is never routed. Of
+two children with one address, the one that was attached later has the route.
+
+An address gets no route if
+
+- it is in no subnet of an address of the parent;
+- the node has it, or reaches it by a gateway or by another interface;
+- it is the gateway of a route by the parent, in any table.
+
+The pod then starts, and the condition _Ready_ of its claim has the reason, as after any other failure.
+A static address of any other host in the subnet does get the node's traffic for that host: limit the
+_subnets_ of the pool if users are not trusted. A VLAN child, a member of a bond and the children of a
+parent in a VRF get no routes.
+
+Routes and the host's macvlan follow the parent's addresses and routes, and are restored if they are
+deleted. The neighbor in a pod is written only when its child is attached. So after _hostAccess_ is turned
+on, or the node's address changes, a running pod answers the node only after a restart of the pod or of statd.
+
+The host's macvlan exists while a macvlan child of the parent is prepared, also while dmgr-macvlan does
+not run. If netclaim is uninstalled while pods have children, it stays until the next boot, or until
+*ip link delete group 1852009576*.
 
 # ATTRIBUTES
 
@@ -161,6 +202,9 @@ reads sysfs and opens no file for writing.
 A child separates pods less than a virtual function does. A pod with CAP_NET_RAW can send with any
 address and VLAN tag, except from a VLAN interface. A pod with CAP_NET_ADMIN can change the mode of
 its child, for ipvlan that of all children, remove its limit, and create further children of the parent.
+
+With _hostAccess_ the children can send to the node as other hosts of their network can, but by the host's
+macvlan. Firewall rules that name the parent as the incoming interface do not apply to them.
 
 # SEE ALSO
 

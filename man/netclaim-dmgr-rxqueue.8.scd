@@ -45,7 +45,7 @@ which Linux has from 6.7 on.
 
 No claim gets an interface whole while its queues are offered or a claim has one: *netclaim-dmgr-sriov*(8)
 does not offer it as a NIC, a physical or a virtual function, nor the physical function of a virtual
-one. While an older claim has one of these, the queues are not offered. *statctl devices* shows both.
+one. While an older claim has one of these, the queues are not offered. *statctl devices -o wide* shows both.
 The other virtual functions of the adapter, and children of the interface, are offered beside the queues.
 
 The state in a claim's status has the fields of the Cilium Network Driver: _physicalIfName_,

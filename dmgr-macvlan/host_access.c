@@ -1,0 +1,329 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A macvlan cannot reach its parent, but it reaches its siblings. So the host has a macvlan of its
+ * own (host_link.h), and a route by it to each address of an attached child (host_routes.h). The
+ * pod gets a permanent neighbor for the node's address, because that macvlan answers no request.
+ *
+ * The host's macvlan exists only while a child of the parent is prepared. A manager that has no
+ * allocation may be disabled or uninstalled at any time, and then nothing is left.
+ *
+ * Nothing is stored. statd restores the prepared children, and the kernel shows which of them are
+ * in a pod.
+ */
+#include "dmgr-macvlan/host_access.h"
+
+#include <errno.h>
+#include <string.h>
+#include <strings.h>
+
+#include "common/base/log.h"
+#include "common/manager/link_rules.h"
+#include "common/netdev/nl_far_child.h"
+#include "common/netdev/nl_neighbor.h"
+#include "dmgr-macvlan/host_link.h"
+#include "dmgr-macvlan/host_routes.h"
+
+bool host_access_is_on(const struct macvlan *m, const char *parent)
+{
+	for (size_t i = 0; i < m->config.ifaces.n; i++)
+		if (strcmp(m->config.ifaces.v[i].parent, parent) == 0)
+			return m->config.ifaces.v[i].host_access.v;
+	return false;
+}
+
+/* A child may be older than the configuration of its parent. */
+static bool is_bridged_on(const struct child *c, const char *parent)
+{
+	return c->type == CHILD_MACVLAN && c->mode == MODE_BRIDGE && *c->mac &&
+	       strcmp(c->parent, parent) == 0;
+}
+
+bool host_access_is_needed(const struct macvlan *m, const char *parent)
+{
+	if (!host_access_is_on(m, parent))
+		return false;
+	for (size_t i = 0; i < m->children.n; i++)
+		if (is_bridged_on(&m->children.v[i], parent))
+			return true;
+	return false;
+}
+
+/* The addresses of a member are those of its bond, which has another MAC address. */
+void host_access_take_addresses(struct child *child, const struct device_config *config)
+{
+	const struct interface_options *options =
+		config_interface(config_is_member(config) ? NULL : config);
+
+	strlist_fini(&child->addresses);
+	for (size_t i = 0; i < options->addresses.n; i++)
+		strlist_add(&child->addresses, options->addresses.v[i].address);
+	child->has_eui64 = options->addressing.v == ADDRESSING_SLAAC &&
+			   options->addr_gen_mode.v == ADDR_GEN_EUI64;
+}
+
+/* --- one parent --------------------------------------------------------------------------- */
+
+struct access {
+	struct link_info parent, link;
+	struct host_routes routes;
+};
+
+static void access_fini(struct access *a)
+{
+	link_info_fini(&a->parent);
+	link_info_fini(&a->link);
+	host_routes_fini(&a->routes);
+}
+#define cleanup_access __attribute__((cleanup(access_fini)))
+
+/* The routes would be in another table than the parent's subnets. A port has no children at all. */
+static int read_parent(
+	struct macvlan *m, const char *name, struct link_info *ret, struct err *err)
+{
+	if (nl_link_get(&m->host.nl, name, ret, err) < 0)
+		return -1;
+	return ret->master ? err_set(err, ERR_INVALID,
+				     "it is in a VRF, or a port of another interface")
+			   : 0;
+}
+
+static int update_routes(
+	struct macvlan *m, const char *parent, struct access *a, struct err *err)
+{
+	cleanup_address_list struct address_list own = {0};
+
+	if (nl_address_list_all(&m->host.nl, a->parent.ifindex, &own, err) < 0)
+		return -1;
+	for (size_t i = 0; i < m->children.n; i++)
+		if (m->children.v[i].place == PLACE_POD &&
+			is_bridged_on(&m->children.v[i], parent))
+			host_routes_add(&a->routes, &m->children.v[i], &own);
+	return host_routes_apply(
+		&m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err);
+}
+
+/* The reports begin before anything is read that they are about. */
+static int open_access(
+	struct macvlan *m, const char *parent, struct access *ret, struct err *err)
+{
+	int rc;
+
+	if (read_parent(m, parent, &ret->parent, err) < 0)
+		return -1;
+	host_reports_watch(&m->host_reports, ret->parent.ifindex, 0);
+	rc = host_link_open(&m->host.nl, &ret->parent, &ret->link, err);
+	host_reports_watch(&m->host_reports, ret->parent.ifindex, ret->link.ifindex);
+	return rc;
+}
+
+/* --- a pod starts and ends ---------------------------------------------------------------- */
+
+static bool has_own_neighbor(const struct device_config *config, struct ip address)
+{
+	struct ip other;
+
+	for (size_t i = 0; config && i < config->neighbors.n; i++)
+		if (ip_parse(config->neighbors.v[i].destination, &other) &&
+			ip_compare(other, address) == 0)
+			return true;
+	return false;
+}
+
+static int add_pod_neighbors(const struct access *a, const struct child *child,
+	const struct device_config *config, struct nl *pod, int ifindex, struct err *err)
+{
+	struct link_neighbor node = {.proto = LINK_PROTO};
+
+	memcpy(node.mac, a->link.mac, sizeof(node.mac));
+	for (size_t i = 0; i < a->routes.n; i++) {
+		const struct host_route *route = &a->routes.v[i];
+
+		if (route->child != child || route->refusal ||
+			has_own_neighbor(config, route->source))
+			continue;
+		(void)ip_format(route->source, node.address);
+		if (nl_neighbor_set(pod, ifindex, &node, err) < 0)
+			return err_wrap(err, "adding the neighbor %s in the pod", node.address);
+	}
+	return 0;
+}
+
+static int check_routed(
+	const struct host_routes *routes, const struct child *child, struct err *err)
+{
+	char address[IP_TEXT_SIZE];
+	bool has_route = false;
+
+	for (size_t i = 0; i < routes->n; i++) {
+		const struct host_route *route = &routes->v[i];
+
+		if (route->child == child && route->refusal)
+			return err_set(err, ERR_CONFLICT, "no route to %s: %s",
+				ip_format(route->address, address), route->refusal);
+		has_route |= route->child == child;
+	}
+	if (!has_route)
+		return err_set(err, ERR_INVALID,
+			"parent %s has no address in a subnet of the interface", child->parent);
+	return 0;
+}
+
+char *host_access_attach(struct macvlan *m, struct child *child,
+	const struct device_config *config, struct nl *pod, int ifindex)
+{
+	cleanup_access struct access a = {0};
+	struct err err, in_pod;
+	int rc;
+
+	if (!child->attach_number || child->place != PLACE_POD)
+		child->attach_number = ++m->n_attaches;
+	child->place = PLACE_POD;
+	host_access_take_addresses(child, config);
+	if (!host_access_is_on(m, child->parent) || !is_bridged_on(child, child->parent) ||
+		(!child->addresses.n && !child->has_eui64))
+		return NULL;
+	rc = open_access(m, child->parent, &a, &err) < 0
+		     ? -1
+		     : update_routes(m, child->parent, &a, &err);
+	m->host.is_changed |= rc < 0;
+	if (add_pod_neighbors(&a, child, config, pod, ifindex, &in_pod) < 0)
+		err = in_pod;
+	else if (rc == 0 && check_routed(&a.routes, child, &err) == 0)
+		return NULL;
+	return xasprintf("hostAccess: %s", err.message);
+}
+
+void host_access_detach(struct macvlan *m, struct child *child)
+{
+	const bool had_routes =
+		child->place == PLACE_POD && is_bridged_on(child, child->parent);
+	cleanup_access struct access a = {0};
+	struct err err;
+
+	child->place = PLACE_NONE;
+	if (!had_routes || !host_access_is_on(m, child->parent))
+		return;
+	if ((nl_link_get(&m->host.nl, child->parent, &a.parent, &err) == 0 &&
+		    host_link_get(&m->host.nl, a.parent.ifindex, &a.link, &err) == 0 &&
+		    update_routes(m, child->parent, &a, &err) == 0) ||
+		err.kind == ERR_NOT_FOUND)
+		return;
+	LOG(WARN, FIELDS(F("link", child->parent), F("err", err.message)),
+		"the routes of hostAccess are not up to date; retrying");
+	m->host.is_changed = true;
+}
+
+/* --- all parents -------------------------------------------------------------------------- */
+
+int host_access_tidy(void *ctx, struct err *err)
+{
+	struct macvlan *m = ctx;
+	struct strlist names = {0};
+	char name[IFNAMSIZ];
+	int rc = 0;
+
+	for (size_t i = 0; rc == 0 && i < m->config.ifaces.n; i++) {
+		const char *parent = m->config.ifaces.v[i].parent;
+		cleanup_link_info struct link_info link = {0};
+
+		if (!host_access_is_needed(m, parent))
+			continue;
+		if (read_parent(m, parent, &link, err) == 0) {
+			host_link_name(link.ifindex, name);
+			strlist_add(&names, name);
+		} else if (err->kind != ERR_NOT_FOUND && !link.master) {
+			rc = -1;
+		}
+	}
+	if (rc == 0 && names.n == 0)
+		host_reports_clear(&m->host_reports);
+	if (rc == 0)
+		rc = host_links_delete_others(&m->host.nl, &names, err);
+	strlist_fini(&names);
+	return rc;
+}
+
+/* A pod can only hide its own link from this, or pretend to be a child that no pod has yet. Neither
+ * gives it a route to another address or MAC address than statd has recorded. */
+static bool on_far_macvlan(void *ctx, const struct link_info *link)
+{
+	const struct macvlan *m = ctx;
+
+	for (size_t i = 0; i < m->children.n; i++) {
+		struct child *c = &m->children.v[i];
+
+		if (c->place == PLACE_UNKNOWN && strcasecmp(c->mac, link->mac) == 0)
+			c->place = PLACE_POD;
+	}
+	return false;
+}
+
+static int find_children(struct macvlan *m, const char *parent, struct err *err)
+{
+	const struct far_child_search search = {"macvlan", 0, on_far_macvlan, m};
+	bool is_unknown = false;
+
+	for (size_t i = 0; i < m->children.n; i++)
+		is_unknown |= m->children.v[i].place == PLACE_UNKNOWN &&
+			      is_bridged_on(&m->children.v[i], parent);
+	if (!is_unknown)
+		return 0;
+	if (nl_far_child_search(&m->host.nl, m->host.netns_fd, &search, err) < 0)
+		return -1;
+	for (size_t i = 0; i < m->children.n; i++)
+		if (m->children.v[i].place == PLACE_UNKNOWN)
+			m->children.v[i].place = PLACE_NONE;
+	return 0;
+}
+
+/* The kernel deletes all children with their parent, and the host's macvlan, too. */
+static void doubt_children(struct macvlan *m, const char *parent)
+{
+	cleanup_access struct access a = {0};
+	struct err err;
+
+	if (nl_link_get(&m->host.nl, parent, &a.parent, &err) == 0 &&
+		host_link_get(&m->host.nl, a.parent.ifindex, &a.link, &err) == 0)
+		return;
+	for (size_t i = 0; i < m->children.n; i++)
+		if (m->children.v[i].place == PLACE_POD &&
+			is_bridged_on(&m->children.v[i], parent))
+			m->children.v[i].place = PLACE_UNKNOWN;
+}
+
+static int converge_parent(struct macvlan *m, const char *parent, struct err *err)
+{
+	cleanup_access struct access a = {0};
+
+	if (!host_access_is_needed(m, parent))
+		return read_parent(m, parent, &a.parent, err);
+	doubt_children(m, parent);
+	if (open_access(m, parent, &a, err) < 0 || find_children(m, parent, err) < 0)
+		return -1;
+	return update_routes(m, parent, &a, err);
+}
+
+bool host_access_converge(struct macvlan *m, struct device_list *inventory)
+{
+	bool again = false;
+	struct err err;
+
+	host_reports_clear(&m->host_reports);
+	if (host_access_tidy(m, &err) < 0) {
+		(void)err_wrap(&err, "hostAccess: deleting interfaces of the host");
+		manager_note(&m->host, inventory, LOG_WARN, err.message);
+		again = true;
+	}
+	for (size_t i = 0; i < m->config.ifaces.n; i++) {
+		const struct macvlan_iface *iface = &m->config.ifaces.v[i];
+
+		/* a missing parent has a note already, and the kernel reports its return */
+		if (!iface->host_access.v || converge_parent(m, iface->parent, &err) == 0 ||
+			err.sys == ENODEV)
+			continue;
+		(void)err_wrap(&err, "parent %s: hostAccess", iface->parent);
+		manager_lack(&m->host, inventory, LOG_WARN, err.message);
+		again |= host_access_is_needed(m, iface->parent);
+	}
+	return again;
+}
