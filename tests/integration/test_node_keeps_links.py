@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""No claim changes an interface of the node or takes one of its VLANs, and no two get one adapter."""
+"""No claim changes an interface of the node or takes its VLAN, and no two get one adapter."""
 
 import json
 import subprocess
