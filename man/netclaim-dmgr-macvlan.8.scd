@@ -144,7 +144,8 @@ parent in a VRF get no routes.
 
 Routes and the host's macvlan follow the parent's addresses and routes, and are restored if they are
 deleted. The neighbor in a pod is written only when its child is attached. So after _hostAccess_ is turned
-on, or the node's address changes, a running pod answers the node only after a restart of the pod or of statd.
+on, the node's address changes, or the cause of a missing route is removed, a running pod
+answers the node only after a restart of the pod or of statd.
 
 The host's macvlan exists while a macvlan child of the parent is prepared, also while dmgr-macvlan does
 not run. If netclaim is uninstalled while pods have children, it stays until the next boot, or until
