@@ -118,7 +118,7 @@ _sriov_
 
 _macvlan_
 	Children of interfaces of the host, *netclaim-dmgr-macvlan*(8). _enabled_; _ifaces_, a list of
-	_parentIfName_, _count_, _type_, _mode_, _sourceMACs_, _shared_ and _bandwidth_.
+	_parentIfName_, _count_, _type_, _mode_, _sourceMACs_, _shared_, _bandwidth_ and _hostAccess_.
 
 _rxQueue_
 	Receive queues, *netclaim-dmgr-rxqueue*(8). _enabled_; _ifaces_, a list of _ifName_, an
