@@ -351,6 +351,9 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		return -1;
 	if (request->client_mac && ether_aton_r(request->client_mac, &mac))
 		use_node_id(&id, &request->iaid, mac.ether_addr_octet);
+	/* A link without an IAID shares its MAC address, and gets a unicast only for an address that it has. It has none
+	 * during a release. */
+	id.needs_broadcast = !request->iaid.set;
 	ip_set_fini(&s->taken);
 	if (!lease || lease->address.s_addr != address.s_addr)
 		client_start(&s->client, &id, address, true, now_ms());
