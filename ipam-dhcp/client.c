@@ -7,7 +7,8 @@
  *	    │  └── NAK, no answer ─┘                   │
  *	    └───────────── NAK, the lease has ended ───┘
  *
- * An ACK for an address that another device has leads through DECLINING back to SELECTING.
+ * An ACK for an address that another device has leads through DECLINING back to SELECTING. An offer of an address
+ * of the node is not answered: SELECTING begins again with a substitute MAC address, and GIVING_UP follows the last one.
  *
  * In BOUND the time alone decides what is sent: nothing before renew_s, then requests to the server of the lease, from
  * rebind_s on to all servers.
@@ -17,6 +18,8 @@
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <sys/random.h>
+
+#include "ipam-dhcp/substitute.h"
 
 #define NEVER             UINT64_MAX
 #define FIRST_PAUSE_MS    4000 /* RFC 2131, 4.1: doubled each time, up to 64 s, and up to 1 s more or less */
@@ -167,6 +170,11 @@ enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *
 	*ret_to = everyone;
 	if (c->state == CLIENT_DECLINING)
 		return decline(c, now_ms, ret);
+	if (c->state == CLIENT_GIVING_UP) {
+		c->due_ms = NEVER;
+		c->has_asked = false;
+		return CLIENT_FAILED;
+	}
 	if (c->state == CLIENT_SELECTING)
 		news = discover(c, now_ms, ret);
 	else if (c->state == CLIENT_REQUESTING)
@@ -208,10 +216,39 @@ static bool is_useless(struct client *c, const struct lease *lease)
 	return true;
 }
 
+/* set may be NULL. */
+static bool is_in_set(const struct ip_set *set, struct in_addr address)
+{
+	char text[INET_ADDRSTRLEN];
+	struct ip ip;
+
+	return set && ip_parse(text_of(address, text), &ip) && ip_set_has(set, ip);
+}
+
+static void avoid_node_address(struct client *c, const struct lease *lease, uint64_t now_ms)
+{
+	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
+
+	(void)err_set(&c->problem, ERR_BUSY,
+		"DHCP server %s offers only %s, which is an address or a next hop of the node: exclude it from the server's range, and let the server give addresses to unknown MAC addresses",
+		text_of(lease->server, server), text_of(lease->address, address));
+	if (c->substitutes == MAX_SUBSTITUTES) {
+		c->state = CLIENT_GIVING_UP; /* when the next DISCOVER is due */
+		return;
+	}
+	substitute_use(&c->id, c->substitutes++);
+	c->wanted = (struct in_addr){0};
+	select_anew(c, now_ms);
+}
+
 static void take_offer(struct client *c, const struct lease *lease, uint64_t now_ms)
 {
 	if (is_useless(c, lease))
 		return;
+	if (!c->is_in_use && is_in_set(c->of_node, lease->address)) {
+		avoid_node_address(c, lease, now_ms);
+		return;
+	}
 	c->lease = *lease;
 	enter(c, CLIENT_REQUESTING, now_ms);
 }
@@ -219,12 +256,11 @@ static void take_offer(struct client *c, const struct lease *lease, uint64_t now
 static bool is_taken(struct client *c, const struct lease *lease)
 {
 	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
-	struct ip ip;
 
-	if (c->is_in_use || !c->taken || !ip_parse(text_of(lease->address, address), &ip) || !ip_set_has(c->taken, ip))
+	if (c->is_in_use || !is_in_set(c->taken, lease->address))
 		return false;
 	(void)err_set(&c->problem, ERR_BUSY, "DHCP server %s has given %s, which another device has already",
-		text_of(lease->server, server), address);
+		text_of(lease->server, server), text_of(lease->address, address));
 	return true;
 }
 
@@ -276,7 +312,7 @@ enum client_news client_receive(struct client *c, const void *data, size_t len, 
 		c->problem = err;
 	if (rc != 0)
 		return CLIENT_NO_NEWS;
-	if (c->state == CLIENT_SELECTING) {
+	if (c->state == CLIENT_SELECTING || c->state == CLIENT_GIVING_UP) {
 		if (answer.type == DHCP_OFFER)
 			take_offer(c, &answer.lease, now_ms);
 		return CLIENT_NO_NEWS;

@@ -14,6 +14,7 @@ enum client_state {
 	CLIENT_REQUESTING, /* has asked for an address: for what was offered, or for what it had */
 	CLIENT_BOUND,      /* has the lease, and renews it when it is time */
 	CLIENT_DECLINING,  /* was given an address that another device has */
+	CLIENT_GIVING_UP,  /* was offered only addresses of the node; waits a last time for another server */
 };
 
 struct client {
@@ -22,6 +23,8 @@ struct client {
 	/* The address is in use, and cannot be replaced by another one. */
 	bool is_in_use;
 	const struct ip_set *taken; /* addresses of other devices, borrowed; NULL: none */
+	const struct ip_set *of_node; /* the node's addresses and next hops, likewise */
+	unsigned substitutes; /* how many substitute MAC addresses it has tried */
 	struct in_addr wanted; /* earlier address, or 0 */
 	struct lease lease;    /* requested, or had */
 	uint64_t leased_ms;    /* its times count from then */
@@ -40,6 +43,7 @@ enum client_news {
 	CLIENT_SENDS,  /* client_wake(): the request is to be sent */
 	CLIENT_LEASED, /* client_receive(): there is a lease, or it is renewed */
 	CLIENT_LOST,   /* the lease has ended; the client goes on and tries to get the address again */
+	CLIENT_FAILED, /* client_wake(): it has stopped asking for an address that is not in use; problem says why */
 };
 
 /* Begins to get a lease. address: an earlier one, or 0. in_use: it is in use, and a server is asked to confirm that. */

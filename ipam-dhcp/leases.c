@@ -35,8 +35,9 @@ struct device_lease {
 
 static void on_leased(void *ctx);
 static void on_lost(void *ctx);
+static void on_failed(void *ctx);
 
-static const struct session_events session_events = {.leased = on_leased, .lost = on_lost};
+static const struct session_events session_events = {.leased = on_leased, .lost = on_lost, .failed = on_failed};
 
 static struct device_lease *find(const struct leases *l, const char *id)
 {
@@ -111,6 +112,8 @@ static void answer(struct device_lease *d, const struct err *err)
 	session_result(d->session, &result);
 	if (session_lease(d->session)->has_bad_routes)
 		LOG(WARN, NO_FIELDS, "%s: the routes of the DHCP server (option 121) are not valid, and are ignored", d->id);
+	if (session_has_substitute(d->session))
+		LOG(INFO, NO_FIELDS, "%s was offered an address of the node, and has asked as %s instead", d->id, result.client_mac);
 	LOG(INFO, NO_FIELDS, "%s has %s for %u s", d->id, result.addresses.v[0], session_lease(d->session)->seconds);
 	rpc_reply(call, &result, NULL);
 	rec_fini(&rec_address_result, &result);
@@ -147,6 +150,15 @@ static void on_lost(void *ctx)
 	LOG(WARN, FIELDS(F("err", why.message)), "%s uses an address without a lease; trying to get it again", d->id);
 	d->is_lost = true;
 	d->all->changed(d->all->ctx, d->id, why.message);
+}
+
+static void on_failed(void *ctx)
+{
+	struct device_lease *d = ctx;
+	struct err why;
+
+	(void)session_problem(d->session, &why);
+	answer(d, &why);
 }
 
 static void on_deadline(uv_timer_t *deadline)

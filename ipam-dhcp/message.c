@@ -90,6 +90,12 @@ static void put_node_id(struct buf *to, const struct client_id *id)
 	put_option(to, CLIENT_ID, value, sizeof(value));
 }
 
+/* Without the flag a relay sends the answer to "chaddr", also if the client has an address: RFC 1542, 4.1.2. */
+static bool wants_broadcast(const struct request *request, const struct client_id *id)
+{
+	return id->is_substitute || (id->needs_broadcast && !request->own.s_addr);
+}
+
 void request_put(const struct request *request, const struct client_id *id, struct buf *to)
 {
 	/* RFC 3442: the routes before the routers */
@@ -106,7 +112,7 @@ void request_put(const struct request *request, const struct client_id *id, stru
 		.mac_size = MAC_SIZE,
 		.exchange = htonl(request->exchange),
 		.seconds = htons(request->seconds),
-		.flags = id->needs_broadcast && !request->own.s_addr ? htons(FLAG_BROADCAST) : 0,
+		.flags = wants_broadcast(request, id) ? htons(FLAG_BROADCAST) : 0,
 		.own = request->own,
 		.cookie = htonl(COOKIE),
 	};

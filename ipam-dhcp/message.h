@@ -17,7 +17,9 @@ enum message_type {
 
 /* By which servers know a client. */
 struct client_id {
+	const char *device; /* its ID */
 	uint8_t mac[MAC_SIZE];
+	bool is_substitute; /* mac is not the link's address: substitute.h */
 	/* The client identifier decides which address the client gets. It is this text of up to MAX_CLIENT_ID bytes, or,
 	 * if that is NULL, of the form of RFC 4361. */
 	const char *text;

@@ -17,6 +17,7 @@
 
 #include "common/base/log.h"
 #include "ipam-dhcp/packet.h"
+#include "ipam-dhcp/substitute.h"
 
 #define MAX_PACKETS 16   /* read at once; a pod can send many */
 #define MAX_QUEUED  1024 /* more than the queue of a socket has */
@@ -28,7 +29,7 @@ struct session {
 	uv_loop_t *loop;
 	char *id;
 	struct client client;
-	struct ip_set taken;
+	struct ip_set taken, of_node;
 	uint8_t server_mac[MAC_SIZE]; /* or of the relay that it answers through */
 	uv_timer_t timer;
 	uv_poll_t *poll; /* NULL: there is no socket */
@@ -54,6 +55,7 @@ static void on_timer_closed(uv_handle_t *timer)
 	struct session *s = timer->data;
 
 	ip_set_fini(&s->taken);
+	ip_set_fini(&s->of_node);
 	free(s->id);
 	free(s);
 }
@@ -80,6 +82,11 @@ void session_close(struct session *s)
 const struct lease *session_lease(const struct session *s)
 {
 	return s->client.state == CLIENT_BOUND ? &s->client.lease : NULL;
+}
+
+bool session_has_substitute(const struct session *s)
+{
+	return s->client.id.is_substitute;
 }
 
 void session_result(const struct session *s, struct address_result *ret)
@@ -148,6 +155,8 @@ static void send_due(struct session *s)
 			send_request(s, &request, to);
 		else if (news == CLIENT_LOST)
 			s->events->lost(s->ctx);
+		else if (news == CLIENT_FAILED)
+			s->events->failed(s->ctx);
 	}
 }
 
@@ -283,7 +292,7 @@ static int take_socket(struct session *s, int *fd, struct client_id *ret_id, str
 	s->fd = take_fd(fd);
 	s->ifindex = link.sll_ifindex;
 	s->look_ms = 0;
-	*ret_id = (struct client_id){.text = s->id};
+	*ret_id = (struct client_id){.device = s->id, .text = s->id};
 	memcpy(ret_id->mac, link.sll_addr, MAC_SIZE);
 	return 0;
 }
@@ -332,7 +341,10 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 		use_node_id(&id, &request->iaid, id.mac);
 	id.needs_broadcast = request->broadcast.v;
 	set_taken(s, &request->taken);
+	ip_set_fini(&s->of_node);
+	s->of_node = ip_set_parse(&request->of_node);
 	client_start(&s->client, &id, s->client.wanted, false, now_ms());
+	s->client.of_node = &s->of_node;
 	s->client.taken = &s->taken;
 	return watch(s, err);
 }
@@ -349,12 +361,15 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		return err_set(err, ERR_INVALID, "%s is no address of IPv4", request->address);
 	if (take_socket(s, fd, &id, err) < 0)
 		return -1;
-	if (request->client_mac && ether_aton_r(request->client_mac, &mac))
+	if (request->client_mac && ether_aton_r(request->client_mac, &mac)) {
 		use_node_id(&id, &request->iaid, mac.ether_addr_octet);
+		substitute_restore(&id, mac.ether_addr_octet);
+	}
 	/* A link without an IAID shares its MAC address, and gets a unicast only for an address that it has. It has none
 	 * during a release. */
 	id.needs_broadcast = !request->iaid.set;
 	ip_set_fini(&s->taken);
+	ip_set_fini(&s->of_node);
 	if (!lease || lease->address.s_addr != address.s_addr)
 		client_start(&s->client, &id, address, true, now_ms());
 	s->client.is_in_use = true;

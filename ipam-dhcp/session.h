@@ -16,6 +16,7 @@ struct session;
 struct session_events {
 	void (*leased)(void *ctx); /* there is a lease, or it is renewed */
 	void (*lost)(void *ctx);   /* the lease has ended; session_problem() says why */
+	void (*failed)(void *ctx); /* session_begin() gets no lease; likewise */
 };
 
 /* id: of the device. */
@@ -36,6 +37,8 @@ void session_close(struct session *s);
 
 /* NULL: there is none. */
 const struct lease *session_lease(const struct session *s);
+/* Whether the session asks with a substitute MAC address. */
+bool session_has_substitute(const struct session *s);
 /* Fills *ret with the lease, which must exist, as statd gets it. */
 void session_result(const struct session *s, struct address_result *ret);
 /* Why there is none; returns -1. */

@@ -29,7 +29,18 @@ asked to confirm them. Only IPv4 on Ethernet is supported.
 
 A server sees the MAC address of the device, the vendor class _netclaim_, and a client
 identifier as in RFC 4361: its IAID is the VLAN, its DUID the MAC address. A lease from release
-0.2.0 keeps its identifier, which has the claim's UID and the device.
+0.2.0 keeps its identifier, which has the claim's UID and the device. An ipvlan interface shares
+its MAC address, so it has that identifier too, and asks for answers by broadcast.
+
+An offer of one of the node's addresses or next hops is neither requested nor declined, so the
+node's own lease or reservation stays as it is. An ipvlan interface gets such an offer if the
+server knows the node by its MAC address. ipam-dhcp then asks again with a substitute MAC address,
+which it derives from the claim's UID and the device, and renews and releases the lease with it.
+The substitute is only in the DHCP messages, including the client identifier; the interface keeps
+its MAC address. If eight substitutes get such offers too, the request fails within two more
+seconds, and the message names the server and the address. A server that serves only known MAC
+addresses does not answer a substitute, and a switch whose DHCP snooping verifies MAC addresses
+drops its messages; the request then fails with the same message after 38 seconds.
 
 Servers are asked for up to 38 seconds, at most 5 seconds apart, so a switch port with spanning
 tree gets its lease. An address that another device of the node has in the same VLAN is declined.

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """ipam-dhcp with Debian's dnsmasq, through the sockets that netnsd opens; the test plays statd."""
+import json
 import pathlib
 import queue
 import socket
+import time
 
 import pytest
 
 import mprpc
 from dhcpd import SERVER, Dhcpd
+from nsfd import Netns
 from procs import wait_for
 from world import Pod
 
@@ -16,6 +19,7 @@ pytestmark = pytest.mark.needs_root
 FRONT = {"driverName": "networkdriver.cilium.io", "nodeName": "n", "retryIntervalMs": 100, "registrationTimeoutMs": 5000,
          "maxAttempts": 3, "ready": True}
 DEVICE = "6c1f9f2e-0000-4000-8000-000000000001.eth1"
+OWN, OWN_MAC = "10.8.0.20", "02:00:00:00:00:20"  # of the node
 
 
 class Statd:
@@ -136,6 +140,91 @@ def test_release_after_a_restart(statd, server, pod):
     server.stop()
     with pytest.raises(mprpc.Error, match="no DHCP server has answered"):
         statd.call("address.release", pod, address=address)
+
+
+@pytest.mark.parametrize("identity, broadcasts", [({}, 1), ({"iaid": 0}, 0)], ids=["shared MAC address", "own MAC address"])
+def test_confirmation_for_a_release_is_a_broadcast(statd, server, pod, identity, broadcasts):
+    """An ipvlan child, for which statd passes no IAID, would not receive a unicast."""
+    server.start()
+    got = statd.call("address.lease", pod, **identity)
+    statd.call("address.release", pod, **stored(got), **identity)
+    wait_for(lambda: server.count("DHCPRELEASE"), what="the release")
+    assert server.log().count("broadcast response") == broadcasts
+
+
+def stored(result):
+    """What statd keeps of a lease, and passes back."""
+    return {"address": result["addresses"][0]} | {key: result[key] for key in result.keys() & {"clientMAC"}}
+
+
+@pytest.fixture(params=["veth", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
+def shared(request, rundir, pod):
+    """A server, to which the pod's link has the MAC address of the node."""
+    s = Dhcpd(rundir)
+    with Netns() as node:
+        parent = pod if request.param == "veth" else node
+        s.connect(parent)
+        parent.ip(f"link set pod address {OWN_MAC} up")
+        if parent is node:
+            node.ip(f"address add {OWN}/24 dev pod")
+            node.ip("link add link pod name child type ipvlan mode l2")
+            node.ip(f"link set child netns {pod.path} name pod up")
+        yield s
+        s.close()
+
+
+@pytest.mark.parametrize("server_has", ["reservation", "lease"])
+def test_server_takes_the_device_for_the_node(statd, shared, pod, server_has):
+    """The node's lease has no client identifier. Every request after the first lease is of a new process."""
+    of_node = f"{int(time.time()) + 3000} {OWN_MAC} {OWN} node *\n"
+    shared.leases.write_text(of_node)
+    shared.start(*([f"--dhcp-host={OWN_MAC},{OWN}"] if server_has == "reservation" else []))
+    got = statd.call("address.lease", pod, broadcast=True, ofNode=[SERVER, OWN])
+    address, = got["addresses"]
+    assert address != f"{OWN}/24"
+    assert json.loads(pod.ip("-j link show pod"))[0]["address"] == OWN_MAC != got["clientMAC"]
+
+    statd.restart()
+    statd.call("address.renew", pod, **stored(got))
+    wait_for(lambda: shared.count("DHCPACK") == 2, what="the confirmation")
+    statd.restart()
+    statd.call("address.release", pod, **stored(got))
+    wait_for(lambda: shared.leases.read_text() == of_node, what="the node's lease alone, as it was")
+    assert statd.lost.empty() and not shared.count("DHCPDECLINE") and not shared.count("DHCPNAK")
+
+
+@pytest.mark.parametrize("rebind_s", [60, 4], ids=["renewing", "rebinding"])
+@pytest.mark.slow
+def test_lease_of_a_substitute_is_extended(statd, shared, pod, rebind_s):
+    shared.start(f"--dhcp-host={OWN_MAC},{OWN}", "--dhcp-option=58,3", f"--dhcp-option=59,{rebind_s}", lease="2m")
+    got = statd.call("address.lease", pod, broadcast=True, ofNode=[OWN])
+    pod.ip(f"address add {got['addresses'][0]} dev pod")
+    if rebind_s == 4:  # only a broadcast reaches the server
+        shared.netns.ip("link set port address 02:00:00:00:00:01")
+    statd.call("address.renew", pod, **stored(got))
+    wait_for(lambda: shared.count("DHCPACK") > 2, 20, "a renewal, and one that follows its answer")
+    assert list(shared.given()) == [got["clientMAC"]] and statd.lost.empty()
+
+
+def test_range_of_the_server_has_addresses_of_the_node(statd, server, pod):
+    """The device has a MAC address of its own, and the node's addresses are static."""
+    pod.ip("link set pod address 02:00:00:00:00:07")
+    server.start(addresses="10.8.0.10,10.8.0.13")
+    first = statd.call("address.lease", pod, iaid=7)
+    statd.call("address.release", pod, iaid=7, **stored(first))
+    wait_for(lambda: server.given() == {}, what="the end of the lease")
+    got = statd.call("address.lease", pod, iaid=7, ofNode=[first["addresses"][0].partition("/")[0]])
+    assert got["addresses"] != first["addresses"]
+    statd.restart()
+    statd.call("address.release", pod, iaid=7, **stored(got))
+    wait_for(lambda: server.count("DHCPRELEASE") == 2 and server.given() == {}, what="the end of the lease")
+
+
+def test_server_has_only_addresses_of_the_node(statd, server, pod):
+    server.start(addresses=f"{OWN},{OWN}")
+    with pytest.raises(mprpc.Error, match=f"server {SERVER} offers only {OWN}, which is an address or a next hop of the node"):
+        statd.call("address.lease", pod, ofNode=["10.8.0.19-10.8.0.21"])
+    assert not server.count("DHCPREQUEST") and not server.count("DHCPDECLINE")
 
 
 def test_no_server(statd, server, pod):

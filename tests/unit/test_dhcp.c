@@ -7,6 +7,7 @@
 #include "common/wire/rec.h"
 #include "ipam-dhcp/client.h"
 #include "ipam-dhcp/packet.h"
+#include "ipam-dhcp/substitute.h"
 #include "tests/unit/unit.h"
 
 #define HEADER 240 /* of a message */
@@ -14,7 +15,7 @@
 
 enum { LEASE_S = 3600 };
 
-static const struct client_id id = {.mac = {2, 0, 0, 0, 0, 1}, .text = "uid.eth1"};
+static const struct client_id id = {.mac = {2, 0, 0, 0, 0, 1}, .device = "uid.eth1", .text = "uid.eth1"};
 
 static struct in_addr ip(const char *text)
 {
@@ -218,6 +219,75 @@ START_TEST(refused_renewal)
 END_TEST
 
 /* After a restart only the address is known. */
+/* A client to which each of its MAC addresses gets 10.0.0.2, the node's address. */
+static struct client offered_only_the_node(void)
+{
+	static struct ip_span span;
+	static const struct ip_set of_node = {&span, 1};
+	struct client c;
+
+	ck_assert(ip_span_parse("10.0.0.1-10.0.0.2", &span));
+	client_start(&c, &id, (struct in_addr){0}, false, 0);
+	c.of_node = &of_node;
+	for (unsigned i = 0; i <= MAX_SUBSTITUTES; i++) {
+		expect_sent(&c, DHCP_DISCOVER, ALL, 0);
+		ck_assert_int_eq(c.id.is_substitute, i > 0);
+		ck_assert_int_eq(answer(&c, DHCP_OFFER, "10.0.0.2", 0), CLIENT_NO_NEWS);
+	}
+	ck_assert_int_eq(client_wake(&c, 0, &sent, &sent_to), CLIENT_NO_NEWS);
+	return c;
+}
+
+START_TEST(only_addresses_of_the_node)
+{
+	struct client c = offered_only_the_node();
+
+	ck_assert_int_eq(client_wake(&c, 2000, &sent, &sent_to), CLIENT_FAILED);
+	ck_assert_ptr_nonnull(strstr(c.problem.message, "offers only 10.0.0.2"));
+	ck_assert_int_eq(client_wake(&c, MINUTE, &sent, &sent_to), CLIENT_NO_NEWS);
+}
+END_TEST
+
+START_TEST(slower_server_with_another_address)
+{
+	struct client c = offered_only_the_node();
+
+	ck_assert_int_eq(answer_from(&c, DHCP_OFFER, "10.0.0.7", "10.0.0.3", 1000), CLIENT_NO_NEWS);
+	expect_sent(&c, DHCP_REQUEST, ALL, 1000);
+	ck_assert_int_eq(answer_from(&c, DHCP_ACK, "10.0.0.7", "10.0.0.3", 1000), CLIENT_LEASED);
+}
+END_TEST
+
+/* Records have these addresses, so they must not change. */
+START_TEST(stored_substitutes)
+{
+	static const uint8_t stored[][MAC_SIZE] = {{0x76, 0xef, 0xb0, 0x25, 0xa3, 0x6f}, {0x2a, 0xad, 0xe8, 0x9e, 0xb5, 0xbd}};
+	struct client_id restored = id;
+
+	substitute_restore(&restored, id.mac);
+	ck_assert(!restored.is_substitute);
+	for (size_t i = 0; i < ARRAY_SIZE(stored); i++) {
+		restored = id;
+		substitute_restore(&restored, stored[i]);
+		ck_assert(restored.is_substitute);
+		ck_assert_mem_eq(restored.mac, stored[i], MAC_SIZE);
+	}
+}
+END_TEST
+
+/* Nothing that a relay sends to a substitute address would arrive. */
+START_TEST(renewal_of_a_substitute_asks_for_a_broadcast)
+{
+	const struct request request = {.type = DHCP_REQUEST, .own = ip("10.0.0.7")};
+	cleanup_buf struct buf message = BUF_INIT;
+	struct client_id substitute = id;
+
+	substitute_use(&substitute, 0);
+	request_put(&request, &substitute, &message);
+	ck_assert_mem_eq(message.data + 10, "\x80\0", 2);
+}
+END_TEST
+
 START_TEST(confirmation)
 {
 	struct client c;
@@ -374,6 +444,10 @@ int main(void)
 	tcase_add_test(client, end_of_a_lease);
 	tcase_add_test(client, refused_renewal);
 	tcase_add_test(client, confirmation);
+	tcase_add_test(client, only_addresses_of_the_node);
+	tcase_add_test(client, slower_server_with_another_address);
+	tcase_add_test(client, stored_substitutes);
+	tcase_add_test(messages, renewal_of_a_substitute_asks_for_a_broadcast);
 	tcase_add_test(messages, routes);
 	tcase_add_loop_test(messages, useless_answer, 0, ARRAY_SIZE(useless));
 	tcase_add_loop_test(messages, sparse_answer, 0, ARRAY_SIZE(times));
