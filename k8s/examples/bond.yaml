@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers virtual functions of two adapters on node worker-7. The pod gets one of each as the bond net1, which has the
-# address. Its traffic goes on if either port fails.
+# Offers virtual functions of two adapters on node worker-7. The pod gets one of each as the bond net1, which has an
+# address of the pool. Its traffic goes on if either port fails.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
@@ -19,6 +19,12 @@ spec:
       filter:
         deviceManagers:
           - sr-iov
+  addressPools:
+    - name: redundant
+      ranges: # of the adapters' network; each node needs a range of its own
+        - subnet: 10.9.0.0/24
+          rangeStart: 10.9.0.10
+          rangeEnd: 10.9.0.29
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
@@ -55,8 +61,7 @@ spec:
               bond:
                 mode: active-backup
               interface:
-                addresses:
-                  - 10.9.0.10/24
+                addressPool: redundant
 ---
 apiVersion: v1
 kind: Pod

@@ -20,6 +20,12 @@ spec:
           - sr-iov
         pfNames:
           - ens2f0
+  addressPools:
+    - name: rdma
+      ranges: # of the adapter's network; each node needs a range of its own
+        - subnet: 10.30.0.0/24
+          rangeStart: 10.30.0.10
+          rangeEnd: 10.30.0.29
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
@@ -50,7 +56,8 @@ spec:
             driver: networkdriver.cilium.io
             parameters:
               podIfName: rdma0
-              ipv4Addr: 10.30.0.2/24
+              interface:
+                addressPool: rdma
 ---
 apiVersion: v1
 kind: Pod

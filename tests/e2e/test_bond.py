@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The claim of k8s/examples/bond.yaml over both igb adapters. A third adapter is the peer."""
 
+import ipaddress
 import json
 
 import pytest
@@ -13,7 +14,7 @@ from real_cluster import DRIVER, NODE, POD_SECONDS
 pytestmark = pytest.mark.needs_root
 
 PORTS = "ens1f0", "ens2f0"
-PEER, PEER_MAC, OWN = "10.9.0.2", "52:54:00:00:00:34", "10.9.0.10/24"
+PEER, PEER_MAC, SUBNET = "10.9.0.2", "52:54:00:00:00:34", "10.9.0.0/24"
 LOAD = 'import workloads; workloads.load_module("bonding", "max_bonds=0")'
 
 
@@ -72,7 +73,9 @@ def test_ping_goes_on_while_either_port_is_down(node):
         (claim,) = node.items("/apis/resource.k8s.io/v1/namespaces/default/resourceclaims")
         return [d["networkData"] for d in claim["status"]["devices"] if d["driver"] == DRIVER]
 
-    wanted = [{"interfaceName": "net1", "ips": [OWN]}] * 2
+    own = node.in_pod("bond", "ip -brief -4 address show net1", "-n").split()[2]
+    assert str(ipaddress.ip_interface(own).network) == SUBNET
+    wanted = [{"interfaceName": "net1", "ips": [own]}] * 2
     wait_for(lambda: network_data() == wanted, 60, network_data)
 
     ping = (
