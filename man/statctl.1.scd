@@ -167,6 +167,18 @@ Control characters in names do not reach the terminal.
 	file, line and field. Parameters that fit no kind of device, or not into the claim's status, are
 	refused; whether a certain device supports them is known on its node only.
 
+	An accepted object can have warnings, which do not change the exit status. Each names the
+	file, the line and the remedy. They go to standard error, or with *-o json* and *-o yaml* into
+	the object's list _warnings_; *--policy* leaves them out. The command warns of:
+
+	- a static address in a ResourceClaimTemplate or a DeviceClass, which every pod gets
+	- a static address for a request of several devices that are not a bond
+	- the same static address in two ResourceClaims with the same _vlan_, or with none; the
+	  command does not know whether their devices are in separate networks
+	- a static address that is the _gateway_ of a range in a configuration in the files
+	- _defaultRoute: Preferred_ for a request with static addresses, without an address pool and
+	  without a default route
+
 *schema*
 	What the parameters of a claim may have, *netclaim*(5), as JSON Schema. With it an editor
 	completes and checks them in ResourceClaims, ResourceClaimTemplates and

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
+#include "statctl/address_warnings.h"
 #include "statctl/commands.h"
 #include "statctl/policy.h"
 #include "statctl/words.h"
@@ -33,6 +34,8 @@ struct checking {
 	struct limited_pools limited;
 	json_t *others;  /* the names of other drivers, as keys */
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
+	struct address_warnings addresses;
+	struct strlist warnings; /* for standard error */
 	bool is_refused;         /* an object */
 	json_t *objects; /* the result for -o json and -o yaml */
 	size_t n_objects;
@@ -73,7 +76,7 @@ static json_t *node_of_group(const json_t *group)
 		"metadata", "name", "any", "spec", json_object_get(json_object_get(group, "spec"), "spec"));
 }
 
-static void add_limits(struct checking *c, const struct manifest *m, const struct manifest_object *o)
+static void add_config(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	struct err later; /* it is reported when the configuration is checked */
 	struct node_config config;
@@ -83,8 +86,10 @@ static void add_limits(struct checking *c, const struct manifest *m, const struc
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
 	of_node = strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
-	if (config_decode(of_node, NULL, NULL, &config, &later) == 0)
+	if (config_decode(of_node, NULL, NULL, &config, &later) == 0) {
 		limited_pools_add(&c->limited, &config.spec.pools);
+		address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
+	}
 	config_fini(&config);
 	json_decref(of_node);
 	doc_free(doc);
@@ -107,7 +112,7 @@ static void read_file(struct checking *c, const char *path)
 		if (claim_form_applies(o) && strcmp(o->kind, "DeviceClass") == 0)
 			add_class(c, &m, o);
 		else if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0)
-			add_limits(c, &m, o);
+			add_config(c, &m, o);
 	}
 	c->files = xrealloc(c->files, c->n_files + 1, sizeof(m));
 	c->files[c->n_files++] = m;
@@ -140,6 +145,21 @@ static json_t *encode_mistakes(const char *file, const struct strlist *mistakes)
 
 	for (size_t i = 0; i < mistakes->n; i++)
 		(void)json_array_append_new(list, encode_mistake(file, mistakes->v[i]));
+	return list;
+}
+
+/* A warning has no field, though its message may begin like one. */
+static json_t *encode_warnings(const char *file, const struct strlist *warnings)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < warnings->n; i++) {
+		char *rest;
+		const long line = strtol(warnings->v[i] + strlen(file) + strlen(":"), &rest, 10);
+
+		(void)json_array_append_new(
+			list, json_pack("{ss si ss}", "file", file, "line", (int)line, "message", rest + strlen(": ")));
+	}
 	return list;
 }
 
@@ -188,7 +208,7 @@ static void print_requests(const struct examined *e)
 }
 
 static void report(struct checking *c, const struct doc *doc, const struct manifest_object *object,
-	const struct strlist *mistakes, const struct examined *e)
+	const struct strlist *mistakes, const struct strlist *warnings, const struct examined *e)
 {
 	const bool is_accepted = mistakes->n == 0;
 	const char *kind = object->kind, *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
@@ -199,11 +219,14 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 		return;
 	if (c->request->format != OUTPUT_TABLE) {
 		(void)json_array_append_new(c->objects,
-			json_pack("{ss si ss ss sb so so}", "file", doc_name(doc), "line", (int)line, "kind", kind, "name",
+			json_pack("{ss si ss ss sb so so so*}", "file", doc_name(doc), "line", (int)line, "kind", kind, "name",
 				name, "accepted", is_accepted, "mistakes", encode_mistakes(doc_name(doc), mistakes),
-				"requests", encode_requests(e)));
+				"requests", encode_requests(e),
+				"warnings", warnings->n > 0 ? encode_warnings(doc_name(doc), warnings) : NULL));
 		return;
 	}
+	for (size_t i = 0; i < warnings->n; i++)
+		strlist_add(&c->warnings, warnings->v[i]);
 	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s %s: %s", doc_name(doc), line, kind, name,
 		is_accepted ? "accepted" : "refused");
 	if (is_accepted)
@@ -313,12 +336,17 @@ static void check_group(const struct doc *doc, const json_t *object, const char 
 	json_decref(of_node);
 }
 
+/* Of an object that names none. */
+static const char *default_namespace(const struct checking *c)
+{
+	return c->request->multus->namespace ? c->request->multus->namespace : "default";
+}
+
 static void check_claim(struct checking *c, const struct doc *doc, const char *path, struct examined *ret)
 {
 	const struct claim_form_rules form = {.driver_name = c->request->driver};
 	const struct plan_rules rules = {.driver_name = c->request->driver};
-	const char *namespace = c->request->multus->namespace;
-	const struct examine_context context = {c->classes, c->limited.v, c->limited.n, namespace ? namespace : "default"};
+	const struct examine_context context = {c->classes, c->limited.v, c->limited.n, default_namespace(c)};
 	struct strlist *mistakes = doc_source(doc)->mistakes;
 	size_t n_form, n;
 	struct err last;
@@ -361,7 +389,7 @@ static void check_kind(struct checking *c, const struct manifest *m, const struc
 static void check_object(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	const bool is_claim = claim_form_applies(o), is_node = strcmp(o->kind, CONFIG_KIND) == 0;
-	struct strlist mistakes = {0};
+	struct strlist mistakes = {0}, warnings = {0};
 	struct examined examined = {0};
 	struct doc *doc;
 	struct err err;
@@ -381,11 +409,14 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 		check_node(c, doc, doc_root(doc), o->path, &mistakes);
 	else
 		check_group(doc, doc_root(doc), o->path, &mistakes);
-	report(c, doc, o, &mistakes, &examined);
+	if (is_claim && mistakes.n == 0)
+		address_warnings_find(&c->addresses, doc, default_namespace(c), &examined, &warnings);
+	report(c, doc, o, &mistakes, &warnings, &examined);
 	c->is_refused |= mistakes.n > 0;
 	for (size_t i = 0; (c->request->format == OUTPUT_TABLE || c->request->policy) && i < mistakes.n; i++)
 		strlist_add(&c->mistakes, mistakes.v[i]);
 	strlist_fini(&mistakes);
+	strlist_fini(&warnings);
 	examined_fini(&examined);
 	doc_free(doc);
 }
@@ -431,6 +462,8 @@ static void print(struct checking *c)
 	for (size_t i = 0; i < c->limited.unknown.n; i++)
 		cli_print_error("warning: DeviceClass %s selects no single pool, so only the node holds its claims against limits",
 			c->limited.unknown.v[i]);
+	for (size_t i = 0; i < c->warnings.n; i++)
+		cli_print_error("warning: %s", c->warnings.v[i]);
 	for (size_t i = 0; i < c->mistakes.n; i++)
 		cli_print_error("%s", c->mistakes.v[i]);
 }
@@ -469,6 +502,8 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	json_decref(c.classes);
 	json_decref(c.objects);
 	strlist_fini(&c.mistakes);
+	strlist_fini(&c.warnings);
+	address_warnings_fini(&c.addresses);
 	json_decref(c.others);
 	limited_pools_fini(&c.limited);
 	for (size_t i = 0; i < c.n_files; i++)

@@ -179,6 +179,16 @@ static void examine_limits(const struct examining *x, const char *name, const ch
 	strlist_fini(&own);
 }
 
+static json_t *list_written(const struct examining *x, const char *request)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < x->configs.n; i++)
+		if (config_applies(&x->configs.v[i].config, request))
+			(void)json_array_append(list, x->configs.v[i].config.opaque->parameters);
+	return list;
+}
+
 /* class_name: "" if the parameters of the class are among the others already. */
 static void examine_request(struct examining *x, const char *name, const char *class_name)
 {
@@ -209,6 +219,7 @@ static void examine_request(struct examining *x, const char *name, const char *c
 			.name = xstrdup_opt(name),
 			.config = item.config,
 			.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL,
+			.written = list_written(x, result.request),
 		};
 	}
 	if (*class_name && x->context.n_limited > 0 && doc_source(x->doc)->mistakes->n == n_mistakes && !x->is_wrong)
@@ -464,6 +475,7 @@ void examined_fini(struct examined *e)
 	for (size_t i = 0; i < e->n; i++) {
 		free(e->v[i].name);
 		free(e->v[i].unknown_class);
+		json_decref(e->v[i].written);
 		rec_fini(&rec_device_config, &e->v[i].config);
 	}
 	free(e->v);

@@ -16,6 +16,7 @@ struct examined_request {
 	/* The DeviceClass, if it is not known: its parameters are missing in config. */
 	char *unknown_class;
 	bool has_several; /* devices, or may have */
+	json_t *written; /* a list of the document's own parameters that apply to the request, for their lines */
 };
 
 struct examined {

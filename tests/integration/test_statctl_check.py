@@ -2,6 +2,7 @@
 """statctl check: what it says of claims, templates, classes and configurations, without statd. The objects of other
 drivers have the shapes of their examples."""
 import json
+import re
 import subprocess
 
 import pytest
@@ -69,7 +70,7 @@ WORDS = "in the pod as net1, MTU 9000, 10.0.0.2/24, route default via 10.0.0.1, 
 @pytest.mark.parametrize("kind", ("ResourceClaim", "ResourceClaimTemplate"))
 def test_words(check, kind):
     status, out, err = check.of(device_class(), claim(config(PARAMETERS, "nic"), kind=kind))
-    assert (status, err) == (0, [])
+    assert (status, len(err)) == (0, kind == "ResourceClaimTemplate")  # a warning about the address
     assert out == ["a.yaml:1: DeviceClass fast: accepted", f"a.yaml:8: {kind} c: accepted", f"  request nic: {WORDS}"]
 
 
@@ -322,3 +323,95 @@ def test_whereabouts(check):
     status, _, err = check.of(with_pool("n1", ipam=ipam))
     assert status != 0 and "spec.addressPools[0].ipam: address pool storage: the reconciler of whereabouts" in err[0]
     assert check.of(with_pool("n1", ipam=ipam, reconcilerDisabled=True))[0] == 0
+
+
+# --- warnings about static addresses ---
+
+def static(*addresses, **more):
+    return {"interface": {"addresses": list(addresses), **more}}
+
+
+def named(name, *configs, **how):
+    return claim(*configs, **how) | {"metadata": {"name": name}}
+
+
+def warnings_of(check, *objects):
+    """(the text of the line that it names, message) of each warning."""
+    status, _, err = check.of(*objects)
+    assert status == 0, err
+    lines = (check.directory / "a.yaml").read_text().splitlines()
+    found = [re.fullmatch(r"warning: a\.yaml:(\d+): (.*)", line).groups() for line in err]
+    return [(lines[int(number) - 1].strip(), message) for number, message in found]
+
+
+def every_pod(kind, address="10.0.0.2"):
+    return f"every pod that uses this {kind} gets the static address {address}: use interface.addressPool, or a ResourceClaim for each pod"
+
+
+def test_static_address_in_a_template(check):
+    """Each address once for all requests."""
+    kind = "ResourceClaimTemplate"
+    assert warnings_of(check, claim(config(static("10.0.0.2/24", "fd00::2/64")), config({"vlan": 5}), kind=kind)) == [
+        ("- 10.0.0.2/24", every_pod(kind)), ("- fd00::2/64", every_pod(kind, "fd00::2"))]
+    bond = {"podIfName": "net1", "bond": {"mode": "active-backup"}, **static("10.0.0.2/24")}
+    assert len(warnings_of(check, claim(config(bond), requests=("a", "b"), kind=kind))) == 1
+    assert warnings_of(check, claim(config({"vlan": 5, "ipv4Addr": "10.0.0.2/24"}), kind=kind)) == [("ipv4Addr: 10.0.0.2/24", every_pod(kind))]
+    assert warnings_of(check, claim(config({"interface": {"addressPool": "lan"}}), kind=kind)) == []
+
+
+def test_static_address_in_a_class(check):
+    """Not again in its claims."""
+    assert warnings_of(check, device_class(config(static("10.0.0.2/24"))), named("a"), named("b")) == [
+        ("- 10.0.0.2/24", every_pod("DeviceClass"))]
+
+
+@pytest.mark.parametrize("several", [{"count": 2}, {"allocationMode": "All"}])
+def test_static_address_for_several_devices(check, several):
+    def of(parameters):
+        made = claim(config(parameters))
+        made["spec"]["devices"]["requests"][0]["exactly"] |= several
+        return warnings_of(check, made)
+
+    assert of(static("10.0.0.2/24")) == [
+        ("- 10.0.0.2/24", "all devices of request nic get the static address 10.0.0.2: use interface.addressPool, or a request for each device")]
+    assert of({"podIfName": "net1", "bond": {"mode": "active-backup"}, **static("10.0.0.2/24")}) == []
+
+
+def test_static_address_in_two_claims(check):
+    first = named("a", config(static("fd00::2/64")))
+    [(line, message)] = warnings_of(check, first, named("b", config({"vlan": 0, **static("fd00:0::02/80")})))
+    assert line == "- fd00:0::02/80"
+    assert message == ("ResourceClaim default/a (a.yaml:17) also has the static address fd00::2 in the same VLAN: "
+                       "give each claim its own address, or use interface.addressPool")
+    assert warnings_of(check, first, named("b", config({"vlan": 7, **static("fd00::2/64")}))) == []
+    assert warnings_of(check, first, first) == []
+    assert len(warnings_of(check, first, first | {"metadata": {"name": "a", "namespace": "other"}})) == 1
+    assert len(warnings_of(check, *[first | {"metadata": {"generateName": "a-"}}] * 2)) == 1
+
+
+def test_static_address_of_a_gateway(check):
+    """The configuration may come later."""
+    node = with_pool("node", ranges=[{"subnet": "10.0.0.0/24", "gateway": "10.0.0.1"}])
+    assert warnings_of(check, claim(config(static("10.0.0.1/24", "10.0.0.2/24"))), node) == [
+        ("- 10.0.0.1/24", "the static address 10.0.0.1 is the gateway of address pool storage: choose another address, unless this pod is the router")]
+
+
+def test_preferred_route_that_does_not_exist(check):
+    preferred = static("10.0.0.2/24", defaultRoute="Preferred")
+    default = {"routes": [{"destination": "0.0.0.0/0", "gateway": "10.0.0.1"}]}
+    assert warnings_of(check, device_class(), claim(config(preferred))) == [
+        ("defaultRoute: Preferred", "defaultRoute: Preferred has no effect, because request nic has static addresses and no default route: "
+                                    "add {destination: default, gateway: ROUTER} to routes")]
+    assert "unless DeviceClass fast sets one" in warnings_of(check, claim(config(preferred)))[0][1]
+    assert "unless an IPv6 router" in warnings_of(check, claim(config(static("fd00::2/64", defaultRoute="Preferred"))))[0][1]
+    assert len(warnings_of(check, device_class(config({"interface": {"defaultRoute": "Preferred"}})), claim(config(static("10.0.0.2/24"))))) == 1
+    assert warnings_of(check, claim(config(preferred | default))) == []
+    assert warnings_of(check, device_class(config(default)), claim(config(preferred))) == []
+    assert warnings_of(check, claim(config(static("10.0.0.2/24", defaultRoute="Preferred", addressPool="lan")))) == []
+
+
+def test_warnings_as_json(check):
+    status, out, err = check.of(device_class(config(static("10.0.0.2/24"))), args=("-o", "json"))
+    [found] = json.loads("\n".join(out))["objects"]
+    assert (status, err, found["accepted"]) == (0, [], True)
+    assert found["warnings"] == [{"file": "a.yaml", "line": 12, "message": every_pod("DeviceClass")}]
