@@ -17,6 +17,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests/integration"))
 # pylint: disable=wrong-import-position
 import netclaim as nc
+import nsfd
 import procs as procs_module
 
 BOLD, PLAIN = ("\033[1m", "\033[0m") if sys.stdout.isatty() else ("", "")
@@ -40,7 +41,10 @@ spec:
   addressPools:
     - name: lan
       ranges:
-        - subnet: 192.0.2.0/24
+        - subnet: 192.168.1.0/24
+          rangeStart: 192.168.1.200
+          rangeEnd: 192.168.1.250
+          gateway: 192.168.1.1
 """
 
 CLAIM = """\
@@ -78,7 +82,7 @@ def links():
     return sorted(link["ifname"] for link in json.loads(subprocess.check_output(["ip", "-j", "link"])))
 
 
-def demo(procs, directory):
+def demo(procs, directory, router):
     netclaim = nc.Netclaim(procs, directory)
     netclaim.config_path.write_text(CONFIG)
     os.chdir(directory)
@@ -86,10 +90,13 @@ def demo(procs, directory):
     at = ["--runtime-dir", str(netclaim.runtime_dir)]
     to_run = [*at, "--statd-user", procs_module.STATD_USER]
     subprocess.run(["ip", "-batch", "-"], check=True, text=True,
-                   input="link add eth0 up type veth peer name wire\nlink set wire up\n")
+                   input=f"link add eth0 up type veth peer name wire netns {router.path}\naddress add 192.168.1.10/24 dev eth0\n")
+    router.ip("address add 192.168.1.1/24 dev wire")
+    router.ip("link set wire up")
+    subprocess.run(["ip", "route", "add", "default", "via", "192.168.1.1"], check=True)
     before = links()
 
-    say("1. A node with the interface eth0, its configuration, and the daemons")
+    say("1. A node with the interface eth0 in a simulated LAN, its configuration, and the daemons")
     print(CONFIG)
     netclaim.start_statd("--standalone", hook=False)
     netclaim.start_netnsd()
@@ -109,12 +116,14 @@ def demo(procs, directory):
         assert shown, "the first command has not started"
         print(shown, end="")
 
-        say("4. A second command gets another, and reaches the first")
+        say("4. A second command gets another, and reaches the first; a third reaches the LAN's router")
         show("netclaim-run", "--claim", "nic.yaml", "--name", "client", "--", "ping", "-c", "3", "-i", "0.2", "-W", "2",
              shown.split()[2].partition("/")[0], options=to_run)
+        show("netclaim-run", "--claim", "nic.yaml", "--name", "client", "--", "ping", "-c", "1", "-W", "2", "192.168.1.1",
+             options=to_run)
         show("statctl", "allocations", options=at)
 
-    say("5. Both have ended: the devices are free again")
+    say("5. All have ended: the devices are free again")
     show("statctl", "devices", options=at)
     left = {"links": sorted(set(links()) - set(before)), "rows": netclaim.rows()}
     procs.finish()
@@ -128,7 +137,8 @@ def main():
     directory = pathlib.Path(tempfile.mkdtemp(prefix="netclaim-demo-"))
     procs = procs_module.Processes(directory, pathlib.Path(BUILD))
     try:
-        demo(procs, directory)
+        with nsfd.Netns() as router:
+            demo(procs, directory, router)
     except (AssertionError, OSError, subprocess.CalledProcessError) as e:
         for name, log in procs.logs():
             print(f"--- log of {name}\n{log}", file=sys.stderr)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Offers eight macvlan interfaces on eth0 of one node. Two pods get one each, named net1, with an address of the
-# node's pool. It needs no special hardware, and eth0 can be the node's uplink.
+# LAN. It needs no special hardware, and eth0 can be the node's uplink. Put in your LAN's subnet and router, and a
+# range that its DHCP server does not give out and no other node has.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
@@ -20,7 +21,10 @@ spec:
   addressPools:
     - name: lan
       ranges:
-        - subnet: 198.18.0.0/24
+        - subnet: 192.168.1.0/24
+          rangeStart: 192.168.1.200
+          rangeEnd: 192.168.1.250
+          gateway: 192.168.1.1
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass

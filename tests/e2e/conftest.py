@@ -51,7 +51,18 @@ def cluster(request, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def documented(cluster):
+def lan(cluster):
+    """The node's uplink is in the LAN of docs/cluster.md. Its router is tap0, in the cluster's own network namespace."""
+    def change(verb):
+        subprocess.run(["ip", "address", verb, "192.168.1.1/24", "dev", "tap0"], check=True)
+        cluster.on_node(f"ip address {verb} 192.168.1.10/24 dev eth0")
+    change("add")
+    yield
+    change("delete")
+
+
+@pytest.fixture(scope="module")
+def documented(cluster, lan):
     """netclaim as docs/cluster.md installs it, with the pods of that page; removed as docs/update.md says."""
     commands = doc_commands.read("docs/cluster.md", "Make the image available", "Install", "Configure a node", "Ping from pod to pod")
     doc_commands.run(commands, cluster.shell,

@@ -7,6 +7,18 @@ import doc_commands
 from procs import ROOT
 
 PAGE = "docs/host.md"
+OUTSIDE = "203.0.113.1"  # behind the router
+# The LAN of the page. The node is a network namespace of its own, and the router is one in it.
+LAN = f"""set -e
+ip netns add router
+ip link add uplink up type veth peer name wire netns router
+ip -n router address add 192.168.1.1/24 dev wire
+ip -n router address add {OUTSIDE} dev lo
+ip -n router link set lo up
+ip -n router link set wire up
+ip address add 192.168.1.10/24 dev uplink
+ip route add default via 192.168.1.1
+"""
 
 
 def follow(node, page=PAGE, bindir="/usr/bin"):
@@ -16,11 +28,12 @@ def follow(node, page=PAGE, bindir="/usr/bin"):
         return node.run("bash", "-c", f"cd /\nPATH={bindir}:$PATH\n{script}")
 
     node.run("mount", "-t", "tmpfs", "tmpfs", ROOT)
-    shell("ip link add uplink up type veth peer name wire; ip link set wire up")
-    shell("ip route add default dev uplink")
+    shell(LAN)
     blocks = [block for block in doc_commands.read(page) if not block.where.endswith(", Install")]
     assert any(" ping " in block.script and "bytes from" in block.output for block in blocks)
     doc_commands.run(blocks, shell)
+    shell(f"ip netns exec web busybox ping -c 1 {OUTSIDE}")
+    shell(f"ip netns exec router busybox ping -c 1 192.168.1.10 && busybox ping -c 1 {OUTSIDE}")
 
     node.run("systemctl", "stop", "netclaim@web")
     assert node.show("web", "ActiveState") == "inactive"
