@@ -236,8 +236,9 @@ static void avoid_node_address(struct client *c, const struct lease *lease, uint
 		c->state = CLIENT_GIVING_UP; /* when the next DISCOVER is due */
 		return;
 	}
+	/* a server that counts through its range offers each new client the same address, unless it asks for another */
+	c->wanted = (struct in_addr){c->substitutes ? htonl(ntohl(lease->address.s_addr) + c->substitutes) : 0};
 	substitute_use(&c->id, c->substitutes++);
-	c->wanted = (struct in_addr){0};
 	select_anew(c, now_ms);
 }
 

@@ -37,7 +37,7 @@ node's own lease or reservation stays as it is. An ipvlan interface gets such an
 server knows the node by its MAC address. ipam-dhcp then asks again with a substitute MAC address,
 which it derives from the claim's UID and the device, and renews and releases the lease with it.
 The substitute is only in the DHCP messages, including the client identifier; the interface keeps
-its MAC address. If eight substitutes get such offers too, the request fails within two more
+its MAC address. Further substitutes ask for the addresses after the offered one. If eight substitutes get such offers too, the request fails within two more
 seconds, and the message names the server and the address. A server that serves only known MAC
 addresses does not answer a substitute, and a switch whose DHCP snooping verifies MAC addresses
 drops its messages; the request then fails with the same message after 38 seconds.

@@ -296,8 +296,8 @@ themselves are not given to others.
 _conflictDetection_ says whether other hosts are asked for an address, by ARP or neighbor
 solicitation, before a pod gets it. If one answers within 32 ms, the pod gets another address.
 Without the field the node asks for those addresses of ranges that are in one of its subnets. With
-_true_ the device itself asks for every address, also for those of a plugin; with _false_ none is
-asked for. A claim is refused after 256 addresses that are taken.
+_true_ all are asked for, also those of a plugin, and outside the node's subnets the device itself
+asks. With _false_ none is asked for. A claim is refused after 256 addresses that are taken.
 
 Each node gives addresses for itself, so the ranges of two NodeConfigs must not overlap.
 *netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. A pool with

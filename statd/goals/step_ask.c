@@ -7,8 +7,8 @@
  *	 └── the next one ┘
  *
  * The node asks by its own link in the address's subnet, and the device is set up while it listens.
- * With conflictDetection the device asks itself, during a visit (step_dhcp.c). The manager is free
- * for other pods between the rounds.
+ * In a subnet that the node is not in, the device asks itself, during a visit (step_dhcp.c). The
+ * manager is free for other pods between the rounds.
  */
 #include "statd/goals/steps.h"
 

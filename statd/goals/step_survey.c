@@ -132,26 +132,27 @@ static void choose_questions(
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
+	bool has_far = false;
 	struct err err;
 
 	for (size_t i = 0; i < count_addresses(g, a); i++) {
 		const bool is_static = i < a->search.n_static;
+		const bool is_near = strlist_has(&survey->near, address_at(g, a, i));
 		const int rc = is_static ? check_static(g, a, i, survey, &err) : 0;
 
 		if (rc < 0) {
 			goal_fail(g, &err);
 			return;
 		}
-		if (rc == 0 && is_asked_for(pool, is_static,
-				       strlist_has(&survey->near, address_at(g, a, i))))
-			a->search.asked |= 1u << i;
+		if (rc > 0 || !is_asked_for(pool, is_static, is_near))
+			continue;
+		a->search.asked |= 1u << i;
+		has_far |= !is_near;
 	}
-	if (!a->search.asked)
-		return;
 	/* the answer to a child that shares its MAC address would go to the parent */
-	if (pool && pool->conflict_detection.v && !row->prepared->shares_mac.v)
+	if (has_far && !row->prepared->shares_mac.v)
 		a->due |= DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE);
-	else
+	else if (a->search.asked)
 		a->due |= DUE(STEP_ASK);
 }
 

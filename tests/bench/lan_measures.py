@@ -23,7 +23,7 @@ POOLS = [
     OUTSIDE,
     {"name": "lan", "ranges": [LAN]},
     {"name": "unasked", "ranges": [LAN], "conflictDetection": False},
-    {"name": "by-device", "ranges": [LAN], "conflictDetection": True},
+    OUTSIDE | {"name": "by-device", "conflictDetection": True},
 ]
 HOST = types.SimpleNamespace(path=f"/proc/{os.getpid()}/ns/net")
 
@@ -93,7 +93,7 @@ def lan(report, chosen):
         (outside, times["outside"], released),
         ("in its subnet, conflictDetection: false", times["unasked"], outside),
         ("in its subnet", times["lan"], outside),
-        ("conflictDetection: true", times["by-device"], outside),
+        ("outside, conflictDetection: true", times["by-device"], outside),
     ]
     report.latencies("lan", "Prepare and RunPodSandbox of a macvlan with an address", rows)
     quiet = f"behind {OTHERS} claims that ask no one"
