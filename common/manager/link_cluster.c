@@ -306,30 +306,39 @@ static bool needs_node_rule(
 	       (k->config->rules.n > 0 || length >= length_if_covers(own, &address));
 }
 
-/* If there are too many, the addresses with a subnet come first: the others are virtual ones. */
-static int add_node_rules(const struct keeping *k, struct err *err)
+/* For the addresses with a subnet, or for the others. *n counts the rules. */
+static int add_node_rules_of(
+	const struct keeping *k, bool with_subnet, size_t *n, struct err *err)
 {
 	const struct node_net *node = k->cluster->node;
-	size_t n = 0;
+	const struct own_address *last = NULL;
 
-	for (size_t i = 0; i < 2 * node->own.n && n < MAX_NODE_RULES; i++) {
-		const struct own_address *a = &node->own.v[i % node->own.n];
+	for (size_t i = 0; i < node->own.n && *n < MAX_NODE_RULES; i++) {
+		const struct own_address *a = &node->own.v[i];
 		char text[IP_TEXT_SIZE], host[ADDRESS_SIZE];
 
-		if (ip_is_v6(a->ip) != k->v6 ||
-			own_address_has_subnet(a) != (i < node->own.n) ||
-			(a > node->own.v && ip_compare(a[-1].ip, a->ip) == 0 &&
-				own_address_has_subnet(&a[-1]) == own_address_has_subnet(a)))
+		if (ip_is_v6(a->ip) != k->v6 || own_address_has_subnet(a) != with_subnet ||
+			(last && ip_compare(last->ip, a->ip) == 0))
 			continue;
+		last = a;
 		(void)snprintf(
 			host, sizeof(host), "%s/%d", ip_format(a->ip, text), k->v6 ? 128 : 32);
 		if (!needs_node_rule(k, a, host))
 			continue;
 		if (add_node_rule(k, host, err) < 0)
 			return -1;
-		n++;
+		++*n;
 	}
 	return 0;
+}
+
+/* If there are too many, the addresses with a subnet come first: the others are virtual ones. */
+static int add_node_rules(const struct keeping *k, struct err *err)
+{
+	size_t n = 0;
+
+	return add_node_rules_of(k, true, &n, err) < 0 ? -1
+						       : add_node_rules_of(k, false, &n, err);
 }
 
 /* --- the subnets of the cluster ----------------------------------------------------------- */

@@ -1,6 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The records of the address.* methods. */
 #include "common/wire/api_internal.h"
+#include "common/wire/ip_set.h"
+
+static int check_ip_span(const char *text, struct err *err)
+{
+	struct ip_span span;
+
+	if (ip_span_parse(text, &span))
+		return 0;
+	return err_set(err, ERR_INVALID, "must be an address, or a span like 10.0.0.2-10.0.0.9");
+}
 
 FIELDS_OF(address_take_fields){
 	REC_STR(struct address_take, id, "id", REC_REQUIRED, 0, check_sandbox_id,

@@ -14,7 +14,6 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/wire/ip_set.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz"
 #define UPPER "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -303,15 +302,6 @@ bool ip_prefix_has(const struct ip_prefix *subnet, const struct ip_prefix *addre
 		if (bit_of(subnet, i) != bit_of(address, i))
 			return false;
 	return true;
-}
-
-int check_ip_span(const char *text, struct err *err)
-{
-	struct ip_span span;
-
-	if (ip_span_parse(text, &span))
-		return 0;
-	return err_set(err, ERR_INVALID, "must be an address, or a span like 10.0.0.2-10.0.0.9");
 }
 
 int check_ip_destination(const char *text, struct err *err)

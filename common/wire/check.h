@@ -34,8 +34,6 @@ int check_ip_address(const char *text, struct err *err);
 int check_ip_prefix(const char *text, struct err *err);
 /* A subnet, which has no bits behind its length: "10.0.0.0/24". */
 int check_ip_subnet(const char *text, struct err *err);
-/* An IP address, or the first and the last of several: "10.0.0.2-10.0.0.9". */
-int check_ip_span(const char *text, struct err *err);
 /* A subnet, or "default". */
 int check_ip_destination(const char *text, struct err *err);
 

@@ -17,6 +17,7 @@ from manifest_cases import (CASES, CHANGES, CLUSTER_CONFIGS, DEFAULTED, DRIVER, 
                             PUBLISHED_CLAIMS, cluster_config, definition, documents, node_config)
 from procs import ROOT, wait_for
 from statd_reads import refusal, understood
+from world import Pod
 
 CILIUM = "/apis/cilium.io/v2alpha1"
 SLICES = f"{RESOURCE}/resourceslices"
@@ -351,9 +352,11 @@ def test_every_right_is_used(cluster, procs, rundir):
     netclaim.wait_published(*(f"dummy{i}" for i in range(65)))
     manager.publish(manager.devices[:1])  # one slice changes, the other goes
     netclaim.wait_published("dummy0")
-    netclaim.template("one", "fast-net", {"podIfName": "net1"}, spaced=True)  # which no patch can write
+    parameters = {"podIfName": "net1", "routes": [{"destination": "10.0.0.0/8"}]}  # which may cover the Services
+    netclaim.template("one", "fast-net", parameters, spaced=True)  # which no patch can write
     claim = netclaim.pod_with_claim("app", "one")
     manager.failures["device.setup", "dummy0"] = mprpc.Error("internal", "not today")
+    netclaim.start_netnsd()
     netclaim.start_draplugind()
     with netclaim.kubelet() as kubelet:
         kubelet.register()
@@ -364,6 +367,9 @@ def test_every_right_is_used(cluster, procs, rundir):
         assert "error" not in kubelet.prepare([netclaim.ref(claim)])[uid]
         assert netclaim.entries(claim)
         wait_for(netclaim.conditions, 60, "the status of the configuration")
+    netclaim.wait_peer("netnsd", "connected", 30)
+    with Pod() as pod:
+        netclaim.hook.call("pod.attach", {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "app"}, [pod.fd])
     used = {(call.resource + (f"/{call.subresource}" if call.subresource else ""), call.verb)
             for call in cluster.calls(ACCOUNT, since) if not call.resource.startswith("/")}
     # the verbs of other rights than calls have a colon
