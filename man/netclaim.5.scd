@@ -270,8 +270,8 @@ The metadata file of a claim has all.
 A claim gets an address from a pool that its parameter _interface.addressPool_ names, and
 keeps it as long as its device. A pool has a unique _name_, one of _ranges_, _ipam_ and _dhcp_, and
 _routes_ in the form of the parameter of that name, for claims without _routes_ of their own. A
-route without a _gateway_ has that of the range, the plugin or the DHCP server. It stays on the
-link if it has _scope: 253_ or _onLink_, or leads to multicast groups, into the interface's subnet
+route without a _gateway_ has that of the range or the plugin. It stays on the
+link in a pool with _dhcp_, or if it has _scope: 253_ or _onLink_, or leads to multicast groups, into the interface's subnet
 or to another route's gateway.
 
 No pool gives an address that the node has, or uses as a next hop in any routing table.
