@@ -168,6 +168,26 @@ static int check_routed(
 	return 0;
 }
 
+struct ip_set host_access_sources(
+	struct macvlan *m, struct child *child, const struct device_config *config, int parent)
+{
+	cleanup_address_list struct address_list own = {0};
+	cleanup_host_routes struct host_routes routes = {0};
+	struct ip_set sources = {0};
+	struct err err; /* host_access_attach() reports it */
+
+	if (!host_access_is_on(m, child->parent) || !is_bridged_on(child, child->parent) ||
+		nl_address_list_all(&m->host.nl, parent, &own, &err) < 0)
+		return sources;
+	host_access_take_addresses(child, config);
+	host_routes_add(&routes, child, &own);
+	for (size_t i = 0; i < routes.n; i++)
+		ip_set_append(
+			&sources, (struct ip_span){routes.v[i].source, routes.v[i].source});
+	ip_set_sort(&sources);
+	return sources;
+}
+
 char *host_access_attach(struct macvlan *m, struct child *child,
 	const struct device_config *config, struct nl *pod, int ifindex)
 {

@@ -10,6 +10,9 @@ bool host_access_is_on(const struct macvlan *m, const char *parent);
 /* Gives the child the addresses of its allocation. Those of its link are the pod's to change. */
 void host_access_take_addresses(struct child *child, const struct device_config *config);
 
+/* The addresses of the parent that the child will reach by the host's macvlan. */
+struct ip_set host_access_sources(
+	struct macvlan *m, struct child *child, const struct device_config *config, int parent);
 /* The child's link is up in its pod. Returns a note, which the caller frees, if the node cannot
  * reach it; the pod starts anyway. */
 char *host_access_attach(struct macvlan *m, struct child *child,

@@ -201,6 +201,24 @@ static char *limit_rate(
 		err.message);
 }
 
+static int complete(struct macvlan *m, const struct manager_device *d,
+	const struct device_attach *a, struct link_ends ends, struct link_info *link,
+	struct device_attach_result *ret, struct err *err)
+{
+	struct link_parent parent = {.ifindex = (int)link->far_lower};
+	const struct link_origin origin = origin_of(d);
+	struct child *child = child_find(m, d->mark);
+	int rc;
+
+	if (child)
+		parent.reached =
+			host_access_sources(m, child, d->alloc->config, parent.ifindex);
+	ends.parent = &parent;
+	rc = link_complete(&ends, d->mark, &origin, a, link, ret, err);
+	ip_set_fini(&parent.reached);
+	return rc;
+}
+
 static void undo(struct nl *pod, const struct manager_device *d, const struct device_attach *a,
 	const struct link_info *link)
 {
@@ -252,7 +270,7 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 		return -1;
 	if (mark(ends->pod, d, &link, err) == 0) {
 		note = limit_rate(ends->pod, s, &link);
-		if (link_complete(ends, d->mark, &origin, a, &link, ret, err) == 0) {
+		if (complete(ctx, d, a, *ends, &link, ret, err) == 0) {
 			if (!a->keep_down.v)
 				add_host_access(ctx, d, ends->pod, link.ifindex, &note);
 			ret->note = take_ptr(note);

@@ -742,15 +742,16 @@ the pod.
 If the interface is in a subnet of the node, or has routes, netclaim keeps on the pod's own interface
 
 - the packets from the pod's own address, and those of unbound sockets to up to 200 addresses of
-  the node in each family, by rules for the table 2110000000;
+  the node in each family that the interface may not reach, by rules for the table 2110000000;
 - the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, by routes with the
-  metric 65535;
+  metric 65535, also in a table to which a rule of the claim sends them among others;
 - without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
   a default route;
 - with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.
 
 A route of the interface to the very same destination, or a more specific one, has priority. These
-rules and routes have the protocol 112, and are deleted with the pod's last device.
+rules and routes have the protocol 112, and are deleted with the pod's last device. They know the
+interface by its group, 1852007023.
 
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.

@@ -23,8 +23,6 @@
 #include "common/netdev/nl_bond.h"
 #include "common/netdev/patience.h"
 
-#define GROUP_MADE 0x6e63626f /* "ncbo" */
-
 /* The request for a member's own link. It borrows from that for the bond. */
 struct member_request {
 	struct device_attach request;
@@ -50,7 +48,7 @@ static bool is_bond(const struct link_info *link)
 
 static bool is_made_bond(const struct link_info *link)
 {
-	return is_bond(link) && link->numbers[LINK_GROUP] == GROUP_MADE;
+	return is_bond(link) && link->numbers[LINK_GROUP] == LINK_GROUP_CLAIMED;
 }
 
 /* --- detach ------------------------------------------------------------------------------- */
@@ -127,7 +125,7 @@ static int create_bond(struct nl *pod, const struct device_attach *a, struct err
 	const enum bond_mode mode = bond_mode(o);
 	struct new_bond bond = {
 		.name = a->if_name,
-		.group = GROUP_MADE,
+		.group = LINK_GROUP_CLAIMED,
 		.mtu = (uint32_t)config_interface(config)->mtu.v,
 	};
 

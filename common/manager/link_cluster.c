@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A table has a copy of the routes that the pod's own network has made, and rules lead there:
+ * A table has a copy of the routes that the pod's own network has made. The rules are:
  *
- *	from <address of eth0>                    answers leave where their request has arrived
- *	to <address of the node>, without source  a socket that is not bound reaches the node as before
+ *	from <address of eth0>                    the main table, unless that names a claimed link
+ *	from <address of eth0>                    the copy: answers leave where their request has arrived
+ *	to <address of the node>, without source  the copy: a socket that is not bound reaches the node as before
  *
- * A socket that is bound to the claimed link or to its address matches neither, so it still
- * reaches a node that is in the link's network. The subnets of the cluster get routes by eth0 in the
- * main table, where a more specific route of any claimed link wins by itself.
+ * So the copy only replaces routes of claimed links, and later routes of the pod keep their effect.
+ * A socket that is bound to the claimed link or to its address matches no rule. The subnets of the
+ * cluster get routes by eth0 beside those of the link, where a more specific route wins by itself.
  *
  * The rules come last before the main table, so that those of service meshes, VPNs and other
  * plugins keep their effect, but before the claim's own. All links of a pod share the table. The
@@ -15,6 +16,7 @@
  */
 #include "common/manager/link_cluster.h"
 
+#include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -28,8 +30,9 @@
 #define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
 #define CLUSTER_METRIC 65535      /* behind a claim's route to the same destination */
 #define MAX_SOURCES    4          /* addresses of eth0 in one family; Kubernetes has one */
-#define MAX_NODE_RULES 200        /* of one family: each is compared with each new connection */
-#define NO_ROUTE       (-1)
+#define MAX_NODE_RULES                                                                         \
+	200 /* addresses of one family: each is compared with each new connection */
+#define NO_ROUTE (-1)
 
 /* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
 #define GUESSED_LENGTH_IPV4 16
@@ -145,19 +148,34 @@ static bool is_in_force(const struct keeping *k, const struct link_route *route)
 	return !strstr(route->destination, "/0") || route->metric < k->own_default->metric;
 }
 
-/* The longest prefix by which the claimed link covers the destination. A default route from a router
- * comes later. */
-static int claimed_length(const struct keeping *k, const struct ip_prefix *destination)
+/* The longest prefix by which the claimed link covers the destination in a table; 0: in any. A
+ * default route from a router comes later. */
+static int claimed_length(
+	const struct keeping *k, uint32_t table, const struct ip_prefix *destination)
 {
 	const struct interface_options *options = config_interface(k->config);
-	const bool prefers_router =
-		k->v6 && options->default_route.v == DEFAULT_ROUTE_PREFERRED;
+	const bool prefers_router = k->v6 && (!table || table == RT_TABLE_MAIN) &&
+				    options->default_route.v == DEFAULT_ROUTE_PREFERRED;
 	int length = prefers_router ? 0 : NO_ROUTE;
 
 	for (size_t i = 0; i < k->routes->n; i++)
-		if (is_in_force(k, &k->routes->v[i]))
+		if (is_in_force(k, &k->routes->v[i]) &&
+			(!table || k->routes->v[i].table == table))
 			length = MAX(length, length_if_covers(&k->routes->v[i], destination));
 	return length;
+}
+
+/* Whether the claimed link sends to the address without a router. One of them may advertise any of
+ * the node's subnets of IPv6. */
+static bool is_on_link(
+	const struct keeping *k, const struct own_address *a, const struct ip_prefix *address)
+{
+	for (size_t i = 0; i < k->routes->n; i++)
+		if (is_in_force(k, &k->routes->v[i]) && !*k->routes->v[i].gateway &&
+			length_if_covers(&k->routes->v[i], address) > DEFAULT_ROUTE_MAX_LEN)
+			return true;
+	return k->v6 && own_address_has_subnet(a) && a->is_on_uplink &&
+	       config_interface(k->config)->addressing.v == ADDRESSING_SLAAC;
 }
 
 static bool has_routes_in_force(const struct keeping *k)
@@ -242,17 +260,15 @@ static int choose_priority(struct keeping *k, struct err *err)
 	return 0;
 }
 
-static int add_rule_once(
-	const struct keeping *k, const char *source, const char *destination, struct err *err)
+/* rule has what differs from a rule for all protocols that leads to the copy. */
+static int add_rule_once(const struct keeping *k, struct link_rule rule, const char *source,
+	const char *destination, struct err *err)
 {
-	struct link_rule rule = {
-		.family = k->v6 ? AF_INET6 : AF_INET,
-		.priority = k->priority,
-		.table = CLUSTER_TABLE,
-		.proto = CLUSTER_PROTO,
-		.finds_source = k->v6 && *source && *destination,
-	};
-
+	rule.family = k->v6 ? AF_INET6 : AF_INET;
+	rule.priority = k->priority;
+	rule.table = rule.table ? rule.table : CLUSTER_TABLE;
+	rule.proto = CLUSTER_PROTO;
+	rule.finds_source = k->v6 && *source && *destination;
 	(void)snprintf(rule.source, sizeof(rule.source), "%s", source);
 	(void)snprintf(rule.destination, sizeof(rule.destination), "%s", destination);
 	if (nl_rule_add(k->pod, &rule, err) < 0 && err->kind != ERR_CONFLICT)
@@ -262,16 +278,44 @@ static int add_rule_once(
 
 /* A lookup without a source has 0.0.0.0 in IPv4. In IPv6 it matches a rule only by the source that
  * the route would give it: fib6_rule_saddr(), net/ipv6/fib6_rules.c. */
-static int add_node_rule(const struct keeping *k, const char *address, struct err *err)
+static int add_node_rule(
+	const struct keeping *k, uint8_t ip_proto, const char *address, struct err *err)
 {
+	const struct link_rule rule = {.ip_proto = ip_proto};
+
 	if (k->uses_source)
-		return add_rule_once(k, "", address, err);
+		return add_rule_once(k, rule, "", address, err);
 	if (!k->v6)
-		return add_rule_once(k, "0.0.0.0/32", address, err);
+		return add_rule_once(k, rule, "0.0.0.0/32", address, err);
 	for (size_t i = 0; i < k->n_sources; i++)
-		if (add_rule_once(k, k->sources[i], address, err) < 0)
+		if (add_rule_once(k, rule, k->sources[i], address, err) < 0)
 			return -1;
 	return 0;
+}
+
+/* A lookup without a source also serves the answers of a UDP server, rdma_cm, and the reverse path
+ * filter of a broadcast. These need the link by which the node has sent. */
+static int keep_node_address(
+	const struct keeping *k, enum node_reach reach, const char *address, struct err *err)
+{
+	if (reach == REACH_NONE)
+		return add_node_rule(k, 0, address, err);
+	if (add_node_rule(k, IPPROTO_TCP, address, err) < 0)
+		return -1;
+	return add_node_rule(k, k->v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP, address, err);
+}
+
+/* If the claim sends from the address, one rule that only matches within the pod shows that there
+ * is something to delete. */
+static int keep_source(const struct keeping *k, const char *source, struct err *err)
+{
+	const struct link_rule in_main = {
+		.table = RT_TABLE_MAIN, .suppressed_group = LINK_GROUP_CLAIMED};
+
+	if (!k->uses_source && add_rule_once(k, in_main, source, "", err) < 0)
+		return -1;
+	return add_rule_once(
+		k, (struct link_rule){0}, source, k->uses_source ? source : "", err);
 }
 
 static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *address)
@@ -285,9 +329,10 @@ static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *
 	return false;
 }
 
-/* A router may advertise any of the node's subnets of IPv6. A route of the claim to this very
- * address is meant. With IPVS the node has the address of each Service. */
-static bool needs_node_rule(
+/* REACH_DIRECT: the address needs no rule. A router may advertise any of the node's subnets of IPv6.
+ * A route of the claim to this very address is meant. With IPVS the node has the address of each
+ * Service. */
+static enum node_reach reach_of(
 	const struct keeping *k, const struct own_address *a, const char *text)
 {
 	const struct link_route *own;
@@ -295,26 +340,31 @@ static bool needs_node_rule(
 	int length;
 
 	if (!ip_prefix_parse(text, &address) || !(own = find_own(k, &address)))
-		return false;
-	length = claimed_length(k, &address);
+		return REACH_DIRECT;
+	length = claimed_length(k, 0, &address);
 	if (length == (int)address.bits ||
 		(!own_address_has_subnet(a) && is_in_cluster(k->cluster, &address)))
-		return false;
+		return REACH_DIRECT;
 	if (k->v6 && own_address_has_subnet(a))
 		length = MAX(length, (int)a->length);
-	return length != NO_ROUTE &&
-	       (k->config->rules.n > 0 || length >= length_if_covers(own, &address));
+	if (length == NO_ROUTE ||
+		(k->config->rules.n == 0 && length < length_if_covers(own, &address)))
+		return REACH_DIRECT;
+	if (k->uses_source || !is_on_link(k, a, &address))
+		return REACH_NONE;
+	return node_reach_of(k->cluster->host, k->cluster->parent, a);
 }
 
-/* For the addresses with a subnet, or for the others. *n counts the rules. */
+/* For the addresses with a subnet, or for the others. *n counts those that get a rule. */
 static int add_node_rules_of(
 	const struct keeping *k, bool with_subnet, size_t *n, struct err *err)
 {
 	const struct node_net *node = k->cluster->node;
 	const struct own_address *last = NULL;
 
-	for (size_t i = 0; i < node->own.n && *n < MAX_NODE_RULES; i++) {
+	for (size_t i = 0; i < node->own.n && *n <= MAX_NODE_RULES; i++) {
 		const struct own_address *a = &node->own.v[i];
+		enum node_reach reach;
 		char text[IP_TEXT_SIZE], host[ADDRESS_SIZE];
 
 		if (ip_is_v6(a->ip) != k->v6 || own_address_has_subnet(a) != with_subnet ||
@@ -323,11 +373,17 @@ static int add_node_rules_of(
 		last = a;
 		(void)snprintf(
 			host, sizeof(host), "%s/%d", ip_format(a->ip, text), k->v6 ? 128 : 32);
-		if (!needs_node_rule(k, a, host))
+		reach = reach_of(k, a, host);
+		if (reach == REACH_DIRECT)
 			continue;
-		if (add_node_rule(k, host, err) < 0)
+		if (++*n > MAX_NODE_RULES)
+			LOG(WARN, FIELDS(F("address", text)),
+				"a pod's routes cover more than %d addresses of the node; it "
+				"may lose this "
+				"one and others: name their subnet in clusterSubnets",
+				MAX_NODE_RULES);
+		else if (keep_node_address(k, reach, host, err) < 0)
 			return -1;
-		++*n;
 	}
 	return 0;
 }
@@ -344,24 +400,54 @@ static int add_node_rules(const struct keeping *k, struct err *err)
 /* --- the subnets of the cluster ----------------------------------------------------------- */
 
 /* longest: the claimed link keeps the subnet if it covers it by a longer prefix. */
-static int keep_subnet(const struct keeping *k, const char *text, int longest, struct err *err)
+static int keep_in_table(const struct keeping *k, uint32_t table,
+	const struct ip_prefix *subnet, const char *text, int longest, struct err *err)
 {
-	const struct link_route *own;
+	const struct link_route *own = find_own(k, subnet);
+	const int length = claimed_length(k, table, subnet);
 	struct link_route route;
-	struct ip_prefix subnet;
-	int length;
 
-	if (is_ipv6(text) != k->v6 || !ip_prefix_parse(text, &subnet) ||
-		!(own = find_own(k, &subnet)))
-		return 0;
-	length = claimed_length(k, &subnet);
-	if (length == NO_ROUTE || length > longest || length >= (int)subnet.length ||
-		length < length_if_covers(own, &subnet))
+	if (!own || length == NO_ROUTE || length > longest || length >= (int)subnet->length ||
+		(table == RT_TABLE_MAIN && length < length_if_covers(own, subnet)))
 		return 0;
 	route = *own;
+	route.table = table;
 	route.metric = CLUSTER_METRIC;
+	/* the kernel looks for the gateway in the route's table, and then by the claim's rule */
+	route.on_link |= table != RT_TABLE_MAIN && *route.gateway &&
+			 !address_is_link_local(route.gateway);
 	(void)address_normalize(text, route.destination);
 	return add_route_once(k, route, err);
+}
+
+/* Whether the rule sends ordinary packets for the subnet, and others, to a table of the claim. */
+static bool diverts(const struct rule_option *rule, const struct ip_prefix *subnet, int longest)
+{
+	struct ip_prefix to;
+
+	if (rule->source || rule->mark.set || rule->incoming.v || !rule->table.v ||
+		rule->table.v == RT_TABLE_MAIN)
+		return false;
+	if (!rule->destination)
+		return subnet->bits == 32;
+	return ip_prefix_parse(rule->destination, &to) && to.length < subnet->length &&
+	       (int)to.length <= longest && ip_prefix_has(&to, subnet);
+}
+
+static int keep_subnet(const struct keeping *k, const char *text, int longest, struct err *err)
+{
+	struct ip_prefix subnet;
+
+	if (is_ipv6(text) != k->v6 || !ip_prefix_parse(text, &subnet))
+		return 0;
+	for (size_t i = 0; i < k->config->rules.n; i++) {
+		const struct rule_option *rule = &k->config->rules.v[i];
+
+		if (diverts(rule, &subnet, longest) && keep_in_table(k, (uint32_t)rule->table.v,
+							       &subnet, text, longest, err) < 0)
+			return -1;
+	}
+	return keep_in_table(k, RT_TABLE_MAIN, &subnet, text, longest, err);
 }
 
 static int keep_guessed_pods(const struct keeping *k, struct err *err)
@@ -424,9 +510,10 @@ static int keep_family(struct keeping k, bool v6, struct err *err)
 	if (k.n_sources == 0)
 		return 0;
 	k.uses_source = claim_uses_source(&k);
-	/* if the claim sends from these addresses, only what stays in the pod matches */
+	if (nl_link_set_number(k.pod, k.ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
+		return -1;
 	for (size_t i = 0; i < k.n_sources; i++)
-		if (add_rule_once(&k, k.sources[i], k.uses_source ? k.sources[i] : "", err) < 0)
+		if (keep_source(&k, k.sources[i], err) < 0)
 			return skip_if_unsupported(err);
 	if (add_node_rules(&k, err) < 0 || copy_own_routes(&k, false, err) < 0 ||
 		copy_own_routes(&k, true, err) < 0)

@@ -6,14 +6,19 @@
  * eth0 here, although the routes of a claimed link cover these destinations.
  */
 
-#include "common/manager/node_net.h"
+#include "common/manager/node_reach.h"
 #include "common/wire/api.h"
+
+/* IFLA_GROUP of a claimed link in a pod, if it is a bond or may take traffic from eth0: "ncbo" */
+#define LINK_GROUP_CLAIMED 0x6e63626f
 
 /* What a link's routes may take away. All borrowed. */
 struct link_cluster {
-	const struct node_net *node;   /* up to date; NULL: nothing is kept */
-	const struct strlist *subnets; /* of pods and Services */
-	bool guesses_pods;             /* subnets does not have those of the pods */
+	const struct node_net *node; /* up to date; NULL: nothing is kept */
+	struct nl *host;
+	const struct link_parent *parent; /* NULL: the link is no child */
+	const struct strlist *subnets;    /* of pods and Services */
+	bool guesses_pods;                /* subnets does not have those of the pods */
 };
 
 /* Whether link_cluster_keep() may have something to add. Asks nothing of the kernel. */

@@ -365,7 +365,7 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.origin = g->origin,
 		.mark = g->mark,
 		.if_name = g->a->if_name,
-		.cluster = {g->ends->node, &g->a->cluster_subnets, g->a->guess_pods.v}};
+		.cluster = {g->ends->node, g->ends->host, g->ends->parent, &g->a->cluster_subnets, g->a->guess_pods.v}};
 
 	if (link_setup_is_complete(link)) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));

@@ -11,6 +11,7 @@
 #include "common/manager/link_mark.h"
 #include "common/manager/link_origin.h"
 
+struct link_parent;
 struct node_net;
 
 /* The two network namespaces of a move. All borrowed. */
@@ -18,6 +19,7 @@ struct link_ends {
 	struct nl *host, *pod;
 	int host_netns_fd, pod_netns_fd;
 	const struct node_net *node; /* up to date, for an attach with addresses or routes; else NULL */
+	const struct link_parent *parent; /* of a child; else NULL */
 };
 
 /* Finds the link in the pod that has this mark and is the device that origin describes. A device on

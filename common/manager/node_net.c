@@ -73,6 +73,29 @@ static void add_next_hop(struct listing *l, struct ip ip)
 	}
 }
 
+static bool span_has(struct ip_span span, struct ip ip)
+{
+	return ip_compare(span.first, ip) <= 0 && ip_compare(ip, span.last) <= 0;
+}
+
+/* Routes are listed after addresses. DHCPv6 gives a /128, and a router names the subnet. */
+static void add_route(struct node_net *net, bool is_default, const struct own_address *route)
+{
+	for (size_t i = 0; i < net->own.n; i++) {
+		struct own_address *a = &net->own.v[i];
+
+		if (a->ifindex != route->ifindex)
+			continue;
+		if (is_default) {
+			a->is_on_uplink = true;
+		} else if (!own_address_has_subnet(a) && span_has(route->subnet, a->ip)) {
+			a->subnet = route->subnet;
+			a->length = route->length;
+			ip_set_append(&net->subnets, a->subnet);
+		}
+	}
+}
+
 static void on_listed(void *listing, const struct node_address *address)
 {
 	struct listing *l = listing;
@@ -81,8 +104,12 @@ static void on_listed(void *listing, const struct node_address *address)
 
 	if (!own_address_of(address, &a))
 		return;
-	if (!a.ifindex) {
+	if (address->kind == NODE_NEXT_HOP) {
 		add_next_hop(l, a.ip);
+		return;
+	}
+	if (address->kind != NODE_OWN) {
+		add_route(net, address->kind == NODE_DEFAULT, &a);
 		return;
 	}
 	net->own.v = array_grown(net->own.v, net->own.n, &net->own.max, sizeof(a));
@@ -119,11 +146,13 @@ static int read_network(struct node_net *net, struct nl *host, struct err *err)
 
 /* --- changes ------------------------------------------------------------------------------ */
 
-static bool is_known(const struct node_net *net, const struct own_address *a)
+static bool is_known(
+	const struct node_net *net, enum node_address_kind kind, const struct own_address *a)
 {
-	if (!a->ifindex)
+	if (kind == NODE_NEXT_HOP)
 		return ip_set_has(&net->next_hops, a->ip);
-	return net->own.n > 0 && bsearch(a, net->own.v, net->own.n, sizeof(*a), compare_own);
+	return kind == NODE_OWN && net->own.n > 0 &&
+	       bsearch(a, net->own.v, net->own.n, sizeof(*a), compare_own);
 }
 
 /* The kernel also reports an address whose lifetime a router or DHCP server has renewed. */
@@ -133,7 +162,7 @@ static void on_changed(void *ctx, const struct node_address *address)
 	struct own_address a;
 
 	if (net->is_current && own_address_of(address, &a))
-		net->is_current = !address->is_removed && is_known(net, &a);
+		net->is_current = !address->is_removed && is_known(net, address->kind, &a);
 }
 
 int node_net_update(struct node_net *net, struct nl *host, struct err *err)

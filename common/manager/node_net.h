@@ -15,9 +15,10 @@
 /* One address of one link. */
 struct own_address {
 	struct ip ip;
-	struct ip_span subnet;
+	struct ip_span subnet; /* of a /32 or /128: that of a route without a gateway, if any */
 	int ifindex;
-	unsigned length; /* of the subnet's prefix */
+	unsigned length;   /* of the subnet's prefix */
+	bool is_on_uplink; /* its link has a default route, of either family */
 };
 
 struct node_net {

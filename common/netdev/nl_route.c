@@ -59,7 +59,25 @@ static bool is_temporary(const struct nlattr *cacheinfo)
 	return info.rta_expires != 0;
 }
 
-/* Whether it is a route of this family. *ret_link is its link; 0 if struct link_route cannot describe all of it. */
+/* Returns its link. */
+static int read_first_hop(const struct nlattr *list, int family, struct link_route *to)
+{
+	const struct rtnexthop *hop = nla_data(list);
+	const int size = sizeof(*hop);
+	struct nlattr *attrs = (void *)((char *)nla_data(list) + size);
+
+	if (nla_len(list) < size || hop->rtnh_len < size || hop->rtnh_len > nla_len(list) ||
+		nla_find(attrs, hop->rtnh_len - size, RTA_ENCAP))
+		return 0;
+	nl_format_address(to->gateway, family, nla_find(attrs, hop->rtnh_len - size, RTA_GATEWAY), -1);
+	if (nla_find(attrs, hop->rtnh_len - size, RTA_VIA))
+		format_via(to->gateway, nla_find(attrs, hop->rtnh_len - size, RTA_VIA));
+	to->on_link = hop->rtnh_flags & RTNH_F_ONLINK;
+	return hop->rtnh_ifindex;
+}
+
+/* Whether it is a route of this family. *ret_link is its link; 0 if struct link_route cannot describe all of it. ret->ifindex
+ * is the link of its first next hop; 0 if that cannot be described either. */
 static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, int *ret_link)
 {
 	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
@@ -92,6 +110,9 @@ static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, i
 		format_via(ret->gateway, attrs[RTA_VIA]);
 	nl_format_address(ret->source, family, attrs[RTA_PREFSRC], -1);
 	read_metrics(ret->metrics, attrs[RTA_METRICS]);
+	if (!attrs[RTA_ENCAP] && !attrs[RTA_SRC])
+		ret->ifindex = attrs[RTA_MULTIPATH] ? read_first_hop(attrs[RTA_MULTIPATH], family, ret)
+						    : (int)nl_u32_or_0(attrs[RTA_OIF]);
 	return *ret->destination != '\0';
 }
 
@@ -108,9 +129,10 @@ static int on_route(struct nl_msg *msg, void *ctx)
 	int link;
 
 	if (h->list.n == (h->ifindex ? MAX_LISTED_ROUTES : MAX_UNICAST_ROUTES) || !read_route(msg, h->family, &route, &link) ||
-		(h->ifindex ? link != h->ifindex : !link || route.type != RTN_UNICAST))
+		(h->ifindex ? link != h->ifindex : !route.ifindex || route.type != RTN_UNICAST))
 		return NL_OK;
-	route.ifindex = h->ifindex ? 0 : link;
+	if (h->ifindex)
+		route.ifindex = 0;
 	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(route));
 	h->list.v[h->list.n++] = route;
 	return NL_OK;

@@ -35,7 +35,8 @@ void route_list_fini(struct route_list *list);
 
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
 int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
-/* The same for the unicast routes of all links: the first MAX_UNICAST_ROUTES. */
+/* The same for the unicast routes of all links: the first MAX_UNICAST_ROUTES. It has temporary ones, too, and those with
+ * several next hops or a nexthop object, each by its first next hop. */
 #define MAX_UNICAST_ROUTES 1024
 int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and

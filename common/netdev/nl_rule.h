@@ -13,6 +13,9 @@ struct link_rule {
 	char incoming[IFNAMSIZ]; /* name of the link that a packet comes in by; "": any */
 	uint32_t table;
 	uint8_t proto; /* RTPROT_* of the program that has added it */
+	/* these are not listed, and need not be named to delete a rule: */
+	uint8_t ip_proto;          /* IPPROTO_*; 0: any */
+	uint32_t suppressed_group; /* a route by a link of this IFLA_GROUP counts as none; 0: no group */
 	bool finds_source; /* IPv6: a lookup without a source matches if the route found would give it this source */
 };
 

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 
 #include "common/netdev/nl_internal.h"
+#include "common/netdev/nl_route.h"
 #include "common/netdev/reports.h"
 
 #define REPORT_SIZE 8192 /* a route with some 250 next hops */
@@ -29,7 +30,9 @@ struct reader {
 /* The size of the attribute decides the family. */
 static void report(const struct reader *r, const struct nlattr *attr, int length, int ifindex)
 {
-	struct node_address a = {.ifindex = ifindex, .is_removed = r->is_removed};
+	struct node_address a = {.kind = ifindex ? NODE_OWN : NODE_NEXT_HOP,
+		.ifindex = ifindex,
+		.is_removed = r->is_removed};
 
 	if (!attr || (nla_len(attr) != 4 && nla_len(attr) != 16))
 		return;
@@ -74,6 +77,27 @@ static void read_gateway(const struct reader *r, struct nlattr *attrs, int len)
 	report(r, &address.head, -1, 0);
 }
 
+static void read_destination(
+	const struct reader *r, struct nlmsghdr *h, int ifindex, bool has_gateway)
+{
+	const struct rtmsg *body = nlmsg_data(h);
+	const bool v6 = body->rtm_family == AF_INET6;
+	struct node_address a = {
+		.kind = NODE_DEFAULT, .ifindex = ifindex, .is_removed = r->is_removed};
+
+	if (ifindex <= 0 || body->rtm_type != RTN_UNICAST || body->rtm_table == RT_TABLE_LOCAL)
+		return;
+	if (body->rtm_dst_len <= DEFAULT_ROUTE_MAX_LEN) {
+		(void)snprintf(a.text, sizeof(a.text), "%s/0", v6 ? "::" : "0.0.0.0");
+	} else if (!has_gateway && body->rtm_dst_len < (v6 ? 128 : 32)) {
+		a.kind = NODE_ON_LINK;
+		nl_format_address(a.text, v6 ? AF_INET6 : AF_INET,
+			nlmsg_find_attr(h, sizeof(*body), RTA_DST), body->rtm_dst_len);
+	}
+	if (*a.text && !address_is_link_local(a.text))
+		r->each(r->ctx, &a);
+}
+
 static void read_route(const struct reader *r, struct nlmsghdr *h)
 {
 	const int size = sizeof(struct rtmsg), hop_size = sizeof(struct rtnexthop);
@@ -82,6 +106,8 @@ static void read_route(const struct reader *r, struct nlmsghdr *h)
 	if (!nlmsg_valid_hdr(h, size))
 		return;
 	read_gateway(r, nlmsg_attrdata(h, size), nlmsg_attrlen(h, size));
+	read_destination(r, h, (int)nl_u32_or_0(nlmsg_find_attr(h, size, RTA_OIF)),
+		nlmsg_find_attr(h, size, RTA_GATEWAY) || nlmsg_find_attr(h, size, RTA_VIA));
 	hops = nlmsg_find_attr(h, size, RTA_MULTIPATH);
 	for (int at = 0; hops && nla_len(hops) - at >= hop_size;) {
 		struct rtnexthop *hop = (void *)((char *)nla_data(hops) + at);
@@ -89,6 +115,7 @@ static void read_route(const struct reader *r, struct nlmsghdr *h)
 		if (hop->rtnh_len < hop_size || hop->rtnh_len > nla_len(hops) - at)
 			return;
 		read_gateway(r, (void *)(hop + 1), hop->rtnh_len - hop_size);
+		read_destination(r, h, hop->rtnh_ifindex, true);
 		at += (hop->rtnh_len + 3) / 4 * 4;
 	}
 }

@@ -2,15 +2,23 @@
 #pragma once
 
 /*
- * The addresses of all links of a network namespace, and the next hops of its routes in any table.
- * Loopback addresses and link-local ones of IPv6 are left out: no pool has them.
+ * The addresses of all links of a network namespace, and what its routes in any table show of the
+ * networks. Loopback addresses and link-local ones of IPv6 are left out: no pool has them.
  */
 
 #include "common/netdev/nl.h"
 
+enum node_address_kind {
+	NODE_OWN,
+	NODE_NEXT_HOP,
+	NODE_ON_LINK, /* the destination of a route without a gateway, if it is a subnet */
+	NODE_DEFAULT, /* that of a default route */
+};
+
 struct node_address {
+	enum node_address_kind kind;
 	char text[ADDRESS_SIZE]; /* "10.0.0.2/24"; a next hop has no length */
-	int ifindex;             /* of the link that has it; 0: it is a next hop */
+	int ifindex;             /* of the link that has it; 0 for a next hop */
 	bool is_removed;         /* in a report: its address or route was deleted */
 };
 typedef void node_address_fn(void *ctx, const struct node_address *address);

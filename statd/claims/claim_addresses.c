@@ -139,6 +139,15 @@ static void add_addresses(struct ip_set *to, const struct device_config *config)
 		add_address(to, options->addresses.v[i].address);
 }
 
+static void add_gateways(struct ip_set *to, const struct address_pool *pool, const struct device_config *config)
+{
+	for (size_t i = 0; i < pool->routes.n; i++)
+		add_address(to, pool->routes.v[i].gateway);
+	for (size_t i = 0; i < config->routes.n; i++)
+		add_address(to, config->routes.v[i].gateway);
+	ip_set_sort(to);
+}
+
 static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 {
 	return b && strcmp(a->claim_uid, b->claim_uid) == 0 && strcmp(a->device_name, b->device_name) == 0 &&
@@ -304,6 +313,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);
 	if (pool->ranges.n > 0)
 		list_in_use(tables, use, config, &in_use);
+	add_gateways(&in_use, pool, config);
 	rc = take_from_pool(pool, &in_use, turns, config, &result, err);
 	for (size_t i = 0; i < result.addresses.n; i++)
 		strlist_add(use->given, result.addresses.v[i]);
@@ -353,6 +363,7 @@ int claim_replace_address(const struct address_pool *pool, const struct tables *
 
 	list_in_use(tables, &(struct address_use){.given = &none}, config, &of_rows);
 	ip_set_add(&in_use, &of_rows);
+	add_gateways(&in_use, pool, config);
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
 	other = choose_address(pool, is_ipv6(*address), &in_use, turns);

@@ -48,6 +48,15 @@ static void define_sections(void)
 	rec_manager_configs.n_fields = n;
 }
 
+static int check_cluster_subnet(const char *text, struct err *err)
+{
+	if (check_ip_subnet(text, err) < 0)
+		return -1;
+	if (strstr(text, "/0"))
+		return err_set(err, ERR_INVALID, "covers every address: name the subnets of the pods and of the Services");
+	return 0;
+}
+
 static const struct rec_field spec_fields[] = {
 	REC_STR(struct node_config_spec, driver_name, "driverName", REC_OPTIONAL, 0,
 		check_driver_name, "DRA driver and NRI plugin; default " CONFIG_DEFAULT_DRIVER),
@@ -66,7 +75,7 @@ static const struct rec_field spec_fields[] = {
 	REC_RECS(struct node_config_spec, address_pools.pools, "addressPools", REC_OPTIONAL, MAX_POOLS,
 		struct address_pool, &rec_address_pool, "IP addresses for the interfaces of pods"),
 	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
-		check_ip_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
+		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
 		&rec_device_taints, "taints of devices with faults"),
 };

@@ -116,7 +116,12 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 {
 	struct err failure;
 
-	if (err)
+	if (err && err->kind == ERR_NOT_FOUND) {
+		(void)err_set(&failure, ERR_UNAVAILABLE,
+			"conflictDetection needs a newer netnsd: update it to the version of "
+			"statd");
+		dhcp_failed(g, a, &failure);
+	} else if (err)
 		dhcp_failed(g, a, err);
 	else if (enter(g, a, fds[0], &failure) < 0)
 		dhcp_failed(g, a, &failure);

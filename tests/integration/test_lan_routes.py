@@ -2,18 +2,24 @@
 """A pod with a device on the node's LAN keeps its node and its cluster, and harms no one."""
 
 import itertools
+import json
 import os
 import random
+import socket
+import subprocess
 
 import pytest
 
+import netclaim as nc
 from lan_node import OF_POOL, RANGE, RANGE6, LanNode, addresses_of
+from procs import BUILD
 from world import (
     HOST,
     LAN,
     LAN_SUBNETS,
     NODE,
     OUTSIDE,
+    POD_GATEWAY,
     POD_NETWORK_KINDS,
     POD_NETWORKS,
     ROUTER,
@@ -67,23 +73,147 @@ def test_pod_and_node_still_reach_each_other(node, world, family):
         assert source_seen(world.node, use.pod, own, NODE[family]) == NODE[family]
 
 
+def udp_answer_comes_from(client, server, address):
+    """Of a server that listens on all addresses and leaves the source to the kernel."""
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
+    with server.entered():
+        listener = socket.socket(family, socket.SOCK_DGRAM)
+    with client.entered():
+        caller = socket.socket(family, socket.SOCK_DGRAM)
+    with listener, caller:
+        listener.settimeout(3)
+        caller.settimeout(3)
+        listener.bind(("", 0))
+        caller.setsockopt(socket.SOL_SOCKET, socket.SO_BROADCAST, 1)
+        caller.sendto(b"?", (address, listener.getsockname()[1]))
+        listener.sendto(b"!", listener.recvfrom(1)[1])
+        return caller.recvfrom(1)[1][0]
+
+
 def test_node_still_reaches_the_address_of_a_function(node, world):
     """Unlike a child, a VF hears its node, and must answer from its own address by its own link."""
     world.node.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
     node.start_on_lan("vf")
     with node.claim(STATIC) as use:
+        use.pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
         for family, address in enumerate(addresses_of(use.pod)):
             assert source_seen(world.node, use.pod, address) == NODE[family]
             assert source_seen(use.pod, world.node, NODE[family], address) == address
-            assert way(use.pod, NODE[family], address) == "net1"
-            assert way(use.pod, NODE[family]) == "eth0"
+            assert source_seen(use.pod, world.node, NODE[family]) == use.pod.addresses[family]
+            assert udp_answer_comes_from(world.node, use.pod, address) == address
+            assert way(use.pod, NODE[family]) == "net1"  # as rdma_cm asks
+        assert udp_answer_comes_from(world.node, use.pod, "192.0.2.255") == "192.0.2.70"
+
+
+def test_function_reaches_the_node_directly_in_a_second_network(node, world):
+    """An NFS server of the node exports to the storage network only."""
+    world.cable("storage0", LAN)
+    configure(world.node, "address add 10.20.0.2/24 dev storage0", "link set storage0 up")
+    node.start_on_lan("vf")
+    with node.claim({"addresses": ["10.20.0.5/24"]}) as use:
+        assert source_seen(use.pod, world.node, "10.20.0.2") == "10.20.0.5"
+
+
+@pytest.mark.parametrize("path", ["hostAccess", "by hand"])
+def test_udp_server_answers_a_node_that_reaches_its_children(node, world, path):
+    if path == "by hand":
+        configure(
+            world.node,
+            f"link add shim link {UPLINK} type macvlan mode bridge",
+            "address add 192.0.2.69/32 dev shim",
+            "link set shim up",
+            "route add 192.0.2.70/32 dev shim",
+        )
+    world.node.ip(f"address add {ALIAS[0]}/24 dev {UPLINK}")
+    node.start_on_lan(parent={"hostAccess": True} if path == "hostAccess" else {})
+    with node.claim(STATIC) as use:
+        assert udp_answer_comes_from(world.node, use.pod, "192.0.2.70") == "192.0.2.70"
+        assert udp_answer_comes_from(use.pod, world.node, ALIAS[0])
+
+
+@pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])
+def test_other_routes_of_the_pod_keep_their_effect(node, world, family):
+    """Also for a socket that is bound to eth0's address, and if a VPN adds them later."""
+    barred, tunnelled = [("172.30.0.0/16", "172.31.0.1"), ("fd30::/32", "fd31::1")][family]
+    node.start_on_lan()
+    use = node.claim(STATIC)
+    use.pod = pod = world.pod()
+    pod.ip(f"route add unreachable {barred}")
+    with use:
+        own = pod.addresses[family]
+        configure(pod, "link add tun0 up type veth", f"route add {tunnelled} dev tun0")
+        pod.ip("link set veth0 up")
+        assert way(pod, tunnelled, own) == "tun0"
+        assert way(pod, HOST[family], own) == "eth0"
+        with pytest.raises(AssertionError, match="No route to host"):
+            configure(pod, f"route get {barred.partition('/')[0]} from {own}")
+
+
+@pytest.mark.parametrize("form", ["several next hops", "nexthop object", "lifetime"])
+def test_default_route_of_another_form(node, world, form):
+    family = int(form == "lifetime")
+    via = f"via {POD_GATEWAY[family]} dev eth0"
+    node.start_on_lan()
+    use = node.claim(STATIC)
+    use.pod = pod = world.pod()
+    commands = {
+        "several next hops": [
+            f"route add default nexthop {via} nexthop via 10.244.0.2 dev eth0 onlink"
+        ],
+        "nexthop object": [f"nexthop add id 7 {via}", "route add default nhid 7"],
+        "lifetime": [f"route add default {via} expires 600"],
+    }
+    configure(pod, f"route del default {via}", *commands[form])
+    with use:
+        assert source_seen(pod, world.node, NODE[family]) == pod.addresses[family]
+
+
+def test_node_with_an_address_from_dhcpv6(node, world):
+    """It has a /128, and its subnet is a route."""
+    configure(
+        world.node,
+        f"address add 2001:db8:1::99/128 dev {UPLINK} nodad",
+        f"route add {LAN_SUBNETS[1]} dev {UPLINK} metric 100",
+        f"address del {NODE[1]}/64 dev {UPLINK}",
+    )
+    assert world.host
+    node.start_on_lan(pool={"ranges": [RANGE6 | {"rangeStart": HOST[1]}]})
+    with node.claim(OF_POOL) as use:
+        assert addresses_of(use.pod) == ["2001:db8:1::3"]
+
+
+@pytest.mark.parametrize("of", ["pool", "claim"])
+def test_range_does_not_give_the_gateway_of_a_route(node, of):
+    routes = {"routes": [{"destination": "172.30.0.0/16", "gateway": "10.20.0.1"}]}
+    node.start_on_lan(
+        pool={"ranges": [{"subnet": "10.20.0.0/24"}]} | (routes if of == "pool" else {})
+    )
+    with node.claim(OF_POOL, **routes if of == "claim" else {}) as use:
+        assert addresses_of(use.pod) == ["10.20.0.2"]
+
+
+def test_table_of_the_claim_leaves_the_cluster_on_eth0(node, world):
+    assert world.second_pod
+    node.start_on_lan(spec={"clusterSubnets": [*SERVICES, *POD_NETWORKS]})
+    routes = [{"destination": "default", "gateway": router, "table": 100} for router in ROUTER]
+    rules = [{"table": 100}, {"destination": "::/0", "table": 100}]
+    on_link = [{"destination": subnet, "table": 100} for subnet in LAN_SUBNETS]
+    use = node.claim(STATIC, routes=on_link + routes, rules=rules)
+    use.pod = pod = world.pod()
+    before = routing_of(pod)
+    with use:
+        for family, own in enumerate(pod.addresses):
+            assert way(pod, OUTSIDE[family]) == "net1"
+            assert source_seen(pod, world.second_node, SERVICE[family]) == own
+            assert source_seen(pod, world.second_pod, SECOND_POD[family]) == own
+    assert routing_of(pod) == before
 
 
 def test_route_to_the_very_address_of_the_node_is_followed(node):
     node.start_on_lan("vf")
     routes = [{"destination": f"{NODE[0]}/32"}, {"destination": f"{NODE[1]}/128"}]
     with node.claim(STATIC, routes=routes) as use:
-        assert [way(use.pod, address) for address in NODE] == ["net1", "net1"]
+        assert [way(use.pod, f"{address} ipproto tcp") for address in NODE] == ["net1", "net1"]
 
 
 @pytest.mark.parametrize("named_by", ["clusterSubnets", "rules"])
@@ -100,6 +230,16 @@ def test_preferred_route_keeps_the_cluster(node, world, named_by):
             assert source_seen(use.pod, world.node, NODE[family]) == own
             assert source_seen(use.pod, world.second_node, SERVICE[family]) == own
             assert source_seen(use.pod, world.second_pod, SECOND_POD[family]) == own
+
+
+def test_cluster_subnet_that_covers_everything(rundir):
+    config = nc.config({}, [])
+    config["spec"]["clusterSubnets"] = ["0.0.0.0/0"]
+    (rundir / "config.json").write_text(json.dumps(config))
+    command = [BUILD / "statctl", "check", rundir / "config.json"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert "clusterSubnets[0]: covers every address" in done.stdout + done.stderr
 
 
 def test_route_of_a_link_without_an_address(node, world):
@@ -250,7 +390,9 @@ def check_harms_no_one(node, kind, source, routes):
         world.node.ip(f"address add {VIRTUAL[family]} dev lo")
     pool, interface = address_source(node, source)
     more, parameters = route_parameters(routes, source)
-    node.start_on_lan(kind, pool, spec={"clusterSubnets": [*SERVICES, *POD_NETWORKS]})
+    covers_cluster = routes in ("Preferred", "wide")
+    spec = {"clusterSubnets": [*SERVICES, *POD_NETWORKS]} if covers_cluster else {}
+    node.start_on_lan(kind, pool, spec=spec)
     use = node.claim(interface | more, **parameters)
     use.pod = pod = world.pod()
     pod.run("sysctl", "-w", "net.ipv4.conf.eth0.rp_filter=1")

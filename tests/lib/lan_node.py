@@ -25,8 +25,8 @@ OF_POOL = {"addressPool": "lan"}
 class LanNode(ChildNode):
     """The uplink is the parent of children, and the physical function of the VF."""
 
-    def start_on_lan(self, kind="macvlan", pool=None, **more):
-        """pool: the fields of the address pool "lan"."""
+    def start_on_lan(self, kind="macvlan", pool=None, parent=None, **more):
+        """pool: the fields of the address pool "lan". parent: more fields of the uplink."""
         self.kind = kind
         sriov = None
         if kind == "vf":
@@ -46,7 +46,9 @@ class LanNode(ChildNode):
             world.node.ip("link set nic0 down")
             sriov = {"nics": ["nic0"]}
         pools = [{"name": "lan"} | pool] if pool else []
-        self.start({"parentIfName": UPLINK}, sriov=sriov, address_pools=pools, **more)
+        self.start(
+            {"parentIfName": UPLINK} | (parent or {}), sriov=sriov, address_pools=pools, **more
+        )
 
     def claim(self, interface, child=0, **parameters):
         """A claim for the device, or for another child. interface: that part of its parameters."""
