@@ -87,6 +87,35 @@ static int read_parent(
 			   : 0;
 }
 
+/* An address that never had a route is in the note of the attach. */
+static void see_lost_routes(
+	struct macvlan *m, const char *parent, const struct host_routes *routes)
+{
+	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
+
+	for (size_t i = 0; i < routes->n; i++) {
+		const size_t at = (size_t)(routes->v[i].child - m->children.v);
+
+		if (routes->v[i].refusal || !refusals[at])
+			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";
+	}
+	for (size_t i = 0; i < m->children.n; i++) {
+		struct child *c = &m->children.v[i];
+		const char *why = refusals[i] ? refusals[i]
+					      : "its parent has no address in that subnet, or "
+						"another pod has the route";
+
+		if (!is_bridged_on(c, parent))
+			continue;
+		c->had_route = c->place == PLACE_POD && (c->had_route || !*why);
+		if (!c->had_route || !*why)
+			why = NULL;
+		if (why != c->lost_route && c->place == PLACE_POD)
+			child_suspect(m, c);
+		c->lost_route = why;
+	}
+}
+
 static int update_routes(
 	struct macvlan *m, const char *parent, struct access *a, struct err *err)
 {
@@ -98,8 +127,11 @@ static int update_routes(
 		if (m->children.v[i].place == PLACE_POD &&
 			is_bridged_on(&m->children.v[i], parent))
 			host_routes_add(&a->routes, &m->children.v[i], &own);
-	return host_routes_apply(
-		&m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err);
+	if (host_routes_apply(
+		    &m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err) < 0)
+		return -1;
+	see_lost_routes(m, parent, &a->routes);
+	return 0;
 }
 
 /* The reports begin before anything is read that they are about. */

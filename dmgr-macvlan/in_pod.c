@@ -214,7 +214,14 @@ static int complete(struct macvlan *m, const struct manager_device *d,
 		parent.reached =
 			host_access_sources(m, child, d->alloc->config, parent.ifindex);
 	ends.parent = &parent;
-	rc = link_complete(&ends, d->mark, &origin, a, link, ret, err);
+	if (child && child->was_down &&
+		nl_link_set_up(ends.pod, link->ifindex, false, err) == 0)
+		link->up = false;
+	rc = child && child->was_down && link->up
+		     ? -1
+		     : link_complete(&ends, d->mark, &origin, a, link, ret, err);
+	if (rc == 0 && child)
+		child_set_parent(m, child, parent.ifindex);
 	ip_set_fini(&parent.reached);
 	return rc;
 }
@@ -243,12 +250,14 @@ static void add_host_access(struct macvlan *m, const struct manager_device *d, s
 		*note = earlier ? xasprintf("%s; %s", earlier, own) : take_ptr(own);
 }
 
-static void remove_host_access(struct macvlan *m, const struct manager_device *d)
+static void leave_pod(struct macvlan *m, const struct manager_device *d)
 {
 	struct child *child = child_find(m, d->mark);
 
-	if (child)
-		host_access_detach(m, child);
+	if (!child)
+		return;
+	host_access_detach(m, child);
+	child_set_parent(m, child, 0);
 }
 
 /* --- the operations ----------------------------------------------------------------------- */
@@ -279,7 +288,7 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 	}
 	/* in a pod that runs already it stays, however the pod has changed it */
 	if (found < 0 || !a->may_be_there.v) {
-		remove_host_access(ctx, d);
+		leave_pod(ctx, d);
 		undo(ends->pod, d, a, &link);
 	}
 	return err_wrap(err, "setting up '%s' on parent %s", a->if_name, s->parent);
@@ -290,13 +299,13 @@ int macvlan_detach(void *ctx, struct manager_device *d, const struct device_atta
 {
 	const struct link_origin origin = origin_of(d);
 
-	remove_host_access(ctx, d);
+	leave_pod(ctx, d);
 	return link_delete_made(ends->pod, d->mark, &origin, a->if_name, err);
 }
 
 /* It ends with its namespace. */
 int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err UNUSED)
 {
-	remove_host_access(ctx, d);
+	leave_pod(ctx, d);
 	return 1;
 }

@@ -106,5 +106,6 @@ const struct manager_ops macvlan_ops = {
 	.attach = macvlan_attach,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,
+	.verify = macvlan_verify,
 	.uplink = uplink,
 };

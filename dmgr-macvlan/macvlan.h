@@ -5,6 +5,7 @@
 
 #include "common/manager/damper.h"
 #include "common/manager/manager.h"
+#include "common/netdev/link_reports.h"
 #include "common/netdev/pci_function.h"
 #include "common/netdev/uplink.h"
 #include "dmgr-macvlan/host_reports.h"
@@ -35,7 +36,13 @@ struct child {
 	enum child_mode mode;
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
+	/* for lost_children.c */
+	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
+	bool waits_for_parent; /* to exist and be up */
+	bool was_down;         /* with its parent, so it must be set up again */
 	/* for host_access.h */
+	bool had_route;
+	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
 	uint64_t attach_number; /* higher: attached later; 0: not by this process */
 	struct strlist addresses;
@@ -62,6 +69,8 @@ void macvlan_fini(struct macvlan *m);
 /* parents.c */
 int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
 bool macvlan_woken(void *ctx);
+/* Chooses the links of which the kernel reports changes. */
+void parents_watch(const struct macvlan *m);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
@@ -74,6 +83,14 @@ struct child *child_find(const struct macvlan *m, const char *mark);
 manager_device_op macvlan_restore, macvlan_setup;
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 void macvlan_forget(void *ctx);
+
+/* lost_children.c */
+void child_suspect(struct macvlan *m, const struct child *child);
+/* The child has been attached, or with ifindex 0 detached. */
+void child_set_parent(struct macvlan *m, struct child *c, int ifindex);
+void lost_children_see(struct macvlan *m, const struct link_report *report);
+int macvlan_verify(
+	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 
 /* in_pod.c */
 int macvlan_attach(void *ctx, struct manager_device *d, const struct device_attach *a,

@@ -311,16 +311,26 @@ static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct p
 	add_devices(iface, &s, ret, to);
 }
 
-static void watch_parents(const struct macvlan *m)
+/* A running pod keeps a parent that the configuration no longer has. */
+void parents_watch(const struct macvlan *m)
 {
-	cleanup_free int *indexes = xcalloc(m->parents.n + 1, sizeof(*indexes));
+	cleanup_free int *indexes = xcalloc(m->parents.n + m->children.n + 1, sizeof(*indexes));
+	bool is_missing = m->lacks_parent;
+	size_t n = 0;
 
 	for (size_t i = 0; i < m->parents.n; i++)
-		indexes[i] = m->parents.v[i].ifindex;
-	if (m->lacks_parent)
+		indexes[n++] = m->parents.v[i].ifindex;
+	for (size_t i = 0; i < m->children.n; i++) {
+		const struct child *c = &m->children.v[i];
+
+		is_missing |= c->waits_for_parent;
+		if (c->parent_ifindex && !find_by_index(m, c->parent_ifindex))
+			indexes[n++] = c->parent_ifindex;
+	}
+	if (is_missing)
 		link_reports_watch_all(m->links_fd);
 	else
-		link_reports_watch(m->links_fd, indexes, m->parents.n);
+		link_reports_watch(m->links_fd, indexes, n);
 }
 
 /* All links are watched while it looks, so that none can change unseen before its index is known. */
@@ -347,7 +357,7 @@ int macvlan_discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 	free(m->parents.v);
 	m->parents.v = parents;
 	m->parents.n = n;
-	watch_parents(m);
+	parents_watch(m);
 	return again ? 1 : 0;
 }
 
@@ -375,6 +385,7 @@ static void on_report(void *ctx, const struct link_report *report)
 	struct parent *p = find_by_index(w->m, report->ifindex);
 	const bool has_carrier = (report->flags & LINK_CARRIER) != 0;
 
+	lost_children_see(w->m, report);
 	if (!p) {
 		w->matters |= is_configured(w->m, report);
 		return;
@@ -394,5 +405,9 @@ bool macvlan_woken(void *ctx)
 {
 	struct waking w = {.m = ctx};
 
-	return !link_reports_drain(w.m->links_fd, on_report, &w) || w.matters;
+	if (link_reports_drain(w.m->links_fd, on_report, &w))
+		return w.matters;
+	for (size_t i = 0; i < w.m->children.n; i++)
+		child_suspect(w.m, &w.m->children.v[i]);
+	return true;
 }

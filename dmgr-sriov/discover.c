@@ -190,7 +190,7 @@ static struct packed *alternatives_of(const struct function *f)
 	return NULL;
 }
 
-static void add_faults(const struct sriov *s, const struct function *f, struct device *ret)
+static void add_faults(struct sriov *s, const struct function *f, struct device *ret)
 {
 	const char *pf_error = look_pci_error(s, f->vf.pf_addr),
 		   *error = pf_error ? pf_error : look_pci_error(s, f->vf.addr);
@@ -198,7 +198,7 @@ static void add_faults(const struct sriov *s, const struct function *f, struct d
 	if (f->pf && f->pf->admin.is_bad && !pci_is_physical(&f->vf) && !held_by_claim(s, f->pf->addr))
 		device_add_fault(ret, FAULT_NO_CARRIER,
 			"port %s is down: bring it up, or set bringUp for it in the configuration", f->pf->name);
-	else if (f->pf && f->pf->carrier.is_bad)
+	else if (f->pf && f->pf->carrier.is_bad && !link_is_watched(&s->host.watches, ret->name, NULL))
 		device_add_fault(ret, FAULT_NO_CARRIER, "port %s has no carrier", f->pf->name);
 	if (f->is_prepared && nic_was_unplugged(s, &f->was))
 		device_add_fault(ret, FAULT_NO_DRIVER, "it was unplugged after its claim was prepared");
@@ -209,7 +209,7 @@ static void add_faults(const struct sriov *s, const struct function *f, struct d
 			pf_error ? f->vf.pf_addr : f->vf.addr, error);
 }
 
-static void make_device(const struct sriov *s, const struct function *f, struct device *ret)
+static void make_device(struct sriov *s, const struct function *f, struct device *ret)
 {
 	const uint32_t max_mtu =
 		f->link && f->link->max_mtu ? f->link->max_mtu : (uint32_t)f->was.max_mtu.v;

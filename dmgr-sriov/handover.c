@@ -462,6 +462,8 @@ static int apply_again(struct sriov *s, struct manager_device *d, struct err *er
 
 	if (target_open(s, d, &t, err) < 0)
 		return has_settings || t.state->is_nic.v ? -1 : 0;
+	if (nic_was_replugged(t.state, &t.vf))
+		return err_set(err, ERR_NOT_FOUND, "adapter %s was plugged in again", t.state->addr);
 	driver_forget(&t);
 	if (!target_has_link(&t) && t.state->link)
 		return 0;
@@ -525,7 +527,11 @@ int sriov_attach(void *ctx, struct manager_device *d, const struct device_attach
 	origin = *state->link; /* with addresses and routes, which the pod may get */
 	origin.up = between.up;
 	origin.mac = between.mac;
-	return link_give(ends, d->mark, &origin, a, ret, err) < 0 ? attach_failed(ctx, state, err) : 0;
+	if (link_give(ends, d->mark, &origin, a, ret, err) < 0)
+		return attach_failed(ctx, state, err);
+	if (vf_state_is_physical(state)) /* so that its carrier is watched */
+		suspects_add(&d->host->suspects, d->name);
+	return 0;
 }
 
 int sriov_rdma(void *ctx, struct manager_device *d, const struct device_rdma *request,

@@ -94,9 +94,19 @@ void look_appeared(struct sriov *s, const char *addr)
 		strlist_add(&s->appeared, name);
 }
 
+static void suspect(struct sriov *s, const char *addr)
+{
+	char name[PCI_ADDR_SIZE];
+
+	pci_device_name(addr, name);
+	if (held_by_claim(s, addr))
+		suspects_add(&s->host.suspects, name);
+}
+
 /* Not one that its driver has just made, unless a claim has the function. */
 static void link_appears(struct sriov *s, const struct seen_vf *vf, const char *if_name)
 {
+	suspect(s, vf->addr);
 	if (vf->had_link || held_by_claim(s, vf->addr) || is_marked(s, if_name))
 		look_appeared(s, vf->addr);
 }
@@ -281,6 +291,8 @@ static bool event_matters(struct sriov *s, const struct uevent *e)
 	struct seen_vf *vf;
 	enum pci_kind kind;
 
+	if (uevent_is_of_pci(e) && uevent_pci_addr(e, addr))
+		suspect(s, addr);
 	if (pci_error_changes(s, e))
 		return true;
 	if (uevent_is_of_pci(e))
@@ -292,6 +304,8 @@ static bool event_matters(struct sriov *s, const struct uevent *e)
 	if (pf && pf->uplink.devlink.eswitch == ESWITCH_SWITCHDEV)
 		return true; /* it may be about a representor */
 	vf = find_seen(s, addr);
+	if (!vf && *if_name)
+		suspect(s, addr);
 	return kind != PCI_OTHER && vf ? link_changes(s, vf, if_name) : kind != PCI_OTHER;
 }
 
@@ -359,8 +373,11 @@ bool sriov_woken(void *ctx)
 
 	look_end(w.s);
 	w.matters = w.s->provisioner && provisioner_woken(w.s->provisioner);
-	if (!uevent_drain(w.s->uevent_fd, on_event, &w))
+	if (!uevent_drain(w.s->uevent_fd, on_event, &w)) {
 		w.matters = true;
+		for (size_t i = 0; i < w.s->n_vfs; i++)
+			suspect(w.s, w.s->vfs[i].addr);
+	}
 	if (!link_reports_drain(w.s->links_fd, on_link, &w))
 		w.matters = true;
 	return w.matters;

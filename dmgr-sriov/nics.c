@@ -134,14 +134,29 @@ void nics_note_missing(struct sriov *s, struct device_list *to)
 			note_missing(s, nics->v[i], to);
 }
 
-bool nic_was_unplugged(const struct sriov *s, const struct vf_state *state)
+static bool is_of_this_boot(const struct vf_state *state)
 {
+	return state->plug.set && str_equal(state->port_boot, link_boot());
+}
+
+bool nic_was_replugged(const struct vf_state *state, const struct pci_vf *now)
+{
+	return is_of_this_boot(state) && now->plug &&
+	       (int64_t)(now->plug & INT64_MAX) != state->plug.v;
+}
+
+bool nic_was_unplugged(struct sriov *s, const struct vf_state *state)
+{
+	cleanup_link_info struct link_info link = {0};
 	struct pci_vf now;
 	struct err why = ERR_INIT;
 
-	if (!state->plug.set || !str_equal(state->port_boot, link_boot()))
+	if (!is_of_this_boot(state))
 		return false;
 	(void)pci_physical_read(s->sys_fd, state->addr, &now, &why);
-	return why.kind == ERR_NOT_FOUND ||
-	       (now.plug && (int64_t)(now.plug & INT64_MAX) != state->plug.v);
+	if (why.kind == ERR_NOT_FOUND || !nic_was_replugged(state, &now))
+		return why.kind == ERR_NOT_FOUND;
+	return !*now.if_name || !state->link ||
+	       nl_link_get(&s->host.nl, now.if_name, &link, &why) < 0 ||
+	       !str_equal(link.mac, state->link->mac);
 }

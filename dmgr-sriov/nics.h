@@ -16,5 +16,7 @@ void nics_select(struct sriov *s, struct pci_scan *scan);
 /* Adds a note for each entry of `nics` that names nothing in s->scan. */
 void nics_note_missing(struct sriov *s, struct device_list *to);
 
-/* Whether the NIC of a claim was unplugged. What has its address now may be another one, and has nothing of the claim. */
-bool nic_was_unplugged(const struct sriov *s, const struct vf_state *state);
+/* Whether the function at the address of a claim's NIC was plugged in after the setup. It has nothing of the claim. */
+bool nic_was_replugged(const struct vf_state *state, const struct pci_vf *now);
+/* Whether the NIC of a claim was unplugged, and is not back: its address has no function, or one with another MAC address. */
+bool nic_was_unplugged(struct sriov *s, const struct vf_state *state);

@@ -249,6 +249,15 @@ static int check_result(
 	return 0;
 }
 
+int port_has_vlan(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
+{
+	const struct wish w = wish_of(a);
+	struct vf_port now;
+	const int rc = w.has_vlan ? port_read(host, vf, &now, err) : 1;
+
+	return rc != 0 ? rc : reads_as(&now.vlan, &w.vlan);
+}
+
 int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {

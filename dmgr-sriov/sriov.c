@@ -176,6 +176,7 @@ const struct manager_ops sriov_ops = {
 	.rdma = sriov_rdma,
 	.detach = sriov_detach,
 	.reclaim = sriov_reclaim,
+	.verify = sriov_verify,
 	.leftover = sriov_leftover,
 	.uplink = uplink,
 	.count_ports = sriov_count_ports,

@@ -96,6 +96,9 @@ void sriov_take_appeared(void *ctx, struct strlist *ret);
 void sriov_settle(void *ctx, const char *device);
 void sriov_forget_seen(struct sriov *s);
 
+/* verify.c */
+int sriov_verify(void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
+
 /* port_count.c */
 void sriov_count_ports(void *ctx, const struct device_count *request, struct device_traffic *ret);
 

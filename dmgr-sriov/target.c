@@ -27,8 +27,8 @@ static int read_function(struct target *t, struct err *err)
 
 	if (nic_was_unplugged(t->s, state))
 		return err_set(err, ERR_NOT_FOUND,
-			"adapter %s was unplugged after the claim was prepared: create the pod "
-			"again",
+			"adapter %s was unplugged after the claim was prepared: plug it in "
+			"again, or create the pod again",
 			state->addr);
 	if (rc < 0 && !is_between_drivers(t, err))
 		return -1;

@@ -154,6 +154,8 @@ static int add_access(const struct writer *w, const struct device_access *access
 	cleanup_free char *variable = NULL;
 	struct device_files *files;
 
+	if (access->is_lost.v)
+		return err_set(err, ERR_CONFLICT, "function %s is lost", access->pci_addr ? access->pci_addr : "");
 	if ((access->vfio.set || access->rdma) && (sys_fd = open(w->sysfs_root, O_PATH | O_DIRECTORY | O_CLOEXEC)) < 0)
 		return err_errno(err, errno, "--sysfs-root %s", w->sysfs_root);
 	to->files.v = xrealloc(to->files.v, to->files.n + 1, sizeof(*files));
@@ -196,6 +198,16 @@ static int find_content(const struct writer *w, const struct claim_ref *claim,
 	return 0;
 }
 
+/* The kernel gives the numbers in an earlier specification to the next device. Without one the runtime starts no container. */
+static void withdraw(const struct writer *w, const struct claim_ref *claim)
+{
+	struct err err;
+
+	if (cdi_remove(&w->cdi, claim->uid, &(struct strlist){0}, &err) < 0)
+		LOG(ERROR, FIELDS(F("claim", claim->uid), F("err", err.message)),
+			"its CDI specification may name the files of another device");
+}
+
 static int write_request(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err)
 {
@@ -206,6 +218,7 @@ static int write_request(struct writer *w, const struct claim_ref *claim,
 	if (find_content(w, claim, prepared, request, &content, err) < 0) {
 		if (draft_is_of(draft, claim))
 			draft_cancel(w);
+		withdraw(w, claim);
 		return -1;
 	}
 	if (!draft_is_of(draft, claim)) {

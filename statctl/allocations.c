@@ -36,9 +36,17 @@ const char *alloc_state_name(enum alloc_state state)
 	return names[state];
 }
 
+/* An older statd has no list. */
+char *alloc_problems(const struct alloc_row *a)
+{
+	return a->problems.n > 0 ? problems_describe(a, PROBLEM_LOST, PROBLEM_NO_LEASE) : xstrdup_opt(alloc_row_problem(a));
+}
+
 enum tint alloc_tint(const struct alloc_row *a)
 {
-	if (alloc_row_problem(a))
+	cleanup_free char *problems = alloc_problems(a);
+
+	if (problems)
 		return TINT_BAD;
 	return alloc_state(a) == ALLOC_ATTACHED ? TINT_GOOD : TINT_NONE;
 }
@@ -169,12 +177,13 @@ static const struct output_column columns[] = {
 static void show_problems(const struct table_list_result *rows)
 {
 	for (size_t i = 0; i < rows->allocations.n; i++) {
-		const char *problem = alloc_row_problem(&rows->allocations.v[i]);
+		cleanup_free char *problem = alloc_problems(&rows->allocations.v[i]);
 		cleanup_buf struct buf device = BUF_INIT;
 
 		alloc_device(&rows->allocations.v[i], &device);
 		if (problem)
-			output_line(TINT_BAD, "%s: %s", device.data, problem);
+			output_line(TINT_BAD, "%s%s: %s", device.data,
+				problem_find(&rows->allocations.v[i], PROBLEM_LOST) ? " is lost" : "", problem);
 	}
 }
 

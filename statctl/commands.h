@@ -121,6 +121,8 @@ enum alloc_state {
 };
 enum alloc_state alloc_state(const struct alloc_row *a);
 const char *alloc_state_name(enum alloc_state state);
+/* What is wrong with it, which the caller frees; NULL: nothing. */
+char *alloc_problems(const struct alloc_row *a);
 enum tint alloc_tint(const struct alloc_row *a);
 /* Append "device", or "device/share" as in the row's key; "namespace/name" of claim and pod, or the UID
  * if the name is unknown. */

@@ -23,7 +23,7 @@ static struct use use_of(const char *device, const struct table_list_result *row
 			continue;
 		use.rows[alloc_state(a)]++;
 		use.total++;
-		use.problems += alloc_row_problem(a) != NULL;
+		use.problems += alloc_tint(a) == TINT_BAD;
 	}
 	return use;
 }

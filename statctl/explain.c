@@ -74,7 +74,9 @@ static void show_node(const struct facts *f)
 
 static void show_allocation(const struct alloc_row *a, const struct facts *f)
 {
-	const char *waits = steps[alloc_state(a)].waits;
+	const char *waits = problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : steps[alloc_state(a)].waits;
+	const char *note = a->problems.n > 0 ? problem_text(a, PROBLEM_INCOMPLETE) : a->note;
+	cleanup_free char *problems = alloc_problems(a);
 	const struct history_entry *e = find_history(f, a->claim_uid);
 	cleanup_buf struct buf device = BUF_INIT;
 
@@ -86,10 +88,10 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 		show_time("since", a->state_ms.set ? a->state_ms.v : e->changed_ms.v, f);
 	if (waits)
 		output_field("waits for", TINT_NONE, "%s", waits);
-	if (alloc_row_problem(a))
-		output_field("problem", TINT_BAD, "%s", alloc_row_problem(a));
-	if (a->note)
-		output_field("note", TINT_NONE, "%s", a->note);
+	if (problems)
+		output_field("problem", TINT_BAD, "%s", problems);
+	if (note)
+		output_field("note", TINT_NONE, "%s", note);
 }
 
 static bool is_of_command(const char *namespace)

@@ -38,6 +38,7 @@ static void print_device(const struct table_event *e)
 static void print_allocation(const struct table_event *e)
 {
 	const struct alloc_row *a = e->allocation;
+	cleanup_free char *problems = alloc_problems(a);
 	cleanup_buf struct buf text = BUF_INIT;
 
 	alloc_device(a, &text);
@@ -48,8 +49,8 @@ static void print_allocation(const struct table_event *e)
 
 	if (a->sandbox_id)
 		buf_printf(&text, " interface=%s sandbox=%s", a->pod_if_name, a->sandbox_id);
-	if (alloc_row_problem(a))
-		buf_printf(&text, " problem=\"%s\"", alloc_row_problem(a));
+	if (problems)
+		buf_printf(&text, " problem=\"%s\"", problems);
 	output_line(alloc_tint(a), "%-7s allocation %s", table_op_names[e->op.v], text.data);
 }
 

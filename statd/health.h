@@ -8,3 +8,5 @@
 void health_tell(void *ctx);
 /* The same for a draplugind that has just connected, and has had none. */
 void health_tell_anew(struct statd *s);
+/* Allocations have changed: reports soon if one was lost or repaired. */
+void health_changed(struct statd *s, const struct table_commit *commit);

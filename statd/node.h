@@ -98,6 +98,7 @@ struct statd {
 	struct publisher publisher;
 	struct offer offer;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
+	struct retry health_retry;
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
 	struct traffic *traffic; /* the reading of counters that is under way; NULL: none */

@@ -189,6 +189,21 @@ void peer_set_left_open(struct peers *peers, enum peer_role role, const char *le
 	peers->peer[role].left_open = xstrdup_opt(left_open);
 }
 
+void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello)
+{
+	unsigned *abilities = &peers->peer[role].abilities;
+
+	*abilities = 0;
+	for (unsigned i = 0; i < ABILITY_MAX; i++)
+		if (strlist_has(&hello->can, ability_names[i]) || (hello->probes.v && i <= ABILITY_DRIVERS))
+			*abilities |= 1u << i;
+}
+
+bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability)
+{
+	return peers->peer[role].n_connections == 0 || peers->peer[role].abilities >> ability & 1;
+}
+
 static void replace(struct strlist *to, const struct strlist *from)
 {
 	strlist_fini(to);

@@ -32,7 +32,7 @@ struct peer {
 	struct strlist notes; /* from a manager's last inventory */
 	struct strlist lacks; /* those of them that name a part of the configuration which is not in effect */
 	char *left_open;      /* what the kernel cannot restrict for this process, or NULL */
-	bool probes;          /* a manager that serves device.probe */
+	unsigned abilities;   /* of a manager: a bit for each enum ability */
 	gid_t group;          /* a process of root must have this group for the role */
 	uint64_t n_connections; /* since the start of statd */
 	bool has_user;        /* the user uid can have the role, too */
@@ -73,6 +73,9 @@ char *peer_describe(const struct peer *peer);
 bool peer_is_registered(const struct peer *peer);
 /* Saves what the kernel cannot restrict for the peer, from its hello; NULL: nothing. */
 void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open);
+void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello);
+/* By its last hello. One that has never connected is taken for able, so that its call fails for the true reason. */
+bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability);
 /* Replaces the peer's notes. They are deleted when it disconnects. */
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
 	const struct strlist *lacks);

@@ -15,6 +15,7 @@
 #include "statd/empty_pools.h"
 #include "statd/goals/rows.h"
 #include "statd/outside_limits.h"
+#include "statd/problem_notes.h"
 #include "statd/reconfigure.h"
 #include "statd/slices/publish.h"
 
@@ -424,6 +425,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);
 	address_notes(s, &r.notes);
+	problem_notes(s, &r.notes);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);
 	add_left_open(s, &r.left_open);

@@ -120,7 +120,7 @@ static void serve_manager_hello(
 		}
 		result.config = section ? section : none;
 		peer_set_left_open(&s->peers, role, hello->left_open);
-		s->peers.peer[role].probes = hello->probes.v;
+		peer_set_abilities(&s->peers, role, hello);
 		rpc_reply(call, &result, NULL);
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
@@ -168,15 +168,19 @@ static void serve_manager_devices(
 	retries_wake(&s->goals.retries, WAKE_PEER);
 }
 
-static void serve_manager_appeared(
+static void serve_manager_news(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	const struct device_appeared *device = request;
 	struct statd *s = ctx;
 	enum peer_role role = peer_role_of_conn(&s->peers, rpc_call_conn(call));
 
-	if (role != PEER_NONE && role < PEER_NETNSD && !s->stopping)
+	if (role == PEER_NONE || role >= PEER_NETNSD || s->stopping)
+		return;
+	if (rpc_call_method(call) == API_MANAGER_APPEARED)
 		handover_appeared(s, role, device->name);
+	else
+		handover_suspects(s, role, device->name);
 }
 
 static void serve_manager_record(
@@ -199,7 +203,8 @@ static void serve_manager_record(
 static const struct rpc_service manager_services[] = {
 	{API_MANAGER_HELLO, serve_manager_hello},
 	{API_MANAGER_DEVICES, serve_manager_devices},
-	{API_MANAGER_APPEARED, serve_manager_appeared},
+	{API_MANAGER_APPEARED, serve_manager_news},
+	{API_MANAGER_SUSPECTS, serve_manager_news},
 	{API_MANAGER_RECORD, serve_manager_record},
 };
 
@@ -384,7 +389,7 @@ static void serve_address_lost(
 	struct statd *s = ctx;
 
 	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_IPAM_DHCP && !s->stopping)
-		addresses_lost(s, request);
+		settle_lease(s, request);
 }
 
 static const struct rpc_service front_services[] = {

@@ -87,6 +87,17 @@ static void put_faults(const struct scraping *to)
 		put(to, VALUES(fault_names[fault]), n[fault]);
 }
 
+static void put_problem_kinds(const struct scraping *to)
+{
+	unsigned n[PROBLEM_MAX] = {0};
+
+	for (const struct table_row *at = table_first(to->s->tables.allocations); at; at = table_next(at))
+		for (size_t i = 0; i < alloc_row_of(at)->problems.n; i++)
+			n[alloc_row_of(at)->problems.v[i].kind.v]++;
+	for (int kind = 0; kind < PROBLEM_MAX; kind++)
+		put(to, VALUES(problem_names[kind]), n[kind]);
+}
+
 static void put_differences(const struct scraping *to)
 {
 	for (int d = 0; d < DIFFERENCE_MAX; d++)
@@ -122,6 +133,12 @@ static struct tally_row *find_tally(const struct scraping *to, const char *manag
 	return &to->tallies[m * (list->pools.n + 1) + p];
 }
 
+/* What a manager said at the attach is no failure. */
+static bool has_problem(const struct alloc_row *row)
+{
+	return row->problems.n > 0 && row->problems.v[0].kind.v != PROBLEM_INCOMPLETE;
+}
+
 static void count_rows(const struct scraping *to)
 {
 	const struct table_row *at = table_first(to->s->tables.devices);
@@ -134,7 +151,7 @@ static void count_rows(const struct scraping *to)
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 
 		tally->n[TALLY_ALLOCATIONS]++;
-		tally->n[TALLY_PROBLEMS] += row->problem || row->state.v == STATE_ATTACHING ||
+		tally->n[TALLY_PROBLEMS] += has_problem(row) || row->state.v == STATE_ATTACHING ||
 					    row->state.v == STATE_RELEASING;
 	}
 }
@@ -344,8 +361,9 @@ static const struct row {
 		 "Allocations of devices to claims on this node."},
 		put_allocations},
 	{{"netclaim_allocation_problems", METRIC_GAUGE, {"manager", "pool"},
-		 "Allocations whose last step failed or is not completed."},
+		 "Allocations that have a problem, or whose last step is not completed."},
 		put_problems},
+	{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, put_problem_kinds},
 	{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with a fault."}, put_faults},
 	{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
 		 "Differences between the records of statd and the kernel, the managers or the runtime."},

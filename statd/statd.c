@@ -22,6 +22,7 @@
 #include "statd/goals/restore.h"
 #include "statd/goals/run.h"
 #include "statd/goals/runner.h"
+#include "statd/goals/settle.h"
 #include "statd/health.h"
 #include "statd/judge.h"
 #include "statd/outside_limits.h"
@@ -58,6 +59,8 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 		history_changed(&s->history, commit);
 	if (commit->table == s->tables.allocations && changes_pool_addresses(commit))
 		cluster_state_changed(&s->cluster);
+	if (commit->table == s->tables.allocations)
+		health_changed(s, commit);
 	publisher_changed(&s->publisher, commit);
 }
 
@@ -371,6 +374,11 @@ static void on_settled(void *ctx, const char *claim_uid)
 	record_write_or_log(ctx, claim_uid);
 }
 
+static void on_claim_gone(void *ctx, const char *claim_uid)
+{
+	settle_gone(ctx, claim_uid);
+}
+
 void statd_start(struct statd *s)
 {
 	static const struct statd_life life = {
@@ -380,6 +388,7 @@ void statd_start(struct statd *s)
 	admit_peers(s);
 	queue_init(s, runner_run);
 	status_queue_init(&s->status, s->loop, &s->store, on_settled, s);
+	s->status.gone = on_claim_gone;
 	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec);
 	offer_init(s);
 	s->publisher.changed = on_devices_changed;

@@ -49,23 +49,39 @@ struct counters *counters_of(const struct rtnl_link_stats64 *stats)
 }
 
 /* The pod can move its link away, and give the index to another one. */
+static int read_at_place(struct nl *host, const struct link_place *place, struct link_info *ret,
+	struct rtnl_link_stats64 *ret_stats, struct err *err)
+{
+	int rc;
+
+	nl_look_into(host, (int)place->netns_id.v);
+	rc = nl_link_count(host, (int)place->ifindex.v, ret, ret_stats, err);
+	nl_look_back(host);
+	if (rc < 0 ? err->kind == ERR_NOT_FOUND
+		   : strcmp(identity_of(ret), place->identity ? place->identity : "") != 0)
+		return err_set(
+			err, ERR_NOT_FOUND, "its link is not in the pod's namespace any more");
+	return rc;
+}
+
+int link_at_place(
+	struct nl *host, const struct link_place *place, struct link_info *ret, struct err *err)
+{
+	struct rtnl_link_stats64 unused;
+
+	return read_at_place(host, place, ret, &unused, err);
+}
+
 void link_count(struct nl *host, const struct link_place *place, struct device_traffic *ret)
 {
 	cleanup_link_info struct link_info link = {0};
 	struct rtnl_link_stats64 stats;
 	struct err err;
-	int rc;
 
-	nl_look_into(host, (int)place->netns_id.v);
-	rc = nl_link_count(host, (int)place->ifindex.v, &link, &stats, &err);
-	nl_look_back(host);
-	if (rc < 0 && err.kind != ERR_NOT_FOUND) {
+	if (read_at_place(host, place, &link, &stats, &err) < 0) {
 		ret->problem = xstrdup(err.message);
-	} else if (rc < 0 ||
-		   strcmp(identity_of(&link), place->identity ? place->identity : "") != 0) {
-		ret->problem = xstrdup("its link is not in the pod's namespace any more");
-	} else {
-		ret->counters = counters_of(&stats);
-		ret->carrier = (struct rec_bool){link.up && link.flags & LINK_CARRIER, true};
+		return;
 	}
+	ret->counters = counters_of(&stats);
+	ret->carrier = (struct rec_bool){link.up && link.flags & LINK_CARRIER, true};
 }

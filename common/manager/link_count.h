@@ -8,6 +8,10 @@
 /* Where the pod's link of this name is; the caller frees it. NULL if that cannot be found out. */
 struct link_place *link_place_of(const struct link_ends *ends, const char *name);
 
+/* Reads the link. ERR_NOT_FOUND: it is not there any more. */
+int link_at_place(struct nl *host, const struct link_place *place, struct link_info *ret,
+	struct err *err);
+
 /* Sets ret->counters and ret->carrier, or ret->problem. */
 void link_count(struct nl *host, const struct link_place *place, struct device_traffic *ret);
 

@@ -125,23 +125,30 @@ static void publish(struct manager *m, const struct device_list *inventory, uint
 		NULL, 0, on_published, m);
 }
 
-/* Links that may have come back to the host by themselves. What is on its way when the connection ends is
- * lost; therefore each restore has those reported again that are there. */
-static void report_appeared(struct manager *m)
+/* Empties the list. */
+static void report_names(struct manager *m, enum api_method method, struct strlist *names)
 {
-	struct strlist names = {0};
+	for (size_t i = 0; i < names->n; i++) {
+		const struct device_appeared params = {.name = names->v[i]};
 
-	if (!m->ops->take_appeared || m->statd.state != STATD_READY)
-		return;
-	m->ops->take_appeared(m->ctx, &names);
-	for (size_t i = 0; i < names.n; i++) {
-		const struct device_appeared params = {.name = names.v[i]};
-
-		LOG(DEBUG, FIELDS(F("device", names.v[i])), "its link is on the host");
-		rpc_notify(
-			statd_client_conn(&m->statd), API_MANAGER_APPEARED, &params);
+		LOG(DEBUG, FIELDS(F("device", names->v[i])),
+			method == API_MANAGER_APPEARED ? "its link is on the host" : "it may have changed");
+		rpc_notify(statd_client_conn(&m->statd), method, &params);
 	}
-	strlist_fini(&names);
+	strlist_fini(names);
+}
+
+/* What is on its way when the connection ends is lost; therefore each restore finds it again. */
+void manager_report_news(struct manager *m)
+{
+	struct strlist appeared = {0};
+
+	if (m->statd.state != STATD_READY)
+		return;
+	if (m->ops->take_appeared)
+		m->ops->take_appeared(m->ctx, &appeared);
+	report_names(m, API_MANAGER_APPEARED, &appeared);
+	report_names(m, API_MANAGER_SUSPECTS, &m->host->suspects.due);
 }
 
 static void on_rediscover(uv_timer_t *timer);
@@ -177,6 +184,7 @@ static int discover(
 	struct manager *m, struct device_list *ret, uint64_t *ret_hash, struct err *err)
 {
 	const int rc = m->ops->discover(m->ctx, ret, err);
+	const bool again = link_watches_look(&m->host->watches, ret);
 
 	/* it may have taken longer than the deadline of the call that follows */
 	uv_update_time(&m->loop);
@@ -184,7 +192,8 @@ static int discover(
 	m->is_due = m->host->is_changed = false;
 	if (rc == MANAGER_RECORD_FIRST)
 		return rc;
-	if (rc != 0)
+	suspects_after_inventory(&m->host->suspects);
+	if (rc != 0 || again)
 		(void)uv_timer_start(&m->rediscover, on_rediscover, RETRY_MS, 0);
 	if (rc < 0)
 		return err_wrap(err, "discovering devices");
@@ -210,7 +219,7 @@ static void report_inventory(struct manager *m, bool always)
 	else if (always || hash != m->published)
 		publish(m, &inventory, hash);
 	rec_fini(&rec_device_list, &inventory);
-	report_appeared(m);
+	manager_report_news(m);
 }
 
 /* Devices may have changed. */
@@ -251,7 +260,7 @@ static void on_watch(uv_poll_t *poll, int status, int events UNUSED)
 	}
 	if (m->ops->woken(m->ctx))
 		manager_look_soon(m);
-	report_appeared(m);
+	manager_report_news(m);
 }
 
 void manager_keep_prepared(
@@ -259,6 +268,18 @@ void manager_keep_prepared(
 {
 	if (m->host->prepared)
 		prepared_put(m->host->prepared, a, device);
+}
+
+/* Only what may be wrong costs a call. The files of a function may have other numbers by now. */
+static void verify_restored(struct manager *m, const struct device_alloc *a, const struct device *device)
+{
+	struct device_verdict verdict = {0};
+	struct err err;
+
+	if (manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.wants_watch.v ||
+		device_has_files(device))
+		suspects_add(&m->host->suspects, a->device->name);
+	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
 }
 
 static void restore_one(
@@ -271,6 +292,7 @@ static void restore_one(
 		    &err) == 0 &&
 		device_check(ret->device, &err) == 0) {
 		manager_keep_prepared(m, a, ret->device);
+		verify_restored(m, a, ret->device);
 		return;
 	}
 	rec_fini(&rec_device, ret->device);
@@ -314,7 +336,7 @@ void manager_on_restore(void *ctx, struct rpc_call *call, const void *request, i
 	} else {
 		statd_client_set_ready(&m->statd);
 		publish(m, &inventory, hash);
-		report_appeared(m);
+		manager_report_news(m);
 	}
 	rec_fini(&rec_device_list, &inventory);
 }
@@ -383,7 +405,13 @@ static void on_lost(void *ctx)
 
 	if (!m->is_outdated)
 		(void)uv_timer_stop(&m->rediscover);
+	link_watch_stop(&m->host->watches, NULL);
 	daemon_status("waiting for statd");
+}
+
+static void on_carrier(void *manager)
+{
+	manager_look_soon(manager);
 }
 
 /* --- the process -------------------------------------------------------------------------- */
@@ -406,6 +434,7 @@ static void stop(void *ctx)
 	struct manager *m = ctx;
 
 	statd_client_close(&m->statd);
+	link_watch_stop(&m->host->watches, NULL);
 	uv_close((uv_handle_t *)&m->rediscover, NULL);
 	if (uv_is_active((uv_handle_t *)&m->tidy))
 		manager_on_tidy(&m->tidy);
@@ -452,6 +481,7 @@ static int run(struct manager *m)
 	m->rediscover.data = m;
 	(void)uv_timer_init(&m->loop, &m->tidy);
 	m->tidy.data = m;
+	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
 	start_watch(m);
 	statd_client_start(&m->statd, &m->loop);
 	daemon_status("waiting for statd");
@@ -508,6 +538,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 	status = run(&m);
 	buf_fini(&m.names);
 	strlist_fini(&host->noted);
+	suspects_fini(&host->suspects);
 	free(host->record);
 	free(host->new_record);
 	prepared_free(host->prepared);

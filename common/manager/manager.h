@@ -17,8 +17,10 @@
 #include "common/base/log.h"
 #include "common/base/privileges.h"
 #include "common/manager/link_move.h"
+#include "common/manager/link_watch.h"
 #include "common/manager/node_net.h"
 #include "common/manager/prepared.h"
+#include "common/manager/suspects.h"
 #include "common/wire/api.h"
 #include "common/wire/manager_type.h"
 
@@ -30,6 +32,8 @@ struct manager_host {
 	int netns_fd; /* that namespace */
 	struct node_net net; /* only of a manager that moves links */
 	struct prepared *prepared; /* NULL unless uses_prepared */
+	struct suspects suspects;  /* reported after each operation, woken() and discover() */
+	struct link_watches watches;
 	struct strlist noted;      /* notes of the last inventory */
 	bool offers_physical;      /* a pool offers physical functions */
 	bool binds;                /* a pool lets functions be bound to another driver, or anew for a GUID */
@@ -152,6 +156,9 @@ struct manager_ops {
 	 * host and was deleted with its namespace. ERR_BUSY: the link is still in a namespace. Can
 	 * be repeated. */
 	int (*reclaim)(void *ctx, struct manager_device *d, struct err *err);
+	/* NULL if no device can be lost. Compares an allocation with the kernel, and changes nothing there. Called for the devices in
+	 * host->suspects, and after restore(). A read that fails is a failure, not a verdict. */
+	int (*verify)(void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 	/* NULL if the manager marks no links. Called for a link on the host with the mark of an unknown claim. Returns whether it is a
 	 * device of this manager; then *ret, which is zeroed, is a device that free() can free. */
 	bool (*leftover)(void *ctx, const struct link_info *link, const char *device,

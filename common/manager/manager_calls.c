@@ -6,6 +6,7 @@
 #include "common/manager/manager_internal.h"
 
 #include <linux/netlink.h>
+#include <string.h>
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
@@ -23,7 +24,7 @@
 
 /* result is of the method's type, zeroed. All but -1 are answered with it; what 0 and 1 mean is the method's. */
 typedef int operation(
-	struct manager *m, const void *request, const int *fds, void *result, struct err *err);
+	struct manager *m, const void *request, int *fds, void *result, struct err *err);
 
 /* An operation that may have moved the device's link has ended. */
 static void settle(struct manager *m, const struct manager_device *d)
@@ -62,6 +63,7 @@ static int free_device(struct manager *m, const struct device_alloc *a, struct e
 	cleanup_manager_device struct manager_device d = {0};
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
 
+	link_watch_stop(&m->host->watches, a->device->name);
 	if (rc == 0)
 		rc = m->ops->free(m->ctx, &d, err);
 	settle(m, &d);
@@ -71,7 +73,7 @@ static int free_device(struct manager *m, const struct device_alloc *a, struct e
 	return 0;
 }
 
-static int serve_free(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	struct device_free_result *r = result;
@@ -106,7 +108,7 @@ static int run(struct manager *m, const struct device_alloc *a, manager_device_o
 	return take_unfinished(m, rc, &ret->unfinished, err);
 }
 
-static int serve_observe(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_observe(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	struct device_result *r = result;
@@ -178,7 +180,7 @@ static int prepare(struct manager *m, const struct device_alloc *a, manager_devi
 	return ret->unfinished ? MANAGER_UNFINISHED : 0;
 }
 
-static int serve_setup(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	if (check_offered(m, request, err) < 0)
@@ -186,7 +188,7 @@ static int serve_setup(struct manager *m, const void *request, const int *fds UN
 	return prepare(m, request, m->ops->setup, result, err);
 }
 
-static int serve_recover(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_recover(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	return prepare(m, request, m->ops->recover, result, err);
@@ -201,7 +203,7 @@ static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, stru
 	return nl_init(ret, socket_fd, err);
 }
 
-static int serve_check(struct manager *m, const void *request, const int *fds,
+static int serve_check(struct manager *m, const void *request, int *fds,
 	void *result UNUSED, struct err *err)
 {
 	cleanup_nl struct nl pod = {0};
@@ -209,7 +211,7 @@ static int serve_check(struct manager *m, const void *request, const int *fds,
 	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, err);
 }
 
-static int serve_probe(struct manager *m, const void *request, const int *fds, void *result,
+static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	cleanup_nl struct nl pod = {0};
@@ -234,7 +236,7 @@ static int without_not_found(int rc, struct err *err)
 	return rc;
 }
 
-static int serve_survey(struct manager *m, const void *request, const int *fds UNUSED, void *result, struct err *err)
+static int serve_survey(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
 	const struct device_survey *survey = request;
@@ -244,7 +246,7 @@ static int serve_survey(struct manager *m, const void *request, const int *fds U
 	return without_not_found(node_survey(m->ctx, &d, survey, result, err), err);
 }
 
-static int serve_ask(struct manager *m, const void *request, const int *fds UNUSED, void *result, struct err *err)
+static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
 	const struct device_ask *ask = request;
@@ -258,7 +260,7 @@ static int serve_ask(struct manager *m, const void *request, const int *fds UNUS
 	return link_ask_on_host(&m->host->nl, &m->host->net, has_uplink ? uplink : NULL, ask, result, err);
 }
 
-static int serve_ask_alone(struct manager *m, const void *request, const int *fds, void *result, struct err *err)
+static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	cleanup_nl struct nl alone = {0};
 
@@ -307,7 +309,7 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 	return mv->pod.sock && config_is_member(a->allocation->config);
 }
 
-static int serve_attach(struct manager *m, const void *request, const int *fds, void *result,
+static int serve_attach(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	const struct device_attach *a = request;
@@ -330,7 +332,7 @@ static int serve_attach(struct manager *m, const void *request, const int *fds, 
 }
 
 /* fds: the pod's namespace, and an RDMA socket inside it. */
-static int serve_rdma(struct manager *m, const void *request, const int *fds, void *result,
+static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
@@ -352,7 +354,7 @@ static int serve_rdma(struct manager *m, const void *request, const int *fds, vo
 	return take_unfinished(m, rc, &r->unfinished, err);
 }
 
-static int serve_detach(struct manager *m, const void *request, const int *fds,
+static int serve_detach(struct manager *m, const void *request, int *fds,
 	void *result UNUSED, struct err *err)
 {
 	const struct device_attach *a = request;
@@ -361,6 +363,7 @@ static int serve_detach(struct manager *m, const void *request, const int *fds,
 
 	if (moving_init(m, request, fds, &mv, err) < 0)
 		return -1;
+	link_watch_stop(&m->host->watches, mv.device.name);
 	rc = (is_member(&mv, a) ? bond_member_detach : m->ops->detach)(m->ctx, &mv.device, a, &mv.ends, err);
 	if (rc >= 0 && mv.pod.sock)
 		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
@@ -368,7 +371,7 @@ static int serve_detach(struct manager *m, const void *request, const int *fds,
 	return rc;
 }
 
-static int serve_reclaim(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
@@ -383,7 +386,46 @@ static int serve_reclaim(struct manager *m, const void *request, const int *fds 
 	return rc;
 }
 
-static int serve_audit(struct manager *m, const void *request, const int *fds UNUSED,
+/* --- what has become of a device ---------------------------------------------------------- */
+
+static void fit_verdict(char *text)
+{
+	if (!text)
+		return;
+	if (strlen(text) > ERR_MESSAGE_MAX)
+		text[ERR_MESSAGE_MAX] = '\0';
+	str_sanitize(text);
+}
+
+int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err)
+{
+	cleanup_manager_device struct manager_device d = {0};
+
+	if (!m->ops->verify)
+		return 0;
+	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 || m->ops->verify(m->ctx, &d, ret, err) < 0)
+		return -1;
+	fit_verdict(ret->lost);
+	fit_verdict(ret->impaired);
+	if (ret->lost)
+		link_watch_stop(&m->host->watches, d.name);
+	suspects_judged(&m->host->suspects, d.name, ret);
+	return 0;
+}
+
+static int serve_verify(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+{
+	return manager_verify(m, request, result, err);
+}
+
+static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
+{
+	if (netns_check_socket(fds[0], NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
+		return -1;
+	return link_watch_start(&m->host->watches, &m->loop, &m->host->nl, request, take_fd(&fds[0]), err);
+}
+
+static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	const struct device_audit *audit = request;
@@ -392,7 +434,7 @@ static int serve_audit(struct manager *m, const void *request, const int *fds UN
 		m->ops, m->ctx, m->host, &audit->claim_uids, result, err);
 }
 
-static int serve_count(struct manager *m, const void *request, const int *fds UNUSED,
+static int serve_count(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err UNUSED)
 {
 	const struct device_count *count = request;
@@ -430,6 +472,8 @@ static const struct {
 			"device is not in the sandbox any more: nothing to detach"}},
 	[API_DEVICE_RECLAIM] = {serve_reclaim,
 		{"device reclaimed", "nothing of the device is on the host"}},
+	[API_DEVICE_VERIFY] = {serve_verify, {NULL}},
+	[API_DEVICE_WATCH] = {serve_watch, {NULL}},
 	[API_DEVICE_AUDIT] = {serve_audit, {NULL}},
 	[API_DEVICE_COUNT] = {serve_count, {NULL}},
 };
@@ -495,6 +539,8 @@ static void serve(void *ctx, struct rpc_call *call, const void *request, int *fd
 	free(result);
 	if (m->host->is_changed)
 		manager_look_soon(m);
+	if (m->host->suspects.due.n > 0)
+		manager_report_news(m);
 	if (rc >= 0 && operations[method].done[rc])
 		LOG(INFO,
 			FIELDS(F("device", line.device), F("claim", line.claim),
@@ -518,6 +564,8 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_RDMA, serve},
 	{API_DEVICE_DETACH, serve},
 	{API_DEVICE_RECLAIM, serve},
+	{API_DEVICE_VERIFY, serve},
+	{API_DEVICE_WATCH, serve},
 	{API_DEVICE_AUDIT, serve},
 	{API_DEVICE_COUNT, serve},
 };

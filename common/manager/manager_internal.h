@@ -40,11 +40,15 @@ void manager_keep_prepared(
 	struct manager *m, const struct device_alloc *a, const struct device *device);
 /* Has the inventory read again, when no more changes come. */
 void manager_look_soon(struct manager *m);
+/* Reports the devices that have appeared or are suspected. */
+void manager_report_news(struct manager *m);
 rpc_handler manager_on_configure, manager_on_restore;
 
 /* --- manager_calls.c ---------------------------------------------------------------------- */
 
-#define N_MANAGER_CALLS 17
+#define N_MANAGER_CALLS 19
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
+/* *ret is zeroed. */
+int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);
 /* Calls tidy(). */
 void manager_on_tidy(uv_timer_t *timer);

@@ -52,6 +52,8 @@ static const struct rec_field access_fields[] = {
 		check_resource_name, "from which the names of the variables are made"),
 	REC_INT(struct device_access, memlock, "memlock", REC_OPTIONAL, 1, MEMLOCK_UNLIMITED,
 		"RLIMIT_MEMLOCK in bytes; the maximum: unlimited"),
+	REC_BOOL(struct device_access, is_lost, "lost", REC_OPTIONAL,
+		"the function is not as it was set up, so no container gets it"),
 };
 
 static int check_access(const void *rec, struct err *err)

@@ -42,7 +42,8 @@ struct device_access {
 	struct rec_bool vhost;
 	char *rdma;
 	struct rec_bool umad;
-	char *resource_name;    /* for the variables of the SR-IOV device plugin; NULL: none */
-	struct rec_int memlock; /* bytes */
+	char *resource_name;     /* for the variables of the SR-IOV device plugin; NULL: none */
+	struct rec_int memlock;  /* bytes */
+	struct rec_bool is_lost; /* the claim's containers cannot start */
 };
 extern const struct rec_desc rec_device_access;

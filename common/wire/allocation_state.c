@@ -24,7 +24,6 @@ bool state_is_unfinished(enum allocation_state state)
 #define V1_ATTACHING    "it is being attached"
 #define V1_RELEASING    "it is being given back"
 #define V1_NOT_RESTORED "its manager cannot restore it"
-#define V1_LEASE_LOST   "its address has no DHCP lease: "
 #define V1_DHCP_SANDBOX "dhcp."
 
 static bool was_not_restored(const struct alloc_row *row)
@@ -65,7 +64,7 @@ void alloc_row_migrate(struct alloc_row *row)
 	row->state.set = true;
 	if (was_not_restored(row))
 		row->not_restored = (struct rec_bool){true, true};
-	if (row->note && str_has_prefix(row->note, V1_LEASE_LOST))
+	if (row->note && str_has_prefix(row->note, NO_LEASE_TEXT))
 		row->lease_lost = (struct rec_bool){true, true};
 	if (state_is_unfinished(row->state.v))
 		row->unfinished = (struct rec_bool){true, true};

@@ -17,6 +17,15 @@ const struct rec_desc rec_empty = {
 	.doc = "no fields",
 };
 
+const char *const ability_names[] = {
+	[ABILITY_PROBE] = "probe",
+	[ABILITY_BONDS] = "bonds",
+	[ABILITY_DRIVERS] = "drivers",
+	[ABILITY_SURVEY] = "survey",
+	[ABILITY_VERIFY] = "verify",
+	NULL,
+};
+
 FIELDS_OF(manager_hello_fields){
 	REC_STR(struct manager_hello, type, "type", REC_REQUIRED, MAX_WORD, NULL,
 		"a manager's type, netns, netns-dhcp or ipam"),
@@ -26,6 +35,8 @@ FIELDS_OF(manager_hello_fields){
 		"what the kernel cannot restrict for this process"),
 	REC_BOOL(struct manager_hello, probes, "probes", REC_OPTIONAL,
 		"as a device manager it serves device.probe"),
+	REC_STRLIST(struct manager_hello, can, "can", REC_OPTIONAL, 64, NULL,
+		"the abilities of a device manager: probe, bonds, drivers, survey, verify"),
 };
 static REC_DESC(rec_manager_hello, struct manager_hello, "hello", manager_hello_fields, NULL,
 	"a process that connects");
@@ -125,7 +136,7 @@ FIELDS_OF(device_appeared_fields){
 		"of the device"),
 };
 static REC_DESC(rec_device_appeared, struct device_appeared, "device", device_appeared_fields,
-	NULL, "a device whose link has appeared");
+	NULL, "a device of which there is news");
 
 FIELDS_OF(device_attach_fields){
 	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
@@ -202,6 +213,14 @@ FIELDS_OF(device_probe_result_fields){
 };
 static REC_DESC(rec_device_probe_result, struct device_probe_result, "probed device",
 	device_probe_result_fields, NULL, "answer to probe");
+
+FIELDS_OF(device_verdict_fields){
+	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL, "how the claim has lost it"),
+	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is lost, and can be recovered or attached now"),
+	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL, "what it lacks although the pod has it"),
+	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"),
+};
+static REC_DESC(rec_device_verdict, struct device_verdict, "verdict", device_verdict_fields, NULL, "answer to verify");
 
 FIELDS_OF(device_reclaim_result_fields){
 	REC_BOOL(struct device_reclaim_result, not_found, "notFound", REC_OPTIONAL,
@@ -531,6 +550,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		&rec_empty, 10000, 0, 0, true, "reports the complete inventory, after each change"},
 	[API_MANAGER_APPEARED] = {"manager.appeared", "manager", "statd", &rec_device_appeared,
 		NULL, 0, 0, 0, true, "reports that a device's link has appeared on the host"},
+	[API_MANAGER_SUSPECTS] = {"manager.suspects", "manager", "statd", &rec_device_appeared,
+		NULL, 0, 0, 0, true, "reports that a prepared device may be lost, or back"},
 	[API_MANAGER_RECORD] = {"manager.record", "manager", "statd", &rec_manager_record, &rec_empty, 10000, 0, 0, true,
 		"stores how the node was, before the manager changes it for its configuration"},
 	[API_MANAGER_CONFIGURE] = {"manager.configure", "statd", "manager",
@@ -572,6 +593,10 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_DEVICE_RECLAIM] = {"device.reclaim", "statd", "manager", &rec_device_alloc,
 		&rec_device_reclaim_result, 10000, 0, 0, true,
 		"restores the settings of a link that the kernel has returned to the host; busy if it has not"},
+	[API_DEVICE_VERIFY] = {"device.verify", "statd", "manager", &rec_device_alloc, &rec_device_verdict, 10000, 0, 0, true,
+		"returns what a prepared device has lost; changes nothing in the kernel"},
+	[API_DEVICE_WATCH] = {"device.watch", "statd", "manager", &rec_device_alloc, &rec_empty, 10000, 1, 0, true,
+		"watches the carrier of a link in a pod; receives a rtnetlink socket of that, and keeps it"},
 	[API_DEVICE_AUDIT] = {"device.audit", "statd", "manager", &rec_device_audit,
 		&rec_device_audit_result, 30000, 0, 0, true,
 		"returns the devices in the kernel that have the mark of a claim which is not in the list"},

@@ -10,6 +10,7 @@
 
 #include "common/wire/allocation_state.h"
 #include "common/wire/link_options.h"
+#include "common/wire/problems.h"
 #include "common/wire/rec.h"
 
 /* --- records of devices ------------------------------------------------------------------- */
@@ -64,6 +65,12 @@ struct device {
 };
 extern const struct rec_desc rec_device;
 
+/* Whether its containers get files that have a number of the kernel's in their names. */
+static inline bool device_has_files(const struct device *device)
+{
+	return device->needs && (device->needs->vfio.v || device->needs->rdma);
+}
+
 /* A device whose link a CNI plugin moves into the pod, called by Multus, and not netclaim. Multus finds it by these two texts. */
 #define MULTUS_RESOURCE_NAME "k8s.cni.cncf.io/resourceName" /* attributes of the published device */
 #define MULTUS_DEVICE_ID     "k8s.cni.cncf.io/deviceID"
@@ -90,6 +97,9 @@ struct device_alloc {
 	/* A CNI plugin moves its link, and may change link and port as it likes: all of both is recorded
 	 * by observe and restored by free. */
 	struct rec_bool by_cni;
+	/* only for restore, verify and watch */
+	struct rec_bool in_sandbox; /* it has been attached, and not detached since */
+	struct link_place *link;    /* there; NULL: none, or unknown */
 };
 extern const struct rec_desc rec_device_alloc;
 
@@ -126,6 +136,7 @@ extern const struct rec_desc rec_device_row;         /* all */
 extern const struct rec_desc rec_device_row_statedb; /* the columns of the Cilium Network Driver */
 
 /* TABLE_ALLOCATIONS */
+#define NO_LEASE_TEXT  "its address has no DHCP lease: " /* and why, at the end of Note */
 #define NETNS_PATH_MAX 255 /* a longer one is not stored */
 struct alloc_row {
 	char *device_name;
@@ -146,6 +157,7 @@ struct alloc_row {
 	char *sandbox_id;  /* set while attached */
 	char *pod_if_name; /* its name in that sandbox */
 	char *netns_path;  /* of that sandbox, for nrihookd; NULL: unknown */
+	struct REC_LIST(struct problem) problems; /* problem_set() changes it, and the columns that follow from it */
 	char *problem;     /* last failure of attach, detach or free; it is only shown */
 	struct device *prepared;
 	struct REC_ENUM_OF(enum allocation_state) state;
@@ -197,11 +209,16 @@ struct empty {
 };
 extern const struct rec_desc rec_empty;
 
+/* What a device manager can do beyond that of release 0.2.0. */
+enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_MAX };
+extern const char *const ability_names[];
+
 struct manager_hello {
 	const char *type; /* a manager's type, "netns", "netns-dhcp" or "ipam" */
 	const char *version;
 	const char *left_open; /* process_left_open() */
-	struct rec_bool probes;
+	struct rec_bool probes; /* release 0.3.0 has only this, and the abilities up to ABILITY_DRIVERS */
+	struct strlist can;     /* ability_names, and those of later releases */
 };
 /* Also the request of manager.configure. */
 struct manager_hello_result {
@@ -249,7 +266,7 @@ struct device_free_result {
 	char *unfinished;
 };
 
-/* A device whose link has appeared on the host: a namespace that held it has ended. */
+/* A device whose link has appeared on the host, or which is suspected of another change. */
 struct device_appeared {
 	const char *name;
 };
@@ -371,6 +388,14 @@ struct device_traffic {
 };
 struct device_count_result {
 	struct REC_LIST(struct device_traffic) devices; /* one each, in order */
+};
+
+/* Verify: whether a prepared device still is as it was set up and attached. */
+struct device_verdict {
+	char *lost;                  /* what has happened to it; NULL: nothing */
+	struct rec_bool is_back;     /* although it is lost, a recover or an attach can succeed now */
+	char *impaired;              /* what it lacks and cannot get again; NULL: nothing */
+	struct rec_bool wants_watch; /* device.watch is to follow */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */
@@ -702,6 +727,7 @@ enum api_method {
 	API_MANAGER_HELLO,
 	API_MANAGER_DEVICES,
 	API_MANAGER_APPEARED,
+	API_MANAGER_SUSPECTS,
 	API_MANAGER_RECORD,
 	/* statd -> manager */
 	API_MANAGER_CONFIGURE,
@@ -719,6 +745,8 @@ enum api_method {
 	API_DEVICE_RDMA,
 	API_DEVICE_DETACH,
 	API_DEVICE_RECLAIM,
+	API_DEVICE_VERIFY,
+	API_DEVICE_WATCH,
 	API_DEVICE_AUDIT,
 	API_DEVICE_COUNT,
 	/* statd -> netnsd */

@@ -92,6 +92,10 @@ FIELDS_OF(device_alloc_fields){
 		&rec_device_config, "what the claim asks for"),
 	REC_BOOL(struct device_alloc, by_cni, "byCNI", REC_OPTIONAL,
 		"a CNI plugin moves its link and may change anything of it"),
+	REC_BOOL(struct device_alloc, in_sandbox, "inSandbox", REC_OPTIONAL,
+		"it has been attached (restore, verify, watch)"),
+	REC_SUB(struct device_alloc, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
+		"as device.attach has returned it (restore, verify, watch)"),
 };
 REC_DESC(rec_device_alloc, struct device_alloc, "allocation", device_alloc_fields, NULL,
 	"one allocation as a manager sees it");
@@ -209,6 +213,8 @@ FIELDS_OF(alloc_row_fields){
 		"its address from a DHCP server"),
 	REC_SUB(struct alloc_row, link, "Link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"where its counters are read"),
+	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
+		"all that is wrong with it; not in the record"),
 };
 REC_DESC(rec_alloc_row_statedb, struct alloc_row, "allocation row", alloc_row_statedb_fields, NULL,
 	"networkdriver-dra-allocations, the columns of the Cilium Network Driver");

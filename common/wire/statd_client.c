@@ -143,11 +143,13 @@ static void on_open(void *ctx, struct rpc_conn *conn)
 	const struct front_hello front = {
 		.role = c->role->name, .version = version, .left_open = process_left_open()};
 	const bool probes = serves(c->role, API_DEVICE_PROBE);
-	const struct manager_hello manager = {.type = c->role->name,
+	struct manager_hello manager = {.type = c->role->name,
 		.version = version,
 		.left_open = process_left_open(),
 		.probes = {probes, probes}};
 
+	for (int i = 0; probes && i < ABILITY_MAX; i++)
+		strlist_add(&manager.can, ability_names[i]);
 	c->epoch++;
 	c->state = STATD_GREETED;
 	if (c->role->is_front)
@@ -155,6 +157,7 @@ static void on_open(void *ctx, struct rpc_conn *conn)
 	else
 		(void)rpc_start(
 			c->loop, conn, API_MANAGER_HELLO, &manager, NULL, 0, on_answer, c);
+	strlist_fini(&manager.can);
 }
 
 static void on_close(void *ctx, struct rpc_conn *conn UNUSED, const char *reason)

@@ -236,28 +236,35 @@ static bool has_bond_of(const struct alloc_row *row, const struct alloc_row *mem
 static json_t *conditions_of(const struct alloc_row *row, bool has_interface, int64_t now)
 {
 	cleanup_free char *of_member = describe_member(row->config);
+	cleanup_free char *failures = problems_describe(row, PROBLEM_LOST, PROBLEM_NOT_RESTORED);
+	cleanup_free char *notes = problems_describe(row, PROBLEM_IMPAIRED, PROBLEM_INCOMPLETE);
+	const struct problem *lost = problem_find(row, PROBLEM_LOST);
 	json_t *list = json_array();
 
-	if (row->state.set && row->state.v == STATE_HELD)
+	if (lost)
+		add_row_condition(list, row, "Ready", false, "DeviceLost", failures, &lost->since_ms, now);
+	else if (row->state.set && row->state.v == STATE_HELD)
 		add_row_condition(list, row, "Ready", false, "NotPrepared",
-			row->problem ? row->problem : "The device is held, and not set up again yet", &row->state_ms, now);
+			failures ? failures : "The device is held, and not set up again yet", &row->state_ms, now);
 	else
-		add_row_condition(list, row, "Ready", true, "Ready",
-			row->note     ? row->note
+		add_row_condition(list, row, "Ready", true, problem_find(row, PROBLEM_IMPAIRED) ? "Impaired" : "Ready",
+			notes         ? notes
 			: row->multus ? "Device is ready, and attached by Multus"
 				      : "Device is ready",
 			&row->ready_ms, now);
 	if (!has_interface)
 		return list;
-	if (row->attached_ms.set)
+	if (lost)
+		add_row_condition(list, row, "NetworkReady", false, "DeviceLost", failures, &lost->since_ms, now);
+	else if (row->attached_ms.set)
 		add_row_condition(list, row, "NetworkReady", true, "Attached", of_member ? of_member : "The pod has the interface",
 			&row->attached_ms, now);
 	else if (row->has_left.v)
 		add_row_condition(list, row, "NetworkReady", false, "NotAttached",
-			row->problem ? row->problem : "The pod's sandbox has ended", &row->left_ms, now);
+			failures ? failures : "The pod's sandbox has ended", &row->left_ms, now);
 	else
 		add_row_condition(list, row, "NetworkReady", false, "NotAttached",
-			row->problem ? row->problem : "The pod's sandbox has not been made yet", &row->ready_ms, now);
+			failures ? failures : "The pod's sandbox has not been made yet", &row->ready_ms, now);
 	return list;
 }
 

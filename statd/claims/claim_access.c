@@ -110,6 +110,9 @@ struct device_access *row_access(const struct alloc_row *row)
 	access->no_iommu = learnt->no_iommu;
 	access->rdma = xstrdup_opt(needs->rdma);
 	access->umad = c->umad;
+	if (device_has_files(row->prepared) &&
+		(problem_find(row, PROBLEM_LOST) || row->state.v == STATE_HELD))
+		access->is_lost = (struct rec_bool){true, true};
 	access->resource_name = xstrdup_opt(resource);
 	return access;
 }

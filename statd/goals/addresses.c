@@ -9,7 +9,6 @@
 
 #include <string.h>
 
-#include "statd/goals/persist.h"
 #include "statd/goals/rows.h"
 
 /* The ID of a share is unique. */
@@ -205,42 +204,15 @@ void addresses_check_plugins(struct statd *s)
 	strlist_fini(&request.types);
 }
 
-/* The key of the row, which the caller frees, or NULL. */
-static char *find_by_id(const struct statd *s, const char *id)
+const struct table_row *row_of_address_id(const struct statd *s, const char *id)
 {
 	cleanup_free char *claim_uid = xmemdup0(id, strcspn(id, "."));
-	const struct table_row *at =
-		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim_uid);
 
-	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM)) {
+	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {
 		cleanup_free char *its = row_address_id(alloc_row_of(at));
 
 		if (strcmp(its, id) == 0)
-			return xstrdup(at->key);
+			return at;
 	}
 	return NULL;
-}
-
-/* The pod keeps the address: to take it away would break what may still work. */
-void addresses_lost(struct statd *s, const struct address_lost *lost)
-{
-	cleanup_free char *key = find_by_id(s, lost->id), *claim_uid = NULL;
-	const bool is_lost = lost->reason != NULL;
-	struct alloc_row row;
-
-	if (!key || !row_take(s, key, &row))
-		return;
-	if (is_lost || row.lease_lost.v)
-		free(take_ptr(row.note));
-	row.lease_lost = (struct rec_bool){is_lost, is_lost};
-	if (is_lost) {
-		row.note = xasprintf("its address has no DHCP lease: %s", lost->reason);
-		str_sanitize(row.note);
-		event_pod(&s->events, row.claim_namespace, row.pod_name, row.pod_uid,
-			EVENT_LEASE_LOST, row.note);
-	}
-	claim_uid = xstrdup(row.claim_uid);
-	(void)row_put(s, &row);
-	(void)status_follow_claim(s, claim_uid, STATUS_DELAY_MS);
-	record_write_or_log(s, claim_uid);
 }

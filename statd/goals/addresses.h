@@ -33,5 +33,5 @@ struct device_config *config_without_addresses(
 void addresses_keep(struct statd *s);
 /* Asks ipam-cni whether the plugins of the pools are installed, and again as long as one is not. */
 void addresses_check_plugins(struct statd *s);
-/* ipam-dhcp reports that a lease has ended, or that there is one again. */
-void addresses_lost(struct statd *s, const struct address_lost *lost);
+/* The row with this row_address_id(); NULL: there is none. */
+const struct table_row *row_of_address_id(const struct statd *s, const char *id);

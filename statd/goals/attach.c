@@ -128,59 +128,9 @@ static void choose(struct goal *g)
 
 /* --- COMMIT, UNDO ------------------------------------------------------------------------- */
 
-static void set_attached(struct goal *g, struct allocation *a)
-{
-	const struct attach *at = attach_of(g);
-	struct alloc_row row;
-
-	allocation_take(g, a, &row);
-	row.state.v = STATE_ATTACHED;
-	row_set_problem(&row, NULL);
-	free(row.netns_path);
-	row.netns_path = xstrdup_opt(at->pod.netns_path);
-	if (!*row.pod_uid) /* now the pod is known */
-		row_set_pod(&row, at->pod.uid, at->pod.name);
-	if (a->is_incomplete)
-		send_event(at, EVENT_ATTACH_INCOMPLETE, row.note);
-	if (row.leased)
-		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
-	(void)allocation_put(g, a, &row);
-	a->aim = AIM_NONE;
-}
-
 static void commit(struct goal *g)
 {
-	db_begin(g->s->tables.db);
-	FOR_EACH_ALLOCATION (a, g)
-		if (a->aim == AIM_ATTACHED)
-			set_attached(g, a);
-	db_commit(g->s->tables.db);
-}
-
-/* A device that stays in the sandbox and may lack something is attaching, so that the next call
- * completes it and no container starts before. */
-static void undo_allocation(struct goal *g, struct allocation *a)
-{
-	const uint64_t rest = DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP) |
-			      DUE(STEP_PROBE) | DUE(STEP_RDMA) | DUE(STEP_FILES);
-	const bool is_complete = !a->has_failed && !(a->due & rest);
-	struct alloc_row row;
-
-	if (a->aim != AIM_ATTACHED ||
-		!str_equal(allocation_row(g, a)->sandbox_id, g->sandbox->id)) {
-		a->aim = AIM_NONE;
-	} else if (a->is_moved || (a->has_rdma && !a->was_there)) {
-		a->aim = AIM_HOST;
-	} else if (is_complete) {
-		set_attached(g, a);
-	} else {
-		allocation_take(g, a, &row);
-		row.state.v = a->was_there || a->is_there ? STATE_ATTACHING : a->before;
-		if (row.state.v != STATE_ATTACHING)
-			row_set_sandbox(&row, NULL, NULL);
-		(void)allocation_put(g, a, &row);
-		a->aim = AIM_NONE;
-	}
+	attach_rows_commit(g, &attach_of(g)->pod);
 }
 
 /* The row of the device that has failed shows the error, or else the first row. */
@@ -201,8 +151,11 @@ static void show_problem(struct goal *g)
 static void undo(struct goal *g)
 {
 	show_problem(g);
+	attach_rows_undo(g, &attach_of(g)->pod);
+	/* a device that the pod has had may be lost */
 	FOR_EACH_ALLOCATION (a, g)
-		undo_allocation(g, a);
+		if (a->was_there && a->has_failed && g->silent == PEER_NONE)
+			settle_suspect(g->s, a->claim->uid, a->key);
 	/* the undo waits for a daemon that hangs */
 	if (g->cause.kind == ERR_DEADLINE)
 		rpc_reply_err(take_ptr(g->call), &g->cause);

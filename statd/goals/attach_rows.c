@@ -11,6 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
 /* Adds the keys of the rows of a container's claim. Usually the claim is the pod's own: then the
@@ -178,10 +179,21 @@ static int check_members(const struct statd *s, const struct alloc_row *row, str
 
 /* The name of a device that was attached before is not checked: its link may have that name, but no
  * mark any more. */
+struct allocation *attach_rows_add(struct goal *g, const char *key)
+{
+	struct allocation *a = goal_add(g, key, AIM_ATTACHED);
+	const struct alloc_row *row = allocation_row(g, a);
+
+	a->was_there = str_equal(row->sandbox_id, g->sandbox->id);
+	a->due = DUE(STEP_ATTACH) | (moves_link(row) && !a->was_there ? DUE(STEP_CHECK) : 0);
+	if (row_has_rdma(row))
+		a->due |= DUE(STEP_RDMA);
+	return a;
+}
+
 static int add_row(struct goal *g, const char *key, size_t *ret_there, struct err *err)
 {
 	const struct alloc_row *row = table_get(g->s->tables.allocations, key);
-	struct allocation *a;
 
 	if (!row_needs_attach(row))
 		return 0;
@@ -193,14 +205,15 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		++*ret_there;
 		return 0;
 	}
+	if (config_is_member(row->config) &&
+		!peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_BONDS))
+		return err_set(err, ERR_UNAVAILABLE,
+			"device %s: its manager knows no bonds: update it to the version of "
+			"statd",
+			row->device_name);
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
-	a = goal_add(g, key, AIM_ATTACHED);
-	a->was_there = str_equal(row->sandbox_id, g->sandbox->id);
-	a->due = DUE(STEP_ATTACH) | (moves_link(row) && !a->was_there ? DUE(STEP_CHECK) : 0);
-	if (row_has_rdma(row))
-		a->due |= DUE(STEP_RDMA);
-	if (row_is_in_a_sandbox(row) && !a->was_there)
+	if (!attach_rows_add(g, key)->was_there && row_is_in_a_sandbox(row))
 		LOG(INFO, FIELDS(F("pod", row->pod_uid), F("sandbox", row->sandbox_id)),
 			"a new sandbox replaces this one; detaching its devices first");
 	return 0;
@@ -263,4 +276,67 @@ int attach_rows_choose(
 		return 0;
 	goal_drop_allocations(g);
 	return -1;
+}
+
+/* --- the end of an attach ----------------------------------------------------------------- */
+
+static void set_attached(struct goal *g, struct allocation *a, const struct attach_pod *pod)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row.state.v = STATE_ATTACHED;
+	row_set_problem(&row, NULL);
+	if (pod) {
+		free(row.netns_path);
+		row.netns_path = xstrdup_opt(pod->netns_path);
+	}
+	if (pod && !*row.pod_uid) /* now the pod is known */
+		row_set_pod(&row, pod->uid, pod->name);
+	if (a->is_incomplete)
+		event_pod(&g->s->events, row.claim_namespace,
+			pod && pod->name ? pod->name : row.pod_name, row.pod_uid,
+			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
+	row_end_loss(g, a, &row);
+	if (row.leased)
+		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
+	(void)allocation_put(g, a, &row);
+	a->aim = AIM_NONE;
+}
+
+void attach_rows_commit(struct goal *g, const struct attach_pod *pod)
+{
+	db_begin(g->s->tables.db);
+	FOR_EACH_ALLOCATION (a, g)
+		if (a->aim == AIM_ATTACHED)
+			set_attached(g, a, pod);
+	db_commit(g->s->tables.db);
+}
+
+/* A device that stays in the sandbox is attaching unless no step is due for it, so that the next
+ * call completes it and no container starts before. */
+static void undo_allocation(struct goal *g, struct allocation *a, const struct attach_pod *pod)
+{
+	struct alloc_row row;
+
+	if (a->aim != AIM_ATTACHED || allocation_place(g, a) != PLACE_SANDBOX) {
+		a->aim = AIM_NONE;
+	} else if (a->is_moved || (a->has_rdma && !a->was_there)) {
+		a->aim = AIM_HOST;
+	} else if (!a->has_failed && !a->due) {
+		set_attached(g, a, pod);
+	} else {
+		allocation_take(g, a, &row);
+		row.state.v = a->was_there || a->is_there ? STATE_ATTACHING : a->before;
+		if (row.state.v != STATE_ATTACHING)
+			row_set_sandbox(&row, NULL, NULL);
+		(void)allocation_put(g, a, &row);
+		a->aim = AIM_NONE;
+	}
+}
+
+void attach_rows_undo(struct goal *g, const struct attach_pod *pod)
+{
+	FOR_EACH_ALLOCATION (a, g)
+		undo_allocation(g, a, pod);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Determines the devices for a sandbox; a part of attach.c. */
+/* Determines the devices for a sandbox, and their states in the end; a part of attach.c and repair.c. */
 
 #include "statd/goals/goal.h"
 
@@ -25,3 +25,9 @@ void attach_rows_claims(
  * have the same name, or if the namespace is another pod's. */
 int attach_rows_choose(
 	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err);
+/* Adds one row that is to be attached to the goal's sandbox. */
+struct allocation *attach_rows_add(struct goal *g, const char *key);
+
+/* STEP_COMMIT and STEP_UNDO. pod: as the runtime has described it; NULL: the rows know it. */
+void attach_rows_commit(struct goal *g, const struct attach_pod *pod);
+void attach_rows_undo(struct goal *g, const struct attach_pod *pod);

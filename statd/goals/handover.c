@@ -21,10 +21,8 @@ struct handover {
 /* problem NULL: the device is restored. The failure of a step stays in the row. */
 static void set_restore_problem(struct alloc_row *row, const char *problem)
 {
-	if (row->problem && !row->not_restored.v)
-		return;
-	row_set_problem(row, problem);
-	row->not_restored = (struct rec_bool){problem != NULL, problem != NULL};
+	if (!problem_find(row, PROBLEM_FAILED))
+		(void)problem_set(row, PROBLEM_NOT_RESTORED, problem);
 }
 
 static void apply_verdict(struct statd *s, const char *key, const struct restore_verdict *v)
@@ -54,6 +52,9 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 	}
 	if (row.unfinished.v)
 		(void)settle_soon(s, row.claim_uid);
+	else if (row_needs_repair(&row) || problem_find(&row, PROBLEM_IMPAIRED))
+		settle_suspect(s, row.claim_uid,
+			key); /* its manager may find nothing wrong any more */
 	(void)row_put(s, &row);
 }
 
@@ -112,7 +113,7 @@ void handover_start(struct statd *s, enum peer_role manager)
 
 		if (manager_type_parse(a->manager) != manager_types[manager])
 			continue;
-		list.allocations.v[list.allocations.n++] = row_alloc(a);
+		list.allocations.v[list.allocations.n++] = row_alloc_with_place(a);
 		strlist_add(&h->keys, row->key);
 	}
 	(void)rpc_start(s->loop, peer_conn(&s->peers, manager), API_DEVICE_RESTORE, &list, NULL,
@@ -130,4 +131,11 @@ void handover_appeared(struct statd *s, enum peer_role manager, const char *devi
 	else if (at && row_is_in_a_sandbox(alloc_row_of(at)) &&
 		 str_equal(alloc_row_of(at)->manager, manager_types[manager]->name))
 		settle_appeared(s, at);
+}
+
+void handover_suspects(struct statd *s, enum peer_role manager, const char *device)
+{
+	FOR_EACH_ROW (at, s, ALLOC_BY_DEVICE, device)
+		if (str_equal(alloc_row_of(at)->manager, manager_types[manager]->name))
+			settle_suspect(s, alloc_row_of(at)->claim_uid, at->key);
 }

@@ -9,3 +9,5 @@ void handover_start(struct statd *s, enum peer_role manager);
 /* The manager reports that this device's link has appeared on the host. When a namespace ends, the
  * kernel returns its links with the settings that they had in the pod. */
 void handover_appeared(struct statd *s, enum peer_role manager, const char *device);
+/* The manager suspects that a prepared device has changed. */
+void handover_suspects(struct statd *s, enum peer_role manager, const char *device);

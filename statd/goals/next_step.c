@@ -104,7 +104,7 @@ static struct wish toward_prepared(
 static struct wish toward_attached(
 	const struct goal_view *goal, const struct allocation_view *a)
 {
-	if (a->place == PLACE_OTHER)
+	if (a->place == PLACE_OTHER || a->place == PLACE_VISIT)
 		return leave(a);
 	if (goal->has_failed)
 		return nothing;
@@ -144,8 +144,14 @@ static struct wish toward_free(const struct goal_view *goal, const struct alloca
 
 static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
 {
-	if (a->due & DUE(STEP_RECLAIM))
-		return (struct wish){PHASE_LEAVE, STEP_RECLAIM};
+	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY)))
+		return first_due(a->due, PHASE_LEAVE, STEP_LOOK_FOR, STEP_VERIFY);
+	if (a->due & DUE(STEP_WATCH))
+		return (struct wish){PHASE_LEAVE, a->has_socket ? STEP_WATCH : STEP_SOCKET};
+	if (a->due & DUE(STEP_RECOVER))
+		return repeated(a, PHASE_SETUP, STEP_RECOVER);
+	if (a->due & DUE(STEP_RESUME))
+		return (struct wish){PHASE_SETUP, STEP_RESUME};
 	if (a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
@@ -198,9 +204,9 @@ bool state_may_follow(enum allocation_state from, enum allocation_state to)
 	static const unsigned followers[] = {
 		[STATE_HELD] = TO(PREPARED) | TO(ATTACHING) | TO(RELEASING),
 		[STATE_PREPARING] = TO(PREPARED) | TO(RELEASING),
-		[STATE_PREPARED] = TO(ATTACHING) | TO(RELEASING),
+		[STATE_PREPARED] = TO(ATTACHING) | TO(RELEASING) | TO(HELD),
 		[STATE_ATTACHING] = TO(ATTACHED) | TO(DETACHING) | TO(PREPARED) | TO(HELD),
-		[STATE_ATTACHED] = TO(ATTACHING) | TO(DETACHING) | TO(PREPARED),
+		[STATE_ATTACHED] = TO(ATTACHING) | TO(DETACHING),
 		[STATE_DETACHING] = TO(PREPARED) | TO(ATTACHING),
 		[STATE_RELEASING] = TO(PREPARED) | TO(HELD),
 	};

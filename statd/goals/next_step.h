@@ -26,7 +26,8 @@ enum aim {
 enum place {
 	PLACE_HOST,
 	PLACE_SANDBOX, /* the goal's own */
-	PLACE_OTHER,   /* another sandbox, or the namespace of a visit */
+	PLACE_OTHER,   /* another sandbox */
+	PLACE_VISIT,   /* an empty namespace, from which it asks a DHCP server or other hosts */
 };
 
 /* A step is one call to a peer, or one change of the tables. */
@@ -61,7 +62,11 @@ enum goal_step {
 	STEP_PAUSE, /* before a probe, and before an unfinished call is repeated */
 	STEP_PROBE, /* whether the link can be used; also in a visit */
 	STEP_RDMA_SOCKET,
-	STEP_RDMA, /* give the sandbox its RDMA device */
+	STEP_RDMA,     /* give the sandbox its RDMA device */
+	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
+	STEP_VERIFY,   /* whether it still is as it was set up */
+	STEP_WATCH,    /* give its manager a socket in the sandbox, for its carrier */
+	STEP_RESUME,   /* it is prepared again, after RECOVER */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
 	STEP_READ,   /* what it needs of the API server */

@@ -17,7 +17,9 @@ static void collect_rows(const struct statd *s, const char *claim_uid, struct cl
 	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM)) {
 		ret->devices.v =
 			xrealloc(ret->devices.v, ret->devices.n + 1, sizeof(*ret->devices.v));
-		ret->devices.v[ret->devices.n++] = *alloc_row_of(at);
+		ret->devices.v[ret->devices.n] = *alloc_row_of(at);
+		ret->devices.v[ret->devices.n].problems.v = NULL;
+		ret->devices.v[ret->devices.n++].problems.n = 0;
 	}
 	at = table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid);
 	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM)) {

@@ -31,6 +31,7 @@
 #include "statd/goals/holder.h"
 #include "statd/goals/monitor.h"
 #include "statd/goals/prepare_rows.h"
+#include "statd/goals/steps.h"
 
 #define FIRST_STEPS (DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_UNDO))
 
@@ -332,6 +333,16 @@ static void queue_status(struct prepare *p)
 	goal_claim(&p->goal)->is_status_due = false;
 }
 
+static void set_prepared(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row.state.v = STATE_PREPARED;
+	row_end_loss(g, a, &row);
+	(void)allocation_put(g, a, &row);
+}
+
 static void commit(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
@@ -346,7 +357,7 @@ static void commit(struct goal *g)
 	db_begin(g->s->tables.db);
 	FOR_EACH_ALLOCATION (a, g)
 		if (a->aim == AIM_PREPARED)
-			allocation_set_state(g, a, STATE_PREPARED);
+			set_prepared(g, a);
 	db_commit(g->s->tables.db);
 	monitors_put(g->s, &p->try.plan);
 	if (is_due)

@@ -62,6 +62,19 @@ static int check_who_attaches(
 		needs_attach ? "" : "the memlockLimit of ", item->result->device);
 }
 
+/* A manager of release 0.2.0 would ignore these parameters. */
+static int check_manager(const struct goal *g, const struct plan_item *item, struct err *err)
+{
+	if (item->reuse || (!config_driver(&item->config) && !item->config.rdma.v) ||
+		peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
+			ABILITY_DRIVERS))
+		return 0;
+	return err_set(err, ERR_UNAVAILABLE,
+		"device %s: its manager knows neither driver nor rdma: update it to the "
+		"version of statd",
+		item->result->device);
+}
+
 int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err)
 {
 	struct strlist given = {0};
@@ -76,7 +89,9 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 		cluster_state_changed(&g->s->cluster);
 	g->s->address_turns.wants.has_changed = false;
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
-		rc = check_who_attaches(g, &plan->items[i], err);
+		rc = check_manager(g, &plan->items[i], err) < 0
+			     ? -1
+			     : check_who_attaches(g, &plan->items[i], err);
 	return rc;
 }
 
@@ -125,7 +140,7 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	if (is_held && (row.pod_absent.v || !row_needs_attach(&row)))
+	if (is_held && (row.pod_absent.v || !row_needs_attach(&row) || row_needs_repair(&row)))
 		a->due = DUE(STEP_RECOVER);
 	if (is_held && !row.not_restored.v)
 		row_set_problem(&row, NULL);

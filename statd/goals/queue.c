@@ -99,7 +99,11 @@ static void drop_claim(struct goal *g, struct node_claim *claim)
 	assert(g->s->goals.claims);
 	HASH_DEL(g->s->goals.claims, claim);
 	strlist_fini(&claim->appeared);
+	strlist_fini(&claim->suspects);
 	strlist_fini(&claim->orphans);
+	strlist_fini(&claim->returned);
+	strmap_fini(&claim->leases);
+	strmap_fini(&claim->absences);
 	free(claim);
 }
 

@@ -39,6 +39,7 @@ static void load_row(const struct claim_record *record, struct alloc_row *row)
 	if (record->version.v == 1)
 		row->state.set = false;
 	alloc_row_migrate(row);
+	problems_load(row);
 	/* version 1 took a device from a status for prepared, and never set it up again */
 	if (record->version.v == 1 && row->state.v == STATE_PREPARED && !row->ready_ms.set &&
 		!row->has_left.v)

@@ -16,6 +16,17 @@ struct device_alloc row_alloc(const struct alloc_row *row)
 	};
 }
 
+struct device_alloc row_alloc_with_place(const struct alloc_row *row)
+{
+	struct device_alloc alloc = row_alloc(row);
+
+	if (row_was_attached(row)) {
+		alloc.in_sandbox = (struct rec_bool){true, true};
+		alloc.link = row->link;
+	}
+	return alloc;
+}
+
 struct claim_ref row_claim(const struct alloc_row *row)
 {
 	return (struct claim_ref){row->claim_namespace, row->claim_name, row->claim_uid};
@@ -43,6 +54,28 @@ bool row_has_rdma(const struct alloc_row *row)
 bool row_is_in_a_sandbox(const struct alloc_row *row)
 {
 	return row->sandbox_id && *row->sandbox_id;
+}
+
+bool row_is_visiting(const struct alloc_row *row)
+{
+	return row->unfinished.v && row_is_in_a_sandbox(row);
+}
+
+/* Its manager has answered an attach, whatever has happened since. */
+bool row_was_attached(const struct alloc_row *row)
+{
+	return row->state.v == STATE_ATTACHED ||
+	       (row->state.v == STATE_ATTACHING &&
+		       (row->attached_ms.set || row->link || row->mac ||
+			       problem_find(row, PROBLEM_LOST)));
+}
+
+/* A row that a boot has left held has never been ready. */
+bool row_needs_repair(const struct alloc_row *row)
+{
+	if (row->state.v == STATE_HELD)
+		return row->ready_ms.set;
+	return row->state.v == STATE_ATTACHING && problem_find(row, PROBLEM_LOST);
 }
 
 bool row_is_attached(const struct statd *s, const struct alloc_row *row, const char *sandbox_id)
@@ -125,25 +158,16 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 		row->ready_ms = row->state_ms;
 }
 
-/* The text goes into the record, which is JSON. */
-static void set_text(char **member, const char *text)
-{
-	free(*member);
-	*member = xstrdup_opt(text);
-	if (*member)
-		str_sanitize(*member);
-}
-
 void row_set_problem(struct alloc_row *row, const char *problem)
 {
-	set_text(&row->problem, problem);
-	row->not_restored = (struct rec_bool){0};
+	(void)problem_set(row, PROBLEM_FAILED, problem);
+	(void)problem_set(row, PROBLEM_NOT_RESTORED, NULL);
 }
 
 void row_set_not_clean(struct alloc_row *row, const struct err *err)
 {
 	if (err->kind != ERR_UNAVAILABLE && err->kind != ERR_BUSY)
-		set_text(&row->not_clean, err->message);
+		(void)problem_set(row, PROBLEM_NOT_CLEAN, err->message);
 }
 
 void row_set_prepared(struct alloc_row *row, const struct device *device)
@@ -153,7 +177,8 @@ void row_set_prepared(struct alloc_row *row, const struct device *device)
 	row->prepared->observe = (struct rec_bool){0};
 	free(row->prepared_device);
 	row->prepared_device = packed_copy(device->state);
-	free(take_ptr(row->not_clean));
+	if (row->state.v != STATE_RELEASING) /* that is the undo of a free which has failed */
+		(void)problem_set(row, PROBLEM_NOT_CLEAN, NULL);
 }
 
 void row_set_pod(struct alloc_row *row, const char *uid, const char *name)

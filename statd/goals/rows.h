@@ -16,12 +16,19 @@
 
 /* The row in the form for its manager; everything is borrowed from row. */
 struct device_alloc row_alloc(const struct alloc_row *row);
+struct device_alloc row_alloc_with_place(const struct alloc_row *row);
 struct claim_ref row_claim(const struct alloc_row *row);
 const char *row_key(const struct alloc_row *row, struct buf *out);
 
 bool row_needs_attach(const struct alloc_row *row);
 bool row_has_rdma(const struct alloc_row *row);
 bool row_is_in_a_sandbox(const struct alloc_row *row);
+/* Whether that sandbox is the namespace of a visit (step_dhcp.c). */
+bool row_is_visiting(const struct alloc_row *row);
+/* Whether its sandbox has had the device, and is to keep it. */
+bool row_was_attached(const struct alloc_row *row);
+/* Whether the claim has had the device, and has lost it. */
+bool row_needs_repair(const struct alloc_row *row);
 /* Whether the device is completely attached to this sandbox, and can be detached. After a restart
  * it is not: the next attach provides the namespace, and checks the device. */
 bool row_is_attached(

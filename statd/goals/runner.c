@@ -15,6 +15,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
+#include "statd/goals/repair.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -78,6 +79,10 @@ static const struct {
 	[STEP_PROBE] = {step_probe, NEEDS_LANE},
 	[STEP_RDMA_SOCKET] = {step_socket, 0},
 	[STEP_RDMA] = {step_rdma, NEEDS_RECORD | NEEDS_LANE},
+	[STEP_LOOK_FOR] = {step_look_for, NEEDS_LANE},
+	[STEP_VERIFY] = {step_verify, NEEDS_LANE},
+	[STEP_WATCH] = {step_watch, NEEDS_LANE},
+	[STEP_RESUME] = {step_resume, 0},
 	[STEP_FILES] = {step_files, 0},
 	[STEP_READ] = {step_of_kind, 0},
 	[STEP_CHOOSE] = {step_of_kind, 0},
@@ -99,10 +104,7 @@ static struct allocation_view view_of(const struct goal *g, const struct allocat
 		return view;
 	row = allocation_row(g, a);
 	view.state = row->state.v;
-	if (row_is_in_a_sandbox(row))
-		view.place = g->sandbox && str_equal(row->sandbox_id, g->sandbox->id)
-				     ? PLACE_SANDBOX
-				     : PLACE_OTHER;
+	view.place = allocation_place(g, a);
 	allocation_fds(g, a, fds);
 	view.has_namespace = fds[0] >= 0;
 	view.has_socket = fds[1] >= 0;
@@ -151,6 +153,7 @@ static void end(struct goal *g)
 			"the record of a claim is not up to date");
 	queue_leave(g);
 	settle_after(g);
+	repair_after(g);
 	g->type->end(g);
 	statd_job_end(s);
 }

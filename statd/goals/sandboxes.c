@@ -23,23 +23,13 @@ void sandbox_end(struct statd *s, const char *sandbox_id)
 
 /* --- one pod ------------------------------------------------------------------------------ */
 
-static void set_absent(struct statd *s, const struct table_row *at, bool is_absent)
-{
-	struct alloc_row row;
-
-	if (alloc_row_of(at)->pod_absent.v == is_absent || !row_take(s, at->key, &row))
-		return;
-	row.pod_absent = (struct rec_bool){is_absent, is_absent};
-	(void)row_put(s, &row);
-}
-
 void pod_is_present(struct statd *s, const char *pod_uid)
 {
 	FOR_EACH_ROW (at, s, ALLOC_BY_POD, pod_uid)
-		set_absent(s, at, false);
+		settle_absence(s, at, false);
 	FOR_EACH_ROW (at, s, ALLOC_BY_POD, POD_UNKNOWN)
 		if (row_may_be_of(alloc_row_of(at), pod_uid))
-			set_absent(s, at, false);
+			settle_absence(s, at, false);
 }
 
 /* While an attach runs nothing counts as there: after a restart it is still checking the devices. A
@@ -168,15 +158,13 @@ void pods_sync(struct statd *s, const struct pod_sync *list, struct pod_sync_res
 
 	sort_list(list, &sandboxes, &pods);
 	forget_late(s);
-	db_begin(s->tables.db);
 	for (const struct table_row *at = table_first(s->tables.allocations); at;
 		at = table_next(at)) {
 		if (row_is_of_command(s, alloc_row_of(at)))
 			continue;
 		compare_row(s, alloc_row_of(at), &sandboxes);
-		set_absent(s, at, is_absent(alloc_row_of(at), &pods));
+		settle_absence(s, at, is_absent(alloc_row_of(at), &pods));
 	}
-	db_commit(s->tables.db);
 	for (size_t i = 0; i < list->pods.n; i++) {
 		const struct pod_ref *pod = &list->pods.v[i];
 

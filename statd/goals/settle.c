@@ -5,8 +5,8 @@
  *
  *	preparing or releasing            free it: its goal has failed, or has ended with statd
  *	in a sandbox that has ended       detach it: only statd's descriptor keeps that namespace alive
- *	its link has appeared on the host reclaim it: its namespace has ended without a report
- *	no longer in the claim's object   free it for the claim that needs it (holder.c)
+ *	its manager suspects a change     verify it (step_verify.c)
+ *	no longer in the claim's object   free it, for the claim that needs it (holder.c) or if its pod has ended
  *
  * Files and leases are chores for the allocations that have some. A free is tried until it succeeds.
  * Everything else is tried again if a peer has not answered; a refusal is left to the claim's next
@@ -15,6 +15,7 @@
 #include "statd/goals/settle.h"
 
 #include "common/base/log.h"
+#include "statd/goals/addresses.h"
 
 #define DHCP_PAUSES 3
 
@@ -79,6 +80,56 @@ static void report_interrupted(struct settle *st, const struct alloc_row *row)
 	event_claim(&st->goal.s->events, &ref, EVENT_LEFTOVER_FREED, note);
 }
 
+/* The pod keeps an address without a lease: to take it away would break what may still work. */
+static void take_news(struct goal *g, const char *key)
+{
+	const char *lease = strmap_get(&goal_claim(g)->leases, key),
+		   *absence = strmap_get(&goal_claim(g)->absences, key);
+	cleanup_free char *note = lease && *lease ? xasprintf(NO_LEASE_TEXT "%s", lease) : NULL;
+	struct allocation *a;
+	struct alloc_row row;
+
+	if (!lease && !absence)
+		return;
+	a = goal_add(g, key, AIM_NONE);
+	allocation_take(g, a, &row);
+	if (absence)
+		row.pod_absent = (struct rec_bool){*absence != '\0', *absence != '\0'};
+	if (lease && problem_set(&row, PROBLEM_NO_LEASE, note))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (note)
+		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
+			EVENT_LEASE_LOST, problem_text(&row, PROBLEM_NO_LEASE));
+	(void)allocation_put(g, a, &row);
+	goal_drop_allocations(g);
+}
+
+/* A pod that was deleted by force loses its claim while it runs, or starts. */
+static bool is_orphan(const struct goal *g, const struct table_row *at)
+{
+	const struct alloc_row *row = alloc_row_of(at);
+	const bool has_ended =
+		(row->has_left.v || row->pod_absent.v) && !row_is_of_command(g->s, row);
+
+	return row_is_unused(row) && (strlist_has(&goal_claim(g)->orphans, at->key) ||
+					     (goal_claim(g)->is_gone && has_ended));
+}
+
+static uint64_t checks_of(const struct goal *g, const struct table_row *at)
+{
+	const struct alloc_row *row = alloc_row_of(at);
+	const bool has_appeared =
+		row_was_attached(row) && strlist_has(&goal_claim(g)->appeared, at->key);
+	const bool is_set_up = row_was_attached(row) || row->state.v == STATE_PREPARED ||
+			       row_needs_repair(row);
+	uint64_t due = has_appeared ? DUE(STEP_LOOK_FOR) : 0;
+
+	if (is_set_up && (has_appeared || strlist_has(&goal_claim(g)->suspects, at->key)) &&
+		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY))
+		due |= DUE(STEP_VERIFY);
+	return due;
+}
+
 static void choose_row(struct settle *st, const struct table_row *at)
 {
 	struct goal *g = &st->goal;
@@ -92,23 +143,24 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		report_interrupted(st, row);
 		st->has_unfinished = true;
 		(void)goal_add(g, at->key, AIM_FREE);
-	} else if (strlist_has(&claim->orphans, at->key) && row_is_unused(row)) {
+	} else if (is_orphan(g, at)) {
 		metrics_difference(&g->s->metrics, DIFFERENCE_LEFTOVER);
 		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
 			"claim %s/%s no longer has this device and was not unprepared; freeing "
-			"it for another claim",
-			row->claim_namespace, row->claim_name);
+			"it%s",
+			row->claim_namespace, row->claim_name,
+			claim->is_gone ? "" : " for another claim");
 		(void)goal_add(g, at->key, AIM_FREE);
-	} else if (is_in_ended_sandbox(g->s, row)) {
+	} else if (is_in_ended_sandbox(g->s, row) ||
+		   (row->state.v == STATE_DETACHING &&
+			   strlist_has(&claim->appeared, at->key))) {
 		if (!st->sandbox_id) {
 			st->pod_uid = xstrdup(row->pod_uid);
 			st->sandbox_id = xstrdup(row->sandbox_id);
 		}
 		(void)goal_add(g, at->key, AIM_HOST);
 	} else {
-		due |= row_is_in_a_sandbox(row) && strlist_has(&claim->appeared, at->key)
-			       ? DUE(STEP_RECLAIM)
-			       : 0;
+		due |= checks_of(g, at);
 		due |= can_renew(g->s, row) ? claim->chores & DUE(STEP_RENEW) : 0;
 		due |= lacks_files(g->s, row) ? claim->chores & DUE(STEP_FILES) : 0;
 		goal_add(g, at->key, AIM_KEEP)->due = due;
@@ -123,10 +175,16 @@ static void choose(struct goal *g)
 	if (g->s->stopping)
 		return;
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid)
+		take_news(g, at->key);
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid)
 		choose_row(settle_of(g), at);
 	claim->chores = 0;
+	claim->is_gone = false;
 	strlist_fini(&claim->appeared);
+	strlist_fini(&claim->suspects);
 	strlist_fini(&claim->orphans);
+	strmap_fini(&claim->leases);
+	strmap_fini(&claim->absences);
 }
 
 /* --- the end ------------------------------------------------------------------------------ */
@@ -211,7 +269,7 @@ static bool must_settle(const struct goal *ended, const struct node_claim *claim
 		if (alloc_row_of(at)->unfinished.v ||
 			(is_unanswered && is_in_ended_sandbox(ended->s, alloc_row_of(at))))
 			return true;
-	return claim->chores || claim->appeared.n > 0;
+	return claim->chores || claim->appeared.n > 0 || claim->suspects.n > 0;
 }
 
 void settle_after(struct goal *g)
@@ -255,4 +313,39 @@ void settle_appeared(struct statd *s, const struct table_row *at)
 
 	if (!strlist_has(&claim->appeared, at->key))
 		strlist_add(&claim->appeared, at->key);
+}
+
+void settle_suspect(struct statd *s, const char *claim_uid, const char *key)
+{
+	struct node_claim *claim = settle_soon(s, claim_uid);
+
+	if (!strlist_has(&claim->suspects, key))
+		strlist_add(&claim->suspects, key);
+}
+
+void settle_lease(struct statd *s, const struct address_lost *lost)
+{
+	const struct table_row *at = row_of_address_id(s, lost->id);
+
+	if (at)
+		strmap_set(&settle_soon(s, alloc_row_of(at)->claim_uid)->leases, at->key,
+			!lost->reason   ? ""
+			: *lost->reason ? lost->reason
+					: "no reason given");
+}
+
+void settle_absence(struct statd *s, const struct table_row *at, bool is_absent)
+{
+	const struct node_claim *claim = node_claim_find(s, alloc_row_of(at)->claim_uid);
+
+	if (alloc_row_of(at)->pod_absent.v != is_absent ||
+		(claim && strmap_get(&claim->absences, at->key)))
+		strmap_set(&settle_soon(s, alloc_row_of(at)->claim_uid)->absences, at->key,
+			is_absent ? "yes" : "");
+}
+
+void settle_gone(struct statd *s, const char *claim_uid)
+{
+	if (!s->stopping && table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim_uid))
+		settle_soon(s, claim_uid)->is_gone = true;
 }

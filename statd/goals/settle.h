@@ -16,6 +16,14 @@ void settle_files(struct statd *s);
 void settle_leases(struct statd *s);
 /* The link of this row's device has appeared on the host. */
 void settle_appeared(struct statd *s, const struct table_row *at);
+/* Has the row of this key verified. */
+void settle_suspect(struct statd *s, const char *claim_uid, const char *key);
+/* ipam-dhcp has lost a lease, or has it again. */
+void settle_lease(struct statd *s, const struct address_lost *lost);
+/* The runtime has no sandbox of the row's pod, or has one. */
+void settle_absence(struct statd *s, const struct table_row *at, bool is_absent);
+/* The claim's object is deleted, or no longer of this node. */
+void settle_gone(struct statd *s, const char *claim_uid);
 
 /* Logs the result of detaching the devices of a sandbox that has ended. */
 void log_detached(const char *pod_uid, const char *sandbox_id, const struct err *err);

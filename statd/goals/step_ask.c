@@ -80,13 +80,9 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 {
 	const struct device_ask_result *r = result;
 	bool has_new = false;
-	struct err wrapped;
 
 	if (err) {
-		wrapped = *err;
-		(void)err_wrap(&wrapped, "checking the addresses of device %s",
-			allocation_row(g, a)->device_name);
-		goal_fail(g, &wrapped);
+		address_check_failed(g, a, err);
 		return;
 	}
 	if (a->search.round++ == 0)

@@ -173,16 +173,13 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 {
 	const bool is_other =
 		r->device && !packed_equal(row->prepared_device, r->device->state);
-	const bool has_news = (r->device || r->note) && !str_equal(row->note, r->note);
+	const bool has_news =
+		(r->device || r->note) && problem_set(row, PROBLEM_INCOMPLETE, r->note);
 
 	if (is_other)
 		row->files_due = (struct rec_bool){true, true};
 	if (r->device)
 		row_set_prepared(row, r->device);
-	if (has_news) {
-		free(row->note);
-		row->note = xstrdup_opt(r->note);
-	}
 	return is_other || has_news;
 }
 
@@ -206,7 +203,7 @@ static void take_answer(
 	is_other = take_device(&row, r);
 	if (take_network(&row, r) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
-	a->is_incomplete |= is_other && r->device && row.note;
+	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
 	row.has_left = (struct rec_bool){0};
 	if (row.files_due.v && !row_is_of_command(g->s, &row))
 		a->due |= DUE(STEP_FILES);
@@ -278,7 +275,6 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	const void *result, int *fds UNUSED)
 {
 	const struct device_attach_result *r = result;
-	struct err outdated;
 
 	if (err && err->kind == ERR_NOT_FOUND) {
 		link_is_missing(g, a, err);
@@ -286,12 +282,6 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	}
 	a->is_there = !err || g->is_unsure;
 	a->is_moved = a->is_there && !a->was_there && (err || !r->was_there.v);
-	/* a manager of release 0.2.0 ignores the parameter */
-	if (!err && config_is_member(allocation_row(g, a)->config) && !r->member) {
-		(void)err_set(&outdated, ERR_UNAVAILABLE,
-			"its manager knows no bonds: update it to the version of statd");
-		err = &outdated;
-	}
 	if (err) {
 		attach_failed(g, a, err, NULL);
 		return;

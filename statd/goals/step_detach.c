@@ -21,12 +21,15 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 {
 	struct alloc_row row;
 	cleanup_free char *sandbox_id = xstrdup(allocation_row(g, a)->sandbox_id);
+	const bool is_visit = allocation_place(g, a) == PLACE_VISIT;
 
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, NULL, NULL);
 	if (!a->has_failed)
 		row_set_problem(&row, NULL);
-	if (!row.unfinished.v) {
+	if (!is_visit) {
+		(void)problem_set(&row, PROBLEM_LOST, NULL);
+		(void)problem_set(&row, PROBLEM_IMPAIRED, NULL);
 		free(take_ptr(row.mac));
 		strlist_fini(&row.addresses);
 		row.attached_ms = (struct rec_int){0};
@@ -48,7 +51,7 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	if (row.unfinished.v) {
+	if (row_is_visiting(&row)) {
 		(void)err_wrap(&wrapped,
 			"device %s does not return from the namespace for DHCP or conflict "
 			"detection",
@@ -78,7 +81,7 @@ static void on_detached(struct goal *g, struct allocation *a, const struct err *
 /* The record need not have this state: after a restart an attached device is looked for anyway. */
 const struct alloc_row *detach_begin(struct goal *g, struct allocation *a)
 {
-	if (!allocation_row(g, a)->unfinished.v)
+	if (allocation_place(g, a) != PLACE_VISIT)
 		allocation_set_state(g, a, STATE_DETACHING);
 	return allocation_row(g, a);
 }
@@ -98,7 +101,7 @@ void step_detach(struct goal *g, struct allocation *a)
 		request.if_name = plan_if_name(row->config, row->prepared);
 	if (!request.if_name)
 		request.if_name = row->device_name;
-	if (row->unfinished.v)
+	if (row_is_visiting(row))
 		alloc.config = config_without_addresses(row->config, &bare);
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_DETACH, &request, fds, on_detached);
@@ -109,7 +112,7 @@ static bool has_ended(const struct statd *s, const struct alloc_row *row)
 {
 	const struct sandbox *sandbox = sandbox_find(&s->sandboxes, row->sandbox_id);
 
-	return row->unfinished.v || (sandbox && sandbox->has_ended);
+	return row_is_visiting(row) || (sandbox && sandbox->has_ended);
 }
 
 static void on_reclaimed(struct goal *g, struct allocation *a, const struct err *err,
@@ -130,32 +133,9 @@ static void on_reclaimed(struct goal *g, struct allocation *a, const struct err 
 	detach_failed(g, a, &unknown);
 }
 
-/* A link has appeared on the host. If the manager is busy, that was another link, and the device is
- * still in its sandbox. */
-static void on_looked_for(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result, int *fds UNUSED)
-{
-	const struct device_reclaim_result *reclaimed = result;
-	const struct alloc_row *row = allocation_row(g, a);
-
-	if (err && err->kind == ERR_DEADLINE)
-		strlist_add(&a->claim->appeared, a->key);
-	if (err || reclaimed->not_found.v)
-		return;
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
-		"the kernel has returned the device to the host, because its sandbox has "
-		"ended");
-	a->due &= ~DUE(STEP_RENEW);
-	leave_sandbox(g, a);
-}
-
 void step_reclaim(struct goal *g, struct allocation *a)
 {
-	struct device_alloc alloc;
+	const struct device_alloc alloc = row_alloc(detach_begin(g, a));
 
-	if (a->aim != AIM_KEEP)
-		(void)detach_begin(g, a);
-	alloc = row_alloc(allocation_row(g, a));
-	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL,
-		a->aim == AIM_KEEP ? on_looked_for : on_reclaimed);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL, on_reclaimed);
 }

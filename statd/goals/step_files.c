@@ -57,7 +57,10 @@ static void on_written(struct goal *g, struct allocation *first, const struct er
 	LOG(WARN,
 		FIELDS(F("claim", first->claim->uid),
 			F("pod", allocation_row(g, first)->pod_uid), F("err", err->message)),
-		"the metadata of the pod's containers lacks the addresses of their interfaces");
+		device_has_files(allocation_row(g, first)->prepared)
+			? "no container of the claim can start until its device is back"
+			: "the metadata of the pod's containers lacks the addresses of their "
+			  "interfaces");
 	/* a runtime may be waiting, and draplugind would not answer for the others either */
 	FOR_EACH_ALLOCATION (a, g)
 		if (a->aim != AIM_NONE && !needs_files(g, a))

@@ -21,14 +21,14 @@
 #define LEAST_PAUSE_MS 2
 #define MOST_PAUSE_MS  100
 
-static bool is_visit(const struct allocation *a)
+static bool is_visit(const struct goal *g, const struct allocation *a)
 {
-	return a->aim != AIM_ATTACHED;
+	return allocation_place(g, a) == PLACE_VISIT;
 }
 
 static void probe_failed(struct goal *g, struct allocation *a, const struct err *err)
 {
-	if (is_visit(a))
+	if (is_visit(g, a))
 		dhcp_failed(g, a, err);
 	else
 		attach_failed(g, a, err, NULL);
@@ -67,9 +67,9 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 	const uint64_t waited_ms = now_ms() - a->wait_ms;
 
 	if (wait == LINK_WAIT_CARRIER && (is_disabled || waited_ms >= CARRIER_MS) &&
-		(is_visit(a) ||
+		(is_visit(g, a) ||
 			config_interface(row->config)->addressing.v != ADDRESSING_SLAAC)) {
-		if (!is_visit(a) && !is_disabled)
+		if (!is_visit(g, a) && !is_disabled)
 			report_no_carrier(g, row);
 	} else if (waited_ms >= ADDRESS_MS) {
 		give_up(g, a, wait);
@@ -88,14 +88,14 @@ static void on_probed(struct goal *g, struct allocation *a, const struct err *er
 		probe_failed(g, a, err);
 	else if (r->waits_for.v != LINK_WAIT_NOTHING)
 		go_on(g, a, r->waits_for.v);
-	else if (!is_visit(a))
+	else if (!is_visit(g, a))
 		attach_take_addresses(g, a, &r->addresses);
 }
 
 void step_probe(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const bool ipv6 = !is_visit(a) && link_needs_ipv6(row->config);
+	const bool ipv6 = !is_visit(g, a) && link_needs_ipv6(row->config);
 	const bool slaac =
 		ipv6 && config_interface(row->config)->addressing.v == ADDRESSING_SLAAC;
 	const struct device_probe request = {row->pod_if_name, {ipv6, ipv6}, {slaac, slaac}};

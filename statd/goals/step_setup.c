@@ -10,7 +10,8 @@
  * A device is releasing in the record before it is freed: after a restart, a device whose settings
  * may be restored already does not count as prepared. Its row is deleted together with its part of
  * the record. Until the record is written no other claim gets the device, because a restart would
- * find it in two records. Freeing a device twice changes nothing.
+ * find it in two records. Freeing a device twice changes nothing. A free that fails may have undone
+ * a part, so the device stays releasing.
  */
 #include "statd/goals/steps.h"
 
@@ -45,37 +46,19 @@ static void call_manager(
 
 /* --- setting up --------------------------------------------------------------------------- */
 
-/* A manager of release 0.2.0 ignores these parameters. */
-static int check_needs(const struct alloc_row *row, struct err *err)
-{
-	const struct device_needs *needs = row->prepared->needs;
-
-	if ((config_driver(row->config) || row_has_rdma(row)) && !needs)
-		return err_set(err, ERR_UNAVAILABLE,
-			"its manager knows neither driver nor rdma: update it to the version "
-			"of statd");
-	return 0;
-}
-
 /* Returns 1 if the call is repeated. */
 static int take_device(struct goal *g, struct allocation *a, const struct device_result *result,
 	struct err *err)
 {
 	struct alloc_row row;
-	int rc;
 
 	allocation_take(g, a, &row);
 	row_set_prepared(&row, result->device);
-	if (result->note) {
-		free(row.note);
-		row.note = xstrdup(result->note);
+	if (result->note && problem_set(&row, PROBLEM_INCOMPLETE, result->note))
 		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
-			EVENT_ATTACH_INCOMPLETE, row.note);
-	}
+			EVENT_ATTACH_INCOMPLETE, result->note);
 	(void)allocation_put(g, a, &row);
-	rc = step_repeat(g, a, result->unfinished, err);
-	return rc == 0 && g->now.step == STEP_SETUP ? check_needs(allocation_row(g, a), err)
-						    : rc;
+	return step_repeat(g, a, result->unfinished, err);
 }
 
 static void on_prepared(struct goal *g, struct allocation *a, const struct err *err,
@@ -119,6 +102,7 @@ static void on_recovered(struct goal *g, struct allocation *a, const struct err 
 	(void)err_wrap(&wrapped, "device %s: failed to re-create it on demand",
 		allocation_row(g, a)->device_name);
 	a->has_failed = true;
+	a->due &= ~DUE(STEP_RESUME);
 	goal_fail(g, &wrapped);
 }
 
@@ -129,7 +113,7 @@ void step_recover(struct goal *g, struct allocation *a)
 
 /* --- freeing ------------------------------------------------------------------------------ */
 
-/* The device belongs to its claim as before, unless it was not usable then either. */
+/* Nothing was changed: the device belongs to its claim as before, unless it was not usable then either. */
 static enum allocation_state state_if_kept(const struct allocation *a)
 {
 	return state_is_unfinished(a->before) ? STATE_RELEASING : a->before;
@@ -168,6 +152,8 @@ static void on_freed(struct goal *g, struct allocation *a, const struct err *err
 {
 	const struct device_free_result *r = result;
 	const bool has_begun = a->is_repeating;
+	const struct learnt *learnt =
+		allocation_row(g, a)->config ? allocation_row(g, a)->config->learnt : NULL;
 	struct alloc_row row;
 	struct err wrapped;
 
@@ -176,12 +162,15 @@ static void on_freed(struct goal *g, struct allocation *a, const struct err *err
 		wrapped = *err;
 	else if (step_repeat(g, a, r->unfinished, &wrapped) >= 0)
 		return;
+	/* a lease that was given back, or is no longer renewed, takes a new prepare */
+	a->can_stay = !g->is_unsure && !has_begun &&
+		      !(learnt && learnt->lease && !allocation_row(g, a)->leased);
 	allocation_take(g, a, &row);
 	(void)err_wrap(&wrapped, "device %s", row.device_name);
 	row_set_problem(&row, wrapped.message);
 	row_set_not_clean(&row, &wrapped);
-	if (!g->is_unsure && !has_begun)
-		row.state.v = state_if_kept(a);
+	if (a->can_stay && a->before == STATE_HELD)
+		row.state.v = STATE_HELD;
 	(void)allocation_put(g, a, &row);
 	a->aim = AIM_NONE;
 	goal_fail(g, &wrapped);

@@ -14,13 +14,14 @@ static enum pod_socket family_of(const struct goal *g, const struct allocation *
 
 static void socket_failed(struct goal *g, struct allocation *failed, const struct err *err)
 {
-	const struct alloc_row *row = allocation_row(g, failed);
+	const enum place place = allocation_place(g, failed);
 	struct err wrapped = *err;
 
-	if (failed->due & (DUE(STEP_LEASE) | DUE(STEP_RELEASE) | DUE(STEP_ASK_ALONE))) {
+	if (failed->due & DUE(STEP_WATCH)) {
+		watch_failed(g, failed, err);
+	} else if (place == PLACE_VISIT && failed->due & DUE(STEP_VISIT_ATTACH)) {
 		dhcp_failed(g, failed, err);
-	} else if (failed->aim == AIM_ATTACHED &&
-		   (!row_is_in_a_sandbox(row) || str_equal(row->sandbox_id, g->sandbox->id))) {
+	} else if (place == PLACE_SANDBOX ? failed->aim == AIM_ATTACHED : place == PLACE_HOST) {
 		(void)err_wrap(&wrapped, "opening a socket in the pod's namespace");
 		goal_fail(g, &wrapped);
 	} else { /* netnsd would not answer for the other devices of this sandbox either */

@@ -27,6 +27,15 @@ static size_t count_addresses(const struct goal *g, const struct allocation *a)
 
 /* --- what is done about an address that is taken ------------------------------------------ */
 
+void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err)
+{
+	struct err wrapped = *err;
+
+	(void)err_wrap(&wrapped, "checking the addresses of device %s",
+		allocation_row(g, a)->device_name);
+	goal_fail(g, &wrapped);
+}
+
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -161,20 +170,10 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 {
 	const struct device_survey_result *survey = result;
 	struct taken_addresses *taken = &g->s->address_turns.taken;
-	struct err wrapped;
 	int rc;
 
-	if (err && err->kind == ERR_NOT_FOUND) {
-		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),
-			"its addresses are not checked against the node's: update its manager "
-			"to the version of statd");
-		return;
-	}
 	if (err) {
-		wrapped = *err;
-		(void)err_wrap(&wrapped, "checking the addresses of device %s",
-			allocation_row(g, a)->device_name);
-		goal_fail(g, &wrapped);
+		address_check_failed(g, a, err);
 		return;
 	}
 	if (!a->search.hash.set || survey->hash.v != a->search.hash.v)
@@ -192,6 +191,12 @@ void step_survey(struct goal *g, struct allocation *a)
 	struct device_alloc alloc = row_alloc(allocation_row(g, a));
 	const struct device_survey request = {&alloc, g->s->address_turns.taken.hash};
 
+	if (!manager_can(g, a, ABILITY_SURVEY)) {
+		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),
+			"its addresses are not checked against the node's: update its manager "
+			"to the version of statd");
+		return;
+	}
 	a->search.hash = request.hash;
 	goal_call(g, allocation_manager(g, a), API_DEVICE_SURVEY, &request, NULL, on_surveyed);
 }

@@ -34,6 +34,13 @@ const struct alloc_row *detach_begin(struct goal *g, struct allocation *a);
 /* Gives the allocation up: its device stays in its sandbox. */
 void detach_failed(struct goal *g, struct allocation *a, const struct err *err);
 
+/* step_verify.c: what the kernel has taken from a claim */
+step_fn step_look_for, step_verify, step_watch, step_resume;
+void watch_failed(struct goal *g, struct allocation *a, const struct err *err);
+void allocation_set_lost(struct goal *g, struct allocation *a, const char *why);
+/* For a copy of the allocation's row: if it was lost, it is repaired. */
+void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row);
+
 /* step_rdma.c */
 step_fn step_rdma, step_rdma_back;
 
@@ -48,6 +55,7 @@ step_fn step_address;
 
 /* step_survey.c: addresses that the node has */
 step_fn step_survey;
+void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err);
 /* An address of the allocation's parameters, borrowed until the row changes. */
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
 /* For an address of a pool that is taken; why: "the node has it". Replaces it, or fails the goal and returns -1. */
@@ -65,11 +73,28 @@ int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *e
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
 
-/* The allocation's link is up: has it probed. A manager of release 0.2.0 would end its connection
- * at the descriptor of that call. */
+static inline bool manager_can(
+	const struct goal *g, const struct allocation *a, enum ability ability)
+{
+	return peer_can(&g->s->peers, allocation_manager(g, a), ability);
+}
+
+static inline enum place allocation_place(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!row_is_in_a_sandbox(row))
+		return PLACE_HOST;
+	if (row_is_visiting(row))
+		return PLACE_VISIT;
+	return g->sandbox && str_equal(row->sandbox_id, g->sandbox->id) ? PLACE_SANDBOX
+									: PLACE_OTHER;
+}
+
+/* The allocation's link is up: has it probed. */
 static inline void probe_begin(struct goal *g, struct allocation *a)
 {
-	if (g->s->peers.peer[allocation_manager(g, a)].probes)
+	if (manager_can(g, a, ABILITY_PROBE))
 		a->due |= DUE(STEP_PROBE);
 	a->wait_ms = now_ms();
 }

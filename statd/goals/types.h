@@ -32,7 +32,16 @@ struct node_claim {
 	struct goal *settle;     /* that has not begun */
 	uint64_t chores;         /* steps for each allocation that needs them */
 	struct strlist appeared; /* keys of rows whose link has appeared on the host */
+	struct strlist suspects; /* keys of rows that are to be verified */
 	struct strlist orphans;  /* keys of rows that the claim's object no longer has */
+	bool is_gone;            /* its object is deleted, or no longer of this node */
+	struct strmap leases;    /* key -> why its address has no lease; "": it has one again */
+	struct strmap
+		absences; /* key -> "yes" if the runtime has no sandbox of its pod, or "" */
+	/* for repair.c */
+	struct goal *repair;
+	struct strlist returned; /* keys of lost rows whose device is back */
+	bool is_repair_due;      /* there is a new one among them */
 	char uid[];
 };
 
@@ -64,11 +73,12 @@ struct allocation {
 	enum link_wait waits_for; /* by the last probe */
 	struct address_search search;
 	bool has_failed;
-	bool is_new;        /* this goal has inserted the row */
-	bool is_touched;    /* a manager may have changed the device */
-	bool was_there;     /* it may have been in the goal's sandbox before */
-	bool is_there;      /* its manager has attached it, or may still do so */
-	bool is_moved;      /* by this goal, so an undo detaches it */
+	bool is_new;     /* this goal has inserted the row */
+	bool is_touched; /* a manager may have changed the device */
+	bool can_stay;   /* its manager has refused to free it, and a recover would undo that */
+	bool was_there;  /* it may have been in the goal's sandbox before */
+	bool is_there;   /* its manager has attached it, or may still do so */
+	bool is_moved;   /* by this goal, so an undo detaches it */
 	bool is_recovered;  /* that is tried once */
 	bool is_repeating;  /* the last answer was unfinished */
 	bool has_rdma;      /* this goal may have moved its RDMA device into the sandbox */

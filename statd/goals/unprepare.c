@@ -80,17 +80,24 @@ static void commit(struct goal *g)
 		addresses_keep(g->s); /* the record may have been unreadable */
 }
 
-/* draplugind has removed the claim's files already. If the kubelet gives the unprepare up because
- * another pod needs the claim, it does not prepare the claim again. */
-static void restore_files(struct goal *g)
+/* If the kubelet gives the unprepare up because another pod needs the claim, it does not prepare
+ * the claim again. So a device that is left gets again what the free may have undone, and the files
+ * that draplugind has removed already. If that fails it stays releasing. */
+static void undo(struct goal *g)
 {
 	FOR_EACH_ALLOCATION (a, g) {
 		struct alloc_row row;
 		const struct alloc_row *kept = table_get(g->s->tables.allocations, a->key);
 
 		/* another claim may have a device that is free by now */
-		if (!kept || strcmp(kept->claim_uid, a->claim->uid) != 0 || kept->unfinished.v)
+		if (!kept || strcmp(kept->claim_uid, a->claim->uid) != 0)
 			continue;
+		if (a->can_stay && a->before == STATE_PREPARED) {
+			a->aim = AIM_KEEP;
+			a->due = DUE(STEP_RECOVER) | DUE(STEP_RESUME);
+		} else if (kept->unfinished.v) {
+			continue;
+		}
 		allocation_take(g, a, &row);
 		row.files_due = (struct rec_bool){true, true};
 		(void)allocation_put(g, a, &row);
@@ -130,7 +137,7 @@ void unprepare_start(struct statd *s, struct rpc_call *call, const struct claim_
 	static const struct goal_type type = {.choose = choose,
 		.deleted = remove_status,
 		.commit = commit,
-		.undo = restore_files,
+		.undo = undo,
 		.end = end};
 	struct unprepare *u = xcalloc(1, sizeof(*u));
 

@@ -17,6 +17,7 @@ const char *const metrics_difference_names[DIFFERENCE_MAX] = {
 	[DIFFERENCE_HELD_TWICE] = "held_twice",
 	[DIFFERENCE_ENDED_SANDBOX] = "ended_sandbox",
 	[DIFFERENCE_LATE_SANDBOX] = "late_sandbox",
+	[DIFFERENCE_LOST_DEVICE] = "lost_device",
 };
 
 const double metrics_bounds[METRICS_BUCKETS] = {

@@ -45,6 +45,7 @@ enum metrics_difference {
 	DIFFERENCE_HELD_TWICE,    /* two claims have the same device */
 	DIFFERENCE_ENDED_SANDBOX, /* a sandbox has ended without a notice by the runtime */
 	DIFFERENCE_LATE_SANDBOX,  /* a sandbox runs without its devices */
+	DIFFERENCE_LOST_DEVICE,   /* the kernel has taken a device from its claim */
 	DIFFERENCE_MAX
 };
 extern const char *const metrics_difference_names[DIFFERENCE_MAX];

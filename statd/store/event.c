@@ -32,6 +32,9 @@ static const struct {
 	[EVENT_OUTSIDE_LIMITS] = {"OutsideLimits", "Warning", "Configure"},
 	[EVENT_ADDRESS_SKIPPED] = {"AddressSkipped", "Warning", "Prepare"},
 	[EVENT_ADDRESS_CONFLICT] = {"AddressConflict", "Warning", "Prepare"},
+	[EVENT_DEVICE_LOST] = {"DeviceLost", "Warning", "Verify"},
+	[EVENT_DEVICE_REPAIRED] = {"DeviceRepaired", "Normal", "Attach"},
+	[EVENT_DEVICE_IMPAIRED] = {"DeviceImpaired", "Warning", "Verify"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

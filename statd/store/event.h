@@ -25,6 +25,9 @@ enum event_reason {
 	EVENT_OUTSIDE_LIMITS, /* pod: its device would be refused under the present limits */
 	EVENT_ADDRESS_SKIPPED,  /* pod: another host has an address of its pool */
 	EVENT_ADDRESS_CONFLICT, /* pod: something else has its static address */
+	EVENT_DEVICE_LOST,      /* pod: the kernel has taken its device */
+	EVENT_DEVICE_REPAIRED,  /* pod: it has that again */
+	EVENT_DEVICE_IMPAIRED,  /* pod: its device lacks something that it had */
 	EVENT_REASON_MAX
 };
 

@@ -183,6 +183,8 @@ static void on_called(void *ctx, const struct err *err)
 	} else if (err->kind == ERR_NOT_FOUND || err->kind == ERR_CONFLICT) {
 		LOG(INFO, FIELDS(F("claim", e->claim.uid), F("err", err->message)),
 			"claim does not exist any more, or not on this node; its status is not written");
+		if (q->gone)
+			q->gone(q->ctx, e->claim.uid);
 		settle(e, NULL);
 	} else {
 		try_later(e, err);

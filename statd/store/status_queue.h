@@ -34,6 +34,8 @@ struct status_queue {
 	/* Called when the claim's status is written, or the claim no longer exists, unless done()
 	 * was called for it. */
 	void (*settled)(void *ctx, const char *claim_uid);
+	/* NULL, or called before that if the claim is deleted, or no longer of this node. */
+	void (*gone)(void *ctx, const char *claim_uid);
 	void *ctx;
 	struct status_entry *by_uid;
 	struct status_entry *first, *last; /* not being written, in the order of their time */

@@ -218,7 +218,24 @@ def test_lease_is_lost(node, server):
         server.leases.unlink()
         server.start("--dhcp-authoritative", addresses="10.8.0.200,10.8.0.209")
         wait_for(lambda: "has no DHCP lease" in str(node.claim.status), 30, lambda: node.claim.status)
+        assert [problem["kind"] for problem in node.rows()[0]["Problems"]] == ["no-lease"]
+        assert "has no DHCP lease" in str(node.status()["notes"])
         node.detach()
+    node.unprepare()
+
+
+def test_free_that_fails_after_the_release(node, server):
+    """The next pod must not get an address that the server may give to another host."""
+    server.start()
+    node.prepare()
+    node.manager.failures["device.free", DEVICE] = "busy", "the adapter resets"
+    with pytest.raises(mprpc.Error, match="the adapter resets"):
+        node.unprepare()
+    assert node.rows()[0]["State"] == "releasing"
+    del node.manager.failures["device.free", DEVICE]
+    node.prepare()
+    address = node.rows()[0]["LeasedIP"].partition("/")[0]
+    wait_for(lambda: address in server.leases.read_text(), 10, "the lease")
     node.unprepare()
 
 

@@ -224,6 +224,17 @@ class Adapter(Cable):
             function.representor = representor.first_name
         return function
 
+    def remove_function(self, function):
+        """As a write of 0 to sriov_numvfs does."""
+        with self.simulation.lock:
+            if function.exists:
+                function.unplug()
+            self.simulation.tree.remove(function.address)
+            self.functions.remove(function)
+            del self.simulation.cables[function.far_index]
+            self.simulation.tree.set(self.address, sriov_numvfs=len(self.functions))
+            self.simulation.uevent("remove", "pci", function.address)
+
 
 class Simulation:
     def __init__(self, directory, node, wire):

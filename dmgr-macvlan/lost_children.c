@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The kernel deletes all children with their parent, and reports that only in their pods. So a
+ * child is suspected when its parent is gone, and again when a link of that name comes or goes up.
+ *
+ * A VLAN interface also goes down with its parent. It comes up again by itself, without its routes
+ * and its addresses of IPv6 (vlan_device_event(), net/8021q/vlan.c).
+ */
+#include <string.h>
+
+#include "common/manager/link_count.h"
+#include "dmgr-macvlan/macvlan.h"
+
+void child_suspect(struct macvlan *m, const struct child *child)
+{
+	struct link_mark mark;
+
+	if (link_mark_parse(child->mark, &mark))
+		suspects_add(&m->host.suspects, mark.device);
+}
+
+static bool is_parent_of(const struct child *c, const struct link_report *report)
+{
+	return strcmp(c->parent, report->name) == 0 ||
+	       strlist_has(&report->altnames, c->parent);
+}
+
+void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
+{
+	bool is_watched = !ifindex || m->lacks_parent;
+
+	c->parent_ifindex = ifindex;
+	c->waits_for_parent = c->was_down = false;
+	for (size_t i = 0; i < m->parents.n; i++)
+		is_watched |= m->parents.v[i].ifindex == ifindex;
+	if (is_watched)
+		return;
+	/* it may have gone again before its reports began */
+	parents_watch(m);
+	child_suspect(m, c);
+}
+
+void lost_children_see(struct macvlan *m, const struct link_report *report)
+{
+	const bool is_up = !report->is_gone && report->flags & IFF_UP;
+
+	for (size_t i = 0; i < m->children.n; i++) {
+		struct child *c = &m->children.v[i];
+		const bool is_own = c->parent_ifindex == report->ifindex;
+
+		if (is_own && (report->is_gone ||
+				      (!is_up && c->type == CHILD_VLAN && !c->was_down))) {
+			c->was_down = c->type == CHILD_VLAN;
+			child_suspect(m, c);
+		} else if (c->waits_for_parent && is_up && is_parent_of(c, report)) {
+			c->waits_for_parent = false;
+			child_suspect(m, c);
+		}
+	}
+}
+
+static int explain_loss(const struct child_state *s, const struct link_info *parent,
+	bool is_there, struct device_verdict *ret)
+{
+	const char *what = !parent->ifindex ? "does not exist" : !parent->up ? "is down" : NULL;
+
+	ret->is_back = (struct rec_bool){!what, true};
+	if (what)
+		ret->lost = xasprintf("its parent %s %s", s->parent, what);
+	else if (is_there)
+		ret->lost = xasprintf("its parent %s has been down", s->parent);
+	else
+		ret->lost = xasprintf(
+			"its link was deleted, as happens with its parent %s", s->parent);
+	return 0;
+}
+
+/* The reports begin before a second read, so that its return is not missed. */
+static int read_parent(
+	struct macvlan *m, struct child *c, struct link_info *ret, struct err *err)
+{
+	c->waits_for_parent = false;
+	if (nl_link_get(&m->host.nl, c->parent, ret, err) == 0 && ret->up)
+		return 0;
+	link_info_fini(ret);
+	*ret = (struct link_info){0};
+	link_reports_watch_all(m->links_fd);
+	if (nl_link_get(&m->host.nl, c->parent, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
+		return -1;
+	c->waits_for_parent = !ret->up;
+	return 0;
+}
+
+int macvlan_verify(
+	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0}, parent = {0};
+	const struct child_state *s = d->state;
+	struct child *c = child_find(ctx, d->mark);
+	struct macvlan *m = ctx;
+	bool is_there;
+
+	if (!c || !d->alloc->in_sandbox.v)
+		return 0;
+	is_there =
+		d->alloc->link && link_at_place(&m->host.nl, d->alloc->link, &link, err) == 0;
+	if (d->alloc->link && !is_there && err->kind != ERR_NOT_FOUND)
+		return -1;
+	c->parent_ifindex = is_there ? (int)link.far_lower : c->parent_ifindex;
+	if (is_there && !c->was_down && (link.up || c->type != CHILD_VLAN)) {
+		ret->impaired =
+			c->lost_route ? xasprintf("hostAccess: the node has no route to it: %s",
+						c->lost_route)
+				      : NULL;
+		return 0;
+	}
+	if (read_parent(m, c, &parent, err) < 0)
+		return -1;
+	/* the pod has set its link down, or nothing shows that one at an unknown place was lost */
+	if (parent.up && !c->was_down &&
+		(is_there || (!d->alloc->link && (!c->parent_ifindex ||
+							 c->parent_ifindex == parent.ifindex))))
+		return 0;
+	c->was_down = is_there;
+	return explain_loss(s, &parent, is_there, ret);
+}

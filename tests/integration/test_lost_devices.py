@@ -1,0 +1,369 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The kernel takes a device from a running pod: the status says so, and the pod gets it again."""
+
+import errno
+import json
+import threading
+
+import pytest
+
+import mprpc
+import netclaim as nc
+from adapter_node import ADDRESS
+from child_node import PARENT, ChildNode, link_in
+from procs import patient, wait_for
+from test_metrics import ENDPOINT, Metrics
+from world import PEER, configure, reaches
+
+pytestmark = pytest.mark.needs_root
+
+LINK = {"podIfName": "net1", "vlan": 100, "interface": ADDRESS}
+HEALTHY, UNHEALTHY = 1, 2
+VFIO = {"driver": "vfio-pci"}
+CHILD = {
+    "interface": {"addresses": ["10.8.0.5/24"], "mtu": 1400, "sourceRouting": True},
+    "routes": [{"destination": "172.30.0.0/16", "gateway": PEER[0]}],
+    "interfaceSysctlIPv4": {"arp_ignore": "2"},
+}
+
+
+def condition(use, kind="NetworkReady"):
+    found = [
+        c for entry in use.claim.status or () for c in entry["conditions"] if c["type"] == kind
+    ]
+    return found[0] if found else {}
+
+
+def wait_ready(use, kind="NetworkReady"):
+    wait_for(lambda: condition(use, kind).get("status") == "True", 10, lambda: condition(use, kind))
+
+
+def wait_lost(use, text, kind="NetworkReady"):
+    def is_lost():
+        now = condition(use, kind)
+        return (now.get("status"), now.get("reason")) == ("False", "DeviceLost") and text in now[
+            "message"
+        ]
+
+    wait_for(is_lost, 10, lambda: condition(use, kind))
+
+
+def settings(pod):
+    link = link_in(pod)
+    return {
+        "link": (link["address"], link["mtu"], "UP" in link["flags"]),
+        "addresses": pod.ip("-4 -br address show net1").split()[2:],
+        "routes": pod.ip("-4 route show dev net1"),
+        "sysctl": pod.run("sysctl", "-n", "net.ipv4.conf.net1.arp_ignore"),
+    }
+
+
+def wait_health(reports, wanted):
+    deadline = threading.Timer(patient(10), reports.cancel)
+    deadline.start()
+    try:
+        return any({d["device"]["device_name"]: d["health"] for d in r} == wanted for r in reports)
+    finally:
+        deadline.cancel()
+
+
+def kinds(node):
+    return [[problem["kind"] for problem in row.get("Problems", ())] for row in node.rows()]
+
+
+# --- children
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return ChildNode(procs, rundir, world)
+
+
+def create_parent(world):
+    world.cable(PARENT)
+    world.node.ip(f"link set {PARENT} up")
+
+
+def test_parent_is_deleted_and_created_again(node, world):
+    node.start(statd=ENDPOINT)
+    node.start_draplugind()
+    with node.kubelet() as kubelet, node.use(0, CHILD) as use, node.use(1) as other:
+        kubelet.register()
+        reports = kubelet.watch_health()
+        wait_ready(use)
+        before = settings(use.pod)
+        world.node.ip(f"link delete {PARENT}")
+        for each in use, other:
+            wait_lost(each, f"its parent {PARENT} does not exist")
+        assert "ips" not in use.claim.status[0]["networkData"]
+        assert [row["State"] for row in node.rows()] == ["attaching"] * 2
+        assert kinds(node) == [["lost"]] * 2
+        assert f"is lost: its parent {PARENT} does not exist" in node.statctl("status")
+        assert f"{PARENT}-0 is lost" in node.statctl("allocations")
+        assert Metrics().labelled("netclaim_problems") == {("lost",): 2}
+        wait_for(lambda: not node.devices(), 10, "an inventory without the parent")
+        assert wait_health(reports, {f"{PARENT}-0": UNHEALTHY, f"{PARENT}-1": UNHEALTHY})
+
+        world.cable(PARENT)
+        wait_lost(use, f"its parent {PARENT} is down")
+        world.node.ip(f"link set {PARENT} up")
+        for each in use, other:
+            wait_ready(each)
+        assert settings(use.pod) == before
+        assert reaches(use.pod, PEER[0])
+        assert use.claim.status[0]["networkData"]["ips"] == ["10.8.0.5/24"]
+        assert kinds(node) == [[], []]
+        assert wait_health(reports, {f"{PARENT}-{i}": HEALTHY for i in range(4)})
+        reports.cancel()
+
+
+@pytest.mark.parametrize("away", ["dmgr-macvlan", "netnsd", "statd"])
+@pytest.mark.parametrize("returns", ["meanwhile", "afterwards"])
+def test_parent_goes_while_a_daemon_is_away(node, world, away, returns):
+    node.start()
+    with node.use(0, CHILD) as use:
+        wait_ready(use)
+        before = settings(use.pod)
+        node.running(away).kill()
+        world.node.ip(f"link delete {PARENT}")
+        if returns == "meanwhile":
+            create_parent(world)
+        if away == "statd":
+            node.start_statd()
+            node.wait_ready()
+            wait_lost(use, PARENT)
+            try:
+                use.attach()  # as nrihookd does
+            except mprpc.Error:
+                assert returns == "afterwards"
+        elif away == "netnsd":
+            wait_lost(use, "netns.socket" if returns == "meanwhile" else PARENT)
+            node.start_netnsd(via=world.node.inside())
+        else:
+            node.wait_peer(away, "missing")
+            node.start_manager()
+        if returns == "afterwards":
+            wait_lost(use, "does not exist")
+            create_parent(world)
+        wait_for(lambda: "net1" in use.pod.links(), 10, "net1")
+        wait_for(lambda: node.rows()[0]["State"] == "attached", 10, node.rows)
+        wait_ready(use)
+        assert settings(use.pod) == before
+
+
+def test_repair_that_fails_says_why_and_is_tried_again(node, world):
+    node.start()
+    with node.use(0, CHILD) as use:
+        world.node.ip(f"link delete {PARENT}")
+        wait_lost(use, "does not exist")
+        world.cable(PARENT)
+        world.node.ip(f"link set {PARENT} mtu 1300 up")
+        wait_lost(use, "interface.mtu")
+        world.node.ip(f"link set {PARENT} mtu 1500")
+        wait_ready(use)
+        assert kinds(node) == [[]]
+
+
+def test_pod_ends_without_its_device(node, world):
+    node.start()
+    with node.use(0, CHILD) as use:
+        world.node.ip(f"link delete {PARENT}")
+        wait_lost(use, "does not exist")
+    assert node.rows() == []
+    assert len(use.pod.ip("-4 rule").splitlines()) == 3
+
+
+@pytest.mark.parametrize("change", ["down", "name other"])
+def test_parent_that_stays_takes_nothing(node, world, change):
+    node.start()
+    with node.use(0, CHILD) as use:
+        index = link_in(use.pod)["ifindex"]
+        configure(world.node, f"link set {PARENT} down", f"link set {PARENT} {change}")
+        wait_for(
+            lambda: node.devices().get(f"{PARENT}-0", {"Faults": 1}).get("Faults"),
+            10,
+            "an inventory",
+        )
+        node.running("dmgr-macvlan").kill()
+        node.wait_peer("dmgr-macvlan", "missing")
+        node.start_manager()
+        use.attach()  # behind all goals of the claim
+        assert (kinds(node), link_in(use.pod)["ifindex"]) == ([[]], index)
+
+
+@pytest.mark.in_vm
+def test_vlan_child_has_its_routes_after_its_parent_was_down(node, world):
+    node.start()
+    with node.use(0, CHILD | {"vlan": 42}) as use:
+        before = settings(use.pod)
+        world.node.ip(f"link set {PARENT} down")
+        wait_lost(use, f"its parent {PARENT} is down")
+        world.node.ip(f"link set {PARENT} up")
+        wait_ready(use)
+        assert settings(use.pod) == before
+
+
+def test_host_access_that_ends_is_reported(node, world):
+    world.node.ip(f"address add 10.8.0.2/24 dev {PARENT}")
+    node.start({"hostAccess": True})
+    with node.use(0, CHILD) as use:
+        world.node.ip("route add 172.31.0.0/16 via 10.8.0.5 dev lan onlink")
+        wait_for(lambda: condition(use, "Ready").get("reason") == "Impaired", 10, node.rows)
+        assert "it is a gateway of the node" in condition(use, "Ready")["message"]
+        world.node.ip("route del 172.31.0.0/16")
+        wait_for(lambda: condition(use, "Ready")["reason"] == "Ready", 10, node.rows)
+
+
+def test_row_of_a_deleted_claim_is_freed_when_its_sandbox_has_ended(node):
+    """As after `kubeadm reset`: no kubelet will unprepare it."""
+    node.start(statd=["--status-delay=0"])
+    ended, running, starting = node.use(0), node.use(1), node.use(2)
+    for use in ended, running, starting:
+        use.prepare()
+    for use in ended, running:
+        use.attach()
+        wait_ready(use)
+    for use in ended, running, starting:
+        use.claim.path.unlink()
+    ended.detach()
+    wait_for(lambda: len(node.rows()) == 2, 10, node.rows)
+    assert {row["DeviceName"] for row in node.rows()} == {f"{PARENT}-1", f"{PARENT}-2"}
+
+
+# --- functions
+
+
+def faults(node, cable):
+    """None: the device is not listed."""
+    rows = {row["Name"]: row.get("Faults", []) for row in node.rows(nc.DEVICES)}
+    return rows.get(cable.device)
+
+
+def create(node, adapter, group=None):
+    with node.simulation.lock:
+        function = adapter.add_function()
+        if group:
+            node.simulation.tree.set_group(function.address, group)
+        function.make_link()
+    return function
+
+
+def test_function_is_removed_and_created_again(adapter_node):
+    node = adapter_node
+    adapter = node.simulation.add("ice", "port0", 1)
+    (function,) = adapter.functions
+    node.start()
+    with node.use(function, LINK) as use:
+        adapter.remove_function(function)
+        wait_lost(use, "there is no virtual function")
+        new = create(node, adapter)
+        wait_ready(use)
+        assert new.port.vlan[0] == 100
+        assert ADDRESS["addresses"][0] in use.pod.ip("address show net1")
+    assert new.port.vlan[0] == 0
+
+
+def test_driver_is_bound_again(adapter_node):
+    """As when its module is loaded again. The new link is on the host, and the sandbox runs."""
+    node = adapter_node
+    function, _ = node.simulation.add("ice", "port0", 2).functions
+    node.start()
+    with node.use(function, LINK) as use:
+        function.bind(None)
+        wait_lost(use, "driver")
+        function.bind("iavf")
+        with node.simulation.lock:
+            function.make_link()
+        wait_ready(use)
+        assert ADDRESS["addresses"][0] in use.pod.ip("address show net1")
+
+
+def test_link_on_the_host_ends_no_sandbox(adapter_node):
+    """After a restart statd has no namespace, and only the runtime knows whether the pod runs."""
+    node = adapter_node
+    function, _ = node.simulation.add("ice", "port0", 2).functions
+    node.start()
+    with node.use(function, LINK) as use:
+        node.running("statd").kill()
+        function.bind(None)
+        function.bind("iavf")
+        with node.simulation.lock:
+            function.make_link()
+        node.start_statd()
+        node.wait_ready()
+        wait_lost(use, "its link is on the host")
+        assert node.rows()[0]["SandboxID"] == use.sandbox["sandboxID"]
+        use.attach()
+        wait_ready(use)
+
+
+def test_whole_nic_in_a_pod_loses_its_carrier(adapter_node):
+    node = adapter_node
+    nic = node.simulation.add("ice", "lan1")
+    node.simulation.tree.set(nic.address, sriov_totalvfs=None, sriov_numvfs=None)
+    node.start(nics=["lan1"])
+    with node.use(nic, {"podIfName": "net1", "interface": ADDRESS}):
+        node.restart("dmgr-sriov")
+        configure(node.simulation.wire, f"link set far{nic.far_index} down")
+        (fault,) = wait_for(lambda: faults(node, nic), 15, "the fault no-carrier")
+        assert fault["fault"] == "no-carrier"
+
+
+def test_device_files_follow_the_function(adapter_node):
+    """The kernel gives the lowest free number to the next IOMMU group. The kubelet restarts a
+    container with the claim's CDI devices, and does not prepare the claim again."""
+    node = adapter_node
+
+    def groups_of(use):
+        specs = [json.loads(p.read_text()) for p in node.cdi_dir.glob(f"*{use.claim.uid}*.json")]
+        edits = [device["containerEdits"] for spec in specs for device in spec["devices"]]
+        return {n["path"] for e in edits for n in e.get("deviceNodes", ())} - {"/dev/vfio/vfio"}
+
+    first_port = node.simulation.add("ice", "port0", 1)
+    (function,) = first_port.functions
+    second_port = node.simulation.add("ice", "port1")
+    node.start({"allowedDrivers": ["vfio-pci"]})
+    node.start_draplugind("--sysfs-root", node.simulation.tree.path)
+    with node.kubelet() as kubelet:
+        kubelet.register()
+        first = node.use(function, VFIO | {"vlan": 100})
+        assert "error" not in kubelet.prepare([first.claim.ref])[first.claim.uid]
+        first_port.remove_function(function)
+        other = create(node, second_port, function.group)
+        wait_for(lambda: faults(node, other) is not None, 10, "an inventory with the function")
+        second = node.use(other, VFIO | {"vlan": 200})
+        assert "error" not in kubelet.prepare([second.claim.ref])[second.claim.uid]
+        assert (groups_of(first), groups_of(second)) == (set(), {f"/dev/vfio/{function.group}"})
+        wait_lost(first, "there is no virtual function", "Ready")
+
+        again = create(node, first_port, 77)
+        wait_for(lambda: groups_of(first) == {"/dev/vfio/77"}, 10, node.rows)
+        assert (again.driver, again.port.vlan[0]) == ("vfio-pci", 100)
+        wait_ready(first, "Ready")
+
+
+@pytest.mark.parametrize("failures", [1, 1000], ids=["once", "for a while"])
+def test_free_that_fails_half_way(adapter_node, monkeypatch, failures):
+    """The adapter takes the VLAN back, and fails at the next request."""
+    node = adapter_node
+    function, _ = node.simulation.add("ice", "port0", 2).functions
+    node.start({"allowedDrivers": ["vfio-pci"]})
+    use = node.use(function, VFIO | {"vlan": 100, "vf": {"spoofChk": False}})
+    use.prepare()
+    driver, left = function.adapter.driver, iter(range(failures))
+    check = driver.check
+
+    def fail(function, what, value):
+        is_refused = what == "spoof_check" and next(left, None) is not None
+        return errno.EIO if is_refused else check(function, what, value)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(driver, "check", fail)
+        with pytest.raises(mprpc.Error):
+            use.unprepare()
+        for row in node.rows():
+            assert row["State"] == "releasing" or function.port.vlan[0] == 100
+    use.prepare()  # the kubelet needs the claim for another pod
+    found = node.rows()[0]["State"], function.driver, function.port.vlan[0]
+    use.unprepare()
+    assert found == ("prepared", "vfio-pci", 100)
