@@ -302,7 +302,7 @@ static bool is_reset(const struct target *t)
 /* Gives the next pod a new link, without any setting of this one. */
 static int reset_function(struct target *t, struct err *err)
 {
-	return is_reset(t) && !pci_driver_has_no_link(t->vf.driver) ? driver_renew_now(t, err) : 0;
+	return is_reset(t) && !t->is_renewed && !pci_driver_has_no_link(t->vf.driver) ? driver_renew_now(t, err) : 0;
 }
 
 static int leave_ports(const struct target *t, struct err *err)
@@ -339,6 +339,7 @@ static int open_to_free(
 	if (target_open(s, d, t, err) == 0)
 		return 0;
 	/* a reset that was cut off has left it without a driver */
+	t->is_renewed = is_reset(t) && err->kind == ERR_UNAVAILABLE && rebind_is_running(&s->rebinds, t->state->addr);
 	return is_reset(t) && err->kind == ERR_UNAVAILABLE ? driver_renew_now(t, err) : -1;
 }
 

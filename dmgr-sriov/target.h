@@ -18,6 +18,7 @@ struct target {
 	struct vf_state *state; /* d's */
 	struct pci_vf vf;       /* its driver is "" in the middle of a bind */
 	struct link_info link;  /* link.name is "" if there is none on the host */
+	bool is_renewed; /* this call has completed the reset that an earlier free has begun */
 };
 
 /* For messages: "physical function %s". */

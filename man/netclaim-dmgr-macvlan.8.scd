@@ -19,7 +19,8 @@ prepared. The parent is not changed.
 
 The children of a parent have its faults: no carrier, also while it is down, and an error of its
 adapter. A parent that is missing, is a port of a bridge, bond, team or Open vSwitch, or is not of
-Ethernet has no devices of any type, and *statctl status* shows why. Parents may come and go. A pod
+Ethernet has no devices of any type, and *statctl status* shows why. The kernel deletes the children of
+a parent that is deleted; running pods get them again when an interface of that name is up. A pod
 keeps its VLAN interface if the parent becomes a port; a note names the claim, because the master
 gets no frames of that VLAN meanwhile.
 

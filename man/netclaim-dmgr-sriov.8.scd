@@ -30,8 +30,9 @@ PCI device or its interface was added, removed or renamed, or that the interface
 physical function has gained or lost its link, or has another MTU or alternative name (the
 kernel does not report the latter for an interface that is down). A function that is prepared for a claim stays in the
 inventory as it was prepared while its interface is in a pod, its driver is unbound, or the
-interface of its physical function is missing. An interface that returns to the host because
-its network namespace has ended is reported to *netclaim-statd*(8).
+interface of its physical function is missing. A claim's function that is removed, loses its
+driver or has its interface on the host again is reported to *netclaim-statd*(8), which gives it back
+to a running pod.
 
 *netclaim-statd*(8) provides the configuration, which must enable the manager
 (_enabled: true_). Until then, and while statd is down, dmgr-sriov retries.
@@ -348,8 +349,9 @@ bound to vfio-pci for a claim. It is not offered while the node uses it, while i
 *netclaim-dmgr-macvlan*(8), or while *netclaim-dmgr-rxqueue*(8) offers its queues. An entry that matches nothing has a note; unless it is a pattern, the
 configuration does not count as applied.
 
-An adapter is offered when it is plugged in. If it is unplugged while a claim has it, what is plugged
-in at its address afterwards is neither attached to that claim's pod nor changed when the claim ends.
+An adapter is offered when it is plugged in. If it is unplugged while a claim has it, the claim gets
+the adapter that is plugged in at its address afterwards only if that has the same MAC address. Any
+other is neither attached to that claim's pod nor changed when the claim ends.
 
 # FUNCTIONS FOR USER SPACE
 

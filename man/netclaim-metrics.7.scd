@@ -61,8 +61,12 @@ Only GET is supported. Every connection has one request and one answer.
 	device.
 
 *netclaim_allocation_problems*{manager,pool} (gauge)
-	Allocations whose last step failed or is not completed. *statctl allocations* shows
-	the reason.
+	Allocations that have a problem other than _incomplete_, or whose last step is not
+	completed. *statctl allocations* shows the reason.
+
+*netclaim_problems*{kind} (gauge)
+	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
+	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _no-lease_ or _incomplete_.
 
 *netclaim_device_faults*{fault} (gauge)
 	Devices with this fault, see *netclaim*(7).
@@ -127,6 +131,8 @@ these names only with _honor\_labels_.
 	- _held\_twice_: two claims have the same device. The first one keeps it.
 	- _ended\_sandbox_: a sandbox has ended, but the runtime did not report it.
 	- _late\_sandbox_: a sandbox runs without its devices. They are attached late.
+	- _lost\_device_: the kernel has taken a device from its claim. It is repaired when
+	  it is back.
 
 *netclaim_bad_records* (gauge)
 	Claims whose record cannot be read at present. Their devices stay held; *netclaim-statd*(8)

@@ -1001,10 +1001,12 @@ _driver_, _pool_, _device_, _shareID_
 	The device.
 
 _conditions_
-	_Ready_ is _True_. Its message says what the device lacks, as a receive queue that
-	could not be leased. Its reason is _Monitored_ if the claim only sees the device; then
-	the entry has no _data_. _NetworkReady_ is _True_ as long as the pod has the interface;
-	otherwise its message says why not.
+	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, as a
+	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since.
+	The reason is _Monitored_ if the claim only sees the device; then the entry has no _data_.
+	_NetworkReady_ is _True_ while the pod has the interface; otherwise its message says why
+	not. Both are _False_, with the reason _DeviceLost_, from when the kernel takes the device
+	until the pod has it again. What a pod does to its own interface is not noticed.
 
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the

@@ -199,7 +199,7 @@ The device managers follow the events of the kernel, and report what is wrong wi
 [[ *Fault*
 :[ *Meaning*
 |  _no-carrier_
-:  the port is up, and has no link: that of the physical function, or the interface of the receive queues. Also the virtual functions of a port that is down
+:  the port is up, and has no link: that of the physical function, a whole NIC also in its pod, or the interface of the receive queues. Also the virtual functions of a port that is down
 |  _no-driver_
 :  a virtual function has lost its driver since it was prepared for a claim
 |  _pci-error_
@@ -216,7 +216,7 @@ again and again. An error that the hardware corrects is no fault.
 
 If the recovery has failed, remove the physical function that *statctl explain* _DEVICE_ names,
 and have the kernel find it again. This also removes its virtual functions, even from pods. A
-restart of dmgr-sriov makes new ones:
+restart of dmgr-sriov makes new ones, and the pods get them:
 
 ```
 echo 1 > /sys/bus/pci/devices/ADDRESS/remove

@@ -88,7 +88,7 @@ spec:
             severity: warning
           annotations:
             summary: A device of pool {{ $labels.pool }} has a problem on {{ $labels.instance }}
-            description: The last step for a device has failed for half an hour. No other claim can get the device.
+            description: A device has been lost or impaired, has had no DHCP lease, or its last step has failed, for half an hour. No other claim can get the device.
             runbook: Run "statctl allocations" on the node. It shows the claim and the reason; statd retries by itself.
 
         - alert: NetclaimBadRecord

@@ -169,6 +169,8 @@ static bool do_step(struct goal *g)
 	g->peer = PEER_NONE;
 	if (needs & (TRIES_RECORD | NEEDS_RECORD) && goal_record(g, &err) < 0 &&
 		needs & NEEDS_RECORD) {
+		if (a && a->aim == AIM_KEEP) /* its steps do not end with a failure */
+			a->aim = AIM_NONE;
 		goal_fail(g, &err);
 		return true;
 	}

@@ -191,10 +191,9 @@ void step_resume(struct goal *g, struct allocation *a)
 
 	allocation_take(g, a, &row);
 	row.state.v = a->before = STATE_PREPARED;
-	if (allocation_row(g, a)->state.v == STATE_HELD) {
+	if (allocation_row(g, a)->state.v == STATE_HELD)
 		row_set_problem(&row, NULL);
-		allocation_changes_status(a, STATUS_DELAY_MS);
-	}
+	allocation_changes_status(a, STATUS_DELAY_MS);
 	row_end_loss(g, a, &row);
 	renew_files(g, a, &row);
 	(void)allocation_put(g, a, &row);

@@ -11,6 +11,7 @@ from children_measures import children
 from claims_measures import claims
 from cluster_measures import cluster
 from lan_measures import lan
+from lost_measures import lost
 from node import DAEMONS, MANAGER, MAX_DEVICES, Node, Sample, kernel_namespaces, reset_peak
 from options_measures import options
 from queue_measures import queues
@@ -357,4 +358,4 @@ def division(report, _chosen):
 
 
 ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "cluster": cluster,
-       "children": children, "lan": lan, "traffic": traffic, "queues": queues, "claims": claims, "options": options, "starts": starts, "plan": plan, "division": division, "check": check, "leak": leak}
+       "children": children, "lan": lan, "lost": lost, "traffic": traffic, "queues": queues, "claims": claims, "options": options, "starts": starts, "plan": plan, "division": division, "check": check, "leak": leak}

@@ -5,7 +5,7 @@ import pytest
 
 from cluster_netclaim import ClusterNetclaim
 from operator_netclaim import OperatorNetclaim
-from world import HOST, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
+from world import HOST, LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
 
 ONE_VERSION = True
 DNS = "10.96.0.10"  # in the subnet of the API server's Services
@@ -61,3 +61,14 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     node.template("fixed", "lan", {"interface": {"addresses": ["192.0.2.3/24"]}})
     node.hook.call("claim.prepare", node.ref(node.pod_with_claim("fixed", "fixed")), timeout=60)
     assert "of this node has it, too" in str(node.wait_event("AddressConflict"))
+
+    world.node.ip(f"link delete {UPLINK}")
+    assert f"its parent {UPLINK} does not exist" in str(node.wait_event("DeviceLost"))
+    (entry,) = node.entries(claim)
+    assert [(c["status"], c["reason"]) for c in entry["conditions"]] == [
+        ("False", "DeviceLost")
+    ] * 2
+    world.cable(UPLINK, LAN)
+    world.node.ip(f"link set {UPLINK} up")
+    assert node.wait_event("DeviceRepaired")["regarding"]["name"] == "web"
+    assert "inet 192.0.2.3/24" in pod.ip("address show net1")

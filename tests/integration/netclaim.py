@@ -282,7 +282,8 @@ class MockManager:
     advertised one is in prepared, what attaching answers on top of the name in attached, and reclaiming in
     reclaimed; rebuild(name) makes the device that one is restored as."""
 
-    def __init__(self, netclaim, manager_type, devices, prepared=None, leftovers=(), rebuild=dedicated):
+    def __init__(self, netclaim, manager_type, devices, prepared=None, leftovers=(), rebuild=dedicated,
+                 can=("bonds", "drivers")):
         self.calls = []
         self.rebuild = rebuild
         self.leftovers = list(leftovers)
@@ -297,7 +298,7 @@ class MockManager:
                    "device.detach": self._detach, "device.reclaim": self._reclaim}
         self.peer = mprpc.connect(netclaim.runtime_dir / "manager.sock",
                                   {name: self._recorded(name, handler) for name, handler in methods.items()})
-        hello = self.peer.call("manager.hello", {"type": manager_type, "version": "0"})
+        hello = self.peer.call("manager.hello", {"type": manager_type, "version": "0", "can": list(can)})
         self.config = hello["config"]
         procs_module.wait_for(lambda: self.asked("device.restore"), 5, "device.restore")
         self.publish(devices)

@@ -228,7 +228,7 @@ def test_free_that_fails_after_the_release(node, server):
     """The next pod must not get an address that the server may give to another host."""
     server.start()
     node.prepare()
-    node.manager.failures["device.free", DEVICE] = "busy", "the adapter resets"
+    node.manager.failures["device.free", DEVICE] = mprpc.Error("busy", "the adapter resets")
     with pytest.raises(mprpc.Error, match="the adapter resets"):
         node.unprepare()
     assert node.rows()[0]["State"] == "releasing"

@@ -209,7 +209,11 @@ def test_no_pod_starts_with_a_part_of_its_bond(node):
 
 @pytest.mark.needs_root
 def test_a_manager_that_ignores_the_bond_is_noticed(node):
+    """By its hello, before a device has moved."""
+    node.manager.close()
+    node.wait_peer("dmgr-sriov", "missing")
+    node.manager = nc.MockManager(node, "sr-iov", node.manager.devices, can=())
     node.hook.call("claim.prepare", claim_of(node, FUNCTIONS, bond()).ref)
     with pytest.raises(mprpc.Error, match="device a0: its manager knows no bonds"):
         attach(node)
-    assert len(node.manager.asked("device.detach")) == 1
+    assert node.manager.asked("device.attach") == []

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Bonds in pods: of functions of both igb adapters, and of whole simulated adapters."""
 
+import contextlib
 import json
 
 import pytest
@@ -101,6 +102,40 @@ def node(procs, rundir, world, ports):
     before = state_of_host()
     yield Node(procs, rundir, world, ports)
     assert state_of_host() == before
+
+
+@contextlib.contextmanager
+def bind_again(node, use, port):
+    """Unbinds the driver of the port's first function, and binds it when the loss is known."""
+    address = sriovlib.vfs_of(port)[0]
+    (sriovlib.PCI / address / "driver/unbind").write_text(address)
+    wait_for(lambda: "DeviceLost" in str(use.claim.status), 20, node.rows)
+    yield
+    sriovlib.bind(address, None)
+    sriovlib.announce([address])
+    wait_for(lambda: "DeviceLost" not in str(use.claim.status), 30, node.rows)
+
+
+def test_ping_resumes_after_the_driver_was_bound_again(procs, rundir, world, ports):
+    node = Node(procs, rundir, world, ports)
+    own = {"podIfName": "net1", "ipv4Addr": OWN}
+    with node.peer(1), Use(node, node.functions[0][0], own) as use:
+        wait_reaches(use.pod, PEERS[1])
+        with bind_again(node, use, ports[0]):
+            assert "net1" not in use.pod.links()
+        wait_reaches(use.pod, PEERS[1])
+
+
+@pytest.mark.parametrize("member", [0, 1])
+def test_member_joins_again_after_its_driver_was_bound_again(procs, rundir, world, ports, member):
+    node = Node(procs, rundir, world, ports)
+    other = 1 - member
+    with node.peer(other), node.bond(bond()) as use:
+        with bind_again(node, use, ports[member]):
+            wait_reaches(use.pod, PEERS[other])
+            assert all(entry["networkData"]["ips"] == [OWN] for entry in use.claim.status)
+        assert [links_of(use.pod)[m].get("master") for m in MEMBERS] == ["net1"] * 2
+        wait_reaches(use.pod, PEERS[other])
 
 
 def test_a_bond_of_two_functions(node):

@@ -168,7 +168,8 @@ def test_inventory(statd, start, host, tree):
     tree.device("0000:03:00.0", "e1000e", "eth9")
     process = start()
     version = (pathlib.Path(__file__).parents[2] / "VERSION").read_text().strip()
-    assert statd.next_hello() == {"type": "sr-iov", "version": version, "probes": True}
+    assert statd.next_hello() == {"type": "sr-iov", "version": version, "probes": True,
+                                  "can": ["probe", "bonds", "drivers", "survey", "verify"]}
     assert statd.inventories.empty()
     statd.restore()
     found = statd.next_inventory()

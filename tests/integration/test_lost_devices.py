@@ -9,6 +9,7 @@ import pytest
 
 import mprpc
 import netclaim as nc
+import workloads
 from adapter_node import ADDRESS
 from child_node import PARENT, ChildNode, link_in
 from procs import patient, wait_for
@@ -201,6 +202,25 @@ def test_vlan_child_has_its_routes_after_its_parent_was_down(node, world):
         world.node.ip(f"link set {PARENT} up")
         wait_ready(use)
         assert settings(use.pod) == before
+
+
+@pytest.mark.in_vm
+@pytest.mark.parametrize("kind", ["MACVLAN", "IPVLAN"])
+def test_ping_resumes_after_the_parent_bond_was_created_again(node, world, kind):
+    def ifup():
+        bond = "link add bond0 type bond mode active-backup", f"link set {PARENT} down"
+        configure(world.node, *bond, f"link set {PARENT} master bond0", "link set bond0 up")
+
+    workloads.load_module("bonding", "max_bonds=0")
+    ifup()
+    node.start({"parentIfName": "bond0"})
+    with node.use("bond0-0", {"interface": {"type": kind, "addresses": ["10.8.0.5/24"]}}) as use:
+        assert reaches(use.pod, PEER[0])
+        world.node.ip("link delete bond0")
+        wait_lost(use, "its parent bond0 does not exist")
+        ifup()
+        wait_for(lambda: reaches(use.pod, PEER[0]), 20, node.rows)
+        wait_ready(use)
 
 
 def test_host_access_that_ends_is_reported(node, world):

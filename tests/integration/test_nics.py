@@ -143,17 +143,26 @@ def test_bound_for_its_claim(real):
 
 
 @pytest.mark.needs_igb
-def test_unplugged_under_its_pod(real):
-    """What is plugged in there next may be another adapter, so it gets nothing of the first."""
-    sriovlib.ip("link", "set", sriovlib.link_of(real.address), "mtu", "1400")
+@pytest.mark.parametrize("is_same", [False, True], ids=["another", "the same"])
+def test_unplugged_under_its_pod(real, is_same):
+    """What is plugged in there next gets nothing of the claim if it has another MAC address."""
+    link = sriovlib.link_of(real.address)
+    sriovlib.ip(
+        "link", "set", link, "mtu", "1400", *["address", "02:00:00:00:00:77"] * (not is_same)
+    )
     with Use(real, real.device, {"podIfName": "net1"}) as use:
         assert link_in(use.pod)["mtu"] == 1400
         (sriovlib.PCI / real.address / "remove").write_text("1")
         wait_for(lambda: not real.rows(nc.DEVICES), 20, "the end of the device")
+        assert "was unplugged" in real.rows()[0]["Problem"]
         (sriovlib.PCI.parent / "rescan").write_text("1")
         wait_for(lambda: real.rows(nc.DEVICES), 20, "the device")
-        assert "was unplugged" in real.rows(nc.DEVICES)[0]["Faults"][0]["message"]
-    assert real.settings()[1] == "1500"
+        if is_same:
+            wait_for(lambda: real.rows()[0]["State"] == "attached", 20, real.rows)
+            assert link_in(use.pod)["parentdev"] == real.address
+        else:
+            assert "was unplugged" in real.rows(nc.DEVICES)[0]["Faults"][0]["message"]
+    assert real.settings()[1] == ("1400" if is_same else "1500")
     wait_for(lambda: not real.rows(nc.DEVICES)[0].get("Faults"), 20, "the end of the fault")
     with Use(real, real.device, {"podIfName": "net1"}) as use:
         assert link_in(use.pod)["parentdev"] == real.address

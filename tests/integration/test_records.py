@@ -252,7 +252,8 @@ def test_status_of_a_claim_that_let_go_and_was_refused(at, failing):
     at.dummy.failures[failing, "dummy1" if failing == "device.free" else "dummy2"] = mprpc.Error("internal", "stuck")
     allocate(c, "dummy2")
     at.refused(c)
-    assert entries(c) == [row["DeviceName"] for row in at.netclaim.rows()]
+    assert entries(c) == []
+    assert [(row["DeviceName"], row["State"]) for row in at.netclaim.rows()] == [("dummy1", "releasing")] * (failing == "device.free")
 
 
 def test_status_of_a_claim_that_is_unprepared_by_half(at):
@@ -790,14 +791,14 @@ def test_sync_takes_nothing_out_of_a_live_sandbox(at, netns):
 
 
 def test_link_that_appears_on_the_host(at, netns):
-    """The kernel returned it when the namespace ended, and nobody has said so."""
+    """Its driver was bound again. That ends no sandbox."""
     at.prepare("c1", [result("dummy0")])
     at.attach(netns)
     at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
-    procs_module.wait_for(lambda: at.attached() == [], what="the device's leaving its sandbox")
-    assert len(at.dummy.asked("device.reclaim")) == 1 and at.namespaces_held() == []
+    procs_module.wait_for(lambda: len(at.dummy.asked("device.attach")) == 2, what="a second attach")
+    assert len(at.dummy.asked("device.reclaim")) == 1
     at.detach()
-    assert at.dummy.asked("device.detach") == [], "the late end of the sandbox has nothing to do"
+    assert len(at.dummy.asked("device.detach")) == 1 and at.namespaces_held() == []
 
 
 def test_reclaim_without_an_answer_is_repeated(at, netns):
@@ -805,7 +806,7 @@ def test_reclaim_without_an_answer_is_repeated(at, netns):
     at.attach(netns)
     at.dummy.fail_once("device.reclaim", "dummy0", mprpc.Error("deadline", "too late"))
     at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
-    procs_module.wait_for(lambda: at.attached() == [], what="the device's leaving its sandbox")
+    procs_module.wait_for(lambda: len(at.dummy.asked("device.attach")) == 2, what="a second attach")
 
 
 def test_link_that_appears_and_is_in_its_sandbox(at, netns):

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The list of an allocation's problems, and the columns of the record that follow from it. */
+#include <string.h>
+
+#include "common/wire/api.h"
+#include "tests/unit/unit.h"
+
+#define RATE  "the booked bandwidth is not enforced"
+#define LEASE NO_LEASE_TEXT "the server has refused it"
+
+/* As statd reads it after a restart. */
+static void reload(struct alloc_row *row)
+{
+	while (row->problems.n > 0)
+		rec_fini(&rec_problem, &row->problems.v[--row->problems.n]);
+	problems_load(row);
+}
+
+START_TEST(test_lease_and_note_keep_each_other)
+{
+	struct alloc_row row = {0};
+
+	ck_assert(problem_set(&row, PROBLEM_INCOMPLETE, RATE));
+	ck_assert(problem_set(&row, PROBLEM_NO_LEASE, LEASE));
+	ck_assert(!problem_set(&row, PROBLEM_NO_LEASE, LEASE));
+	ck_assert_str_eq(row.note, RATE "; " LEASE);
+	if (_i)
+		reload(&row);
+	ck_assert_pstr_eq(problem_text(&row, PROBLEM_NO_LEASE), LEASE);
+	ck_assert(problem_set(&row, PROBLEM_NO_LEASE, NULL));
+	ck_assert_str_eq(row.note, RATE);
+	ck_assert(!row.lease_lost.v);
+	rec_fini(&rec_alloc_row, &row);
+}
+END_TEST
+
+START_TEST(test_long_note_leaves_room_for_the_lease)
+{
+	char note[2 * ERR_MESSAGE_MAX] = {0};
+	struct alloc_row row = {0};
+
+	memset(note, 'x', sizeof(note) - 1);
+	(void)problem_set(&row, PROBLEM_INCOMPLETE, note);
+	(void)problem_set(&row, PROBLEM_NO_LEASE, LEASE);
+	ck_assert_uint_le(strlen(row.note), ERR_MESSAGE_MAX);
+	reload(&row);
+	ck_assert_pstr_eq(problem_text(&row, PROBLEM_NO_LEASE), LEASE);
+	rec_fini(&rec_alloc_row, &row);
+}
+END_TEST
+
+START_TEST(test_gravest_comes_first)
+{
+	struct alloc_row row = {0};
+	cleanup_free char *all = NULL;
+
+	(void)problem_set(&row, PROBLEM_NOT_CLEAN, "busy");
+	(void)problem_set(&row, PROBLEM_INCOMPLETE, RATE);
+	(void)problem_set(&row, PROBLEM_LOST, "gone");
+	ck_assert_str_eq(row.problem, "gone");
+	(void)problem_set(&row, PROBLEM_FAILED, "busy");
+	all = problems_describe(&row, PROBLEM_LOST, PROBLEM_NO_LEASE);
+	ck_assert_str_eq(all, "gone; busy");
+	ck_assert_ptr_null(problems_describe(&row, PROBLEM_IMPAIRED, PROBLEM_NO_LEASE));
+	reload(&row);
+	ck_assert_uint_eq(row.problems.n, 3);
+	ck_assert_ptr_null(problem_find(&row, PROBLEM_LOST));
+	rec_fini(&rec_alloc_row, &row);
+}
+END_TEST
+
+int main(void)
+{
+	Suite *suite = suite_create("problems");
+	TCase *tcase = tcase_create("problems");
+
+	tcase_add_loop_test(tcase, test_lease_and_note_keep_each_other, 0, 2);
+	tcase_add_test(tcase, test_long_note_leaves_room_for_the_lease);
+	tcase_add_test(tcase, test_gravest_comes_first);
+	suite_add_tcase(suite, tcase);
+	return unit_run(suite);
+}
