@@ -10,6 +10,7 @@ import threading
 
 import pytest
 
+import mprpc
 import netclaim as nc
 from dhcpd import Dhcpd
 from netclaim import opaque, result
