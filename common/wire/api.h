@@ -100,6 +100,7 @@ struct device_alloc {
 	/* only for restore, verify and watch */
 	struct rec_bool in_sandbox; /* it has been attached, and not detached since */
 	struct link_place *link;    /* there; NULL: none, or unknown */
+	struct rec_bool has_note;   /* of its manager, on what it lacks there */
 };
 extern const struct rec_desc rec_device_alloc;
 

@@ -96,6 +96,8 @@ FIELDS_OF(device_alloc_fields){
 		"it has been attached (restore, verify, watch)"),
 	REC_SUB(struct device_alloc, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"as device.attach has returned it (restore, verify, watch)"),
+	REC_BOOL(struct device_alloc, has_note, "hasNote", REC_OPTIONAL,
+		"it was attached with a note of its manager (restore, verify, watch)"),
 };
 REC_DESC(rec_device_alloc, struct device_alloc, "allocation", device_alloc_fields, NULL,
 	"one allocation as a manager sees it");
