@@ -16,6 +16,7 @@ struct round {
 	struct device_list *inventory;
 	struct rxqueue_record recorded, next;
 	struct REC_LIST(int) seen; /* interfaces, by index */
+	bool is_unsure; /* a configured interface could not be looked up: it may be any */
 	bool again;
 };
 
@@ -108,18 +109,19 @@ static void converge(
 	record_add(&round->next, &a.next);
 }
 
-/* An adapter that is gone has lost its settings. */
-static void converge_recorded(struct round *round, const struct adapter_record *recorded)
+/* Of an adapter that is not configured any more. One that is gone has lost its settings. */
+static void converge_index(struct round *round, int ifindex)
 {
+	const struct adapter_record *recorded = record_find(&round->recorded, ifindex);
 	cleanup_link_info struct link_info link = {0};
+	struct err err = ERR_INIT;
 	struct adapter_record copy;
-	struct err err;
 
-	if (nl_link_get_by_index(&round->r->host.nl, (int)recorded->ifindex.v, &link, &err) ==
-		0) {
+	if (!round->is_unsure &&
+		nl_link_get_by_index(&round->r->host.nl, ifindex, &link, &err) == 0) {
 		converge(round, &link, NULL);
-	} else if (err.kind != ERR_NOT_FOUND &&
-		   !record_find(&round->next, (int)recorded->ifindex.v)) {
+	} else if (err.kind != ERR_NOT_FOUND && recorded &&
+		   !record_find(&round->next, ifindex)) {
 		rec_copy(&rec_adapter_record, &copy, recorded);
 		record_add(&round->next, &copy);
 		round->again = true;
@@ -146,52 +148,25 @@ int dedication_converge(struct rxqueue *r, struct device_list *inventory)
 	read_record(r->host.record, &round.recorded);
 	for (size_t i = 0; i < r->config.ifaces.n; i++) {
 		cleanup_link_info struct link_info link = {0};
-		struct err ignored; /* the inventory has it */
+		struct err err; /* the inventory has it */
 
-		if (nl_link_get(&r->host.nl, r->config.ifaces.v[i].if_name, &link, &ignored) ==
-			0)
+		if (nl_link_get(&r->host.nl, r->config.ifaces.v[i].if_name, &link, &err) == 0)
 			converge(&round, &link, &r->config.ifaces.v[i]);
+		else
+			round.is_unsure |= err.kind != ERR_NOT_FOUND;
 	}
 	for (size_t i = 0; i < round.recorded.adapters.n; i++)
-		converge_recorded(&round, &round.recorded.adapters.v[i]);
+		converge_index(&round, (int)round.recorded.adapters.v[i].ifindex.v);
+	for (size_t i = 0; i < r->reservations.n; i++)
+		if (r->reservations.v[i].ifindex)
+			converge_index(&round, r->reservations.v[i].ifindex);
 	if (round.next.adapters.n > 0)
 		next = rec_packed(&rec_rxqueue_record, &round.next);
 	rec_fini(&rec_rxqueue_record, &round.recorded);
 	rec_fini(&rec_rxqueue_record, &round.next);
 	free(round.seen.v);
 	if (!r->host.records || packed_equal(next, r->host.record))
-		return round.again;
+		return round.again || round.is_unsure;
 	r->host.new_record = take_ptr(next);
 	return MANAGER_RECORD_FIRST;
-}
-
-/* --- the result --------------------------------------------------------------------------- */
-
-int traffic_read(struct rxqueue *r, const char *if_name, struct traffic *ret, struct err *err)
-{
-	const int rc = rss_named(&r->host.nl, if_name, &ret->by_rss, err);
-
-	ret->has_table = rc > 0;
-	return rc < 0 ? -1 : rules_read(&r->host.nl, if_name, &ret->rules, err);
-}
-
-int traffic_check(const struct traffic *t, unsigned queue, struct err *err)
-{
-	const char *name = t->rules.if_name;
-
-	if (queue_set_has(&t->by_rss, queue))
-		return err_set(err, ERR_BUSY,
-			"the RSS table sends it the node's traffic (`ethtool -x %s`)", name);
-	for (size_t i = 0; i < t->rules.n; i++)
-		if (t->rules.v[i].queue == queue)
-			return err_set(err, ERR_BUSY,
-				"n-tuple rule %u, which no claim has, sends it traffic: if "
-				"that is a leftover, `ethtool -N %s delete %u`",
-				t->rules.v[i].location, name, t->rules.v[i].location);
-	return 0;
-}
-
-void traffic_fini(struct traffic *t)
-{
-	rules_fini(&t->rules);
 }

@@ -5,14 +5,14 @@
  */
 #include "dmgr-rxqueue/inventory.h"
 
-#include <string.h>
-
 #include "common/manager/device_list.h"
 #include "common/netdev/link_reports.h"
 #include "dmgr-rxqueue/dedication.h"
 #include "dmgr-rxqueue/reservations.h"
 #include "dmgr-rxqueue/rss.h"
 #include "dmgr-rxqueue/split.h"
+#include "dmgr-rxqueue/traffic.h"
+#include "dmgr-rxqueue/verify.h"
 #include "dmgr-rxqueue/zero_copy.h"
 
 static struct port *find_port(const struct rxqueue *r, int ifindex)
@@ -35,10 +35,10 @@ static void look_at_port(struct rxqueue *r, const struct link_info *link, struct
 	const struct port *before = find_port(r, link->ifindex);
 	struct queue_set named = {0};
 	struct err ignored;
+	const int can_steer = rules_are_on(&r->host.nl, link->name, &ignored);
 
 	*ret = (struct port){
 		.ifindex = link->ifindex, .has_carrier = link_has_carrier(link->flags)};
-	memcpy(ret->name, link->name, sizeof(ret->name));
 	if (before)
 		ret->carrier = before->carrier;
 	(void)damper_look(&ret->carrier, ret->has_carrier, now_ms());
@@ -46,24 +46,26 @@ static void look_at_port(struct rxqueue *r, const struct link_info *link, struct
 	ret->nic.uplink.has_carrier = shows_carrier(ret, link->flags);
 	pci_function_read(r->sys_fd, link->name, &ret->nic.function);
 	ret->nic.can_lease = driver_leases(r, ret->nic.uplink.driver.name);
-	ret->nic.can_steer = rules_are_on(&r->host.nl, link->name, &ignored);
+	ret->nic.can_steer = can_steer < 0 ? before && before->nic.can_steer : can_steer;
+	ret->is_withheld = can_steer < 0;
 	ret->nic.can_split = (before && before->nic.can_split) || split_is_supported(&ethtool);
 	ret->nic.is_split = headers_are_split(r, link);
-	ret->nic.is_dedicated = rss_named(&r->host.nl, link->name, &named, &ignored) > 0;
+	ret->nic.is_dedicated = rss_named(&r->host.nl, link->name, 0, &named, &ignored) > 0;
 }
 
 /* Shares are restored before the first inventory. */
-const struct nic *inventory_nic(struct rxqueue *r, const char *if_name)
+const struct nic *inventory_nic(struct rxqueue *r, const struct manager_device *d)
 {
 	cleanup_link_info struct link_info link = {0};
+	const struct port *known;
 	struct port port;
 	struct err none;
 
-	for (size_t i = 0; i < r->ports.n; i++)
-		if (strcmp(r->ports.v[i].name, if_name) == 0)
-			return &r->ports.v[i].nic;
-	if (nl_link_get(&r->host.nl, if_name, &link, &none) < 0)
+	if (share_find_link(r, d, &link, &none) < 0)
 		return NULL;
+	known = find_port(r, link.ifindex);
+	if (known)
+		return &known->nic;
 	look_at_port(r, &link, &port);
 	r->ports.v = xrealloc(r->ports.v, r->ports.n + 1, sizeof(*r->ports.v));
 	r->ports.v[r->ports.n] = port;
@@ -76,34 +78,34 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 	struct err *err)
 {
 	cleanup_traffic struct traffic traffic = {0};
-	struct queue_set held = {0};
 	struct err why;
 
-	if (traffic_read(r, link->name, &traffic, err) < 0)
+	if (traffic_read(&r->host.nl, link->name, &traffic, err) < 0)
 		return -1;
-	if (!traffic.has_table) {
+	port->nic.is_dedicated = traffic.has_tables;
+	if (!traffic.has_tables) {
 		(void)err_set(&why, ERR_INVALID,
 			"RX queue interface %s: its driver shows no RSS table, so the node's "
 			"traffic may arrive on reserved queues",
 			link->name);
 		manager_note(&r->host, inventory, LOG_WARN, why.message);
 	}
-	reservations_of_link(r, link, &held);
-	for (unsigned queue = n - 1; queue >= n - count; queue--) {
-		const bool is_held = queue_set_has(&held, queue);
+	for (unsigned queue = n; queue-- > 0;) {
+		const struct reservation *owner = reservation_of_queue(r, link, queue);
+		const bool is_reserved = queue >= n - count;
 
-		if (is_held ? queue_set_has(&traffic.by_rss, queue)
-			    : traffic_check(&traffic, queue, &why) < 0) {
-			(void)traffic_check(&traffic, queue, &why);
+		if ((owner || is_reserved) && traffic_check(&traffic, queue,
+						      owner ? &owner->flows : NULL, &why) < 0) {
 			(void)err_wrap(&why, "RX queue %s/%u %s", link->name, queue,
-				is_held ? "of a claim is not dedicated" : "is not offered");
+				owner ? "of a claim is not dedicated" : "is not offered");
 			manager_lack(&r->host, inventory, LOG_WARN, why.message);
 			port->is_withheld = true;
-			port->nic.is_dedicated &= !is_held;
-			if (!is_held)
+			port->nic.is_dedicated &= !owner;
+			if (!owner)
 				continue;
 		}
-		(void)json_array_append_new(reserved, json_integer(queue));
+		if (is_reserved)
+			(void)json_array_append_new(reserved, json_integer(queue));
 	}
 	return 0;
 }
@@ -124,8 +126,10 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	look_at_port(r, &link, ret_port);
 	if (!link.up)
 		return err_set(err, ERR_UNAVAILABLE, "is down: ip link set %s up", link.name);
-	if (queues_list(&r->queues, link.ifindex, &queues, err) < 0)
+	if (queues_list(&r->queues, link.ifindex, &queues, err) < 0) {
+		ret_port->is_withheld = r->queues.family;
 		return -1;
+	}
 	if (queues.n <= count)
 		return err_set(err, ERR_UNAVAILABLE,
 			"has %u active receive queues, and %u are to be reserved: at least one "
@@ -148,27 +152,38 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	return rc;
 }
 
-static void watch_ports(const struct rxqueue *r)
+/* While an interface is missing, the reports of all links pass. */
+static void watch_links(struct rxqueue *r)
 {
-	int *ifindexes = xcalloc(r->ports.n, sizeof(*ifindexes));
+	cleanup_free int *ifindexes =
+		xcalloc(r->ports.n + r->reservations.n, sizeof(*ifindexes));
+	size_t n = 0;
 
+	r->lacks_link = r->ports.n < r->config.ifaces.n;
 	for (size_t i = 0; i < r->ports.n; i++)
-		ifindexes[i] = r->ports.v[i].ifindex;
-	link_reports_watch(r->links_fd, ifindexes, r->ports.n);
-	free(ifindexes);
+		ifindexes[n++] = r->ports.v[i].ifindex;
+	for (size_t i = 0; i < r->reservations.n; i++) {
+		ifindexes[n++] = r->reservations.v[i].ifindex;
+		r->lacks_link |= !r->reservations.v[i].ifindex;
+	}
+	if (!r->lacks_link)
+		link_reports_watch(r->links_fd, ifindexes, n);
 }
 
-/* Returns 1 if an interface is missing, or a queue is withheld, because the kernel reports no end of either; or if
+/* Returns 1 if a read has failed or a queue gets other traffic, because the kernel reports no end of either; or if
  * an interface has had its carrier again for a short time only. */
 int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 {
 	struct rxqueue *r = ctx;
 	const size_t n = r->config.ifaces.n;
-	const int converged = dedication_converge(r, ret);
 	struct port *ports;
 	size_t n_ports = 0;
+	int converged;
 	bool again;
 
+	link_reports_watch_all(r->links_fd); /* so that no change after a read is missed */
+	again = !reservations_locate(r);
+	converged = dedication_converge(r, ret);
 	if (converged == MANAGER_RECORD_FIRST)
 		return converged;
 	ports = xcalloc(n, sizeof(*ports));
@@ -186,8 +201,8 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSE
 	free(r->ports.v);
 	r->ports.v = ports;
 	r->ports.n = n_ports;
-	watch_ports(r);
-	again = converged || n_ports < n;
+	again |= verify_reservations(r) || converged;
+	watch_links(r);
 	for (size_t i = 0; i < n_ports; i++)
 		again |= ports[i].carrier.is_watched || ports[i].is_withheld;
 	return again ? 1 : 0;
@@ -205,6 +220,14 @@ struct waking {
 	bool is_changed;
 };
 
+static bool has_reservation(const struct rxqueue *r, int ifindex)
+{
+	for (size_t i = 0; i < r->reservations.n; i++)
+		if (r->reservations.v[i].ifindex == ifindex)
+			return true;
+	return false;
+}
+
 /* A flapping carrier is reported each time; of anything else the state of the device may tell. */
 static void on_report(void *ctx, const struct link_report *report)
 {
@@ -212,7 +235,12 @@ static void on_report(void *ctx, const struct link_report *report)
 	struct waking *w = ctx;
 	struct port *port = find_port(w->r, report->ifindex);
 
-	if (!port || port->has_carrier == has_carrier) {
+	if (!port) {
+		w->is_changed |= has_reservation(w->r, report->ifindex) ||
+				 (w->r->lacks_link && !report->is_gone);
+		return;
+	}
+	if (port->has_carrier == has_carrier) {
 		w->is_changed = true;
 		return;
 	}

@@ -9,5 +9,5 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err);
 int inventory_watch(const void *ctx);
 bool inventory_woken(void *ctx);
 
-/* What is behind an interface; NULL: it is missing. */
-const struct nic *inventory_nic(struct rxqueue *r, const char *if_name);
+/* What is behind the interface of a share; NULL: it is missing. */
+const struct nic *inventory_nic(struct rxqueue *r, const struct manager_device *d);

@@ -5,15 +5,23 @@
 
 #include "dmgr-rxqueue/rxqueue.h"
 
-/* Both return NULL if there is none on the interface of this state. */
-struct reservation *reservation_of_share(
-	struct rxqueue *r, const struct rxqueue_state *s, const char *share_id);
+/* Both return NULL if there is none. */
+struct reservation *reservation_of_share(struct rxqueue *r, const struct manager_device *d);
 const struct reservation *reservation_of_queue(
-	struct rxqueue *r, const struct rxqueue_state *s, unsigned queue);
+	const struct rxqueue *r, const struct link_info *link, unsigned queue);
 /* Adds the queues that shares have. */
 void reservations_of_link(
-	struct rxqueue *r, const struct link_info *link, struct queue_set *ret);
-/* ERR_CONFLICT: another share has the queue. */
-int reservation_add(struct rxqueue *r, const struct rxqueue_state *s, unsigned queue,
-	const char *share_id, struct err *err);
+	const struct rxqueue *r, const struct link_info *link, struct queue_set *ret);
+/* Returns the share's reservation, which it may have had before. NULL with ERR_CONFLICT: another share has the queue. */
+struct reservation *reservation_add(
+	struct rxqueue *r, const struct manager_device *d, unsigned queue, struct err *err);
 void reservation_drop(struct rxqueue *r, struct reservation *v);
+
+/* Reads the interface of a share, which may have been renamed or created again. *ret is zeroed. ERR_NOT_FOUND: it is missing. */
+int share_find_link(struct rxqueue *r, const struct manager_device *d, struct link_info *ret,
+	struct err *err);
+/* The same for a reservation; it sets v->ifindex. */
+int reservation_find_link(
+	struct rxqueue *r, struct reservation *v, struct link_info *ret, struct err *err);
+/* Sets ifindex of all. Returns false if one could not be read; it keeps its index. */
+bool reservations_locate(struct rxqueue *r);

@@ -24,9 +24,10 @@ static void table_fini(struct table *t)
 }
 #define cleanup_table __attribute__((cleanup(table_fini)))
 
-static int table_read(struct nl *nl, const char *if_name, struct table *ret, struct err *err)
+static int table_read(struct nl *nl, const char *if_name, uint32_t context, struct table *ret,
+	struct err *err)
 {
-	const int n = ethtool_rss_read_table(nl, if_name, &ret->v, err);
+	const int n = ethtool_rss_read_table(nl, if_name, context, &ret->v, err);
 
 	ret->n = n > 0 ? (unsigned)n : 0;
 	return n;
@@ -123,12 +124,14 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 	const struct rss_record *r = task->recorded;
 	cleanup_table struct table now = {0}, wanted = {0};
 	cleanup_free char *was = NULL;
-	int rc = table_read(task->nl, task->if_name, &now, err);
+	int rc = table_read(task->nl, task->if_name, 0, &now, err);
 	bool is_ours;
 
 	*ret = NULL;
 	if (rc <= 0) {
-		*ret = rc < 0 ? rss_record_copy(r) : NULL;
+		*ret = rss_record_copy(r);
+		if (rc == 0 && r)
+			return err_set(err, ERR_BUSY, "its driver does not show the table now");
 		return rc;
 	}
 	is_ours = r && (hash_of(&now) == r->written.v || hash_of(&now) == r->replaced.v);
@@ -149,11 +152,12 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 	return ethtool_rss_write_table(task->nl, task->if_name, wanted.v, wanted.n, err);
 }
 
-int rss_named(struct nl *nl, const char *if_name, struct queue_set *ret, struct err *err)
+int rss_named(struct nl *nl, const char *if_name, uint32_t context, struct queue_set *ret,
+	struct err *err)
 {
 	cleanup_table struct table t = {0};
 
-	if (table_read(nl, if_name, &t, err) < 0)
+	if (table_read(nl, if_name, context, &t, err) < 0)
 		return -1;
 	for (unsigned i = 0; i < t.n; i++)
 		queue_set_add(ret, t.v[i]);

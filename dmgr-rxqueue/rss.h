@@ -23,5 +23,6 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 /* The caller's; NULL for NULL. */
 struct rss_record *rss_record_copy(const struct rss_record *r);
 
-/* Adds the queues that the table names. Returns 0 if the driver shows no table, else 1. */
-int rss_named(struct nl *nl, const char *if_name, struct queue_set *ret, struct err *err);
+/* Adds the queues that the table of this RSS context names. Returns 0 if the driver shows no table, else 1. */
+int rss_named(struct nl *nl, const char *if_name, uint32_t context, struct queue_set *ret,
+	struct err *err);

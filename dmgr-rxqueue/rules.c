@@ -17,11 +17,24 @@
 #define MAX_RULES (1U << 20)
 #define SLACK     64 /* for rules that are added between counting and listing */
 
-bool flow_equal(const struct flow *a, const struct flow *b)
+static bool flow_equal(const struct flow *a, const struct flow *b)
 {
 	return a->protocol == b->protocol && a->port == b->port &&
 	       a->address.bits == b->address.bits &&
 	       memcmp(a->address.bytes, b->address.bytes, a->address.bits / 8) == 0;
+}
+
+bool rule_matches(const struct rule *rule, const struct flow *flow)
+{
+	return rule->is_flow && flow_equal(&rule->flow, flow);
+}
+
+bool rule_steers(const struct rule *rule, const struct flows *flows, uint32_t queue)
+{
+	for (size_t i = 0; rule->queue == queue && i < flows->n; i++)
+		if (rule_matches(rule, &flows->v[i]))
+			return true;
+	return false;
 }
 
 /* --- the kernel's form -------------------------------------------------------------------- */
@@ -93,19 +106,22 @@ static bool get_flow(const struct ethtool_rx_flow_spec *spec, struct flow *ret)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-bool rules_are_on(struct nl *nl, const char *if_name, struct err *err)
+int rules_are_on(struct nl *nl, const char *if_name, struct err *err)
 {
 	struct ethtool_rxnfc count = {.cmd = ETHTOOL_GRXCLSRLCNT};
 	struct ethtool_value flags = {.cmd = ETHTOOL_GFLAGS};
+	int rc = ethtool_call(nl, if_name, &flags);
 
-	if (ethtool_call(nl, if_name, &flags) == 0 && flags.data & ETH_FLAG_NTUPLE &&
-		ethtool_call(nl, if_name, &count) == 0)
-		return true;
+	if (rc == 0 && flags.data & ETH_FLAG_NTUPLE &&
+		(rc = ethtool_call(nl, if_name, &count)) == 0)
+		return 1;
+	if (rc < 0 && ethtool_steering_read_failed("its n-tuple rules", err) < 0)
+		return err_wrap(err, "interface %s", if_name);
 	(void)err_set(err, ERR_INVALID,
 		"interface %s takes no n-tuple rules: if its driver has them, turn them on "
 		"with `ethtool -K %s ntuple on`",
 		if_name, if_name);
-	return false;
+	return 0;
 }
 
 /* Appends it. 0: there is none in this location any more. */
@@ -115,9 +131,12 @@ static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 	struct rule rule = {.location = location, .queue = RULE_NO_QUEUE};
 
 	if (ethtool_call(rules->nl, rules->if_name, &request) < 0)
-		return ethtool_read_failed("an n-tuple rule", err);
-	if (request.fs.ring_cookie < RULE_NO_QUEUE && !(request.fs.flow_type & FLOW_RSS))
+		return ethtool_steering_read_failed("an n-tuple rule", err);
+	if (request.fs.ring_cookie < RULE_NO_QUEUE) {
 		rule.queue = (uint32_t)request.fs.ring_cookie;
+		rule.spreads = request.fs.flow_type & FLOW_RSS;
+		rule.context = request.rss_context;
+	}
 	rule.is_flow = get_flow(&request.fs, &rule.flow);
 	rules->v = xrealloc(rules->v, rules->n + 1, sizeof(*rules->v));
 	rules->v[rules->n++] = rule;
@@ -132,14 +151,14 @@ int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err
 
 	*ret = (struct rules){.nl = nl, .if_name = if_name};
 	if (ethtool_call(nl, if_name, &count) < 0)
-		return ethtool_read_failed("its n-tuple rules", err);
+		return ethtool_steering_read_failed("its n-tuple rules", err);
 	ret->driver_places = count.data & RX_CLS_LOC_SPECIAL;
 	room = MIN(count.rule_cnt, MAX_RULES) + SLACK;
 	all = xcalloc(1, sizeof(*all) + room * sizeof(*all->rule_locs));
 	all->cmd = ETHTOOL_GRXCLSRLALL;
 	all->rule_cnt = room;
 	if (ethtool_call(nl, if_name, all) < 0)
-		return ethtool_read_failed("its n-tuple rules", err);
+		return ethtool_steering_read_failed("its n-tuple rules", err);
 	ret->size =
 		(uint32_t)(ret->driver_places ? count.data : all->data) & ~RX_CLS_LOC_SPECIAL;
 	for (uint32_t i = 0; i < MIN(all->rule_cnt, room); i++) {
@@ -206,8 +225,7 @@ int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, stru
 			err, errno, "the driver refuses the rule, and `dmesg` may say why");
 	}
 	rc = read_rule(rules, request.fs.location, err);
-	if (rc > 0 && rules->v[rules->n - 1].is_flow &&
-		flow_equal(&rules->v[rules->n - 1].flow, flow) &&
+	if (rc > 0 && rule_matches(&rules->v[rules->n - 1], flow) &&
 		rules->v[rules->n - 1].queue == queue)
 		return 0;
 	rules->n -= rc > 0;

@@ -5,6 +5,7 @@
 
 #include "common/netdev/nl.h"
 #include "common/wire/check.h"
+#include "common/wire/link_options.h"
 
 /* Packets to one address. */
 struct flow {
@@ -12,17 +13,26 @@ struct flow {
 	uint8_t protocol; /* IPPROTO_TCP or IPPROTO_UDP; 0: all, and there is no port */
 	uint16_t port;
 };
-bool flow_equal(const struct flow *a, const struct flow *b);
+
+/* What a claim steers to its queue. */
+struct flows {
+	struct flow v[MAX_POD_IPS];
+	size_t n;
+};
 
 #define RULE_NO_QUEUE UINT32_MAX
 
 struct rule {
 	uint32_t location;
-	uint32_t
-		queue; /* RULE_NO_QUEUE: it drops, or leads to a virtual function or an RSS context */
-	bool is_flow; /* it matches that and nothing else */
+	uint32_t queue; /* RULE_NO_QUEUE: it drops, or leads to a virtual function */
+	bool spreads;   /* the entries of the table of an RSS context are added to queue */
+	uint32_t context;
+	bool is_flow; /* it matches that and nothing else, and does not spread */
 	struct flow flow;
 };
+bool rule_matches(const struct rule *rule, const struct flow *flow);
+/* Whether it is the rule that sends one of the flows to this queue. */
+bool rule_steers(const struct rule *rule, const struct flows *flows, uint32_t queue);
 
 struct rules {
 	struct nl *nl;
@@ -35,8 +45,8 @@ struct rules {
 void rules_fini(struct rules *rules);
 #define cleanup_rules __attribute__((cleanup(rules_fini)))
 
-/* Whether the adapter takes rules now. If not, err says why. */
-bool rules_are_on(struct nl *nl, const char *if_name, struct err *err);
+/* Returns 1 if the adapter takes rules now, 0 if not, -1 if that cannot be read. Unless it is 1, err says why. */
+int rules_are_on(struct nl *nl, const char *if_name, struct err *err);
 /* *ret is zeroed. An adapter without rules has none. Both arguments are borrowed. */
 int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err *err);
 /* Adds one to the adapter, in a free location, and at the end of the list. */

@@ -6,20 +6,25 @@
 #include "common/netdev/ethtool_set.h"
 #include "dmgr-rxqueue/channels.h"
 #include "dmgr-rxqueue/queues.h"
+#include "dmgr-rxqueue/rules.h"
 #include "dmgr-rxqueue/state.h"
 #include "dmgr-rxqueue/type.h"
 
 /* A queue that belongs to a share of its interface's device. */
 struct reservation {
-	char *if_name, *share_id;
-	char *mac; /* of the interface, which may be renamed; or NULL */
+	char *device, *share_id;
+	char *if_name, *mac; /* of the interface when the claim was prepared; mac may be NULL */
+	int ifindex;         /* of the interface when it was looked up last; 0: it is missing */
+	bool is_followed;    /* it has been looked up */
 	unsigned queue;
+	struct flows flows; /* that may have a rule */
+	bool in_sandbox;    /* then all of them must have one */
+	bool is_leased;     /* the kernel has leased the queue to that sandbox */
 };
 
 /* The interface of a device when the inventory was made last. */
 struct port {
 	int ifindex;
-	char name[IFNAMSIZ];
 	bool has_carrier;
 	bool is_withheld; /* a reserved queue gets other traffic, or that is not known */
 	struct damper carrier;
@@ -33,6 +38,7 @@ struct rxqueue {
 	struct rxqueue_config config; /* own copy */
 	struct REC_LIST(struct reservation) reservations;
 	struct REC_LIST(struct port) ports;
+	bool lacks_link; /* an interface of the configuration or of a reservation is missing */
 	int links_fd;    /* reports changes of links */
 	int channels_fd; /* and of their queues and RSS tables */
 	int reports_fd;  /* epoll(7) for both */

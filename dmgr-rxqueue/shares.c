@@ -6,17 +6,6 @@
  * devices, which statd keeps. A queue that the kernel has leased to an interface of a pod, or that gets other traffic, is
  * never given to a share, whatever is reserved.
  */
-/*
- * The operations for receive queues.
- *
- * Each configured interface is one device that several claims share. Its capacity is the number of queues
- * that are reserved: the last ones, because the kernel spreads traffic over the first. At least one queue
- * stays with the host. Each share of the device gets a queue of its own.
- *
- * Which share has which queue is in the state of the prepared devices, which statd keeps. The reservations
- * here are the same data; they are made anew from it after each connection to statd. A queue that the
- * kernel has leased to an interface of a pod is never given to another share, whatever is reserved.
- */
 #include "dmgr-rxqueue/rxqueue.h"
 
 #include <errno.h>
@@ -25,11 +14,12 @@
 
 #include "common/manager/link_mark.h"
 #include "common/netdev/link_reports.h"
-#include "dmgr-rxqueue/dedication.h"
 #include "dmgr-rxqueue/inventory.h"
 #include "dmgr-rxqueue/lease.h"
 #include "dmgr-rxqueue/reservations.h"
 #include "dmgr-rxqueue/steering.h"
+#include "dmgr-rxqueue/traffic.h"
+#include "dmgr-rxqueue/verify.h"
 #include "dmgr-rxqueue/zero_copy.h"
 
 #define DEFAULT_POD_IF_NAME "eth0" /* the interface that the pod's network has made */
@@ -117,12 +107,12 @@ static const char *pod_if_name(const struct manager_device *d)
 }
 
 /* The share's queue, or the first that is free. */
-static int choose(struct rxqueue *r, const struct rxqueue_state *s, const char *share_id,
+static int choose(struct rxqueue *r, const struct manager_device *d, const struct link_info *link,
 	unsigned *ret, struct err *err)
 {
-	const struct reservation *own = reservation_of_share(r, s, share_id);
+	const struct reservation *own = reservation_of_share(r, d);
+	const struct rxqueue_state *s = d->state;
 	cleanup_queue_list struct queue_list queues = {0};
-	cleanup_link_info struct link_info link = {0};
 	cleanup_traffic struct traffic traffic = {0};
 	struct err why = ERR_INIT;
 	json_t *queue;
@@ -132,16 +122,16 @@ static int choose(struct rxqueue *r, const struct rxqueue_state *s, const char *
 		*ret = own->queue;
 		return 0;
 	}
-	if (nl_link_get(&r->host.nl, s->if_name, &link, err) < 0 ||
-		queues_list(&r->queues, link.ifindex, &queues, err) < 0 ||
-		traffic_read(r, link.name, &traffic, err) < 0)
+	if (queues_list(&r->queues, link->ifindex, &queues, err) < 0 ||
+		traffic_read(&r->host.nl, link->name, &traffic, err) < 0)
 		return err_wrap(err, "RX queue interface %s", s->if_name);
 	json_array_foreach(s->reserved, i, queue)
 	{
 		const json_int_t id = json_integer_value(queue);
 
 		if (id < 0 || id >= queues.n || queues.leases[id].ifindex ||
-			reservation_of_queue(r, s, (unsigned)id) || traffic_check(&traffic, (unsigned)id, &why) < 0)
+			reservation_of_queue(r, link, (unsigned)id) ||
+			traffic_check(&traffic, (unsigned)id, NULL, &why) < 0)
 			continue;
 		*ret = (unsigned)id;
 		return 0;
@@ -155,34 +145,38 @@ static int prepare(struct rxqueue *r, struct manager_device *d, unsigned queue, 
 	struct err *err)
 {
 	struct rxqueue_state s = *(const struct rxqueue_state *)d->state;
+	struct reservation *own = reservation_add(r, d, queue, err);
 
-	if (reservation_add(r, &s, queue, d->alloc->share_id, err) < 0)
+	if (!own)
 		return -1;
+	if (own->flows.n == 0)
+		own->flows = steering_flows(d);
 	s.prepared = (struct rec_bool){true, true};
 	s.share_id = d->alloc->share_id;
 	s.pod_if_name = (char *)(uintptr_t)pod_if_name(d);
 	s.queue = (struct rec_int){queue, true};
 	if (!s.virtual_queue.set) /* else it is that of its lease */
 		s.virtual_queue = (struct rec_int){VIRTUAL_QUEUE, true};
-	rxqueue_make_device(&s, inventory_nic(r, s.if_name), ret);
+	rxqueue_make_device(&s, inventory_nic(r, d), ret);
 	return 0;
 }
 
-static int check_zero_copy(struct rxqueue *r, const struct manager_device *d, struct err *err)
+static int check_zero_copy(struct rxqueue *r, const struct manager_device *d,
+	const struct link_info *link, struct err *err)
 {
-	const struct rxqueue_state *s = d->state;
-
-	if (!config_queue(d->alloc->config)->require_zero_copy.v || zero_copy_check(r, s->if_name, NULL, err) == 0)
+	if (!config_queue(d->alloc->config)->require_zero_copy.v || zero_copy_check(r, link, NULL, err) == 0)
 		return 0;
 	return err_wrap(err, "rxQueue.requireZeroCopy");
 }
 
 static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
+	cleanup_link_info struct link_info link = {0};
 	unsigned queue;
 
-	if (check_share(d, err) < 0 || steering_check(d, err) < 0 || check_zero_copy(ctx, d, err) < 0 ||
-		choose(ctx, d->state, d->alloc->share_id, &queue, err) < 0)
+	if (check_share(d, err) < 0 || share_find_link(ctx, d, &link, err) < 0 ||
+		steering_check(d, link.name, err) < 0 || check_zero_copy(ctx, d, &link, err) < 0 ||
+		choose(ctx, d, &link, &queue, err) < 0)
 		return -1;
 	return prepare(ctx, d, queue, ret, err);
 }
@@ -202,8 +196,8 @@ static int recover(void *ctx, struct manager_device *d, struct device *ret, stru
 	if (strcmp(s->pod_if_name, pod_if_name(d)) != 0)
 		return err_set(err, ERR_INVALID, "invalid RX queue allocation: the queue is for interface %s",
 			s->pod_if_name);
-	/* after a boot it may be outside the configured ones, and in RSS */
-	d->host->is_changed |= !reservation_of_share(ctx, s, d->alloc->share_id);
+	/* after a boot it may be outside the configured ones, and in RSS; or its adapter is missing */
+	d->host->is_changed = true;
 	return prepare(ctx, d, (unsigned)s->queue.v, ret, err);
 }
 
@@ -213,20 +207,19 @@ static int restore(void *ctx, struct manager_device *d, struct device *ret, stru
 
 	if (s->prepared.v)
 		return recover(ctx, d, ret, err);
-	rxqueue_make_device(s, inventory_nic(ctx, s->if_name), ret);
+	rxqueue_make_device(s, inventory_nic(ctx, d), ret);
 	return 0;
 }
 
 static int free_share(void *ctx, struct manager_device *d, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
-	struct reservation *own;
+	struct reservation *own = reservation_of_share(ctx, d);
 	struct rxqueue *r = ctx;
 
-	own = d->alloc->share_id ? reservation_of_share(r, s, d->alloc->share_id) : NULL;
 	if (!own)
 		return 0; /* freed before: another share may have leased the queue by now */
-	if (steering_remove(d, err) < 0 || (s->prepared.v && rxqueue_check_not_leased(r, s, err) < 0))
+	if (steering_remove(r, d, err) < 0 || (s->prepared.v && rxqueue_check_not_leased(r, d, err) < 0))
 		return -1;
 	reservation_drop(r, own);
 	r->host.is_changed = true;
@@ -251,4 +244,5 @@ const struct manager_ops rxqueue_ops = {
 	.attach = rxqueue_attach,
 	.detach = rxqueue_detach,
 	.reclaim = rxqueue_reclaim,
+	.verify = rxqueue_verify,
 };

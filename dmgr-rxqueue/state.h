@@ -30,7 +30,7 @@ struct nic {
 	struct uplink uplink;
 	bool can_lease, can_steer, can_split;
 	bool is_split;     /* headers, by the configuration */
-	bool is_dedicated; /* its RSS table is known not to name the queues of claims */
+	bool is_dedicated; /* the queues of claims are known to get no other traffic */
 };
 
 /* As manager_ops.check_state. */

@@ -8,7 +8,7 @@
 
 #include <netinet/in.h>
 
-#include "dmgr-rxqueue/rules.h"
+#include "dmgr-rxqueue/reservations.h"
 
 static const struct learnt *learnt_of(const struct manager_device *d)
 {
@@ -33,29 +33,63 @@ static struct flow flow_to(const struct manager_device *d, const char *ip)
 	return flow;
 }
 
-static bool matches(const struct rule *rule, const struct flow *flow)
+struct flows steering_flows(const struct manager_device *d)
 {
-	return rule->is_flow && flow_equal(&rule->flow, flow);
+	struct flows flows = {0};
+
+	if (config_steers(d->alloc->config))
+		for (; flows.n < learnt_of(d)->pod_ips.n; flows.n++)
+			flows.v[flows.n] = flow_to(d, learnt_of(d)->pod_ips.v[flows.n]);
+	return flows;
 }
 
-int steering_check(const struct manager_device *d, struct err *err)
+int steering_check(const struct manager_device *d, const char *if_name, struct err *err)
 {
-	const struct rxqueue_state *s = d->state;
-
-	if (!config_steers(d->alloc->config) || rules_are_on(&d->host->nl, s->if_name, err))
+	if (!config_steers(d->alloc->config) || rules_are_on(&d->host->nl, if_name, err) > 0)
 		return 0;
 	return err_wrap(err, "rxQueue.%s",
 		config_queue(d->alloc->config)->endpoint ? "podEndpoint" : "allTraffic");
 }
 
+static bool has_rule(const struct rules *rules, const struct flow *flow, uint32_t queue)
+{
+	for (size_t i = 0; i < rules->n; i++)
+		if (rule_matches(&rules->v[i], flow) && rules->v[i].queue == queue)
+			return true;
+	return false;
+}
+
+bool steering_is_complete(const struct rules *rules, const struct flows *flows, uint32_t queue)
+{
+	for (size_t i = 0; i < flows->n; i++)
+		if (!has_rule(rules, &flows->v[i], queue))
+			return false;
+	return true;
+}
+
+/* Deletes the rules of these flows from the adapter and the list, except those of kept. */
+static int delete_rules(struct rules *rules, const struct flows *flows,
+	const struct flows *kept, uint32_t queue, struct err *err)
+{
+	for (size_t i = rules->n; i-- > 0;) {
+		if (!rule_steers(&rules->v[i], flows, queue) ||
+			rule_steers(&rules->v[i], kept, queue))
+			continue;
+		if (rules_delete(rules, &rules->v[i], err) < 0)
+			return -1;
+		rules->v[i] = rules->v[--rules->n];
+	}
+	return 0;
+}
+
 static int add_one(
 	struct rules *rules, const struct flow *flow, uint32_t queue, struct err *err)
 {
+	if (has_rule(rules, flow, queue))
+		return 0;
 	for (size_t i = 0; i < rules->n; i++) {
-		if (!matches(&rules->v[i], flow))
+		if (!rule_matches(&rules->v[i], flow))
 			continue;
-		if (rules->v[i].queue == queue)
-			return 0;
 		return err_set(err, ERR_CONFLICT,
 			"n-tuple rule %u has this traffic already, for another claim or "
 			"program: `ethtool -n %s` shows it",
@@ -64,60 +98,59 @@ static int add_one(
 	return rules_add(rules, flow, queue, err);
 }
 
-int steering_add(const struct manager_device *d, struct err *err)
+int steering_add(const struct manager_device *d, const char *if_name, struct flows *steered,
+	struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
+	const uint32_t queue = (uint32_t)s->queue.v;
+	const struct flows flows = steering_flows(d);
 	cleanup_rules struct rules rules = {0};
-	const struct strlist *ips;
 	struct err ignored;
 	size_t n_before;
 
 	if (!config_steers(d->alloc->config))
 		return 0;
-	ips = &learnt_of(d)->pod_ips;
-	if (ips->n == 0)
+	if (flows.n == 0)
 		return err_set(err, ERR_INVALID,
 			"rxQueue: the container runtime reports no address of the pod, so no "
 			"traffic can be steered: "
 			"that needs a pod, and containerd 2.1 or another runtime with NRI 0.8 "
 			"or later");
-	if (steering_check(d, err) < 0 || rules_read(&d->host->nl, s->if_name, &rules, err) < 0)
+	if (rules_read(&d->host->nl, if_name, &rules, err) < 0 ||
+		delete_rules(&rules, steered, &flows, queue, err) < 0)
+		return err_wrap(err, "RX queue interface %s", if_name);
+	*steered = flows;
+	if (!steering_is_complete(&rules, &flows, queue) && steering_check(d, if_name, err) < 0)
 		return -1;
 	n_before = rules.n;
-	for (size_t i = 0; i < ips->n; i++) {
-		const struct flow flow = flow_to(d, ips->v[i]);
-
-		if (add_one(&rules, &flow, (uint32_t)s->queue.v, err) == 0)
+	for (size_t i = 0; i < flows.n; i++) {
+		if (add_one(&rules, &flows.v[i], queue, err) == 0)
 			continue;
 		while (rules.n > n_before)
 			(void)rules_delete(&rules, &rules.v[--rules.n], &ignored);
-		return err_wrap(err, "steering traffic to %s to RX queue %s/%lld", ips->v[i],
-			s->if_name, (long long)s->queue.v);
+		return err_wrap(err, "steering traffic to %s to RX queue %s/%u",
+			learnt_of(d)->pod_ips.v[i], if_name, queue);
 	}
 	return 0;
 }
 
-int steering_remove(const struct manager_device *d, struct err *err)
+int steering_remove(struct rxqueue *r, const struct manager_device *d, struct err *err)
 {
+	static const struct flows none;
 	const struct rxqueue_state *s = d->state;
+	const struct reservation *own = reservation_of_share(r, d);
+	const uint32_t queue = (uint32_t)s->queue.v;
+	const struct flows flows = steering_flows(d), *earlier = own ? &own->flows : &none;
 	cleanup_rules struct rules rules = {0};
 	cleanup_link_info struct link_info link = {0};
-	const struct strlist *ips;
 
-	if (!config_steers(d->alloc->config) || !s->prepared.v || learnt_of(d)->pod_ips.n == 0)
+	if (!s->prepared.v || flows.n + earlier->n == 0)
 		return 0;
-	ips = &learnt_of(d)->pod_ips;
-	if (nl_link_get(&d->host->nl, s->if_name, &link, err) < 0)
+	if (share_find_link(r, d, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
-	if (rules_read(&d->host->nl, link.name, &rules, err) < 0)
-		return err_wrap(err, "RX queue interface %s", s->if_name);
-	for (size_t i = 0; i < ips->n; i++) {
-		const struct flow flow = flow_to(d, ips->v[i]);
-
-		for (size_t at = 0; at < rules.n; at++)
-			if (matches(&rules.v[at], &flow) && rules.v[at].queue == s->queue.v &&
-				rules_delete(&rules, &rules.v[at], err) < 0)
-				return -1;
-	}
-	return 0;
+	if (rules_read(&r->host.nl, link.name, &rules, err) < 0)
+		return err_wrap(err, "RX queue interface %s", link.name);
+	if (delete_rules(&rules, earlier, &none, queue, err) < 0)
+		return -1;
+	return delete_rules(&rules, &flows, &none, queue, err);
 }

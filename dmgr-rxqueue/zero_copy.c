@@ -48,19 +48,10 @@ bool headers_are_split(struct rxqueue *r, const struct link_info *link)
 	return read_split(r, link, &split);
 }
 
-bool zero_copy_is_wanted(struct rxqueue *r, const struct manager_device *d)
+bool zero_copy_is_wanted(
+	const struct rxqueue *r, const struct manager_device *d, const struct link_info *link)
 {
-	const struct rxqueue_state *s = d->state;
-	cleanup_link_info struct link_info link = {0};
-	bool any = false;
-	struct err ignored;
-
-	if (config_queue(d->alloc->config)->require_zero_copy.v)
-		return true;
-	for (size_t i = 0; i < r->config.ifaces.n; i++)
-		any |= r->config.ifaces.v[i].header_split.v;
-	return any && nl_link_get(&r->host.nl, s->if_name, &link, &ignored) == 0 &&
-	       is_configured(r, &link);
+	return config_queue(d->alloc->config)->require_zero_copy.v || is_configured(r, link);
 }
 
 static void add(struct buf *missing, const char *what)
@@ -69,34 +60,31 @@ static void add(struct buf *missing, const char *what)
 }
 
 int zero_copy_check(
-	struct rxqueue *r, const char *if_name, const char *no_lease, struct err *err)
+	struct rxqueue *r, const struct link_info *link, const char *no_lease, struct err *err)
 {
-	const struct ethtool_link ethtool = rxqueue_ethtool(r, if_name);
-	cleanup_link_info struct link_info link = {0};
+	const struct ethtool_link ethtool = rxqueue_ethtool(r, link->name);
 	cleanup_buf struct buf missing = BUF_INIT;
 	struct split_record split = {0};
 
-	if (nl_link_get(&r->host.nl, if_name, &link, err) < 0)
-		return -1;
 	if (no_lease || !r->queues.can_lease)
 		add(&missing, no_lease ? no_lease : NO_LEASES);
-	if (link.xdp[LINK_XDP_GENERIC] || link.xdp[LINK_XDP_DRIVER] ||
-		link.xdp[LINK_XDP_OFFLOAD])
+	if (link->xdp[LINK_XDP_GENERIC] || link->xdp[LINK_XDP_DRIVER] ||
+		link->xdp[LINK_XDP_OFFLOAD])
 		add(&missing, "the adapter has an XDP program");
-	if (read_split(r, &link, &split)) {
+	if (read_split(r, link, &split)) {
 		if (split.threshold.v > 0)
 			add(&missing,
 				"headerSplitThreshold of the node's configuration is not 0");
 	} else if (!split_is_supported(&ethtool)) {
 		add(&missing, "the adapter's driver cannot split headers");
 	} else {
-		add(&missing, is_configured(r, &link) ? "header split could not be turned on: "
-							"`statctl status` says why"
-						      : "the node's configuration does not set "
-							"headerSplit for the adapter");
+		add(&missing, is_configured(r, link) ? "header split could not be turned on: "
+						       "`statctl status` says why"
+						     : "the node's configuration does not set "
+						       "headerSplit for the adapter");
 	}
 	if (missing.len == 0)
 		return 0;
 	return err_set(
-		err, ERR_INVALID, "no zero-copy receive on %s: %s", if_name, missing.data);
+		err, ERR_INVALID, "no zero-copy receive on %s: %s", link->name, missing.data);
 }

@@ -11,7 +11,8 @@ bool driver_leases(const struct rxqueue *r, const char *driver);
 bool headers_are_split(struct rxqueue *r, const struct link_info *link);
 
 /* Whether the claim, or the configuration of its interface, is meant for it. */
-bool zero_copy_is_wanted(struct rxqueue *r, const struct manager_device *d);
+bool zero_copy_is_wanted(
+	const struct rxqueue *r, const struct manager_device *d, const struct link_info *link);
 /* Fails with all that is missing on the adapter. no_lease: why the pod has no lease, or NULL. */
 int zero_copy_check(
-	struct rxqueue *r, const char *if_name, const char *no_lease, struct err *err);
+	struct rxqueue *r, const struct link_info *link, const char *no_lease, struct err *err);

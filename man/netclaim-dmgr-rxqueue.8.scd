@@ -22,8 +22,9 @@ gate _DRAConsumableCapacity_, which Kubernetes enables by default from 1.36 on. 
 of 1.34 has a defect, and finds the queues reliably only on a node that offers no other device.
 
 Queues that are offered, or that a claim has, are taken out of the adapter's RSS table, and kept out
-when another program changes the table or the number of queues. A queue that the table or an n-tuple
-rule still names is not offered. _headerSplit: true_ of an interface turns on _tcp-data-split_ and sets
+when another program changes the table or the number of queues. A queue that the table, an n-tuple
+rule or the RSS context of a rule still names is not offered. While the adapter fails to show these, none is.
+_headerSplit: true_ of an interface turns on _tcp-data-split_ and sets
 _hds-thresh_ to _headerSplitThreshold_, by default 0; that may reset the adapter. statd records table and
 settings before they are changed. They are restored when the interface is no longer configured and no
 claim has a queue of it. Header split is restored as _auto_ if that has the earlier effect.
@@ -54,6 +55,29 @@ lease gives the queue another number.
 
 *netclaim-statd*(8) provides the configuration, which must enable the manager
 (_enabled: true_). Until then, and while statd is down, dmgr-rxqueue retries.
+
+# LOST AND IMPAIRED QUEUES
+
+dmgr-rxqueue compares the queues of claims with their adapters when it or statd starts, and within about a second
+after a pod with a queue has started, a claim was freed, or the kernel has reported a change of an adapter: of
+its link, carrier, features or queues, and from Linux 6.17 on of an RSS table. It repeats that every
+5 seconds only while a read fails, a queue gets other traffic, or an older kernel has a changed table.
+
+A queue is _lost_ while its adapter is missing or down, no longer has that queue, or lacks a rule
+of the claim. When the adapter is back, the queue is taken out of the RSS table and the rules are added
+again. A lease ends with the pod's interface, which the kernel deletes with the adapter; that queue
+stays lost until the pod is deleted.
+
+A queue is _impaired_ while the RSS table, a rule that is not the claim's, or the RSS context of a rule
+names it. That does not keep its pod from starting, and the rule is not deleted.
+
+A renamed adapter keeps its claims. After a restart of dmgr-rxqueue or statd
+it is found by its MAC address, unless another link has its name or, as in a bond, its address.
+
+These are noticed only at the next comparison: a single rule that is added or deleted, a reset that changes no
+carrier, and a pod that deletes the interface with the lease. These are not noticed: a rule that
+takes the pod's packets to another queue before the claim's rule matches, steering by *tc*(8) or accelerated RFS
+that *ethtool -n* does not show, and an XDP program that is attached after the pod has started.
 
 # OPTIONS
 
@@ -99,7 +123,7 @@ The device of an interface has these attributes, by which DeviceClasses and clai
 :  whether it has a link
 |  _dedicatedQueues_
 :  bool
-:  its RSS table is known not to name the queues of claims
+:  the driver shows its RSS tables, and neither they nor another program's rules name the queue of a claim
 |  _canLeaseQueues_
 :  bool
 :  the kernel has leases, and the driver is bnxt_en, fbnic, gve or mlx5_core; with others a lease is tried too

@@ -83,6 +83,14 @@ int ethtool_read_failed(const char *what, struct err *err)
 	return errno_is_transient(errno) ? err_errno(err, errno, "reading %s", what) : 0;
 }
 
+/* A rule that does not exist is ENOENT for mlx5e_ethtool_get_flow(), and EINVAL for ixgbe_get_ethtool_fdir_entry(). */
+int ethtool_steering_read_failed(const char *what, struct err *err)
+{
+	if (errno == EOPNOTSUPP || errno == EINVAL || errno == ENOENT)
+		return 0;
+	return err_errno(err, errno, "reading %s", what);
+}
+
 int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {

@@ -24,6 +24,8 @@ int ethtool_call(struct nl *nl, const char *name, void *request);
 int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err);
 /* After an ethtool_call() that has failed to read a setting. Returns 0 if errno means that the driver does not have it. */
 int ethtool_read_failed(const char *what, struct err *err);
+/* The same for an RSS table or n-tuple rules, which do not depend on the port: EIO is a failure. */
+int ethtool_steering_read_failed(const char *what, struct err *err);
 /* Restores each setting that differs between `is` and `was`; a setting that a list lacks is zero in
  * it. Continues after a refused setting, and returns the first failure. */
 int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,
@@ -37,8 +39,10 @@ int ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret, struc
 /* The same texts, or "" for what is to stay. */
 int ethtool_rss_restore(
 	struct nl *nl, const char *name, const char *table, const char *key, struct err *err);
-/* Returns the size of the table, whose entries the caller frees. 0: the driver shows none. -1: it cannot answer now. */
-int ethtool_rss_read_table(struct nl *nl, const char *name, uint32_t **ret, struct err *err);
+/* Returns the size of the table, whose entries the caller frees. 0: the driver shows none. -1: it cannot answer now.
+ * context: as of `ethtool -X context`; 0 is the table for packets that match no rule. */
+int ethtool_rss_read_table(
+	struct nl *nl, const char *name, uint32_t context, uint32_t **ret, struct err *err);
 int ethtool_rss_write_table(struct nl *nl, const char *name, const uint32_t *table, uint32_t size, struct err *err);
 /* The driver's own table. */
 int ethtool_rss_reset(struct nl *nl, const char *name, struct err *err);

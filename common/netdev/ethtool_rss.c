@@ -27,9 +27,9 @@ static uint32_t *table_of(union rss *r)
 }
 
 /* The first call returns the sizes. */
-static int read_rss(struct nl *nl, const char *name, union rss *ret)
+static int read_context(struct nl *nl, const char *name, uint32_t context, union rss *ret)
 {
-	ret->head = (struct ethtool_rxfh){.cmd = ETHTOOL_GRSSH};
+	ret->head = (struct ethtool_rxfh){.cmd = ETHTOOL_GRSSH, .rss_context = context};
 	if (ethtool_call(nl, name, ret) < 0)
 		return -1;
 	if (ret->head.indir_size > MAX_TABLE || ret->head.key_size > MAX_KEY) {
@@ -37,6 +37,11 @@ static int read_rss(struct nl *nl, const char *name, union rss *ret)
 		return -1;
 	}
 	return ethtool_call(nl, name, ret);
+}
+
+static int read_rss(struct nl *nl, const char *name, union rss *ret)
+{
+	return read_context(nl, name, 0, ret);
 }
 
 /* After how many entries the table repeats itself. */
@@ -129,12 +134,13 @@ static int set_table(struct nl *nl, const char *name, union rss *r, const uint32
 	return set(nl, name, r, size, 0, "setting the RSS table", err);
 }
 
-int ethtool_rss_read_table(struct nl *nl, const char *name, uint32_t **ret, struct err *err)
+int ethtool_rss_read_table(
+	struct nl *nl, const char *name, uint32_t context, uint32_t **ret, struct err *err)
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	if (read_rss(nl, name, r) < 0)
-		return ethtool_read_failed("RSS", err);
+	if (read_context(nl, name, context, r) < 0)
+		return errno == EOVERFLOW ? 0 : ethtool_steering_read_failed("RSS", err);
 	*ret = xcalloc(r->head.indir_size + 1, sizeof(**ret));
 	memcpy(*ret, table_of(r), r->head.indir_size * sizeof(**ret));
 	return (int)r->head.indir_size;

@@ -278,6 +278,47 @@ def test_leftover_rule_is_found(node, adapter):
     assert list(adapter.targets().values()) == [7]
 
 
+# --- other traffic
+
+CONTEXT = 1
+
+
+@pytest.mark.parametrize("queues, action, offered", [([4, 5, 6], 0, [7]), ([0, 2], 5, [6])])
+def test_queue_of_an_rss_context_is_not_offered(node, adapter, queues, action, offered):
+    """The rule's queue is added to the entries. A context without a rule gets no packets."""
+    adapter.contexts = {CONTEXT: queues * 8, 2: [6, 7]}
+    node.ethtool(f"-N {NIC} flow-type tcp4 dst-port 22 context {CONTEXT} action {action}")
+    node.start()
+    assert node.offered() == offered
+    assert f"is not offered: n-tuple rule 15 sends it traffic by RSS context {CONTEXT}" in (
+        node.notes()
+    )
+
+
+def test_rss_context_that_the_driver_does_not_show(node):
+    node.ethtool(f"-N {NIC} flow-type tcp4 dst-port 22 context {CONTEXT}")
+    node.start()
+    assert node.offered() == [7, 6] and "its driver shows no RSS table" in node.notes()
+    assert node.attributes()["dedicatedQueues"] is False
+
+
+def test_rule_that_is_added_after_the_prepare(node):
+    """The pod starts, because the rule may be meant for it. Its own rules are no problem."""
+    node.start()
+    use = node.use(HTTP)
+    use.prepare()
+    node.ethtool(f"-N {NIC} flow-type tcp4 dst-port 22 action 7")
+    use.attach()
+    node.wait_problem("impaired", f"RX queue {NIC}/7 is not dedicated: n-tuple rule 15, which no")
+    until(lambda: use.claim.status[0]["conditions"][0]["reason"] == "Impaired", "the condition")
+    assert f"RX queue {NIC}/7 of a claim is not dedicated" in node.notes()
+    assert node.offered() == [7, 6] and node.attributes()["dedicatedQueues"] is False
+    node.ethtool(f"-N {NIC} delete 15")
+    node.report_a_change()
+    node.wait_well()
+    assert node.attributes()["dedicatedQueues"] is True
+
+
 # --- zero copy
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Gives a link an RSS table and n-tuple rules, for the programs that are started by `via`.
+"""Gives a link RSS tables and n-tuple rules, for the programs that are started by `via`.
 
 The link is real, and so are its queues. Only these requests of ioctl(SIOCETHTOOL) are answered
 here, as net/ethtool/ioctl.c and the drivers named below do.
@@ -18,7 +18,7 @@ FLAG_NTUPLE, LOC_SPECIAL, LOC_ANY = 1 << 27, 0x80000000, 0xFFFFFFFF
 DATA, SPEC, COUNT, LOCATIONS = 8, 16, 184, 188
 SPEC_SIZE, VALUES, MASKS, COOKIE, LOCATION = 168, 4, 76, 152, 160
 IPV4_USER_FLOW, FLOW_EXT, IP_VERSION, PROTOCOL = 0x0D, 0x80000000, 13, 14
-RXFH_SIZE = 24
+FLOW_RSS, RXFH_SIZE = 0x20000000, 24
 
 
 def as_it_was_given(spec):
@@ -41,6 +41,8 @@ class QueueAdapter:
         self.name, self.queues = name, queues
         self.table = self.default_table()
         self.is_default = True  # not IFF_RXFH_CONFIGURED
+        self.contexts = {}  # RSS context -> its table, as after `ethtool -X context new`
+        self.context_of = {}  # location of a rule -> its RSS context
         self.rules = {}  # location -> struct ethtool_rx_flow_spec
         self.inserted = []  # the same, as they were asked for
         self.has_ntuple, self.size = True, 16
@@ -54,6 +56,11 @@ class QueueAdapter:
 
     def default_table(self):
         return [entry % self.queues for entry in range(128)]
+
+    def reset(self):
+        """gve_teardown_device_resources(), and the start of any driver."""
+        self.rules.clear()
+        self.table, self.is_default = self.default_table(), True
 
     def targets(self):
         """{location: queue}"""
@@ -91,11 +98,14 @@ class QueueAdapter:
         return 0
 
     def _rss(self, command, get, put):
-        (size,) = get(8, "=I")
+        context, size = get(4, "=II")
+        if context and (command == SRSSH or context not in self.contexts):
+            return -ENOENT
         if command == GRSSH:
-            put(8, "=II", len(self.table), 0)
+            table = self.contexts[context] if context else self.table
+            put(8, "=II", len(table), 0)
             if size:
-                put(RXFH_SIZE, f"={size}I", *self.table)
+                put(RXFH_SIZE, f"={size}I", *table)
             return 0
         table = list(get(RXFH_SIZE, f"={size}I")) if size else self.default_table()
         if max(table) >= self.queues:
@@ -114,16 +124,18 @@ class QueueAdapter:
             return 0
         (spec,), (location,) = get(SPEC, f"{SPEC_SIZE}s"), get(SPEC + LOCATION, "=I")
         if command == RULE_INSERT:
-            return self._insert(spec, location, put)
+            return self._insert(spec, location, get(COUNT, "=I")[0], put)
         if location not in self.rules:
             return -ENOENT
         if command == RULE_GET:
             put(SPEC, f"{LOCATION}s", self.shown(self.rules[location]))
+            if get(SPEC, "=I")[0] & FLOW_RSS:
+                put(COUNT, "=I", self.context_of[location])  # rss_context is in a union with it
         else:
             del self.rules[location]
         return 0
 
-    def _insert(self, spec, location, put):
+    def _insert(self, spec, location, context, put):
         self.inserted.append(spec)
         if (location == LOC_ANY) != self.places or (not self.places and location >= self.size):
             return -EINVAL
@@ -131,6 +143,6 @@ class QueueAdapter:
             location = next((at for at in range(self.size) if at not in self.rules), None)
             if location is None:
                 return -ENOSPC
-        self.rules[location] = spec
+        self.rules[location], self.context_of[location] = spec, context
         put(SPEC + LOCATION, "=I", location)
         return 0

@@ -7,6 +7,7 @@ import uuid
 
 import netclaim as nc
 from adapter_node import Use
+from procs import wait_for
 
 NIC, QUEUES = "nic0", 8
 IPS = ["10.244.0.7", "fd00:244::7"]
@@ -76,6 +77,18 @@ class QueueNode(nc.Netclaim):
 
     def notes(self):
         return "\n".join(self.status()["notes"])
+
+    def problems(self):
+        """{kind: message} of the one allocation, without the note of a pod that has no lease."""
+        (row,) = self.rows()
+        listed = row.get("Problems", ())
+        return {p["kind"]: p["message"] for p in listed if p["kind"] != "incomplete"}
+
+    def wait_problem(self, kind, text):
+        wait_for(lambda: text in self.problems().get(kind, ""), 8, self.problems)
+
+    def wait_well(self, state="attached"):
+        wait_for(lambda: self.rows()[0]["State"] == state and not self.problems(), 8, self.rows)
 
     def use(self, queue_options=None, ips=IPS):
         use = Use(self, NIC, {"rxQueue": queue_options} if queue_options else {})

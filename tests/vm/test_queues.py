@@ -207,6 +207,31 @@ def send_on(node, wire, queue, frames):
 
 
 @pytest.mark.in_vm
+@pytest.mark.parametrize("away", [(), ("dmgr-rxqueue",)], ids=str)
+def test_lease_stays_while_the_adapter_is_down_and_ends_with_it(netdevsim, away):
+    node, host = netdevsim, netdevsim.world.node
+    node.start()
+    with with_netkit(node) as use:
+        host.ip(f"link set {NIC} down")
+        node.wait_problem("lost", f"its adapter {NIC} is down")
+        host.ip(f"link set {NIC} up")
+        node.wait_well()
+        for name in away:
+            node.kill(name)
+        (NETDEVSIM / "del_device").write_text("7")
+        before = set(host.links())
+        host.run("sh", "-c", f"echo 7 1 8 >{NETDEVSIM}/new_device")
+        (made,) = set(host.links()) - before
+        host.ip(f"link set {made} name {NIC} up")
+        node.restart(*away)
+        node.wait_serving()
+        node.wait_problem("lost", f"the lease of RX queue {NIC}/7 has ended")
+        with pytest.raises(mprpc.Error, match="the pod has no interface eth0"):
+            use.attach()
+        assert "lost" in node.problems()
+
+
+@pytest.mark.in_vm
 def test_header_split_is_set_and_restored(netdevsim):
     node = netdevsim
     before = rings(node, OFF, 128)
