@@ -22,14 +22,6 @@
 
 /* --- the prepared children ---------------------------------------------------------------- */
 
-struct child *child_find(const struct macvlan *m, const char *mark)
-{
-	for (size_t i = 0; i < m->children.n; i++)
-		if (strcmp(m->children.v[i].mark, mark) == 0)
-			return &m->children.v[i];
-	return NULL;
-}
-
 static void keep(struct macvlan *m, const struct manager_device *d)
 {
 	const struct child_state *s = d->state;

@@ -11,12 +11,50 @@
 #include "common/manager/link_count.h"
 #include "dmgr-macvlan/macvlan.h"
 
+struct child *child_find(const struct macvlan *m, const char *mark)
+{
+	for (size_t i = 0; i < m->children.n; i++)
+		if (strcmp(m->children.v[i].mark, mark) == 0)
+			return &m->children.v[i];
+	return NULL;
+}
+
 void child_suspect(struct macvlan *m, const struct child *child)
 {
 	struct link_mark mark;
 
 	if (link_mark_parse(child->mark, &mark))
 		suspects_add(&m->host.suspects, mark.device);
+}
+
+static bool is_configured_parent(const struct macvlan *m, int ifindex)
+{
+	for (size_t i = 0; i < m->parents.n; i++)
+		if (m->parents.v[i].ifindex == ifindex)
+			return true;
+	return false;
+}
+
+/* A running pod keeps a parent that the configuration no longer has. */
+void parents_watch(const struct macvlan *m)
+{
+	cleanup_free int *indexes = xcalloc(m->parents.n + m->children.n + 1, sizeof(*indexes));
+	bool is_missing = m->lacks_parent;
+	size_t n = 0;
+
+	for (size_t i = 0; i < m->parents.n; i++)
+		indexes[n++] = m->parents.v[i].ifindex;
+	for (size_t i = 0; i < m->children.n; i++) {
+		const struct child *c = &m->children.v[i];
+
+		is_missing |= c->waits_for_parent;
+		if (c->parent_ifindex && !is_configured_parent(m, c->parent_ifindex))
+			indexes[n++] = c->parent_ifindex;
+	}
+	if (is_missing)
+		link_reports_watch_all(m->links_fd);
+	else
+		link_reports_watch(m->links_fd, indexes, n);
 }
 
 static bool is_parent_of(const struct child *c, const struct link_report *report)
@@ -27,13 +65,9 @@ static bool is_parent_of(const struct child *c, const struct link_report *report
 
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 {
-	bool is_watched = !ifindex || m->lacks_parent;
-
 	c->parent_ifindex = ifindex;
 	c->waits_for_parent = c->was_down = false;
-	for (size_t i = 0; i < m->parents.n; i++)
-		is_watched |= m->parents.v[i].ifindex == ifindex;
-	if (is_watched)
+	if (!ifindex || m->lacks_parent || is_configured_parent(m, ifindex))
 		return;
 	/* it may have gone again before its reports began */
 	parents_watch(m);

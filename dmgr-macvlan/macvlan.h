@@ -69,8 +69,6 @@ void macvlan_fini(struct macvlan *m);
 /* parents.c */
 int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
 bool macvlan_woken(void *ctx);
-/* Chooses the links of which the kernel reports changes. */
-void parents_watch(const struct macvlan *m);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
@@ -78,13 +76,15 @@ int parent_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
 
 /* children.c */
-/* NULL: it is not prepared. */
-struct child *child_find(const struct macvlan *m, const char *mark);
 manager_device_op macvlan_restore, macvlan_setup;
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 void macvlan_forget(void *ctx);
 
 /* lost_children.c */
+/* NULL: it is not prepared. */
+struct child *child_find(const struct macvlan *m, const char *mark);
+/* Chooses the links of which the kernel reports changes. */
+void parents_watch(const struct macvlan *m);
 void child_suspect(struct macvlan *m, const struct child *child);
 /* The child has been attached, or with ifindex 0 detached. */
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex);

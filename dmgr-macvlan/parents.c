@@ -311,28 +311,6 @@ static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct p
 	add_devices(iface, &s, ret, to);
 }
 
-/* A running pod keeps a parent that the configuration no longer has. */
-void parents_watch(const struct macvlan *m)
-{
-	cleanup_free int *indexes = xcalloc(m->parents.n + m->children.n + 1, sizeof(*indexes));
-	bool is_missing = m->lacks_parent;
-	size_t n = 0;
-
-	for (size_t i = 0; i < m->parents.n; i++)
-		indexes[n++] = m->parents.v[i].ifindex;
-	for (size_t i = 0; i < m->children.n; i++) {
-		const struct child *c = &m->children.v[i];
-
-		is_missing |= c->waits_for_parent;
-		if (c->parent_ifindex && !find_by_index(m, c->parent_ifindex))
-			indexes[n++] = c->parent_ifindex;
-	}
-	if (is_missing)
-		link_reports_watch_all(m->links_fd);
-	else
-		link_reports_watch(m->links_fd, indexes, n);
-}
-
 /* All links are watched while it looks, so that none can change unseen before its index is known. */
 int macvlan_discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 {
