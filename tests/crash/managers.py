@@ -42,6 +42,7 @@ class Manager:
     in_pod = False  # its links are made in the pod
     binds = False  # its devices have no link while they are prepared
     bonds = False  # the devices of a claim are one bond in the pod
+    verifies = False  # it notices a link that is not in its pod
     without = ()  # kinds of the model walk's steps that it cannot have
 
     def equip(self, check):
@@ -124,7 +125,7 @@ class Children(Dummy):
     """macvlan links on one parent."""
     name = "dmgr-macvlan"
     kinds = ("macvlan",)
-    in_pod = True
+    in_pod = verifies = True
 
     def __init__(self):
         super().__init__(self.name)
@@ -225,7 +226,7 @@ class Sriov(Manager):
     name = program = "dmgr-sriov"
     arguments = ("--sysfs-root", "/sys")
     physical = True
-    has_ports = True
+    has_ports = verifies = True
     own_host = False
 
     def __init__(self, counts=(2, 1)):

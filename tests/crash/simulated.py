@@ -24,7 +24,7 @@ class Simulated(managers.Manager):
     """Functions that are up on the host. A claim gives each a VLAN, and one a MAC address."""
 
     name = program = "dmgr-sriov"
-    physical = own_host = resets = True
+    physical = own_host = resets = verifies = True
     devices = tuple(address.replace(":", "-").replace(".", "-") for address in ADDRESSES)
 
     def __init__(self, driver):

@@ -18,6 +18,7 @@ A port and its virtual functions are devices, too. A claim gets the whole port o
 
 Where claims make bonds, a claim has at least two devices, and is prepared and attached only with all of them.
 """
+import functools
 import itertools
 from dataclasses import dataclass, field, replace
 
@@ -83,6 +84,7 @@ class World:
     resets: bool = False  # the adapter can be reset
     in_pod: bool = False  # links are made in the pod, so a device that is on the host has none
     bonds: bool = False  # the devices of a claim are one bond
+    verifies: bool = False  # the manager notices a link that is not in its pod, and statd attaches it again
 
     def __hash__(self):
         return hash(repr(self))
@@ -227,7 +229,7 @@ def detach(world, device):
         yield OK, world.row(device, sandbox=None)
     elif row.at.startswith(BEYOND):
         yield OK, world.row(device, sandbox=None)
-        yield REFUSED, world
+        yield REFUSED, world.row(device, unclean=row.unclean or UNSURE)
     else:
         yield OK, world.row(device, sandbox=None, at=HOST if row.at == HOST else world.end, spoilt=False)
         if row.spoilt and not world.physical:  # such a link looks like one of the pod's own
@@ -242,21 +244,22 @@ def late(world, pods):
     return world
 
 
-def release(world, device):
-    """The device is detached and freed, and its row is forgotten. Else it has a fault, unless that will pass by itself."""
+def release(world, device, recovers=False):
+    """The device is detached and freed, and its row is forgotten. Else it has a fault, unless that will pass by itself.
+    recovers: a device that cannot be freed is set up again, as in an unprepare. Otherwise statd goes on freeing it."""
     if device in world.rows:
         world = late(world, {world.rows[device].pod})
 
     def free(w):
         row = w.rows.get(device)
         if row and row.stuck:
-            yield REFUSED, w.row(device, unclean=True)
+            yield REFUSED, w.row(device, unclean=True, leaving=row.leaving or not recovers)
             return
         if row and is_leased(w, row):
-            yield REFUSED, w
+            yield REFUSED, w.row(device, leaving=row.leaving or not recovers)
             return
         if row and row.at.startswith(BEYOND):
-            yield REFUSED, w
+            yield REFUSED, w.row(device, leaving=True)
         if not row or not row.at.startswith(BEYOND) or not w.physical:
             yield OK, w.put("rows", device, None)
     for answer, w in chain(detach(world, device), free):
@@ -481,7 +484,7 @@ def prepare_for(world, claim, pod):
 
 def unprepare(world, uid):
     held = world.rows_of(uid=uid)
-    for answer, w in in_turn(world, held, release):
+    for answer, w in in_turn(world, held, functools.partial(release, recovers=True)):
         yield answer, replace(w.written(uid) if held else w, broken=w.broken - {uid})
     if uid in world.broken:
         yield REFUSED, world
@@ -643,10 +646,23 @@ def bury(world, sandbox):
     found = {world}
     for device in world.rows_of(at=BEYOND + sandbox):
         found = {w.row(device, at=world.end, **left) for w in found for left in ({}, {"sandbox": None})}
+        if world.physical and world.verifies:  # its link appears on the host, which ends no sandbox
+            found = {repaired(w, device) for w in found if w.rows[device].sandbox == world.rows[device].sandbox}
     yield from (((SKIPPED if w is world else OK), w) for w in found)
 
 
 # --- devices ---------------------------------------------------------------------------------------------
+
+
+def is_due_in_sandbox(world, row):
+    """Whether its sandbox runs, and no detach may have begun."""
+    return row.sandbox and lives(world, row.sandbox) and not row.unclean
+
+
+def repaired(world, device):
+    """The device can be attached again. If it need not be, with_repairs() has the outcomes."""
+    row = world.rows[device]
+    return world.row(device, at=row.sandbox, spoilt=False) if is_due_in_sandbox(world, row) else world
 
 
 def jam(world, device):
@@ -875,14 +891,49 @@ STEPS = {f.__name__: f for f in (publish, edit, entry, delete, api, written, pre
 HINDERED = {"starved", "during", "interrupted"}  # steps that something gets in the way of
 
 
+def is_orphan(world, row):
+    """Whether its sandbox has ended, and a write of its status would find the claim deleted."""
+    claim = world.claims.get(name_of(row.uid))
+    is_gone = not claim or claim.uid != row.uid or claim.elsewhere
+    return is_gone and not row.sandbox and (not row.fresh or row.at == GONE) and not is_a_commands(row)
+
+
+def with_repairs(world):
+    """As it is, and with devices that are not in their sandbox attached again, or their detach completed."""
+    found = {world}
+    for device, row in world.rows.items() if world.verifies else ():
+        if not row.sandbox or row.at == row.sandbox or world.physical and row.at.startswith(BEYOND):
+            continue
+        ways = [{}, {"at": row.sandbox, "spoilt": False}]
+        if world.physical and not is_due_in_sandbox(world, row):
+            ways.append({"at": HOST, "sandbox": None, "spoilt": False, "fresh": False})
+        found = {w.row(device, **way) for w in found for way in ways}
+    return found
+
+
+def without_orphans(world):
+    """As it is, and without the orphans of some claims."""
+    found = {world}
+    for uid in {row.uid for row in world.rows.values() if is_orphan(world, row)}:
+        for w in list(found):
+            orphans = [d for d, row in w.rows_of(uid=uid).items() if is_orphan(w, row)]
+            found |= {v for _, v in in_turn(w, orphans, release)}
+    return found
+
+
 def with_background(world):
+    """As it is, and as it is after what statd does by itself."""
+    return {u for w in with_repairs(world) for v in without_orphans(w) for u in without_leaving(v)}
+
+
+def without_leaving(world):
     """As it is, and as it is when what is freed in the background is free."""
     uids = sorted({row.uid for row in world.rows_of(leaving=True).values()})
     for chosen in itertools.product((False, True), repeat=len(uids)):
         w = world
         for uid in itertools.compress(uids, chosen):
             w = late(w, {row.pod for row in w.rows_of(uid=uid).values()})
-            for device in w.rows_of(uid=uid, stuck=False):
+            for device in w.rows_of(uid=uid, stuck=False, leaving=True):
                 w = w.put("rows", device, None)
         yield w
 

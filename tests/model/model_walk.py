@@ -301,7 +301,7 @@ def first_world(manager):
     if manager.shared:
         return model.World(manager.physical, n_queues=manager.count, leases=manager.leases)
     return model.World(manager.physical, by_cni=manager.by_cni, parts=manager.parts, resets=manager.resets,
-                       in_pod=manager.in_pod, bonds=manager.bonds)
+                       in_pod=manager.in_pod, bonds=manager.bonds, verifies=manager.verifies)
 
 
 class Walk:
