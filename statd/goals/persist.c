@@ -166,7 +166,9 @@ bool status_follow_claim(struct statd *s, const char *claim_uid, unsigned delay_
 	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {
 		const struct claim_ref claim = row_claim(alloc_row_of(at));
 
-		if (alloc_row_of(at)->unfinished.v)
+		/* a device whose free has failed loses the entry that calls it ready */
+		if (alloc_row_of(at)->unfinished.v &&
+			!problem_find(alloc_row_of(at), PROBLEM_FAILED))
 			continue;
 		status_follow_rows(s, &claim, delay_ms);
 		return true;

@@ -21,5 +21,5 @@ void record_prune_pods(struct statd *s);
 /* Queues the claim's status as its rows have it, to be written after delay_ms, or its removal. The
  * record must be written afterwards: it says that the status is due. */
 void status_follow_rows(struct statd *s, const struct claim_ref *claim, unsigned delay_ms);
-/* The same if the claim has a device that it can use. Returns whether it has. */
+/* The same if the claim has a device that it can use, or could not free. Returns whether it has. */
 bool status_follow_claim(struct statd *s, const char *claim_uid, unsigned delay_ms);

@@ -172,6 +172,8 @@ static void on_freed(struct goal *g, struct allocation *a, const struct err *err
 	if (a->can_stay && a->before == STATE_HELD)
 		row.state.v = STATE_HELD;
 	(void)allocation_put(g, a, &row);
+	if (!state_is_unfinished(a->before))
+		allocation_changes_status(a, STATUS_DELAY_MS);
 	a->aim = AIM_NONE;
 	goal_fail(g, &wrapped);
 }
