@@ -59,6 +59,11 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 	} else {
 		(void)err_wrap(&wrapped, "detaching device %s", row.device_name);
 		row.state.v = STATE_DETACHING;
+		/* the link may be down, renamed or on the host by now */
+		if (row.attached_ms.set)
+			allocation_changes_status(a, STATUS_DELAY_MS);
+		row.attached_ms = (struct rec_int){0};
+		strlist_fini(&row.addresses);
 	}
 	if (!a->has_failed) /* else the row shows why its attach was undone */
 		row_set_problem(&row, wrapped.message);
