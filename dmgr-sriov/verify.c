@@ -31,13 +31,22 @@ static int verify_in_pod(const struct target *t, struct device_verdict *ret)
 			t->vf.driver));
 }
 
+/* A CNI plugin may have changed the mark. */
+static bool has_new_link(const struct target *t)
+{
+	return t->state->link && target_has_link(t) && !t->d->alloc->by_cni.v &&
+	       !link_mark_is(t->link.alias, t->d->mark);
+}
+
 static int verify_on_host(const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	const bool is_on_vfio = strcmp(t->vf.driver, DRIVER_VFIO) == 0;
 	int rc;
 
 	if (!t->state->bound && !t->state->vfio.v)
-		return 0;
+		return has_new_link(t)
+			       ? is_lost(ret, true, xstrdup("its link was created again"))
+			       : 0;
 	if (!is_on_vfio)
 		return is_lost(ret, t->state->bound && target_has_link(t),
 			xasprintf("it is bound to %s instead of " DRIVER_VFIO, t->vf.driver));
