@@ -43,6 +43,8 @@ class Manager:
     binds = False  # its devices have no link while they are prepared
     bonds = False  # the devices of a claim are one bond in the pod
     verifies = False  # it notices a link that is not in its pod
+    losses = ()  # what the kernel can take from it, and give back: lose() and regain()
+    kernel = None  # the adapter_kernel.Kernel that answers its requests, and can fail one
     without = ()  # kinds of the model walk's steps that it cannot have
 
     def equip(self, check):
@@ -54,6 +56,12 @@ class Manager:
 
     def unwrap(self):
         """Ends what that has begun."""
+
+    def refresh(self):
+        """Before a walk: undoes what the losses of the one before have changed."""
+
+    def lack_of_port(self, _device, _wishes):
+        """Which setting of a claim the port of a prepared device does not have; None: none is known."""
 
     @staticmethod
     def snapshot():

@@ -160,10 +160,10 @@ class Proxy:
         """When the last call that this process has not answered passes its deadline; None: it has none."""
         now = time.monotonic()
         ends = []
-        for connection in self._connections:
+        for connection in list(self._connections):
             way = connection.up if process == "statd" else connection.down
             if process in ("statd", connection.link):
-                ends += [when + self.methods[method].seconds for method, when in way.calls.values()]
+                ends += [when + self.methods[method].seconds for method, when in list(way.calls.values())]
         return max((end for end in ends if end > now), default=None)
 
     def quiet(self):
@@ -247,6 +247,8 @@ class Proxy:
         fds = [way.fds.popleft() for _ in range(count)]
         if kind == RESPONSE:
             del calls[message[1]]
+        elif kind == REQUEST:
+            way.calls[message[1]] = method, time.monotonic()
         try:
             sent = socket.send_fds(way.target, [raw], fds) if fds else 0
             way.target.sendall(raw[sent:])
@@ -254,8 +256,6 @@ class Proxy:
             pass  # nobody is there to read it
         for fd in fds:
             os.close(fd)
-        if kind == REQUEST:
-            way.calls[message[1]] = method, time.monotonic()
         self._hit(point, "after")
 
     def _point(self, connection, way, kind, method):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""dmgr-sriov on a simulated adapter (lib/adapters.py), as a manager of managers.py."""
+"""Managers of managers.py whose requests lib/adapter_kernel.py sees: dmgr-sriov on a simulated
+adapter (lib/adapters.py), and dmgr-macvlan."""
 
 import contextlib
 import functools
@@ -13,6 +14,7 @@ import procs
 import world
 from adapter_drivers import DRIVERS
 from adapters import Simulation
+from crash_runtime import check_inside
 
 COUNT = 3
 ADDRESSES = [f"0000:3b:02.{index}" for index in range(COUNT)]
@@ -20,18 +22,48 @@ MAC = "02:00:00:00:0f:01"
 KEPT = ("ifname", "address", "mtu", "ifalias")
 
 
-class Simulated(managers.Manager):
+class Trapped(managers.Manager):
+    """Runs in a simulation, which has no adapter yet."""
+
+    stack = simulation = None
+
+    def wrap(self, host):
+        self.stack = contextlib.ExitStack()
+        directory = self.stack.enter_context(tempfile.TemporaryDirectory(dir=procs.MEMORY))
+        wire = self.stack.enter_context(nsfd.Netns())
+        self.simulation = self.stack.enter_context(Simulation(pathlib.Path(directory), host, wire))
+        self.kernel = self.simulation.kernel
+        return self.simulation.via
+
+    def unwrap(self):
+        self.stack.close()
+
+
+class Children(Trapped, managers.Children):
+    """Their parent can be deleted, and created again."""
+
+    losses = ("parent",)
+
+    def lose(self, _what, _devices):
+        world.configure(self.simulation.node, "link delete lan")
+
+    def regain(self, _what, _devices):
+        self.equip(functools.partial(check_inside, self.simulation.node))
+
+
+class Simulated(Trapped):
     """Functions that are up on the host. A claim gives each a VLAN, and one a MAC address."""
 
     name = program = "dmgr-sriov"
     physical = own_host = resets = verifies = True
+    losses = ("functions", "driver")
     devices = tuple(address.replace(":", "-").replace(".", "-") for address in ADDRESSES)
 
     def __init__(self, driver):
         self.driver = driver
         self.has_ports = DRIVERS[driver].eswitch != "switchdev"
-        self.stack = contextlib.ExitStack()
         self.adapter = self.arguments = None
+        self.renewed = set()  # devices with a new link, which is down unless a free has restored it
         self.original = {}  # device -> (link, port)
 
     def configuration(self):
@@ -45,18 +77,42 @@ class Simulated(managers.Manager):
         """The namespace and its adapter are new ones."""
 
     def wrap(self, host):
-        directory = pathlib.Path(
-            self.stack.enter_context(tempfile.TemporaryDirectory(dir=procs.MEMORY))
-        )
-        wire = self.stack.enter_context(nsfd.Netns())
-        simulation = self.stack.enter_context(Simulation(directory, host, wire))
-        self.adapter = simulation.add(self.driver, "port0", COUNT)
-        world.configure(host, *(f"link set {f.name} up" for f in self.adapter.functions))
-        self.arguments = ("--sysfs-root", simulation.tree.path)
-        return simulation.via
+        via = super().wrap(host)
+        self.adapter = self.simulation.add(self.driver, "port0", COUNT)
+        self.renewed = set(self.devices)
+        self.refresh()
+        self.arguments = ("--sysfs-root", self.simulation.tree.path)
+        return via
 
-    def unwrap(self):
-        self.stack.close()
+    def refresh(self):
+        if names := [f.name for f in self.adapter.functions if f.device in self.renewed]:
+            world.configure(self.simulation.node, *(f"link set {name} up" for name in names))
+        self.renewed = set()
+
+    def lose(self, what, devices):
+        """All functions are removed, as by sriov_numvfs, or the driver of some is unbound."""
+        self.renewed |= set(devices)
+        with self.simulation.lock:
+            for function in [f for f in self.adapter.functions if f.device in devices]:
+                if what == "functions":
+                    self.adapter.remove_function(function)
+                else:
+                    function.bind(None)
+
+    def regain(self, what, devices):
+        """A new function has the address of the old one, so a free has only one right result."""
+        with self.simulation.lock:
+            for device in devices:
+                if what == "functions":
+                    function = self.adapter.add_function()
+                    function.port = self.original[device][1].copy()
+                else:
+                    function = self.adapter.functions[self.devices.index(device)]
+                if not function.driver:
+                    function.bind(function.override or self.adapter.driver.vf_driver)
+                if not function.exists:
+                    function.mac = bytes.fromhex(self.original[device][0]["address"].replace(":", ""))
+                    function.make_link()
 
     def parameters(self, number):
         vlan = {"vlan": 100 + number} if self.has_ports else {}
@@ -84,6 +140,8 @@ class Simulated(managers.Manager):
 
     def _unlike(self, link, wanted):
         now = self.settled(link)
+        if self.device_named(link) in self.renewed and wanted["up"]:
+            now["up"] = True
         return "".join(f", with {k} {now[k]}, not {v}" for k, v in wanted.items() if now[k] != v)
 
     def unlike_free(self, device, link, _links):
@@ -101,6 +159,20 @@ class Simulated(managers.Manager):
         number = self.devices.index(device)
         vlan, wanted = self.adapter.functions[number].port.vlan[0], self.parameters(number)
         return "" if vlan == wanted.get("vlan", 0) else f", in VLAN {vlan}"
+
+    def lack_of_port(self, device, wishes):
+        number = self.devices.index(device)
+        port, parameters = self.adapter.functions[number].port, self.parameters(number)
+        vf = parameters.get("vf", {}) | (wishes.parameters.get("vf", {}) if wishes else {})
+        wanted = {"vlan": parameters.get("vlan", 0), **vf}
+        now = {
+            "vlan": port.vlan[0],
+            "mac": port.mac.hex(":"),
+            "trust": bool(port.trust),
+            "maxTxRate": port.rates[1],
+        }
+        lacks = [f"{key} {now[key]}, not {value}" for key, value in wanted.items() if now[key] != value]
+        return f"its port has {'; '.join(lacks)}" if lacks else None
 
 
 class Bound(Simulated):

@@ -11,7 +11,7 @@ import os
 import socket
 import struct
 import time
-from errno import EBUSY, EINVAL, EIO, ERANGE
+from errno import EBUSY, EINVAL, EIO, ENODEV, ERANGE
 
 import netlink_bytes as nl
 from adapter_drivers import DETACHED, DOT1Q
@@ -91,16 +91,36 @@ class Conversation:
         self.refusal = 0  # replaces the kernel's acknowledgement
 
 
+class Failure:
+    """One request of the program fails with `error`, after `at` others that count."""
+
+    def __init__(self, at, error, counts=lambda: True):
+        self.at, self.error, self.counts = at, error, counts
+        self.request = None  # a description of the one that has failed
+
+    def error_of(self, request):
+        if self.request or not self.counts():
+            return 0
+        self.at -= 1
+        self.request = request if self.at < 0 else None
+        return self.error if self.request else 0
+
+
 class Kernel:
     def __init__(self, directory, simulation):
         self.simulation = simulation
         self.conversations = {}  # by the socket's inode
         self.paths = []  # that the program has opened, and links that it has read
+        self.failure = None  # a Failure, of a netlink request, an ethtool ioctl or a write to sysfs
         self.trap = Trap(directory, self.handle)
 
     def handle(self, call):
         self.simulation.catch_up()
         return (yield from getattr(self, f"_{call.name}")(call))
+
+    def _planned_error(self, request):
+        failure = self.failure
+        return failure.error_of(request) if failure else 0
 
     def _cable_named(self, name):
         return next((c for c in self.simulation.cables.values() if c.name == name), None)
@@ -131,11 +151,15 @@ class Kernel:
         if name not in ("sriov_numvfs", "unbind", "drivers_probe", "driver_override"):
             return None
         text = call.read(call.arguments[1], call.arguments[2]).decode()
+        if error := self._planned_error(f"write to {name}"):
+            return -error
         if name == "sriov_numvfs":
             (adapter,) = (a for a in self.simulation.adapters if directory.endswith(a.address))
             return -(yield from self._create(adapter, int(text))) or len(text)
         address = directory.rpartition("/")[2] if name == "driver_override" else text
-        (function,) = (c for c in self.simulation.cables.values() if c.address == address)
+        function = next((c for c in self.simulation.cables.values() if c.address == address), None)
+        if not function:
+            return -ENODEV
         while function.is_locked:  # device_lock()
             yield 0.01
         function.is_locked = True
@@ -201,6 +225,8 @@ class Kernel:
         yield from ()
         if call.arguments[1] & 0xFFFFFFFF != SIOCETHTOOL:
             return None
+        if error := self._planned_error("ethtool ioctl"):
+            return -error
         cable = self._cable_named(call.text(call.arguments[2]))
         if self._is_detached(cable):
             return -DETACHED
@@ -226,6 +252,9 @@ class Kernel:
             talk = self.conversations.setdefault(os.fstat(sock.fileno()).st_ino, Conversation())
             address, size = self._buffer(call)
             request = talk.request = next(nl.messages(call.read(address, size)))
+            if error := self._planned_error(f"netlink {sock.proto}, type {request.type}"):
+                talk.waiting.append(bytes(request.acknowledgement(error)))
+                return size
             if sock.proto != socket.NETLINK_ROUTE:
                 answers = self._generic(request)
                 talk.waiting.extend(map(bytes, answers or ()))

@@ -127,6 +127,7 @@ class Function(Cable):
         self.driver, self.override = driver.vf_driver, ""
         self.is_locked = False  # by a write to sysfs
         self.is_open = False  # by a process, through vfio-pci
+        self.representor_cable = None  # in switchdev mode
         self.guid = 0  # that its driver has started with
         self.group = self.far_index - FIRST_FAR_INDEX
         mac = self.mac if driver.learns_mac else NO_MAC
@@ -222,6 +223,7 @@ class Adapter(Cable):
             representor.port_name = f"pf0vf{function.index}"
             representor.plug(representor.first_name, "up")
             function.representor = representor.first_name
+            function.representor_cable = representor
         return function
 
     def remove_function(self, function):
@@ -229,6 +231,9 @@ class Adapter(Cable):
         with self.simulation.lock:
             if function.exists:
                 function.unplug()
+            if representor := function.representor_cable:
+                representor.unplug()
+                del self.simulation.cables[representor.far_index]
             self.simulation.tree.remove(function.address)
             self.functions.remove(function)
             del self.simulation.cables[function.far_index]

@@ -25,6 +25,8 @@ class Defect:
     name: str
     what: str
     changes: tuple  # (file, a part of it that is there once, what was there before it was right)
+    manager: str = "dummy"  # of the walk
+    shown_by: str = ""  # a part of the difference, where any other would prove nothing
 
 
 DEFECTS = (
@@ -45,6 +47,14 @@ DEFECTS = (
         ("statd/claims/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
     Defect("known-by-its-object", "after a restart the API's objects alone say what is prepared", (
         ("statd/store/record.c", "*ret_other = strncmp(id.data, r->boot_id, BOOT_ID_SIZE - 1) != 0;", "*ret_other = true;"),)),
+    Defect("half-freed", "a device whose free has failed half way is prepared again, without its port's settings", (
+        ("statd/goals/step_setup.c", "	if (a->can_stay && a->before == STATE_HELD)\n		row.state.v = STATE_HELD;\n",
+         "	if (a->can_stay)\n		row.state.v = state_if_kept(a);\n"),
+        ("statd/goals/unprepare.c", "if (a->can_stay && a->before == STATE_PREPARED) {", "if (false) {")),
+        "mlx5", "is prepared and Ready, but its port has"),
+    Defect("lost-with-its-parent", "a child that was deleted with its parent stays attached", (
+        ("statd/goals/settle.c", "		due |= DUE(STEP_VERIFY);\n", "		due |= 0;\n"),),
+        "macvlan", "does not have its link"),
 )
 
 
@@ -70,12 +80,14 @@ def find(defect, build_dir, arguments):
     with tempfile.TemporaryDirectory(prefix="netclaim-defect-") as directory:
         mutated = build(defect, build_dir, pathlib.Path(directory) / "netclaim")
         started = time.monotonic()
-        done = subprocess.run([sys.executable, ROOT / "tests/model/model_walk.py", "--shorten", "0", *arguments],
+        done = subprocess.run([sys.executable, ROOT / "tests/model/model_walk.py", "--shorten", "0", "--manager", defect.manager,
+                               *arguments],
                               env={**os.environ, "NETCLAIM_BUILD": str(mutated)}, stdout=subprocess.PIPE, text=True, check=False)
     seen = [line.strip() for line in done.stdout.splitlines() if not line.startswith("{")]
-    print(f"{defect.name} ({defect.what}): {'found' if done.returncode == 1 else 'NOT FOUND'} after "
+    is_found = done.returncode == 1 and defect.shown_by in done.stdout
+    print(f"{defect.name} ({defect.what}): {'found' if is_found else 'NOT FOUND'} after "
           f"{time.monotonic() - started:.0f} s", *seen[:3], sep="\n    ", flush=True)
-    return done.returncode == 1
+    return is_found
 
 
 def main():

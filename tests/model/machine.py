@@ -16,6 +16,8 @@ compete for is their number. Which queue a share has is not said here. Where the
 
 A port and its virtual functions are devices, too. A claim gets the whole port or functions of it, never both.
 
+The kernel can take devices away, and give them back. A device that is missing stays with its claim and its sandbox.
+
 Where claims make bonds, a claim has at least two devices, and is prepared and attached only with all of them.
 """
 import functools
@@ -78,13 +80,15 @@ class World:
     n_queues: int = 0  # that can be had at once; 0: devices are no queues
     leases: bool = False  # queues are leased to the pods' interfaces
     by_cni: bool = False  # Multus has a CNI plugin move the devices, and netclaim none
-    carrier: object = True  # of the queues' port; UNSURE: it has one again, and the fault may still be shown
+    carrier: object = True  # of the queues' port, or the children's parent; UNSURE: it has one again, and the fault may still be shown
     parts: dict = field(default_factory=dict)  # virtual function -> its port, if claims can have either
     absent: frozenset = frozenset()  # devices that no claim can be given: ports that no pool offers, functions that were removed
     resets: bool = False  # the adapter can be reset
     in_pod: bool = False  # links are made in the pod, so a device that is on the host has none
     bonds: bool = False  # the devices of a claim are one bond
     verifies: bool = False  # the manager notices a link that is not in its pod, and statd attaches it again
+    loss: str = None  # what the kernel has taken: "parent", "functions" or "driver"
+    missing: tuple = ()  # the devices that have gone with it
 
     def __hash__(self):
         return hash(repr(self))
@@ -113,6 +117,10 @@ class World:
         claim = self.claims.get(name_of(uid))
         seen = self.legible and claim is not None and claim.uid == uid and claim.legible
         return replace(self, vague=self.vague - {uid} if seen else self.vague | {uid})
+
+
+class AnyOf(tuple):
+    """In a view: each of these lists is right."""
 
 
 def name_of(uid):
@@ -150,7 +158,7 @@ def functions_of(world, port):
 def are_free(world, devices):
     """Whether one claim can be given all of these."""
     taken = {*world.rows, *devices}
-    return not any(device in world.rows or device in world.absent or world.parts.get(device) in taken or
+    return not any(device in world.rows or device in world.absent or device in world.missing or world.parts.get(device) in taken or
                    functions_of(world, device) & taken for device in devices)
 
 
@@ -227,6 +235,10 @@ def detach(world, device):
         yield OK, world
     elif world.n_queues:
         yield OK, world.row(device, sandbox=None)
+    elif device in world.missing:
+        yield OK, world.row(device, sandbox=None)
+        if world.loss == "driver":  # its settings cannot be restored yet
+            yield REFUSED, world.row(device, unclean=row.unclean or UNSURE)
     elif row.at.startswith(BEYOND):
         yield OK, world.row(device, sandbox=None)
         yield REFUSED, world.row(device, unclean=row.unclean or UNSURE)
@@ -258,7 +270,7 @@ def release(world, device, recovers=False):
         if row and is_leased(w, row):
             yield REFUSED, w.row(device, leaving=row.leaving or not recovers)
             return
-        if row and row.at.startswith(BEYOND):
+        if row and (row.at.startswith(BEYOND) or device in w.missing and w.loss == "driver"):
             yield REFUSED, w.row(device, leaving=True)
         if not row or not row.at.startswith(BEYOND) or not w.physical:
             yield OK, w.put("rows", device, None)
@@ -294,14 +306,17 @@ def attach(world, label):
             done = done.row(device, sandbox=label, at=label, spoilt=False, fresh=False, **made_anew(w, device))
         unreachable = [d for d in missing if w.rows[d].at.startswith(BEYOND)]
         odd = unreachable or any(w.rows[d].sandbox == label for d in missing) or w.rows_of(spoilt=True)
-        if not unreachable or not w.physical:
+        lost = [d for d in missing if d in w.missing]
+        if not lost and (not unreachable or not w.physical):
             yield OK, done
         if all(w.rows[d].sandbox == label for d in missing):
             yield OK, w  # all are in it, as far as anybody can know
-        if odd:
+        if odd or lost:
             back = w
             for device in missing:
                 row = w.rows[device]
+                if device in lost and row.sandbox == label:
+                    continue
                 back = back.row(device, at=row.at if row.at.startswith(BEYOND) else w.end, sandbox=None, fresh=False,
                                 **made_anew(w, device))
             yield from ((REFUSED, v) for v in between(w, back))
@@ -460,7 +475,7 @@ def prepare_for(world, claim, pod):
         if members == 1:
             yield REFUSED, w
             return
-        if w.absent.intersection(w.rows_of(uid=uid)):  # refused if it is only held
+        if w.absent.union(w.missing).intersection(w.rows_of(uid=uid)):  # refused if it is only held
             yield REFUSED, w
         for device in w.rows_of(uid=uid, held=True):
             w = w.row(device, at=HOST, held=False)
@@ -665,6 +680,37 @@ def repaired(world, device):
     return world.row(device, at=row.sandbox, spoilt=False) if is_due_in_sandbox(world, row) else world
 
 
+def lose(world, what, devices, away=None, returns=False):
+    """The kernel takes these devices, with their parent or driver, or as functions that are removed.
+    away: a daemon that is killed before, and started afterwards. returns: they are back by then."""
+    if world.missing:
+        yield SKIPPED, world
+        return
+    world = without_missing(replace(world, loss=what, missing=tuple(devices)))
+    if returns:
+        yield from regain(world, away)
+    else:
+        yield from restart(world, away)
+
+
+def regain(world, away=None):
+    """The devices are back, and each pod that runs has its own again."""
+    if not world.missing:
+        yield SKIPPED, world
+        return
+    devices = [d for d in world.missing if d in world.rows]
+    world = replace(world, loss=None, missing=(), carrier=UNSURE if world.loss == "parent" else world.carrier)  # it is new, and down
+    for device in devices:
+        world = repaired(world.row(device, at=world.end if world.rows[device].sandbox else HOST), device)
+    yield from restart(world, away)
+
+
+def without_missing(world):
+    for device in world.missing:
+        world = world.row(device, at=GONE, spoilt=False) if device in world.rows else world
+    return world
+
+
 def jam(world, device):
     """From now on its manager cannot free the device of a claim."""
     if device not in world.rows or is_a_commands(world.rows[device]):
@@ -724,7 +770,7 @@ def restart(world, daemon, **_how):
             # the last descriptor of its namespace is closed
             end = row.at if row.at.startswith(BEYOND) or row.at == HOST else world.end
             found = {w.row(device, at=end, sandbox=None) for w in found} | {w.row(device, at=end) for w in found}
-        elif row.sandbox and not world.n_queues and (row.spoilt or row.at != row.sandbox):
+        elif row.sandbox and not world.n_queues and device not in world.missing and (row.spoilt or row.at != row.sandbox):
             found |= {w.row(device, sandbox=None) for w in found}
     for w in found:
         yield from ((OK, v) for v in synchronize(w))
@@ -772,6 +818,27 @@ def starved(world, step, at, left):
     for answer, w in whole if skipped else whole | set(in_vain(world, step)):
         yield answer, w
         yield from ((answer, v) for v in synchronize(w))
+
+
+def failing(world, step, at, error):
+    """The at-th request that the manager makes to the kernel during a step fails. The answer is the step's, and whether
+    there were so many requests. A repair is tried again until it succeeds."""
+    whole = set(after(world, step))
+    yield from (((answer, came), w) for answer, w in whole for came in (False, True))
+    if {SKIPPED} == {answer for answer, _ in whole}:
+        return
+    for answer, w in set(in_vain(doubtful(world), step)):
+        yield from (((answer, True), v) for v in half_done(doubtful(w), step))
+
+
+def half_done(world, step):
+    """As it is, and with one device whose detach has failed after its link has left, or whose free has failed."""
+    yield world
+    for device, row in world.rows.items():
+        if row.sandbox and row.at == row.sandbox:
+            yield world.row(device, at=world.end, spoilt=False)
+        elif not row.sandbox and step["do"] in ("prepare", "unprepare"):
+            yield world.row(device, leaving=True)
 
 
 # --- several things at a time ----------------------------------------------------------------------------
@@ -887,7 +954,7 @@ def interrupted(world, step, daemon, at):
 
 STEPS = {f.__name__: f for f in (publish, edit, entry, delete, api, written, prepare, unprepare, rescue, run, create, stop,
                                  vanish, launch, finish, returned, spoil, bury, jam, carrier, reset, offer, functions, cni,
-                                 slow, update, boot, restart, without, damage, starved, during, interrupted)}
+                                 lose, regain, slow, update, boot, restart, without, damage, starved, failing, during, interrupted)}
 HINDERED = {"starved", "during", "interrupted"}  # steps that something gets in the way of
 
 
@@ -902,7 +969,7 @@ def with_repairs(world):
     """As it is, and with devices that are not in their sandbox attached again, or their detach completed."""
     found = {world}
     for device, row in world.rows.items() if world.verifies else ():
-        if not row.sandbox or row.at == row.sandbox or world.physical and row.at.startswith(BEYOND):
+        if not row.sandbox or row.at == row.sandbox or device in world.missing or world.physical and row.at.startswith(BEYOND):
             continue
         ways = [{}, {"at": row.sandbox, "spoilt": False}]
         if world.physical and not is_due_in_sandbox(world, row):
@@ -955,7 +1022,7 @@ def without_ended(world):
 
 def resynchronized(world):
     """Every world that is right when nrihookd has sent its list again by itself, between two steps."""
-    return map(without_ended, synchronize(world))
+    return (without_missing(without_ended(w)) for w in synchronize(world))
 
 
 def after(world, step):
@@ -967,7 +1034,7 @@ def after(world, step):
     for before in with_background(doubtful(world) if hindered else world):  # all at once: each would double the worlds
         for answer, w in STEPS[step["do"]](before, **arguments):
             w = doubtful(w) if hindered else w
-            yield from ((answer, without_ended(v)) for v in with_background(w))
+            yield from ((answer, without_missing(without_ended(v))) for v in with_background(w))
 
 
 # --- what can be seen --------------------------------------------------------------------------------------
@@ -975,9 +1042,11 @@ def after(world, step):
 
 def faults(world, devices):
     """Those of devices, which are taints in the ResourceSlices, too."""
-    found = {} if world.carrier is True else {f"{devices[0]} no-carrier": world.carrier or True}
+    found = {} if world.carrier is True else {f"{device} no-carrier": world.carrier or True for device in devices}
+    for device in world.missing:
+        found |= {f"{device} {what}": UNSURE for what in ("offer", "no-driver", "not-clean")}
     for device, row in world.rows.items():
-        if row.unclean and device not in world.absent:
+        if row.unclean and device not in world.absent and device not in world.missing:
             found[f"{devices[0] if world.n_queues else device} not-clean"] = UNSURE if row.uid in world.broken else row.unclean
     return found
 
@@ -1005,6 +1074,8 @@ def view(world, devices):
         rows[device] = row and (row.uid, row.pod, row.sandbox)
         if row and row.uid in world.broken:
             rows[device], places[device] = (row.uid, UNSURE, UNSURE), UNSURE
+        elif device in world.missing:
+            places[device] = None
         elif not row:
             places[device] = HOST if world.physical else None
         elif row.at == HOST and world.in_pod:
@@ -1019,6 +1090,9 @@ def view(world, devices):
     for claim in world.claims.values():
         if world.legible and claim.legible and not claim.elsewhere and claim.uid not in world.vague | world.broken:
             status[claim.uid] = sorted(world.rows_of(uid=claim.uid))
+            if leaving := world.rows_of(uid=claim.uid, leaving=True):  # a device that is being freed has no entry
+                status[claim.uid] = AnyOf([d for d in status[claim.uid] if d not in gone]
+                                          for n in range(len(leaving) + 1) for gone in itertools.combinations(leaving, n))
     held = world.rows.values()
     records = {"claims": sorted({row.uid for row in held}), "pods": [] if world.by_cni else sorted({row.pod for row in held})}
     return {"rows": rows, "places": places, "status": status, "records": None if world.broken else records,

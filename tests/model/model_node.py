@@ -10,6 +10,7 @@ sandbox's namespace is kept open until it was looked at for the last time, as a 
 takes its time to end would keep it: so a link that was left in it is seen.
 """
 import contextlib
+import errno
 import itertools
 import json
 import os
@@ -29,19 +30,23 @@ import multus
 import nri_wire as wire
 import procs as procs_module
 import rpc_proxy
+from adapter_kernel import Failure
 from crash_node import Lost, Node, wait_for
 from crash_runtime import FakePods, Refused, Sandbox
 from machine import HOST, OK, REFUSED, SKIPPED, UNASKED
 from netns import Netns
+from status_check import SET_UP, StatusCheck
 
 BEGIN_SECONDS = 0.15  # in which a call that meets no lock is done, on an idle machine
 HELD_SECONDS = 1.0  # a message is held no longer, so that its deadline does not pass
 SHORT_SECONDS = 0.4  # that the runtime waits for an attach that is held back
 OTHER_NODE = "another-node"
 RETURNED_SECONDS = 60  # by then statd does not wait for a netclaim-run any more, and has tried often enough
+REPAIR_SECONDS = 8  # by then a pod has a device again that has returned
 WRITTEN_SECONDS = 10  # by then the status of claims is written, when statd has just started
 MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "empty": "", "plain": "uplink of rack 7"}
 JAMMED = {"code": "internal", "message": "the adapter does not answer"}
+LEFT_IN_POD = "what was set beside the link stays"  # no reason to keep a device in a sandbox: common/manager/link_setup.h
 ODD_MAC = "02:00:5e:00:53:01"
 ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0", "data": {"guid": 18446744073709551615}}
 
@@ -239,6 +244,11 @@ class Machine:
         self.overlapping = False  # several steps are under way
         self.queues = {}  # share -> the queue that it must keep
         self.plugin = multus.Plugin(self)
+        self.loss, self.missing = None, ()  # what the kernel has taken, and with it these devices
+        self.littered = set()  # sandboxes in which the manager may have left rules, and has logged that
+        self.unfinished = set()  # devices whose state, at the last look, promised none of their settings
+        self.status_check = StatusCheck(self)
+        self.manager.refresh()
         self.node.proxy.jammed.clear()
 
     def close(self, failed=False):
@@ -300,12 +310,17 @@ class Machine:
         sysctls = {"interfaceSysctlIPv4": {"arp_filter": "1"}}
         if self.manager.shared:
             return {**(sysctls if int(device[1:]) % 2 else {}), "requireQueueLease": self.manager.leases}
-        number, name = self.number(device), self.pod_name(device)
-        if self.manager.bonds:
-            number, name = self.number(devices[0]), owner.replace(".", "-")
-        wishes = link_wishes.Wishes(owner, number, name, with_port=self.manager.has_ports, is_bond=self.manager.bonds)
+        device = devices[0] if self.manager.bonds else device
+        number, wishes = self.number(device), self.wishes(device, owner)
         sysctls = sysctls if number % 2 == 0 else {}
-        return link_wishes.merged({"podIfName": name, **sysctls, **self.manager.parameters(number)}, wishes.parameters)
+        return link_wishes.merged({"podIfName": wishes.name, **sysctls, **self.manager.parameters(number)}, wishes.parameters)
+
+    def wishes(self, device, owner):
+        """None: a CNI plugin sets the link up."""
+        if self.manager.by_cni:
+            return None
+        name = owner.replace(".", "-") if self.manager.bonds else self.pod_name(device)
+        return link_wishes.Wishes(owner, self.number(device), name, with_port=self.manager.has_ports, is_bond=self.manager.bonds)
 
     def do_edit(self, name, devices=None, pods=None, legible=None, elsewhere=False):
         claim = self.claims.get(name)
@@ -326,6 +341,7 @@ class Machine:
                 claim.object["status"]["devices"] = old["devices"]
         if legible is not None:
             claim.torn = not legible
+            self.status_check.may_lag = True
         for result in claim.object["status"]["allocation"]["devices"]["results"] if elsewhere else ():
             result["pool"] = OTHER_NODE
         self.write(claim)
@@ -352,6 +368,7 @@ class Machine:
     def do_api(self, legible):
         """The files cannot be read; without its directory statd would not start."""
         self.legible = legible
+        self.status_check.may_lag = True
         for claim in self.claims.values():
             self.write(claim)
         return OK, ""
@@ -434,6 +451,46 @@ class Machine:
     def do_functions(self, there):
         self.manager.set_functions(there)
         return self.do_restart("manager")
+
+    @contextlib.contextmanager
+    def absence(self, daemon):
+        """The daemon is killed, and started anew afterwards. None: all stay."""
+        with self.node.changing:
+            if daemon:
+                self.node.daemons[self.daemon(daemon)].kill()
+            yield
+            if daemon:
+                self.node.start(self.daemon(daemon))
+
+    def do_lose(self, what, devices, away=None, returns=False):
+        if self.missing:
+            return SKIPPED, ""
+        with self.absence(away):
+            self.manager.lose(what, devices)
+            self.loss, self.missing = what, devices
+            return self.do_regain() if returns else (OK, "")
+
+    def do_regain(self, away=None):
+        if not self.missing:
+            return SKIPPED, ""
+        with self.absence(away):
+            self.manager.regain(self.loss, self.missing)
+        self.loss, self.missing = None, ()
+        return OK, ""
+
+    def do_failing(self, step, at, error):
+        """Only requests count that the manager makes while it serves a call."""
+        failure = Failure(at, getattr(errno, error), lambda: self.node.proxy.pending(self.manager.name))
+        warnings = self.node.daemons[self.manager.name].log.count(LEFT_IN_POD)
+        self.manager.kernel.failure = failure
+        answer = self.apply(step)
+        if step["do"] == "regain":  # nobody waits for a repair
+            wait_for(lambda: failure.request or not self.status_check.untruths(), REPAIR_SECONDS, self.status_check.untruths)
+        self.node.settle()
+        self.manager.kernel.failure = None
+        if self.node.daemons[self.manager.name].log.count(LEFT_IN_POD) > warnings:
+            self.littered |= {box.label for box in [*self.boxes.values(), *self.ended]}
+        return (answer, bool(failure.request)), failure.request or ""
 
     def do_cni(self, command, device, sandbox):
         box = self.boxes.get(sandbox)
@@ -565,6 +622,9 @@ class Machine:
         box, link = self.find_in_pod(device)
         if not link:
             return SKIPPED, ""
+        if how == "delete" and self.manager.physical:
+            return SKIPPED, ""
+        (self.status_check.removed if how in ("move", "delete") else self.status_check.changed).add((device, box.label))
         name = link["ifname"]
         if how == "rename":
             box.check("sh", "-c", f"ip link set {name} down && ip link set {name} name {self.renamed(device)} && "
@@ -582,8 +642,6 @@ class Machine:
             box.other = box.other or Netns()
             box.check("ip", "link", "set", name, "netns", box.other.name)
         else:
-            if self.manager.physical:
-                return SKIPPED, ""
             box.check("ip", "link", "del", name)
         return OK, ""
 
@@ -598,6 +656,9 @@ class Machine:
     def do_restart(self, daemon, how="kill"):
         self.queues = self.see_queues()
         name = self.daemon(daemon)
+        if daemon == "manager" and self.manager.verifies:
+            self.status_check.changed |= self.status_check.removed
+            self.status_check.removed.clear()
         if how == "kill":
             self.node.restart(name)
         else:
@@ -610,11 +671,8 @@ class Machine:
         return self.manager.name if name == "manager" else name
 
     def do_without(self, step):
-        with self.node.changing:
-            self.node.daemons["statd"].kill()
-            answer = self.apply(step)
-            self.node.start("statd")
-        return answer, ""
+        with self.absence("statd"):
+            return self.apply(step), ""
 
     def do_damage(self, uid, how):
         path = self.state_dir / "claims" / f"{self.real(uid)}.json"
@@ -718,7 +776,15 @@ class Machine:
                     return box, link
         return None, None
 
+    def running_box(self, sandbox_id):
+        """None: the sandbox has ended."""
+        label = self.label(sandbox_id)
+        box = self.boxes.get(label)
+        return box if box and box.open and (box.id in self.pods.live or label in self.node.commands) else None
+
     def state_on_host(self, device, link, row, links):
+        if device in self.unfinished:
+            return HOST
         if not row:
             return HOST + self.manager.unlike_free(device, link, links)
         marked = self.label(link.get("ifalias", "").partition(":")[2].partition(":")[0])
@@ -746,9 +812,16 @@ class Machine:
         """A function has a link while no claim has it."""
         links = self.node.all_links(self.pods.check)
         free = self.devices_of(links)
-        return {device: self.state_on_host(device, free[device], None, links) + (", though it is held" if rows[device] else "")
-                if device in free else HOST + (self.manager.unlike_bound(device) if rows[device] else ", without its link")
-                for device in self.manager.devices}
+
+        def place(device):
+            if device in self.missing:
+                return None
+            if device in self.unfinished:
+                return HOST
+            if device in free:
+                return self.state_on_host(device, free[device], None, links) + (", though it is held" if rows[device] else "")
+            return HOST + (self.manager.unlike_bound(device) if rows[device] else ", without its link")
+        return {device: place(device) for device in self.manager.devices}
 
     def see_places(self, rows):
         if self.manager.shared:
@@ -763,12 +836,13 @@ class Machine:
             places.setdefault(device, []).append(self.state_on_host(device, link, rows.get(device), on_host))
         for box in [*self.boxes.values(), *self.ended]:
             for device in self.devices_of(self.node.all_links(box.check)) if box.fd >= 0 else ():
-                places.setdefault(device, []).append(box.label + self.manager.unlike_attached(device, on_host))
+                unlike = "" if device in self.unfinished else self.manager.unlike_attached(device, on_host)
+                places.setdefault(device, []).append(box.label + unlike)
         return {device: " and ".join(found) or None for device, found in places.items()} | self.see_left(rows)
 
     def see_left(self, rows):
         """What is beside a device is to leave a sandbox's namespace with it, and an address has one owner."""
-        busy = {row[2] for row in rows.values() if row}
+        busy = {row[2] for row in rows.values() if row} | self.littered
         left = {box.label: link_wishes.look(box.check) for box in self.ended if box.fd >= 0 and box.label not in busy}
         before = {box.label: box.before for box in self.ended}
         problems = self.node.address_pools.problems(self.node.rows())
@@ -778,20 +852,21 @@ class Machine:
     def see_rows(self):
         rows = {} if self.manager.shared else dict.fromkeys(self.manager.devices)
         found = self.node.rows()
+        self.unfinished = {row["DeviceName"] for row in found if self.manager.losses and row["State"] not in SET_UP}
         for device, row in zip(self.device_labels(found, "DeviceName", "ShareID"), found):
             rows[device] = tuple(self.label(row.get(key)) for key in ("ClaimUID", "PodUID", "SandboxID"))
         return rows
 
+    @staticmethod
+    def written_entries(claim):
+        try:
+            written = json.loads(claim.status_path.read_text())
+        except FileNotFoundError:
+            return []
+        return written["status"]["devices"] if written["metadata"]["uid"] == claim.uid else []
+
     def see_status(self):
-        status = {}
-        for claim in self.claims.values():
-            try:
-                written = json.loads(claim.status_path.read_text())
-            except FileNotFoundError:
-                written = {"metadata": {"uid": None}}
-            ours = written["status"]["devices"] if written["metadata"]["uid"] == claim.uid else []
-            status[self.label(claim.uid)] = sorted(self.device_labels(ours))
-        return status
+        return {self.label(claim.uid): sorted(self.device_labels(self.written_entries(claim))) for claim in self.claims.values()}
 
     def see_records(self):
         """The files of the state directory; None: this build has none."""
@@ -824,6 +899,8 @@ class Machine:
         due = {f"{row['Name']} not-clean": "not in the table yet" for row in devices if row["Name"] in unclean}
         taints = {f"{device['name']} {taint['key'].partition('/')[2]}" for device in self.published("devices")
                   for taint in device.get("taints", ())}
+        if self.manager.losses:  # a device that has returned is offered again
+            due |= {f"{device} offer": "missing" for device in {*self.manager.devices} - {row["Name"] for row in devices}}
         return due | {key: True if key in faults & taints else "no taint" if key in faults else "only a taint"
                       for key in faults | taints}
 

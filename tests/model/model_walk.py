@@ -3,7 +3,7 @@
 """A random walk through everything that can happen to a node, beside a model of it (machine.py).
 
 Each step is done to the real daemons and to the model. When the daemons have come to rest, their tables,
-the kernel's links and the claims' status must be what the model says. If they are not, the walk is made
+the kernel's links and the claims' status must be what the model says, and the status must be true (status_check.py). If they are not, the walk is made
 as short as it can be with the same difference, and printed as a list that can be walked again.
 
     model_walk.py --seconds 600                walk after walk, with seeds from a random one on
@@ -16,6 +16,7 @@ virtual functions, one node at a time. With --manager rxqueue the devices are no
 claims want more than there are; with leases the kernel leases them to the pods' interfaces, one node at a time.
 """
 import argparse
+import itertools
 import json
 import os
 import pathlib
@@ -53,9 +54,11 @@ MAX_WORLDS = 4000
 NAMES = ("c0", "c1", "c2")
 PODS = ("p0", "p1", "p2")
 CALLS = ("prepare", "unprepare", "run", "create", "stop", "command")  # in which the daemons have work
-LOSES = ("starved", "interrupted", "during", "without", "restart", "damage")  # calls without an answer are possible
+LOSES = ("starved", "interrupted", "during", "without", "restart", "damage", "lose", "regain")  # calls without an answer are possible
 AGAIN_SECONDS = 3  # after which nrihookd has asked again for what had no answer
-KINDS = {**managers.KINDS, **simulated.KINDS, "multus": lambda: managers.dummy(managers.Multus), "vfio": simulated.BoundForMultus}
+KINDS = {**managers.KINDS, **simulated.KINDS, "macvlan": simulated.Children, "multus": lambda: managers.dummy(managers.Multus),
+         "vfio": simulated.BoundForMultus}
+ERRORS = ("EIO", "EIO", "ENOMEM", "EBUSY")  # of a request that fails
 NO_LINKS = ("spoil", "mark", "command")  # no steps of these kinds where devices are no links
 NO_DAEMON = ("publish", "edit", "entry", "delete", "api", "reset")  # nothing is to be seen after these
 
@@ -80,8 +83,10 @@ class Difference(AssertionError):
 class Chooser:
     """Steps that make sense in a world, at random."""
 
-    def __init__(self, seed, devices, without=()):
+    def __init__(self, seed, devices, without=(), losses=()):
+        """losses: what the kernel can take away. If there is any, it can also fail a request."""
         self.rng = random.Random(seed)
+        self.losses = losses
         self.devices = devices
         self.without = set(without)
         self.made = {}  # name -> how many UIDs it has had
@@ -182,6 +187,27 @@ class Chooser:
         yield 2, "interrupted", lambda: {"do": "interrupted", "step": self.call(world), "daemon": self.daemon(world),
                                          "at": self.rng.randint(0, 14)}
         yield 3, "during", lambda: self.during(world)
+        if self.losses and world.rows:
+            yield 9, "failing", lambda: self.failing(self.call(world))
+        if self.losses and held:
+            yield 3, "failing", lambda: self.failing({"do": "unprepare", "uid": pick(held)})
+        if world.missing:
+            yield 14, "lose", lambda: {"do": "regain", **self.away(world)}
+            yield 6, "failing", lambda: self.failing({"do": "regain"})
+        elif self.losses:
+            yield 0.5 + 2 * bool(world.rows) + 6 * bool(attached), "lose", lambda: self.lose(world)
+
+    def lose(self, world):
+        what = self.rng.choice(self.losses)
+        devices = [self.rng.choice(sorted(world.rows) or self.devices)] if what == "driver" else list(self.devices)
+        return {"do": "lose", "what": what, "devices": devices, "returns": self.rng.random() < 0.4, **self.away(world)}
+
+    def away(self, world):
+        return {"away": self.rng.choice(("manager", self.daemon(world)))} if self.rng.random() < 0.5 else {}
+
+    def failing(self, step):
+        """A call makes between a few requests and about forty."""
+        return {"do": "failing", "step": step, "at": self.rng.randrange(self.rng.choice((6, 15, 40))), "error": self.rng.choice(ERRORS)}
 
     @staticmethod
     def is_changed(world, claim):
@@ -287,7 +313,7 @@ def differences(view, seen):
 
 
 def unsure(wanted, found):
-    if isinstance(wanted, frozenset):
+    if isinstance(wanted, (frozenset, model.AnyOf)):
         return found in wanted
     if isinstance(wanted, tuple) and model.UNSURE in wanted:
         return found is None or found[0] == wanted[0]
@@ -313,6 +339,7 @@ class Walk:
         self.worlds = {first_world(machine.manager)}
         self.again = 0  # until when sandboxes may be compared once more
         self.steps = []
+        self.told = machine.told
         self.answers = []  # of these, but of one with which there was a difference
 
     @property
@@ -375,11 +402,25 @@ class Walk:
             if not found():  # a look takes time, and the node may have changed in the middle of the last one
                 seen = machine.see()
             self.worlds = found()
+        self.check_status()
         if not self.worlds:
             raise self.difference(seen, [view for view, _ in views])
         machine.looked()
         if machine.node.proxy.problems:
             raise Difference("proxy", "\n".join(machine.node.proxy.problems))
+
+    def check_status(self):
+        """Waits until the status claims nothing that the kernel does not have."""
+        untruths = []
+
+        def is_true():
+            untruths[:] = self.machine.status_check.untruths()
+            return not untruths
+        try:
+            wait_for(is_true, self.seconds, "the status is not true")
+        except Lost:
+            if not is_true():
+                raise Difference("untrue", "\n".join(f"untrue: {text}" for text in untruths)) from None
 
     @staticmethod
     def difference(seen, views):
@@ -391,13 +432,16 @@ class Walk:
     def end(self):
         """Steps after which nothing is left, from whatever world."""
         yield {"do": "api", "legible": True}
+        if self.world.missing:
+            yield {"do": "regain"}
         for name in sorted({name for world in self.worlds for name, c in world.claims.items() if not c.legible}):
             yield {"do": "edit", "name": name, "legible": True}
         if any(world.vague for world in self.worlds):  # which may take a minute from the last failure
             yield {"do": "restart", "daemon": "statd", "how": "kill"}
             yield {"do": "written"}
         if any(world.carrier is not True for world in self.worlds):
-            yield {"do": "carrier", "there": True}
+            if self.world.n_queues:
+                yield {"do": "carrier", "there": True}
             yield {"do": "restart", "daemon": "manager", "how": "kill"}
         if self.world.absent:
             yield {"do": "offer", "ports": True}
@@ -480,7 +524,8 @@ class Walker:
         return walk, None
 
     def random_walk(self, seed, without=(), steps=STEPS):
-        chooser = Chooser(seed, self.manager.devices, {*without, *self.manager.without, *(NO_LINKS if self.manager.shared else ())})
+        chooser = Chooser(seed, self.manager.devices, {*without, *self.manager.without, *(NO_LINKS if self.manager.shared else ())},
+                          self.manager.losses)
         end = None
 
         def next_step(walk):
@@ -489,6 +534,16 @@ class Walker:
                 return chooser.step(walk.world)
             end = end or walk.end()
             return next(end, None)
+        return self.walk(next_step)
+
+    def walk_to_the_end(self, steps):
+        """These steps, and those after which nothing is left."""
+        rest = None
+
+        def next_step(walk):
+            nonlocal rest
+            rest = rest or itertools.chain(steps, walk.end())
+            return next(rest, None)
         return self.walk(next_step)
 
     def replay(self, steps, seconds=SEEN_SECONDS):
@@ -555,7 +610,9 @@ def simpler_ones(step):
     """Lists of steps that do less than this one."""
     if "addresses" in step:
         yield [{key: value for key, value in step.items() if key != "addresses"}]
-    if step["do"] in ("interrupted", "starved", "without"):
+    if "away" in step:
+        yield [{key: value for key, value in step.items() if key != "away"}]
+    if step["do"] in ("interrupted", "starved", "without", "failing"):
         yield [step["step"]]
     if step["do"] == "interrupted":
         yield [step["step"], {"do": "restart", "daemon": step["daemon"]}]

@@ -16,6 +16,9 @@ QUEUES = model.World(True, n_queues=2)  # which are only reserved
 BY_CNI = model.World(False, by_cni=True)
 PORTS = model.World(False, parts={"d1": "d0", "d2": "d0"})
 LEASES = model.World(True, n_queues=2, leases=True)
+FUNCTIONS = model.World(True, verifies=True)
+CHILDREN = model.World(False, in_pod=True, verifies=True)
+LOSSES = {FUNCTIONS: ("functions", "driver"), CHILDREN: ("parent",)}
 
 
 def only(world, step, answer):
@@ -37,12 +40,12 @@ def prepare(uid):
     return {"do": "prepare", "uid": uid}
 
 
-@pytest.mark.parametrize("world", (PORTS, model.World(True), BY_CNI, QUEUES, LEASES),
-                         ids=("ports", "functions", "multus", "queues", "leases"))
+@pytest.mark.parametrize("world", (PORTS, FUNCTIONS, CHILDREN, BY_CNI, QUEUES, LEASES),
+                         ids=("ports", "functions", "children", "multus", "queues", "leases"))
 @pytest.mark.parametrize("seed", range(10))
 def test_every_step_has_an_outcome(world, seed):
     """Whatever happened before, and every world can be seen."""
-    chooser = model_walk.Chooser(seed, DEVICES, model_walk.NO_LINKS if world.n_queues else ())
+    chooser = model_walk.Chooser(seed, DEVICES, model_walk.NO_LINKS if world.n_queues else (), LOSSES.get(world, ()))
     rng = random.Random(seed)
     for _ in range(60):
         step = chooser.step(world)
@@ -97,6 +100,16 @@ def test_what_is_prepared_outlives_its_object(change):
     after = go(world, change, {"do": "restart", "daemon": "statd"})
     assert after.rows == world.rows
     assert not go(after, {"do": "unprepare", "uid": "c0.1"}).rows
+
+
+@pytest.mark.parametrize("world", LOSSES, ids=("functions", "children"))
+def test_a_device_that_returns_is_in_its_pod_again(world):
+    lose = {"do": "lose", "what": LOSSES[world][0], "devices": DEVICES}
+    world = go(world, publish("c0.1", ["d0"]), prepare("c0.1"), {"do": "run", "pod": "p0", "sandbox": "s0"}, lose)
+    view = model.view(world, DEVICES)
+    assert (view["rows"]["d0"], view["places"]["d0"]) == (("c0.1", "p0", "s0"), None)
+    assert not only(world, {"do": "run", "pod": "p0", "sandbox": "s1"}, OK), "no pod starts without it"
+    assert model.view(go(world, {"do": "regain"}), DEVICES)["places"]["d0"] == "s0"
 
 
 def test_a_walk_is_made_short():

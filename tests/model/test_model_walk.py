@@ -8,6 +8,7 @@ import pytest
 
 import managers
 import model_walk
+import request_sweep
 import simulated
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
@@ -21,6 +22,7 @@ SRIOV_STEPS = 30
 LEASE_STEPS = 15
 SIMULATED_STEPS = 30
 SHORTEN_SECONDS = 60
+FOUND = pathlib.Path(__file__).parent / "found"
 
 
 def walk(walker, seed, **how):
@@ -110,10 +112,32 @@ def test_leased_queues(leases):
     walk(leases, 1, steps=LEASE_STEPS, without=["during"])  # whose outcomes take an emulated processor minutes to list
 
 
-@pytest.mark.parametrize("path", sorted((pathlib.Path(__file__).parent / "found").glob("*.walk")), ids=lambda p: p.stem)
+@pytest.mark.parametrize("path", sorted(FOUND.glob("*.walk")), ids=lambda p: p.stem)
 def test_what_was_found_once(dummies, path):
     _, found = dummies.replay(model_walk.read_steps(path))
     assert found is None, str(found)
+
+
+@pytest.mark.parametrize("path", sorted(FOUND.glob("*/*.walk")), ids=lambda p: f"{p.parent.name}-{p.stem}")
+def test_what_was_found_with_a_manager(path):
+    walker = model_walk.Walker(model_walk.KINDS[path.parent.name]())
+    try:
+        _, found = walker.replay(model_walk.read_steps(path))
+    finally:
+        walker.close(failed=True)
+    assert found is None, str(found)
+
+
+@pytest.mark.parametrize("kind, call", [*(("macvlan", call) for call in ("attach", "repair", "detach")),
+                                        *(("mlx5", call) for call in request_sweep.CALLS)])
+def test_each_request_fails(kind, call):
+    walker = model_walk.Walker(model_walk.KINDS[kind]())
+    try:
+        found = [difference for _, difference in request_sweep.sweep(walker, call)]
+    finally:
+        walker.close(failed=True)
+    assert len(found) > 1, "no request has failed"
+    assert not any(found), "\n".join(f"request {at}: {difference}" for at, difference in enumerate(found) if difference)
 
 
 @pytest.mark.needs_igb
