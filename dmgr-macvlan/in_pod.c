@@ -141,6 +141,15 @@ static int create_on_host(struct macvlan *m, const struct manager_device *d,
 	return -1;
 }
 
+static void delete_in_pod(struct nl *pod, const struct manager_device *d, int ifindex)
+{
+	struct err err;
+
+	if (nl_link_del(pod, ifindex, &err) < 0 && err.kind != ERR_NOT_FOUND)
+		LOG(ERROR, FIELDS(F("device", d->name), F("err", err.message)),
+			"its link stays in the pod");
+}
+
 static int create(struct macvlan *m, const struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct link_info *ret, struct err *err)
 {
@@ -171,7 +180,10 @@ static int create(struct macvlan *m, const struct manager_device *d, const char 
 	} else if (nl_child_add(ends->host, &child, err) < 0) {
 		return explain(s, err);
 	}
-	return nl_link_get_by_index(ends->pod, child.ifindex, ret, err);
+	if (nl_link_get_by_index(ends->pod, child.ifindex, ret, err) == 0)
+		return 0;
+	delete_in_pod(ends->pod, d, child.ifindex);
+	return -1;
 }
 
 /* --- setting up --------------------------------------------------------------------------- */
@@ -229,11 +241,7 @@ static int complete(struct macvlan *m, const struct manager_device *d,
 static void undo(struct nl *pod, const struct manager_device *d, const struct device_attach *a,
 	const struct link_info *link)
 {
-	struct err err;
-
-	if (nl_link_del(pod, link->ifindex, &err) < 0 && err.kind != ERR_NOT_FOUND)
-		LOG(ERROR, FIELDS(F("device", d->name), F("err", err.message)),
-			"its link stays in the pod");
+	delete_in_pod(pod, d, link->ifindex);
 	link_setup_clean(pod, d->alloc->config, a->if_name);
 }
 
