@@ -91,7 +91,7 @@ class World:
     missing: tuple = ()  # the devices that have gone with it
 
     def __hash__(self):
-        return hash(repr(self))
+        return hash((*self.claims.values(), *self.rows.values(), *self.sandboxes.values(), self.vague))
 
     def put(self, table, key, value):
         """With one entry of a table changed, or without it if value is None."""
@@ -202,7 +202,7 @@ def in_turn(world, items, function):
     for item in items:
         found = {(REFUSED if REFUSED in (before, answer) else OK, w)
                  for before, v in found for answer, w in function(v, item)}
-    return sorted(found, key=repr)
+    return found
 
 
 def between(before, after):
@@ -265,7 +265,8 @@ def release(world, device, recovers=False):
     def free(w):
         row = w.rows.get(device)
         if row and row.stuck:
-            yield REFUSED, w.row(device, unclean=True, leaving=row.leaving or not recovers)
+            is_away = device in w.missing or row.at.startswith(BEYOND)
+            yield REFUSED, w.row(device, unclean=True, leaving=row.leaving or is_away or not recovers)
             return
         if row and is_leased(w, row):
             yield REFUSED, w.row(device, leaving=row.leaving or not recovers)
@@ -988,9 +989,10 @@ def without_orphans(world):
     return found
 
 
+@functools.lru_cache(maxsize=4096)
 def with_background(world):
     """As it is, and as it is after what statd does by itself."""
-    return {u for w in with_repairs(world) for v in without_orphans(w) for u in without_leaving(v)}
+    return frozenset(u for w in with_repairs(world) for v in without_orphans(w) for u in without_leaving(v))
 
 
 def without_leaving(world):
@@ -1017,6 +1019,8 @@ def without_ended(world):
     for device, row in world.rows.items() if world.n_queues or world.by_cni else ():
         if row.at not in (HOST, GONE) and not (lives(world, row.at) and (world.leases or world.by_cni)):
             world = world.row(device, at=world.end)
+    for device in world.rows_of(at=GONE, sandbox=None, fresh=False) if world.in_pod else ():  # as before its first pod
+        world = world.row(device, at=HOST)
     return world
 
 
@@ -1028,13 +1032,13 @@ def resynchronized(world):
 def after(world, step):
     """Every (answer, world) that is right."""
     arguments = {key: value for key, value in step.items() if key != "do"}
-    hindered = step["do"] in HINDERED
+    hindered, found = step["do"] in HINDERED, set()
     if step["do"] not in ("publish", "edit", "entry", "delete", "api", "prepare", "unprepare"):
         world = replace(world, rows={device: replace(row, held=False) for device, row in world.rows.items()})
     for before in with_background(doubtful(world) if hindered else world):  # all at once: each would double the worlds
-        for answer, w in STEPS[step["do"]](before, **arguments):
-            w = doubtful(w) if hindered else w
-            yield from ((answer, without_missing(without_ended(v))) for v in with_background(w))
+        found.update(STEPS[step["do"]](before, **arguments))
+    found = {(answer, v) for answer, w in found for v in with_background(doubtful(w) if hindered else w)}
+    return {(answer, without_missing(without_ended(w))) for answer, w in found}
 
 
 # --- what can be seen --------------------------------------------------------------------------------------

@@ -51,6 +51,7 @@ SEEN_AGAIN_SECONDS = 1  # the same for a difference that was seen before
 STEADY_LOOKS = 4  # that must be the same, where more than one outcome is right: the first may pass
 SHORTEN_SECONDS = 240
 MAX_WORLDS = 4000
+MANY_WORLDS = 24  # from so many on, the outcomes of a hindered step take minutes to list
 NAMES = ("c0", "c1", "c2")
 PODS = ("p0", "p1", "p2")
 CALLS = ("prepare", "unprepare", "run", "create", "stop", "command")  # in which the daemons have work
@@ -92,8 +93,10 @@ class Chooser:
         self.made = {}  # name -> how many UIDs it has had
         self.sandboxes = self.commands = self.shares = 0
 
-    def step(self, world):
-        choices = [(weight, make) for weight, kind, make in self.choices(world) if kind not in self.without]
+    def step(self, world, is_plain=False):
+        """is_plain: no step that something gets in the way of."""
+        without = self.without | ({*model.HINDERED, "failing"} if is_plain else set())
+        choices = [(weight, make) for weight, kind, make in self.choices(world) if kind not in without]
         return self.rng.choices([make for _, make in choices], [weight for weight, _ in choices])[0]()
 
     def choices(self, world):
@@ -531,7 +534,7 @@ class Walker:
         def next_step(walk):
             nonlocal end
             if len(walk.steps) < steps:
-                return chooser.step(walk.world)
+                return chooser.step(walk.world, len(walk.worlds) > MANY_WORLDS)
             end = end or walk.end()
             return next(end, None)
         return self.walk(next_step)
