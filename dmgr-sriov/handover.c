@@ -267,6 +267,16 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 	return rc;
 }
 
+/* A function may be without a driver for long. nrihookd takes "unavailable" for no answer, and repeats the attach at once. */
+static int open_for_pod(struct sriov *s, struct manager_device *d, struct target *t, struct err *err)
+{
+	if (target_open(s, d, t, err) == 0)
+		return 0;
+	if (err->kind == ERR_UNAVAILABLE)
+		err->kind = ERR_BUSY;
+	return -1;
+}
+
 /* The state is the claim's, and stays what the claim's status has. */
 int sriov_recover(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
@@ -277,7 +287,7 @@ int sriov_recover(void *ctx, struct manager_device *d, struct device *ret, struc
 
 	if (rc != 0)
 		return unchanged(d, rc, ret);
-	if (target_open(ctx, d, &t, err) < 0 || (!state->port_guid && target_check_link(&t, err) < 0) ||
+	if (open_for_pod(ctx, d, &t, err) < 0 || (!state->port_guid && target_check_link(&t, err) < 0) ||
 		target_check_owner(&t, err) < 0)
 		return -1;
 	if (state->bound && target_has_link(&t) && target_check(&t, err) < 0)
@@ -461,7 +471,7 @@ static int apply_again(struct sriov *s, struct manager_device *d, struct err *er
 	const bool has_settings = changes_port(d) || (d->alloc->config && d->alloc->config->ethtool);
 	cleanup_target struct target t = {0};
 
-	if (target_open(s, d, &t, err) < 0)
+	if (open_for_pod(s, d, &t, err) < 0)
 		return has_settings || t.state->is_nic.v ? -1 : 0;
 	if (nic_was_replugged(t.state, &t.vf))
 		return err_set(err, ERR_NOT_FOUND, "adapter %s was plugged in again", t.state->addr);

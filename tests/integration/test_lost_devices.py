@@ -298,6 +298,24 @@ def test_driver_is_bound_again(adapter_node):
         assert ADDRESS["addresses"][0] in use.pod.ip("address show net1")
 
 
+@pytest.mark.parametrize("parameters", [LINK, {"podIfName": "net1"}], ids=["VLAN", "plain"])
+def test_attach_without_a_driver_has_an_answer(adapter_node, parameters):
+    """nrihookd repeats an attach that is unavailable every 20 ms."""
+    node = adapter_node
+    function, _ = node.simulation.add("ice", "port0", 2).functions
+    node.start()
+    with node.use(function, parameters) as use:
+        function.bind(None)
+        wait_lost(use, "driver")
+        with pytest.raises(mprpc.Error, match="no driver") as refusal:
+            use.attach()
+        function.bind("iavf")
+        with node.simulation.lock:
+            function.make_link()
+        wait_ready(use)
+    assert refusal.value.code == "busy"
+
+
 def test_link_on_the_host_ends_no_sandbox(adapter_node):
     """After a restart statd has no namespace, and only the runtime knows whether the pod runs."""
     node = adapter_node
