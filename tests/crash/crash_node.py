@@ -154,6 +154,7 @@ class Node(nc.Netclaim):
 
     proxy_type = rpc_proxy.Proxy
     statd_arguments = ()
+    lacks_devices = False  # statd repeats a detach or a free until they are back
     more_daemons = ()  # that only connect to statd
 
     def __init__(self, directory, manager, pods_of):
@@ -328,7 +329,7 @@ class Node(nc.Netclaim):
         status = self.status()
         peers = {peer["role"]: peer for peer in status["peers"]}
         states = {**WORKING, **dict.fromkeys(self.more_daemons, "connected"), self.manager.name: "published"}
-        return status["ready"] and not status.get("repeatsDue") and all(
+        return status["ready"] and (self.lacks_devices or not status.get("repeatsDue")) and all(
             peers[name]["state"] == state and not peers[name].get("pending") for name, state in states.items())
 
     def settle(self, condition=lambda: True):

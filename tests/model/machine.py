@@ -562,7 +562,8 @@ def create(world, sandbox, claims=()):
         return
     box = world.sandboxes[sandbox]
     given = {name: world.rows_of_name(name) for name in claims}
-    others = {d: r for rows in given.values() for d, r in rows.items() if r.pod != box.pod}
+    # beside a claim of the pod, another of that name is one that was deleted and is still held
+    others = {d: r for rows in given.values() if all(r.pod != box.pod for r in rows.values()) for d, r in rows.items()}
     if not all(given.values()):  # unless the container of before has been given it
         yield OK, world
         yield REFUSED, world

@@ -468,6 +468,7 @@ class Machine:
         with self.absence(away):
             self.manager.lose(what, devices)
             self.loss, self.missing = what, devices
+            self.node.lacks_devices = True
             return self.do_regain() if returns else (OK, "")
 
     def do_regain(self, away=None):
@@ -476,6 +477,7 @@ class Machine:
         with self.absence(away):
             self.manager.regain(self.loss, self.missing)
         self.loss, self.missing = None, ()
+        self.node.lacks_devices = False
         return OK, ""
 
     def do_failing(self, step, at, error):
