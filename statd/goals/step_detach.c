@@ -15,6 +15,7 @@
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/settle.h"
 
 /* The namespace of a DHCP exchange leaves no trace in the row. */
 static void leave_sandbox(struct goal *g, struct allocation *a)
@@ -28,7 +29,9 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 	if (!a->has_failed)
 		row_set_problem(&row, NULL);
 	if (!is_visit) {
-		(void)problem_set(&row, PROBLEM_LOST, NULL);
+		/* it may be missing on the host, too */
+		if (problem_set(&row, PROBLEM_LOST, NULL) && a->aim != AIM_FREE)
+			settle_suspect(g->s, a->claim->uid, a->key);
 		(void)problem_set(&row, PROBLEM_IMPAIRED, NULL);
 		free(take_ptr(row.mac));
 		strlist_fini(&row.addresses);
