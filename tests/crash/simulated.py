@@ -111,7 +111,9 @@ class Simulated(Trapped):
                 if not function.driver:
                     function.bind(function.override or self.adapter.driver.vf_driver)
                 if not function.exists:
-                    function.mac = bytes.fromhex(self.original[device][0]["address"].replace(":", ""))
+                    function.mac = bytes.fromhex(
+                        self.original[device][0]["address"].replace(":", "")
+                    )
                     function.make_link()
 
     def parameters(self, number):
@@ -171,7 +173,9 @@ class Simulated(Trapped):
             "trust": bool(port.trust),
             "maxTxRate": port.rates[1],
         }
-        lacks = [f"{key} {now[key]}, not {value}" for key, value in wanted.items() if now[key] != value]
+        lacks = [
+            f"{key} {now[key]}, not {value}" for key, value in wanted.items() if now[key] != value
+        ]
         return f"its port has {'; '.join(lacks)}" if lacks else None
 
 

@@ -468,9 +468,12 @@ def prepare_for(world, claim, pod):
             yield REFUSED, w
             return
         if not are_free(w, fresh) or w.n_queues and len(w.rows) + len(fresh) > w.n_queues:
-            if not may_evict or w.broken or w.rows_of(leaving=True):
+            may_refuse = not may_evict or w.broken or w.rows_of(leaving=True)
+            if may_refuse:
                 yield REFUSED, w
             for v in evict(w, uid, claim.devices) if may_evict else ():
+                if may_refuse:
+                    yield REFUSED, v
                 yield from set_up(v, False)
             return
         if members == 1:

@@ -47,6 +47,7 @@ WRITTEN_SECONDS = 10  # by then the status of claims is written, when statd has 
 MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "empty": "", "plain": "uplink of rack 7"}
 JAMMED = {"code": "internal", "message": "the adapter does not answer"}
 LEFT_IN_POD = "what was set beside the link stays"  # no reason to keep a device in a sandbox: common/manager/link_setup.h
+LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded"), 10
 ODD_MAC = "02:00:5e:00:53:01"
 ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0", "data": {"guid": 18446744073709551615}}
 
@@ -219,6 +220,11 @@ class ModelNode(Node):
     def processes_of_statd(self):
         return {**super().processes_of_statd(), **self.commands}
 
+    def unlinked(self):
+        """The netclaim-run of a device that is missing asks a new statd again and again."""
+        asking = {process.pid for process in self.commands.values()} if self.lacks_devices else ()
+        return [link for link in super().unlinked() if link[1] not in asking]
+
 
 class Machine:
     def __init__(self, directory, manager):
@@ -389,11 +395,15 @@ class Machine:
 
     def _claims(self, verb, uid):
         ref = {"namespace": "default", "name": uid.split(".")[0], "uid": self.real(uid)}
-        try:
-            self.node.watcher.try_claims(verb, [ref])
-        except Refused as e:
-            return REFUSED, str(e)
-        return OK, ""
+        for _ in range(LATE_TRIES):  # the work goes on after a deadline, which a slow adapter on a busy machine misses
+            try:
+                self.node.watcher.try_claims(verb, [ref])
+                return OK, ""
+            except Refused as e:
+                text = str(e)
+            if not (self.manager.kernel and LATE.search(text)):
+                break
+        return REFUSED, text
 
     def do_prepare(self, uid):
         answer, text = self._claims("prepare", uid)

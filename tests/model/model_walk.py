@@ -193,7 +193,8 @@ class Chooser:
         if self.losses and world.rows:
             yield 9, "failing", lambda: self.failing(self.call(world))
         if self.losses and held:
-            yield 3, "failing", lambda: self.failing({"do": "unprepare", "uid": pick(held)})
+            unused = sorted({row.uid for row in claimed.values() if not row.sandbox})
+            yield 6, "failing", lambda: self.failing({"do": "unprepare", "uid": pick(unused or held)})
         if world.missing:
             yield 14, "lose", lambda: {"do": "regain", **self.away(world)}
             yield 6, "failing", lambda: self.failing({"do": "regain"})
