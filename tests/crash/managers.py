@@ -42,6 +42,9 @@ class Manager:
     in_pod = False  # its links are made in the pod
     binds = False  # its devices have no link while they are prepared
     bonds = False  # the devices of a claim are one bond in the pod
+    verifies = False  # it notices a link that is not in its pod
+    losses = ()  # what the kernel can take from it, and give back: lose() and regain()
+    kernel = None  # the adapter_kernel.Kernel that answers its requests, and can fail one
     without = ()  # kinds of the model walk's steps that it cannot have
 
     def equip(self, check):
@@ -53,6 +56,12 @@ class Manager:
 
     def unwrap(self):
         """Ends what that has begun."""
+
+    def refresh(self):
+        """Before a walk: undoes what the losses of the one before have changed."""
+
+    def lack_of_port(self, _device, _wishes):
+        """Which setting of a claim the port of a prepared device does not have; None: none is known."""
 
     @staticmethod
     def snapshot():
@@ -124,7 +133,7 @@ class Children(Dummy):
     """macvlan links on one parent."""
     name = "dmgr-macvlan"
     kinds = ("macvlan",)
-    in_pod = True
+    in_pod = verifies = True
 
     def __init__(self):
         super().__init__(self.name)
@@ -225,7 +234,7 @@ class Sriov(Manager):
     name = program = "dmgr-sriov"
     arguments = ("--sysfs-root", "/sys")
     physical = True
-    has_ports = True
+    has_ports = verifies = True
     own_host = False
 
     def __init__(self, counts=(2, 1)):

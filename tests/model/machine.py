@@ -16,8 +16,11 @@ compete for is their number. Which queue a share has is not said here. Where the
 
 A port and its virtual functions are devices, too. A claim gets the whole port or functions of it, never both.
 
+The kernel can take devices away, and give them back. A device that is missing stays with its claim and its sandbox.
+
 Where claims make bonds, a claim has at least two devices, and is prepared and attached only with all of them.
 """
+import functools
 import itertools
 from dataclasses import dataclass, field, replace
 
@@ -77,15 +80,18 @@ class World:
     n_queues: int = 0  # that can be had at once; 0: devices are no queues
     leases: bool = False  # queues are leased to the pods' interfaces
     by_cni: bool = False  # Multus has a CNI plugin move the devices, and netclaim none
-    carrier: object = True  # of the queues' port; UNSURE: it has one again, and the fault may still be shown
+    carrier: object = True  # of the queues' port, or the children's parent; UNSURE: it has one again, and the fault may still be shown
     parts: dict = field(default_factory=dict)  # virtual function -> its port, if claims can have either
     absent: frozenset = frozenset()  # devices that no claim can be given: ports that no pool offers, functions that were removed
     resets: bool = False  # the adapter can be reset
     in_pod: bool = False  # links are made in the pod, so a device that is on the host has none
     bonds: bool = False  # the devices of a claim are one bond
+    verifies: bool = False  # the manager notices a link that is not in its pod, and statd attaches it again
+    loss: str = None  # what the kernel has taken: "parent", "functions" or "driver"
+    missing: tuple = ()  # the devices that have gone with it
 
     def __hash__(self):
-        return hash(repr(self))
+        return hash((*self.claims.values(), *self.rows.values(), *self.sandboxes.values(), self.vague))
 
     def put(self, table, key, value):
         """With one entry of a table changed, or without it if value is None."""
@@ -111,6 +117,10 @@ class World:
         claim = self.claims.get(name_of(uid))
         seen = self.legible and claim is not None and claim.uid == uid and claim.legible
         return replace(self, vague=self.vague - {uid} if seen else self.vague | {uid})
+
+
+class AnyOf(tuple):
+    """In a view: each of these lists is right."""
 
 
 def name_of(uid):
@@ -148,7 +158,7 @@ def functions_of(world, port):
 def are_free(world, devices):
     """Whether one claim can be given all of these."""
     taken = {*world.rows, *devices}
-    return not any(device in world.rows or device in world.absent or world.parts.get(device) in taken or
+    return not any(device in world.rows or device in world.absent or device in world.missing or world.parts.get(device) in taken or
                    functions_of(world, device) & taken for device in devices)
 
 
@@ -192,7 +202,7 @@ def in_turn(world, items, function):
     for item in items:
         found = {(REFUSED if REFUSED in (before, answer) else OK, w)
                  for before, v in found for answer, w in function(v, item)}
-    return sorted(found, key=repr)
+    return found
 
 
 def between(before, after):
@@ -225,9 +235,13 @@ def detach(world, device):
         yield OK, world
     elif world.n_queues:
         yield OK, world.row(device, sandbox=None)
+    elif device in world.missing:
+        yield OK, world.row(device, sandbox=None)
+        if world.loss == "driver":  # its settings cannot be restored yet
+            yield REFUSED, world.row(device, unclean=row.unclean or UNSURE)
     elif row.at.startswith(BEYOND):
         yield OK, world.row(device, sandbox=None)
-        yield REFUSED, world
+        yield REFUSED, world.row(device, unclean=row.unclean or UNSURE)
     else:
         yield OK, world.row(device, sandbox=None, at=HOST if row.at == HOST else world.end, spoilt=False)
         if row.spoilt and not world.physical:  # such a link looks like one of the pod's own
@@ -242,21 +256,23 @@ def late(world, pods):
     return world
 
 
-def release(world, device):
-    """The device is detached and freed, and its row is forgotten. Else it has a fault, unless that will pass by itself."""
+def release(world, device, recovers=False):
+    """The device is detached and freed, and its row is forgotten. Else it has a fault, unless that will pass by itself.
+    recovers: a device that cannot be freed is set up again, as in an unprepare. Otherwise statd goes on freeing it."""
     if device in world.rows:
         world = late(world, {world.rows[device].pod})
 
     def free(w):
         row = w.rows.get(device)
         if row and row.stuck:
-            yield REFUSED, w.row(device, unclean=True)
+            is_away = device in w.missing or row.at.startswith(BEYOND)
+            yield REFUSED, w.row(device, unclean=True, leaving=row.leaving or is_away or not recovers)
             return
         if row and is_leased(w, row):
-            yield REFUSED, w
+            yield REFUSED, w.row(device, leaving=row.leaving or not recovers)
             return
-        if row and row.at.startswith(BEYOND):
-            yield REFUSED, w
+        if row and (row.at.startswith(BEYOND) or device in w.missing and w.loss == "driver"):
+            yield REFUSED, w.row(device, leaving=True)
         if not row or not row.at.startswith(BEYOND) or not w.physical:
             yield OK, w.put("rows", device, None)
     for answer, w in chain(detach(world, device), free):
@@ -291,14 +307,17 @@ def attach(world, label):
             done = done.row(device, sandbox=label, at=label, spoilt=False, fresh=False, **made_anew(w, device))
         unreachable = [d for d in missing if w.rows[d].at.startswith(BEYOND)]
         odd = unreachable or any(w.rows[d].sandbox == label for d in missing) or w.rows_of(spoilt=True)
-        if not unreachable or not w.physical:
+        lost = [d for d in missing if d in w.missing]
+        if not lost and (not unreachable or not w.physical):
             yield OK, done
         if all(w.rows[d].sandbox == label for d in missing):
             yield OK, w  # all are in it, as far as anybody can know
-        if odd:
+        if odd or lost:
             back = w
             for device in missing:
                 row = w.rows[device]
+                if device in lost and row.sandbox == label:
+                    continue
                 back = back.row(device, at=row.at if row.at.startswith(BEYOND) else w.end, sandbox=None, fresh=False,
                                 **made_anew(w, device))
             yield from ((REFUSED, v) for v in between(w, back))
@@ -449,15 +468,18 @@ def prepare_for(world, claim, pod):
             yield REFUSED, w
             return
         if not are_free(w, fresh) or w.n_queues and len(w.rows) + len(fresh) > w.n_queues:
-            if not may_evict or w.broken or w.rows_of(leaving=True):
+            may_refuse = not may_evict or w.broken or w.rows_of(leaving=True)
+            if may_refuse:
                 yield REFUSED, w
             for v in evict(w, uid, claim.devices) if may_evict else ():
+                if may_refuse:
+                    yield REFUSED, v
                 yield from set_up(v, False)
             return
         if members == 1:
             yield REFUSED, w
             return
-        if w.absent.intersection(w.rows_of(uid=uid)):  # refused if it is only held
+        if w.absent.union(w.missing).intersection(w.rows_of(uid=uid)):  # refused if it is only held
             yield REFUSED, w
         for device in w.rows_of(uid=uid, held=True):
             w = w.row(device, at=HOST, held=False)
@@ -481,7 +503,7 @@ def prepare_for(world, claim, pod):
 
 def unprepare(world, uid):
     held = world.rows_of(uid=uid)
-    for answer, w in in_turn(world, held, release):
+    for answer, w in in_turn(world, held, functools.partial(release, recovers=True)):
         yield answer, replace(w.written(uid) if held else w, broken=w.broken - {uid})
     if uid in world.broken:
         yield REFUSED, world
@@ -543,7 +565,8 @@ def create(world, sandbox, claims=()):
         return
     box = world.sandboxes[sandbox]
     given = {name: world.rows_of_name(name) for name in claims}
-    others = {d: r for rows in given.values() for d, r in rows.items() if r.pod != box.pod}
+    # beside a claim of the pod, another of that name is one that was deleted and is still held
+    others = {d: r for rows in given.values() if all(r.pod != box.pod for r in rows.values()) for d, r in rows.items()}
     if not all(given.values()):  # unless the container of before has been given it
         yield OK, world
         yield REFUSED, world
@@ -643,10 +666,54 @@ def bury(world, sandbox):
     found = {world}
     for device in world.rows_of(at=BEYOND + sandbox):
         found = {w.row(device, at=world.end, **left) for w in found for left in ({}, {"sandbox": None})}
+        if world.physical and world.verifies:  # its link appears on the host, which ends no sandbox
+            found = {repaired(w, device) for w in found if w.rows[device].sandbox == world.rows[device].sandbox}
     yield from (((SKIPPED if w is world else OK), w) for w in found)
 
 
 # --- devices ---------------------------------------------------------------------------------------------
+
+
+def is_due_in_sandbox(world, row):
+    """Whether its sandbox runs, and no detach may have begun."""
+    return row.sandbox and lives(world, row.sandbox) and not row.unclean
+
+
+def repaired(world, device):
+    """The device can be attached again. If it need not be, with_repairs() has the outcomes."""
+    row = world.rows[device]
+    return world.row(device, at=row.sandbox, spoilt=False) if is_due_in_sandbox(world, row) else world
+
+
+def lose(world, what, devices, away=None, returns=False):
+    """The kernel takes these devices, with their parent or driver, or as functions that are removed.
+    away: a daemon that is killed before, and started afterwards. returns: they are back by then."""
+    if world.missing:
+        yield SKIPPED, world
+        return
+    world = without_missing(replace(world, loss=what, missing=tuple(devices)))
+    if returns:
+        yield from regain(world, away)
+    else:
+        yield from restart(world, away)
+
+
+def regain(world, away=None):
+    """The devices are back, and each pod that runs has its own again."""
+    if not world.missing:
+        yield SKIPPED, world
+        return
+    devices = [d for d in world.missing if d in world.rows]
+    world = replace(world, loss=None, missing=(), carrier=UNSURE if world.loss == "parent" else world.carrier)  # it is new, and down
+    for device in devices:
+        world = repaired(world.row(device, at=world.end if world.rows[device].sandbox else HOST), device)
+    yield from restart(world, away)
+
+
+def without_missing(world):
+    for device in world.missing:
+        world = world.row(device, at=GONE, spoilt=False) if device in world.rows else world
+    return world
 
 
 def jam(world, device):
@@ -708,7 +775,7 @@ def restart(world, daemon, **_how):
             # the last descriptor of its namespace is closed
             end = row.at if row.at.startswith(BEYOND) or row.at == HOST else world.end
             found = {w.row(device, at=end, sandbox=None) for w in found} | {w.row(device, at=end) for w in found}
-        elif row.sandbox and not world.n_queues and (row.spoilt or row.at != row.sandbox):
+        elif row.sandbox and not world.n_queues and device not in world.missing and (row.spoilt or row.at != row.sandbox):
             found |= {w.row(device, sandbox=None) for w in found}
     for w in found:
         yield from ((OK, v) for v in synchronize(w))
@@ -756,6 +823,27 @@ def starved(world, step, at, left):
     for answer, w in whole if skipped else whole | set(in_vain(world, step)):
         yield answer, w
         yield from ((answer, v) for v in synchronize(w))
+
+
+def failing(world, step, at, error):
+    """The at-th request that the manager makes to the kernel during a step fails. The answer is the step's, and whether
+    there were so many requests. A repair is tried again until it succeeds."""
+    whole = set(after(world, step))
+    yield from (((answer, came), w) for answer, w in whole for came in (False, True))
+    if {SKIPPED} == {answer for answer, _ in whole}:
+        return
+    for answer, w in set(in_vain(doubtful(world), step)):
+        yield from (((answer, True), v) for v in half_done(doubtful(w), step))
+
+
+def half_done(world, step):
+    """As it is, and with one device whose detach has failed after its link has left, or whose free has failed."""
+    yield world
+    for device, row in world.rows.items():
+        if row.sandbox and row.at == row.sandbox:
+            yield world.row(device, at=world.end, spoilt=False)
+        elif not row.sandbox and step["do"] in ("prepare", "unprepare"):
+            yield world.row(device, leaving=True)
 
 
 # --- several things at a time ----------------------------------------------------------------------------
@@ -871,18 +959,54 @@ def interrupted(world, step, daemon, at):
 
 STEPS = {f.__name__: f for f in (publish, edit, entry, delete, api, written, prepare, unprepare, rescue, run, create, stop,
                                  vanish, launch, finish, returned, spoil, bury, jam, carrier, reset, offer, functions, cni,
-                                 slow, update, boot, restart, without, damage, starved, during, interrupted)}
+                                 lose, regain, slow, update, boot, restart, without, damage, starved, failing, during, interrupted)}
 HINDERED = {"starved", "during", "interrupted"}  # steps that something gets in the way of
 
 
+def is_orphan(world, row):
+    """Whether its sandbox has ended, and a write of its status would find the claim deleted."""
+    claim = world.claims.get(name_of(row.uid))
+    is_gone = not claim or claim.uid != row.uid or claim.elsewhere
+    return is_gone and not row.sandbox and (not row.fresh or row.at == GONE) and not is_a_commands(row)
+
+
+def with_repairs(world):
+    """As it is, and with devices that are not in their sandbox attached again, or their detach completed."""
+    found = {world}
+    for device, row in world.rows.items() if world.verifies else ():
+        if not row.sandbox or row.at == row.sandbox or device in world.missing or world.physical and row.at.startswith(BEYOND):
+            continue
+        ways = [{}, {"at": row.sandbox, "spoilt": False}]
+        if world.physical and not is_due_in_sandbox(world, row):
+            ways.append({"at": HOST, "sandbox": None, "spoilt": False, "fresh": False})
+        found = {w.row(device, **way) for w in found for way in ways}
+    return found
+
+
+def without_orphans(world):
+    """As it is, and without the orphans of some claims."""
+    found = {world}
+    for uid in {row.uid for row in world.rows.values() if is_orphan(world, row)}:
+        for w in list(found):
+            orphans = [d for d, row in w.rows_of(uid=uid).items() if is_orphan(w, row)]
+            found |= {v for _, v in in_turn(w, orphans, release)}
+    return found
+
+
+@functools.lru_cache(maxsize=4096)
 def with_background(world):
+    """As it is, and as it is after what statd does by itself."""
+    return frozenset(u for w in with_repairs(world) for v in without_orphans(w) for u in without_leaving(v))
+
+
+def without_leaving(world):
     """As it is, and as it is when what is freed in the background is free."""
     uids = sorted({row.uid for row in world.rows_of(leaving=True).values()})
     for chosen in itertools.product((False, True), repeat=len(uids)):
         w = world
         for uid in itertools.compress(uids, chosen):
             w = late(w, {row.pod for row in w.rows_of(uid=uid).values()})
-            for device in w.rows_of(uid=uid, stuck=False):
+            for device in w.rows_of(uid=uid, stuck=False, leaving=True):
                 w = w.put("rows", device, None)
         yield w
 
@@ -899,24 +1023,26 @@ def without_ended(world):
     for device, row in world.rows.items() if world.n_queues or world.by_cni else ():
         if row.at not in (HOST, GONE) and not (lives(world, row.at) and (world.leases or world.by_cni)):
             world = world.row(device, at=world.end)
+    for device in world.rows_of(at=GONE, sandbox=None, fresh=False) if world.in_pod else ():  # as before its first pod
+        world = world.row(device, at=HOST)
     return world
 
 
 def resynchronized(world):
     """Every world that is right when nrihookd has sent its list again by itself, between two steps."""
-    return map(without_ended, synchronize(world))
+    return (without_missing(without_ended(w)) for w in synchronize(world))
 
 
 def after(world, step):
     """Every (answer, world) that is right."""
     arguments = {key: value for key, value in step.items() if key != "do"}
-    hindered = step["do"] in HINDERED
+    hindered, found = step["do"] in HINDERED, set()
     if step["do"] not in ("publish", "edit", "entry", "delete", "api", "prepare", "unprepare"):
         world = replace(world, rows={device: replace(row, held=False) for device, row in world.rows.items()})
     for before in with_background(doubtful(world) if hindered else world):  # all at once: each would double the worlds
-        for answer, w in STEPS[step["do"]](before, **arguments):
-            w = doubtful(w) if hindered else w
-            yield from ((answer, without_ended(v)) for v in with_background(w))
+        found.update(STEPS[step["do"]](before, **arguments))
+    found = {(answer, v) for answer, w in found for v in with_background(doubtful(w) if hindered else w)}
+    return {(answer, without_missing(without_ended(w))) for answer, w in found}
 
 
 # --- what can be seen --------------------------------------------------------------------------------------
@@ -924,9 +1050,11 @@ def after(world, step):
 
 def faults(world, devices):
     """Those of devices, which are taints in the ResourceSlices, too."""
-    found = {} if world.carrier is True else {f"{devices[0]} no-carrier": world.carrier or True}
+    found = {} if world.carrier is True else {f"{device} no-carrier": world.carrier or True for device in devices}
+    for device in world.missing:
+        found |= {f"{device} {what}": UNSURE for what in ("offer", "no-driver", "not-clean")}
     for device, row in world.rows.items():
-        if row.unclean and device not in world.absent:
+        if row.unclean and device not in world.absent and device not in world.missing:
             found[f"{devices[0] if world.n_queues else device} not-clean"] = UNSURE if row.uid in world.broken else row.unclean
     return found
 
@@ -954,6 +1082,8 @@ def view(world, devices):
         rows[device] = row and (row.uid, row.pod, row.sandbox)
         if row and row.uid in world.broken:
             rows[device], places[device] = (row.uid, UNSURE, UNSURE), UNSURE
+        elif device in world.missing:
+            places[device] = None
         elif not row:
             places[device] = HOST if world.physical else None
         elif row.at == HOST and world.in_pod:
@@ -968,6 +1098,9 @@ def view(world, devices):
     for claim in world.claims.values():
         if world.legible and claim.legible and not claim.elsewhere and claim.uid not in world.vague | world.broken:
             status[claim.uid] = sorted(world.rows_of(uid=claim.uid))
+            if leaving := world.rows_of(uid=claim.uid, leaving=True):  # a device that is being freed has no entry
+                status[claim.uid] = AnyOf([d for d in status[claim.uid] if d not in gone]
+                                          for n in range(len(leaving) + 1) for gone in itertools.combinations(leaving, n))
     held = world.rows.values()
     records = {"claims": sorted({row.uid for row in held}), "pods": [] if world.by_cni else sorted({row.pod for row in held})}
     return {"rows": rows, "places": places, "status": status, "records": None if world.broken else records,
