@@ -16,6 +16,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/manager/link_rules.h"
 #include "common/netdev/nl_far_child.h"
@@ -66,6 +67,7 @@ void host_access_take_addresses(struct child *child, const struct device_config 
 struct access {
 	struct link_info parent, link;
 	struct host_routes routes;
+	const struct child *attached; /* by this call; else NULL */
 };
 
 static void access_fini(struct access *a)
@@ -88,14 +90,17 @@ static int read_parent(
 }
 
 /* An address that never had a route is in the note of the attach. */
-static void see_lost_routes(
-	struct macvlan *m, const char *parent, const struct host_routes *routes)
+static void see_lost_routes(struct macvlan *m, const char *parent, const struct child *attached,
+	const struct host_routes *routes)
 {
 	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
+	cleanup_free uint64_t *sources = xcalloc(m->children.n + 1, sizeof(*sources));
 
 	for (size_t i = 0; i < routes->n; i++) {
 		const size_t at = (size_t)(routes->v[i].child - m->children.v);
 
+		if (!routes->v[i].refusal)
+			sources[at] += hash_bytes_64(&routes->v[i].source, sizeof(struct ip));
 		if (routes->v[i].refusal || !refusals[at])
 			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";
 	}
@@ -110,8 +115,10 @@ static void see_lost_routes(
 		c->had_route = c->place == PLACE_POD && (c->had_route || !*why);
 		if (!c->had_route || !*why)
 			why = NULL;
-		if (why != c->lost_route && c->place == PLACE_POD)
+		if (c->place == PLACE_POD &&
+			(why != c->lost_route || (sources[i] != c->sources && c != attached)))
 			child_suspect(m, c);
+		c->sources = sources[i];
 		c->lost_route = why;
 	}
 }
@@ -130,7 +137,7 @@ static int update_routes(
 	if (host_routes_apply(
 		    &m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err) < 0)
 		return -1;
-	see_lost_routes(m, parent, &a->routes);
+	see_lost_routes(m, parent, a->attached, &a->routes);
 	return 0;
 }
 
@@ -223,7 +230,7 @@ struct ip_set host_access_sources(
 char *host_access_attach(struct macvlan *m, struct child *child,
 	const struct device_config *config, struct nl *pod, int ifindex)
 {
-	cleanup_access struct access a = {0};
+	cleanup_access struct access a = {.attached = child};
 	struct err err, in_pod;
 	int rc;
 
@@ -238,6 +245,7 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 		     ? -1
 		     : update_routes(m, child->parent, &a, &err);
 	m->host.is_changed |= rc < 0;
+	child->pod_neighbors = child->sources;
 	if (add_pod_neighbors(&a, child, config, pod, ifindex, &in_pod) < 0)
 		err = in_pod;
 	else if (rc == 0 && check_routed(&a.routes, child, &err) == 0)

@@ -245,15 +245,21 @@ static void undo(struct nl *pod, const struct manager_device *d, const struct de
 	link_setup_clean(pod, d->alloc->config, a->if_name);
 }
 
-/* Adds to *note. */
+/* Adds to *note. With the device in the answer, statd drops an earlier note. */
 static void add_host_access(struct macvlan *m, const struct manager_device *d, struct nl *pod,
-	int ifindex, char **note)
+	int ifindex, char **note, struct device_attach_result *ret)
 {
 	struct child *child = child_find(m, d->mark);
 	cleanup_free char *own =
 		child ? host_access_attach(m, child, d->alloc->config, pod, ifindex) : NULL;
 	cleanup_free char *earlier = own ? take_ptr(*note) : NULL;
 
+	if (child && child->has_note && !own) {
+		ret->device = xcalloc(1, sizeof(*ret->device));
+		rec_copy(&rec_device, ret->device, d->alloc->device);
+	}
+	if (child)
+		child->has_note = own != NULL;
 	if (own)
 		*note = earlier ? xasprintf("%s; %s", earlier, own) : take_ptr(own);
 }
@@ -289,7 +295,7 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 		note = limit_rate(ends->pod, s, &link);
 		if (complete(ctx, d, a, *ends, &link, ret, err) == 0) {
 			if (!a->keep_down.v)
-				add_host_access(ctx, d, ends->pod, link.ifindex, &note);
+				add_host_access(ctx, d, ends->pod, link.ifindex, &note, ret);
 			ret->note = take_ptr(note);
 			return 0;
 		}

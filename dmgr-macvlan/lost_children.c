@@ -142,6 +142,9 @@ int macvlan_verify(
 		return -1;
 	c->parent_ifindex = is_there ? (int)link.far_lower : c->parent_ifindex;
 	if (is_there && !c->was_down && (link.up || c->type != CHILD_VLAN)) {
+		/* the pod needs neighbors for the node's present addresses */
+		ret->is_back =
+			(struct rec_bool){c->sources && c->sources != c->pod_neighbors, true};
 		ret->impaired =
 			c->lost_route ? xasprintf("hostAccess: the node has no route to it: %s",
 						c->lost_route)

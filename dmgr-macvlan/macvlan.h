@@ -41,7 +41,9 @@ struct child {
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	/* for host_access.h */
-	bool had_route;
+	uint64_t sources,
+		pod_neighbors; /* hashes of the node's addresses for it: now, and at its attach */
+	bool had_route, has_note;
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
 	uint64_t attach_number; /* higher: attached later; 0: not by this process */

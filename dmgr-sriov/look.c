@@ -343,9 +343,11 @@ static bool use_changes(const struct sriov *s, const struct link_report *report)
 	for (size_t i = 0; i < s->n_vfs; i++) {
 		const struct seen_vf *vf = &s->vfs[i];
 
-		if (vf->ifindex == report->ifindex && *vf->if_name)
-			return !held_by_claim(s, vf->addr) &&
-			       (vf->is_used || report->has_master || pci_has_upper(s->sys_fd, vf->addr));
+		if (vf->ifindex != report->ifindex || !*vf->if_name)
+			continue;
+		if (held_by_claim(s, vf->addr)) /* a lost one may wait for that */
+			return s->host.suspects.unwell.n > 0;
+		return vf->is_used || report->has_master || pci_has_upper(s->sys_fd, vf->addr);
 	}
 	return false;
 }

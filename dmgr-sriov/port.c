@@ -3,6 +3,7 @@
 
 #include <string.h>
 #include <strings.h>
+#include <strings.h>
 
 #include "common/base/log.h"
 #include "common/manager/link_mark.h"
@@ -249,13 +250,18 @@ static int check_result(
 	return 0;
 }
 
-int port_has_vlan(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
+int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, const char *mac, struct err *err)
 {
 	const struct wish w = wish_of(a);
 	struct vf_port now;
-	const int rc = w.has_vlan ? port_read(host, vf, &now, err) : 1;
+	const int rc = w.has_vlan || w.has_numbers || mac ? port_read(host, vf, &now, err) : 1;
 
-	return rc != 0 ? rc : reads_as(&now.vlan, &w.vlan);
+	if (rc != 0)
+		return rc;
+	for (int i = 0; i < VF_NUMBER_MAX; i++)
+		if (w.numbers[i].set && w.numbers[i].v != now.numbers[i])
+			return 0;
+	return (!w.has_vlan || reads_as(&now.vlan, &w.vlan)) && (!mac || !*now.mac || strcasecmp(mac, now.mac) == 0);
 }
 
 int port_set(

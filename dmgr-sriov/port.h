@@ -31,8 +31,8 @@ int port_record(struct nl *host, const struct device_alloc *a, const struct pci_
  * set. */
 int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
-/* Returns 1 unless the port shows another VLAN than the claim asks for. */
-int port_has_vlan(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
+/* Returns 1 unless the port shows other settings than the claim asks for. mac: NULL: any. */
+int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, const char *mac, struct err *err);
 /* Restores what the claim has changed, except what another program has changed since; of a device that a CNI plugin
  * attached everything. What state does not have is unknown; the port is then in no VLAN. Fails unless the port can be read
  * afterwards and is out of the claim's VLAN, trust and spoof check. */

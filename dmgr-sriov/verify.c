@@ -20,10 +20,31 @@ static int is_lost(struct device_verdict *ret, bool is_back, char *why)
 	return 0;
 }
 
-static int verify_in_pod(const struct target *t, struct device_verdict *ret)
+/* A route in the claim's VLAN is not the node's own: a network manager has brought the link up there. */
+static int verify_unused(
+	const struct target *t, struct device_verdict *ret, const char *why, struct err *err)
+{
+	const struct device_config *config = t->d->alloc->config;
+	const int is_in_vlan =
+		config && config->vlan.v
+			? port_is_as_claimed(&t->s->host.nl, t->d->alloc, &t->vf, NULL, err)
+			: 0;
+	struct link_info link = t->link;
+
+	if (is_in_vlan < 0)
+		return -1;
+	link.up &= !is_in_vlan;
+	if (link_is_marked(&link) || target_check_link_unused(t, &link, err) == 0)
+		return is_lost(ret, true, xstrdup(why));
+	return err->kind == ERR_CONFLICT
+		       ? is_lost(ret, false, xasprintf("%s: %s", why, err->message))
+		       : -1;
+}
+
+static int verify_in_pod(const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	if (target_has_link(t))
-		return is_lost(ret, true, xstrdup("its link is on the host, not in the pod"));
+		return verify_unused(t, ret, "its link is on the host, not in the pod", err);
 	if (!t->d->alloc->link)
 		return 0;
 	return is_lost(ret, false,
@@ -45,16 +66,20 @@ static int verify_on_host(const struct target *t, struct device_verdict *ret, st
 
 	if (!t->state->bound && !t->state->vfio.v)
 		return has_new_link(t)
-			       ? is_lost(ret, true, xstrdup("its link was created again"))
+			       ? verify_unused(t, ret, "its link was created again", err)
 			       : 0;
+	if (!is_on_vfio && t->state->bound && target_has_link(t))
+		return verify_unused(
+			t, ret, "it has the kernel's driver instead of " DRIVER_VFIO, err);
 	if (!is_on_vfio)
-		return is_lost(ret, t->state->bound && target_has_link(t),
+		return is_lost(ret, false,
 			xasprintf("it is bound to %s instead of " DRIVER_VFIO, t->vf.driver));
 	if (t->d->alloc->by_cni.v || vf_state_is_physical(t->state))
 		return 0;
-	rc = port_has_vlan(&t->s->host.nl, t->d->alloc, &t->vf, err);
+	rc = port_is_as_claimed(
+		&t->s->host.nl, t->d->alloc, &t->vf, config_mac(t->d->alloc->config), err);
 	return rc != 0 ? MIN(rc, 0)
-		       : is_lost(ret, true, xstrdup("its port has left the claim's VLAN"));
+		       : is_lost(ret, true, xstrdup("its port has lost the claim's settings"));
 }
 
 int sriov_verify(
@@ -83,5 +108,6 @@ int sriov_verify(
 			       : -1;
 	if (!*t.vf.driver)
 		return is_lost(ret, false, xstrdup("no driver is bound to it"));
-	return d->alloc->in_sandbox.v ? verify_in_pod(&t, ret) : verify_on_host(&t, ret, err);
+	return d->alloc->in_sandbox.v ? verify_in_pod(&t, ret, err)
+				      : verify_on_host(&t, ret, err);
 }

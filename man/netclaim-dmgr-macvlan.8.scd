@@ -144,9 +144,8 @@ _subnets_ of the pool if users are not trusted. A VLAN child, a member of a bond
 parent in a VRF get no routes.
 
 Routes and the host's macvlan follow the parent's addresses and routes, and are restored if they are
-deleted. The neighbor in a pod is written only when its child is attached. So after _hostAccess_ is turned
-on, the node's address changes, or the cause of a missing route is removed, a running pod
-answers the node only after a restart of the pod or of statd.
+deleted. Running pods get a new neighbor when _hostAccess_ is turned on, or the node's address changes.
+A child that loses its route is _impaired_: the condition _Ready_ of its claim says why.
 
 The host's macvlan exists while a macvlan child of the parent is prepared, also while dmgr-macvlan does
 not run. If netclaim is uninstalled while pods have children, it stays until the next boot, or until

@@ -743,8 +743,8 @@ If the interface is in a subnet of the node, or has routes, netclaim keeps on th
 
 - the packets from the pod's own address, and those of unbound sockets to up to 200 addresses of
   the node in each family that the interface may not reach, by rules for the table 2110000000;
-- the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, by routes with the
-  metric 65535, also in a table to which a rule of the claim sends them among others;
+- the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, for unbound
+  sockets. A table to which a rule of the claim sends them among others gets routes with the metric 65535;
 - without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
   a default route;
 - with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.

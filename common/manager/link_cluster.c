@@ -5,10 +5,11 @@
  *	from <address of eth0>                    the main table, unless that names a claimed link
  *	from <address of eth0>                    the copy: answers leave where their request has arrived
  *	to <address of the node>, without source  the copy: a socket that is not bound reaches the node as before
+ *	to <subnet of the cluster>                the main table, if that has a route within the subnet
+ *	to <subnet of the cluster>, without source  the copy
  *
  * So the copy only replaces routes of claimed links, and later routes of the pod keep their effect.
- * A socket that is bound to the claimed link or to its address matches no rule. The subnets of the
- * cluster get routes by eth0 beside those of the link, where a more specific route wins by itself.
+ * A socket that is bound to the claimed link or to its address is led nowhere else by them.
  *
  * The rules come last before the main table, so that those of service meshes, VPNs and other
  * plugins keep their effect, but before the claim's own. All links of a pod share the table. The
@@ -265,7 +266,7 @@ static int add_rule_once(const struct keeping *k, struct link_rule rule, const c
 	const char *destination, struct err *err)
 {
 	rule.family = k->v6 ? AF_INET6 : AF_INET;
-	rule.priority = k->priority;
+	rule.priority = rule.priority ? rule.priority : k->priority;
 	rule.table = rule.table ? rule.table : CLUSTER_TABLE;
 	rule.proto = CLUSTER_PROTO;
 	rule.finds_source = k->v6 && *source && *destination;
@@ -278,11 +279,9 @@ static int add_rule_once(const struct keeping *k, struct link_rule rule, const c
 
 /* A lookup without a source has 0.0.0.0 in IPv4. In IPv6 it matches a rule only by the source that
  * the route would give it: fib6_rule_saddr(), net/ipv6/fib6_rules.c. */
-static int add_node_rule(
-	const struct keeping *k, uint8_t ip_proto, const char *address, struct err *err)
+static int add_unbound_rule(
+	const struct keeping *k, struct link_rule rule, const char *address, struct err *err)
 {
-	const struct link_rule rule = {.ip_proto = ip_proto};
-
 	if (k->uses_source)
 		return add_rule_once(k, rule, "", address, err);
 	if (!k->v6)
@@ -299,10 +298,12 @@ static int keep_node_address(
 	const struct keeping *k, enum node_reach reach, const char *address, struct err *err)
 {
 	if (reach == REACH_NONE)
-		return add_node_rule(k, 0, address, err);
-	if (add_node_rule(k, IPPROTO_TCP, address, err) < 0)
+		return add_unbound_rule(k, (struct link_rule){0}, address, err);
+	if (add_unbound_rule(k, (struct link_rule){.ip_proto = IPPROTO_TCP}, address, err) < 0)
 		return -1;
-	return add_node_rule(k, k->v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP, address, err);
+	return add_unbound_rule(k,
+		(struct link_rule){.ip_proto = k->v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP}, address,
+		err);
 }
 
 /* If the claim sends from the address, one rule that only matches within the pod shows that there
@@ -399,18 +400,27 @@ static int add_node_rules(const struct keeping *k, struct err *err)
 
 /* --- the subnets of the cluster ----------------------------------------------------------- */
 
-/* longest: the claimed link keeps the subnet if it covers it by a longer prefix. */
-static int keep_in_table(const struct keeping *k, uint32_t table,
-	const struct ip_prefix *subnet, const char *text, int longest, struct err *err)
+/* Whether the claimed link would take the subnet. It keeps one that it covers by a longer prefix than
+ * longest. */
+static bool is_taken(
+	const struct keeping *k, uint32_t table, const struct ip_prefix *subnet, int longest)
 {
 	const struct link_route *own = find_own(k, subnet);
 	const int length = claimed_length(k, table, subnet);
+
+	return own && length != NO_ROUTE && length <= longest && length < (int)subnet->length &&
+	       (table != RT_TABLE_MAIN || length >= length_if_covers(own, subnet));
+}
+
+/* For a table to which a rule of the claim leads. The text is that of the subnet. */
+static int keep_in_table(const struct keeping *k, uint32_t table,
+	const struct ip_prefix *subnet, const char *text, int longest, struct err *err)
+{
 	struct link_route route;
 
-	if (!own || length == NO_ROUTE || length > longest || length >= (int)subnet->length ||
-		(table == RT_TABLE_MAIN && length < length_if_covers(own, subnet)))
+	if (!is_taken(k, table, subnet, longest))
 		return 0;
-	route = *own;
+	route = *find_own(k, subnet);
 	route.table = table;
 	route.metric = CLUSTER_METRIC;
 	/* the kernel looks for the gateway in the route's table, and then by the claim's rule */
@@ -418,6 +428,22 @@ static int keep_in_table(const struct keeping *k, uint32_t table,
 			 !address_is_link_local(route.gateway);
 	(void)address_normalize(text, route.destination);
 	return add_route_once(k, route, err);
+}
+
+/* Both rules come after the claim's own. */
+static int keep_by_rules(const struct keeping *k, const struct ip_prefix *subnet,
+	const char *text, struct err *err)
+{
+	const struct link_rule in_main = {.priority = PRIORITY_MAIN - 1,
+		.table = RT_TABLE_MAIN,
+		.least_length = subnet->length};
+	char destination[ADDRESS_SIZE];
+
+	(void)address_normalize(text, destination);
+	if (add_rule_once(k, in_main, "", destination, err) < 0)
+		return -1;
+	return add_unbound_rule(
+		k, (struct link_rule){.priority = in_main.priority}, destination, err);
 }
 
 /* Whether the rule sends ordinary packets for the subnet, and others, to a table of the claim. */
@@ -447,7 +473,9 @@ static int keep_subnet(const struct keeping *k, const char *text, int longest, s
 							       &subnet, text, longest, err) < 0)
 			return -1;
 	}
-	return keep_in_table(k, RT_TABLE_MAIN, &subnet, text, longest, err);
+	return is_taken(k, RT_TABLE_MAIN, &subnet, longest)
+		       ? keep_by_rules(k, &subnet, text, err)
+		       : 0;
 }
 
 static int keep_guessed_pods(const struct keeping *k, struct err *err)
@@ -477,11 +505,16 @@ static int keep_subnets(const struct keeping *k, struct err *err)
 	for (size_t i = 0; i < k->cluster->subnets->n; i++)
 		if (keep_subnet(k, k->cluster->subnets->v[i], INT32_MAX, err) < 0)
 			return -1;
-	for (size_t i = 0; i < k->config->rules.n; i++)
-		if (is_exception(k, &k->config->rules.v[i]) &&
-			keep_subnet(k, k->config->rules.v[i].destination, DEFAULT_ROUTE_MAX_LEN,
+	for (size_t i = 0; i < k->config->rules.n; i++) {
+		const char *text = k->config->rules.v[i].destination;
+		struct ip_prefix subnet;
+
+		if (is_exception(k, &k->config->rules.v[i]) && is_ipv6(text) == k->v6 &&
+			ip_prefix_parse(text, &subnet) &&
+			keep_in_table(k, RT_TABLE_MAIN, &subnet, text, DEFAULT_ROUTE_MAX_LEN,
 				err) < 0)
 			return -1;
+	}
 	return k->cluster->guesses_pods ? keep_guessed_pods(k, err) : 0;
 }
 
@@ -510,8 +543,6 @@ static int keep_family(struct keeping k, bool v6, struct err *err)
 	if (k.n_sources == 0)
 		return 0;
 	k.uses_source = claim_uses_source(&k);
-	if (nl_link_set_number(k.pod, k.ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
-		return -1;
 	for (size_t i = 0; i < k.n_sources; i++)
 		if (keep_source(&k, k.sources[i], err) < 0)
 			return skip_if_unsupported(err);

@@ -9,7 +9,7 @@
 #include "common/manager/node_reach.h"
 #include "common/wire/api.h"
 
-/* IFLA_GROUP of a claimed link in a pod, if it is a bond or may take traffic from eth0: "ncbo" */
+/* IFLA_GROUP of a claimed link in a pod, if it is a bond or has addresses or routes: "ncbo" */
 #define LINK_GROUP_CLAIMED 0x6e63626f
 
 /* What a link's routes may take away. All borrowed. */

@@ -74,8 +74,11 @@ int link_probe(struct nl *pod, const struct device_probe *probe,
 			err->kind = ERR_INTERNAL;
 		return -1;
 	}
-	if (probe->ipv6.v && check_unique(&addresses, err) < 0)
+	if (probe->ipv6.v && check_unique(&addresses, err) < 0) {
+		/* the next attach then sets it up from the beginning, and the kernel asks again */
+		(void)nl_link_set_up(pod, link.ifindex, false, &(struct err){0});
 		return -1;
+	}
 	ret->waits_for.v = wait_of(probe, &link, &addresses);
 	ret->waits_for.set = true;
 	link_address_texts(&addresses, &ret->addresses);

@@ -242,23 +242,6 @@ static int route_by_source(const struct routing *r, struct err *err)
 	return fill_table(r, err);
 }
 
-int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
-	const struct link_origin *origin, struct err *err)
-{
-	const struct interface_options *options = config_interface(config);
-	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false};
-
-	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
-		return err_wrap(err, "interface.vrf");
-	if (fill_table(&r, err) < 0)
-		return -1;
-	if (!options->source_routing.v)
-		return 0;
-	r.table = SOURCE_TABLES + (uint32_t)ifindex;
-	r.is_own = true;
-	return route_by_source(&r, err) < 0 ? err_wrap(err, "interface.sourceRouting") : 0;
-}
-
 /* The routes of a link have left with it. */
 static int remove_source_rules(struct nl *pod, int family, struct err *err)
 {
@@ -284,4 +267,24 @@ int link_routes_clean(struct nl *pod, const struct device_config *config, struct
 		remove_source_rules(pod, AF_INET6, err) < 0)
 		return err_wrap(err, "interface.sourceRouting");
 	return 0;
+}
+
+int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, struct err *err)
+{
+	const struct interface_options *options = config_interface(config);
+	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false};
+
+	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
+		return err_wrap(err, "interface.vrf");
+	if (fill_table(&r, err) < 0)
+		return -1;
+	if (!options->source_routing.v)
+		return 0;
+	/* a link that was lost has left the rules of a table with another number */
+	if (link_routes_clean(pod, config, err) < 0)
+		return -1;
+	r.table = SOURCE_TABLES + (uint32_t)ifindex;
+	r.is_own = true;
+	return route_by_source(&r, err) < 0 ? err_wrap(err, "interface.sourceRouting") : 0;
 }

@@ -321,6 +321,9 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, s->mark);
 	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
 		return -1;
+	/* also if it needs no rule now: the pod may have some from before the link was lost */
+	if (s->cluster.node && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
+		return -1;
 	return has_routing(s) ? nl_link_set_alias_and_up(s->pod, link->ifindex, unfinished, err)
 			      : nl_link_set_up(s->pod, link->ifindex, true, err);
 }

@@ -22,5 +22,5 @@ void suspects_after_inventory(struct suspects *s);
 
 static inline bool verdict_is_good(const struct device_verdict *v)
 {
-	return !v->lost && !v->impaired;
+	return !v->lost && !v->impaired && !v->is_back.v;
 }

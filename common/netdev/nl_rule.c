@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libnl-route builds the requests; it cannot set flags or suppress a group, so these are added to the built message. Rules are read here, because
+/* libnl-route builds the requests; it cannot set flags or suppress routes, so these are added to the built message. Rules are read here, because
  * its cache has no limit, and a pod may have any number. */
 #include "common/netdev/nl_rule.h"
 
@@ -137,6 +137,8 @@ static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl
 		return -1;
 	if (rule->finds_source)
 		((struct fib_rule_hdr *)nlmsg_data(nlmsg_hdr(msg)))->flags |= FIB_RULE_FIND_SADDR;
+	if (rule->least_length)
+		nl_put_u32(msg, FRA_SUPPRESS_PREFIXLEN, rule->least_length - 1);
 	if (rule->suppressed_group)
 		nl_put_u32(msg, FRA_SUPPRESS_IFGROUP, rule->suppressed_group);
 	return nl_command(nl, msg, err);

@@ -16,6 +16,7 @@ struct link_rule {
 	/* these are not listed, and need not be named to delete a rule: */
 	uint8_t ip_proto;          /* IPPROTO_*; 0: any */
 	uint32_t suppressed_group; /* a route by a link of this IFLA_GROUP counts as none; 0: no group */
+	uint32_t least_length;     /* a route with a shorter prefix counts as none */
 	bool finds_source; /* IPv6: a lookup without a source matches if the route found would give it this source */
 };
 

@@ -216,7 +216,7 @@ static REC_DESC(rec_device_probe_result, struct device_probe_result, "probed dev
 
 FIELDS_OF(device_verdict_fields){
 	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL, "how the claim has lost it"),
-	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is lost, and can be recovered or attached now"),
+	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is to be recovered or attached again now"),
 	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL, "what it lacks although the pod has it"),
 	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"),
 };

@@ -394,7 +394,7 @@ struct device_count_result {
 /* Verify: whether a prepared device still is as it was set up and attached. */
 struct device_verdict {
 	char *lost;                  /* what has happened to it; NULL: nothing */
-	struct rec_bool is_back;     /* although it is lost, a recover or an attach can succeed now */
+	struct rec_bool is_back;     /* a recover or an attach would give it something that it lacks, also if it is not lost */
 	char *impaired;              /* what it lacks and cannot get again; NULL: nothing */
 	struct rec_bool wants_watch; /* device.watch is to follow */
 };

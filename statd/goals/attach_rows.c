@@ -286,6 +286,8 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 
 	allocation_take(g, a, &row);
 	row.state.v = STATE_ATTACHED;
+	if (row.problem) /* the status may show it, also from before a restart */
+		allocation_changes_status(a, STATUS_DELAY_MS);
 	row_set_problem(&row, NULL);
 	if (pod) {
 		free(row.netns_path);

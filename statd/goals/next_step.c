@@ -145,7 +145,7 @@ static struct wish toward_free(const struct goal_view *goal, const struct alloca
 static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
 {
 	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY)))
-		return first_due(a->due, PHASE_LEAVE, STEP_LOOK_FOR, STEP_VERIFY);
+		return first_due(a->due, PHASE_LEAVE, STEP_VERIFY, STEP_LOOK_FOR);
 	if (a->due & DUE(STEP_WATCH))
 		return (struct wish){PHASE_LEAVE, a->has_socket ? STEP_WATCH : STEP_SOCKET};
 	if (a->due & DUE(STEP_RECOVER))

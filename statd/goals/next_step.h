@@ -63,8 +63,8 @@ enum goal_step {
 	STEP_PROBE, /* whether the link can be used; also in a visit */
 	STEP_RDMA_SOCKET,
 	STEP_RDMA,     /* give the sandbox its RDMA device */
-	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
 	STEP_VERIFY,   /* whether it still is as it was set up */
+	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
 	STEP_WATCH,    /* give its manager a socket in the sandbox, for its carrier */
 	STEP_RESUME,   /* it is prepared again, after RECOVER */
 	STEP_FILES,

@@ -31,6 +31,12 @@ static bool enter_sandbox(struct goal *g, const struct alloc_row *row)
 	return true;
 }
 
+/* Its manager may also ask for another attach of a device that is not lost. */
+static bool can_be_repaired(const struct alloc_row *row)
+{
+	return row_needs_repair(row) || row_was_attached(row);
+}
+
 static void choose(struct goal *g)
 {
 	struct node_claim *claim = goal_claim(g);
@@ -40,7 +46,7 @@ static void choose(struct goal *g)
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid) {
 		const struct alloc_row *row = alloc_row_of(at);
 
-		if (g->s->stopping || !strlist_has(&keys, at->key) || !row_needs_repair(row))
+		if (g->s->stopping || !strlist_has(&keys, at->key) || !can_be_repaired(row))
 			continue;
 		if (!row_is_in_a_sandbox(row))
 			goal_add(g, at->key, AIM_KEEP)->due =
@@ -63,7 +69,7 @@ static void undo(struct goal *g)
 		const struct alloc_row *row = allocation_row(g, a);
 		cleanup_free char *why = xstrdup_opt(problem_text(row, PROBLEM_LOST));
 
-		if (!row_needs_repair(row))
+		if (!can_be_repaired(row) || row->state.v == STATE_ATTACHED)
 			continue;
 		if (why) /* an attach that came half way has taken its addresses */
 			allocation_set_lost(g, a, why);

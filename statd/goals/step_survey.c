@@ -158,8 +158,10 @@ static void choose_questions(
 		a->search.asked |= 1u << i;
 		has_far |= !is_near;
 	}
-	/* the answer to a child that shares its MAC address would go to the parent */
-	if (has_far && !row->prepared->shares_mac.v)
+	/* The answer to a child that shares its MAC address would go to the parent. Before its setup
+	 * the device shows only the type that the configuration gives it. */
+	if (has_far && !row->prepared->shares_mac.v &&
+		config_interface_type(row->config) != INTERFACE_IPVLAN)
 		a->due |= DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE);
 	else if (a->search.asked)
 		a->due |= DUE(STEP_ASK);

@@ -2,7 +2,7 @@
 /*
  * The steps that compare an allocation with the kernel, when its manager suspects a change.
  *
- *	RECLAIM, if its link has appeared on the host ─▶ VERIFY ─▶ WATCH ─▶ FILES
+ *	VERIFY ─▶ LOOK_FOR, which restores a link that has appeared on the host ─▶ WATCH ─▶ FILES
  *
  * A device that is lost goes to the state from which all is done again: attaching, or held if it is
  * in no sandbox. A goal of its own repairs it (repair.c), so the status is written before that waits.
@@ -96,10 +96,10 @@ static void ask_again(struct allocation *a, struct strlist *list, const struct e
 		strlist_add(list, a->key);
 }
 
-static void set_repairable(struct goal *g, struct allocation *a, bool is_back)
+static void set_repairable(struct allocation *a, bool is_repairable)
 {
 	strlist_remove(&a->claim->returned, a->key);
-	if (is_back && row_needs_repair(allocation_row(g, a))) {
+	if (is_repairable) {
 		strlist_add(&a->claim->returned, a->key);
 		a->claim->is_repair_due = true;
 	}
@@ -116,7 +116,7 @@ static void on_looked_for(struct goal *g, struct allocation *a, const struct err
 	if (err || reclaimed->not_found.v)
 		return;
 	allocation_set_lost(g, a, "its link is on the host, not in the pod");
-	set_repairable(g, a, true);
+	set_repairable(a, true);
 }
 
 void step_look_for(struct goal *g, struct allocation *a)
@@ -135,13 +135,19 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 	if (err) {
 		LOG(DEBUG, FIELDS(F("claim", a->claim->uid), F("err", err->message)),
 			"a device cannot be verified yet");
-		ask_again(a, &a->claim->suspects, err);
-		return;
+		ask_again(a,
+			a->due & DUE(STEP_LOOK_FOR) ? &a->claim->appeared : &a->claim->suspects,
+			err);
 	}
+	if (err || !verdict->is_back.v) /* the node may use that link */
+		a->due &= ~DUE(STEP_LOOK_FOR);
+	if (err)
+		return;
 	if (verdict->lost)
 		allocation_set_lost(g, a, verdict->lost);
 	set_impaired(g, a, verdict->lost ? NULL : verdict->impaired);
-	set_repairable(g, a, !verdict->lost || verdict->is_back.v);
+	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
+		set_repairable(a, !verdict->lost || verdict->is_back.v);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&
 		sandbox_netns(&g->s->sandboxes, sandbox_id) >= 0)

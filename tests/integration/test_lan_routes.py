@@ -230,6 +230,8 @@ def test_preferred_route_keeps_the_cluster(node, world, named_by):
             assert source_seen(use.pod, world.node, NODE[family]) == own
             assert source_seen(use.pod, world.second_node, SERVICE[family]) == own
             assert source_seen(use.pod, world.second_pod, SECOND_POD[family]) == own
+            # a client in the cluster that connects to the interface is answered from there
+            assert way(use.pod, SECOND_POD[family], addresses_of(use.pod)[family]) == "net1"
 
 
 def test_cluster_subnet_that_covers_everything(rundir):

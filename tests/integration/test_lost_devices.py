@@ -14,7 +14,7 @@ from adapter_node import ADDRESS
 from child_node import PARENT, ChildNode, link_in
 from procs import patient, wait_for
 from test_metrics import ENDPOINT, Metrics
-from world import PEER, configure, reaches
+from world import PEER, WIRE, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -165,6 +165,47 @@ def test_repair_that_fails_says_why_and_is_tried_again(node, world):
         assert kinds(node) == [[]]
 
 
+@pytest.mark.parametrize("has_access", [False, True], ids=["plain", "hostAccess"])
+def test_parent_gets_its_address_after_the_repair(node, world, has_access):
+    """As from ifup, NetworkManager or DHCP."""
+    own = f"address add 10.8.0.2/24 dev {PARENT}"
+    world.node.ip(own)
+    node.start({"hostAccess": has_access})
+    with node.use(0, {"ipv4Addr": "10.8.0.5/24"}) as use:
+        world.node.ip(f"link delete {PARENT}")
+        wait_lost(use, "does not exist")
+        create_parent(world)
+        wait_ready(use)
+        world.node.ip(own)
+        assert source_seen(use.pod, world.node, "10.8.0.2") == use.pod.addresses[0]
+        if has_access:
+            wait_for(lambda: reaches(world.node, "10.8.0.5"), 10, node.rows)
+            wait_for(lambda: condition(use, "Ready")["message"] == "Device is ready", 10, node.rows)
+
+
+@pytest.mark.parametrize("meets", ["a duplicate", "a kill"])
+def test_repair_waits_for_duplicate_address_detection(node, world, meets):
+    node.start()
+    with node.use(0, {"ipv6Addr": "fd00:8::5/64"}) as use:
+        world.node.ip(f"link delete {PARENT}")
+        wait_lost(use, "does not exist")
+        if meets == "a duplicate":
+            world.peer.ip(f"address add fd00:8::5/64 dev {WIRE} nodad")
+            create_parent(world)
+            wait_lost(use, "another host")
+            world.peer.ip(f"address del fd00:8::5/64 dev {WIRE}")
+        else:
+            create_parent(world)
+            wait_for(lambda: "fd00:8::5/64" in node.rows()[0].get("IPs", ()), 10, node.rows)
+            node.status()  # the record is written before the next call
+            node.running("statd").kill()
+            node.start_statd()
+            node.wait_ready()
+            node.wait_peer("netnsd", "connected")
+            use.attach()
+        wait_ready(use)
+
+
 def test_pod_ends_without_its_device(node, world):
     node.start()
     with node.use(0, CHILD) as use:
@@ -288,7 +329,8 @@ def test_driver_is_bound_again(adapter_node):
     node = adapter_node
     function, _ = node.simulation.add("ice", "port0", 2).functions
     node.start()
-    with node.use(function, LINK) as use:
+    with node.use(function, LINK | {"interface": ADDRESS | {"sourceRouting": True}}) as use:
+        rules = len(use.pod.ip("rule").splitlines())
         function.bind(None)
         wait_lost(use, "driver")
         function.bind("iavf")
@@ -296,6 +338,7 @@ def test_driver_is_bound_again(adapter_node):
             function.make_link()
         wait_ready(use)
         assert ADDRESS["addresses"][0] in use.pod.ip("address show net1")
+        assert len(use.pod.ip("rule").splitlines()) == rules
 
 
 @pytest.mark.parametrize("parameters", [LINK, {"podIfName": "net1"}], ids=["VLAN", "plain"])
@@ -314,6 +357,51 @@ def test_attach_without_a_driver_has_an_answer(adapter_node, parameters):
             function.make_link()
         wait_ready(use)
     assert refusal.value.code == "busy"
+
+
+@pytest.mark.parametrize("how", ["bridge", "default route"])
+def test_link_that_the_node_has_begun_to_use_stays_there(adapter_node, how):
+    node, host = adapter_node, adapter_node.world.node
+    nic = node.simulation.add("ice", "lan1")
+    node.simulation.tree.set(nic.address, sriov_totalvfs=None, sriov_numvfs=None)
+    node.start(nics=["lan1"])
+    with node.use(nic, {"podIfName": "net1", "interface": ADDRESS}) as use:
+        node.manager.kill()
+        with node.simulation.lock:
+            nic.unplug()
+            nic.plug("lan1")
+        begin, end = {
+            "bridge": (["link add br0 up type bridge", "link set lan1 master br0"], "link del br0"),
+            "default route": (
+                ["route add default dev lan1 metric 9"],
+                "route del default dev lan1",
+            ),
+        }[how]
+        configure(host, "link set lan1 up", *begin)
+        node.wait_peer("dmgr-sriov", "missing")
+        node.start_manager()
+        wait_lost(use, "the node uses it")
+        assert "UP" in host.links()["lan1"]["flags"]
+        host.ip(end)
+        wait_ready(use)
+
+
+def test_function_on_vfio_gets_its_port_settings_again(adapter_node):
+    """The administrator's driverctl binds a new function at once."""
+    node = adapter_node
+    adapter = node.simulation.add("ice", "port0", 1)
+    (function,) = adapter.functions
+    function.bind("vfio-pci")
+    node.start()
+    with node.use(function, {"vf": {"maxTxRate": 100, "mac": "02:00:00:00:00:42"}}):
+        wanted = function.port.rates, function.port.mac
+        node.manager.kill()
+        adapter.remove_function(function)
+        new = create(node, adapter)
+        new.bind("vfio-pci")
+        node.wait_peer("dmgr-sriov", "missing")
+        node.start_manager()
+        wait_for(lambda: (new.port.rates, new.port.mac) == wanted, 10, node.rows)
 
 
 def test_link_on_the_host_ends_no_sandbox(adapter_node):
