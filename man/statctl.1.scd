@@ -281,6 +281,10 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	the exit status are those of the last state. With *settle*: wait until the daemons can stop,
 	at most so long. The default is 0.
 
+*--or-unconfigured*
+	With *status --wait*: a node without a configuration also ends the wait, with the exit
+	status 0. The DaemonSet's readiness probe has it.
+
 *--no-headers*
 	Print tables without headings, and nothing for an empty table.
 
@@ -321,7 +325,7 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	object that netclaim reads.
 
 *3*
-	*status* only: the node is not ready, or has no configuration and *--wait* was given.
+	*status* only: the node is not ready, or has no configuration and *--wait* was given without *--or-unconfigured*.
 
 *4*
 	*status* only: the node is degraded.

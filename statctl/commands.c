@@ -10,7 +10,7 @@
 #define TREES   (1u << OUTPUT_JSON | 1u << OUTPUT_YAML)
 
 static const struct command commands[] = {
-	{"status", NULL, false, OPTION_WAIT, 1u << OUTPUT_TABLE | TREES,
+	{"status", NULL, false, OPTION_WAIT | OPTION_STATUS, 1u << OUTPUT_TABLE | TREES,
 		"whether pods can start, and what is missing", run_status},
 	{"devices", "[NAME]...", true, OPTION_SORT | OPTION_FILTER | OPTION_WATCH | OPTION_RECONNECT,
 		TABLES | TREES, "the devices that the managers offer, and their state", run_devices},

@@ -27,6 +27,7 @@ struct request {
 	enum output_format format;
 	char *const *operands; /* those after the command, and a NULL */
 	int64_t wait_s;        /* 0: do not wait */
+	bool or_unconfigured;  /* status also waits no longer for a node without a configuration */
 	const char *sort;      /* heading of a column; NULL: by name */
 	/* filters, patterns as in a shell; NULL: all */
 	const char *pod, *claim, *pool, *manager;
@@ -51,6 +52,7 @@ enum command_option {
 	OPTION_DRIVER = 1 << 5,
 	OPTION_MULTUS = 1 << 6,
 	OPTION_CHECK = 1 << 7,
+	OPTION_STATUS = 1 << 8,
 };
 
 /* Bits of enum output_format for what prints a line for each change. */

@@ -16,7 +16,7 @@ struct statctl_options {
 	const char *sort, *pod, *pool, *manager;
 	const char *driver; /* NULL: not specified */
 	int64_t wait_s;
-	bool watch, reconnect, methods, policy;
+	bool or_unconfigured, watch, reconnect, methods, policy;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
 };
@@ -49,6 +49,8 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "wait", wait_s, CLI_UINT, "SECONDS",
 		 "wait at most so long until the node is serving, or has settled"),
 		.max = 86400},
+	{OPTION(0, "or-unconfigured", or_unconfigured, CLI_FLAG, NULL,
+		"a node without a configuration ends the wait, too")},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},
 	{OPTION(0, "pod-resources", multus.pod_resources, CLI_PATH, "FILE",
@@ -111,6 +113,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.format = format_of(o, command),
 		.operands = operands,
 		.wait_s = o->wait_s,
+		.or_unconfigured = o->or_unconfigured,
 		.sort = o->sort,
 		.pod = o->pod,
 		.claim = claims->n ? claims->v[claims->n - 1] : NULL,
@@ -143,6 +146,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		unsigned options; /* the command must have one of them */
 	} given[] = {
 		{"wait", o->wait_s > 0, OPTION_WAIT},
+		{"or-unconfigured", o->or_unconfigured, OPTION_STATUS},
 		{"sort", o->sort != NULL, OPTION_SORT},
 		{"pod", o->pod != NULL, OPTION_FILTER | OPTION_MULTUS},
 		{"claim", o->multus.claims.n > 0, OPTION_FILTER | OPTION_MULTUS},

@@ -211,10 +211,17 @@ static const char *first_missing(const struct status_result *r)
 	return r->missing.n ? r->missing.v[0] : node_state_names[r->state.v];
 }
 
-/* Asks until the node is serving or the time is over. Returns like the last call. */
-static int ask(struct statctl *s, int64_t wait_s, struct status_result *r, struct err *err)
+static bool is_awaited(const struct request *request, const struct status_result *r)
 {
-	const uint64_t end = now_ms() + (uint64_t)wait_s * 1000;
+	return r->state.v == NODE_SERVING ||
+	       (request->or_unconfigured && r->state.v == NODE_NOT_CONFIGURED);
+}
+
+/* Asks until the node is serving or the time is over. Returns like the last call. */
+static int ask(
+	struct statctl *s, const struct request *request, struct status_result *r, struct err *err)
+{
+	const uint64_t end = now_ms() + (uint64_t)request->wait_s * 1000;
 	const struct rec_desc *desc = api_method_info(API_STATUS)->result;
 	const struct empty none = {0};
 	int status;
@@ -225,13 +232,13 @@ static int ask(struct statctl *s, int64_t wait_s, struct status_result *r, struc
 		err_clear(err);
 		status = statctl_call(s, API_STATUS, &none, r, err);
 		if (now >= end || (status < 0 && !statctl_is_away(err)) ||
-			(status == 0 && r->state.v == NODE_SERVING))
+			(status == 0 && is_awaited(request, r)))
 			break;
 		output_progress(status < 0 ? err->message : first_missing(r));
 		rec_fini(desc, r);
 		statctl_pause(s, MIN(ASK_EVERY_MS, end - now));
 	}
-	if (wait_s)
+	if (request->wait_s)
 		output_progress_end();
 	return status;
 }
@@ -242,7 +249,7 @@ int run_status(struct statctl *s, const struct request *request, struct err *err
 	struct status_result r = {0};
 	int status;
 
-	if (ask(s, request->wait_s, &r, err) < 0)
+	if (ask(s, request, &r, err) < 0)
 		return -1;
 	if (request->format != OUTPUT_TABLE) {
 		output_tree(request->format, rec_encode(desc, &r));
@@ -258,7 +265,7 @@ int run_status(struct statctl *s, const struct request *request, struct err *err
 		show_sentences("Not restricted by this kernel", TINT_NONE, &r.left_open);
 	}
 	/* --wait is for a node that serves */
-	status = r.state.v == NODE_NOT_CONFIGURED && request->wait_s > 0
+	status = r.state.v == NODE_NOT_CONFIGURED && request->wait_s > 0 && !request->or_unconfigured
 			 ? EXIT_NOT_READY
 			 : states[r.state.v].exit_status;
 	rec_fini(desc, &r);

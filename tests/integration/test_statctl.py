@@ -299,6 +299,7 @@ def test_wait_in_vain(fake, statctl, rundir):
     fake.methods["status"] = lambda *_: {**STATUS, "state": "not configured"}
     assert statctl.run("status", "--wait=1").returncode == 3
     assert "not configured: the node offers no devices" in statctl.ok("status")
+    assert "not configured" in statctl.ok("status", "--wait=3600", "--or-unconfigured")
     away = Statctl(pathlib.Path(statctl.program).parent, rundir / "none")
     assert "cannot reach statd" in away.fails(1, "status", "--wait=1")
 
