@@ -162,7 +162,7 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 		step_in(e, STEP_PART(e->duration_ms));
 	} else {
 		if (error->status != 409)
-			LOG(WARN, FIELDS(F("err", error->err.message)), "cannot write the lease; retrying");
+			kube_log_retry(e->kube, error, "cannot write the lease; retrying");
 		/* an earlier write without an answer may have been done */
 		step_in(e, error->status == 409 ? 0 : STEP_PART(e->duration_ms));
 		json_decref(e->lease);
@@ -200,7 +200,7 @@ static void on_read(void *ctx, const struct kube_error *error, const json_t *lea
 
 	e->call = NULL;
 	if (error && error->status != 404) {
-		LOG(WARN, FIELDS(F("err", error->err.message)), "cannot read the lease; retrying");
+		kube_log_retry(e->kube, error, "cannot read the lease; retrying");
 		step_in(e, STEP_PART(e->duration_ms));
 		return;
 	}

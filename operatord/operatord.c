@@ -98,7 +98,7 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 {
 	const struct watched *watched = ctx;
 
-	LOG(WARN, FIELDS(F("err", error->err.message)), "cannot watch; retrying");
+	kube_log_retry(watched->o->kube, error, "cannot watch; retrying");
 	if (watched->source == SOURCE_LEDGER) {
 		free(watched->o->world.ledger.trouble);
 		watched->o->world.ledger.trouble = xstrdup(error->err.message);
@@ -154,7 +154,7 @@ static void on_probed(void *ctx, const struct kube_error *error, const json_t *l
 	if (o->stopping)
 		return;
 	if (error && error->status != 404) {
-		LOG(WARN, FIELDS(F("err", error->err.message)), "cannot list CiliumNodes; retrying");
+		kube_log_retry(o->kube, error, "cannot list CiliumNodes; retrying");
 		(void)uv_timer_start(&o->probe, on_probe,
 			kube_backoff_ms(o->attempts++, error->retry_after_ms), 0);
 		return;

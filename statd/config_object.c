@@ -249,8 +249,7 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 	struct config_object *o = ctx;
 	cleanup_free char *what = NULL;
 
-	LOG(WARN, FIELDS(F("err", error->err.message)),
-		"cannot watch the node's configuration; retrying");
+	kube_log_retry(o->kube, error, "cannot watch the node's configuration; retrying");
 	if (o->is_used && o->is_read)
 		return;
 	if (error->status == 404)

@@ -31,6 +31,8 @@
 #include <string.h>
 #include <utlist.h>
 
+#include "common/base/log.h"
+
 static void pump(struct kube *kube);
 static void on_progress(void *ctx);
 static void on_address(void *ctx, const char *addresses, const struct err *err);
@@ -379,6 +381,17 @@ static void finish(struct kube_transfer *t, CURLcode code)
 			return;
 	}
 	complete(t, &error);
+}
+
+void kube_log_retry(struct kube *kube, const struct kube_error *error, const char *message)
+{
+	const bool is_outage = error->status == 0 || error->status == 429 || error->status >= 500;
+
+	if (is_outage && kube->is_outage_logged)
+		LOG(DEBUG, FIELDS(F("err", error->err.message)), "%s", message);
+	else
+		LOG(WARN, FIELDS(F("err", error->err.message)), "%s", message);
+	kube->is_outage_logged |= is_outage;
 }
 
 /* Lines first: they came before the end. */

@@ -37,6 +37,10 @@ struct kube_error {
 	unsigned retry_after_ms; /* what the server asks for, 0: nothing */
 };
 
+/* Logs a failure of a call that will be repeated, as a warning. While the server is away or
+ * overloaded only the first is one, whichever call it meets; the others are for debugging. */
+void kube_log_retry(struct kube *kube, const struct kube_error *error, const char *message);
+
 /* What libcurl and its TLS library read from files of the system, once: to be called while the
  * process is still privileged and has one thread. Repeated it does nothing. */
 int kube_global_init(struct err *err);

@@ -137,6 +137,7 @@ struct kube {
 	struct kube_token token;
 	struct kube_files files;
 	char *denied; /* the last 401's message, until something is answered; NULL: none */
+	bool is_outage_logged; /* until the server answers with a success */
 	struct kube_link *link; /* NULL: the next transfer makes one */
 	struct kube_link *links;
 	struct kube_transfer *transfers; /* in the order of their starts */

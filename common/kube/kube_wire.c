@@ -86,6 +86,10 @@ static size_t on_header(char *line UNUSED, size_t size, size_t n, void *ctx)
 	t->retry_after_ms = retry_after_ms(t);
 	for (size_t i = 0; (warning = header_value(t, "Warning", i)); i++)
 		kube_warning(warning);
+	if (t->kube->is_outage_logged && status >= 200 && status <= 299) {
+		LOG(INFO, NO_FIELDS, "the API server answers again");
+		t->kube->is_outage_logged = false;
+	}
 	/* no line yet, but it has begun */
 	if (t->lines && t->status == 200)
 		t->has_lines = t->link->has_lines = true;

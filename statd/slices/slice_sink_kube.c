@@ -170,8 +170,7 @@ static void on_watch_failed(void *ctx, const struct kube_error *error, uint64_t 
 	if (!mirror_is_current(s))
 		slice_sink_set(&s->base, SLICE_SINK_FAILING, error->err.message);
 	else
-		LOG(WARN, FIELDS(F("err", error->err.message)),
-			"watching ResourceSlices failed");
+		kube_log_retry(s->kube, error, "watching ResourceSlices failed");
 }
 
 static const struct kube_watch_ops watch_ops = {

@@ -323,6 +323,21 @@ def test_leader_without_a_server(netclaim, proxy):
     proxy.listen()
 
 
+def test_each_outage_is_logged_once(netclaim, proxy):
+    operator = netclaim.start("first", server=proxy.url)
+    operator.wait_log("this is the leader now", 30)
+
+    def retries(level=""):
+        return len(re.findall(rf"^\S+ {level}.*; retrying", operator.log, re.MULTILINE))
+    for outages in 1, 2:
+        enough = retries() + 6
+        proxy.refuse()
+        wait_for(lambda enough=enough: retries() >= enough, 30, "calls that fail")
+        assert retries("warn") == outages
+        proxy.listen()
+        wait_for(lambda outages=outages: operator.log.count("the API server answers again") == outages, 30, "an answer")
+
+
 def test_lease_is_given_back(netclaim):
     first = netclaim.start("first")
     first.wait_log("this is the leader now", 30)

@@ -370,6 +370,13 @@ struct kube_call *kube_delete(struct kube *kube, const char *path, const char *u
 	return call;
 }
 
+void kube_log_retry(struct kube *kube, const struct kube_error *error, const char *message)
+{
+	(void)kube;
+	(void)error;
+	(void)message;
+}
+
 void kube_cancel(struct kube_call *call)
 {
 	ck_assert_ptr_eq(call, in_flight);
