@@ -6,7 +6,7 @@
  *	dra           once the name is known
  *	registration  once the name is known; begins when statd is ready, and does not begin again
  *
- * At the end the kubelet's sockets go first, so that nothing new comes in, then the
+ * At the end, after --drain, the kubelet's sockets go first, so that nothing new comes in, then the
  * conversation with statd when its last call is answered. The loop is empty when both are
  * through.
  */
@@ -186,16 +186,35 @@ static const struct statd_client_role role = {
 
 /* --- life ------------------------------------------------------------------------------------ */
 
-static void stop(void *ctx)
+static void stop_serving(uv_timer_t *drain)
 {
-	struct draplugind *d = ctx;
+	struct draplugind *d = drain->data;
 
+	uv_close((uv_handle_t *)&d->drain, NULL);
 	uv_close((uv_handle_t *)&d->child, NULL);
 	if (d->configured) {
 		registration_stop(&d->registration);
 		health_close(&d->dra.health);
 	}
 	dra_rpc_stop(&d->rpc);
+}
+
+/* A kubelet that finds no driver asks again only after 60 to 90 s (SyncPod in
+ * pkg/kubelet/kuberuntime returns no error, so the pod waits for its periodic sync). So statd first
+ * withdraws the devices, and the pods that the scheduler has sent by then are still served. */
+static void stop(void *ctx)
+{
+	struct draplugind *d = ctx;
+
+	if (!d->options->drain_s || d->daemon.status != 0 || !d->configured ||
+		d->registration.phase != REGISTRATION_DONE) {
+		stop_serving(&d->drain);
+		return;
+	}
+	LOG(INFO, NO_FIELDS, "serving the pods that are scheduled already for %lld s",
+		(long long)d->options->drain_s);
+	statd_client_tell(&d->rpc.statd, "draining", NULL);
+	(void)uv_timer_start(&d->drain, stop_serving, (uint64_t)d->options->drain_s * 1000, 0);
 }
 
 int draplugind_open(
@@ -226,6 +245,8 @@ void draplugind_init(struct draplugind *d)
 	if (uv_loop_init(&d->loop) < 0)
 		abort();
 	daemon_init(&d->daemon, &d->loop, stop, d);
+	(void)uv_timer_init(&d->loop, &d->drain);
+	d->drain.data = d;
 	watch_child(d);
 	dra_rpc_start(&d->rpc, &d->loop);
 	on_state(d, "waiting", "for statd to be ready");

@@ -19,6 +19,7 @@ struct draplugind_options {
 	const char *cdi_dir;
 	const char *devinfo_dir;
 	const char *sysfs_root;
+	int64_t drain_s; /* how long it serves the kubelet after SIGTERM */
 };
 
 struct draplugind {
@@ -27,6 +28,7 @@ struct draplugind {
 	struct identity user; /* of --user */
 	struct files files;
 	uv_poll_t child; /* that has the files */
+	uv_timer_t drain;
 	uv_loop_t loop;
 	struct daemon daemon;
 	bool configured; /* statd has sent the driver's name: the two below are there */

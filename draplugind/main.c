@@ -3,6 +3,8 @@
 #include "draplugind/draplugind.h"
 #include "draplugind/sandbox.h"
 
+#define DRAIN_MAX_S 15 /* the other daemons wait 20 s for the end of this one */
+
 static const struct cli_option cli_options[] = {
 	DAEMON_OPTIONS(struct draplugind_options, base),
 	{
@@ -40,6 +42,14 @@ static const struct cli_option cli_options[] = {
 		.offset = offsetof(struct draplugind_options, sysfs_root),
 		.arg = "DIR",
 		.doc = "where the files of devices are looked up",
+	},
+	{
+		.name = "drain",
+		.type = CLI_UINT,
+		.offset = offsetof(struct draplugind_options, drain_s),
+		.arg = "SECONDS",
+		.doc = "on SIGTERM have the devices withdrawn, and serve the kubelet so much longer",
+		.max = DRAIN_MAX_S,
 	},
 };
 

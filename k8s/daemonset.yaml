@@ -68,12 +68,15 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
-          # The pod is ready when the driver is, or when the node has no configuration and so needs none.
+          # The pod is ready when the driver is, or when the node has no configuration and so needs none. The first probe
+          # comes while the daemons start: it waits for them, because each failure is a Warning.
           readinessProbe:
             exec:
               command:
                 - statctl
                 - status
+                - --wait=8
+                - --or-unconfigured
             periodSeconds: 10
             timeoutSeconds: 10
           # Succeeds as soon as statd answers, whether the driver is ready or not. On an overloaded node a probe takes
@@ -87,7 +90,7 @@ spec:
             timeoutSeconds: 60
             failureThreshold: 5
             terminationGracePeriodSeconds: 5 # it would not answer preStop either
-          # draplugind stops at once. The others here first attach the devices of claims that are prepared already: the runtime
+          # draplugind stops first. The others here first attach the devices of claims that are prepared already: the runtime
           # would start these pods without them. The time is within the pod's 30 seconds to end.
           lifecycle:
             preStop:
@@ -128,6 +131,7 @@ spec:
           command:
             - draplugind
           args:
+            - --drain=3 # for pods that are on their way when the node withdraws its devices
             - --kubelet-dir=/var/lib/kubelet
           resources:
             requests:

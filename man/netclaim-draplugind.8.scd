@@ -62,6 +62,14 @@ not affect the other claims of its call. At most 2048 claims can be in progress.
 *--sysfs-root*=_DIR_
 	The sysfs in which the device files of functions are looked up. The default is _/sys_.
 
+*--drain*=_SECONDS_
+	On SIGTERM, have statd withdraw the node's devices from the scheduler at once, and serve
+	the kubelet so much longer, for the pods that are scheduled already. New pods then go to other
+	nodes, or start as soon as a draplugind is registered again; a kubelet that finds no driver
+	would keep them waiting for 60 to 90 seconds. *statctl status* shows the state _draining_.
+	With *--withdraw-after=0* of statd the devices stay offered. The default is 0, which stops
+	at once; the maximum is 15.
+
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
 

@@ -107,6 +107,7 @@ runs.
 *--withdraw-after*=_SECONDS_
 	When *netclaim-draplugind*(8) has not been registered with the kubelet for this time,
 	the node offers no devices, so that the scheduler sends it no pod that cannot start.
+	It does so at once when draplugind announces its end (*--drain*).
 	When *netclaim-nrihookd*(8) has not been registered with the container runtime for
 	this time, it offers only devices that need no attach: functions on vfio-pci, and
 	those that Multus attaches. After a start statd changes no ResourceSlice until both

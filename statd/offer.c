@@ -5,6 +5,9 @@
  * (pkg/kubelet/cm/dra/plugin/dra_plugin_manager.go). statd runs apart from draplugind and would
  * create them again, so it applies the same rule, and extends it to nrihookd.
  *
+ * A draplugind that is about to stop reports "draining". The devices are then withdrawn at once,
+ * so that new pods wait in the scheduler, which retries when the slices change.
+ *
  * After a start nothing is published until the fronts have registered or that time has passed. So a
  * restart leaves existing slices alone, and a node that cannot serve never attracts a pod.
  *
@@ -21,15 +24,17 @@
 static uint64_t watch_front(const struct statd *s, enum peer_role role, uint64_t *away_ms)
 {
 	const uint64_t limit_ms = (uint64_t)s->options->withdraw_after_s * 1000;
+	const struct peer *front = &s->peers.peer[role];
 
-	if (limit_ms == 0 || s->options->claims_dir ||
-		peer_is_registered(&s->peers.peer[role])) {
-		*away_ms = 0;
+	if (limit_ms == 0 || s->options->claims_dir)
 		return NEVER;
-	}
-	if (!*away_ms)
+	if (peer_is_draining(front))
 		*away_ms = now_ms();
-	return *away_ms + limit_ms;
+	else if (peer_is_registered(front))
+		*away_ms = 0;
+	else if (!*away_ms)
+		*away_ms = now_ms() + limit_ms;
+	return *away_ms ? *away_ms : NEVER;
 }
 
 static void on_timer(uv_timer_t *timer)

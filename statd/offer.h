@@ -11,7 +11,7 @@ struct statd;
 
 struct offer {
 	uv_timer_t timer;
-	/* now_ms() since when draplugind, or nrihookd, is not registered; 0: it is */
+	/* now_ms() from which draplugind, or nrihookd, counts as away; 0: it is registered */
 	uint64_t kubelet_away_ms, runtime_away_ms;
 	bool is_open; /* slices are published */
 };

@@ -44,9 +44,14 @@ enum peer_role peer_role_of_front(const char *role)
 	return PEER_NONE;
 }
 
+bool peer_is_draining(const struct peer *peer)
+{
+	return strcmp(peer->state, "draining") == 0;
+}
+
 bool peer_is_registered(const struct peer *peer)
 {
-	return strcmp(peer->state, "registered") == 0;
+	return strcmp(peer->state, "registered") == 0 || peer_is_draining(peer);
 }
 
 static void keep_failure(struct peer *p, const char *state, const char *detail)

@@ -71,6 +71,8 @@ void peer_set_state(
 /* The detail and the last failure as one text, the caller's; NULL: there is neither. */
 char *peer_describe(const struct peer *peer);
 bool peer_is_registered(const struct peer *peer);
+/* Whether a front is registered, but about to stop. */
+bool peer_is_draining(const struct peer *peer);
 /* Saves what the kernel cannot restrict for the peer, from its hello; NULL: nothing. */
 void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open);
 /* Replaces the peer's notes. They are deleted when it disconnects. */

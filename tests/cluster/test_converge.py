@@ -4,6 +4,7 @@ the claim."""
 
 import concurrent.futures
 import json
+import signal
 
 import pytest
 
@@ -94,6 +95,27 @@ def test_node_offers_what_it_can_deliver(cluster, procs, rundir):
         offers("dummy0", "vf0")
         draplugind.stop()
     offers()
+
+
+def test_draplugind_that_drains(cluster, procs, rundir):
+    """The devices are withdrawn long before --withdraw-after, and stay so until a draplugind is registered again."""
+    netclaim = ClusterNetclaim(procs, rundir, cluster)
+    netclaim.create_config()
+    netclaim.start_statd("--withdraw-after", "3600")
+    nc.MockManager(netclaim, "dummy", [nc.dedicated("dummy0")])
+    draplugind = netclaim.start_draplugind("--drain", "15")
+    with netclaim.kubelet() as kubelet:
+        kubelet.register()
+        netclaim.wait_published("dummy0")
+        draplugind.signal(signal.SIGTERM)
+        wait_for(lambda: not netclaim.published(), 3, "slices without devices")
+        assert draplugind.running() and "draplugind" not in str(netclaim.status().get("missing"))
+        draplugind.kill()
+    netclaim.start_draplugind()
+    with netclaim.kubelet() as kubelet:
+        assert not netclaim.published()
+        kubelet.register()
+        netclaim.wait_published("dummy0")
 
 
 def test_restart_without_the_server_serves_the_pods(setting, cluster):
