@@ -73,6 +73,12 @@ spec:
       command:
         - sleep
         - "3600"
+      securityContext:
+        capabilities:
+          drop:
+            - ALL
+          add:
+            - NET_RAW # for ping; CRI-O does not give it by default
       resources:
         claims:
           - name: link
@@ -92,6 +98,12 @@ spec:
       command:
         - sleep
         - "3600"
+      securityContext:
+        capabilities:
+          drop:
+            - ALL
+          add:
+            - NET_RAW # for ping; CRI-O does not give it by default
       resources:
         claims:
           - name: link

@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: Apache-2.0
+# Offers 40 macvlan interfaces on eth0 of every node, with one range of the LAN for all of them, which the operator
+# divides. A Deployment has two pods with an interface net1 each, spread over the nodes. Put in your LAN's
+# subnet and router, and a range that its DHCP server does not give out.
+apiVersion: cilium.io/v2alpha1
+kind: CiliumNetworkDriverClusterConfig
+metadata:
+  name: cluster-lan
+spec:
+  spec:
+    deviceManagerConfigs:
+      macvlan:
+        enabled: true
+        ifaces:
+          - parentIfName: eth0
+            count: 40
+    pools:
+      - name: cluster-lan
+        filter:
+          deviceManagers:
+            - macvlan
+    addressPools:
+      - name: cluster-lan
+        ranges:
+          - subnet: 192.168.1.0/24
+            rangeStart: 192.168.1.100
+            rangeEnd: 192.168.1.199
+            gateway: 192.168.1.1
+---
+apiVersion: resource.k8s.io/v1
+kind: DeviceClass
+metadata:
+  name: cluster-lan.networkdriver.cilium.io
+spec:
+  selectors:
+    - cel:
+        expression: >-
+          device.driver == "networkdriver.cilium.io" &&
+          device.attributes["networkdriver.cilium.io"].pool == "cluster-lan"
+---
+apiVersion: resource.k8s.io/v1
+kind: ResourceClaimTemplate
+metadata:
+  name: cluster-lan
+spec:
+  spec:
+    devices:
+      requests:
+        - name: link
+          exactly:
+            deviceClassName: cluster-lan.networkdriver.cilium.io
+      config:
+        - opaque:
+            driver: networkdriver.cilium.io
+            parameters:
+              podIfName: net1
+              interface:
+                addressPool: cluster-lan
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: peer
+spec:
+  replicas: 2
+  selector:
+    matchLabels:
+      app: peer
+  template:
+    metadata:
+      labels:
+        app: peer
+    spec:
+      terminationGracePeriodSeconds: 1
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app: peer
+      resourceClaims:
+        - name: link
+          resourceClaimTemplateName: cluster-lan
+      containers:
+        - name: wait
+          image: busybox
+          command:
+            - sleep
+            - "3600"
+          securityContext:
+            capabilities:
+              drop:
+                - ALL
+              add:
+                - NET_RAW # for ping
+          resources:
+            claims:
+              - name: link
