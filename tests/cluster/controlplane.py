@@ -42,6 +42,7 @@ BARRIER = "audit-barrier"  # may do nothing; what it asks for is in the audit lo
 
 START_SECONDS = 180  # a server, on a machine that has much else to do
 RATE = 1000  # calls a second of the scheduler and of each controller: by default tests would wait for them
+GO_ENVIRONMENT = {"GOGC": "400"}  # less processor time for more memory
 
 FOLLOWERS = ("kube-controller-manager", "kube-scheduler")
 
@@ -137,7 +138,7 @@ class Cluster(Objects):
         started = time.monotonic()
         assert servers.binary(self.version).exists(), f"Kubernetes {self.version} is not built: make clustertest"
         try:
-            self.directory = new_directory()
+            self.directory = self.directory or new_directory()
             self.authority = Authority(self.directory)
             self.ca = self.authority.certificate
             self.audit_log = self.directory / "audit.log"
@@ -183,7 +184,7 @@ class Cluster(Objects):
 
     def _start(self, name, *flags):
         log = self.directory / f"{name}.log"
-        process = Process(name, [*servers.command(self.version, name), *map(str, flags)], log,
+        process = Process(name, [*servers.command(self.version, name), *map(str, flags)], log, GO_ENVIRONMENT,
                           via=("setpriv", "--pdeathsig", "KILL"))
         self.processes[name] = process
         return process

@@ -23,7 +23,7 @@ MEMORY = "/dev/shm" if os.path.ismount("/dev/shm") and os.access("/dev/shm", os.
 # emulation and sanitizers both slow a program down several times
 STRETCH = (4 if IN_VM else 1) * (3 if "asan" in BUILD.name else 1)
 PATIENCE = 3  # of what waits for an event: several suites run at the same time
-POLL_SECONDS = 0.02
+POLL_SECONDS, POLL_MAX_SECONDS = 0.02, 0.1
 
 SYS_SETRESUID = {"x86_64": 117, "aarch64": 147}[os.uname().machine]
 
@@ -73,14 +73,16 @@ def patient(seconds):
 def wait_for(condition, timeout=5, what="the condition"):
     """Calls condition until it returns something true, and returns that. What it is may be computed when it is needed."""
     timeout = patient(timeout)
-    deadline = time.monotonic() + timeout
+    started = time.monotonic()
+    deadline = started + timeout
     while True:
         value = condition()
         if value:
             return value
         if time.monotonic() > deadline:
             raise AssertionError(f"{what() if callable(what) else what} did not come within {timeout} s")
-        time.sleep(POLL_SECONDS)
+        # a long wait asks less often: the questions take processor time from what is waited for
+        time.sleep(min(max(POLL_SECONDS, (time.monotonic() - started) / 20), POLL_MAX_SECONDS))
 
 
 def paths_held_by(pid):

@@ -305,9 +305,11 @@ START_TEST(test_refused_values_are_counted)
 	struct err err = ERR_INIT;
 	struct doc *doc;
 
-	buf_puts(&text, "other:\n");
+	/* in one line: at each line the sanitizer reads all of the text after it */
+	buf_puts(&text, "other: [");
 	for (int i = 0; i < 100000; i++)
-		buf_puts(&text, "- 0123\n");
+		buf_puts(&text, "0123,  ");
+	buf_puts(&text, "]\n");
 	ck_assert_int_eq(
 		manifest_parse_one("f", text.data, text.len, &claim_mask, DRIVER, &doc, &err), -1);
 	ck_assert_ptr_nonnull(strstr(err.message, "the file grows by more than the limit"));
