@@ -2,8 +2,9 @@
 #
 #	make            build everything into build/release
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
-#	make check      install the dependencies, test every feature once (root, twenty minutes)
-#	make check-all  the same, then the other versions, the walks and the long tests (root, twenty minutes more)
+#	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
+#	make check      install the dependencies, test every feature once (root, fifteen minutes)
+#	make check-all  the same, then the other versions, the walks and the long tests (root, forty minutes more)
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
 #	make install    into $(DESTDIR)$(PREFIX), with systemd units; keeps an existing configuration in /etc
@@ -13,7 +14,7 @@
 #	make deb        install the dependencies, build a Debian package in build/deb
 #	make site       install the dependencies, make a web site of the documentation in build/site
 #	make help       show this list
-#	make unit, integration, vmtest, clustertest, e2e-short, lint    run one test suite
+#	make unit, integration, vmtest, clustertest, localtest, e2e-short, lint    run one test suite
 #	make e2e        install, update, restart and time netclaim on a node with a real kubelet (root, an hour)
 #	make matrix     run tests with every version of Kubernetes, containerd and Linux (root, hours); MATRIX_ARGS
 #	make fuzz       fuzz the decoders, FUZZ_SECONDS=60 each
@@ -111,7 +112,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all quick demo format fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
 $(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))
@@ -427,7 +428,7 @@ quick: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units
 	tests/run quick --base $(BASE)
 
-unit integration vmtest clustertest e2e e2e-short: test-deps
+unit integration vmtest clustertest localtest e2e e2e-short: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all units
 	NETCLAIM_BUILD=$(O) tests/run $(patsubst %test,%,$@)
 
@@ -469,6 +470,12 @@ demo:
 	scripts/packages.sh demo
 	+$(MAKE) --no-print-directory -j$(JOBS) all
 	scripts/demo.sh $(O)
+
+demo-cluster:
+	scripts/packages.sh demo-cluster
+	@tests/local/demo.py --check $(DEMO_ARGS)
+	+$(MAKE) --no-print-directory -j$(JOBS) all
+	NETCLAIM_BUILD=$(O) tests/local/demo.py $(DEMO_ARGS)
 
 # --- installation --------------------------------------------------------------------------------
 
@@ -547,7 +554,7 @@ deb:
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all clean clustertest crashwalk deb demo deps e2e e2e-short format fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

@@ -3,6 +3,7 @@
 # packages.sh WHAT: install what a task needs on Debian 12 or 13. Nothing is touched when everything is there already. Run as root.
 #
 #	build, deb, demo, site   building netclaim, packaging it, showing it, making the web site
+#	demo-cluster             showing it in a cluster on this machine
 #	cross ARCH               building it for amd64 or arm64 on the other; sysroot.sh has the libraries
 #	deploy                   building its image and pushing it to a registry
 #	vm, test, test-all       the test VM, `make check`, `make check-all`
@@ -15,6 +16,7 @@ test_libraries=(check libsubunit-dev)
 build=(gcc make pkg-config nanopb protobuf-compiler python3-protobuf scdoc "${libraries[@]}")
 deb=(debhelper)
 demo=(iproute2 iputils-ping util-linux python3-grpcio python3-msgpack)
+cluster=(iproute2 util-linux busybox-static openssl ca-certificates git python3-yaml)
 vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
 tests=(clang clang-tidy cppcheck "${test_libraries[@]}" jq procps strace shellcheck codespell mandoc
@@ -76,10 +78,11 @@ deploy) want=("${build[@]}" git skopeo ca-certificates) ;;
 build) want=("${build[@]}") ;;
 deb) want=("${build[@]}" "${deb[@]}") ;;
 demo) want=("${build[@]}" "${demo[@]}") ;;
+demo-cluster) want=("${build[@]}" "${cluster[@]}") ;;
 vm) want=("${vm[@]}") ;;
 site) want=("${site[@]}") ;;
-test | test-all) want=("${build[@]}" "${deb[@]}" "${demo[@]}" "${vm[@]}" "${tests[@]}") ;;
-*) echo "packages.sh: build, deb, demo, site, cross, deploy, vm, test, test-all or libraries?" >&2; exit 2 ;;
+test | test-all) want=("${build[@]}" "${deb[@]}" "${demo[@]}" "${cluster[@]}" "${vm[@]}" "${tests[@]}") ;;
+*) echo "packages.sh: build, deb, demo, demo-cluster, site, cross, deploy, vm, test, test-all or libraries?" >&2; exit 2 ;;
 esac
 [ "$what" != test-all ] || want+=("$(compiler_for arm64)" qemu-user chromium)
 # msgpack-c is libmsgpack-dev on Debian 12 and libmsgpack-c-dev from 13 on

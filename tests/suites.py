@@ -491,24 +491,34 @@ def cluster(suite, build, nodes=(), tier=None, version=NEWEST):
     )
 
 
+def local(suite, build, nodes=(), tier=None):
+    """Pods in a cluster of two nodes on this machine."""
+    directory = directory_of(suite)
+    for name, *command in (
+        (NEWEST, servers.__file__, "build", NEWEST),
+        ("clients", TESTS / "cluster/clients.py"),
+        ("containerd", TESTS / "containerd/lab.sh", "fetch", "21"),
+    ):
+        if problem := missing(suite, directory, name, *command):
+            return problem
+    junit = directory / "junit.xml"
+    status = run(
+        pytest_command(junit, *of_tier(tier), *(nodes or [TESTS / "local"])),
+        directory / "output.log",
+        PYTEST_SECONDS,
+        {"NETCLAIM_BUILD": str(build)},
+    )
+    return pytest_results(suite, junit, status)
+
+
 def e2e(
-    suite,
-    build,
-    tests=TESTS / "e2e/test_pods.py",
-    seconds=E2E_SECONDS,
-    nodes=(),
-    version=None,
-    first=None,
+    suite, build, tests=TESTS / "e2e/test_pods.py", seconds=E2E_SECONDS, nodes=(), version=None
 ):
-    """Pods on a node with a kubelet. first: a selection of pytest's that runs in the node's VM
-    before the kubelet starts."""
+    """Pods on a node with a kubelet and emulated adapters."""
     directory, version = directory_of(suite), version or NEWEST
     if problem := missing(suite, directory, version, servers.__file__, "build", version):
         return problem
-    junit, job = directory / "junit.xml", directory / "job"
-    job.mkdir()
-    if first:
-        write_vm_script(job / "first", build, first)
+    junit = directory / "junit.xml"
     status = run(
         pytest_command(junit, "-rP", *(nodes or [tests])),
         directory / "output.log",
@@ -517,29 +527,10 @@ def e2e(
             "NETCLAIM_BUILD": str(build),
             "NETCLAIM_TEST_SECONDS": str(E2E_SECONDS),
             "NETCLAIM_E2E_VERSION": version,
-            "NETCLAIM_E2E_JOB": str(job),
+            "NETCLAIM_E2E_JOB": str(directory / "job"),
         },
     )
     return pytest_results(suite, junit, status)
-
-
-def vm_and_node(suite, build):
-    """The first tier of the suite vm, then e2e-short, in one boot of the VM."""
-    results = e2e("e2e-short", build, first=selection_for_vm(build, tiers.CHECK))
-    job = ROOT / "build/test/e2e-short/job"
-    # this machine has no kubelet or no tap device, but perhaps a VM
-    if all(result.outcome == SKIPPED for result in results):
-        return results + vm("vm", build, tier=tiers.CHECK)
-    if (job / "first.log").exists():
-        show((job / "first.log").read_bytes())
-    if not (job / "first.status").exists():
-        return [
-            *results,
-            Result(suite, "vm", FAILED, "the tests in the VM did not come to their end"),
-        ]
-    return results + pytest_results(
-        "vm", job / "junit.xml", int((job / "first.status").read_text())
-    )
 
 
 def e2e_long(suite, build):

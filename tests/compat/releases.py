@@ -16,7 +16,8 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COMMITS = {"0.1.0": "1b2788c", "0.2.0": "1594f87"}  # oldest first; a new release adds its own
-BUILDABLE = COMMITS | {"0.3.0": "d362fe0"}  # with the one that only benchmarks compare with
+LAST = "0.3.0"  # benchmarks compare with it, and tests/local updates it
+BUILDABLE = COMMITS | {LAST: "d362fe0"}
 STAND_IN = "tests/bench/dmgr-standin"
 
 
@@ -95,7 +96,7 @@ def released(version):
 
 if __name__ == "__main__":
     try:
-        for wanted in COMMITS:
+        for wanted in BUILDABLE:
             released(wanted)
     except RuntimeError as error:
         sys.exit(str(error))

@@ -10,6 +10,7 @@ import device_pods
 import doc_commands
 import real_cluster
 import servers
+import vm_cluster
 from procs import ROOT
 
 STATUS_SKIP = 77
@@ -31,7 +32,7 @@ def pytest_runtest_makereport(item, call):
 
 @pytest.fixture(scope="session")
 def cluster(request, tmp_path_factory):
-    """A real_cluster.RealCluster that runs, without netclaim."""
+    """A vm_cluster.VmCluster that runs, without netclaim."""
     if not servers.binary(real_cluster.VERSION).exists():
         pytest.skip("the kubelet is not built: make e2e")
     if not os.path.exists(TUN):
@@ -46,7 +47,7 @@ def cluster(request, tmp_path_factory):
     def progress(text):
         with capture.global_and_fixture_disabled():
             print(f"\n{text}", flush=True)
-    with real_cluster.RealCluster(tmp_path_factory.mktemp("e2e"), progress) as running:
+    with vm_cluster.VmCluster(tmp_path_factory.mktemp("e2e"), progress) as running:
         yield running
 
 

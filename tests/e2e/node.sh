@@ -19,18 +19,6 @@ keep() {
 	done &
 }
 
-# tests/run has the tests of the VM suite run in this boot, before the node uses the adapters
-if [ -e /mnt/job/first ]; then
-	status=0
-	bash /mnt/job/first >/mnt/job/first.log 2>&1 || status=$?
-	for adapter in eth1 eth2; do
-		echo 0 >/sys/class/net/$adapter/device/sriov_numvfs
-		ip link set $adapter down
-	done
-	echo $status >/mnt/job/first.status
-	rm /mnt/job/first
-fi
-
 mkdir -p /run/node /disk /etc/cni/net.d /etc/containerd/certs.d/_default
 mount /dev/vda /disk
 for directory in kubelet containerd cni; do

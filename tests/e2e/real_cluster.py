@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A cluster of one node, all of it real: the control plane of tests/cluster with all controllers, an image registry, and
-the test VM as the node, with kubelet and containerd.
+"""A cluster in which all is real: the control plane of tests/cluster with all controllers, an image registry, and nodes with
+kubelet and containerd. The nodes are those of vm_cluster.py or of local/local_cluster.py.
 
 All are in a network namespace that goes with this process. The API server has the address and port of its own Service,
 so pods reach it without kube-proxy.
 """
-import contextlib
+import concurrent.futures
 import ctypes
 import json
 import os
@@ -15,60 +15,43 @@ import shlex
 import shutil
 import subprocess
 
-import agent
-import qmp
+import clients
 import servers
-from controlplane import ADMIN, Cluster
-from procs import BUILD, ROOT, Process, wait_for
+from controlplane import ADMIN, GO_ENVIRONMENT, Cluster, new_directory
+from procs import BUILD, ROOT
 from registry import Registry
 
 HERE = pathlib.Path(__file__).resolve().parent
 CLONE_NEWNET = 0x40000000
+ENDS_WITH_US = ("setpriv", "--pdeathsig", "KILL")  # before a command
 
 VERSION = os.environ.get("NETCLAIM_E2E_VERSION") or servers.versions()[0]
 SERVICE = "10.96.0.1"  # the first address of the range of Services
 REGISTRY_PORT = 5000
 REGISTRY = f"{SERVICE}:{REGISTRY_PORT}"
-NODE, NODE_ADDRESS = "worker-node-1", "10.96.0.2"  # the name that the manifests in cilium/ have
-PODS = "10.213.7.0/24"  # as node.sh has it
+NODE = "worker-node-1"  # the first node; the manifests in cilium/ have this name
 DRIVER = "networkdriver.cilium.io"
 
-BOOT_SECONDS = 200  # to a ready node: a third of it on an idle machine, without KVM
 POD_SECONDS = 600  # to what is wanted of a pod: the kubelet repeats a step that failed after up to 90 s
-VM_SECONDS = 4 * 3600
-DISK_BYTES = 6 << 30
-# From 2816 MiB on, QEMU has memory above 4 GiB, and the firmware puts the registers of the virtual functions there, too:
-# their driver then never reaches the physical function, and they carry no packet.
-MEMORY_MIB = 2560
-FIRST_SECONDS = 1200  # for the script `first`, see node.sh
 
 
-def enter_own_network():
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
-        raise OSError(ctypes.get_errno(), "unshare")
-    for command in ("link set lo up", "tuntap add dev tap0 mode tap", f"address add {SERVICE}/24 dev tap0", "link set tap0 up",
-                    f"route add {PODS} via {NODE_ADDRESS}"):
-        subprocess.run(["ip", *command.split()], check=True)
-
-
-def make_image(directory):
+def make_image(directory, build=BUILD):
     """The layout of netclaim's image."""
-    programs = [BUILD / path.parent.name for path in ROOT.glob("*/main.c")]
-    subprocess.run([ROOT / "image/mkimage.py", "--out", directory, *programs], check=True, stdout=subprocess.DEVNULL)
+    programs = [build / path.parent.name for path in ROOT.glob("*/main.c") if (build / path.parent.name).exists()]
+    subprocess.run([*ENDS_WITH_US, ROOT / "image/mkimage.py", "--out", directory, *programs], check=True, stdout=subprocess.DEVNULL)
     return directory / "image"
 
 
 class RealCluster(Cluster):
-    """directory: for the files that the node shares, with its logs, and for its disk. NETCLAIM_E2E_JOB names another
-    directory for the shared files."""
+    """Without nodes. A subclass has start_nodes(), on_node(script, node=NODE), and the directory `job` of their logs."""
 
-    def __init__(self, directory, progress):
+    NETWORK = ()  # the commands of ip(8) that make the nodes' network, with the address SERVICE
+
+    def __init__(self, progress, flags=()):
         super().__init__(VERSION, progress=progress, address=SERVICE, port=443, controllers=["*"],
-                         feature_gates={"DRAConsumableCapacity": True},  # for receive queues; off before 1.36
-                         flags=["--kubelet-preferred-address-types=InternalIP"])
-        self.job, self.disk = pathlib.Path(os.environ.get("NETCLAIM_E2E_JOB", directory / "job")), directory / "disk"
-        self.job.mkdir(exist_ok=True)
-        self.vm = self.registry = None
+                         feature_gates={"DRAConsumableCapacity": True, "DRAExtendedResource": True},  # off in older versions
+                         flags=["--kubelet-preferred-address-types=InternalIP", *flags])
+        self.registry = None
 
     @property
     def desk(self):
@@ -81,36 +64,29 @@ class RealCluster(Cluster):
         return self.directory / "source"
 
     def start(self):
-        enter_own_network()
-        self.registry = Registry((SERVICE, REGISTRY_PORT), make_image(self.disk.parent))
-        super().start()
         try:
-            self._write_node_files()
-            self.power_on()
-            kubelet = self.get(f"/api/v1/nodes/{NODE}")["status"]["nodeInfo"]["kubeletVersion"]
-            assert kubelet.startswith(self.version), kubelet
-            self._progress(f"node {NODE} is ready")
+            if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+                raise OSError(ctypes.get_errno(), "unshare")
+            for command in ("link set lo up", *self.NETWORK):
+                subprocess.run(["ip", *command.split()], check=True)
+            self.directory = self.directory or new_directory()
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                image = pool.submit(make_image, self.directory)
+                super().start()
+            self.registry = Registry((SERVICE, REGISTRY_PORT), image.result())
+            self._write_desk()
+            self.start_nodes()
         except BaseException:
             self.stop()
             raise
 
-    def stop(self):
-        if self.vm:
-            self.power_off()
-        self.disk.unlink(missing_ok=True)
-        super().stop()
-
-    def _write_node_files(self):
-        for name, path in zip(("kubelet.crt", "kubelet.key"), self.authority.client(f"system:node:{NODE}", ["system:nodes"])):
-            shutil.copy(path, self.job / name)
-        self.kubeconfig(self.job / "kubeconfig", certificate=("/mnt/job/kubelet.crt", "/mnt/job/kubelet.key"))
+    def _write_desk(self):
         self.kubeconfig(self.directory / "admin.kubeconfig", certificate=self.authority.client(ADMIN, ["system:masters"]))
-        (self.job / "settings").write_text(
-            f"name={NODE} address={NODE_ADDRESS}/24 host={SERVICE} registry={REGISTRY}\n"
-            f"kubelet=({shlex.join(servers.command(self.version, 'kubelet'))}) tests={HERE}\n")
         self.desk.mkdir()
         (self.desk / "kubectl").write_text(f'#!/bin/sh\nexec {servers.binary(self.version)} kubectl "$@"\n')
         (self.desk / "kubectl").chmod(0o755)
+        if helm := clients.path_of("helm"):
+            (self.desk / "helm").symlink_to(helm)
         containers = self.desk / ".config/containers"
         containers.mkdir(parents=True)
         (containers / "registries.conf").write_text(f'[[registry]]\nlocation = "{REGISTRY}"\ninsecure = true\n')
@@ -119,82 +95,43 @@ class RealCluster(Cluster):
             if path.name != "k8s":
                 (self.source / path.name).symlink_to(path)
         shutil.copytree(ROOT / "k8s", self.source / "k8s", symlinks=True)
-        with open(self.disk, "wb") as disk:
-            disk.truncate(DISK_BYTES)
-        subprocess.run(["mke2fs", "-q", "-t", "ext4", self.disk], check=True)
 
-    # --- the node
+    # --- the nodes
 
-    def power_on(self):
-        """Returns when the node is ready."""
-        devices = (f"-m {MEMORY_MIB} -netdev tap,id=node,ifname=tap0,script=no,downscript=no "
-                   f"-device virtio-net-pci,netdev=node -drive file={self.disk},if=virtio,format=raw,cache=unsafe "
-                   f"-device pcie-root-port,id=spare,chassis=9,slot=9 -qmp unix:{self.job / 'qmp'},server=on,wait=off")
-        self.vm = Process("vm", ["setpriv", "--pdeathsig", "KILL", str(ROOT / "tests/vm/vmtest.sh"), str(HERE / "node.sh"),
-                                 "-j", str(self.job), "-t", str(VM_SECONDS), "-q", devices], self.job / "vm.log")
-        wait_for(lambda: not (self.job / "first").exists() or not self.vm.running(), FIRST_SECONDS, "the end of the first script")
-        wait_for(self._booted, BOOT_SECONDS, "a ready node")
-
-    def power_off(self):
-        """As a power failure."""
-        if self.vm.running():
-            qemu = int((self.job / "qemu.pid").read_text())
-            self.vm.kill()
-            wait_for(lambda: not os.path.exists(f"/proc/{qemu}"), 10, "the end of the VM")
-
-    @contextlib.contextmanager
-    def plugged(self, mac):
-        """A virtio adapter is in the node's spare slot, on the wire of the others."""
-        monitor = self.job / "qmp"
-        qmp.run(monitor, "netdev_add", type="hubport", id="spare", hubid=0)
-        qmp.run(monitor, "device_add", driver="virtio-net-pci", id="nic", bus="spare", netdev="spare", mac=mac, romfile="")
-        yield
-        qmp.run(monitor, "device_del", "DEVICE_DELETED", id="nic")
-        qmp.run(monitor, "netdev_del", id="spare")
-
-    def _booted(self):
-        """Whether the node is ready, by a word of this boot's kubelet."""
-        assert self.vm.running(), f"the VM ended with status {self.vm.status}:\n{self.vm.log}"
-        node = self.get(f"/api/v1/nodes/{NODE}")
-        if not node or not any(c["type"] == "Ready" and c["status"] == "True" for c in node["status"].get("conditions", ())):
+    def is_ready(self, name):
+        """Whether the kubelet of this boot has reported the node as ready."""
+        status = (self.get(f"/api/v1/nodes/{name}") or {}).get("status", {})
+        if not any(c["type"] == "Ready" and c["status"] == "True" for c in status.get("conditions", ())):
             return False
-        try:
-            return self.on_node("cat /proc/sys/kernel/random/boot_id").strip() == node["status"]["nodeInfo"]["bootID"]
-        except OSError:
-            return False
-
-    def on_node(self, script):
-        """The output of a script that bash runs there; it must succeed."""
-        status, output = agent.call(NODE_ADDRESS, script, POD_SECONDS)
-        assert status == 0, f"{script}: {status}: {output}"
-        return output
+        assert status["nodeInfo"]["kubeletVersion"].startswith(self.version), status["nodeInfo"]
+        return status["nodeInfo"]["bootID"] == self.on_node("cat /proc/sys/kernel/random/boot_id", name).strip()
 
     def in_pod(self, name, script, namespaces="-m -n"):
         """The same in the container of a pod; `kubectl exec` takes many seconds when the node is emulated. With the namespaces
         "-n" the programs are the node's."""
         pod = self.pod("default", name)
         container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
-        processes = f"/sys/fs/cgroup/kubepods/besteffort/pod{pod['metadata']['uid']}/{container}/cgroup.procs"
-        return self.on_node(f"nsenter -t $(head -1 {processes}) {namespaces} sh -c {shlex.quote(script)}")
+        pid = f"/run/containerd/io.containerd.runtime.v2.task/k8s.io/{container}/init.pid"
+        return self.on_node(f"nsenter -t $(cat {pid}) {namespaces} sh -c {shlex.quote(script)}", pod["spec"]["nodeName"])
 
     def kill_on_node(self, name):
         """containerd or kubelet; it starts again by itself."""
         self.on_node(f"kill -KILL $(cat /run/node/{name}.pid)")
 
-    def links(self):
+    def links(self, node=NODE):
         """What a pod may have changed of the node's links: name -> values. Those of pods' own network are left out."""
         keys = ("address", "mtu", "txqlen", "operstate", "vfinfo_list")
-        return {link["ifname"]: {key: link.get(key) for key in keys} for link in json.loads(self.on_node("ip -j -d link"))
+        return {link["ifname"]: {key: link.get(key) for key in keys} for link in json.loads(self.on_node("ip -j -d link", node))
                 if not link["ifname"].startswith(("veth", "cni"))}
 
     # --- what a user does
 
     def run(self, *command, check=True):
         """The output of a program that an administrator runs in the directory of the source. Without check, None if it fails."""
-        environment = {**os.environ, "PATH": f"{self.desk}:{os.environ['PATH']}", "HOME": str(self.desk),
+        environment = {**os.environ, **GO_ENVIRONMENT, "PATH": f"{self.desk}:{os.environ['PATH']}", "HOME": str(self.desk),
                        "KUBECONFIG": str(self.directory / "admin.kubeconfig")}
-        done = subprocess.run([str(word) for word in command], capture_output=True, text=True, check=False, env=environment,
-                              cwd=self.source)
+        done = subprocess.run([*ENDS_WITH_US, *map(str, command)], capture_output=True, text=True, check=False,
+                              env=environment, cwd=self.source)
         assert done.returncode == 0 or not check, f"{' '.join(map(str, command))}: {done.stdout}{done.stderr}"
         return done.stdout if done.returncode == 0 else None
 
@@ -209,11 +146,6 @@ class RealCluster(Cluster):
 
     # --- netclaim
 
-    def configure(self):
-        """The driver reads it at its start, but waits for the first one."""
-        self.kubectl("wait", "--for=condition=Established", "customresourcedefinition", "--all", "--timeout=60s")
-        self.kubectl("apply", "-f", HERE / "configuration.yaml", "-f", HERE / "objects.yaml")
-
     def replace_driver(self):
         """Has the DaemonSet start a new pod of netclaim; returns when the driver is ready."""
         self.kubectl("-n", "kube-system", "rollout", "restart", "daemonset/netclaim")
@@ -226,8 +158,9 @@ class RealCluster(Cluster):
         self.kubectl("delete", "deviceclasses,resourceclaimtemplates", "--all")
         self.kubectl("-n", "kube-system", "wait", "--for=delete", "pod", "-l", "app.kubernetes.io/name=netclaim",
                      f"--timeout={POD_SECONDS}s")
-        for kind in ("resourceslices", "clusterroles", "validatingadmissionpolicies", "customresourcedefinitions"):
-            assert not re.search("netclaim|cilium", self.kubectl("get", kind, "-o", "name"))
+        kinds = ("resourceslices,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,configmaps,secrets,leases,"
+                 "validatingadmissionpolicies,validatingadmissionpolicybindings,customresourcedefinitions")
+        assert not re.findall(".*(?:netclaim|cilium).*", self.kubectl("get", kinds, "--all-namespaces", "-o", "name"))
         left = self.on_node("for directory in /var/run/cdi /run/netclaim/state/{claims,pods} /var/lib/kubelet/plugins_registry; do "
                             "[ ! -e $directory ] || find $directory ! -type d; done")
         left += " ".join(name for name in self.links() if name.startswith("dummy"))
@@ -248,9 +181,12 @@ class RealCluster(Cluster):
     def events(self, reason):
         return self.items(f"/api/v1/events?fieldSelector=reason={reason}")
 
-    def allocations(self):
+    def allocations(self, node=NODE):
         """The pods that have devices, one for each device."""
-        return [row["PodName"] for row in json.loads(self.on_node(f"{BUILD}/statctl -o json allocations"))["allocations"]]
+        return [row["PodName"] for row in json.loads(self.on_node(f"{BUILD}/statctl -o json allocations", node))["allocations"]]
+
+    def is_serving(self, node=NODE):
+        return self.on_node(f"{BUILD}/statctl status 2>&1 || true", node).count("serving: pods with claims can start") == 1
 
     def state(self):
         """(name, text) of all that may explain a failure."""

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Each part of the cluster is killed while pods have devices: they keep them, and a later pod gets its own."""
+"""Daemons are killed while pods have devices: they keep them, and a later pod gets its own. tests/local has the other parts."""
 import device_pods
 import pytest
 
 pytestmark = pytest.mark.needs_root
 
-DAEMONS = ("statd", "draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue")
+DAEMONS = ("statd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue")
 
 
 def check_all_work(cluster, pods, later="dummy-later"):
@@ -13,18 +13,6 @@ def check_all_work(cluster, pods, later="dummy-later"):
     device_pods.create(cluster, later)
     device_pods.check(cluster, *pods)
     device_pods.delete(cluster, later)
-
-
-@pytest.mark.parametrize("name", ["kubelet", "containerd"])
-def test_service_is_killed(cluster, pods, name):
-    cluster.kill_on_node(name)
-    check_all_work(cluster, pods)
-
-
-def test_api_server_is_killed(cluster, pods):
-    cluster.kill_apiserver()
-    cluster.start_apiserver()
-    check_all_work(cluster, pods)
 
 
 @pytest.mark.parametrize("name", DAEMONS)

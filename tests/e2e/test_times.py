@@ -10,7 +10,7 @@ from real_cluster import POD_SECONDS
 pytestmark = pytest.mark.needs_root
 
 REPETITIONS = 5
-OFFERED = {"dummy": 3, "vf": 4}  # by configuration.yaml
+FUNCTIONS = 4  # that configuration.yaml offers
 STAGES = {"PodScheduled": "scheduled", "PodReadyToStartContainers": "sandbox", "Ready": "ready"}
 CASES = {"without a claim": {}, "with a dummy link": {"net": {"template": "dummy"}},
          "with a virtual function": {"net": {"template": "vf"}}}
@@ -47,13 +47,12 @@ def test_time_to_ready(cluster, chart):
         print(f"{case:<26}" + "".join(f"{statistics.median(run[stage] for run in runs):11.2f}" for stage in STAGES))
 
 
-@pytest.mark.parametrize("kind", ["dummy", "vf"])
 @pytest.mark.parametrize("how", [(), ("--grace-period=0", "--force")], ids=["deleted", "forced"])
-def test_successor(cluster, chart, kind, how):
+def test_successor(cluster, chart, how):
     """It gets the device of the pod before it, as all others are in use. The kubelet may ask for it before it has given it back:
     a refusal would cost the pod more than a minute."""
-    claims = {"net": {"template": kind}}
-    names = [f"{kind}-{number}" for number in range(OFFERED[kind])]
+    claims = {"net": {"template": "vf"}}
+    names = [f"vf-{number}" for number in range(FUNCTIONS)]
     for name in names:
         create(cluster, name, claims)
     cluster.wait_ready(*(f"pod/{name}" for name in names))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The chart is replaced by an older version and updated again while pods have devices, and while one starts."""
+"""The chart is replaced by an older version and updated again while pods have devices."""
 import os
 import subprocess
 
@@ -54,9 +54,3 @@ def test_downgrade_and_update(cluster, chart, older, pods):
     assert running_statd(cluster) == newer
     device_pods.check(cluster, "vf-of-older", *pods)
     device_pods.delete(cluster, "vf-of-older")
-
-
-def test_pod_that_starts_meanwhile(cluster, pods):
-    with device_pods.starting_while_stopping(cluster):
-        cluster.replace_driver()
-    device_pods.check(cluster, *pods)

@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The cluster that all tests here share, and netclaim in it. With a failure the cluster's pods,
+events and logs are shown."""
+
+import pytest
+
+import clients
+import demo
+import lan_pods
+import leftovers
+import local_cluster
+
+
+def pytest_collection_modifyitems(items):
+    """Those with the chart come last: it is installed once for all of them, and the others install
+    netclaim in their own ways."""
+    items.sort(key=lambda item: "chart" in getattr(item, "fixturenames", ()))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    report = (yield).get_result()
+    running = item.funcargs.get("cluster")
+    if report.failed and running and running.directory:  # at the end of the last test it is gone
+        report.sections += running.state()
+
+
+@pytest.fixture(scope="session")
+def possible():
+    if lacks := local_cluster.missing():
+        pytest.skip(f"the cluster needs {', '.join(lacks)}")
+    if not local_cluster.LocalCluster.is_built() or not clients.path_of("helm"):
+        pytest.skip("the kubelet, containerd or helm is not in the cache: make localtest")
+
+
+@pytest.fixture(scope="session")
+def cluster(possible):
+    """A local_cluster.LocalCluster that runs, without netclaim."""
+    before = leftovers.sysctls()
+    with local_cluster.LocalCluster(print) as running:
+        name = running.directory.name
+        assert leftovers.named(name)
+        yield running
+    assert (leftovers.named(name), leftovers.sysctls()) == ([], before)
+
+
+@pytest.fixture(scope="session")
+def chart(cluster):
+    """netclaim with its operator and the example, as `make demo-cluster` installs them. The value
+    is what that prints."""
+    printed = []
+    demo.show(cluster, printed.append)
+    yield "\n".join(printed)
+    cluster.uninstall()
+
+
+@pytest.fixture
+def workloads(cluster, chart):
+    """Afterwards the objects that have the label of lan_pods.py are deleted, and their devices are
+    free."""
+    yield
+    lan_pods.delete_all(cluster)

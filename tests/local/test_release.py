@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The last release is updated while its pods ping each other."""
+
+import re
+
+import demo
+import lan_pods
+import releases
+from procs import BUILD, wait_for
+from real_cluster import NODE, make_image
+
+HELM = "helm", "--namespace=kube-system"
+
+
+def runs(cluster, build):
+    """Whether statd is that of this build; the image has it stripped."""
+    running = cluster.on_node("/proc/$(pgrep -ox statd)/root/usr/bin/statctl --version")
+    return running == releases.output_of(build / "statctl", "--version")
+
+
+def test_update_under_a_ping(cluster, tmp_path):
+    last = releases.released(releases.LAST)
+    cluster.registry.add(releases.LAST, make_image(tmp_path, last.build))
+    cluster.run(*HELM, "install", "netclaim", last.source / "k8s", "--set=operator.enabled=true")
+    cluster.kubectl("apply", "-f", demo.EXAMPLE)
+    cluster.kubectl("rollout", "status", "deployment/peer", "--timeout=5m")
+    left, right = cluster.pods_of("peer")
+    assert runs(cluster, last.build)
+    addresses = [cluster.address_of(name) for name in (left, right)]
+    log = cluster.job / NODE / "ping"
+    pinging = next(
+        p for p in (left, right) if cluster.pod("default", p)["spec"]["nodeName"] == NODE
+    )
+    target = addresses[pinging == left]
+    script = f"ping -I net1 -i 0.05 {target} </dev/null >{log} 2>&1 & echo $!"
+    pid = cluster.in_pod(pinging, script, "-n").strip()
+
+    def answered():
+        return [int(number) for number in re.findall(r"from .* icmp_seq=(\d+) ", log.read_text())]
+
+    wait_for(lambda: log.exists() and answered(), what="the first answer")
+    cluster.kubectl("apply", "--server-side", "--force-conflicts", "-f", "k8s/crds")
+    cluster.run(*HELM, "upgrade", "netclaim", "k8s", "--reset-then-reuse-values")
+    cluster.shell(demo.ROLLOUT)
+    assert runs(cluster, BUILD)
+    count = len(answered())
+    wait_for(lambda: len(answered()) > count, what="an answer after the update")
+    cluster.on_node(f"kill {pid}")
+    numbers = answered()
+    assert sorted(numbers) == list(range(1, len(numbers) + 1))
+    assert [cluster.address_of(name) for name in (left, right)] == addresses
+    lan_pods.check(cluster, left, right)
+    cluster.uninstall()  # the new version frees what the old one has prepared
