@@ -20,12 +20,13 @@ sys.path.insert(0, str(HERE))
 
 import measures  # noqa: E402
 import node as node_module  # noqa: E402
+import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
-ALL = {**measures.ALL, "release": release_measures.release}
+ALL = {**measures.ALL, "release": release_measures.release, "running": pod_measures.running}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 
@@ -47,6 +48,8 @@ def arguments():
     parser.add_argument("--idle", type=float, default=10, metavar="S", help="seconds of idling (10)")
     parser.add_argument("--restores", type=int, default=5, metavar="N",
                         help="restarts of statd with an API server (5)")
+    parser.add_argument("--pods", type=int, default=30, metavar="N", help="pods created at once in a cluster (30)")
+    parser.add_argument("--bursts", type=int, default=3, metavar="N", help="times that they are created (3)")
     parser.add_argument("--cycles", type=int, metavar="N", const=1000, nargs="?",
                         help="also look for leaks over so many claims (1000)")
     parser.add_argument("--smoke", action="store_true", help="a few of each: does the bench work?")
@@ -57,6 +60,7 @@ def arguments():
     if chosen.smoke:
         chosen.runs, chosen.reps, chosen.many, chosen.burst, chosen.idle, chosen.cycles = 2, 5, 20, 10, 0.5, 40
         chosen.restores, chosen.claims, chosen.starts = 1, 3, 2
+        chosen.pods, chosen.bursts = 2, 1
     chosen.only = chosen.only.split(",")
     for name in chosen.only:
         if name not in ALL:

@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How long pods take to run in the cluster of tests/local: without a second interface, with a
+claim, and with the macvlan plugin of CNI chained in the pod network."""
+
+import contextlib
+import json
+import pathlib
+import subprocess
+import sys
+import time
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path += [str(HERE.parent / name) for name in ("integration", "cluster", "e2e", "local")]
+from procs import wait_for  # noqa: E402
+from report import median  # noqa: E402
+
+NETWORK = "/etc/cni/net.d/10-bridge.conflist"
+CASES = PLAIN, CLAIM, PLUGIN = "without a claim", "with a claim", "with the macvlan plugin"
+PODS = "/api/v1/namespaces/default/pods"
+
+
+def running(report, chosen):
+    """In a process of its own, because the cluster takes that into another network namespace."""
+    argv = [sys.executable, "-B", __file__, str(chosen.pods), str(chosen.bursts)]
+    done = subprocess.run(argv, stdout=subprocess.PIPE, text=True, check=True)
+    rows = []
+    for count, cases in json.loads(done.stdout).items():
+        for case, seconds in cases.items():
+            more = None if case == PLAIN else median(seconds) - median(cases[PLAIN])
+            figures = len(seconds), min(seconds), median(seconds), max(seconds), more
+            rows.append([f"{count} {case}", *figures])
+    title = "From creating pods on two nodes until all are Running"
+    report.table("running", title, ["s", "n", "min", "median", "max", "more"], rows)
+
+
+@contextlib.contextmanager
+def plugin_chained(cluster):
+    """Every new pod gets a macvlan of eth0, with an address from host-local. The runtime gives
+    each plugin of a chain the same interface name, so a script changes that."""
+    before = {node: cluster.on_node(f"cat {NETWORK}", node) for node in cluster.nodes}
+
+    def write(node, path, text):
+        cluster.on_node(
+            f"cat >{path}.new <<'END'\n{text}\nEND\nchmod +x {path}.new; mv {path}.new {path}", node
+        )
+
+    for number, (node, text) in enumerate(before.items()):
+        plugins = cluster.job / node / "containerd/usr/lib/cni"
+        cluster.on_node("mkdir -p /opt/cni/bin", node)
+        write(node, "/opt/cni/bin/second", f"#!/bin/sh\nCNI_IFNAME=net1 exec {plugins}/macvlan")
+        ranges = [[{"subnet": f"192.168.{2 + number}.0/24"}]]
+        ipam = {"type": "host-local", "dataDir": "/run/cni-ipam-second", "ranges": ranges}
+        network = json.loads(text)
+        network["plugins"].append({"type": "second", "master": "eth0", "ipam": ipam})
+        write(node, NETWORK, json.dumps(network))
+    yield
+    for node, text in before.items():
+        write(node, NETWORK, text)
+
+
+def seconds_to_run(cluster, case, count):
+    import lan_pods
+
+    without = {"resourceClaims": [], "containers": [lan_pods.container(resources={})]}
+    changes = {} if case == CLAIM else without
+    nodes, started = list(cluster.nodes), time.monotonic()
+    for number in range(count):
+        lan_pods.create_pod(cluster, f"timed-{number}", nodes[number % len(nodes)], **changes)
+    watch = f"{PODS}?labelSelector=test=local&fieldSelector=status.phase!=Running&limit=1"
+    wait_for(lambda: not cluster.items(watch), 120, "running pods")
+    seconds = time.monotonic() - started
+    assert ("net1" in cluster.in_pod("timed-0", "ip -o address")) == (case != PLAIN), case
+    lan_pods.delete_all(cluster)
+    return seconds
+
+
+def main(many, bursts):
+    import demo
+    from local_cluster import LocalCluster
+
+    with contextlib.redirect_stdout(sys.stderr):
+        demo.fetch()
+    measured = {count: {case: [] for case in CASES} for count in (1, many)}
+    with LocalCluster(lambda _: None) as cluster:
+        demo.show(cluster, lambda _: None)
+        for _ in range(bursts):
+            for case in CASES:
+                with plugin_chained(cluster) if case == PLUGIN else contextlib.nullcontext():
+                    for count in (1, 1, 1, many):
+                        measured[count][case].append(seconds_to_run(cluster, case, count))
+    json.dump(measured, sys.stdout)
+
+
+if __name__ == "__main__":
+    main(*map(int, sys.argv[1:]))
