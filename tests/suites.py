@@ -22,7 +22,6 @@ from xml.etree import ElementTree
 import emulated
 import lint
 from cluster import servers
-from lib import tiers
 
 ROOT = lint.ROOT
 TESTS = ROOT / "tests"

@@ -98,7 +98,7 @@ def test_node_offers_what_it_can_deliver(cluster, procs, rundir):
 
 
 def test_draplugind_that_drains(cluster, procs, rundir):
-    """The devices are withdrawn long before --withdraw-after, and stay so until a draplugind is registered again."""
+    """The devices are withdrawn at once, until a draplugind is registered again."""
     netclaim = ClusterNetclaim(procs, rundir, cluster)
     netclaim.create_config()
     netclaim.start_statd("--withdraw-after", "3600")

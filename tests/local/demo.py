@@ -115,9 +115,7 @@ def main() -> None:
             for name, text in cluster.state():
                 say(f"--- {name}\n{text}")
             raise
-        say(
-            f"\nThe pods have answered each other, {time.monotonic() - started:.0f} s after the start."
-        )
+        say(f"\nBoth pings are answered, {time.monotonic() - started:.0f} s after the start.")
         if done is not None:
             stay(cluster, done)
 

@@ -202,7 +202,7 @@ class LocalCluster(RealCluster):
         ip(f"link delete {name}")  # first, so that nothing more is sent
         self.nodes.pop(name).kill()
         cgroups = [cgroup / name for cgroup in self.cgroups]
-        argv = [HERE / "sweep.sh", "", *cgroups]  # the disk stays
+        argv = [str(HERE / "sweep.sh"), "", *map(str, cgroups)]  # the disk stays
         subprocess.run(argv, stdin=subprocess.DEVNULL, check=True)
 
     def init_of(self, name: str) -> int:

@@ -90,8 +90,8 @@ echo 1 >/proc/sys/net/ipv4/ip_forward
 
 # --- the container runtime; what the machine has configured for its own is left out
 for path in /etc/{cni,containerd,containers,crio,nri,cdi}; do
-	mkdir -p $path
-	mount -t tmpfs -o mode=755 tmpfs $path
+	mkdir -p "$path"
+	mount -t tmpfs -o mode=755 tmpfs "$path"
 done
 mkdir -p /etc/cni/net.d /etc/containerd/certs.d/_default
 cat >/etc/cni/net.d/10-bridge.conflist <<-END

@@ -75,7 +75,7 @@ def test_pods_that_are_created_meanwhile(cluster, _round):
 
 
 def test_pod_whose_claim_is_prepared_just_before(cluster):
-    """Its sandbox is made when draplugind has ended. The first thing that it does needs its link."""
+    """Its sandbox is made when draplugind has ended. Its first command needs its link."""
     # the network plugin waits for this lock, and the runtime for the plugin
     cluster.on_node(
         f"exec 9>{ADDRESS_LOCK}; flock 9; "
