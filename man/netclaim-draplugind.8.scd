@@ -67,8 +67,8 @@ not affect the other claims of its call. At most 2048 claims can be in progress.
 	the kubelet so much longer, for the pods that are scheduled already. New pods then go to other
 	nodes, or start as soon as a draplugind is registered again; a kubelet that finds no driver
 	would keep them waiting for 60 to 90 seconds. *statctl status* shows the state _draining_.
-	With *--withdraw-after=0* of statd the devices stay offered. The default is 0, which stops
-	at once; the maximum is 15.
+	With *--withdraw-after=0* of statd the devices stay offered. The maximum is 15. The default
+	is 0.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
