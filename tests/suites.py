@@ -370,16 +370,26 @@ def write_vm_script(path, build, selection):
     )
 
 
-def in_vm(suite, build, selection, parameters="", options=()):
+def in_vm(suite, build, selection, parameters="", options=(), qemu=""):
     """Runs this selection of pytest's in a VM whose kernel has these parameters; options are those
-    of vmtest.sh."""
+    of vmtest.sh, qemu those of the emulator."""
     directory = directory_of(suite)
     command = directory / "command"
     write_vm_script(command, build, selection)
     log = directory / "vmtest.log"
     for _ in range(2):
         status = run(
-            [TESTS / "vm/vmtest.sh", *options, command, "-j", directory, "-t", VM_SECONDS],
+            [
+                TESTS / "vm/vmtest.sh",
+                *options,
+                command,
+                "-j",
+                directory,
+                "-t",
+                VM_SECONDS,
+                "-q",
+                qemu,
+            ],
             log,
             VM_SECONDS + 300,
             {"NETCLAIM_VM_PARAMETERS": parameters},
@@ -449,6 +459,13 @@ def vm_with_netdevsim(suite, build, nodes=()):
     return in_vm(suite, build, nodes or ["tests/vm/many_functions.py"], options=["--netdevsim"])
 
 
+def vm_with_local_cluster(suite, build, nodes=()):
+    """The demo of tests/local on cgroups of version 2, which this machine may lack."""
+    return local_programs(suite, directory_of(suite)) or in_vm(
+        suite, build, nodes or ["-rP", "tests/vm/cgroups_v2.py"], qemu="-m 6G"
+    )
+
+
 def missing(suite, directory, name, *build):
     """Runs a script that builds what tests need, unless it is built already. Returns a result if it
     is not there: skipped if this machine cannot get the sources, else failed."""
@@ -490,9 +507,8 @@ def cluster(suite, build, nodes=(), tier=None, version=NEWEST):
     )
 
 
-def local(suite, build, nodes=(), tier=None):
-    """Pods in a cluster of two nodes on this machine."""
-    directory = directory_of(suite)
+def local_programs(suite, directory):
+    """As missing(), for all that the cluster of tests/local runs."""
     for name, *command in (
         (NEWEST, servers.__file__, "build", NEWEST),
         ("clients", TESTS / "cluster/clients.py"),
@@ -500,6 +516,14 @@ def local(suite, build, nodes=(), tier=None):
     ):
         if problem := missing(suite, directory, name, *command):
             return problem
+    return []
+
+
+def local(suite, build, nodes=(), tier=None):
+    """Pods in a cluster of two nodes on this machine."""
+    directory = directory_of(suite)
+    if problem := local_programs(suite, directory):
+        return problem
     junit = directory / "junit.xml"
     status = run(
         pytest_command(junit, *of_tier(tier), *(nodes or [TESTS / "local"])),

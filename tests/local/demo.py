@@ -107,7 +107,7 @@ def main() -> None:
     fetch()
     done = continue_in_child() if options.keep else None
     started = time.monotonic()
-    say(f"starting Kubernetes {VERSION} in namespaces of this machine ...")
+    say(f"starting Kubernetes {VERSION} in namespaces, and a registry with netclaim's image ...")
     with LocalCluster(say, options.crio) as cluster:
         try:
             show(cluster, say)
@@ -121,7 +121,8 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in signal.SIGINT, signal.SIGTERM:
+        signal.signal(number, signal.default_int_handler)
     try:
         main()
     except KeyboardInterrupt:

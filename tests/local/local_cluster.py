@@ -130,6 +130,8 @@ class LocalCluster(RealCluster):
         self.sweeper = subprocess.Popen(
             [HERE / "sweep.sh", self.directory, *self.cgroups],
             stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
             start_new_session=True,
         )
         super().start()
@@ -142,8 +144,8 @@ class LocalCluster(RealCluster):
         super().stop()
         if sweeper := self.sweeper:
             self.sweeper = None
-            sweeper.communicate()
-            assert sweeper.returncode == 0, "the cluster's cgroups cannot be removed"
+            said, _ = sweeper.communicate()
+            assert sweeper.returncode == 0, said.decode()
 
     def start_nodes(self) -> None:
         pathlib.Path("/proc/sys/net/ipv4/ip_forward").write_text("1")

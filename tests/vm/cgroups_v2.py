@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The cluster of tests/local with cgroups of version 2, which the VM has."""
+"""The cluster of tests/local with cgroups of version 2, which the VM has: tests/run vm-local."""
 
 import subprocess
 
@@ -16,6 +16,7 @@ def test_demo():
     (CGROUPS / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in CONTROLLERS))
     before = leftovers.sysctls(), leftovers.network()
     done = subprocess.run([HERE / "demo.py"], capture_output=True, text=True, check=False)
-    assert done.stdout.count("\n64 bytes from") == 2, done.stdout + done.stderr
+    print(done.stdout)
+    assert done.stdout.count("\n64 bytes from") == 2, done.stderr
     assert (leftovers.sysctls(), leftovers.network()) == before
     assert leftovers.named("netclaim-cluster-") == []
