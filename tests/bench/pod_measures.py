@@ -51,7 +51,8 @@ def plugin_chained(cluster):
         ranges = [[{"subnet": f"192.168.{2 + number}.0/24"}]]
         ipam = {"type": "host-local", "dataDir": "/run/cni-ipam-second", "ranges": ranges}
         network = json.loads(text)
-        network["plugins"].append({"type": "second", "master": "eth0", "ipam": ipam})
+        # first in the chain: the runtime looks for eth0 in the result of the last plugin
+        network["plugins"].insert(0, {"type": "second", "master": "eth0", "ipam": ipam})
         write(node, NETWORK, json.dumps(network))
     yield
     for node, text in before.items():
