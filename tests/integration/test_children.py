@@ -111,7 +111,7 @@ def test_options_and_a_second_sandbox(node):
     on_host = set(node.world.node.links())
     with node.use(0, parameters) as use:
         first = link_in(use.pod)
-        assert (first["mtu"], first["group"]) == (1400, "default")
+        assert (first["mtu"], first["group"]) == (1400, str(0x6E63626F))  # not that of the host
         assert "generic-receive-offload: off" in use.pod.run("ethtool", "-k", "net1")
         assert "src 10.8.0.50" in use.pod.ip("route get 10.77.0.1")
         use.detach()

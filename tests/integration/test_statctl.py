@@ -299,6 +299,7 @@ def test_wait_in_vain(fake, statctl, rundir):
     fake.methods["status"] = lambda *_: {**STATUS, "state": "not configured"}
     assert statctl.run("status", "--wait=1").returncode == 3
     assert "not configured: the node offers no devices" in statctl.ok("status")
+    assert "not configured" in statctl.ok("status", "--wait=3600", "--or-unconfigured")
     away = Statctl(pathlib.Path(statctl.program).parent, rundir / "none")
     assert "cannot reach statd" in away.fails(1, "status", "--wait=1")
 
@@ -1171,7 +1172,7 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 30 and len(commands) == 16
+    assert len(options) == 31 and len(commands) == 16
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:
