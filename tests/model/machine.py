@@ -632,6 +632,9 @@ def finish(world, command, **_how):
         yield SKIPPED, world
         return
     world = replace(world, commands=world.commands - {command})
+    for answer, w in in_turn(world, world.rows_of(pod=command), detach):
+        if answer == REFUSED:  # statd goes on trying
+            yield OK, leave(w, f"{command}.0")
     for device in world.rows_of(pod=command):
         world = world.put("rows", device, None)
     yield OK, world

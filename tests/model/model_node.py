@@ -48,6 +48,7 @@ MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "
 JAMMED = {"code": "internal", "message": "the adapter does not answer"}
 LEFT_IN_POD = "what was set beside the link stays"  # no reason to keep a device in a sandbox: common/manager/link_setup.h
 LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded"), 10
+BEING_FREED = "or released by it"  # the prepare has waited for that as long as it may
 ODD_MAC = "02:00:5e:00:53:01"
 ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0", "data": {"guid": 18446744073709551615}}
 
@@ -401,7 +402,8 @@ class Machine:
                 return OK, ""
             except Refused as e:
                 text = str(e)
-            if not (self.manager.kernel and LATE.search(text)):
+            is_freeing = BEING_FREED in text and not self.node.proxy.jammed and not self.missing
+            if not (self.manager.kernel and (LATE.search(text) or is_freeing)):
                 break
         return REFUSED, text
 

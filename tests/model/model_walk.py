@@ -364,8 +364,9 @@ class Walk:
             texts = [text for _, _, text in self.machine.told[told:] if text]
             raise Difference(f"answer of {step['do']}", f"{step['do']} is answered with {answer}, not "
                              f"{' or '.join(sorted(map(str, allowed)))}: {'; '.join(texts[-2:])}")
+        is_freeing = any(world.rows_of(leaving=True) for world in self.worlds)  # a late attach has no answer meanwhile
         self.worlds = {world for answered, world in found if answered == answer}
-        if step["do"] in LOSES:
+        if step["do"] in LOSES or is_freeing:
             self.again = time.monotonic() + AGAIN_SECONDS * procs_module.STRETCH
         if step["do"] not in NO_DAEMON:
             self.look()
@@ -667,6 +668,7 @@ def parse():
     parser.add_argument("--shorten", type=float, default=SHORTEN_SECONDS, metavar="S",
                         help=f"take no longer to make a walk short ({SHORTEN_SECONDS})")
     parser.add_argument("--differences", type=int, default=1, metavar="N", help="go on until there are so many (1)")
+    parser.add_argument("--patience", type=int, default=1, metavar="N", help="wait N times as long for each result, on a busy machine")
     parser.add_argument("--stride", type=int, default=1, help=argparse.SUPPRESS)  # from one seed to the next
     parser.add_argument("--jobs", type=int, default=1, metavar="J", help="so many nodes at a time")
     parser.add_argument("--replay", metavar="FILE", help="walk these steps: one a line, as JSON")
@@ -725,7 +727,7 @@ def run_jobs(options):
     """Shares the walks among processes of this program, and adds up what they say."""
     rest = [f"--without={kind}" for kind in options.without]
     rest += [f"--walks={-(-options.walks // options.jobs)}"] if options.walks else []
-    rest += [f"--{name}={getattr(options, name)}" for name in ("seconds", "steps", "shorten", "differences", "manager")]
+    rest += [f"--{name}={getattr(options, name)}" for name in ("seconds", "steps", "shorten", "differences", "manager", "patience")]
     commands = [[__file__, f"--seed={options.seed + job}", f"--stride={options.jobs}", *rest] for job in range(options.jobs)]
     last = [""] * options.jobs
     lines = [[] for _ in commands]
@@ -748,6 +750,7 @@ def run_jobs(options):
 
 def main():
     options = parse()
+    procs_module.STRETCH *= options.patience
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(3))
     if options.jobs > 1 and not options.replay:
         return run_jobs(options)
