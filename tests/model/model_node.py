@@ -47,7 +47,7 @@ WRITTEN_SECONDS = 10  # by then the status of claims is written, when statd has 
 MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "empty": "", "plain": "uplink of rack 7"}
 JAMMED = {"code": "internal", "message": "the adapter does not answer"}
 LEFT_IN_POD = "what was set beside the link stays"  # no reason to keep a device in a sandbox: common/manager/link_setup.h
-LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded"), 10
+LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded|within the runtime's time"), 10
 BEING_FREED = "or released by it"  # the prepare has waited for that as long as it may
 ODD_MAC = "02:00:5e:00:53:01"
 ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0", "data": {"guid": 18446744073709551615}}
@@ -169,7 +169,10 @@ class Pods(FakePods):
             return self._ask_held(event, box, **more)
 
     def _ask_held(self, event, box, **more):
-        said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
+        for _ in range(LATE_TRIES):
+            said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
+            if not (self.manager.kernel and event != wire.RUN and said and LATE.search(said[1])):
+                break
         if said is None:
             return UNASKED, "; ".join(self.drops[-1:])
         return (REFUSED if said[0] else OK), said[1]
