@@ -27,6 +27,7 @@ class Defect:
     changes: tuple  # (file, a part of it that is there once, what was there before it was right)
     manager: str = "dummy"  # of the walk
     shown_by: str = ""  # a part of the difference, where any other would prove nothing
+    without: tuple = ()  # kinds of steps that only delay it
 
 
 DEFECTS = (
@@ -51,7 +52,8 @@ DEFECTS = (
         ("statd/goals/step_setup.c", "	if (a->can_stay && a->before == STATE_HELD)\n		row.state.v = STATE_HELD;\n",
          "	if (a->can_stay)\n		row.state.v = state_if_kept(a);\n"),
         ("statd/goals/unprepare.c", "if (a->can_stay && a->before == STATE_PREPARED) {", "if (false) {")),
-        "mlx5", "is prepared and Ready, but its port has"),
+        "mlx5", "is prepared and Ready, but its port has",
+        ("lose", "during", "starved", "interrupted", "restart", "run", "slow", "command", "jam")),
     Defect("lost-with-its-parent", "a child that was deleted with its parent stays attached", (
         ("statd/goals/settle.c", "		due |= DUE(STEP_VERIFY);\n", "		due |= 0;\n"),),
         "macvlan", "does not have its link"),
@@ -81,7 +83,7 @@ def find(defect, build_dir, arguments):
         mutated = build(defect, build_dir, pathlib.Path(directory) / "netclaim")
         started = time.monotonic()
         done = subprocess.run([sys.executable, ROOT / "tests/model/model_walk.py", "--shorten", "0", "--manager", defect.manager,
-                               *arguments],
+                               *(f"--without={kind}" for kind in defect.without), *arguments],
                               env={**os.environ, "NETCLAIM_BUILD": str(mutated)}, stdout=subprocess.PIPE, text=True, check=False)
     seen = [line.strip() for line in done.stdout.splitlines() if not line.startswith("{")]
     is_found = done.returncode == 1 and defect.shown_by in done.stdout
