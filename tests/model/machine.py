@@ -709,7 +709,8 @@ def regain(world, away=None):
     devices = [d for d in world.missing if d in world.rows]
     world = replace(world, loss=None, missing=(), carrier=UNSURE if world.loss == "parent" else world.carrier)  # it is new, and down
     for device in devices:
-        world = repaired(world.row(device, at=world.end if world.rows[device].sandbox else HOST), device)
+        at = world.end if world.rows[device].sandbox else HOST
+        world = repaired(world.row(device, at=at, **made_anew(world, device)), device)
     yield from restart(world, away)
 
 
