@@ -497,6 +497,7 @@ class Machine:
 
     def do_failing(self, step, at, error):
         """Only requests count that the manager makes while it serves a call."""
+        self.node.settle()  # a late attach may still be under way, whose failure is not the step's
         failure = Failure(at, getattr(errno, error), lambda: self.node.proxy.pending(self.manager.name))
         warnings = self.node.daemons[self.manager.name].log.count(LEFT_IN_POD)
         self.manager.kernel.failure = failure
