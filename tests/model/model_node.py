@@ -47,7 +47,8 @@ WRITTEN_SECONDS = 10  # by then the status of claims is written, when statd has 
 MARK_TEXTS = {"foreign": "netclaim:{other}:{device}", "garbage": "netclaim:?", "empty": "", "plain": "uplink of rack 7"}
 JAMMED = {"code": "internal", "message": "the adapter does not answer"}
 LEFT_IN_POD = "what was set beside the link stays"  # no reason to keep a device in a sandbox: common/manager/link_setup.h
-LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded"), 10
+LATE, LATE_TRIES = re.compile(r"did not answer claim\.\w+ in time|Deadline Exceeded|within the runtime's time"), 10
+BEING_FREED = "or released by it"  # the prepare has waited for that as long as it may
 ODD_MAC = "02:00:5e:00:53:01"
 ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0", "data": {"guid": 18446744073709551615}}
 
@@ -168,7 +169,10 @@ class Pods(FakePods):
             return self._ask_held(event, box, **more)
 
     def _ask_held(self, event, box, **more):
-        said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
+        for _ in range(LATE_TRIES):
+            said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
+            if not (self.manager.kernel and event != wire.RUN and said and LATE.search(said[1])):
+                break
         if said is None:
             return UNASKED, "; ".join(self.drops[-1:])
         return (REFUSED if said[0] else OK), said[1]
@@ -401,7 +405,8 @@ class Machine:
                 return OK, ""
             except Refused as e:
                 text = str(e)
-            if not (self.manager.kernel and LATE.search(text)):
+            is_freeing = BEING_FREED in text and not self.node.proxy.jammed and not self.missing
+            if not (self.manager.kernel and (LATE.search(text) or is_freeing)):
                 break
         return REFUSED, text
 
@@ -492,6 +497,7 @@ class Machine:
 
     def do_failing(self, step, at, error):
         """Only requests count that the manager makes while it serves a call."""
+        self.node.settle()  # a late attach may still be under way, whose failure is not the step's
         failure = Failure(at, getattr(errno, error), lambda: self.node.proxy.pending(self.manager.name))
         warnings = self.node.daemons[self.manager.name].log.count(LEFT_IN_POD)
         self.manager.kernel.failure = failure
