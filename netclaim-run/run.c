@@ -19,7 +19,8 @@
 #include "netclaim-run/child.h"
 #include "netclaim-run/environment.h"
 
-#define RETRY_MS 250 /* while statd is not ready yet */
+#define RETRY_MS      250   /* while statd is not ready yet */
+#define MOST_PAUSE_MS 30000 /* while a device of the running command is lost */
 
 struct runner {
 	uv_loop_t loop;
@@ -32,6 +33,7 @@ struct runner {
 	uv_signal_t signals[5];
 	uv_timer_t retry, patience;
 	struct err last; /* why there are no devices yet */
+	uint64_t pause_ms; /* before the last try */
 	bool is_asking, has_devices, ending;
 	int status;
 };
@@ -142,7 +144,8 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		return;
 	if (err && ((err->kind == ERR_UNAVAILABLE && is_patient) || r->has_devices)) {
 		r->last = *err;
-		(void)uv_timer_start(&r->retry, on_retry, RETRY_MS, 0);
+		r->pause_ms = err->kind == ERR_UNAVAILABLE ? RETRY_MS : MIN(MAX(2 * r->pause_ms, RETRY_MS), MOST_PAUSE_MS);
+		(void)uv_timer_start(&r->retry, on_retry, r->pause_ms, 0);
 		return;
 	}
 	if (err) {
@@ -163,7 +166,11 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 
 static void on_open(void *ctx, struct rpc_conn *conn UNUSED)
 {
-	ask(ctx);
+	struct runner *r = ctx;
+
+	(void)uv_timer_stop(&r->retry);
+	r->pause_ms = 0;
+	ask(r);
 }
 
 static void on_patience(uv_timer_t *timer)

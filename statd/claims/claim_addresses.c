@@ -148,6 +148,13 @@ static void add_gateways(struct ip_set *to, const struct address_pool *pool, con
 	ip_set_sort(to);
 }
 
+/* The operator enlarges a part only if it has no unused address. */
+static void keep_gateways(struct address_turns *turns, const struct address_pool *pool, const struct device_config *config)
+{
+	ip_set_fini(&turns->taken.gateways);
+	add_gateways(&turns->taken.gateways, pool, config);
+}
+
 static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 {
 	return b && strcmp(a->claim_uid, b->claim_uid) == 0 && strcmp(a->device_name, b->device_name) == 0 &&
@@ -315,6 +322,8 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 		list_in_use(tables, use, config, &in_use);
 	add_gateways(&in_use, pool, config);
 	rc = take_from_pool(pool, &in_use, turns, config, &result, err);
+	if (rc < 0)
+		keep_gateways(turns, pool, config);
 	for (size_t i = 0; i < result.addresses.n; i++)
 		strlist_add(use->given, result.addresses.v[i]);
 	rec_fini(&rec_address_result, &result);
@@ -367,8 +376,10 @@ int claim_replace_address(const struct address_pool *pool, const struct tables *
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
 	other = choose_address(pool, is_ipv6(*address), &in_use, turns);
-	if (!other)
+	if (!other) {
+		keep_gateways(turns, pool, config);
 		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);
+	}
 	free(*address);
 	*address = other;
 	take_routes(pool, swap->n_static, config);
@@ -395,6 +406,7 @@ void claim_add_skipped(const struct address_pool_list *pools, const struct taken
 {
 	cleanup_ip_set struct ip_set all = {0};
 
+	ip_set_add(&all, &taken->gateways);
 	taken_add_node(taken, &all);
 	taken_add_answers(taken, TAKEN_SKIP_MS, &all);
 	for (size_t i = 0; i < pools->pools.n; i++) {

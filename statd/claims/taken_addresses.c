@@ -10,6 +10,7 @@ void taken_addresses_fini(struct taken_addresses *t)
 {
 	ip_set_fini(&t->of_node);
 	ip_set_fini(&t->next_hops);
+	ip_set_fini(&t->gateways);
 	free(t->answers.v);
 	*t = (struct taken_addresses){0};
 }

@@ -28,6 +28,7 @@
 #include "common/wire/claim_files.h"
 #include "statd/goals/attach_rows.h"
 #include "statd/goals/settle.h"
+#include "statd/goals/steps.h"
 
 #define MAX_CLAIMS 256 /* in a reply: api.c */
 
@@ -148,14 +149,27 @@ static void show_problem(struct goal *g)
 		allocation_changes_status(shown, STATUS_DELAY_MS);
 }
 
+/* A device that the pod has had may be lost if it has failed. If it has only not had its turn, a
+ * repair completes it, whatever becomes of the others. */
+static void follow_up(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!a->was_there || row->state.v != STATE_ATTACHING || !row_was_attached(row))
+		return;
+	if (a->has_failed || row_needs_repair(row))
+		settle_suspect(g->s, a->claim->uid, a->key);
+	else
+		allocation_set_repairable(a, true);
+}
+
 static void undo(struct goal *g)
 {
 	show_problem(g);
 	attach_rows_undo(g, &attach_of(g)->pod);
-	/* a device that the pod has had may be lost */
 	FOR_EACH_ALLOCATION (a, g)
-		if (a->was_there && a->has_failed && g->silent == PEER_NONE)
-			settle_suspect(g->s, a->claim->uid, a->key);
+		if (g->silent == PEER_NONE) /* else the caller repeats the attach */
+			follow_up(g, a);
 	/* the undo waits for a daemon that hangs */
 	if (g->cause.kind == ERR_DEADLINE)
 		rpc_reply_err(take_ptr(g->call), &g->cause);

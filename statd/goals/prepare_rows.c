@@ -96,7 +96,8 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 }
 
 /* A device that an earlier goal has left unfinished is set up again, under its present key. */
-static void insert_row(struct goal *g, const struct plan *plan, const struct plan_item *item)
+static void insert_row(struct goal *g, const struct plan *plan, const struct plan_item *item,
+	struct strlist *ret_pods)
 {
 	cleanup_buf struct buf key = BUF_INIT, old = BUF_INIT;
 	struct table *table = g->s->tables.allocations;
@@ -106,8 +107,12 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	uint64_t due = DUE(STEP_SETUP);
 	int rc;
 
-	if (item->unfinished)
+	if (item->unfinished) {
+		strlist_add(ret_pods, item->unfinished->pod_uid);
+		for (size_t i = 0; i < item->unfinished->pods.n; i++)
+			strlist_add(ret_pods, item->unfinished->pods.v[i]);
 		(void)table_delete(table, row_key(item->unfinished, &old));
+	}
 	plan_row(plan, item, &row);
 	row_enter_state(&row, STATE_PREPARING);
 	if (row_address_pool(g->s, &row))
@@ -167,7 +172,7 @@ size_t prepare_rows_put(struct goal *g, const struct plan *plan)
 		if (plan->items[i].reuse)
 			reuse_row(g, plan, &plan->items[i], &pods_before);
 		else
-			insert_row(g, plan, &plan->items[i]);
+			insert_row(g, plan, &plan->items[i], &pods_before);
 	}
 	db_commit(g->s->tables.db);
 	for (size_t i = 0; i < pods_before.n; i++)

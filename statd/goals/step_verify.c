@@ -96,7 +96,7 @@ static void ask_again(struct allocation *a, struct strlist *list, const struct e
 		strlist_add(list, a->key);
 }
 
-static void set_repairable(struct allocation *a, bool is_repairable)
+void allocation_set_repairable(struct allocation *a, bool is_repairable)
 {
 	strlist_remove(&a->claim->returned, a->key);
 	if (is_repairable) {
@@ -116,7 +116,7 @@ static void on_looked_for(struct goal *g, struct allocation *a, const struct err
 	if (err || reclaimed->not_found.v)
 		return;
 	allocation_set_lost(g, a, "its link is on the host, not in the pod");
-	set_repairable(a, true);
+	allocation_set_repairable(a, true);
 }
 
 void step_look_for(struct goal *g, struct allocation *a)
@@ -147,7 +147,7 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 		allocation_set_lost(g, a, verdict->lost);
 	set_impaired(g, a, verdict->lost ? NULL : verdict->impaired);
 	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
-		set_repairable(a, !verdict->lost || verdict->is_back.v);
+		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&
 		sandbox_netns(&g->s->sandboxes, sandbox_id) >= 0)

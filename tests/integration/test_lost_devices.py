@@ -152,6 +152,33 @@ def test_parent_goes_while_a_daemon_is_away(node, world, away, returns):
         assert settings(use.pod) == before
 
 
+def test_lost_device_does_not_hold_up_the_other_after_a_restart(node, world):
+    world.cable("second")
+    world.node.ip("link set second up")
+    node.start({}, {"parentIfName": "second"})
+    first, second = node.use(0), node.use("second-0", {"podIfName": "net2"})
+    second.claim.object["status"]["reservedFor"] = first.claim.object["status"]["reservedFor"]
+    second.claim.write()
+    first.prepare()
+    second.prepare()
+    first.attach()
+    for parent, states in (
+        (PARENT, ["attaching", "attached"]),
+        ("second", ["attached", "attaching"]),
+    ):
+        node.running("statd").kill()
+        world.node.ip(f"link delete {parent}")
+        node.start_statd()
+        node.wait_ready()
+        node.wait_peer("netnsd", "connected")
+        with pytest.raises(mprpc.Error, match=f"parent {parent}"):
+            first.attach()
+        wait_for(lambda s=states: [row["State"] for row in node.rows()] == s, 5, node.rows)
+        world.cable(parent)
+        world.node.ip(f"link set {parent} up")
+        wait_for(lambda: {row["State"] for row in node.rows()} == {"attached"}, 5, node.rows)
+
+
 def test_repair_that_fails_says_why_and_is_tried_again(node, world):
     node.start()
     with node.use(0, CHILD) as use:

@@ -256,6 +256,18 @@ def test_status_of_a_claim_that_let_go_and_was_refused(at, failing):
     assert [(row["DeviceName"], row["State"]) for row in at.netclaim.rows()] == [("dummy1", "releasing")] * (failing == "device.free")
 
 
+def test_pod_loses_its_mark_when_a_releasing_device_is_prepared_for_another(at):
+    c = at.prepare("c1", [result("dummy0")])
+    for method in "device.free", "device.recover":
+        at.dummy.failures[method, "dummy0"] = mprpc.Error("internal", "stuck")
+    at.refused(c, "unprepare")
+    assert at.netclaim.rows()[0]["State"] == "releasing"
+    c.object["status"]["reservedFor"][0]["uid"] = "next-pod"
+    c.write()
+    at.front.call("claim.prepare", c.ref)
+    assert [path.name for path in (at.netclaim.state_dir / "pods").iterdir()] == ["next-pod"]
+
+
 def test_status_of_a_claim_that_is_unprepared_by_half(at):
     c = at.prepare("c1", [result("dummy0", "r0"), result("dummy1", "r1")])
     assert entries(c) == ["dummy0", "dummy1"]
