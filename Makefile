@@ -3,7 +3,7 @@
 #	make            build everything into build/release
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
-#	make check      install the dependencies, test every feature once (root, fifteen minutes)
+#	make check      install the dependencies, test every feature once (root, twenty minutes)
 #	make check-all  the same, then the other versions, the walks and the long tests (root, forty minutes more)
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
