@@ -23,7 +23,7 @@ struct taken_answer {
 struct taken_addresses {
 	struct ip_set of_node, next_hops;
 	struct ip_set gateways; /* of the routes of the last claim that has found no address */
-	struct rec_int hash; /* of the first two, as a manager has reported it */
+	struct rec_int hash;    /* of the first two, as a manager has reported it */
 	struct {
 		struct taken_answer *v;
 		size_t n, max;
