@@ -96,7 +96,14 @@ def test_mode_passthru_never_takes_the_uplink(node):
     with node.use(0, at(5)) as use:
         assert reaches(use.pod, PEER[0])
     node.world.node.ip(f"route add default dev {PARENT} metric 9")
-    assert "the node uses it" in refusal(node, node.use(0))
+    why = refusal(node, node.use(0))
+    # An inventory that was already due may withdraw the device before the prepare checks it.
+    if "is not in the inventory" in why:
+        node.wait_note(
+            "parent lan: a child in mode passthru would get all its traffic: the node uses it"
+        )
+    else:
+        assert "the node uses it" in why
 
 
 def test_options_and_a_second_sandbox(node):
