@@ -143,27 +143,29 @@ ALL_LDFLAGS = $(TARGET_FLAGS) $(LDFLAGS) $(HARDEN_LD) -Wl,--as-needed $(LDFLAGS_
 
 # The layers of common/, the lowest last. A layer uses only those in its BELOW_ list; tests/lint.py checks the includes, and the
 # link fails otherwise. container, kube, manager and metrics do not use each other.
-LAYERS := container kube manager metrics netdev wire base
+LAYERS := container kube manager metrics netdev wire parameters record base
 
-BELOW_container := netdev wire base
-BELOW_kube := wire base
-BELOW_manager := netdev wire base
-BELOW_metrics := wire base
+BELOW_container := netdev wire parameters record base
+BELOW_kube := wire parameters record base
+BELOW_manager := netdev wire parameters record base
+BELOW_metrics := wire parameters record base
 BELOW_netdev := base
-BELOW_wire := base
+BELOW_wire := parameters record base
+BELOW_parameters := record base
+BELOW_record := base
 
 # the layers that each program may use; nothing else of common/ is linked
-LAYERS_statd := kube metrics wire base
-LAYERS_operatord := kube metrics wire base
-LAYERS_draplugind := container netdev wire base
-LAYERS_nrihookd := container netdev wire base
-LAYERS_netnsd := netdev wire base
-LAYERS_ipam-cni := wire base
-LAYERS_ipam-dhcp := wire base
-LAYERS_managers := manager netdev wire base
+LAYERS_statd := kube metrics wire parameters record base
+LAYERS_operatord := kube metrics wire parameters record base
+LAYERS_draplugind := container netdev wire parameters record base
+LAYERS_nrihookd := container netdev wire parameters record base
+LAYERS_netnsd := netdev wire parameters record base
+LAYERS_ipam-cni := wire parameters record base
+LAYERS_ipam-dhcp := wire parameters record base
+LAYERS_managers := manager netdev wire parameters record base
 $(foreach m,$(filter dmgr-%,$(DAEMONS)),$(eval LAYERS_$(m) := $(LAYERS_managers)))
-LAYERS_statctl := kube wire base
-LAYERS_netclaim-run := container netdev wire base
+LAYERS_statctl := kube wire parameters record base
+LAYERS_netclaim-run := container netdev wire parameters record base
 
 # the layers inside statd/, in the same order; statd/goals is above them
 PARTS_statd := store claims slices tables config metrics
@@ -175,7 +177,7 @@ SHARED_statctl := claims slices tables config
 PARTS_statctl := multus
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
-LIBS_wire := $(call pc-libs,jansson $(MSGPACK))
+LIBS_record := $(call pc-libs,jansson $(MSGPACK))
 LIBS_netdev := $(call pc-libs,libnl-route-3.0 libnl-genl-3.0)
 LIBS_kube := $(call pc-libs,yaml-0.1 libcurl libcares) $(PB_LIBS)
 LIBS_draplugind := $(call pc-libs,libnghttp2) $(PB_LIBS)
@@ -246,7 +248,7 @@ $(O)/%.a:
 $(O)/obj/%.o: %.c Makefile VERSION | $(PB_H) $(PB_ARCHIVE)
 	@mkdir -p $(@D)
 	$(call say,CC)
-	$(Q)$(CC) $(CPPFLAGS) $(ALL_CFLAGS) $(if $(MAKE_TERMERR),-fdiagnostics-color) -MMD -MP -c -o $@ $< 2>$@.warnings; \
+	$(Q)$(COMPILER_CACHE) $(CC) $(CPPFLAGS) $(ALL_CFLAGS) $(if $(MAKE_TERMERR),-fdiagnostics-color) -MMD -MP -c -o $@ $< 2>$@.warnings; \
 		status=$$?; cat $@.warnings >&2; exit $$status
 
 # WERROR=1 also refuses the warnings of an earlier build: it compiles those files again.
@@ -309,7 +311,7 @@ $(TOOLS): $(O)/tests/cluster/%: $(O)/obj/tests/cluster/%.o $(COMMON)
 	$(call say,LD)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--start-group $(filter %.a,$^) \
-		-Wl,--end-group $(LIBS_kube) $(LIBS_wire) $(LIBS_base)
+		-Wl,--end-group $(LIBS_kube) $(LIBS_record) $(LIBS_base)
 
 # test tool: confines itself like a daemon and tries what is forbidden
 ATTEMPTS := $(O)/tests/integration/attempts
@@ -416,6 +418,9 @@ amd64 arm64:
 
 JOBS := $(shell nproc)
 BASE := HEAD
+
+# Any checkout reuses the objects of another. They do not have its path, because of -ffile-prefix-map.
+check check-all quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
 
 # the other builds are made beside the first tests
 check: test-deps

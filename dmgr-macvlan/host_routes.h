@@ -3,7 +3,7 @@
 
 /* The node's routes to the addresses of a parent's children, by its own macvlan (host_link.h). */
 
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 #include "dmgr-macvlan/macvlan.h"
 
 /* An address of a child that is in a subnet of the parent. */

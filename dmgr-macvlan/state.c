@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/manager/attributes.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-macvlan/macvlan.h"
 
 static const struct rec_field state_fields[] = {

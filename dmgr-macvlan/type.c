@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/quantity.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_IFACES 256
 

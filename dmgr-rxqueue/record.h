@@ -3,7 +3,7 @@
 
 /* What the manager has changed of adapters for its configuration, and how it was before. statd stores it. */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 struct rss_record {
 	char *table; /* as it was: the queues, with a space behind each. NULL: the kernel's default */

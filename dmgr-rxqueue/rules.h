@@ -4,8 +4,8 @@
 /* An adapter's n-tuple rules, which send chosen packets to a queue: `ethtool -N`. */
 
 #include "common/netdev/nl.h"
-#include "common/wire/check.h"
-#include "common/wire/link_options.h"
+#include "common/record/check.h"
+#include "common/parameters/link_options.h"
 
 /* Packets to one address. */
 struct flow {

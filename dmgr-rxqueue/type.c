@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-rxqueue/type.h"
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_IFACES 1024
 #define MAX_QUEUES 4095 /* one stays of the 4096 that rtnl_create_link() allows a link */

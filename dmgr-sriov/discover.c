@@ -14,7 +14,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-sriov/link_table.h"
 #include "dmgr-sriov/held.h"
 #include "dmgr-sriov/look.h"

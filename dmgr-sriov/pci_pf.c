@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "common/netdev/pci_link.h"
 #include "common/netdev/sysfs.h"
 

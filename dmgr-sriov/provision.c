@@ -15,7 +15,7 @@
 
 #include "common/base/child.h"
 #include "common/base/log.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 #include "dmgr-sriov/pci_pf.h"
 #include "dmgr-sriov/provision_child.h"
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-sriov/pci.h"
 
 #define MAX_IFACES 1024

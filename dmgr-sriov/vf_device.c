@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/manager/attributes.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 /* --- attributes --------------------------------------------------------------------------- */
 

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "common/base/file.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "draplugind/tree.h"
 
 #define DEVINFO_VERSION "1.1.0"

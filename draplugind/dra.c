@@ -28,7 +28,7 @@
 #include <utlist.h>
 
 #include "common/base/log.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "draplugind/cdi.h"
 #include "draplugind/metadata.h"
 #include "proto/dra.pb.h"

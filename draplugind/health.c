@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "proto/health.pb.h"
 
 #define TIMEOUT_S   120

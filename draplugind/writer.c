@@ -8,8 +8,8 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/container/variables.h"
-#include "common/wire/check.h"
-#include "common/wire/mp.h"
+#include "common/record/check.h"
+#include "common/record/mp.h"
 
 const struct rec_desc *writer_claim_desc(void)
 {

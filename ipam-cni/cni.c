@@ -12,8 +12,8 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
-#include "common/wire/mp.h"
+#include "common/record/check.h"
+#include "common/record/mp.h"
 
 #define CNI_VERSION "1.0.0"
 #define MAX_IPS     MAX_LINK_ADDRESSES

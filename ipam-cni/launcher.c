@@ -18,7 +18,7 @@
 
 #include "common/base/child.h"
 #include "common/base/log.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_REQUEST     8192
 #define MAX_ENVIRONMENT 32

@@ -6,7 +6,7 @@
  * changes. Times are of any clock that does not jump, in milliseconds.
  */
 
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 #include "ipam-dhcp/message.h"
 
 enum client_state {

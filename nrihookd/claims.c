@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "common/wire/claim_files.h"
 
 /* --- mounts ------------------------------------------------------------------------------- */

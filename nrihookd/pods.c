@@ -13,8 +13,8 @@
 #include <utlist.h>
 
 #include "common/base/util.h"
-#include "common/wire/check.h"
-#include "common/wire/link_options.h"
+#include "common/record/check.h"
+#include "common/parameters/link_options.h"
 
 bool pods_is_kubernetes(const struct nri_pod *reported)
 {

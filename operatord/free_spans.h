@@ -7,7 +7,7 @@
  * too small for a request, nodes get the largest ones. A request takes logarithmic time.
  */
 
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 struct free_spans {
 	struct ip_span *v;

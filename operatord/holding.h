@@ -6,7 +6,7 @@
 #include <jansson.h>
 
 #include "common/base/err.h"
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 struct holding {
 	struct ip_set part; /* it may give these to pods */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/ledger.h"
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define VERSION 1
 

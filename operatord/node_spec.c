@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "common/base/hash.h"
-#include "common/wire/address_range.h"
-#include "common/wire/check.h"
+#include "common/record/address_range.h"
+#include "common/record/check.h"
 
 static char *text_of(const json_t *value)
 {

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 /* The addresses of one family in one address pool, which the nodes share. */
 struct supply {

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "common/base/hash.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define WORD_MAX 63 /* bytes of a value, and of a key after its prefix */
 

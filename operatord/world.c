@@ -12,7 +12,7 @@
 #include <time.h>
 
 #include "common/base/log.h"
-#include "common/wire/address_range.h"
+#include "common/record/address_range.h"
 #include "operatord/ledger.h"
 #include "operatord/plan.h"
 

@@ -13,8 +13,8 @@
 static bool is_same_limit(const struct limit *a, const struct limit *b)
 {
 	for (size_t i = 0; i < rec_limit.n_fields; i++)
-		if (rec_is_given(&rec_limit.fields[i], a) !=
-			rec_is_given(&rec_limit.fields[i], b))
+		if (rec_is_given(rec_field_at(&rec_limit, i), a) !=
+			rec_is_given(rec_field_at(&rec_limit, i), b))
 			return false;
 	return rec_equal(&rec_limit, a, b);
 }

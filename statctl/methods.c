@@ -64,7 +64,7 @@ static json_t *encode_record(const struct rec_desc *desc)
 
 	for (size_t i = 0; desc && i < desc->n_fields; i++)
 		(void)json_object_set_new(
-			fields, desc->fields[i].name, json_string(desc->fields[i].doc));
+			fields, rec_field_at(desc, i)->name, json_string(rec_field_at(desc, i)->doc));
 	return fields;
 }
 

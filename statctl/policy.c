@@ -116,11 +116,11 @@ static void put_aliases(struct buf *to)
 static void put_emptiable(struct buf *to)
 {
 	buf_puts(to, "[''");
-	for (const struct rec_field *outer = rec_parameters.fields;
-		outer < rec_parameters.fields + rec_parameters.n_fields; outer++) {
+	for (const struct rec_field *outer = rec_field_at(&rec_parameters, 0);
+		outer < rec_field_at(&rec_parameters, 0) + rec_parameters.n_fields; outer++) {
 		for (size_t i = 0; outer->type == REC_TYPE_SUB && i < outer->sub->n_fields;
 			i++) {
-			const struct rec_field *f = &outer->sub->fields[i];
+			const struct rec_field *f = rec_field_at(outer->sub, i);
 			const bool is_list =
 				f->type == REC_TYPE_STRLIST || f->type == REC_TYPE_LIST;
 			cleanup_free char *path = xasprintf("%s.%s", outer->name, f->name);

@@ -77,7 +77,7 @@ static json_t *of_records(const struct rec_field *f)
 	json_t *item = of_record(f->sub);
 
 	if (f->flags & REC_SHORT)
-		item = json_pack("{s[oo]}", "anyOf", of_text(&f->sub->fields[0]), item);
+		item = json_pack("{s[oo]}", "anyOf", of_text(rec_field_at(f->sub, 0)), item);
 	return of_list(f, item);
 }
 
@@ -107,7 +107,7 @@ static json_t *of_record(const struct rec_desc *desc)
 		"{ss sb so}", "type", "object", "additionalProperties", 0, "properties", properties);
 
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		json_t *property = of_value(f);
 
 		put(property, "description", json_string(f->doc));

@@ -2,7 +2,7 @@
 #include "statd/range_overlap.h"
 
 #include "common/base/log.h"
-#include "common/wire/address_range.h"
+#include "common/record/address_range.h"
 #include "statd/config_object.h"
 
 #define AGAIN_MS  30000

@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "common/kube/kube.h"
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 struct range_overlap {
 	struct kube *kube; /* NULL: it is not open */

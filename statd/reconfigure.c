@@ -22,7 +22,7 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/empty_pools.h"
 #include "statd/goals/addresses.h"
 #include "statd/outside_limits.h"

@@ -4,7 +4,7 @@
 #include "common/base/log.h"
 #include "common/kube/kube.h"
 #include "common/wire/api.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define TIMEOUT_MS 1000   /* the container runtime waits 2 s for an attach */
 #define VALID_MS   600000 /* an administrator adds a subnet rarely */

@@ -38,9 +38,13 @@ def make(*goals):
     return output_of_failed("make", "-s", "-k", JOBS, "WERROR=1", *goals)
 
 
-def git_files(*command):
+def git_names(*command):
     listed = subprocess.run(["git", command[0], "-z", *command[1:]], cwd=ROOT, check=True, capture_output=True, text=True).stdout
-    return [ROOT / name for name in listed.split("\0") if name and (ROOT / name).is_file()]
+    return [name for name in listed.split("\0") if name]
+
+
+def git_files(*command):
+    return [ROOT / name for name in git_names(*command) if (ROOT / name).is_file()]
 
 
 def sources():
@@ -55,13 +59,18 @@ def changed(base):
 
 
 def new_files(files):
-    """Those of the files that OLD_FILES does not have."""
+    """Those of the files that OLD_FILES does not have. A file that was moved stays old."""
     try:
-        old = set(git_files("ls-tree", "-r", "--name-only", OLD_FILES))
+        old = set(git_names("ls-tree", "-r", "--name-only", OLD_FILES))
+        moves = ("--find-renames", "--diff-filter=R", "--name-status")
+        words = git_names("log", "--reverse", "--topo-order", "--format=", *moves, f"{OLD_FILES}..HEAD") + git_names("diff", *moves, "HEAD")
+        for before, after in zip(words[1::3], words[2::3]):
+            if before in old:
+                old.add(after)
     except subprocess.CalledProcessError:
         raise OSError(f"commit {OLD_FILES} cannot be read: the checks need the project's history; "
                       "in a shallow clone: git fetch --unshallow") from None
-    return [path for path in files if path not in old]
+    return [path for path in files if str(path.relative_to(ROOT)) not in old]
 
 
 def first_line(path):
@@ -139,7 +148,7 @@ def may_include():
         may[program] = [program, f"{program}/goals", *parts, *common]
         may[f"{program}/goals"] = may[program]
     for declared in ROOT.glob("dmgr-*/type.c"):  # also of a manager that is not built yet
-        may.setdefault(declared.parent.name, ["common/wire", "common/base"])
+        may.setdefault(declared.parent.name, ["common/wire", "common/parameters", "common/record", "common/base"])
     return may
 
 

@@ -9,7 +9,7 @@
 #include <jansson.h>
 
 #include "common/base/err.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 #define DOC_MAX_BYTES (4u << 20) /* a Kubernetes object is at most 1.5 MiB in etcd */
 #define DOC_MAX_DEPTH 64

@@ -22,7 +22,7 @@
 #include "common/base/util.h"
 #include "common/kube/kube_reader.h"
 #include "common/kube/manifest.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 #define MAX_PEM    (1u << 20) /* a bundle of authorities; the system's has 220 KiB */
 #define MAX_BASE64 (MAX_PEM / 3 * 4 + 4)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 struct packed *attributes_take(struct attributes *attributes)
 {

@@ -14,7 +14,7 @@
 #include "common/base/util.h"
 #include "common/netdev/pci_function.h"
 #include "common/netdev/uplink.h"
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 
 /* Those of one device, packed as they are added; each name once. Zeroed, it has none. */
 struct attributes {

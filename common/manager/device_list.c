@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/hash.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 /* Of all devices: a message has 16 MiB (common/wire/rpc.c), and notes take some of it. */
 #define MAX_BYTES (15u << 20)

@@ -17,7 +17,7 @@
 #include <sys/random.h>
 
 #include "common/netdev/nl_neighbor.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */
 

@@ -25,7 +25,7 @@
 #include "common/manager/link_mark.h"
 #include "common/manager/link_net.h"
 #include "common/manager/link_rules.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define CLUSTER_PROTO  (LINK_PROTO + 2)
 #define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 void link_mark_format(const struct device_alloc *a, char out[static LINK_MARK_SIZE])
 {

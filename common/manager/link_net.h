@@ -5,7 +5,7 @@
 
 #include "common/netdev/nl_neighbor.h"
 #include "common/netdev/nl_route.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 #define MAX_ORIGIN_ADDRESSES 64 /* as many as are listed: common/netdev/nl_address.c */
 /* A claim's status has 10 KiB, and a link that is handed out is no router's. */

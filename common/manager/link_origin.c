@@ -9,7 +9,7 @@
 #include "common/base/log.h"
 #include "common/manager/link_mark.h"
 #include "common/netdev/ethtool.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_ALTNAMES 64 /* what udev gives is a handful */
 

@@ -8,7 +8,7 @@
 
 #include "common/manager/link_net.h"
 #include "common/netdev/nl.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 /* Unset fields are not restored. */
 struct link_origin {

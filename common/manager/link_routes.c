@@ -19,8 +19,8 @@
 #include "common/manager/link_rules.h"
 #include "common/manager/link_vrf.h"
 #include "common/netdev/nl_rule.h"
-#include "common/wire/check.h"
-#include "common/wire/ip_set.h"
+#include "common/record/check.h"
+#include "common/record/ip_set.h"
 
 /* The table of interface.sourceRouting is this plus the link's index: above those of VRFs. */
 #define SOURCE_TABLES    10000

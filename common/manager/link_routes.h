@@ -4,7 +4,7 @@
 /* The routes of a link in a pod: those of its claim, those that were learnt for it, and its own table. */
 
 #include "common/manager/link_origin.h"
-#include "common/wire/link_options.h"
+#include "common/parameters/link_options.h"
 
 /* The link must be up and have its addresses. A route that it has is not added again. origin has the
  * routes that it inherits. Errors name the option. */

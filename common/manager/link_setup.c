@@ -22,7 +22,7 @@
 #include "common/manager/link_rules.h"
 #include "common/manager/link_vrf.h"
 #include "common/netdev/tcx.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 static bool inherits(const struct device_config *config)
 {

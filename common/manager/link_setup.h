@@ -9,7 +9,7 @@
 #include "common/manager/link_cluster.h"
 #include "common/manager/link_mark.h"
 #include "common/manager/link_origin.h"
-#include "common/wire/link_options.h"
+#include "common/parameters/link_options.h"
 
 struct link_setup {
 	struct nl *pod;

@@ -7,7 +7,7 @@
 #include "common/base/hash.h"
 #include "common/netdev/node_addresses.h"
 #include "common/netdev/reports.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 int node_net_open(struct node_net *net, struct err *err)
 {

@@ -10,7 +10,7 @@
  */
 
 #include "common/netdev/nl.h"
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 /* One address of one link. */
 struct own_address {

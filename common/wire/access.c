@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define RDMA_NAME_MAX 63 /* IB_DEVICE_NAME_MAX, include/rdma/ib_verbs.h */
 

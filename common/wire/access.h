@@ -10,10 +10,7 @@
  * (common/container/files.h).
  */
 
-#include "common/wire/rec.h"
-
-#define DRIVER_VFIO       "vfio-pci"
-#define MEMLOCK_UNLIMITED INT64_MAX
+#include "common/parameters/link_options.h"
 
 enum vfio_interface {
 	VFIO_GROUP, /* /dev/vfio/vfio and the file of its IOMMU group */

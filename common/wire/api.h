@@ -8,10 +8,11 @@
  * deadlines and the list of methods in the documentation (`statctl --methods`).
  */
 
+#include "common/wire/access.h"
 #include "common/wire/allocation_state.h"
-#include "common/wire/link_options.h"
+#include "common/parameters/link_options.h"
 #include "common/wire/problems.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 /* --- records of devices ------------------------------------------------------------------- */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The records of the address.* methods. */
 #include "common/wire/api_internal.h"
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 static int check_ip_span(const char *text, struct err *err)
 {

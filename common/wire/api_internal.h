@@ -10,7 +10,7 @@
  */
 
 #include "common/wire/api.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_DEVICES     DEVICE_LIST_MAX_DEVICES /* of one manager */
 #define MAX_ALLOCATIONS 16384

@@ -7,7 +7,7 @@
  * than this. All managers are listed in statd/config/manager_list.c.
  */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 /* The lists of a pool's filter; statd/config/pool.c says which attribute each is compared with. */
 enum filter_list {

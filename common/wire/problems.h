@@ -8,7 +8,7 @@
  * are in the record. A restart finds again what is lost or impaired.
  */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 /* The gravest first. */
 enum problem_kind {

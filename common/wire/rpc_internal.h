@@ -11,7 +11,7 @@
  *	rpc_stream.c    messages and descriptors on one socket
  */
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "common/wire/rpc.h"
 
 /* --- rpc.c -------------------------------------------------------------------------------- */

@@ -8,7 +8,7 @@
  * 90 s, so a want ends when no claim has asked for twice that time.
  */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 #include "statd/config/address_pool.h"
 
 #define ADDRESS_WANT_MS 180000

@@ -11,7 +11,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_access.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/link_sysctls.h"
 
 /* --- what comes with an address ----------------------------------------------------------- */

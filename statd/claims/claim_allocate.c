@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_capacity.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/claim_internal.h"

@@ -183,7 +183,7 @@ int bond_check_pair(const struct device_config *config, const struct device_conf
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < rec_parameters.n_fields; i++) {
-		const char *name = rec_parameters.fields[i].name;
+		const char *name = rec_field_at(&rec_parameters, i)->name;
 		const json_t *of_a = json_object_get(a, name), *of_b = json_object_get(b, name);
 
 		if ((of_a || of_b) && !json_equal(of_a, of_b))

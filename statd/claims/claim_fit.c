@@ -2,7 +2,7 @@
 /* Whether parameters fit a device, or any device at all. */
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_access.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"

@@ -10,7 +10,7 @@
 
 #include "common/base/cli.h"
 #include "common/base/quantity.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_internal.h"
 
 #define GROUP            "resource.k8s.io"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_internal.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
@@ -159,8 +159,8 @@ static void list_field(
 {
 	if (f->type == REC_TYPE_SUB) {
 		for (size_t i = 0; i < f->sub->n_fields; i++)
-			if (rec_is_given(&f->sub->fields[i], rec_below(f, config)))
-				add_inner(to, f->name, f->sub->fields[i].name);
+			if (rec_is_given(rec_field_at(f->sub, i), rec_below(f, config)))
+				add_inner(to, f->name, rec_field_at(f->sub, i)->name);
 	} else if (f->type == REC_TYPE_STRMAP) {
 		const struct strmap *map = rec_below(f, config);
 
@@ -175,8 +175,8 @@ static void list_field(
 void parameters_list(const struct device_config *config, struct strlist *to)
 {
 	for (size_t i = 0; i < rec_parameters.n_fields; i++)
-		if (rec_is_given(&rec_parameters.fields[i], config))
-			list_field(&rec_parameters.fields[i], config, to);
+		if (rec_is_given(rec_field_at(&rec_parameters, i), config))
+			list_field(rec_field_at(&rec_parameters, i), config, to);
 }
 
 void own_configs_list(

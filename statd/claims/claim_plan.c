@@ -12,7 +12,7 @@
  */
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_access.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_capacity.h"

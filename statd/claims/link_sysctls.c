@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 /* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
 #define LAST_SYSCTL "disable_ipv6"

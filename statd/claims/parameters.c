@@ -10,7 +10,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 const json_t *member_of(const json_t *object, const char *name, size_t len)
 {

@@ -9,7 +9,7 @@
  * pod_if_name, the VLAN is vlan, and forwarding, ARP and the like are sysctls.
  */
 
-#include "common/wire/link_options.h"
+#include "common/parameters/link_options.h"
 
 #define PARAMETERS_API_VERSION "netclaim/v1"
 #define PARAMETERS_KIND	       "LinkConfig"

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/parameters.h"
 
 /* --- the port of a virtual function ------------------------------------------------------------------------------- */

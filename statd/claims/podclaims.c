@@ -7,7 +7,7 @@
  */
 #include "statd/claims/podclaims.h"
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 /* The entry of status.resourceClaimStatuses for this name, or NULL. */
 static const json_t *claim_status(const json_t *pod, const char *name)

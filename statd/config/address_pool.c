@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_PER_NODE 65536
 

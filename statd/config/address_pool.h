@@ -4,10 +4,10 @@
 /* Pools of IP addresses for the interfaces of pods: ranges of subnets, as the host-local plugin of CNI has them, or
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
-#include "common/wire/address_range.h"
+#include "common/record/address_range.h"
 #include "common/wire/api.h"
-#include "common/wire/link_options.h"
-#include "common/wire/rec.h"
+#include "common/parameters/link_options.h"
+#include "common/record/rec.h"
 
 struct address_pool {
 	char *name;

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "common/kube/json_mask.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_POOLS   1024 /* they are named by people */
 #define MAX_WAIT_S  86400
@@ -29,7 +29,8 @@ static struct rec_field section_fields[MANAGERS_MAX];
 static struct rec_desc rec_manager_configs = {
 	.name = "this driver's device managers",
 	.size = sizeof(struct manager_configs),
-	.fields = section_fields,
+	.rows = section_fields,
+	.row_size = sizeof(section_fields[0]),
 	.doc = "a section for each device manager",
 };
 

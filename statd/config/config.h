@@ -12,7 +12,7 @@
 
 #include "common/kube/manifest.h"
 #include "common/wire/api.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 #include "statd/config/taints.h"

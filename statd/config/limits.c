@@ -4,8 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/wire/check.h"
-#include "common/wire/link_options.h"
+#include "common/record/check.h"
+#include "common/parameters/link_options.h"
 
 #define MAX_NAMESPACES 1024
 #define MAX_ELEMENTS   128
@@ -76,9 +76,9 @@ static const struct rec_field *find_field(
 	const struct rec_desc *desc, const char *name, size_t len)
 {
 	for (size_t i = 0; i < desc->n_fields; i++)
-		if (strlen(desc->fields[i].name) == len &&
-			strncasecmp(desc->fields[i].name, name, len) == 0)
-			return &desc->fields[i];
+		if (strlen(rec_field_at(desc, i)->name) == len &&
+			strncasecmp(rec_field_at(desc, i)->name, name, len) == 0)
+			return rec_field_at(desc, i);
 	return NULL;
 }
 

@@ -8,7 +8,7 @@
  * paths of one or two names, "vlan" or "vf.trust", in any case.
  */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 struct limit {
 	struct strlist namespaces; /* absent: those that no other entry names */

@@ -14,9 +14,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "common/wire/check.h"
-#include "common/wire/mp.h"
-#include "common/wire/spelling.h"
+#include "common/record/check.h"
+#include "common/record/mp.h"
+#include "common/record/spelling.h"
 #include "common/base/quantity.h"
 #include "statd/config/pool_attributes.h"
 

@@ -7,7 +7,7 @@
  */
 
 #include "common/wire/api.h"
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 #include "statd/config/limits.h"
 #include "statd/config/manager_types.h"
 

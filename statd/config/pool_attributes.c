@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 /* of resource.k8s.io/v1 */
 #define MAX_DOMAIN     63

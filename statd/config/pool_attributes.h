@@ -4,7 +4,7 @@
 /* Attributes that the administrator sets: on a pool, or on the devices that a filter matches. */
 
 #include "common/base/err.h"
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 
 #define CONFIG_MAX_ATTRIBUTES 16 /* of one map: half of what a device has room for */
 

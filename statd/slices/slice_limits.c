@@ -14,8 +14,8 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/wire/check.h"
-#include "common/wire/mp.h"
+#include "common/record/check.h"
+#include "common/record/mp.h"
 #include "common/base/quantity.h"
 
 #define MAX_ID           32 /* bytes of an attribute's name behind its domain */

@@ -10,7 +10,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 
 #define SLICE_MAX_DEVICES 64 /* as the Cilium Network Driver; the API accepts 128 devices of this
 			      * kind, 64 of others */

@@ -17,7 +17,7 @@
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/slices/slice_form.h"
 
 #define MAX_WORD     64  /* bytes of a UID or a resource version: what servers make has 36 */

@@ -19,8 +19,8 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/base/util.h"
-#include "common/wire/check.h"
-#include "common/wire/mp.h"
+#include "common/record/check.h"
+#include "common/record/mp.h"
 #include "statd/config/manager_types.h"
 
 #define SUFFIX      ".json"

@@ -15,7 +15,7 @@
 #include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/kube/kube.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 struct status_entry {
 	struct status_queue *queue;

@@ -2,7 +2,7 @@
 /* What an IPAM plugin prints: an address that is accepted can be sent to statd. */
 #include <assert.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "ipam-cni/cni.h"
 #include "tests/fuzz/fuzz.h"
 

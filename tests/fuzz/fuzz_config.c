@@ -5,7 +5,7 @@
  */
 #include <assert.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-dummy/type.h"
 #include "statd/config/config.h"
 #include "tests/fuzz/fuzz.h"

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "ipam-dhcp/message.h"
 #include "ipam-dhcp/packet.h"
 #include "tests/fuzz/fuzz.h"

@@ -5,7 +5,7 @@
  */
 #include <assert.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "common/wire/rpc.h"
 #include "tests/fuzz/fuzz.h"
 

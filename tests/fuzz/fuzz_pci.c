@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 
 #include "common/base/util.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-sriov/pci_pf.h"
 #include "tests/fuzz/fuzz.h"
 

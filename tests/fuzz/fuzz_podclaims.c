@@ -5,7 +5,7 @@
 #include <assert.h>
 
 #include "common/kube/manifest.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "statd/claims/podclaims.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "common/wire/api.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "common/wire/rpc.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -41,8 +41,8 @@ static void check_copy(const struct rec_desc *desc, const void *rec)
 static bool has_trees(const struct rec_desc *desc)
 {
 	for (size_t i = 0; i < desc->n_fields; i++)
-		if (desc->fields[i].type == REC_TYPE_TREE ||
-			desc->fields[i].type == REC_TYPE_OBJECT)
+		if (rec_field_at(desc, i)->type == REC_TYPE_TREE ||
+			rec_field_at(desc, i)->type == REC_TYPE_OBJECT)
 			return true;
 	return false;
 }

@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 
 #include "common/base/util.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "common/wire/rpc_internal.h"
 #include "tests/fuzz/fuzz.h"
 

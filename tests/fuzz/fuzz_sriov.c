@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state.h"
 #include "dmgr-sriov/uevent.h"

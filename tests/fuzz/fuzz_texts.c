@@ -10,7 +10,7 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/wire/api.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 #include "draplugind/grpc_wire.h"
 #include "statd/config/manager_types.h"
 #include "tests/fuzz/fuzz.h"

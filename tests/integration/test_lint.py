@@ -58,6 +58,18 @@ def test_old_files_are_left_alone(project, check):
     assert project.problems(check) == ""
 
 
+def test_old_file_that_is_moved_stays_old(project):
+    who = ("-c", "user.name=test", "-c", "user.email=test@netclaim.invalid")
+    project.lint.OLD_FILES = project.lint.git_names("log", "--format=%H")[0]
+    for command in (
+        ("mv", "old.py", "moved.py"),
+        (*who, "commit", "-m", "move"),
+        ("mv", "moved.py", "tool/again.py"),
+    ):
+        subprocess.run(["git", *command], cwd=project.root, check=True, capture_output=True)
+        assert project.problems("ruff") == ""
+
+
 @pytest.mark.parametrize(
     "check, name, text, problem",
     [

@@ -121,8 +121,8 @@ def table(path, array):
     (("pools",), "statd/config/pool.c", "pool_fields"),
     (("pools", "filter"), "statd/config/pool.c", "pool_filter_fields"),
     (("addressPools",), "statd/config/address_pool.c", "pool_fields"),
-    (("addressPools", "ranges"), "common/wire/address_range.c", "range_fields"),
-    (("addressPools", "routes"), "common/wire/link_options.c", "route_fields"),
+    (("addressPools", "ranges"), "common/record/address_range.c", "range_fields"),
+    (("addressPools", "routes"), "common/parameters/link_options.c", "route_fields"),
     (("deviceTaints",), "statd/config/taints.c", "taint_fields"),
 ])
 def test_fields_are_those_of_statd(where, source, array):
@@ -414,7 +414,7 @@ def test_operator():
 
 
 def device_parameters():
-    source = (ROOT / "common/wire/link_options.c").read_text()
+    source = (ROOT / "common/parameters/link_options.c").read_text()
     start = source.index("FIELDS_OF(device_config_fields)")
     return set(re.findall(r'"(\w+)", (?:REC_|")', source[start:source.index("\n};", start)]))
 

@@ -7,7 +7,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 static inline json_t *tree_of(const char *text)
 {

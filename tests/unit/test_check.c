@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Grammars, by table: what each check says of each text. */
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #include <check.h>
 #include <stdlib.h>

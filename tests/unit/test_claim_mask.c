@@ -186,7 +186,7 @@ static const char whole_claim[] =
 static void assert_complete(const struct rec_desc *desc, const json_t *tree)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		const json_t *value = json_object_get(tree, f->name);
 
 		ck_assert_msg(value != NULL, "%s: %s is not there", desc->name, f->name);

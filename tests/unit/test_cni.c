@@ -2,7 +2,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 #include "ipam-cni/cni.h"
 #include "tests/unit/unit.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "common/manager/prepared.h"
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
 

@@ -4,7 +4,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 #include "ipam-dhcp/client.h"
 #include "ipam-dhcp/packet.h"
 #include "ipam-dhcp/substitute.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/wire/address_range.h"
+#include "common/record/address_range.h"
 #include "operatord/division.h"
 #include "operatord/ledger.h"
 #include "operatord/rollout.h"

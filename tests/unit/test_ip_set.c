@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "common/base/util.h"
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 #include "tests/unit/unit.h"
 
 static const char *const origins[] = {"10.0.0.224", "::", "fd00::ffff:ffff:ffff:ffe0",

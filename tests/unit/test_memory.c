@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "draplugind/tree.h"
 #include "statd/claims/claim.h"
 #include "statd/store/status_queue.h"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "tests/unit/unit.h"
 
 #define LIMIT (16u << 20)

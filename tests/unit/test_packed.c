@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
 

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "common/wire/api.h"
-#include "common/wire/mp.h"
-#include "common/wire/rec.h"
+#include "common/record/mp.h"
+#include "common/record/rec.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
 

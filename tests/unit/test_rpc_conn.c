@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "common/wire/rpc_internal.h"
 #include "tests/unit/unit.h"
 

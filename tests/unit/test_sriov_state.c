@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A virtual function as it is kept and shown, and which of the kernel's events are about
  * one. */
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 #include "dmgr-sriov/state.h"
 
 #include <check.h>

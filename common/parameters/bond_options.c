@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/wire/bond_options.h"
+#include "common/parameters/bond_options.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 
 /* The parameter `bond` of a claim. Its fields have the names and values of bond-cni. */
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 #define BOND_DEFAULT_NAME      "bond0"
 #define BOND_DEFAULT_MIIMON_MS 100

@@ -3,8 +3,8 @@
 
 /* A range of an address pool: a part of a subnet, as the host-local plugin of CNI has it. */
 
-#include "common/wire/ip_set.h"
-#include "common/wire/rec.h"
+#include "common/record/ip_set.h"
+#include "common/record/rec.h"
 
 #define MAX_RANGES 64 /* of a pool */
 

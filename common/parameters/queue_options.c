@@ -2,8 +2,8 @@
 /* The parameters of a receive queue. */
 #include <string.h>
 
-#include "common/wire/check.h"
-#include "common/wire/link_options.h"
+#include "common/record/check.h"
+#include "common/parameters/link_options.h"
 
 #define MAX_PORT_NAME 15 /* IsValidPortName(), k8s.io/apimachinery */
 

@@ -7,7 +7,7 @@
  * locale. Texts come from outside: a message quotes at most QUOTE_MAX bytes of one, made fit to
  * print, so that what is wrong with it is still in the message behind it.
  */
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -15,7 +15,7 @@
  * Reading goes by the same heads. It trusts that the bytes were checked; recursion is as deep as
  * the scan lets a message be, or a tree that was encoded here.
  */
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 #include <assert.h>
 #include <math.h>

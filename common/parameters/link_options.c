@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The fields of a claim's parameters, and what can be known to be wrong without the device. */
-#include "common/wire/link_options.h"
+#include "common/parameters/link_options.h"
 
 #include <string.h>
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_SWITCHES 64 /* of a driver's features, or private flags */
 #define MAX_FEC      5
@@ -489,7 +489,8 @@ REC_DESC(rec_device_config, struct device_config, "device configuration", device
 const struct rec_desc rec_parameters = {
 	.name = "device configuration",
 	.size = sizeof(struct device_config),
-	.fields = device_config_fields,
+	.rows = device_config_fields,
+	.row_size = sizeof(device_config_fields[0]),
 	.n_fields = ARRAY_SIZE(device_config_fields) - 1,
 	.check = check_device_config,
 	.doc = "opaque parameters of a claim",

@@ -21,7 +21,7 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 
 struct rec_int {
 	int64_t v;
@@ -119,12 +119,17 @@ struct rec_field {
 struct rec_desc {
 	const char *name;
 	size_t size;
-	const struct rec_field *fields;
-	size_t n_fields;
+	const void *rows; /* each begins with a struct rec_field: rec_field_at() */
+	size_t n_fields, row_size;
 	/* Relations between fields, after they all are there; NULL: none. */
 	int (*check)(const void *rec, struct err *err);
 	const char *doc;
 };
+
+static inline const struct rec_field *rec_field_at(const struct rec_desc *desc, size_t i)
+{
+	return (const void *)((const char *)desc->rows + i * desc->row_size);
+}
 
 /* Fields are declared by these, which check the member's C type. A pointer may be one to const: what
  * is borrowed goes into such a member without a cast. rec_fini() frees it all the same.
@@ -206,7 +211,8 @@ struct rec_desc {
 	const struct rec_desc var = {                                                          \
 		.name = name_,                                                                 \
 		.size = sizeof(s),                                                             \
-		.fields = fields_,                                                             \
+		.rows = fields_,                                                               \
+		.row_size = sizeof((fields_)[0]),                                              \
 		.n_fields = sizeof(fields_) / sizeof((fields_)[0]),                            \
 		.check = check_,                                                               \
 		.doc = doc_,                                                                   \

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "common/wire/rec.h"
+#include "common/record/rec.h"
 
 /* What a list member is, whatever its elements are; and any member that is a pointer begins like
  * one. */

@@ -12,9 +12,9 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
-#include "common/wire/mp.h"
-#include "common/wire/rec_internal.h"
-#include "common/wire/spelling.h"
+#include "common/record/mp.h"
+#include "common/record/rec_internal.h"
+#include "common/record/spelling.h"
 
 #define MAX_FIELDS 48 /* of a record: where their values are is kept on the stack */
 
@@ -316,8 +316,8 @@ static int decode_short(const struct decoder *d, const struct mp_path *at,
 	if (v.type != MP_TEXT)
 		return decode_record(d, at, desc, c, rec);
 	*c = next;
-	return decode_text(d, at, &desc->fields[0], v.text, bound(&desc->fields[0], REC_MAX_TEXT),
-		member(rec, &desc->fields[0]));
+	return decode_text(d, at, rec_field_at(desc, 0), v.text, bound(rec_field_at(desc, 0), REC_MAX_TEXT),
+		member(rec, rec_field_at(desc, 0)));
 }
 
 static int decode_elements(const struct decoder *d, const struct mp_path *at,
@@ -398,7 +398,7 @@ static size_t find_field(
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
 		const size_t at = (from + i) % desc->n_fields;
-		const char *own = desc->fields[at].name;
+		const char *own = rec_field_at(desc, at)->name;
 
 		if (any_case ? strlen(own) == name.len && strncasecmp(own, name.v, name.len) == 0
 			     : mp_text_is(name, own))
@@ -415,7 +415,7 @@ static int refuse_unknown(
 	const char *nearest = NULL;
 
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const char *name = desc->fields[i].name;
+		const char *name = rec_field_at(desc, i)->name;
 
 		buf_printf(&names, "%s%s", i ? ", " : "", name);
 		if (strlen(name) <= CLI_NEAR_MAX &&
@@ -502,7 +502,7 @@ static int decode_record(const struct decoder *d, const struct mp_path *at,
 		return -1;
 	r = find_values(d, at, desc, map.count, c, values);
 	for (size_t i = 0; (r == 0 || collects(d)) && i < desc->n_fields; i++)
-		r |= decode_member(d, at, &desc->fields[i], values[i], rec);
+		r |= decode_member(d, at, rec_field_at(desc, i), values[i], rec);
 	if (r < 0)
 		return -1;
 	if (desc->check && desc->check(rec, d->err) < 0)

@@ -10,15 +10,14 @@
 #include <assert.h>
 #include <stdalign.h>
 
-#include "common/wire/rec_internal.h"
+#include "common/record/rec_internal.h"
 
 static const struct rec_field pair_fields[] = {
 	{.type = REC_TYPE_STR, .offset = offsetof(struct strmap_entry, key)},
 	{.type = REC_TYPE_STR, .offset = offsetof(struct strmap_entry, value)},
 };
-const struct rec_desc rec_text = {.size = sizeof(char *), .fields = pair_fields, .n_fields = 1};
-const struct rec_desc rec_pair = {
-	.size = sizeof(struct strmap_entry), .fields = pair_fields, .n_fields = 2};
+const struct rec_desc rec_text = {.size = sizeof(char *), .rows = pair_fields, .n_fields = 1};
+REC_DESC(rec_pair, struct strmap_entry, NULL, pair_fields, NULL, NULL);
 
 void strmap_put(struct strmap *m, const char *key, const char *value)
 {
@@ -60,7 +59,7 @@ void strmap_fini(struct strmap *m)
 void rec_fini(const struct rec_desc *desc, void *rec)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		const void *at = member(rec, f);
 
 		switch (f->type) {
@@ -109,7 +108,7 @@ static void point_to(void *at, const void *copy)
 static void copy_owned(const struct rec_desc *desc, void *rec, copy_fn *copy, void *ctx)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		void *at = member(rec, f);
 
 		switch (f->type) {
@@ -299,7 +298,7 @@ bool rec_field_equal(const struct rec_field *f, const void *a, const void *b)
 bool rec_equal(const struct rec_desc *desc, const void *a, const void *b)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 
 		if (!rec_field_equal(f, member_const(a, f), member_const(b, f)))
 			return false;

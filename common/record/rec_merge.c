@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Records put on top of each other, and whether two of them agree. */
-#include "common/wire/mp.h"
-#include "common/wire/rec_internal.h"
+#include "common/record/mp.h"
+#include "common/record/rec_internal.h"
 
 static size_t member_size(enum rec_type type)
 {
@@ -61,7 +61,7 @@ static void swap(void *a, void *b, size_t size)
 static void merge_from(const struct rec_desc *desc, void *to, void *from)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		void *a = member(to, f), *b = member(from, f);
 
 		if (!is_given(f, b))
@@ -109,7 +109,7 @@ static int check_agree(const struct mp_path *at, const struct rec_desc *desc, co
 	const void *a, const void *b, struct err *err)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		const struct mp_path here = {.up = at, .key = {f->name, strlen(f->name)}};
 		const void *x = member_const(a, f), *y = member_const(b, f);
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/wire/ip_set.h"
+#include "common/record/ip_set.h"
 
 #include <arpa/inet.h>
 #include <endian.h>
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define IPV4_MARK                                                                              \
 	UINT64_C(0xffff) /* the 32 bits before an address of IPv4: RFC 4291, 2.5.5.2 */

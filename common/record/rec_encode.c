@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Records into MessagePack, driven by their tables. A tree is made of those bytes. */
-#include "common/wire/mp.h"
-#include "common/wire/rec_internal.h"
+#include "common/record/mp.h"
+#include "common/record/rec_internal.h"
 
 bool rec_is_set(const struct rec_field *f, const void *at)
 {
@@ -85,13 +85,13 @@ void rec_pack(const struct rec_desc *desc, const void *rec, struct buf *to)
 	size_t n = 0;
 
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 
 		n += (f->flags & REC_ALWAYS) || rec_is_set(f, member_const(rec, f));
 	}
 	mp_put_map(to, n);
 	for (size_t i = 0; i < desc->n_fields; i++) {
-		const struct rec_field *f = &desc->fields[i];
+		const struct rec_field *f = rec_field_at(desc, i);
 		const void *at = member_const(rec, f);
 		const bool set = rec_is_set(f, at);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/wire/spelling.h"
+#include "common/record/spelling.h"
 
 #include <ctype.h>
 #include <stdlib.h>

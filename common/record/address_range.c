@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/wire/address_range.h"
+#include "common/record/address_range.h"
 
-#include "common/wire/check.h"
+#include "common/record/check.h"
 
 #define MAX_ADDRESS 43
 

@@ -12,10 +12,11 @@
  * before anything but the reader of claims sees it.
  */
 
-#include "common/wire/access.h"
-#include "common/wire/bond_options.h"
-#include "common/wire/rec.h"
+#include "common/parameters/bond_options.h"
+#include "common/record/rec.h"
 
+#define DRIVER_VFIO        "vfio-pci"
+#define MEMLOCK_UNLIMITED  INT64_MAX
 #define MAX_SYSCTLS        128 /* of an interface, below one directory */
 #define MAX_LINK_ADDRESSES 16 /* networkData.ips of a claim's status: resource.k8s.io/v1 */
 #define MAX_LINK_ROUTES    64 /* all parameters are 10 KiB at most: resource.k8s.io/v1 */

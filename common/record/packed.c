@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/wire/packed.h"
+#include "common/record/packed.h"
 
 #include <assert.h>
 #include <string.h>
 
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 struct packed *packed_of_bytes(const void *bytes, size_t len)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* MessagePack into the text of JSON (RFC 8259), without a tree in between. */
-#include "common/wire/mp.h"
+#include "common/record/mp.h"
 
 static void put_quoted(struct buf *out, struct mp_text text)
 {
