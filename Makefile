@@ -167,14 +167,17 @@ $(foreach m,$(filter dmgr-%,$(DAEMONS)),$(eval LAYERS_$(m) := $(LAYERS_managers)
 LAYERS_statctl := kube wire parameters record base
 LAYERS_netclaim-run := container netdev wire parameters record base
 
-# the layers inside statd/, in the same order; statd/goals is above them
-PARTS_statd := store claims slices tables config metrics
+# the layers inside statd/, in the same order
+PARTS_statd := status reconfigure offer goals node cluster store claims slices tables config metrics
 
 # those of them that statctl links, too: it reads configurations and claims as statd does
 SHARED_statctl := claims slices tables config
 
 # the layers inside statctl/
 PARTS_statctl := multus
+
+# the layers inside dmgr-sriov/
+PARTS_dmgr-sriov := handover inventory port state provision pci
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_record := $(call pc-libs,jansson $(MSGPACK))
@@ -229,7 +232,7 @@ parts = $(patsubst %,$(O)/obj/$(1)/%.a,$(PARTS_$(1))) $(TYPES_$(1))
 shared = $(if $(SHARED_$(1)),$(patsubst %,$(O)/obj/statd/%.a,$(SHARED_$(1))) $(TYPES_statd))
 PROGRAM_ARCHIVES := $(foreach p,$(PROGRAMS),$(O)/$(p).a $(call parts,$(p)))
 define program
-$(O)/$(1).a: $(filter-out %/main.o,$(call objs,$(1)) $(call objs,$(1)/goals))
+$(O)/$(1).a: $(filter-out %/main.o,$(call objs,$(1)))
 $(foreach l,$(PARTS_$(1)),$(eval $(O)/obj/$(1)/$(l).a: $(call objs,$(1)/$(l))))
 $(O)/$(1): $(O)/obj/$(1)/main.o $(O)/$(1).a $(call parts,$(1)) $(call shared,$(1)) $(call layers,$(LAYERS_$(1))) \
 		$(O)/proto.a

@@ -19,10 +19,10 @@
 
 #include "common/base/cli.h"
 #include "common/manager/node_use.h"
-#include "dmgr-sriov/look.h"
-#include "dmgr-sriov/pci_pf.h"
-#include "dmgr-sriov/port_access.h"
-#include "dmgr-sriov/vf_device.h"
+#include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/vf_device.h"
+#include "dmgr-sriov/pci/pci_pf.h"
+#include "dmgr-sriov/port/port_access.h"
 
 #define POD_IF_NAME "net1"
 #define TEST_MAC                                                                               \

@@ -8,9 +8,9 @@
 #include <unistd.h>
 
 #include "common/netdev/link_reports.h"
-#include "dmgr-sriov/pci.h"
-#include "dmgr-sriov/state.h"
-#include "dmgr-sriov/uevent.h"
+#include "dmgr-sriov/pci/pci.h"
+#include "dmgr-sriov/pci/uevent.h"
+#include "dmgr-sriov/state/state.h"
 
 /* --- configuration ------------------------------------------------------------------------ */
 

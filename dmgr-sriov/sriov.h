@@ -8,11 +8,11 @@
 #include "common/manager/damper.h"
 #include "common/manager/manager.h"
 #include "common/netdev/nl.h"
-#include "dmgr-sriov/pci.h"
-#include "dmgr-sriov/rebind.h"
-#include "dmgr-sriov/representors.h"
-#include "dmgr-sriov/type.h"
 #include "common/netdev/uplink.h"
+#include "dmgr-sriov/pci/pci.h"
+#include "dmgr-sriov/pci/representors.h"
+#include "dmgr-sriov/provision/rebind.h"
+#include "dmgr-sriov/type.h"
 
 /* A virtual function when sysfs was last read (look.h). */
 struct seen_vf {

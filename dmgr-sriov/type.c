@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
-#include "dmgr-sriov/pci.h"
+#include "dmgr-sriov/pci/pci.h"
 
 #define MAX_IFACES 1024
 

@@ -16,13 +16,13 @@
 #include "statd/goals/run.h"
 #include "statd/goals/sandboxes.h"
 #include "statd/goals/settle.h"
-#include "statd/health.h"
-#include "statd/node.h"
-#include "statd/query.h"
-#include "statd/reconfigure.h"
+#include "statd/node/node.h"
+#include "statd/offer/health.h"
+#include "statd/reconfigure/reconfigure.h"
+#include "statd/status/query.h"
+#include "statd/status/traffic.h"
 #include "statd/store/manager_record.h"
 #include "statd/tables/inventory.h"
-#include "statd/traffic.h"
 
 /* Limits of connections for each socket: netclaim's processes and a few that are restarting;
  * for queries, people and monitoring. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* The methods of each socket; their context is the struct statd. */
 extern const struct rpc_listen statd_listen[SOCKET_MAX];

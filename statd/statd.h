@@ -4,7 +4,7 @@
 /* Start and stop of statd. */
 
 #include "common/base/privileges.h"
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* sandbox.c: the sandbox profiles without and with an API server */
 extern const struct privileges statd_privileges, statd_cluster_privileges;

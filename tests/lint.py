@@ -145,8 +145,7 @@ def may_include():
         for at, part in enumerate(parts):
             may[part] = parts[at + 1:] + common
         parts += [f"statd/{name}" for name in listed.get(f"SHARED_{program}", [])]
-        may[program] = [program, f"{program}/goals", *parts, *common]
-        may[f"{program}/goals"] = may[program]
+        may[program] = [program, *parts, *common]
     for declared in ROOT.glob("dmgr-*/type.c"):  # also of a manager that is not built yet
         may.setdefault(declared.parent.name, ["common/wire", "common/parameters", "common/record", "common/base"])
     return may

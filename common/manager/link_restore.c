@@ -10,7 +10,7 @@
  * - IFLA_OPERSTATE, which the kernel sets when the link goes up;
  * - what no virtual function has: IFLA_MAP, IFLA_CARRIER, IFLA_VFINFO_LIST, IFLA_VF_PORTS.
  * What sysfs and the netdev family have of queues and NAPI, threaded NAPI among it, stays as the pod
- * left it: dmgr-sriov can reset a function instead (dmgr-sriov/handover.c).
+ * left it: dmgr-sriov can reset a function instead (dmgr-sriov/handover/handover.c).
  *
  * A link always comes back, whatever has become of the host meanwhile. A value that the kernel
  * refuses to take back (see link_is_refusal()) is a difference that is reported, the link's name and

@@ -3,7 +3,7 @@
 
 /* What pools with a plugin and pools with DHCP have in common. */
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* The ID of the row's device for ipam-cni and ipam-dhcp, also after a boot. The caller frees it. */
 char *row_address_id(const struct alloc_row *row);

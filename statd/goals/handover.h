@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* Sends a manager that has connected its prepared devices, and updates the rows from its answer.
  * Then its unfinished devices and its leftovers are freed. */

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "statd/claims/claim.h"
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* Replaces the monitors of the plan's claim by those of the plan. */
 void monitors_put(struct statd *s, const struct plan *plan);

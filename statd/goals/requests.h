@@ -3,7 +3,7 @@
 
 /* The calls of the kubelet and of the runtime. Each sets a goal, whose end answers the call. */
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* A caller that has waited so long learns from an Event what for. */
 #define REPORT_WAIT_MS 2000

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* Fills the allocations table from the node's records, and from the store for claims without a
  * record. Then statd starts to serve the managers. */

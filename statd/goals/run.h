@@ -3,7 +3,7 @@
 
 /* Devices for a command without Kubernetes. */
 
-#include "statd/node.h"
+#include "statd/node/node.h"
 
 /* Takes ownership of *netns_fd. */
 void run_start(

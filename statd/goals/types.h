@@ -12,7 +12,7 @@
 #include "common/wire/rpc.h"
 #include "statd/config/manager_types.h"
 #include "statd/goals/next_step.h"
-#include "statd/goals/retry.h"
+#include "statd/node/retry.h"
 
 struct audit;
 struct goal;

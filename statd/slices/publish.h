@@ -20,7 +20,7 @@ struct flaws {
 	uint64_t checked; /* devices that changed after this revision must be checked */
 	/* The API server does not keep counters, so that the scheduler might give away a device and parts of it. */
 	bool no_counters;
-	/* Pods could not get any device, or none that must be attached (statd/offer.c). */
+	/* Pods could not get any device, or none that must be attached (statd/offer/offer.c). */
 	bool no_kubelet, no_runtime;
 };
 #define PUBLISH_NO_COUNTERS                                                                    \

@@ -4,7 +4,7 @@
 /*
  * The parts of ResourceSlices that an API server keeps only with a feature gate. Without it the server drops them and
  * reports no error, and there is no other way to ask for a gate. So what it keeps of a slice shows what it has: of a
- * sample in a dry run (statd/features.c), and of each slice that is written.
+ * sample in a dry run (statd/offer/features.c), and of each slice that is written.
  */
 
 #include "common/wire/api.h"

@@ -14,7 +14,7 @@
 
 #include "common/base/util.h"
 #include "common/record/check.h"
-#include "dmgr-sriov/pci_pf.h"
+#include "dmgr-sriov/pci/pci_pf.h"
 #include "tests/fuzz/fuzz.h"
 
 #define PF      "0000:01:00.0"

@@ -10,9 +10,9 @@
 
 #include "common/record/check.h"
 #include "dmgr-sriov/sriov.h"
-#include "dmgr-sriov/state.h"
-#include "dmgr-sriov/uevent.h"
-#include "dmgr-sriov/vf_device.h"
+#include "dmgr-sriov/state/state.h"
+#include "dmgr-sriov/pci/uevent.h"
+#include "dmgr-sriov/inventory/vf_device.h"
 #include "tests/fuzz/fuzz.h"
 
 /* --- state -------------------------------------------------------------------------------- */

@@ -14,7 +14,7 @@
 
 #include "common/manager/prepared.h"
 #include "dmgr-sriov/sriov.h"
-#include "dmgr-sriov/state.h"
+#include "dmgr-sriov/state/state.h"
 #include "draplugind/tree.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Links read together, on the real kernel, in a network namespace of the test's own. */
-#include "dmgr-sriov/link_table.h"
+#include "dmgr-sriov/inventory/link_table.h"
 #include "tests/unit/unit.h"
 
 #include <check.h>

@@ -3,7 +3,7 @@
  * The inventory of virtual functions, on a sysfs that is made up in a directory of the test's
  * own, and on one that was recorded (tests/golden/sysfs-igb).
  */
-#include "dmgr-sriov/pci_pf.h"
+#include "dmgr-sriov/pci/pci_pf.h"
 
 #include <check.h>
 #include <dirent.h>

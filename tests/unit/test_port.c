@@ -4,8 +4,8 @@
 #include <linux/if_link.h>
 #include <string.h>
 
-#include "dmgr-sriov/port.h"
-#include "dmgr-sriov/port_mac.h"
+#include "dmgr-sriov/port/port.h"
+#include "dmgr-sriov/port/port_mac.h"
 #include "tests/unit/unit.h"
 
 int __wrap_nl_vf_get(

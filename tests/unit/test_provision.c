@@ -4,7 +4,7 @@
  * the file: whoever opens it for writing waits until that is given up. The child's write can
  * fail as that of a physical function does which somebody else was faster with, or is broken.
  */
-#include "dmgr-sriov/provision.h"
+#include "dmgr-sriov/provision/provision.h"
 
 #include <check.h>
 #include <errno.h>
@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 #include "common/base/log.h"
-#include "dmgr-sriov/rebind.h"
+#include "dmgr-sriov/provision/rebind.h"
 #include "draplugind/tree.h"
 #include "tests/unit/unit.h"
 

@@ -2,7 +2,7 @@
 /* A virtual function as it is kept and shown, and which of the kernel's events are about
  * one. */
 #include "common/record/mp.h"
-#include "dmgr-sriov/state.h"
+#include "dmgr-sriov/state/state.h"
 
 #include <check.h>
 #include <fcntl.h>
@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "dmgr-sriov/sriov.h"
-#include "dmgr-sriov/uevent.h"
-#include "dmgr-sriov/vf_device.h"
+#include "dmgr-sriov/pci/uevent.h"
+#include "dmgr-sriov/inventory/vf_device.h"
 #include "draplugind/tree.h"
 #include "statd/slices/slice_limits.h"
 #include "tests/unit/records.h"

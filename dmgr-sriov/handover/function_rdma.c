@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The kernel deletes a device in software in the background when its link changes the namespace (rxe_notify()). It is deleted
+ * here before, so that the next one can have its name at once.
+ *
+ * The GIDs are read before the device moves, because the host's sysfs does not show it afterwards. The move keeps them.
+ */
+#include "dmgr-sriov/handover/function_rdma.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "common/netdev/patience.h"
+#include "common/netdev/rdma.h"
+#include "common/netdev/sysfs.h"
+
+#define SOFT_DEVICES "devices/virtual/infiniband"
+
+static bool is_soft(const struct target *t)
+{
+	return t->state->rdma && t->state->rdma->kind;
+}
+
+/* --- before the claim --------------------------------------------------------------------- */
+
+static int find_soft(
+	const struct target *t, struct nl *host, struct rdma_device *ret, struct err *err)
+{
+	cleanup_free char *path = NULL;
+	const int rc = target_has_link(t) ? rdma_find_by_link(host, t->link.name, ret, err) : 1;
+
+	if (rc != 0)
+		return rc;
+	path = xasprintf(SOFT_DEVICES "/%s", ret->name);
+	return sysfs_has(t->s->sys_fd, path) ? 0 : 1;
+}
+
+int function_rdma_record(struct target *t, struct err *err)
+{
+	const struct device_config *config = t->d->alloc->config;
+	const bool is_own = *t->vf.around.rdma;
+	cleanup_nl struct nl host = {0};
+	struct rdma_device device;
+	bool is_exclusive, is_first;
+	int rc;
+
+	if (!config || !config->rdma.v || t->state->rdma)
+		return 0;
+	if (nl_init_rdma(&host, -1, err) < 0 ||
+		rdma_is_exclusive(&host, &is_exclusive, err) < 0)
+		return err_wrap(err, "rdma");
+	rc = is_own ? rdma_find_by_name(&host, t->vf.around.rdma, &device, err)
+		    : find_soft(t, &host, &device, err);
+	if (rc > 0)
+		return err_set(err, ERR_INVALID,
+			"rdma: function %s has no RDMA device on the host: load the adapter's "
+			"RDMA module, or select devices with the attribute rdma",
+			t->state->addr);
+	if (rc < 0 || check_rdma_name(device.name, err) < 0)
+		return err_wrap(err, "rdma");
+	if (!is_own && t->d->alloc->by_cni.v)
+		return err_set(err, ERR_INVALID,
+			"rdma: %s is in software, and would end when Multus moves its link",
+			device.name);
+	is_first = is_exclusive && t->vf.is_infiniband;
+	t->state->rdma = xcalloc(1, sizeof(*t->state->rdma));
+	*t->state->rdma = (struct rdma_state){
+		.name = xstrdup(device.name),
+		.kind = is_own ? NULL
+			       : xstrdup(str_equal(device.protocol, "iw") ? "siw" : "rxe"),
+		.moves_first = {is_first, is_first},
+	};
+	return 0;
+}
+
+/* --- a device in software ----------------------------------------------------------------- */
+
+int function_rdma_before_move(const struct target *t, struct err *err)
+{
+	cleanup_nl struct nl host = {0};
+	struct rdma_device device;
+	int rc;
+
+	if (!is_soft(t))
+		return 0;
+	if (nl_init_rdma(&host, -1, err) < 0)
+		return -1;
+	rc = rdma_find_by_name(&host, t->state->rdma->name, &device, err);
+	return rc == 0 ? rdma_delete(&host, device.index, err) : MIN(rc, 0);
+}
+
+/* ENFILE: one of this name is still being deleted. EEXIST: the link has one. */
+static int add_soft(const struct target *t, struct nl *nl, const char *if_name, struct err *err)
+{
+	const struct err passing = {.sys = EBUSY};
+	struct patience patience = {0};
+
+	while (rdma_add(nl, t->state->rdma->name, t->state->rdma->kind, if_name, err) < 0) {
+		if (err->sys == EEXIST)
+			return 0;
+		if (err->sys != ENFILE || !patience_waits(&patience, &passing))
+			return -1;
+	}
+	return 0;
+}
+
+int function_rdma_after_move(struct target *t, struct err *err)
+{
+	cleanup_nl struct nl host = {0};
+
+	if (!is_soft(t))
+		return 0;
+	if (target_refresh(t, err) < 0)
+		return -1;
+	if (!target_has_link(t))
+		return 0;
+	return nl_init_rdma(&host, -1, err) < 0 ? -1 : add_soft(t, &host, t->link.name, err);
+}
+
+/* --- into the pod ------------------------------------------------------------------------- */
+
+/* The kernel adds the GIDs of an address in the background. */
+static struct rec_int find_gid(
+	const struct target *t, const char *name, const struct strlist *addresses)
+{
+	cleanup_free char *path =
+		is_soft(t) ? xasprintf(SOFT_DEVICES "/%s", name)
+			   : xasprintf(PCI_DEVICES "/%s/infiniband/%s", t->state->addr, name);
+	struct err missing;
+	cleanup_close int dir = sysfs_open_dir(t->s->sys_fd, path, &missing);
+	struct patience patience = {0};
+
+	missing.sys = EAGAIN;
+	do {
+		for (size_t i = 0; dir >= 0 && i < addresses->n; i++) {
+			const int index = rdma_gid_index(dir, addresses->v[i]);
+
+			if (index >= 0)
+				return (struct rec_int){index, true};
+		}
+	} while (dir >= 0 && addresses->n > 0 && patience_waits(&patience, &missing));
+	return (struct rec_int){0};
+}
+
+/* 1: it is not on the host. */
+static int find_on_host(const struct target *t, const struct device_rdma *request,
+	struct nl *host, struct nl *pod, struct rdma_device *ret, struct err *err)
+{
+	if (!is_soft(t))
+		return *t->vf.around.rdma ? rdma_find_by_name(host, t->vf.around.rdma, ret, err)
+					  : 1;
+	if (add_soft(t, pod, request->if_name, err) < 0)
+		return -1;
+	return rdma_find_by_name(host, t->state->rdma->name, ret, err);
+}
+
+static int check_is_in_pod(const struct target *t, struct nl *pod, struct err *err)
+{
+	const struct rdma_state *rdma = t->state->rdma;
+	struct rdma_device device;
+	const int rc = rdma->index.set
+			       ? rdma_find_by_index(pod, (uint32_t)rdma->index.v, &device, err)
+			       : 1;
+
+	if (rc <= 0)
+		return rc;
+	return err_set(err, ERR_BUSY,
+		"device %s of function %s is neither on the host nor in the pod: it returns "
+		"when its present namespace ends",
+		rdma->name, t->state->addr);
+}
+
+/* The kernel has made the link of InfiniBand anew. */
+static int mark_new_link(struct target *t, struct err *err)
+{
+	if (!t->state->rdma->moves_first.v)
+		return 0;
+	return target_refresh(t, err) < 0 ? -1 : target_mark(t, err);
+}
+
+int function_rdma_give(struct target *t, const struct device_rdma *request, struct nl *pod,
+	int pod_netns_fd, struct err *err)
+{
+	struct rdma_state *rdma = t->state->rdma;
+	cleanup_nl struct nl host = {0};
+	struct rdma_device device;
+	bool is_exclusive;
+	int rc;
+
+	if (!rdma)
+		return err_set(err, ERR_INVALID, "the claim has no RDMA device");
+	if (nl_init_rdma(&host, -1, err) < 0 ||
+		rdma_is_exclusive(&host, &is_exclusive, err) < 0)
+		return -1;
+	rc = find_on_host(t, request, &host, pod, &device, err);
+	if (rc != 0)
+		return rc < 0 || check_is_in_pod(t, pod, err) < 0 ? -1 : mark_new_link(t, err);
+	if (str_equal(device.protocol, "roce")) {
+		const struct rec_int gid = find_gid(t, device.name, &request->addresses);
+
+		rc = gid.set != rdma->gid_index.set || gid.v != rdma->gid_index.v;
+		rdma->gid_index = gid;
+	}
+	if (!is_exclusive)
+		return 0;
+	if (rc || !rdma->index.set || rdma->index.v != device.index) {
+		rdma->index = (struct rec_int){device.index, true};
+		return target_waits_for(t, "the record of the RDMA device", err);
+	}
+	return rdma_move(&host, device.index, pod_netns_fd, err) < 0 ? -1
+								     : mark_new_link(t, err);
+}
+
+/* --- after the claim ---------------------------------------------------------------------- */
+
+int function_rdma_restore(struct target *t, struct err *err)
+{
+	cleanup_free char *verbs =
+		xasprintf(PCI_DEVICES "/%s/infiniband_verbs", t->state->addr);
+	const struct rdma_state *rdma = t->state->rdma;
+	cleanup_nl struct nl host = {0};
+	struct rdma_device device;
+	int rc;
+
+	if (!rdma)
+		return 0;
+	if (is_soft(t))
+		return function_rdma_after_move(t, err);
+	/* sysfs shows the verbs device of all namespaces; without one the module has been removed */
+	if (!*t->vf.around.rdma && sysfs_has(t->s->sys_fd, verbs))
+		return err_set(err, ERR_BUSY,
+			"RDMA device %s of function %s is in another network namespace, and "
+			"returns when that ends",
+			rdma->name, t->state->addr);
+	if (!*t->vf.around.rdma || strcmp(t->vf.around.rdma, rdma->name) == 0)
+		return 0;
+	if (nl_init_rdma(&host, -1, err) < 0)
+		return -1;
+	rc = rdma_find_by_name(&host, t->vf.around.rdma, &device, err);
+	if (rc == 0)
+		rc = rdma_rename(&host, device.index, rdma->name, err);
+	/* the kernel numbers devices as they come, so another function may have the name by now */
+	return rc < 0 && err->sys != EEXIST ? -1 : 0;
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The RDMA device of a function whose claim asks for it: the adapter's own, or one in software (rxe, siw) that an administrator
+ * has put on its link. Without such a claim these functions do nothing.
+ */
+
+#include "dmgr-sriov/handover/target.h"
+
+/* Finds it, and saves its name. Changes nothing in the kernel. */
+int function_rdma_record(struct target *t, struct err *err);
+
+/* A device in software ends with each move of its link. Call this before a move. */
+int function_rdma_before_move(const struct target *t, struct err *err);
+/* Creates a device in software again if the link is on the host. */
+int function_rdma_after_move(struct target *t, struct err *err);
+
+/* Gives it to the pod that has the link; pod is an RDMA socket there. May return MANAGER_UNFINISHED. */
+int function_rdma_give(struct target *t, const struct device_rdma *request, struct nl *pod,
+	int pod_netns_fd, struct err *err);
+
+/* Restores it on the host. ERR_BUSY: it is still in another namespace. */
+int function_rdma_restore(struct target *t, struct err *err);

@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Whether a function still is what its claim has set up. A function that is removed, or loses its
+ * driver, takes its link from the pod. It returns with a new link on the host, and its port has the
+ * adapter's defaults.
+ *
+ * A function without a driver is not bound here: it is about to be removed, or to get another.
+ */
+#include <string.h>
+
+#include "common/manager/link_count.h"
+#include "common/netdev/vfio.h"
+#include "dmgr-sriov/handover/target.h"
+#include "dmgr-sriov/port/port.h"
+
+static int is_lost(struct device_verdict *ret, bool is_back, char *why)
+{
+	ret->lost = why;
+	ret->is_back = (struct rec_bool){is_back, true};
+	return 0;
+}
+
+/* A route in the claim's VLAN is not the node's own: a network manager has brought the link up there. */
+static int verify_unused(
+	const struct target *t, struct device_verdict *ret, const char *why, struct err *err)
+{
+	const struct device_config *config = t->d->alloc->config;
+	const int is_in_vlan =
+		config && config->vlan.v
+			? port_is_as_claimed(&t->s->host.nl, t->d->alloc, &t->vf, NULL, err)
+			: 0;
+	struct link_info link = t->link;
+
+	if (is_in_vlan < 0)
+		return -1;
+	link.up &= !is_in_vlan;
+	if (link_is_marked(&link) || target_check_link_unused(t, &link, err) == 0)
+		return is_lost(ret, true, xstrdup(why));
+	return err->kind == ERR_CONFLICT
+		       ? is_lost(ret, false, xasprintf("%s: %s", why, err->message))
+		       : -1;
+}
+
+static int verify_in_pod(const struct target *t, struct device_verdict *ret, struct err *err)
+{
+	if (target_has_link(t))
+		return verify_unused(t, ret, "its link is on the host, not in the pod", err);
+	if (!t->d->alloc->link)
+		return 0;
+	return is_lost(ret, false,
+		xasprintf("its link is neither in the pod nor on the host (driver %s)",
+			t->vf.driver));
+}
+
+/* A CNI plugin may have changed the mark. */
+static bool has_new_link(const struct target *t)
+{
+	return t->state->link && target_has_link(t) && !t->d->alloc->by_cni.v &&
+	       !link_mark_is(t->link.alias, t->d->mark);
+}
+
+static int verify_on_host(const struct target *t, struct device_verdict *ret, struct err *err)
+{
+	const bool is_on_vfio = strcmp(t->vf.driver, DRIVER_VFIO) == 0;
+	int rc;
+
+	if (!t->state->bound && !t->state->vfio.v)
+		return has_new_link(t)
+			       ? verify_unused(t, ret, "its link was created again", err)
+			       : 0;
+	if (!is_on_vfio && t->state->bound && target_has_link(t))
+		return verify_unused(
+			t, ret, "it has the kernel's driver instead of " DRIVER_VFIO, err);
+	if (!is_on_vfio)
+		return is_lost(ret, false,
+			xasprintf("it is bound to %s instead of " DRIVER_VFIO, t->vf.driver));
+	if (t->d->alloc->by_cni.v || vf_state_is_physical(t->state))
+		return 0;
+	rc = port_is_as_claimed(
+		&t->s->host.nl, t->d->alloc, &t->vf, config_mac(t->d->alloc->config), err);
+	return rc != 0 ? MIN(rc, 0)
+		       : is_lost(ret, true, xstrdup("its port has lost the claim's settings"));
+}
+
+int sriov_verify(
+	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+	const struct link_place *place = d->alloc->link;
+	const struct vf_state *state = d->state;
+	cleanup_target struct target t = {0};
+	struct sriov *s = ctx;
+
+	if (place && link_at_place(&s->host.nl, place, &link, err) == 0) {
+		ret->wants_watch = (struct rec_bool){
+			vf_state_is_physical(state) &&
+				!link_is_watched(&s->host.watches, d->name, place),
+			true};
+		return 0;
+	}
+	if (place && err->kind != ERR_NOT_FOUND)
+		return -1;
+	if (rebind_is_running(&s->rebinds, state->addr))
+		return err_set(err, ERR_BUSY, "its driver is being changed");
+	if (target_open(s, d, &t, err) < 0)
+		return err->kind == ERR_NOT_FOUND || err->kind == ERR_UNAVAILABLE
+			       ? is_lost(ret, false, xstrdup(err->message))
+			       : -1;
+	if (!*t.vf.driver)
+		return is_lost(ret, false, xstrdup("no driver is bound to it"));
+	return d->alloc->in_sandbox.v ? verify_in_pod(&t, ret, err)
+				      : verify_on_host(&t, ret, err);
+}

@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The functions of one adapter are created at a time. A driver may hang in the write, so this process
+ * waits for a limited time; a later call reads the answer, and returns it. After a failure that call
+ * does not retry at once, because other calls are waiting. When nothing is left to write the socket is
+ * closed, and the child exits.
+ */
+#include "dmgr-sriov/provision/provision.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/base/child.h"
+#include "common/base/log.h"
+#include "common/record/rec.h"
+#include "dmgr-sriov/pci/pci_pf.h"
+#include "dmgr-sriov/provision/provision_child.h"
+
+struct provisioner {
+	int fd;                 /* -1: the child has ended or was stopped */
+	struct provision_request pending; /* addr is "" when nothing is */
+	struct provision_request last;    /* the last that was answered; addr may be "" */
+	struct provision_answer answer;   /* to that */
+	bool is_news;           /* no call has returned it yet */
+	struct strmap failures; /* why the last try to create functions has failed, by address */
+	struct strlist logged;  /* texts; each is logged once */
+};
+
+struct provisioner *provisioner_start(int sys_fd, struct err *err)
+{
+	const int fd = child_start(provision_child_main, &sys_fd, err);
+	struct provisioner *p;
+
+	if (fd < 0)
+		return NULL;
+	p = xcalloc(1, sizeof(*p));
+	p->fd = fd;
+	return p;
+}
+
+void provisioner_end(struct provisioner *p)
+{
+	if (!p)
+		return;
+	close_fd(&p->fd);
+	strmap_fini(&p->failures);
+	strlist_fini(&p->logged);
+	free(p);
+}
+
+bool provisioner_has_ended(const struct provisioner *p)
+{
+	return p->fd < 0;
+}
+
+int provisioner_fd(const struct provisioner *p)
+{
+	return p->fd;
+}
+
+/* --- asking it ---------------------------------------------------------------------------- */
+
+/* Returns whether an answer has come, or the child has ended. */
+static bool read_answer(struct provisioner *p, unsigned wait_ms)
+{
+	struct pollfd poll_fd = {.fd = p->fd, .events = POLLIN};
+	const struct provision_request asked = p->pending;
+	struct provision_answer answer;
+	int rc;
+
+	if (p->fd < 0)
+		return false;
+	do
+		rc = poll(&poll_fd, 1, *asked.addr ? (int)wait_ms : 0);
+	while (rc < 0 && errno == EINTR);
+	if (rc <= 0)
+		return false;
+	p->pending = (struct provision_request){0};
+	if (recv(p->fd, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer)) {
+		close_fd(&p->fd);
+	} else {
+		p->last = asked;
+		p->answer = answer;
+		p->is_news = true;
+	}
+	return true;
+}
+
+bool provisioner_woken(struct provisioner *p)
+{
+	return read_answer(p, 0);
+}
+
+static int no_child(struct err *err)
+{
+	return err_set(err, ERR_UNAVAILABLE,
+		"the process that creates virtual functions has ended: restart dmgr-sriov");
+}
+
+/* The same text each time: a note that changes would be news each time. */
+static int still_at_it(const struct provisioner *p, struct err *err)
+{
+	return err_set(err, ERR_BUSY,
+		"the driver of %s has not created all of %u virtual functions yet",
+		p->pending.addr, p->pending.count);
+}
+
+/* What the last answer means. */
+static int outcome(const struct provisioner *p, struct err *err)
+{
+	const struct provision_request *r = &p->last;
+
+	if (p->answer.sys)
+		return err_errno(
+			err, p->answer.sys, "bus/pci/devices/%s/sriov_numvfs: writing %u", r->addr, r->count);
+	if (p->answer.count == 0)
+		return err_set(err, ERR_UNAVAILABLE,
+			"its driver has reported success and created no virtual function; some drivers need the interface to be up (bringUp: true)");
+	return 0;
+}
+
+static bool has_news(const struct provisioner *p, const char *addr)
+{
+	return p->is_news && strcmp(p->last.addr, addr) == 0;
+}
+
+static void send_request(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms)
+{
+	struct provision_request r = {.count = count};
+
+	if (p->fd < 0 || *p->pending.addr)
+		return;
+	(void)snprintf(r.addr, sizeof(r.addr), "%s", addr);
+	if (send(p->fd, &r, sizeof(r), MSG_NOSIGNAL) < 0) {
+		close_fd(&p->fd);
+		return;
+	}
+	p->pending = r;
+	(void)read_answer(p, wait_ms);
+}
+
+/* Sends the request, unless an answer for this function is waiting or the child is busy. */
+static int ask(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms, struct err *err)
+{
+	if (!has_news(p, addr))
+		send_request(p, addr, count, wait_ms);
+	if (has_news(p, addr)) {
+		p->is_news = false;
+		if (outcome(p, err) == 0)
+			return 0;
+		strmap_set(&p->failures, addr, err->message);
+		return -1;
+	}
+	if (p->fd < 0)
+		return no_child(err);
+	/* the reason of the earlier failure is more useful than that a retry is running */
+	if (strcmp(p->pending.addr, addr) == 0 && strmap_get(&p->failures, addr))
+		return err_set(err, ERR_INTERNAL, "%s", strmap_get(&p->failures, addr));
+	return still_at_it(p, err);
+}
+
+int provisioner_ask(struct provisioner *p, const struct provision_request *request, struct err *err)
+{
+	cleanup_close int ours = -1, its = -1;
+	int ends[2];
+
+	if (!p || p->fd < 0)
+		return no_child(err);
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
+		return err_errno(err, errno, "socketpair");
+	ours = ends[0];
+	its = ends[1];
+	if (child_send(p->fd, request, sizeof(*request), its) < 0)
+		return child_failed(errno, "binds drivers", err);
+	return take_fd(&ours);
+}
+
+/* --- what is configured ------------------------------------------------------------------- */
+
+static void tell(struct provisioner *p, enum log_level level, const char *text)
+{
+	if (strlist_has(&p->logged, text))
+		return;
+	strlist_add(&p->logged, text);
+	log_record(level, NO_FIELDS, "%s", text);
+}
+
+/* A driver may need many seconds for its functions, at each boot; that is news and no trouble. */
+static enum log_level level_of(const struct err *err)
+{
+	return err->kind == ERR_BUSY && !err->sys ? LOG_INFO : log_level_of(err);
+}
+
+static void note(struct provisioner *p, struct strlist *notes, enum log_level level,
+	const struct provision_iface *iface, const char *what)
+{
+	cleanup_free char *text = xasprintf("interface %s: %s", iface->if_name, what);
+
+	tell(p, level, text);
+	strlist_add(notes, text);
+}
+
+/* There are some already. */
+static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
+	const struct provision_iface *iface, struct strlist *notes)
+{
+	cleanup_free char *text = NULL;
+
+	if (pf->num_vfs == iface->count) {
+		text = xasprintf("interface %s: has its %u virtual functions already",
+			iface->if_name, pf->num_vfs);
+		tell(p, LOG_INFO, text);
+		return;
+	}
+	if (iface->count == 0) /* the default: it asks for nothing */
+		return;
+	text = xasprintf(
+		"has %u virtual functions, which are left as they are, not %u as "
+		"configured; to have them made anew, remove them while no pod uses one: "
+		"echo 0 > /sys/bus/pci/devices/%s/sriov_numvfs, then restart dmgr-sriov",
+		pf->num_vfs, iface->count, pf->addr);
+	note(p, notes, LOG_WARN, iface, text);
+}
+
+/* Whether it is done. */
+static bool work_off(struct provisioner *p, int sys_fd, const struct provision_iface *iface,
+	unsigned wait_ms, struct strlist *notes)
+{
+	const char *name = *iface->link ? iface->link : iface->if_name;
+	struct err err = ERR_INIT;
+	struct pci_pf pf;
+
+	if (pci_pf_by_name(sys_fd, name, &pf, &err) < 0) {
+		note(p, notes, LOG_ERROR, iface, err.message);
+		return false;
+	}
+	if (iface->count > pf.total_vfs) {
+		(void)err_set(&err, ERR_INVALID,
+			"can have at most %u virtual functions, not %u", pf.total_vfs,
+			iface->count);
+		note(p, notes, LOG_ERROR, iface, err.message);
+		return false;
+	}
+	/* while they are being created there are some already */
+	if (pf.num_vfs > 0 && strcmp(p->pending.addr, pf.addr) != 0 && !has_news(p, pf.addr)) {
+		leave_alone(p, &pf, iface, notes);
+		return true;
+	}
+	if (iface->count == 0)
+		return true;
+	if (ask(p, pf.addr, iface->count, wait_ms, &err) < 0) {
+		note(p, notes, level_of(&err), iface, err.message);
+		return false;
+	}
+	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual functions were made",
+		p->answer.count);
+	pf.num_vfs = p->answer.count;
+	if (pf.num_vfs != iface->count)
+		leave_alone(p, &pf, iface, notes);
+	return true;
+}
+
+int provision(struct provisioner *p, int sys_fd, const struct provision_iface *ifaces, size_t n,
+	unsigned wait_ms, bool keep_child, struct strlist *notes)
+{
+	bool all = true;
+
+	(void)read_answer(p, wait_ms);
+	for (size_t i = 0; i < n; i++)
+		all &= work_off(p, sys_fd, &ifaces[i], wait_ms, notes);
+	if (all && !keep_child && !*p->pending.addr)
+		close_fd(&p->fd);
+	return all ? 0 : 1;
+}

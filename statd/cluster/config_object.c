@@ -1,0 +1,299 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each version of the spec is checked once, completely, as at the start. If the first one that a
+ * process sees is invalid, the saved one is used instead.
+ */
+#include "statd/cluster/config_object.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/base/file.h"
+#include "common/base/log.h"
+#include "common/kube/node_config.h"
+
+#define SAVED_FILE      "config.json"
+#define SAVED_MODE      0644
+
+/* --- the saved configuration -------------------------------------------------------------- */
+
+static void write_saved(const struct config_object *o, const json_t *saved)
+{
+	cleanup_free char *text = json_dumps(saved, JSON_COMPACT);
+	struct err err;
+
+	if (text && file_write_unsynced(o->state_fd, SAVED_FILE, text, strlen(text), SAVED_MODE,
+			    &err) < 0)
+		LOG(WARN, FIELDS(F("err", err.message)),
+			"the accepted configuration cannot be saved for a restart");
+}
+
+static void save(const struct config_object *o, const json_t *object)
+{
+	json_t *saved = json_pack("{ss ss s{ss} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
+		CONFIG_KIND, "metadata", "name", o->node_name, "spec",
+		json_object_get(object, "spec"));
+
+	write_saved(o, saved);
+	json_decref(saved);
+}
+
+static int read_saved(const struct config_object *o, json_t **ret, struct err *err)
+{
+	cleanup_close int fd =
+		openat(o->state_fd, SAVED_FILE, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK);
+	json_error_t where;
+
+	if (fd < 0)
+		return err_errno(err, errno, SAVED_FILE);
+	*ret = json_loadfd(fd, JSON_REJECT_DUPLICATES, &where);
+	return *ret ? 0 : err_set(err, ERR_INVALID, SAVED_FILE ": %s", where.text);
+}
+
+/* They keep their sections, by which they free what claims have. Returns whether something changes. */
+static bool disable_managers(const json_t *saved)
+{
+	json_t *managers = json_object_get(json_object_get(saved, "spec"), "deviceManagerConfigs"), *section;
+	bool changed = false;
+	const char *name;
+
+	json_object_foreach (managers, name, section) {
+		changed |= json_is_true(json_object_get(section, "enabled"));
+		(void)json_object_set_new(section, "enabled", json_false());
+	}
+	return changed;
+}
+
+/* without_managers: the node's configuration was deleted, and that is saved, too. */
+static int load_saved(const struct config_object *o, bool without_managers, struct node_config *ret,
+	struct err *err)
+{
+	json_t *saved;
+	int r = read_saved(o, &saved, err);
+
+	if (r < 0)
+		return -1;
+	if (without_managers && disable_managers(saved))
+		write_saved(o, saved);
+	r = config_decode(saved, NULL, o->node_name, ret, err);
+	json_decref(saved);
+	return r;
+}
+
+/* --- accepting and refusing --------------------------------------------------------------- */
+
+static void use(struct config_object *o, struct node_config *config)
+{
+	o->is_used = true;
+	o->is_idle = false;
+	o->owner->accepted(o->ctx, config);
+}
+
+void config_object_use_saved(struct config_object *o)
+{
+	struct node_config saved;
+	struct err err;
+
+	if (load_saved(o, false, &saved, &err) == 0) {
+		LOG(WARN, NO_FIELDS, "starting with the configuration that was accepted last");
+		use(o, &saved);
+		return;
+	}
+	if (err.sys != ENOENT)
+		LOG(WARN, FIELDS(F("err", err.message)), "the saved configuration cannot be used");
+}
+
+static void refuse(struct config_object *o, const struct err *why)
+{
+	cleanup_free char *what = xasprintf("a valid " CONFIG_KIND ": %s", why->message);
+
+	o->refused = xstrdup(why->message);
+	LOG(ERROR, FIELDS(F("err", why->message)), "invalid configuration%s",
+		o->is_used ? "; the last accepted one stays in use" : "");
+	if (!o->is_used)
+		config_object_use_saved(o);
+	if (!o->is_used)
+		o->owner->waiting(o->ctx, what);
+}
+
+/* spec is taken. */
+static void check_spec(struct config_object *o, const json_t *object, char *spec)
+{
+	struct node_config config;
+	struct err err;
+
+	free(o->spec);
+	o->spec = spec;
+	free(take_ptr(o->refused));
+	if (config_decode(object, NULL, o->node_name, &config, &err) < 0) {
+		refuse(o, &err);
+		return;
+	}
+	LOG(INFO, NO_FIELDS, "network driver configuration %s", o->is_used ? "changed" : "found");
+	save(o, object);
+	use(o, &config);
+}
+
+/* --- the object --------------------------------------------------------------------------- */
+
+static void forget_object(struct config_object *o)
+{
+	free(take_ptr(o->uid));
+	free(take_ptr(o->spec));
+	free(take_ptr(o->refused));
+	json_decref(o->status);
+	o->status = NULL;
+	ip_set_fini(&o->ranges);
+}
+
+static void take_object(struct config_object *o, const json_t *object)
+{
+	const json_t *meta = json_object_get(object, "metadata");
+	const char *uid = json_string_value(json_object_get(meta, "uid"));
+	char *spec = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
+
+	if (!spec)
+		spec = xstrdup("");
+	o->is_idle = false;
+	o->is_read = true;
+	free(o->uid);
+	o->uid = xstrdup(uid ? uid : "");
+	o->generation = json_integer_value(json_object_get(meta, "generation"));
+	o->is_operators = is_written_by_operator(object);
+	ip_set_fini(&o->ranges);
+	if (!o->is_operators)
+		o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
+	json_decref(o->status);
+	o->status = json_deep_copy(json_object_get(object, "status"));
+	if (o->spec && strcmp(o->spec, spec) == 0)
+		free(spec);
+	else
+		check_spec(o, object, spec);
+}
+
+static void missing(struct config_object *o)
+{
+	const bool was_there = o->uid || !o->is_read;
+	cleanup_free char *what = NULL;
+	struct node_config saved;
+	struct err err;
+
+	forget_object(o);
+	o->is_read = true;
+	if (o->is_used && !was_there)
+		return;
+	if (load_saved(o, true, &saved, &err) == 0) {
+		LOG(WARN, NO_FIELDS,
+			"the node's configuration was deleted; it offers no devices any more, and claims keep theirs");
+		use(o, &saved);
+		return;
+	}
+	if (err.sys != ENOENT)
+		LOG(WARN, FIELDS(F("err", err.message)), "the saved configuration cannot be used");
+	if (o->is_used)
+		return;
+	what = xasprintf("a " CONFIG_KIND " named %s", o->node_name);
+	LOG(INFO, NO_FIELDS, "waiting for %s", what);
+	o->is_idle = true;
+	o->owner->waiting(o->ctx, what);
+}
+
+char *config_object_note(const struct config_object *o)
+{
+	if (!o->is_used || !o->is_read)
+		return NULL;
+	if (!o->uid)
+		return xstrdup("the node's " CONFIG_KIND " was deleted: the node offers no devices, and claims keep theirs");
+	if (o->refused)
+		return xasprintf("the node's " CONFIG_KIND " is invalid, and the last accepted one stays in use: %s",
+			o->refused);
+	return NULL;
+}
+
+/* --- the watch ---------------------------------------------------------------------------- */
+
+static void on_begin(void *ctx)
+{
+	struct config_object *o = ctx;
+
+	o->is_listed = false;
+}
+
+static void on_event(void *ctx, enum kube_event event, const json_t *object)
+{
+	struct config_object *o = ctx;
+
+	if (event == KUBE_DELETED) {
+		missing(o);
+	} else {
+		o->is_listed = true;
+		take_object(o, object);
+	}
+	o->owner->changed(o->ctx);
+}
+
+static void on_synced(void *ctx, const char *resource_version UNUSED)
+{
+	struct config_object *o = ctx;
+
+	if (o->is_listed)
+		return;
+	missing(o);
+	o->owner->changed(o->ctx);
+}
+
+static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_ms UNUSED)
+{
+	struct config_object *o = ctx;
+	cleanup_free char *what = NULL;
+
+	kube_log_retry(o->kube, error, "cannot watch the node's configuration; retrying");
+	if (o->is_used && o->is_read)
+		return;
+	if (error->status == 404)
+		what = xstrdup("the kind " CONFIG_KIND ", which the API server does not know: apply netclaim's CustomResourceDefinitions");
+	else
+		what = xasprintf("the node's " CONFIG_KIND ": %s", error->err.message);
+	(o->is_read ? o->owner->waiting : o->owner->unreadable)(o->ctx, what);
+}
+
+static const struct kube_watch_ops watch_ops = {
+	.begin = on_begin,
+	.event = on_event,
+	.synced = on_synced,
+	.failed = on_failed,
+};
+
+void config_object_init(struct config_object *o, struct kube *kube, const char *node_name,
+	int state_fd, const struct config_object_owner *owner, void *ctx)
+{
+	*o = (struct config_object){.kube = kube,
+		.node_name = node_name,
+		.state_fd = state_fd,
+		.owner = owner,
+		.ctx = ctx};
+}
+
+void config_object_watch(struct config_object *o)
+{
+	cleanup_free char *path =
+		kube_path(CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, NULL, NULL);
+	cleanup_free char *selector = xasprintf("metadata.name=%s", o->node_name);
+	cleanup_buf struct buf query = BUF_INIT;
+
+	kube_query(&query, "fieldSelector", selector);
+	o->watch = kube_watch_new(o->kube, path, query.data, 1, &watch_ops, o);
+}
+
+void config_object_close(struct config_object *o)
+{
+	kube_watch_free(o->watch);
+	o->watch = NULL;
+}
+
+void config_object_fini(struct config_object *o)
+{
+	forget_object(o);
+}

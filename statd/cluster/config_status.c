@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The status is computed anew a moment after each change, and compared with the object's. While the
+ * configuration is not applied it is computed again and again, because not every change is reported
+ * here. What may pass is written only after a while: each restart of a process would otherwise be two
+ * writes on each node.
+ */
+#include "statd/cluster/config_status.h"
+
+#include "common/base/log.h"
+
+#define MOMENT_MS   200   /* changes come several at a time */
+#define AGAIN_MS    2000
+#define LATER_MS    30000 /* while it is reported that something is missing */
+#define PATIENCE_MS 10000 /* longer than a process of netclaim needs to restart */
+
+static void look(struct config_status *r);
+
+static void on_timer(uv_timer_t *timer)
+{
+	look(timer->data);
+}
+
+static void look_in(struct config_status *r, uint64_t delay_ms)
+{
+	if (r->is_open)
+		(void)uv_timer_start(&r->timer, on_timer, delay_ms, 0);
+}
+
+static void tell_trouble(struct config_status *r, const struct kube_error *error)
+{
+	if (str_equal(r->trouble, error->err.message))
+		return;
+	free(r->trouble);
+	r->trouble = xstrdup(error->err.message);
+	LOG(WARN, FIELDS(F("err", r->trouble)),
+		"cannot write the status of the node's configuration; retrying");
+}
+
+static void on_written(void *ctx, const struct kube_error *error, const json_t *object)
+{
+	struct config_status *r = ctx;
+
+	r->call = NULL;
+	if (!error) {
+		r->attempts = 0;
+		free(take_ptr(r->trouble));
+		json_decref(r->object->status);
+		r->object->status = json_deep_copy(json_object_get(object, "status"));
+		if (r->sends_in_use && !json_object_get(r->object->status, STATUS_IN_USE))
+			r->no_in_use = r->object->generation;
+		if (r->sends_subnets && !verdict_status_has_subnets(r->object->status))
+			r->no_subnets = r->object->generation;
+		config_status_changed(r);
+	} else if (error->status == 404) {
+		r->no_status = r->object->generation;
+		if (!r->has_told)
+			LOG(INFO, NO_FIELDS,
+				"the API server has no status for a " CONFIG_KIND ", as with Cilium's definition of it; statctl status shows the same");
+		r->has_told = true;
+	} else {
+		tell_trouble(r, error);
+		look_in(r, kube_backoff_ms(r->attempts++, error->retry_after_ms));
+	}
+}
+
+/* The UID prevents a write to another object of the same name. */
+static void write_status(struct config_status *r, json_t *status)
+{
+	const struct config_object *o = r->object;
+	cleanup_free char *path = kube_path(
+		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
+	json_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
+
+	r->sends_subnets = verdict_status_has_subnets(status);
+	r->sends_in_use = json_object_get(status, STATUS_IN_USE) != NULL;
+	if (!r->sends_in_use && json_object_get(o->status, STATUS_IN_USE))
+		(void)json_object_set_new(status, STATUS_IN_USE, json_null()); /* deletes an earlier list */
+	r->call = kube_start(o->kube,
+		&(struct kube_request){.method = "PATCH",
+			.path = path,
+			.content_type = "application/merge-patch+json",
+			.body = body},
+		on_written, r);
+	json_decref(body);
+}
+
+/* Whether the verdict can be reported. */
+static bool is_settled(struct config_status *r, const struct verdict *v)
+{
+	if (v->refused || !v->reason) {
+		r->since_ms = 0;
+		return true;
+	}
+	if (!r->since_ms)
+		r->since_ms = now_ms();
+	return !v->may_pass || now_ms() - r->since_ms >= PATIENCE_MS;
+}
+
+/* Sets the timer if the verdict can change without an event. */
+static void look_again(struct config_status *r, const struct verdict *v, bool is_reported)
+{
+	const uint64_t now = now_ms();
+	uint64_t delay_ms = UINT64_MAX;
+
+	if (v->reason)
+		delay_ms = is_reported ? LATER_MS : AGAIN_MS;
+	if (v->wanted_until_ms)
+		delay_ms = MIN(delay_ms, MAX(v->wanted_until_ms, now) - now + MOMENT_MS);
+	if (delay_ms != UINT64_MAX)
+		look_in(r, delay_ms);
+}
+
+static void look(struct config_status *r)
+{
+	const struct config_object *o = r->object;
+	struct verdict v = {.generation = o->generation, .refused = o->refused};
+	json_t *status = NULL;
+	bool settled;
+
+	if (!o->uid || r->call || r->no_status == o->generation)
+		return;
+	if (!v.refused)
+		r->judge(r->ctx, &v);
+	if (r->no_in_use == o->generation)
+		json_decref(take_ptr(v.in_use));
+	v.omits_subnets = r->no_subnets == o->generation;
+	settled = is_settled(r, &v);
+	if (settled)
+		status = verdict_status(&v, o->status, wall_ms());
+	look_again(r, &v, settled && !status);
+	if (status)
+		write_status(r, status);
+	free(v.message);
+	free(v.empty_pools);
+	json_decref(v.in_use);
+	json_decref(v.wanted);
+}
+
+void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_object *object,
+	void (*judge)(void *ctx, struct verdict *ret), void *ctx)
+{
+	*r = (struct config_status){.object = object, .judge = judge, .ctx = ctx, .is_open = true};
+	(void)uv_timer_init(loop, &r->timer);
+	r->timer.data = r;
+}
+
+void config_status_changed(struct config_status *r)
+{
+	const bool is_soon = r->is_open && uv_is_active((const uv_handle_t *)&r->timer) &&
+			     uv_timer_get_due_in(&r->timer) <= MOMENT_MS;
+
+	if (r->attempts == 0 && !is_soon)
+		look_in(r, MOMENT_MS);
+}
+
+void config_status_close(struct config_status *r)
+{
+	if (!r->is_open)
+		return;
+	r->is_open = false;
+	kube_cancel(r->call);
+	r->call = NULL;
+	free(take_ptr(r->trouble));
+	uv_close((uv_handle_t *)&r->timer, NULL);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Writes the status of the node's CiliumNetworkDriverNodeConfig (config/verdict.h), for the operator and
+ * for people. Nothing waits for it: it is written when it differs, and retried until it succeeds.
+ */
+
+#include <uv.h>
+
+#include "statd/cluster/config_object.h"
+#include "statd/config/verdict.h"
+
+struct config_status {
+	struct config_object *object; /* borrowed */
+	/* Fills in why the configuration is not applied completely, if it is not. */
+	void (*judge)(void *ctx, struct verdict *ret);
+	void *ctx;
+	uv_timer_t timer;
+	struct kube_call *call; /* the running write */
+	unsigned attempts;      /* number of consecutive failures */
+	uint64_t since_ms;      /* now_ms() when it was first found to be not applied; 0: it is */
+	int64_t no_status;      /* generation at which the API server had no status for the object */
+	bool sends_in_use;      /* the running write has the addresses in use */
+	int64_t no_in_use;      /* generation at which the API server dropped them: its definition is older */
+	int64_t no_subnets;     /* the same two for the subnets in which pods wait */
+	bool sends_subnets;
+	bool has_told;          /* that it has none */
+	char *trouble;          /* the last failure, to log each once */
+	bool is_open;
+};
+
+void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_object *object,
+	void (*judge)(void *ctx, struct verdict *ret), void *ctx);
+/* Something has changed that the status may describe. Does nothing unless it is open. */
+void config_status_changed(struct config_status *r);
+/* Ends it; a running write is cancelled. */
+void config_status_close(struct config_status *r);

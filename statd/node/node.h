@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The root struct: all state of statd. The goals receive a pointer to it. statd.h has the
+ * functions that start and stop it.
+ */
+
+#include <uv.h>
+
+#include "common/base/daemon.h"
+#include "common/wire/rpc.h"
+#include "statd/claims/claim_addresses.h"
+#include "statd/cluster/cluster.h"
+#include "statd/cluster/service_subnets.h"
+#include "statd/config/config.h"
+#include "statd/config/options.h"
+#include "statd/goals/types.h"
+#include "statd/metrics/metrics.h"
+#include "statd/node/history.h"
+#include "statd/node/peers.h"
+#include "statd/offer/offer.h"
+#include "statd/slices/publisher.h"
+#include "statd/slices/slice_sink.h"
+#include "statd/store/event.h"
+#include "statd/store/record.h"
+#include "statd/store/status_queue.h"
+#include "statd/store/store.h"
+#include "statd/tables/sandbox_table.h"
+#include "statd/tables/schema.h"
+
+struct statd;
+
+/* Callbacks from the goals to statd.c. */
+struct statd_life {
+	/* The allocations are restored: start serving. */
+	void (*restored)(struct statd *s);
+	/* A manager has completed its start: statd may be ready now. */
+	void (*check_ready)(struct statd *s);
+	/* The last job has ended while statd is stopping. */
+	void (*idle)(struct statd *s);
+};
+
+enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
+
+struct run;
+struct metrics_endpoint;
+struct traffic;
+
+struct statd {
+	uv_loop_t *loop;
+	struct daemon daemon;
+	const struct statd_options *options;
+	struct node_config config;
+	bool configured; /* config is valid, and store exists */
+	/* what of a changed configuration is not applied, see reconfigure.c */
+	char *wanted_driver; /* another driverName; NULL: none */
+	struct strlist empty_pools; /* as they were last logged */
+	char *refusals[MANAGERS_MAX]; /* by role: why a manager refuses its section, or NULL */
+	char *waiting;   /* what the start waits for, for people; NULL: nothing */
+	struct cluster cluster;
+	struct events events;
+	struct history history;
+	struct tables tables;
+	struct table_watch *watches[2];
+	struct store *store;
+	struct slice_sink *sink; /* NULL: the API server has not answered yet */
+	struct goals goals;
+	struct records records;
+	struct strlist broken; /* UIDs of claims whose records cannot be read */
+	struct address_turns address_turns;
+	struct service_subnets service_subnets;
+	struct retry plugins_retry; /* while a plugin of an address pool is not installed */
+	struct strmap broken_devices; /* devices in those records -> UID of the claim */
+	struct status_queue status;
+	struct run *runs;
+	struct sandboxes sandboxes;
+	struct peers peers;
+	struct rpc_conn *sleepers[MANAGERS_MAX]; /* by role: of a manager that is not enabled, or NULL */
+	int socket_fds[SOCKET_MAX]; /* until the sockets are served */
+	struct rpc_server *servers[SOCKET_MAX];
+	struct query_watch *query_watches;
+	int64_t started_ms; /* wall clock */
+	size_t n_jobs;      /* goals that are queued or run, and other work; a stop waits for them */
+	bool ready;         /* both tables are initialised, and the fronts are notified */
+	bool stopping;
+	const struct statd_life *life;
+
+	/* restoring */
+	struct retry restore_retry;
+	struct strlist from_status; /* claims that are not recorded yet */
+	struct strmap unprepared; /* UID -> namespace/name: allocated to a pod, not prepared */
+	/* The store has an unreadable claim. A mark in the kernel may belong to it, so
+	 * leftovers are not freed. */
+	bool has_unreadable;
+	bool audited[MANAGERS_MAX]; /* by role */
+
+	struct publisher publisher;
+	struct offer offer;
+	uint64_t health_told; /* hash of the last report of health.c; 0: none */
+	struct retry health_retry;
+	struct metrics metrics;
+	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
+	struct traffic *traffic; /* the reading of counters that is under way; NULL: none */
+};
+
+/* Call these at the beginning and the end of each job, so that a stop can wait for it. */
+void statd_job_begin(struct statd *s);
+void statd_job_end(struct statd *s);
+
+/* Sets the description of what the start waits for. */
+void statd_wait_for(struct statd *s, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));

@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/node/peers.h"
+
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "common/base/log.h"
+#include "common/base/util.h"
+
+static const char *const role_names[PEER_ROLE_MAX] = {
+	[PEER_NETNSD] = "netnsd",
+	[PEER_IPAM_CNI] = "ipam-cni",
+	[PEER_NETNSD_DHCP] = "netnsd-dhcp",
+	[PEER_DRAPLUGIND] = "draplugind",
+	[PEER_NRIHOOKD] = "nrihookd",
+	[PEER_IPAM_DHCP] = "ipam-dhcp",
+};
+
+const char *peer_role_name(enum peer_role role)
+{
+	if (role < PEER_NETNSD)
+		return manager_types[role] ? manager_types[role]->program : NULL;
+	return role < PEER_ROLE_MAX ? role_names[role] : "unknown";
+}
+
+enum peer_role peer_role_of_manager(const char *type)
+{
+	for (int r = 0; manager_types[r]; r++)
+		if (strcasecmp(manager_types[r]->name, type) == 0)
+			return (enum peer_role)r;
+	if (strcmp(type, "ipam") == 0)
+		return PEER_IPAM_CNI;
+	if (strcmp(type, "netns-dhcp") == 0)
+		return PEER_NETNSD_DHCP;
+	return strcmp(type, "netns") == 0 ? PEER_NETNSD : PEER_NONE;
+}
+
+enum peer_role peer_role_of_front(const char *role)
+{
+	for (int r = PEER_DRAPLUGIND; r < PEER_ROLE_MAX; r++)
+		if (strcmp(role_names[r], role) == 0)
+			return (enum peer_role)r;
+	return PEER_NONE;
+}
+
+bool peer_is_draining(const struct peer *peer)
+{
+	return strcmp(peer->state, "draining") == 0;
+}
+
+bool peer_is_registered(const struct peer *peer)
+{
+	return strcmp(peer->state, "registered") == 0 || peer_is_draining(peer);
+}
+
+static void keep_failure(struct peer *p, const char *state, const char *detail)
+{
+	if (strcmp(state, "failed") != 0 && strcmp(state, "registered") != 0)
+		return;
+	free(p->failure);
+	p->failure = strcmp(state, "failed") == 0 ? xstrdup_opt(detail) : NULL;
+}
+
+char *peer_describe(const struct peer *peer)
+{
+	if (!peer->failure || str_equal(peer->detail, peer->failure))
+		return xstrdup_opt(peer->detail);
+	return xasprintf("%s%slast failure: %s", peer->detail ? peer->detail : "",
+		peer->detail ? "; " : "", peer->failure);
+}
+
+void peer_set_state(
+	struct peers *peers, enum peer_role role, const char *state, const char *detail)
+{
+	struct peer *p = &peers->peer[role];
+
+	keep_failure(p, state, detail);
+	if (strcmp(p->state, state) != 0)
+		p->since_ms = wall_ms();
+	(void)snprintf(p->state, sizeof(p->state), "%s", state);
+	free(p->detail);
+	p->detail = xstrdup_opt(detail);
+}
+
+void peers_init(struct peers *peers)
+{
+	*peers = (struct peers){0};
+	for (int r = 0; r < PEER_ROLE_MAX; r++)
+		peer_set_state(peers, (enum peer_role)r, "missing", "it has not connected yet");
+}
+
+static void peer_fini(struct peer *p)
+{
+	free(p->detail);
+	free(p->failure);
+	free(p->left_open);
+	strlist_fini(&p->notes);
+	strlist_fini(&p->lacks);
+}
+
+void peers_fini(struct peers *peers)
+{
+	for (int r = 0; r < PEER_ROLE_MAX; r++)
+		peer_fini(&peers->peer[r]);
+	*peers = (struct peers){0};
+}
+
+void peer_expect(struct peers *peers, enum peer_role role)
+{
+	peers->peer[role].expected = true;
+}
+
+void peer_set_user(struct peers *peers, enum peer_role role, uid_t uid)
+{
+	peers->peer[role].has_user = true;
+	peers->peer[role].uid = uid;
+}
+
+void peer_set_group(struct peers *peers, enum peer_role role, gid_t group)
+{
+	peers->peer[role].group = group;
+}
+
+static int wrong_user(const struct peer *p, const struct rpc_peer *who, const char *role, struct err *err)
+{
+	if (who->uid != 0)
+		return err_set(err, ERR_CONFLICT,
+			"%s has another user than %u: set it with --%s-user of statd", role,
+			who->uid, role);
+	return err_set(err, ERR_CONFLICT,
+		"%s must run in group %u, but this process runs in group %u: restart it", role, p->group,
+		who->gid);
+}
+
+int peer_check_user(const struct peers *peers, enum peer_role role, const struct rpc_conn *conn,
+	struct err *err)
+{
+	const struct peer *p = &peers->peer[role];
+	const struct rpc_peer *who = rpc_conn_peer(conn);
+
+	if (who->uid == geteuid() || (who->uid == 0 && who->gid == p->group) ||
+		(p->has_user && who->uid == p->uid))
+		return 0;
+	(void)wrong_user(p, who, peer_role_name(role), err);
+	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", err->message)),
+		"process %d is refused", (int)who->pid);
+	return -1;
+}
+
+/* Whether a process has a new connection while the end of its old one is not read yet. */
+static bool is_same_process(const struct rpc_conn *a, const struct rpc_conn *b)
+{
+	return rpc_conn_peer(a)->pid > 0 && rpc_conn_peer(a)->pid == rpc_conn_peer(b)->pid;
+}
+
+static int refuse_second(
+	enum peer_role role, const struct rpc_conn *first, struct rpc_conn *conn, struct err *err)
+{
+	const int pid = (int)rpc_conn_peer(first)->pid, second = (int)rpc_conn_peer(conn)->pid;
+
+	(void)err_set(err, ERR_CONFLICT,
+		"process %d already is this node's %s: stop one of them", pid, peer_role_name(role));
+	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", err->message)),
+		"process %d is refused", second);
+	return -1;
+}
+
+int peer_connected(
+	struct peers *peers, enum peer_role role, struct rpc_conn *conn, struct err *err)
+{
+	struct peer *p = &peers->peer[role];
+	struct rpc_conn *old = p->conn;
+
+	if (peer_check_user(peers, role, conn, err) < 0)
+		return -1;
+	if (old && old != conn && !is_same_process(old, conn) && rpc_conn_is_alive(old))
+		return refuse_second(role, old, conn, err);
+	rpc_conn_set_name(conn, peer_role_name(role));
+	p->n_connections += old != conn;
+	p->conn = conn;
+	strlist_fini(&p->notes);
+	strlist_fini(&p->lacks);
+	peer_set_state(peers, role, "connected", NULL);
+	LOG(INFO, FIELDS(F("peer", peer_role_name(role))), "connected");
+	if (old && old != conn)
+		rpc_conn_close(old, "the process has a new connection");
+	return 0;
+}
+
+void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open)
+{
+	free(peers->peer[role].left_open);
+	peers->peer[role].left_open = xstrdup_opt(left_open);
+}
+
+void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello)
+{
+	unsigned *abilities = &peers->peer[role].abilities;
+
+	*abilities = 0;
+	for (unsigned i = 0; i < ABILITY_MAX; i++)
+		if (strlist_has(&hello->can, ability_names[i]) || (hello->probes.v && i <= ABILITY_DRIVERS))
+			*abilities |= 1u << i;
+}
+
+bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability)
+{
+	return peers->peer[role].n_connections == 0 || peers->peer[role].abilities >> ability & 1;
+}
+
+static void replace(struct strlist *to, const struct strlist *from)
+{
+	strlist_fini(to);
+	for (size_t i = 0; i < from->n; i++)
+		strlist_add(to, from->v[i]);
+}
+
+void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
+	const struct strlist *lacks)
+{
+	replace(&peers->peer[role].notes, notes);
+	replace(&peers->peer[role].lacks, lacks);
+}
+
+enum peer_role peer_role_of_conn(const struct peers *peers, const struct rpc_conn *conn)
+{
+	for (int r = 0; conn && r < PEER_ROLE_MAX; r++)
+		if (peers->peer[r].conn == conn)
+			return (enum peer_role)r;
+	return PEER_NONE;
+}
+
+enum peer_role peer_disconnected(
+	struct peers *peers, const struct rpc_conn *conn, const char *reason)
+{
+	enum peer_role role = peer_role_of_conn(peers, conn);
+
+	if (role == PEER_NONE)
+		return PEER_NONE;
+	peers->peer[role].conn = NULL;
+	strlist_fini(&peers->peer[role].notes);
+	strlist_fini(&peers->peer[role].lacks);
+	peer_set_state(peers, role, "missing", reason);
+	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", reason)), "disconnected");
+	return role;
+}
+
+struct rpc_conn *peer_conn(const struct peers *peers, enum peer_role role)
+{
+	return peers->peer[role].conn;
+}

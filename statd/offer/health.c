@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/offer/health.h"
+
+#include "common/base/hash.h"
+#include "statd/slices/faults.h"
+
+#define GATHER_MS 50 /* a parent takes all its children along, and each report has all devices */
+
+/* What makes the device unhealthy, which the caller frees; NULL: nothing. */
+static char *describe_ailment(const struct alloc_row *row)
+{
+	const enum problem_kind kind = problem_find(row, PROBLEM_LOST) ? PROBLEM_LOST : PROBLEM_IMPAIRED;
+
+	return problem_find(row, kind) ? xasprintf("%s: %s", problem_names[kind], problem_text(row, kind)) : NULL;
+}
+
+/* The kubelet knows one health for all shares of a device. */
+static const struct table_row *find_ailing(const struct statd *s, const char *device)
+{
+	const struct table_row *at = table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device);
+
+	while (at && !problem_find(alloc_row_of(at), PROBLEM_LOST) && !problem_find(alloc_row_of(at), PROBLEM_IMPAIRED))
+		at = table_index_next(at, ALLOC_BY_DEVICE);
+	return at;
+}
+
+/* row NULL: the inventory does not have the device. */
+static void add_device(const struct statd *s, const char *name, const struct device_row *row, struct devices_health *to)
+{
+	const struct table_row *ailing = find_ailing(s, name);
+	cleanup_free char *ailment = ailing ? describe_ailment(alloc_row_of(ailing)) : NULL;
+	cleanup_free char *faults = row ? faults_describe(row) : NULL;
+	char *all = ailment && faults ? xasprintf("%s; %s", faults, ailment) : xstrdup_opt(faults ? faults : ailment);
+
+	if (all && strlen(all) > DEVICE_HEALTH_MAX) {
+		all[DEVICE_HEALTH_MAX] = '\0';
+		str_sanitize(all); /* what is cut may have been in a character */
+	}
+	to->devices.v[to->devices.n++] = (struct device_health){.name = xstrdup(name), .faults = all};
+}
+
+static void list_devices(const struct statd *s, struct devices_health *ret)
+{
+	ret->devices.v =
+		xcalloc(table_count(s->tables.devices) + table_count(s->tables.allocations), sizeof(*ret->devices.v));
+	for (const struct table_row *at = table_first(s->tables.devices); at; at = table_next(at))
+		add_device(s, at->key, device_row_of(at), ret);
+	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
+		const char *name = alloc_row_of(at)->device_name;
+
+		if (alloc_row_of(at)->problems.n > 0 && !device_row_get(&s->tables, name) && find_ailing(s, name) == at)
+			add_device(s, name, NULL, ret);
+	}
+}
+
+void health_tell(void *ctx)
+{
+	const struct rec_desc *desc = api_method_info(API_DEVICES_HEALTH)->request;
+	struct rpc_conn *draplugind;
+	struct devices_health health = {0};
+	cleanup_buf struct buf bytes = BUF_INIT;
+	struct statd *s = ctx;
+	uint64_t hash;
+
+	draplugind = peer_conn(&s->peers, PEER_DRAPLUGIND);
+	if (!draplugind || !s->ready)
+		return;
+	list_devices(s, &health);
+	rec_pack(desc, &health, &bytes);
+	hash = hash_bytes_64(bytes.data, bytes.len);
+	if (hash != s->health_told)
+		rpc_notify(draplugind, API_DEVICES_HEALTH, &health);
+	s->health_told = hash;
+	rec_fini(desc, &health);
+}
+
+void health_tell_anew(struct statd *s)
+{
+	s->health_told = 0;
+	health_tell(s);
+}
+
+static void on_due(struct retry *retry)
+{
+	health_tell(container_of(retry, struct statd, health_retry));
+}
+
+void health_changed(struct statd *s, const struct table_commit *commit)
+{
+	for (size_t i = 0; i < commit->n_changes && !s->health_retry.is_waiting; i++) {
+		const struct table_change *change = &commit->changes[i];
+		cleanup_free char *before = change->old_rec ? describe_ailment(change->old_rec) : NULL;
+		cleanup_free char *after = change->new_rec ? describe_ailment(change->new_rec) : NULL;
+
+		if (str_equal(before, after))
+			continue;
+		s->health_retry.run = on_due;
+		retry_in(&s->goals.retries, &s->health_retry, GATHER_MS);
+	}
+}

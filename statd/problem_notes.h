@@ -1,8 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#pragma once
-
-/* The problems of allocations, as notes of `statctl status`. */
-
-#include "statd/node.h"
-
-void problem_notes(const struct statd *s, struct strlist *to);

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/reconfigure/outside_limits.h"
+
+#include "common/base/log.h"
+#include "statd/claims/claim_limits.h"
+
+#define MAX_DESCRIBED 20
+
+/* The caller's; NULL: the row is within the limits. */
+static char *describe(const struct statd *s, const struct alloc_row *row)
+{
+	struct err why;
+
+	if (limits_check_row(&s->config.spec.pools, row, &why) == 0)
+		return NULL;
+	return xasprintf("claim %s/%s keeps device %s, but would be refused now: %s",
+		row->claim_namespace, row->claim_name ? row->claim_name : row->claim_uid,
+		row->device_name, why.message);
+}
+
+void outside_limits_describe(const struct statd *s, struct strlist *to)
+{
+	cleanup_free char *more = NULL;
+	size_t n = 0;
+
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at)) {
+		cleanup_free char *text = describe(s, alloc_row_of(at));
+
+		if (text && n++ < MAX_DESCRIBED)
+			strlist_add(to, text);
+	}
+	if (n <= MAX_DESCRIBED)
+		return;
+	more = xasprintf("%zu more devices are outside the limits of their pools: see the log",
+		n - MAX_DESCRIBED);
+	strlist_add(to, more);
+}
+
+void outside_limits_report(struct statd *s)
+{
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		cleanup_free char *text = describe(s, row);
+
+		if (!text)
+			continue;
+		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s",
+			text);
+		if (row->pod_name)
+			event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+				EVENT_OUTSIDE_LIMITS, text);
+	}
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Applies a changed configuration while statd works. What is prepared stays as it is until it is freed,
+ * whatever the new configuration says.
+ */
+
+#include "statd/node/node.h"
+
+/* For the start, before the names are used: the driver keeps its name while devices are prepared under
+ * it. */
+void reconfigure_begin(struct statd *s);
+
+/* Replaces the node's configuration, and takes the members of next. ctx is the struct statd. */
+void reconfigure(void *ctx, struct node_config *next);
+
+/* Which of the processes for addresses are needed, by the configured pools. */
+void expect_address_peers(struct statd *s);
+
+/* Whether the manager may serve: it is enabled, or it is needed to free devices that were prepared while
+ * it was. */
+bool manager_is_wanted(const struct statd *s, enum peer_role manager);
+
+/* Adds what is not applied and does not resolve by itself, a sentence each. */
+void reconfigure_notes(const struct statd *s, struct strlist *to);
+/* Adds the error of each address pool for which check fails. */
+void reconfigure_pool_notes(const struct statd *s,
+	int (*check)(const struct address_pool *pool, struct err *err), struct strlist *to);
+/* The manager has the present configuration. */
+void reconfigure_done(struct statd *s, enum peer_role manager);
+void reconfigure_fini(struct statd *s);

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/status/address_notes.h"
+
+#include <inttypes.h>
+
+#define MAX_NOTES 8 /* on addresses that two devices have */
+
+static void add_note(struct strlist *to, char *text)
+{
+	strlist_add(to, text);
+	free(text);
+}
+
+static void note_pool(const struct address_pool *pool, const struct taken_addresses *taken,
+	struct strlist *to)
+{
+	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), of_node = {0}, both = {0};
+	cleanup_free char *answers = taken_describe_answers(taken, &ranges, TAKEN_SKIP_MS);
+	char first[IP_TEXT_SIZE];
+
+	taken_add_node(taken, &of_node);
+	both = ip_set_common(&ranges, &of_node);
+	if (both.n > 0)
+		add_note(to, xasprintf("address pool %s: its ranges have %" PRIu64
+				       " of the node's addresses and next hops, such as %s, "
+				       "which are skipped; set rangeStart and rangeEnd to "
+				       "addresses that no other host may get",
+				     pool->name, ip_set_count(&both),
+				     ip_format(both.v[0].first, first)));
+	if (answers)
+		add_note(to,
+			xasprintf("address pool %s: addresses of other hosts are skipped: %s",
+				pool->name, answers));
+}
+
+/* One address of one row. */
+struct held_address {
+	struct ip ip;
+	int64_t vlan;
+	const char *device;
+};
+
+static int compare_held(const void *left, const void *right)
+{
+	const struct held_address *a = left, *b = right;
+	const int order = ip_compare(a->ip, b->ip);
+
+	return order ? order : (a->vlan > b->vlan) - (a->vlan < b->vlan);
+}
+
+static void note_duplicates(const struct statd *s, struct strlist *to)
+{
+	cleanup_free struct held_address *all = NULL;
+	size_t n = 0, max = 0, n_notes = 0;
+	char text[IP_TEXT_SIZE];
+
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		const struct interface_options *options = config_interface(row->config);
+
+		for (size_t i = 0; i < options->addresses.n; i++) {
+			all = array_grown(all, n, &max, sizeof(*all));
+			all[n] = (struct held_address){
+				.vlan = row->config->vlan.v, .device = row->device_name};
+			n += ip_parse(options->addresses.v[i].address, &all[n].ip);
+		}
+	}
+	if (n > 1)
+		qsort(all, n, sizeof(*all), compare_held);
+	for (size_t i = 1; i < n && n_notes < MAX_NOTES; i++) {
+		if (compare_held(&all[i - 1], &all[i]) != 0 ||
+			all[i - 1].device == all[i].device)
+			continue;
+		add_note(to,
+			xasprintf("devices %s and %s both have the address %s",
+				all[i - 1].device, all[i].device, ip_format(all[i].ip, text)));
+		n_notes++;
+	}
+}
+
+void address_notes(const struct statd *s, struct strlist *to)
+{
+	const struct address_pool_list *pools = &s->config.spec.address_pools;
+
+	for (size_t i = 0; i < pools->pools.n; i++)
+		note_pool(&pools->pools.v[i], &s->address_turns.taken, to);
+	note_duplicates(s, to);
+}

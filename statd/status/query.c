@@ -1,0 +1,491 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The methods of query.sock.
+ *
+ * A result consists of borrowed rows and is encoded at once: only the lists of names are
+ * copied. A watcher receives the present rows and then every change, so that it misses none. If
+ * it does not read, the RPC's limit for unsent data disconnects it.
+ */
+#include "statd/status/query.h"
+
+#include <string.h>
+
+#include "common/wire/process.h"
+#include "statd/goals/rows.h"
+#include "statd/reconfigure/empty_pools.h"
+#include "statd/reconfigure/outside_limits.h"
+#include "statd/reconfigure/reconfigure.h"
+#include "statd/slices/publish.h"
+#include "statd/status/address_notes.h"
+#include "statd/status/problem_notes.h"
+
+struct query_watch {
+	struct query_watch *next;
+	struct rpc_conn *conn;
+	const struct table *table; /* NULL: both */
+};
+
+/* --- rows --------------------------------------------------------------------------------- */
+
+static int find_table(
+	const struct statd *s, const char *name, const struct table **ret, struct err *err)
+{
+	*ret = NULL;
+	if (!name)
+		return 0;
+	if (strcmp(name, TABLE_DEVICES) == 0)
+		*ret = s->tables.devices;
+	else if (strcmp(name, TABLE_ALLOCATIONS) == 0)
+		*ret = s->tables.allocations;
+	else
+		return err_set(err, ERR_NOT_FOUND,
+			"there is no table \"%s\"; the tables are %s, %s", name, TABLE_DEVICES,
+			TABLE_ALLOCATIONS);
+	return 0;
+}
+
+static bool tables_initialized(const struct statd *s)
+{
+	return table_is_initialized(s->tables.devices) &&
+	       table_is_initialized(s->tables.allocations);
+}
+
+static void reply_rows(struct statd *s, struct rpc_call *call, const struct table *only)
+{
+	const struct tables *t = &s->tables;
+	struct table_list_result r = {
+		.revision = {(int64_t)db_revision(t->db), true},
+		.initialized = {tables_initialized(s), true},
+	};
+
+	r.devices.v = xcalloc(table_count(t->devices), sizeof(*r.devices.v));
+	r.allocations.v = xcalloc(table_count(t->allocations), sizeof(*r.allocations.v));
+	if (!only || only == t->devices)
+		for (const struct table_row *row = table_first(t->devices); row;
+			row = table_next(row))
+			r.devices.v[r.devices.n++] = *device_row_of(row);
+	if (!only || only == t->allocations)
+		for (const struct table_row *row = table_first(t->allocations); row;
+			row = table_next(row))
+			r.allocations.v[r.allocations.n++] = *alloc_row_of(row);
+	rpc_reply(call, &r, NULL);
+	free(r.devices.v);
+	free(r.allocations.v);
+}
+
+void query_list(struct statd *s, struct rpc_call *call, const struct table_list *request)
+{
+	const struct table *table;
+	struct err err;
+
+	if (find_table(s, request->table, &table, &err) < 0)
+		rpc_reply_err(call, &err);
+	else
+		reply_rows(s, call, table);
+}
+
+void query_monitors(struct statd *s, struct rpc_call *call)
+{
+	const struct table_row *row = table_first(s->tables.monitors);
+	struct monitors_result r = {0};
+
+	r.monitors.v = xcalloc(table_count(s->tables.monitors), sizeof(*r.monitors.v));
+	for (; row; row = table_next(row))
+		r.monitors.v[r.monitors.n++] = *monitor_row_of(row);
+	rpc_reply(call, &r, NULL);
+	free(r.monitors.v);
+}
+
+/* --- watching ----------------------------------------------------------------------------- */
+
+void query_watch(struct statd *s, struct rpc_call *call, const struct table_list *request)
+{
+	const struct table *table;
+	struct query_watch *w;
+	struct err err;
+
+	if (find_table(s, request->table, &table, &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	query_forget(s, rpc_call_conn(call));
+	w = xcalloc(1, sizeof(*w));
+	*w = (struct query_watch){s->query_watches, rpc_call_conn(call), table};
+	s->query_watches = w;
+	reply_rows(s, call, table);
+}
+
+void query_forget(struct statd *s, const struct rpc_conn *conn)
+{
+	for (struct query_watch **at = &s->query_watches; *at;) {
+		struct query_watch *w = *at;
+
+		if (w->conn != conn) {
+			at = &w->next;
+			continue;
+		}
+		*at = w->next;
+		free(w);
+	}
+}
+
+void query_forget_all(struct statd *s)
+{
+	while (s->query_watches)
+		query_forget(s, s->query_watches->conn);
+}
+
+static void tell_change(const struct statd *s, struct rpc_conn *conn,
+	const struct table_commit *commit, const struct table_change *change)
+{
+	const void *rec = change->new_rec ? change->new_rec : change->old_rec;
+	bool devices = commit->table == s->tables.devices;
+	struct table_event event = {
+		.table = table_def(commit->table)->name,
+		.revision = {(int64_t)commit->revision, true},
+		.op = {change->op, true},
+		.device = devices ? rec : NULL,
+		.allocation = devices ? NULL : rec,
+	};
+
+	rpc_notify(conn, API_TABLE_EVENT, &event);
+}
+
+void query_tell(struct statd *s, const struct table_commit *commit)
+{
+	for (const struct query_watch *w = s->query_watches; w; w = w->next)
+		for (size_t i = 0; i < commit->n_changes; i++)
+			if (!w->table || w->table == commit->table)
+				tell_change(s, w->conn, commit, &commit->changes[i]);
+}
+
+/* --- status ------------------------------------------------------------------------------- */
+
+__attribute__((format(printf, 2, 3))) static void add_sentence(
+	struct strlist *to, const char *fmt, ...)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	strlist_add(to, text.data);
+}
+
+static void add_missing_manager(const struct statd *s, int m, struct strlist *missing)
+{
+	cleanup_free char *initializer = schema_initializer(manager_types[m]);
+	const struct peer *p = &s->peers.peer[m];
+	const char *name = peer_role_name((enum peer_role)m);
+	const char *sep = p->detail ? ", " : "", *detail = p->detail ? p->detail : "";
+
+	if (strlist_has(table_pending(s->tables.devices), initializer))
+		add_sentence(missing, "%s has not published its devices: %s%s%s", name, p->state,
+			sep, detail);
+	else if (config_section(&s->config, manager_types[m]) && !p->conn)
+		add_sentence(missing, "%s is not connected%s%s", name, sep, detail);
+	if (config_section(&s->config, manager_types[m]) && !s->audited[m] && p->conn)
+		add_sentence(missing, "%s is searching for leftovers of earlier runs", name);
+}
+
+/* Before statd is ready the fronts wait for it, so only their connection counts. */
+static void add_missing_front(const struct statd *s, enum peer_role role, const char *with,
+	struct strlist *missing)
+{
+	const struct peer *p = &s->peers.peer[role];
+	cleanup_free char *detail = p->conn ? peer_describe(p) : xstrdup_opt(p->failure);
+	const char *sep = detail ? ": " : "", *more = detail ? detail : "";
+
+	if (!p->expected)
+		return;
+	if (!p->conn)
+		add_sentence(missing, "%s is not connected%s%s", peer_role_name(role), sep, more);
+	else if (s->ready && !peer_is_registered(p))
+		add_sentence(missing, "%s is not registered with the %s%s%s", peer_role_name(role),
+			with, sep, more);
+}
+
+/* A later publication that is in progress does not count: the scheduler has the earlier slices. */
+static void add_missing_slices(const struct statd *s, struct strlist *missing)
+{
+	const struct slice_sink_status *status = s->sink ? &s->sink->status : NULL;
+	cleanup_free char *text = slice_sink_describe(s->sink);
+
+	if (!status)
+		add_sentence(missing, "statd works from the node's records, and cannot prepare new claims: waiting for %s",
+			s->cluster.waits_for);
+	else if (status->state == SLICE_SINK_FAILING)
+		add_sentence(missing, "the devices are not published: %s", text);
+	else if (status->state != SLICE_SINK_PUBLISHED && status->generation == 0)
+		add_sentence(missing, "the devices are not published yet");
+}
+
+void query_missing(const struct statd *s, struct strlist *missing)
+{
+	if (s->waiting)
+		add_sentence(missing, "waiting for %s", s->waiting);
+	if (!s->configured)
+		return;
+	for (int m = 0; manager_types[m]; m++)
+		add_missing_manager(s, m, missing);
+	for (int r = PEER_NETNSD; r < PEER_DRAPLUGIND; r++)
+		if (s->peers.peer[r].expected && !s->peers.peer[r].conn)
+			add_sentence(missing, "%s is not connected", peer_role_name((enum peer_role)r));
+	add_missing_front(s, PEER_DRAPLUGIND, "kubelet", missing);
+	add_missing_front(s, PEER_NRIHOOKD, "container runtime", missing);
+	if (s->peers.peer[PEER_IPAM_DHCP].expected && !s->peers.peer[PEER_IPAM_DHCP].conn)
+		add_sentence(missing, "ipam-dhcp is not connected");
+	if (s->ready)
+		add_missing_slices(s, missing);
+}
+
+static enum node_state state_of(const struct statd *s, const struct strlist *missing)
+{
+	if (s->cluster.object.is_idle)
+		return NODE_NOT_CONFIGURED;
+	if (!s->ready)
+		return NODE_NOT_READY;
+	return missing->n > 0 ? NODE_DEGRADED : NODE_SERVING;
+}
+
+static void add_peers(const struct statd *s, struct status_result *r)
+{
+	r->peers.v = xcalloc(PEER_ROLE_MAX, sizeof(*r->peers.v));
+	for (int role = 0; role < PEER_ROLE_MAX; role++) {
+		const struct peer *p = &s->peers.peer[role];
+		const struct rpc_peer *cred = p->conn ? rpc_conn_peer(p->conn) : NULL;
+		struct status_peer *out;
+
+		if (!p->expected && !p->conn)
+			continue;
+		out = &r->peers.v[r->peers.n++];
+		*out = (struct status_peer){
+			.role = peer_role_name((enum peer_role)role),
+			.state = p->state,
+			.detail = peer_describe(p),
+			.since_ms = {p->since_ms, true},
+		};
+		if (!cred)
+			continue;
+		out->pid = (struct rec_int){cred->pid, true};
+		out->uid = (struct rec_int){cred->uid, true};
+		out->pending = (struct rec_int){(int64_t)rpc_conn_pending(p->conn), true};
+	}
+}
+
+/* The notes of the managers. */
+static void add_notes(const struct statd *s, struct status_result *r)
+{
+	for (int role = 0; role < PEER_ROLE_MAX; role++) {
+		const struct strlist *notes = &s->peers.peer[role].notes;
+
+		for (size_t i = 0; i < notes->n; i++) {
+			cleanup_free char *text = xasprintf(
+				"%s: %s", peer_role_name((enum peer_role)role), notes->v[i]);
+
+			strlist_add(&r->notes, text);
+		}
+	}
+}
+
+/* Groups the processes by text, because those on one kernel usually have the same. */
+static void add_left_open(const struct statd *s, struct strlist *ret)
+{
+	const char *names[PEER_ROLE_MAX + 1] = {"statd"},
+					  *texts[PEER_ROLE_MAX + 1] = {process_left_open()};
+
+	for (int role = 0; role < PEER_ROLE_MAX; role++) {
+		names[role + 1] = peer_role_name((enum peer_role)role);
+		texts[role + 1] =
+			s->peers.peer[role].conn ? s->peers.peer[role].left_open : NULL;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+		cleanup_buf struct buf line = BUF_INIT;
+
+		if (!texts[i])
+			continue;
+		buf_printf(&line, "%s: for %s", texts[i], names[i]);
+		for (size_t other = i + 1; other < ARRAY_SIZE(texts); other++)
+			if (str_equal(texts[other], texts[i])) {
+				buf_printf(&line, ", %s", names[other]);
+				texts[other] = NULL;
+			}
+		strlist_add(ret, line.data);
+	}
+}
+
+/* Problems of the records and of the claims' status. */
+static void add_own_notes(const struct statd *s, struct strlist *notes)
+{
+	const size_t due = status_queue_count(&s->status);
+
+	if (due > 0 && s->status.trouble) {
+		cleanup_free char *text = xasprintf("the status of %zu claims is not written yet: %s",
+			due, s->status.trouble);
+
+		strlist_add(notes, text);
+	}
+	if (s->records.on_disk) {
+		cleanup_free char *text = xasprintf("the state directory %s is not on a tmpfs: each step of a claim waits for a disk",
+			s->records.path);
+
+		strlist_add(notes, text);
+	}
+	for (size_t i = 0; i < s->broken.n; i++) {
+		cleanup_free char *text = xasprintf(
+			"the record of claim %s in %s cannot be read; its devices stay held until it is unprepared",
+			s->broken.v[i], s->records.path);
+
+		strlist_add(notes, text);
+	}
+	if (s->has_unreadable)
+		strlist_add(notes,
+			"a claim could not be read at startup; devices with the mark of an unknown claim stay held until a start reads all claims");
+}
+
+static void add_calls(const struct statd *s, struct status_result *r)
+{
+	const struct kube_counts *counts = s->cluster.kube ? kube_counts(s->cluster.kube) : NULL;
+
+	if (!counts)
+		return;
+	r->calls.v = xcalloc(counts->n, sizeof(*r->calls.v));
+	for (size_t i = 0; i < counts->n; i++)
+		r->calls.v[r->calls.n++] = (struct status_calls){
+			.request = counts->v[i].request,
+			.count = {(int64_t)counts->v[i].n, true},
+		};
+}
+
+static void add_features(const struct statd *s, struct status_result *r)
+{
+	r->server = s->cluster.version;
+	if (!s->sink || !s->cluster.kube)
+		return;
+	r->features.v = xcalloc(SLICE_FEATURE_MAX, sizeof(*r->features.v));
+	for (; r->features.n < SLICE_FEATURE_MAX; r->features.n++)
+		r->features.v[r->features.n] = (struct status_feature){
+			.name = slice_features[r->features.n].gate,
+			.state = {s->sink->status.features[r->features.n], true},
+			.use = slice_features[r->features.n].use,
+		};
+}
+
+/* A pod whose sandbox has ended does not count: it usually waits for its unprepare, not for another sandbox. */
+static int64_t count_attach_due(const struct statd *s)
+{
+	int64_t n = 0;
+
+	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+
+		n += row->state.v != STATE_ATTACHED && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
+	}
+	return n;
+}
+
+static char *describe_config(const struct statd *s)
+{
+	if (s->options->config)
+		return xasprintf("file %s", s->options->config);
+	return xasprintf(
+		CONFIG_KIND " %s of %s", s->options->node_name, s->cluster.access.description);
+}
+
+void query_status(struct statd *s, struct rpc_call *call)
+{
+	cleanup_free char *config = describe_config(s), *slices = slice_sink_describe(s->sink);
+	cleanup_free char *note = config_object_note(&s->cluster.object);
+	struct status_result r = {
+		.version = NETCLAIM_VERSION,
+		.node_name = s->config.node_name ? s->config.node_name : s->options->node_name,
+		.driver_name = s->config.spec.driver_name,
+		.config = config,
+		.store = s->store ? s->store->description : s->cluster.access.description,
+		.slices = slices,
+		.started_ms = {s->started_ms, true},
+		.ready = {s->ready, true},
+		.devices = {(int64_t)table_count(s->tables.devices), true},
+		.allocations = {(int64_t)table_count(s->tables.allocations), true},
+		.revision = {(int64_t)db_revision(s->tables.db), true},
+		.status_due = {(int64_t)status_queue_count(&s->status), true},
+		.attach_due = {count_attach_due(s), true},
+		.standalone = {s->options->standalone, s->options->standalone},
+		.repeats_due = {(int64_t)retries_count_unanswered(&s->goals.retries), true},
+	};
+
+	if (note)
+		strlist_add(&r.notes, note);
+	for (size_t i = 0; i < s->config.doubts.n; i++)
+		strlist_add(&r.notes, s->config.doubts.v[i]);
+	reconfigure_notes(s, &r.notes);
+	reconfigure_pool_notes(s, address_pool_check_part, &r.notes);
+	if (s->cluster.overlap.message)
+		strlist_add(&r.notes, s->cluster.overlap.message);
+	outside_limits_describe(s, &r.notes);
+	address_notes(s, &r.notes);
+	problem_notes(s, &r.notes);
+	add_own_notes(s, &r.notes);
+	add_notes(s, &r);
+	add_left_open(s, &r.left_open);
+	query_missing(s, &r.missing);
+	r.state.v = state_of(s, &r.missing);
+	r.state.set = true;
+	add_peers(s, &r);
+	add_calls(s, &r);
+	add_features(s, &r);
+	rpc_reply(call, &r, NULL);
+	strlist_fini(&r.missing);
+	strlist_fini(&r.notes);
+	strlist_fini(&r.left_open);
+	for (size_t i = 0; i < r.peers.n; i++)
+		free(r.peers.v[i].detail);
+	free(r.peers.v);
+	free(r.calls.v);
+	free(r.features.v);
+}
+
+/* --- pools -------------------------------------------------------------------------------- */
+
+static void add_device(
+	const struct statd *s, const struct device_row *device, struct pools_result *r)
+{
+	for (size_t i = 0; device->pool && i < r->pools.n; i++) {
+		struct pool_status *p = &r->pools.v[i];
+
+		if (strcmp(p->name, device->pool) != 0)
+			continue;
+		strlist_add(&p->devices, device->name);
+		if (table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name))
+			strlist_add(&p->allocated, device->name);
+		return;
+	}
+	strlist_add(&r->unmatched, device->name);
+}
+
+void query_pools(struct statd *s, struct rpc_call *call)
+{
+	const struct pool_list *pools = &s->config.spec.pools;
+	struct pools_result r = {0};
+
+	r.pools.v = xcalloc(pools->pools.n, sizeof(*r.pools.v));
+	for (size_t i = 0; i < pools->pools.n; i++) {
+		const struct pool *p = &pools->pools.v[i];
+
+		r.pools.v[r.pools.n++] = (struct pool_status){
+			.name = xstrdup(p->name),
+			.filter = p->filter
+					  ? rec_packed(&rec_pool_filter, p->filter)
+					  : NULL,
+			.why_empty = empty_pool_reason(s, p),
+		};
+		for (size_t k = 0; k < p->offer.n; k++)
+			strlist_add(&r.pools.v[i].offer, p->offer.v[k]);
+	}
+	for (const struct table_row *row = table_first(s->tables.devices); row;
+		row = table_next(row))
+		add_device(s, device_row_of(row), &r);
+	rpc_reply(call, &r, NULL);
+	rec_fini(api_method_info(API_POOLS)->result, &r);
+}

@@ -1,0 +1,432 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * All metrics, each a row of the table at the end: its declaration, and the function that writes
+ * its samples. The man page netclaim-metrics(7) has the same rows; a test compares them.
+ */
+#include "statd/status/scrape.h"
+
+#include <string.h>
+
+#include "common/metrics/metric_text.h"
+#include "statd/node/node.h"
+#include "statd/status/scrape_traffic.h"
+#include "statd/status/traffic.h"
+
+enum tally_column { TALLY_DEVICES, TALLY_ALLOCATIONS, TALLY_PROBLEMS, TALLY_MAX };
+/* Of one manager and pool. */
+struct tally_row {
+	size_t n[TALLY_MAX];
+};
+
+struct scraping {
+	const struct statd *s;
+	struct buf *out;
+	const struct metric *metric; /* that is being written */
+	const struct process_figures *process;
+	struct tally_row *tallies; /* by manager, then by pool */
+};
+
+static void put(const struct scraping *to, const char *const *values, double value)
+{
+	metric_put(to->out, to->metric, values, value);
+}
+
+/* --- statd -------------------------------------------------------------------------------- */
+
+static void put_build_info(const struct scraping *to)
+{
+	put(to, VALUES(NETCLAIM_VERSION), 1);
+}
+
+static void put_ready(const struct scraping *to)
+{
+	if (!to->s->cluster.object.is_idle)
+		put(to, NULL, to->s->ready);
+}
+
+static void put_flows(const struct scraping *to)
+{
+	put(to, NULL, (double)to->s->n_jobs);
+}
+
+static void put_operations(const struct scraping *to)
+{
+	for (int o = 0; o < OPERATION_MAX; o++)
+		for (int kind = ERR_NONE; kind < ERR_KIND_MAX; kind++) {
+			const char *result = kind == ERR_NONE
+						     ? "ok"
+						     : err_kind_info((enum err_kind)kind)->name;
+
+			put(to, VALUES(metrics_operation_names[o], result),
+				(double)to->s->metrics.operations[o].results[kind]);
+		}
+}
+
+static void put_durations(const struct scraping *to)
+{
+	for (int o = 0; o < OPERATION_MAX; o++) {
+		const struct metrics_calls *calls = &to->s->metrics.operations[o];
+
+		metric_put_histogram(to->out, to->metric, VALUES(metrics_operation_names[o]),
+			metrics_bounds, calls->buckets, METRICS_BUCKETS,
+			(double)calls->sum_ns / 1e9);
+	}
+}
+
+static void put_faults(const struct scraping *to)
+{
+	unsigned n[FAULT_MAX] = {0};
+
+	for (const struct table_row *at = table_first(to->s->tables.devices); at; at = table_next(at)) {
+		const struct device_row *row = device_row_of(at);
+
+		for (size_t i = 0; i < row->faults.n; i++)
+			n[row->faults.v[i].fault.v]++;
+	}
+	for (int fault = 0; fault < FAULT_MAX; fault++)
+		put(to, VALUES(fault_names[fault]), n[fault]);
+}
+
+static void put_problem_kinds(const struct scraping *to)
+{
+	unsigned n[PROBLEM_MAX] = {0};
+
+	for (const struct table_row *at = table_first(to->s->tables.allocations); at; at = table_next(at))
+		for (size_t i = 0; i < alloc_row_of(at)->problems.n; i++)
+			n[alloc_row_of(at)->problems.v[i].kind.v]++;
+	for (int kind = 0; kind < PROBLEM_MAX; kind++)
+		put(to, VALUES(problem_names[kind]), n[kind]);
+}
+
+static void put_differences(const struct scraping *to)
+{
+	for (int d = 0; d < DIFFERENCE_MAX; d++)
+		put(to, VALUES(metrics_difference_names[d]),
+			(double)to->s->metrics.differences[d]);
+}
+
+static void put_statuses_due(const struct scraping *to)
+{
+	put(to, NULL, (double)status_queue_count(&to->s->status));
+}
+
+static void put_bad_records(const struct scraping *to)
+{
+	put(to, NULL, (double)to->s->broken.n);
+}
+
+/* --- devices and allocations -------------------------------------------------------------- */
+
+/* Where the counts of this manager and pool are. The last manager and pool stand for all that the
+ * configuration does not have: a claim's status, from which a row may be restored, can have any
+ * name, and that must not become a label. */
+static struct tally_row *find_tally(const struct scraping *to, const char *manager, const char *pool)
+{
+	const struct manager_type *type = manager_type_parse(manager);
+	const struct pool_list *list = &to->s->config.spec.pools;
+	size_t m = 0, p = 0;
+
+	while (manager_types[m] && manager_types[m] != type)
+		m++;
+	while (p < list->pools.n && !str_equal(list->pools.v[p].name, pool))
+		p++;
+	return &to->tallies[m * (list->pools.n + 1) + p];
+}
+
+/* What a manager said at the attach is no failure. */
+static bool has_problem(const struct alloc_row *row)
+{
+	return row->problems.n > 0 && row->problems.v[0].kind.v != PROBLEM_INCOMPLETE;
+}
+
+static void count_rows(const struct scraping *to)
+{
+	const struct table_row *at = table_first(to->s->tables.devices);
+
+	for (; at; at = table_next(at))
+		find_tally(to, device_row_of(at)->manager, device_row_of(at)->pool)
+			->n[TALLY_DEVICES]++;
+	for (at = table_first(to->s->tables.allocations); at; at = table_next(at)) {
+		const struct alloc_row *row = alloc_row_of(at);
+		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
+
+		tally->n[TALLY_ALLOCATIONS]++;
+		tally->n[TALLY_PROBLEMS] += has_problem(row) || row->state.v == STATE_ATTACHING ||
+					    row->state.v == STATE_RELEASING;
+	}
+}
+
+/* A manager without a device in a pool has no sample for it. */
+static void put_tallies(const struct scraping *to, enum tally_column which)
+{
+	const struct pool_list *list = &to->s->config.spec.pools;
+	const struct manager_type *const *manager = manager_types;
+	const struct tally_row *row = to->tallies;
+
+	for (;; manager++) {
+		for (size_t p = 0; p <= list->pools.n; p++, row++)
+			if (row->n[TALLY_DEVICES] + row->n[TALLY_ALLOCATIONS] > 0)
+				put(to,
+					VALUES(*manager ? (*manager)->name : "",
+						p < list->pools.n ? list->pools.v[p].name : ""),
+					(double)row->n[which]);
+		if (!*manager)
+			return;
+	}
+}
+
+static void put_devices(const struct scraping *to)
+{
+	put_tallies(to, TALLY_DEVICES);
+}
+
+static void put_allocations(const struct scraping *to)
+{
+	put_tallies(to, TALLY_ALLOCATIONS);
+}
+
+static void put_problems(const struct scraping *to)
+{
+	put_tallies(to, TALLY_PROBLEMS);
+}
+
+/* --- ResourceSlices ----------------------------------------------------------------------- */
+
+static const struct slice_sink_status *slices_of(const struct scraping *to)
+{
+	static const struct slice_sink_status none;
+
+	return to->s->sink ? &to->s->sink->status : &none;
+}
+
+static void put_slices(const struct scraping *to)
+{
+	put(to, NULL, (double)slices_of(to)->n_slices);
+}
+
+static void put_slices_current(const struct scraping *to)
+{
+	put(to, NULL, slices_of(to)->state == SLICE_SINK_PUBLISHED);
+}
+
+static void put_publications(const struct scraping *to)
+{
+	put(to, VALUES("ok"), (double)slices_of(to)->n_published);
+	put(to, VALUES("error"), (double)slices_of(to)->n_failed);
+}
+
+static void put_last_publication(const struct scraping *to)
+{
+	if (slices_of(to)->published_ms > 0)
+		put(to, NULL, (double)slices_of(to)->published_ms / 1000);
+}
+
+/* --- the other daemons -------------------------------------------------------------------- */
+
+static void put_daemons(const struct scraping *to)
+{
+	for (int r = 0; r < PEER_ROLE_MAX; r++)
+		if (to->s->peers.peer[r].expected)
+			put(to, VALUES(peer_role_name((enum peer_role)r)),
+				to->s->peers.peer[r].conn != NULL);
+}
+
+static void put_connections(const struct scraping *to)
+{
+	for (int r = 0; r < PEER_ROLE_MAX; r++)
+		if (to->s->peers.peer[r].expected)
+			put(to, VALUES(peer_role_name((enum peer_role)r)),
+				(double)to->s->peers.peer[r].n_connections);
+}
+
+/* --- the API server ----------------------------------------------------------------------- */
+
+/* The parts of "get resourceclaims". verb has room for KUBE_COUNT_TEXT. */
+static const char *split_request(const struct kube_count *count, char *verb)
+{
+	const size_t len = strcspn(count->request, " ");
+
+	memcpy(verb, count->request, len);
+	verb[len] = '\0';
+	return count->request + len + (count->request[len] == ' ');
+}
+
+static const struct kube_counts *counts_of(const struct scraping *to)
+{
+	static const struct kube_counts none;
+
+	return to->s->cluster.kube ? kube_counts(to->s->cluster.kube) : &none;
+}
+
+static void put_answers(const struct scraping *to, const struct kube_count *count)
+{
+	char verb[KUBE_COUNT_TEXT], code[16];
+	const char *resource = split_request(count, verb);
+
+	for (size_t i = 0; i < count->n_answers; i++) {
+		const struct kube_answers *a = &count->answers[i];
+
+		(void)snprintf(code, sizeof(code), "%d", a->status);
+		put(to,
+			VALUES(verb, resource,
+				a->status == KUBE_STATUS_OTHER ? "other"
+				: a->status == 0               ? "none"
+							       : code),
+			(double)a->n);
+	}
+}
+
+static void put_requests(const struct scraping *to)
+{
+	for (size_t i = 0; i < counts_of(to)->n; i++)
+		put_answers(to, &counts_of(to)->v[i]);
+}
+
+static void put_requests_in_flight(const struct scraping *to)
+{
+	for (size_t i = 0; i < counts_of(to)->n; i++) {
+		const struct kube_count *count = &counts_of(to)->v[i];
+		char verb[KUBE_COUNT_TEXT];
+		const char *resource = split_request(count, verb);
+		uint64_t n = count->n;
+
+		for (size_t a = 0; a < count->n_answers; a++)
+			n -= count->answers[a].n;
+		put(to, VALUES(verb, resource), (double)n);
+	}
+}
+
+/* --- the process -------------------------------------------------------------------------- */
+
+static void put_known(const struct scraping *to, double value)
+{
+	if (value >= 0)
+		put(to, NULL, value);
+}
+
+static void put_cpu(const struct scraping *to)
+{
+	put_known(to, to->process->cpu_seconds);
+}
+
+static void put_resident(const struct scraping *to)
+{
+	put_known(to, to->process->resident_bytes);
+}
+
+static void put_virtual(const struct scraping *to)
+{
+	put_known(to, to->process->virtual_bytes);
+}
+
+static void put_open_fds(const struct scraping *to)
+{
+	put_known(to, to->process->open_fds);
+}
+
+static void put_max_fds(const struct scraping *to)
+{
+	put_known(to, to->process->max_fds);
+}
+
+static void put_start_time(const struct scraping *to)
+{
+	put(to, NULL, (double)to->s->started_ms / 1000);
+}
+
+/* --- the table ---------------------------------------------------------------------------- */
+
+static const struct row {
+	struct metric metric;
+	void (*put)(const struct scraping *to);
+} rows[] = {
+	{{"netclaim_build_info", METRIC_GAUGE, {"version"}, "The version of statd; always 1."},
+		put_build_info},
+	{{"netclaim_ready", METRIC_GAUGE, {0},
+		 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
+		put_ready},
+	{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
+		 "Calls of the kubelet and of the container runtime that were answered."},
+		put_operations},
+	{{"netclaim_operation_duration_seconds", METRIC_HISTOGRAM, {"operation"},
+		 "Time from such a call to its answer."},
+		put_durations},
+	{{"netclaim_flows_in_flight", METRIC_GAUGE, {0},
+		 "Operations that are running, including those that statd started itself."},
+		put_flows},
+	{{"netclaim_devices", METRIC_GAUGE, {"manager", "pool"},
+		 "Devices that the managers report."},
+		put_devices},
+	{{"netclaim_allocations", METRIC_GAUGE, {"manager", "pool"},
+		 "Allocations of devices to claims on this node."},
+		put_allocations},
+	{{"netclaim_allocation_problems", METRIC_GAUGE, {"manager", "pool"},
+		 "Allocations that have a problem, or whose last step is not completed."},
+		put_problems},
+	{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, put_problem_kinds},
+	{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with a fault."}, put_faults},
+	{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
+		 "Differences between the records of statd and the kernel, the managers or the runtime."},
+		put_differences},
+	{{"netclaim_bad_records", METRIC_GAUGE, {0},
+		 "Claims whose record cannot be read; their devices stay held."},
+		put_bad_records},
+	{{"netclaim_claim_statuses_due", METRIC_GAUGE, {0},
+		 "Claims whose status is not written yet."},
+		put_statuses_due},
+	{{"netclaim_slices", METRIC_GAUGE, {0}, "ResourceSlices of this node."}, put_slices},
+	{{"netclaim_slices_current", METRIC_GAUGE, {0},
+		 "Whether the ResourceSlices match the devices of the node."},
+		put_slices_current},
+	{{"netclaim_slice_publications_total", METRIC_COUNTER, {"result"},
+		 "Attempts to bring the ResourceSlices up to date."},
+		put_publications},
+	{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {0},
+		 "When the ResourceSlices last matched the devices after an attempt."},
+		put_last_publication},
+	{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
+		 "Whether the daemon is connected to statd."},
+		put_daemons},
+	{{"netclaim_daemon_connections_total", METRIC_COUNTER, {"daemon"},
+		 "Connections of the daemon to statd; all but the first are reconnects."},
+		put_connections},
+	{{"netclaim_kube_requests_total", METRIC_COUNTER, {"verb", "resource", "code"},
+		 "Requests to the API server that have ended."},
+		put_requests},
+	{{"netclaim_kube_requests_in_flight", METRIC_GAUGE, {"verb", "resource"},
+		 "Requests to the API server that are under way, including watches."},
+		put_requests_in_flight},
+	{{"process_cpu_seconds_total", METRIC_COUNTER, {0},
+		 "Processor time of statd, of user and system."},
+		put_cpu},
+	{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of statd."},
+		put_resident},
+	{{"process_virtual_memory_bytes", METRIC_GAUGE, {0}, "Virtual memory of statd."},
+		put_virtual},
+	{{"process_open_fds", METRIC_GAUGE, {0}, "Open descriptors of statd."}, put_open_fds},
+	{{"process_max_fds", METRIC_GAUGE, {0}, "Limit of open descriptors."}, put_max_fds},
+	{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, since 1970."},
+		put_start_time},
+};
+
+void scrape(void *ctx, const struct process_figures *process, struct buf *out)
+{
+	const struct statd *s = ctx;
+	const size_t n_pools = s->config.spec.pools.pools.n + 1;
+	struct scraping to = {
+		.s = s,
+		.out = out,
+		.process = process,
+		.tallies = xcalloc((MANAGERS_MAX + 1) * n_pools, sizeof(*to.tallies)),
+	};
+
+	count_rows(&to);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		to.metric = &rows[i].metric;
+		metric_put_head(out, to.metric);
+		rows[i].put(&to);
+	}
+	free(to.tallies);
+	if (s->options->metrics_traffic)
+		scrape_traffic(traffic_result(s), out);
+}

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A reading goes through the allocations in the order of their keys, with one call under way at a time and
+ * few devices in each. So an attach waits for one such call at most, in statd and in the manager. Clients
+ * that ask during a reading get its result, so their number does not add work for the managers.
+ *
+ * Nothing is kept between two readings. A row is looked up when its call is made, and only a namespace that
+ * statd holds open is read: the number of one that has ended may be another pod's by now.
+ */
+#include "statd/status/traffic.h"
+
+#include "common/metrics/endpoint.h"
+#include "statd/claims/claim.h"
+#include "statd/goals/rows.h"
+
+#define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */
+#define MAX_QUERIES    64
+#define MAX_UNANSWERED 4 /* calls of a manager: further ones would pile up while it hangs */
+
+struct traffic {
+	struct statd *s;
+	uint64_t end_ms;
+	struct strlist keys; /* of the allocations when it began */
+	size_t next_key;
+	struct traffic_result result;
+	/* the call that is under way */
+	struct rpc_pending *pending;
+	enum peer_role manager;
+	size_t asked[DEVICE_COUNT_MAX], n_asked; /* indexes in result */
+	char *failures[MANAGERS_MAX]; /* by role: why it is not asked again; NULL: it is */
+	/* who waits */
+	struct rpc_call *queries[MAX_QUERIES];
+	size_t n_queries;
+	bool is_scraped;
+};
+
+static void read_more(struct traffic *t);
+
+/* --- rows --------------------------------------------------------------------------------- */
+
+static char *dup_unless_empty(const char *text)
+{
+	return text && *text ? xstrdup(text) : NULL;
+}
+
+static struct traffic_row traffic_row_of(const struct alloc_row *row)
+{
+	const bool is_member = config_is_member(row->config);
+	char member[BOND_NAME_SIZE];
+
+	return (struct traffic_row){
+		.device = xstrdup(row->device_name),
+		.share_id = dup_unless_empty(row->share_id),
+		.manager = xstrdup(row->manager),
+		.pool = dup_unless_empty(row->logical_pool),
+		.namespace = dup_unless_empty(row->claim_namespace),
+		.claim_name = dup_unless_empty(row->claim_name),
+		.claim_uid = dup_unless_empty(row->claim_uid),
+		.pod_name = dup_unless_empty(row->pod_name),
+		.pod_uid = dup_unless_empty(row->pod_uid),
+		.if_name = xstrdup_opt(
+			is_member ? config_member_name(row->config, member) : row_if_name(row)),
+		.bond = is_member ? xstrdup(row->config->pod_if_name) : NULL,
+	};
+}
+
+static bool has_link(const struct statd *s, const struct alloc_row *row)
+{
+	return row->link && row_is_attached(s, row, row->sandbox_id);
+}
+
+static bool has_port(const struct alloc_row *row)
+{
+	return row->state.v == STATE_PREPARED && manager_type_parse(row->manager)->has_vlan &&
+	       !row_needs_attach(row);
+}
+
+/* --- the managers ------------------------------------------------------------------------- */
+
+static void take_counters(struct traffic_row *row, const struct device_traffic *from)
+{
+	row->problem = xstrdup_opt(from->problem);
+	row->carrier = from->carrier;
+	if (!from->counters)
+		return;
+	row->counters = xcalloc(1, sizeof(*row->counters));
+	*row->counters = *from->counters;
+	row->read_ms = (struct rec_int){wall_ms(), true};
+}
+
+static void set_failure(struct traffic *t, enum peer_role manager, const char *why)
+{
+	struct err err;
+
+	(void)err_set(&err, ERR_UNAVAILABLE, "%s: %s", peer_role_name(manager), why);
+	t->failures[manager] = xstrdup(err.message);
+	str_sanitize(t->failures[manager]);
+}
+
+static void on_counted(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	const struct device_count_result *r = result;
+	struct traffic *t = ctx;
+
+	t->pending = NULL;
+	if (err || r->devices.n != t->n_asked)
+		set_failure(t, t->manager,
+			err ? err->message : "its answer has another number of devices");
+	for (size_t i = 0; i < t->n_asked; i++) {
+		struct traffic_row *row = &t->result.allocations.v[t->asked[i]];
+
+		if (err || t->failures[t->manager])
+			row->problem = xstrdup(t->failures[t->manager]);
+		else
+			take_counters(row, &r->devices.v[i]);
+	}
+	read_more(t);
+}
+
+/* NULL if the manager can be asked. */
+static const char *why_not_asked(struct traffic *t, enum peer_role manager)
+{
+	const struct rpc_conn *conn = peer_conn(&t->s->peers, manager);
+
+	if (t->failures[manager])
+		return t->failures[manager];
+	if (!conn)
+		set_failure(t, manager, "it is not connected");
+	else if (rpc_conn_pending(conn) >= MAX_UNANSWERED || now_ms() >= t->end_ms)
+		set_failure(t, manager, "it does not answer in time");
+	return t->failures[manager];
+}
+
+/* Adds the row to the result, and to the request if it has counters. Returns false, and does neither, if it
+ * belongs into the request for another manager. */
+static bool add_row(
+	struct traffic *t, const struct alloc_row *row, struct counted_device *request)
+{
+	const enum peer_role manager = peer_role_of_manager(row->manager);
+	const bool is_known = manager != PEER_NONE && manager < PEER_NETNSD;
+	const bool of_link = is_known && has_link(t->s, row),
+		   of_port = is_known && !of_link && has_port(row);
+	struct traffic_row *added;
+
+	if ((of_link || of_port) && t->n_asked > 0 && manager != t->manager)
+		return false;
+	added = &t->result.allocations.v[t->result.allocations.n++];
+	*added = traffic_row_of(row);
+	added->of_port = (struct rec_bool){of_port, of_port};
+	if (!of_link && !of_port)
+		return true;
+	if (t->n_asked == 0 && (added->problem = xstrdup_opt(why_not_asked(t, manager))))
+		return true;
+	t->manager = manager;
+	request[t->n_asked] =
+		(struct counted_device){row->device_name, of_link ? row->link : NULL};
+	t->asked[t->n_asked++] = t->result.allocations.n - 1;
+	return true;
+}
+
+/* --- a reading ---------------------------------------------------------------------------- */
+
+static void traffic_free(struct traffic *t)
+{
+	t->s->traffic = NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(t->failures); i++)
+		free(t->failures[i]);
+	rec_fini(api_method_info(API_TRAFFIC)->result, &t->result);
+	strlist_fini(&t->keys);
+	free(t);
+}
+
+static void read_more(struct traffic *t)
+{
+	struct counted_device devices[DEVICE_COUNT_MAX];
+	struct statd *s = t->s;
+
+	for (t->n_asked = 0; t->next_key < t->keys.n && t->n_asked < DEVICE_COUNT_MAX;
+		t->next_key++) {
+		const struct alloc_row *row =
+			table_get(s->tables.allocations, t->keys.v[t->next_key]);
+
+		if (row && !add_row(t, row, devices))
+			break;
+	}
+	if (t->n_asked > 0) {
+		t->pending = rpc_start(s->loop, peer_conn(&s->peers, t->manager),
+			API_DEVICE_COUNT, &(struct device_count){{devices, t->n_asked}}, NULL,
+			0, on_counted, t);
+		return;
+	}
+	for (size_t i = 0; i < t->n_queries; i++)
+		rpc_reply(t->queries[i], &t->result, NULL);
+	if (t->is_scraped)
+		metrics_endpoint_answer(s->metrics_endpoint);
+	traffic_free(t);
+}
+
+/* The reading that is under way, or a new one, for which the caller calls read_more(). */
+static struct traffic *traffic_get(struct statd *s)
+{
+	struct traffic *t = s->traffic;
+
+	if (t)
+		return t;
+	t = s->traffic = xcalloc(1, sizeof(*t));
+	t->s = s;
+	t->end_ms = now_ms() + READING_MS;
+	for (const struct table_row *at = table_first(s->tables.allocations); at;
+		at = table_next(at))
+		strlist_add(&t->keys, at->key);
+	t->result.allocations.v = xcalloc(t->keys.n, sizeof(*t->result.allocations.v));
+	return t;
+}
+
+void traffic_query(struct statd *s, struct rpc_call *call)
+{
+	struct traffic *t = traffic_get(s);
+	struct err err;
+
+	if (t->n_queries == MAX_QUERIES) {
+		(void)err_set(
+			&err, ERR_BUSY, "%d calls wait for the counters already", MAX_QUERIES);
+		rpc_reply_err(call, &err);
+		return;
+	}
+	t->queries[t->n_queries++] = call;
+	if (!t->pending)
+		read_more(t);
+}
+
+void traffic_collect(void *ctx)
+{
+	struct traffic *t = traffic_get(ctx);
+
+	t->is_scraped = true;
+	if (!t->pending)
+		read_more(t);
+}
+
+const struct traffic_result *traffic_result(const struct statd *s)
+{
+	return &s->traffic->result;
+}
+
+void traffic_close(struct statd *s)
+{
+	struct traffic *t = s->traffic;
+
+	if (!t)
+		return;
+	rpc_cancel(t->pending);
+	for (size_t i = 0; i < t->n_queries; i++)
+		rpc_call_drop(t->queries[i]);
+	traffic_free(t);
+}
