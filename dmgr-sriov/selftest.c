@@ -19,10 +19,12 @@
 
 #include "common/base/cli.h"
 #include "common/manager/node_use.h"
+#include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/vf_device.h"
 #include "dmgr-sriov/pci/pci_pf.h"
 #include "dmgr-sriov/port/port_access.h"
+#include "dmgr-sriov/sriov.h"
 
 #define POD_IF_NAME "net1"
 #define TEST_MAC                                                                               \
@@ -136,12 +138,12 @@ static int selftest_open(struct selftest *t, const char *if_name, struct err *er
 	t->s.sys_fd = pci_open(t->s.sysfs_root, err);
 	if (t->s.sys_fd < 0 || open_ends(t, err) < 0)
 		return -1;
-	if (check_port_is_up(t, if_name, &pf, err) < 0 || look_begin(&t->s, err) < 0)
+	if (check_port_is_up(t, if_name, &pf, err) < 0 || scan_begin(&t->s, err) < 0)
 		return err_wrap(err, "interface %.128s", if_name);
-	look_see(&t->s);
+	scan_save(&t->s);
 	rc = choose_function(t, &pf, err);
-	look_complete(&t->s, NULL, &t->vf);
-	look_end(&t->s);
+	scan_complete(&t->s, NULL, &t->vf);
+	scan_end(&t->s);
 	return rc < 0 ? err_wrap(err, "interface %s", pf.name) : 0;
 }
 

@@ -8,8 +8,16 @@
 #include <unistd.h>
 
 #include "common/netdev/link_reports.h"
+#include "dmgr-sriov/handover/handover.h"
+#include "dmgr-sriov/handover/verify.h"
+#include "dmgr-sriov/inventory/discover.h"
+#include "dmgr-sriov/inventory/events.h"
+#include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/seen.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/pci/uevent.h"
+#include "dmgr-sriov/port/port_count.h"
+#include "dmgr-sriov/sandbox.h"
 #include "dmgr-sriov/state/state.h"
 
 /* --- configuration ------------------------------------------------------------------------ */
@@ -114,7 +122,7 @@ int sriov_open(void *ctx, const char *sysfs_root, struct err *err)
 	s->sys_fd = pci_open(sysfs_root, err);
 	if (s->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
-	s->provisioner = provisioner_start(s->sys_fd, err);
+	s->provisioner = provisioner_start(s->sys_fd, &sriov_provision_privileges, err);
 	if (!s->provisioner)
 		return err_wrap(err, "starting the child that creates virtual functions");
 	return open_events(s, err);
@@ -125,7 +133,7 @@ void sriov_close(struct sriov *s)
 	rebinds_fini(&s->rebinds);
 	provisioner_end(s->provisioner);
 	rec_fini(manager_sriov.config, &s->config);
-	sriov_forget_seen(s);
+	scan_fini(s);
 	close_fd(&s->wake_fd);
 	close_fd(&s->links_fd);
 	close_fd(&s->uevent_fd);

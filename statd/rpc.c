@@ -18,6 +18,8 @@
 #include "statd/goals/settle.h"
 #include "statd/node/node.h"
 #include "statd/offer/health.h"
+#include "statd/offer/offer.h"
+#include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/query.h"
 #include "statd/status/traffic.h"
@@ -55,7 +57,7 @@ static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 	struct statd *s = ctx;
 
 	if (peer_disconnected(&s->peers, conn, reason) != PEER_NONE) {
-		cluster_state_changed(&s->cluster);
+		config_status_changed(&s->cluster.status);
 		offer_update(s);
 		return;
 	}
@@ -133,7 +135,7 @@ static void serve_manager_hello(
 		}
 		if (role >= PEER_NETNSD) /* a manager cannot serve yet */
 			retries_wake(&s->goals.retries, WAKE_PEER);
-		cluster_state_changed(&s->cluster);
+		config_status_changed(&s->cluster.status);
 	}
 	json_decref(none);
 }
@@ -266,7 +268,7 @@ static void serve_front_state(
 	peer_set_state(&s->peers, role, state->state, state->detail);
 	if (peer_is_registered(&s->peers.peer[role]))
 		retries_wake(&s->goals.retries, WAKE_PEER);
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 	offer_update(s);
 }
 

@@ -23,6 +23,7 @@
 #include "statd/goals/settle.h"
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
+#include "statd/offer/offer.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/reconfigure/reconfigure.h"
@@ -58,7 +59,7 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 	if (s->ready && commit->table == s->tables.allocations) /* before, rows are only restored */
 		history_changed(&s->history, commit);
 	if (commit->table == s->tables.allocations && changes_pool_addresses(commit))
-		cluster_state_changed(&s->cluster);
+		config_status_changed(&s->cluster.status);
 	if (commit->table == s->tables.allocations)
 		health_changed(s, commit);
 	publisher_changed(&s->publisher, commit);
@@ -74,7 +75,7 @@ static void on_limited(void *ctx)
 {
 	struct statd *s = ctx;
 
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 }
 
 /* --- ready -------------------------------------------------------------------------------- */
@@ -83,7 +84,7 @@ static void check_ready(struct statd *s)
 {
 	struct empty none = {0};
 
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 	if (s->ready || s->stopping || !table_is_initialized(s->tables.devices) ||
 		!table_is_initialized(s->tables.allocations) || !audit_complete(s))
 		return;
@@ -327,8 +328,8 @@ static const struct cluster_owner cluster_owner = {
 	.has_records = has_records,
 	.waiting = on_waiting,
 	.failed = on_no_cluster,
-	.reconfigure = reconfigure,
-	.judge = judge,
+	.reconfigure = reconfigure_apply,
+	.judge = judge_config,
 };
 
 /* --- starting and stopping ---------------------------------------------------------------- */

@@ -26,6 +26,19 @@ bool pci_addr_ok(const char *addr)
 	       addr[domain + 6] == '.' && addr[domain + 7] >= '0' && addr[domain + 7] <= '7';
 }
 
+void pci_device_addr(const char *device, char out[static PCI_ADDR_SIZE])
+{
+	char *last;
+
+	(void)snprintf(out, PCI_ADDR_SIZE, "%s", device);
+	for (char *p = out; *p; p++)
+		if (*p == '-')
+			*p = ':';
+	last = strrchr(out, ':');
+	if (last)
+		*last = '.';
+}
+
 void pci_device_name(const char *addr, char out[static PCI_ADDR_SIZE])
 {
 	(void)snprintf(out, PCI_ADDR_SIZE, "%s", addr);

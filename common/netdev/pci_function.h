@@ -41,6 +41,8 @@ struct pci_function {
 
 /* Whether it is written as the kernel writes one. */
 bool pci_addr_ok(const char *addr);
+/* "0000-03-00-1" -> "0000:03:00.1". For other names the result is undefined. */
+void pci_device_addr(const char *device, char out[static PCI_ADDR_SIZE]);
 /* "0000:03:00.1" -> "0000-03-00-1" */
 void pci_device_name(const char *addr, char out[static PCI_ADDR_SIZE]);
 

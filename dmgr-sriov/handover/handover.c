@@ -22,6 +22,8 @@
  * A function that is bound to another driver (vfio-pci) has no link and no mark. Nothing is
  * moved; the rest is the same.
  */
+#include "dmgr-sriov/handover/handover.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -34,6 +36,7 @@
 #include "dmgr-sriov/inventory/nics.h"
 #include "dmgr-sriov/inventory/physical.h"
 #include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/inventory/vf_device.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"
@@ -200,7 +203,7 @@ static void replace(char **text, const char *with)
 /* The state of a function that the claim binds keeps the kernel's driver, and the name of its link. */
 static void make_prepared(struct target *t, struct device *ret)
 {
-	look_complete(t->s, target_has_link(t) ? &t->link : NULL, &t->vf);
+	scan_complete(t->s, target_has_link(t) ? &t->link : NULL, &t->vf);
 	if (t->state->is_nic.v) {
 		t->s->has_had_nic = true;
 		t->state->plug = (struct rec_int){(int64_t)(t->vf.plug & INT64_MAX), true};
@@ -514,7 +517,7 @@ static struct link_origin between_sandboxes(const struct manager_device *d)
  * an errno, and one that its driver has detached with ENODEV. */
 static int attach_failed(const struct sriov *s, const struct vf_state *state, struct err *err)
 {
-	const struct seen_pf *pf = vf_state_is_physical(state) || !state->pf_addr ? NULL : look_pf(s, state->pf_addr);
+	const struct seen_pf *pf = vf_state_is_physical(state) || !state->pf_addr ? NULL : uplinks_find(s, state->pf_addr);
 	char if_name[IFNAMSIZ];
 
 	if (pf && pf->admin.is_failing)
@@ -620,12 +623,12 @@ bool sriov_leftover(
 	struct pci_vf vf;
 	struct err none;
 
-	look_addr(device, addr);
+	pci_device_addr(device, addr);
 	if ((pci_vf_read(s->sys_fd, addr, &vf, &none) < 0 &&
 		    pci_physical_read(s->sys_fd, addr, &vf, &none) < 0) ||
 		strcmp(vf.if_name, link->name) != 0)
 		return false;
-	look_complete(s, link, &vf);
+	scan_complete(s, link, &vf);
 	vf.is_named = vf.is_nic && !pci_is_port(&vf);
 	vf_state_of(&vf, &state);
 	vf_make_device(&state, &vf, 0, ret);

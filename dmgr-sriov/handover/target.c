@@ -32,7 +32,7 @@ static int read_function(struct target *t, struct err *err)
 			state->addr);
 	if (rc < 0 && !is_between_drivers(t, err))
 		return -1;
-	look_complete(t->s, NULL, &t->vf);
+	scan_complete(t->s, NULL, &t->vf);
 	return 0;
 }
 

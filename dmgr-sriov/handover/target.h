@@ -9,7 +9,7 @@
  * function's port is never changed.
  */
 
-#include "dmgr-sriov/sriov.h"
+#include "dmgr-sriov/state/context.h"
 #include "dmgr-sriov/state/state.h"
 
 struct target {

@@ -6,6 +6,8 @@
  *
  * A function without a driver is not bound here: it is about to be removed, or to get another.
  */
+#include "dmgr-sriov/handover/verify.h"
+
 #include <string.h>
 
 #include "common/manager/link_count.h"

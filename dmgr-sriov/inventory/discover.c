@@ -10,15 +10,21 @@
  * A problem with one interface or function does not affect other devices. It is logged once, and
  * statd shows the note until the problem is solved.
  */
+#include "dmgr-sriov/inventory/discover.h"
+
 #include <string.h>
 
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
 #include "common/record/check.h"
+#include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/link_table.h"
 #include "dmgr-sriov/inventory/nics.h"
+#include "dmgr-sriov/inventory/pci_errors.h"
 #include "dmgr-sriov/inventory/physical.h"
 #include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/seen.h"
+#include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/inventory/vf_device.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/state/held.h"
@@ -60,7 +66,7 @@ static bool is_fit_name(const char *if_name)
 {
 	struct err err;
 
-	return look_can_read(if_name) && check_kernel_if_name(if_name, &err) == 0;
+	return link_name_is_readable(if_name) && check_kernel_if_name(if_name, &err) == 0;
 }
 
 static void say_why_not(const struct offering *o, struct function *f)
@@ -145,17 +151,17 @@ static void open_function(const struct offering *o, const struct pci_vf *vf, str
 
 	*ret = (struct function){.vf = *vf,
 		.link = link_table_find(&o->links, vf->if_name),
-		.pf = look_pf(s, vf->pf_addr)};
+		.pf = uplinks_find(s, vf->pf_addr)};
 	if (vf->why)
 		ret->why = *vf->why;
 	ret->is_prepared = held_state(s, vf->addr, &ret->was);
 	keep_driver(s, ret);
 	say_why_not(o, ret);
 	if (ret->link)
-		look_see_link(s, vf->addr, ret->link, ret->why.kind == ERR_CONFLICT);
+		seen_set_link(s, vf->addr, ret->link, ret->why.kind == ERR_CONFLICT);
 	ret->has_lost_driver = ret->is_prepared && !*vf->driver && ret->was.driver && *ret->was.driver;
 	fill_up(ret);
-	look_complete(s, ret->link, &ret->vf);
+	scan_complete(s, ret->link, &ret->vf);
 }
 
 static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names)
@@ -163,7 +169,7 @@ static void put_names(json_t *alternatives, const char *attribute, const struct 
 	struct strlist readable = {0};
 	json_t *list;
 
-	look_copy_names(&readable, names);
+	link_names_copy(&readable, names);
 	if (readable.n) {
 		list = json_array();
 		for (size_t i = 0; i < readable.n; i++)
@@ -192,8 +198,8 @@ static struct packed *alternatives_of(const struct function *f)
 
 static void add_faults(struct sriov *s, const struct function *f, struct device *ret)
 {
-	const char *pf_error = look_pci_error(s, f->vf.pf_addr),
-		   *error = pf_error ? pf_error : look_pci_error(s, f->vf.addr);
+	const char *pf_error = pci_errors_describe(s, f->vf.pf_addr),
+		   *error = pf_error ? pf_error : pci_errors_describe(s, f->vf.addr);
 
 	if (f->pf && f->pf->admin.is_bad && !pci_is_physical(&f->vf) && !held_by_claim(s, f->pf->addr))
 		device_add_fault(ret, FAULT_NO_CARRIER,
@@ -216,7 +222,7 @@ static void make_device(struct sriov *s, const struct function *f, struct device
 	struct vf_state state;
 
 	vf_state_of(&f->vf, &state);
-	if (!look_can_read(state.pf_name))
+	if (!link_name_is_readable(state.pf_name))
 		*state.pf_name = '\0';
 	if (f->is_prepared && !*f->vf.pf_addr)
 		state.vf_id = f->was.vf_id;
@@ -260,7 +266,7 @@ static void note_unreadable_pfs(struct sriov *s, struct device_list *to)
 	for (size_t i = 0; i < s->n_pfs; i++) {
 		cleanup_free char *text = NULL;
 
-		if (look_can_read(s->pfs[i].name))
+		if (link_name_is_readable(s->pfs[i].name))
 			continue;
 		text = xasprintf("the link of physical function %s is called \"%s\": its "
 				 "virtual functions are offered without pfName; rename it",
@@ -296,7 +302,7 @@ static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 	nics_note_missing(s, to);
 	for (size_t i = 0; i < s->scan.skipped.n; i++)
 		manager_note(&s->host, to, LOG_INFO, s->scan.skipped.v[i]);
-	look_watch(s);
+	seen_watch(s);
 	link_table_fini(&o.links);
 	return 0;
 }
@@ -386,11 +392,11 @@ int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 
 	for (size_t i = 0; i < ret->lacks.n; i++)
 		strlist_add(&ret->notes, ret->lacks.v[i]);
-	if (look_begin(s, err) < 0)
+	if (scan_begin(s, err) < 0)
 		return -1;
-	look_see(s);
+	scan_save(s);
 	rc = offer_all(s, ret, err);
-	look_end(s);
+	scan_end(s);
 	if (rc < 0)
 		return -1;
 	return left > 0 || s->must_look_again ? 1 : left;
@@ -403,8 +409,10 @@ static void look_once(struct sriov *s)
 
 	if (s->has_scan)
 		return;
-	if (look_begin(s, &later) == 0)
-		look_see_pfs(s);
+	if (scan_begin(s, &later) == 0) {
+		uplinks_update(s);
+		seen_watch(s);
+	}
 	else
 		LOG(WARN, FIELDS(F("err", later.message)), "cannot read sysfs before restoring devices");
 }
@@ -428,10 +436,10 @@ int sriov_restore(
 		vf_make_device(state, NULL, 0, ret);
 		return 0;
 	}
-	look_complete(s, NULL, &vf);
+	scan_complete(s, NULL, &vf);
 	/* Its event may have arrived without a connection to statd, which knows whether it was in a pod. */
 	if (*vf.if_name)
-		look_appeared(s, state->addr);
+		seen_add_appeared(s, state->addr);
 	vf_make_device(state, &vf, 0, ret);
 	return 0;
 }

@@ -6,7 +6,7 @@
  * function is a physical one. It has no parts, so any pool can offer it, and it can be bound to vfio-pci.
  */
 
-#include "dmgr-sriov/sriov.h"
+#include "dmgr-sriov/state/context.h"
 #include "dmgr-sriov/state/state.h"
 
 /* What a scan must read. */

@@ -14,7 +14,7 @@
 #include "common/base/log.h"
 #include "common/manager/node_use.h"
 #include "common/netdev/ethtool_link.h"
-#include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"
 #include "dmgr-sriov/state/held.h"
@@ -72,7 +72,7 @@ static int check_port(struct sriov *s, const struct port *p, struct err *err)
 /* Kernels before 6.15 do not report that the uplink of a switch cannot move (mlx5e_fix_features()). */
 static int check_movable(const struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err)
 {
-	const struct seen_pf *pf = look_pf(s, pf_addr);
+	const struct seen_pf *pf = uplinks_find(s, pf_addr);
 
 	if (pf && pf->uplink.devlink.eswitch == ESWITCH_SWITCHDEV)
 		return err_set(err, ERR_INVALID, "it is in switchdev mode, where its link stays with the adapter's switch");

@@ -3,7 +3,7 @@
 
 /* Physical functions as devices: a claim gets the whole port, and its virtual functions stay on the host. */
 
-#include "dmgr-sriov/sriov.h"
+#include "dmgr-sriov/state/context.h"
 #include "dmgr-sriov/state/state.h"
 
 /* Whether a claim can have this link. ERR_CONFLICT if the node uses it or that of a virtual function

@@ -31,7 +31,7 @@ struct pci_vf {
 	uint64_t plug; /* of those: it differs after the function was removed and added again */
 	unsigned total_vfs; /* of a physical function: how many virtual ones it can have */
 	struct err *why;    /* of a scan: why not all of it can be read; NULL: it can */
-	/* not from sysfs: look_complete() */
+	/* not from sysfs: scan_complete() */
 	const struct uplink *uplink; /* NULL: unknown */
 	const char *driver_version;  /* NULL: unknown */
 	const char *representor;     /* its link in switchdev mode; NULL: none */

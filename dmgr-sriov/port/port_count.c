@@ -6,10 +6,11 @@
  * The kernel reports all functions of an adapter at once, and drivers ask their firmware for each. So one
  * answer serves the functions that follow each other in a request.
  */
+#include "dmgr-sriov/port/port_count.h"
+
 #include <string.h>
 
 #include "common/manager/link_count.h"
-#include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state/held.h"
 #include "dmgr-sriov/state/state.h"
 

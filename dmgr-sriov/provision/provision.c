@@ -29,9 +29,9 @@ struct provisioner {
 	struct strlist logged;  /* texts; each is logged once */
 };
 
-struct provisioner *provisioner_start(int sys_fd, struct err *err)
+struct provisioner *provisioner_start(int sys_fd, const struct privileges *privileges, struct err *err)
 {
-	const int fd = child_start(provision_child_main, &sys_fd, err);
+	const int fd = child_start(provision_child_main, &(struct provision_child){sys_fd, privileges}, err);
 	struct provisioner *p;
 
 	if (fd < 0)

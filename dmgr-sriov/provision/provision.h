@@ -19,11 +19,12 @@ struct provision_iface {
 	char link[IFNAMSIZ]; /* the link's own name if if_name is an alternative one; "": the same */
 };
 
+struct privileges;
 struct provisioner;
 struct provision_request;
 
-/* Starts the child. Call it before privileges_drop(). Returns NULL on failure. */
-struct provisioner *provisioner_start(int sys_fd, struct err *err);
+/* Starts the child, which keeps these privileges. Call it before privileges_drop(). Returns NULL on failure. */
+struct provisioner *provisioner_start(int sys_fd, const struct privileges *privileges, struct err *err);
 /* Ends the child. p may be NULL. */
 void provisioner_end(struct provisioner *p);
 

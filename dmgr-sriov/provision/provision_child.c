@@ -21,7 +21,6 @@
 #include "common/netdev/sysfs.h"
 #include "common/wire/access.h"
 #include "dmgr-sriov/pci/pci.h"
-#include "dmgr-sriov/sandbox.h"
 
 /* Returns an errno. */
 static int write_file(int sys_fd, const char *path, const char *text)
@@ -136,15 +135,15 @@ static int serve(int fd, int sys_fd)
 
 int provision_child_main(int fd, void *ctx)
 {
-	const struct privileges *p = &sriov_provision_privileges;
-	const int *sys_fd = ctx;
+	const struct provision_child *child = ctx;
+	const struct privileges *p = child->privileges;
 	struct err err = ERR_INIT;
 
 	if (privileges_drop(p, NULL, &err) < 0 ||
-		privileges_confine(p, PLACES({.name = "sysfs-root", .dir_fd = *sys_fd}), &err) <
-			0) {
+		privileges_confine(
+			p, PLACES({.name = "sysfs-root", .dir_fd = child->sys_fd}), &err) < 0) {
 		LOG(ERROR, FIELDS(F("err", err.message)), "cannot create virtual functions");
 		return 1;
 	}
-	return serve(fd, *sys_fd);
+	return serve(fd, child->sys_fd);
 }

@@ -3,6 +3,7 @@
 
 /* The child of provision.h, and the messages between it and its parent. */
 
+#include "common/base/privileges.h"
 #include "common/netdev/pci_function.h"
 
 /* A request to bind has a socket with it, on which it is answered. Others are answered on the child's own. */
@@ -18,5 +19,10 @@ struct provision_answer {
 	unsigned count; /* of virtual functions that exist afterwards */
 };
 
-/* For child_start(); ctx points to a descriptor of sysfs. */
+struct provision_child {
+	int sys_fd;
+	const struct privileges *privileges;
+};
+
+/* For child_start(); ctx points to a struct provision_child. */
 int provision_child_main(int fd, void *ctx);

@@ -3,7 +3,7 @@
 
 /* The functions that claims hold, by their PCI addresses. */
 
-#include "dmgr-sriov/sriov.h"
+#include "dmgr-sriov/state/context.h"
 #include "dmgr-sriov/state/state.h"
 
 /* Whether a claim has the function of this address. */

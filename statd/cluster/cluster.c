@@ -181,12 +181,14 @@ static void on_object_changed(void *ctx)
 
 	connected(c);
 	range_overlap_set(&c->overlap, &c->object.ranges);
-	cluster_state_changed(c);
+	config_status_changed(&c->status);
 }
 
 static void on_overlap_changed(void *ctx)
 {
-	cluster_state_changed(ctx);
+	struct cluster *c = ctx;
+
+	config_status_changed(&c->status);
 }
 
 static const struct config_object_owner object_owner = {
@@ -308,11 +310,6 @@ void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
 	config_object_init(&c->object, c->kube, c->options->node_name, c->state_fd, &object_owner, c);
 	wait_for(c, "the API server %s", c->access.description);
 	ask_version(c);
-}
-
-void cluster_state_changed(struct cluster *c)
-{
-	config_status_changed(&c->status);
 }
 
 void cluster_stop(struct cluster *c)

@@ -62,8 +62,6 @@ int cluster_open(struct cluster *c, const struct statd_options *options,
 /* Reads what statd needs before it can start, and retries until it succeeds. */
 void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
 	const struct cluster_owner *owner, void *ctx);
-/* Something has changed that judge() may depend on. */
-void cluster_state_changed(struct cluster *c);
 /* Starts no further calls. */
 void cluster_stop(struct cluster *c);
 /* Ends the running calls; their callbacks are called. */

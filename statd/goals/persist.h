@@ -3,7 +3,7 @@
 
 /* Stores what the tables say of a claim: its record, the marks of its pods, and its status. */
 
-#include "statd/node/node.h"
+#include "statd/goals/types.h"
 
 /* Writes the claim's record from its rows and from whether its status is due. Deletes the record
  * of a claim that holds nothing. */

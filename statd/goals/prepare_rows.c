@@ -86,7 +86,7 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 				g->s, plan->claim->metadata->uid, &plan->items[i], &given, err);
 	strlist_fini(&given);
 	if (g->s->address_turns.wants.has_changed)
-		cluster_state_changed(&g->s->cluster);
+		config_status_changed(&g->s->cluster.status);
 	g->s->address_turns.wants.has_changed = false;
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
 		rc = check_manager(g, &plan->items[i], err) < 0

@@ -3,7 +3,7 @@
 
 /* Questions about rows of the allocations table, and changes to a copy of one. */
 
-#include "statd/node/node.h"
+#include "statd/goals/types.h"
 
 /* The index value of rows whose pod is unknown. */
 #define POD_UNKNOWN ""

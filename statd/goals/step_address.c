@@ -4,6 +4,7 @@
 #include "statd/goals/steps.h"
 
 #include "statd/claims/claim.h"
+#include "statd/goals/address_rivals.h"
 #include "statd/goals/addresses.h"
 
 static void on_taken(struct goal *g, struct allocation *a, const struct err *err,

@@ -22,6 +22,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
+#include "statd/goals/address_rivals.h"
 #include "statd/goals/addresses.h"
 
 #define DUE_OF_DHCP                                                                            \

@@ -13,6 +13,7 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "statd/goals/address_rivals.h"
 #include "statd/goals/addresses.h"
 
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
@@ -61,7 +62,7 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	/* the operator enlarges a part whose addresses are taken */
 	if (rc < 0 && s->cluster.object.is_operators && !pool->node_local.v)
 		err->kind = ERR_BUSY;
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 	return rc;
 }
 

@@ -9,15 +9,10 @@
  */
 
 #include "common/base/hash.h"
-#include "common/wire/rpc.h"
-#include "statd/config/manager_types.h"
 #include "statd/goals/next_step.h"
-#include "statd/node/retry.h"
+#include "statd/node/node.h"
 
 struct audit;
-struct goal;
-struct sandbox;
-struct statd;
 
 /* A claim that has a goal. It works on one goal at a time, in the order of their arrival. */
 struct node_claim {
@@ -148,22 +143,4 @@ struct goal {
 	struct retry pause;       /* of STEP_PAUSE */
 	struct goal *prev, *next; /* while it is ready, or waits for a lane */
 	struct goal *next_of_sandbox;
-};
-
-/* The calls to one manager, which serves one call at a time. */
-struct lane {
-	struct goal *owner;
-	struct goal *urgent, *others; /* that wait for it */
-	bool has_called;              /* the owner has had its turn */
-	bool is_stalled;              /* the manager's last call passed its deadline */
-};
-
-struct goals {
-	void (*run)(struct goal *g); /* the runner */
-	struct node_claim *claims;
-	struct goal *ready;
-	uv_timer_t timer; /* runs the ready goals */
-	struct lane lanes[MANAGERS_MAX];
-	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
-	struct retries retries;
 };

@@ -15,11 +15,10 @@
 #include "statd/cluster/service_subnets.h"
 #include "statd/config/config.h"
 #include "statd/config/options.h"
-#include "statd/goals/types.h"
 #include "statd/metrics/metrics.h"
 #include "statd/node/history.h"
 #include "statd/node/peers.h"
-#include "statd/offer/offer.h"
+#include "statd/node/retry.h"
 #include "statd/slices/publisher.h"
 #include "statd/slices/slice_sink.h"
 #include "statd/store/event.h"
@@ -43,9 +42,36 @@ struct statd_life {
 
 enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
 
+struct goal;
+struct node_claim;
 struct run;
 struct metrics_endpoint;
 struct traffic;
+
+/* The calls to one manager, which serves one call at a time. */
+struct lane {
+	struct goal *owner;
+	struct goal *urgent, *others; /* that wait for it */
+	bool has_called;              /* the owner has had its turn */
+	bool is_stalled;              /* the manager's last call passed its deadline */
+};
+
+struct goals {
+	void (*run)(struct goal *g); /* the runner */
+	struct node_claim *claims;
+	struct goal *ready;
+	uv_timer_t timer; /* runs the ready goals */
+	struct lane lanes[MANAGERS_MAX];
+	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
+	struct retries retries;
+};
+
+struct offer {
+	uv_timer_t timer;
+	/* now_ms() from which draplugind, or nrihookd, counts as away; 0: it is registered */
+	uint64_t kubelet_away_ms, runtime_away_ms;
+	bool is_open; /* slices are published */
+};
 
 struct statd {
 	uv_loop_t *loop;

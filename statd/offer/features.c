@@ -27,7 +27,7 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 	json_decref(sample);
 	if (s->sink->status.features[SLICE_TAINTS] == FEATURE_OFF)
 		LOG(WARN, NO_FIELDS, "%s", slice_features[SLICE_TAINTS].lost);
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 }
 
 void features_ask(struct statd *s)

@@ -15,7 +15,6 @@
  */
 #include "statd/offer/offer.h"
 
-#include "statd/node/node.h"
 #include "statd/slices/publish.h"
 
 #define NEVER UINT64_MAX

@@ -97,5 +97,5 @@ void empty_pools_update(struct statd *s)
 	strlist_fini(&s->empty_pools);
 	s->empty_pools = now;
 	if (has_changed)
-		cluster_state_changed(&s->cluster);
+		config_status_changed(&s->cluster.status);
 }

@@ -23,7 +23,7 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/record/check.h"
-#include "statd/goals/addresses.h"
+#include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/store/manager_record.h"
@@ -110,7 +110,7 @@ bool manager_is_wanted(const struct statd *s, enum peer_role manager)
 void reconfigure_done(struct statd *s, enum peer_role manager)
 {
 	free(take_ptr(s->refusals[manager]));
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 }
 
 struct change {
@@ -134,7 +134,7 @@ static void on_configured(
 			"the manager refuses its changed configuration and continues with the earlier one");
 		free(s->refusals[manager]);
 		s->refusals[manager] = xstrdup(err->message);
-		cluster_state_changed(&s->cluster);
+		config_status_changed(&s->cluster.status);
 	} else if (conn) {
 		/* it gets its configuration when it connects again */
 		rpc_conn_close(conn, "the changed configuration did not reach it");
@@ -222,7 +222,7 @@ void expect_address_peers(struct statd *s)
 	s->peers.peer[PEER_NETNSD_DHCP].expected = dhcp;
 }
 
-void reconfigure(void *ctx, struct node_config *next)
+void reconfigure_apply(void *ctx, struct node_config *next)
 {
 	struct statd *s = ctx;
 	struct rpc_conn *draplugind = peer_conn(&s->peers, PEER_DRAPLUGIND);
@@ -246,7 +246,7 @@ void reconfigure(void *ctx, struct node_config *next)
 	if (draplugind && !same_registration(&before.spec, &s->config.spec))
 		rpc_conn_close(draplugind, "its settings have changed");
 	config_fini(&before);
-	cluster_state_changed(&s->cluster);
+	config_status_changed(&s->cluster.status);
 	retries_wake(&s->goals.retries, WAKE_DEVICE); /* a claim may wait for an address */
 }
 

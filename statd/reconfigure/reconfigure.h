@@ -13,7 +13,7 @@
 void reconfigure_begin(struct statd *s);
 
 /* Replaces the node's configuration, and takes the members of next. ctx is the struct statd. */
-void reconfigure(void *ctx, struct node_config *next);
+void reconfigure_apply(void *ctx, struct node_config *next);
 
 /* Which of the processes for addresses are needed, by the configured pools. */
 void expect_address_peers(struct statd *s);

@@ -76,7 +76,7 @@ static int check_part_while_no_pod_waits(const struct address_pool *pool, struct
 		pool->name, pool->without_part.v[0]);
 }
 
-void judge(void *ctx, struct verdict *ret)
+void judge_config(void *ctx, struct verdict *ret)
 {
 	struct statd *s = ctx;
 	struct strlist lacks = {0};

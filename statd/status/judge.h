@@ -5,4 +5,4 @@
 
 /* Fills in why the node's configuration is not applied completely, if it is not. ctx is the struct
  * statd. */
-void judge(void *ctx, struct verdict *ret);
+void judge_config(void *ctx, struct verdict *ret);

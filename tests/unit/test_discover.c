@@ -13,6 +13,11 @@
 #include <unistd.h>
 
 #include "common/manager/prepared.h"
+#include "dmgr-sriov/inventory/discover.h"
+#include "dmgr-sriov/inventory/events.h"
+#include "dmgr-sriov/inventory/scan.h"
+#include "dmgr-sriov/inventory/seen.h"
+#include "dmgr-sriov/sandbox.h"
 #include "dmgr-sriov/sriov.h"
 #include "dmgr-sriov/state/state.h"
 #include "draplugind/tree.h"
@@ -134,7 +139,7 @@ static void set_up(void)
 	t.s.uevent_fd = ends[0];
 	t.events = ends[1];
 	ck_assert_int_eq(nl_init(&t.s.host.nl, -1, &t.err), 0);
-	t.s.provisioner = provisioner_start(t.s.sys_fd, &t.err);
+	t.s.provisioner = provisioner_start(t.s.sys_fd, &sriov_provision_privileges, &t.err);
 	ck_assert_ptr_nonnull(t.s.provisioner);
 	t.s.host.prepared = prepared_new();
 }

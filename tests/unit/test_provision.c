@@ -22,6 +22,7 @@
 
 #include "common/base/log.h"
 #include "dmgr-sriov/provision/rebind.h"
+#include "dmgr-sriov/sandbox.h"
 #include "draplugind/tree.h"
 #include "tests/unit/unit.h"
 
@@ -135,7 +136,7 @@ static void start(void)
 	char text[32];
 	ssize_t n;
 
-	provisioner = provisioner_start(sys_fd, &err);
+	provisioner = provisioner_start(sys_fd, &sriov_provision_privileges, &err);
 	ck_assert_msg(provisioner != NULL, "%s", err.message);
 	ck_assert_int_ge(fd, 0);
 	n = read(fd, text, sizeof(text) - 1);

@@ -1,0 +1,9 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Whether a function still is as its claim has set it up: an operation of common/manager/manager.h. */
+
+#include "dmgr-sriov/state/context.h"
+
+int sriov_verify(
+	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The manager's section of the node's configuration. type.c has its fields. */
+
+#include "common/record/rec.h"
+
+struct sriov_iface {
+	char *if_name;
+	struct rec_int vf_count;
+	struct rec_bool bring_up;
+};
+
+struct sriov_config {
+	struct rec_bool enabled;
+	/* sysBusPCIDevPath: in spite of its name the root of sysfs; NULL: as the manager was
+	 * started */
+	char *sysfs_root;
+	struct REC_LIST(struct sriov_iface) ifaces;
+	struct rec_bool reset_functions;
+	struct strlist nics; /* patterns */
+};

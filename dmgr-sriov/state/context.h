@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The root struct: all state of dmgr-sriov. It is the ctx of all operations. */
+
+#include "common/manager/damper.h"
+#include "common/manager/manager.h"
+#include "common/netdev/nl.h"
+#include "common/netdev/uplink.h"
+#include "dmgr-sriov/pci/pci.h"
+#include "dmgr-sriov/pci/representors.h"
+#include "dmgr-sriov/provision/rebind.h"
+#include "dmgr-sriov/state/config.h"
+
+/* A virtual function when sysfs was last read (inventory/seen.h). */
+struct seen_vf {
+	char addr[PCI_ADDR_SIZE];
+	char if_name[IFNAMSIZ]; /* its link; "": not on the host */
+	int ifindex;            /* of that link when it was last on the host; 0: unknown */
+	bool had_link;          /* its link was on the host then or earlier */
+	bool is_used;           /* by the node, so it is not offered */
+};
+
+/* A physical function when its link was last on the host. */
+struct seen_pf {
+	char addr[PCI_ADDR_SIZE], name[IFNAMSIZ];
+	int ifindex; /* 0: not on the host now */
+	int64_t link_speed, mtu;
+	struct uplink uplink;
+	struct strlist altnames;
+	struct representors representors;
+	struct damper
+		admin; /* bad: its link is down, which leaves its virtual functions without one */
+	struct damper carrier;
+	bool lost_carrier; /* carrier.is_bad as the log has it */
+	struct damper
+		presence; /* of the device; bad: the driver has detached the link from it */
+};
+
+/* A PCI function that has had an error. */
+struct pci_error {
+	char addr[PCI_ADDR_SIZE];
+	bool is_recovered;
+	struct damper damper;
+};
+
+struct sriov {
+	struct manager_host host;
+	int sys_fd, uevent_fd;
+	int links_fd;           /* common/netdev/link_reports.h */
+	int wake_fd;            /* readable when uevent_fd, links_fd or the provisioner's is */
+	const char *sysfs_root; /* borrowed from the command line */
+	struct provisioner *provisioner;
+	struct rebinds rebinds;
+	bool keeps_child; /* a claim may need it */
+	bool has_had_nic; /* a claim has, or has had, a whole NIC */
+	struct sriov_config config;
+	bool has_waited; /* the first inventory has waited for the drivers */
+
+	struct pci_scan
+		scan; /* of the running restore or inventory; before the first, what was read ahead */
+	bool has_scan;       /* one of them is running */
+	uint64_t scan_ms;    /* now_ms() when the oldest part of it was read */
+	struct seen_vf *vfs; /* sorted by address */
+	size_t n_vfs;
+	struct seen_pf *pfs;
+	size_t n_pfs;
+	struct strmap driver_versions; /* by driver */
+	struct strlist asked_drivers;  /* whose version is that of the last look */
+	struct strlist
+		appeared; /* devices whose links have returned to the host, not reported yet */
+	struct REC_LIST(struct pci_error) pci_errors;
+	bool must_look_again; /* a fault is over, but not for long enough */
+};
+
+#define SRIOV_INIT {.sys_fd = -1, .uevent_fd = -1, .links_fd = -1, .wake_fd = -1}
