@@ -92,8 +92,7 @@ static void converge(
 	for (size_t i = 0; i < round->seen.n; i++)
 		if (round->seen.v[i] == link->ifindex)
 			return;
-	round->seen.v = xrealloc(round->seen.v, round->seen.n + 1, sizeof(*round->seen.v));
-	round->seen.v[round->seen.n++] = link->ifindex;
+	LIST_ADD(&round->seen, link->ifindex);
 	if (!a.recorded)
 		a.recorded = &nothing;
 	reservations_of_link(round->r, link, &a.held);

@@ -50,8 +50,6 @@ void record_add(struct rxqueue_record *record, struct adapter_record *adapter)
 {
 	if (!adapter->rss && !adapter->split)
 		return;
-	record->adapters.v =
-		xrealloc(record->adapters.v, record->adapters.n + 1, sizeof(*adapter));
-	record->adapters.v[record->adapters.n++] = *adapter;
+	LIST_ADD(&record->adapters, *adapter);
 	*adapter = (struct adapter_record){0};
 }

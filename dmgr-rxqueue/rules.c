@@ -138,8 +138,7 @@ static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 		rule.context = request.rss_context;
 	}
 	rule.is_flow = get_flow(&request.fs, &rule.flow);
-	rules->v = xrealloc(rules->v, rules->n + 1, sizeof(*rules->v));
-	rules->v[rules->n++] = rule;
+	LIST_ADD(rules, rule);
 	return 1;
 }
 

@@ -187,8 +187,7 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 	for (const char *line = strtok_r(text.data, "\n", &saved); line;
 		line = strtok_r(NULL, "\n", &saved))
 		strlist_add(ret, line);
-	for (size_t i = 0; i < origin.ethtool.n; i++)
-		strlist_add(ret, origin.ethtool.v[i]);
+	strlist_add_all(ret, &origin.ethtool);
 	rec_fini(&rec_link_origin, &origin);
 	return rc;
 }

@@ -200,18 +200,11 @@ void cdi_draft_cancel(struct cdi_draft *draft)
 	close_fd(&draft->dir);
 }
 
-static bool has_suffix(const char *text, const char *suffix)
-{
-	size_t len = strlen(text), suffix_len = strlen(suffix);
-
-	return len >= suffix_len && strcmp(text + len - suffix_len, suffix) == 0;
-}
-
 /* --- removing -------------------------------------------------------------------------------- */
 
 static bool is_spec(const char *entry, const char *prefix)
 {
-	return str_has_prefix(entry, prefix) && has_suffix(entry, SUFFIX);
+	return str_has_prefix(entry, prefix) && str_has_suffix(entry, SUFFIX);
 }
 
 /* The temporary file of a specification that was being written when the process was killed. */

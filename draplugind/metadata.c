@@ -94,11 +94,6 @@ char *metadata_container_path(const struct metadata *m, const struct claim_ref *
 
 /* --- the text -------------------------------------------------------------------------------- */
 
-static int compare_names(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* A new object with the same members, sorted by name. */
 static json_t *sorted(const struct packed *attributes)
 {
@@ -110,7 +105,7 @@ static json_t *sorted(const struct packed *attributes)
 
 	json_object_foreach (object, name, value)
 		names[n++] = name;
-	qsort(names, n, sizeof(*names), compare_names);
+	qsort(names, n, sizeof(*names), str_compare_p);
 	for (size_t i = 0; i < n; i++)
 		(void)json_object_set(to, names[i], json_object_get(object, names[i]));
 	json_decref(object);

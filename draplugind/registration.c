@@ -53,8 +53,7 @@ static void handle_get_info(void *ctx, struct grpc_call *call, const void *reque
 
 static void be_refused(struct registration *r, const char *why)
 {
-	free(r->refusal);
-	r->refusal = xstrdup(why);
+	str_replace(&r->refusal, why);
 	str_sanitize(r->refusal);
 	LOG(WARN, FIELDS(F("err", r->refusal)), "the kubelet refuses to register the driver");
 	if (!r->failure)

@@ -192,8 +192,7 @@ static int find_content(const struct writer *w, const struct claim_ref *claim,
 			return err_wrap(err, "files of device %s", device->device);
 	}
 	variables_of_resources(&ret->variables, &of_resources);
-	for (size_t i = 0; i < of_resources.n; i++)
-		strlist_add(&ret->variables, of_resources.v[i]);
+	strlist_add_all(&ret->variables, &of_resources);
 	strlist_fini(&of_resources);
 	return 0;
 }

@@ -41,9 +41,7 @@ void cni_put_config(const struct address_take *take, struct buf *to)
 
 static void add(struct strlist *to, const char *name, const char *value)
 {
-	cleanup_free char *text = xasprintf("%s=%s", name, value);
-
-	strlist_add(to, text);
+	strlist_printf(to, "%s=%s", name, value);
 }
 
 static void put_arg(struct buf *to, const char *name, const char *value)

@@ -70,22 +70,13 @@ static const struct statd_client_role role = {
 
 /* --- startup and shutdown ----------------------------------------------------------------- */
 
-static char *join(const struct strlist *dirs)
-{
-	struct buf path = BUF_INIT;
-
-	for (size_t i = 0; i < dirs->n; i++)
-		buf_printf(&path, "%s%s", i ? ":" : "", dirs->v[i]);
-	return buf_take(&path);
-}
-
 int ipam_cni_open(struct ipam_cni *c, const struct ipam_cni_options *options, struct err *err)
 {
 	*c = (struct ipam_cni){0};
 	if (statd_client_open(&c->statd, &role, &options->statd, err) < 0)
 		return -1;
 	c->plugin_dirs = &options->dirs.plugins;
-	c->path = join(&options->dirs.plugins);
+	c->path = strlist_join(&options->dirs.plugins, ":");
 	c->grants = (struct grants){.path = c->path, .launcher = launcher_start(&options->dirs, &c->statd.own, err)};
 	return c->grants.launcher < 0 ? -1 : grants_open(&c->grants, options->records_dir, err);
 }

@@ -80,8 +80,7 @@ bool claims_is_file(const char *kubelet_dir, const char *driver, const char *sou
 void claims_add(struct strlist *to, const struct strlist *claims)
 {
 	for (size_t i = 0; i < claims->n && to->n < CLAIMS_MAX; i++)
-		if (!strlist_has(to, claims->v[i]))
-			strlist_add(to, claims->v[i]);
+		strlist_add_once(to, claims->v[i]);
 }
 
 bool claims_has(const struct strlist *in, const struct strlist *claims)

@@ -28,8 +28,7 @@ static int on_statd_hello(void *ctx, const void *result, struct err *err UNUSED)
 	const struct front_hello_result *settings = result;
 	struct nrihookd *d = ctx;
 
-	free(d->driver_name);
-	d->driver_name = xstrdup(settings->driver_name);
+	str_replace(&d->driver_name, settings->driver_name);
 	record_hello(&d->record, settings);
 	pod_netns_hello(&d->netns, settings);
 	return 0;

@@ -120,11 +120,8 @@ static void update_ips(struct pod *pod, const struct strlist *ips)
 
 void pods_ips(const struct pod *pod, struct strlist *ret)
 {
-	for (const char *at = pod->ips; at && *at; at = strchr(at, ' ') + 1) {
-		cleanup_free char *ip = xasprintf("%.*s", (int)strcspn(at, " "), at);
-
-		strlist_add(ret, ip);
-	}
+	for (const char *at = pod->ips; at && *at; at = strchr(at, ' ') + 1)
+		strlist_printf(ret, "%.*s", (int)strcspn(at, " "), at);
 }
 
 struct pod *pods_put(struct pods *pods, const struct nri_pod *reported, struct err *err)

@@ -268,8 +268,7 @@ void runtime_start(struct runtime *r, const char *plugin_name)
 {
 	if (r->stopping || str_equal(r->plugin_name, plugin_name))
 		return;
-	free(r->plugin_name);
-	r->plugin_name = xstrdup(plugin_name);
+	str_replace(&r->plugin_name, plugin_name);
 	close_pipe(r);
 	set_state(r, RUNTIME_CONNECTING);
 	begin_try(r);

@@ -100,8 +100,7 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 
 	kube_log_retry(watched->o->kube, error, "cannot watch; retrying");
 	if (watched->source == SOURCE_LEDGER) {
-		free(watched->o->world.ledger.trouble);
-		watched->o->world.ledger.trouble = xstrdup(error->err.message);
+		str_replace(&watched->o->world.ledger.trouble, error->err.message);
 		decide_soon(watched->o);
 	}
 	if (watched->source != SOURCE_NODES || error->status != 404)

@@ -294,8 +294,7 @@ static void object_event(struct row *row, const json_t *object)
 	row->version = version_of(object);
 	if (row->version >= row->write.expected || !str_equal(row->uid, uid))
 		row->write.expected = 0;
-	free(row->uid);
-	row->uid = xstrdup(uid);
+	str_replace(&row->uid, uid);
 	row->spec = spec;
 	row->report = report;
 	set_message(row, condition);

@@ -56,9 +56,7 @@ struct claims_check {
 
 static void add_mistake(struct claims_check *c, const char *path, const char *text)
 {
-	cleanup_free char *mistake = xasprintf("%s: %s", path, text);
-
-	strlist_add(c->mistakes, mistake);
+	strlist_printf(c->mistakes, "%s: %s", path, text);
 }
 
 static void check_claim(struct claims_check *c, const struct doc *doc, const char *place)

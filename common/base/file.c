@@ -89,8 +89,7 @@ void file_draft_begin_hidden(struct file_draft *draft, int dir_fd, const char *n
 
 void file_draft_set_name(struct file_draft *draft, const char *name)
 {
-	free(draft->name);
-	draft->name = xstrdup(name);
+	str_replace(&draft->name, name);
 }
 
 void file_draft_put(struct file_draft *draft, const void *data, size_t len)

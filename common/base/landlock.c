@@ -316,8 +316,7 @@ static void add_dir_of(struct strlist *dirs, const char *file)
 	cleanup_free char *copy = xstrdup(file);
 	const char *dir = dirname(copy);
 
-	if (!strlist_has(dirs, dir))
-		strlist_add(dirs, dir);
+	strlist_add_once(dirs, dir);
 }
 
 void landlock_add_dirs_of(struct strlist *dirs, const char *file)

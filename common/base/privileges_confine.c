@@ -115,14 +115,6 @@ static const char *const deadly_syscalls[] = {"add_key", "bpf", "execve", "execv
 	"init_module", "kexec_load", "keyctl", "perf_event_open", "process_vm_readv", "process_vm_writev",
 	"ptrace", "request_key", "userfaultfd", NULL};
 
-static bool in_table(const struct privileges *p, const char *name)
-{
-	for (size_t i = 0; i < p->n_syscalls; i++)
-		if (strcmp(p->syscalls[i], name) == 0)
-			return true;
-	return false;
-}
-
 /* A call that this architecture lacks is not an error. A name that libseccomp does not know is
  * a mistake in a table. */
 static int add_rule(scmp_filter_ctx filter, uint32_t action, const char *name,
@@ -143,7 +135,7 @@ static int add_list(scmp_filter_ctx filter, const struct privileges *p, uint32_t
 	const char *const *names, struct err *err)
 {
 	for (; *names; names++)
-		if (!in_table(p, *names) && add_rule(filter, action, *names, NULL, err) < 0)
+		if (!str_is_one_of(*names, p->syscalls, p->n_syscalls) && add_rule(filter, action, *names, NULL, err) < 0)
 			return -1;
 	return 0;
 }
@@ -166,14 +158,14 @@ static int add_narrow(scmp_filter_ctx filter, const struct privileges *p, struct
 	for (size_t i = 0; i < ARRAY_SIZE(narrow_syscalls); i++) {
 		const struct narrow *n = &narrow_syscalls[i];
 
-		if (!in_table(p, n->name) && add_rule(filter, SCMP_ACT_ALLOW, n->name, &n->arg, err) < 0)
+		if (!str_is_one_of(n->name, p->syscalls, p->n_syscalls) && add_rule(filter, SCMP_ACT_ALLOW, n->name, &n->arg, err) < 0)
 			return -1;
 	}
 	if (p->uses_ethtool && add_rule(filter, SCMP_ACT_ALLOW, "ioctl", &ethtool, err) < 0)
 		return -1;
 	if (p->uses_rdma && add_rdma(filter, err) < 0)
 		return -1;
-	if (in_table(p, "tgkill"))
+	if (str_is_one_of("tgkill", p->syscalls, p->n_syscalls))
 		return 0;
 	return add_rule(filter, SCMP_ACT_ALLOW, "tgkill", &self, err);
 }

@@ -162,8 +162,39 @@ char *buf_take(struct buf *b)
 
 void strlist_add(struct strlist *l, const char *s)
 {
-	l->v = xrealloc(l->v, l->n + 1, sizeof(*l->v));
-	l->v[l->n++] = xstrdup(s);
+	LIST_ADD(l, xstrdup(s));
+}
+
+void strlist_printf(struct strlist *l, const char *fmt, ...)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	strlist_add(l, text.data);
+}
+
+void strlist_add_once(struct strlist *l, const char *s)
+{
+	if (!strlist_has(l, s))
+		strlist_add(l, s);
+}
+
+void strlist_add_all(struct strlist *l, const struct strlist *from)
+{
+	for (size_t i = 0; i < from->n; i++)
+		strlist_add(l, from->v[i]);
+}
+
+char *strlist_join(const struct strlist *l, const char *separator)
+{
+	struct buf text = BUF_INIT;
+
+	for (size_t i = 0; i < l->n; i++)
+		buf_printf(&text, "%s%s", i ? separator : "", l->v[i]);
+	return buf_take(&text);
 }
 
 void strlist_fini(struct strlist *l)
@@ -252,6 +283,34 @@ int parse_i64(const char *s, int64_t min, int64_t max, int64_t *ret)
 bool str_has_prefix(const char *s, const char *prefix)
 {
 	return strncmp(s, prefix, strlen(prefix)) == 0;
+}
+
+bool str_has_suffix(const char *s, const char *suffix)
+{
+	size_t len = strlen(s), suffix_len = strlen(suffix);
+
+	return len >= suffix_len && strcmp(s + len - suffix_len, suffix) == 0;
+}
+
+bool str_is_one_of(const char *s, const char *const *list, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(s, list[i]) == 0)
+			return true;
+	return false;
+}
+
+int str_compare_p(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+void str_replace(char **s, const char *with)
+{
+	char *copy = xstrdup_opt(with);
+
+	free(*s);
+	*s = copy;
 }
 
 bool str_equal(const char *a, const char *b)

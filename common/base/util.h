@@ -29,6 +29,10 @@ void *xcalloc(size_t n, size_t size) __attribute__((malloc, returns_nonnull));
 void *xrealloc(void *p, size_t n, size_t size) __attribute__((returns_nonnull));
 /* Grows an array if needed, so that one more element of `size` bytes fits. */
 void *array_grown(void *v, size_t n, size_t *max, size_t size);
+/* Appends an element to a struct with the members v and n. list is evaluated several times. */
+#define LIST_ADD(list, ...)                                                                    \
+	((list)->v = xrealloc((list)->v, (list)->n + 1, sizeof(*(list)->v)),                   \
+		(list)->v[(list)->n++] = (__VA_ARGS__))
 char *xstrdup(const char *s) __attribute__((malloc, returns_nonnull));
 /* Returns NULL for NULL. */
 char *xstrdup_opt(const char *s);
@@ -102,7 +106,14 @@ struct strlist {
 	size_t n;
 };
 void strlist_add(struct strlist *l, const char *s);
+void strlist_printf(struct strlist *l, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Adds s unless the list has it. */
+void strlist_add_once(struct strlist *l, const char *s);
+void strlist_add_all(struct strlist *l, const struct strlist *from);
 void strlist_fini(struct strlist *l);
+#define cleanup_strlist __attribute__((cleanup(strlist_fini)))
+/* All strings with the separator between them. The caller frees it. */
+char *strlist_join(const struct strlist *l, const char *separator);
 bool strlist_has(const struct strlist *l, const char *s);
 /* Removes all equal strings; the others keep their order. */
 void strlist_remove(struct strlist *l, const char *s);
@@ -123,6 +134,12 @@ int parse_i64(const char *s, int64_t min, int64_t max, int64_t *ret);
 bool is_whole_number(double v);
 
 bool str_has_prefix(const char *s, const char *prefix);
+bool str_has_suffix(const char *s, const char *suffix);
+bool str_is_one_of(const char *s, const char *const *list, size_t n);
+/* For qsort() and bsearch() in an array of strings. */
+int str_compare_p(const void *a, const void *b);
+/* Frees *s, and sets it to a copy of with, which may be NULL. */
+void str_replace(char **s, const char *with);
 /* NULL equals only NULL. */
 bool str_equal(const char *a, const char *b);
 

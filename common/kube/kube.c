@@ -308,8 +308,7 @@ static bool has_newer_token(const struct kube_transfer *t)
 
 static void remember_denial(struct kube *kube, const struct kube_error *error)
 {
-	free(kube->denied);
-	kube->denied = xstrdup(error->err.message);
+	str_replace(&kube->denied, error->err.message);
 }
 
 /* The certificates' files, which are read now, have others than it was sent with. The next

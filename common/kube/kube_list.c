@@ -246,8 +246,7 @@ static void page_came(struct kube_list *list, const struct page *page)
 	} else if (!next || !*next) {
 		finish(list, NULL, version ? version : "");
 	} else {
-		free(list->next);
-		list->next = xstrdup(next);
+		str_replace(&list->next, next);
 		ask(list);
 	}
 }

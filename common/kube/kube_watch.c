@@ -226,8 +226,7 @@ static bool remember_version(struct kube_watch *w, const json_t *object)
 
 	if (!version || !*version)
 		return false;
-	free(w->version);
-	w->version = xstrdup(version);
+	str_replace(&w->version, version);
 	w->heard_ms = now_ms();
 	gained(w);
 	return true;

@@ -231,8 +231,7 @@ static void inherit_kind(struct manifest_object *item, const struct manifest_obj
 	item->kind = xmemdup0(list->kind, len - suffix);
 	if (*item->api_version)
 		return;
-	free(item->api_version);
-	item->api_version = xstrdup(list->api_version);
+	str_replace(&item->api_version, list->api_version);
 }
 
 static void add_value(struct reading *r, struct json_text value,

@@ -13,15 +13,8 @@
 
 #include "common/base/util.h"
 
-static bool is_one_of(const char *text, const char *const *list, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(text, list[i]) == 0)
-			return true;
-	return false;
-}
 #define IS_ONE_OF(text, ...)                                                                   \
-	is_one_of(text, (const char *const[]){__VA_ARGS__},                                    \
+	str_is_one_of(text, (const char *const[]){__VA_ARGS__},                                    \
 		ARRAY_SIZE(((const char *const[]){__VA_ARGS__})))
 
 static const char *skip_sign(const char *s)

@@ -143,14 +143,10 @@ uint64_t device_list_fit(struct device_list *list,
 		fit_one(&f, &device);
 	}
 	list->devices.n = f.n;
-	if (f.n_beyond) {
-		cleanup_free char *text = xasprintf(
-			"there are %zu devices, and %zu of them are not offered: a manager "
-			"offers at most %d, first those that are prepared, then by name",
+	if (f.n_beyond)
+		strlist_printf(ret_notes,
+			"there are %zu devices, and %zu of them are not offered: a manager offers at most %d, first those that are prepared, then by name",
 			found, f.n_beyond, DEVICE_LIST_MAX_DEVICES);
-
-		strlist_add(ret_notes, text);
-	}
 	buf_fini(&f.bytes);
 	return f.hash;
 }

@@ -105,8 +105,7 @@ static uint64_t fit(struct manager *m, struct device_list *inventory)
 		manager_lack(m->host, inventory, LOG_ERROR, left_out.v[i]);
 	strlist_fini(&left_out);
 	strlist_fini(&m->host->noted);
-	for (size_t i = 0; i < inventory->notes.n; i++)
-		strlist_add(&m->host->noted, inventory->notes.v[i]);
+	strlist_add_all(&m->host->noted, &inventory->notes);
 	device_list_fit_notes(inventory);
 	for (size_t i = 0; i < inventory->notes.n; i++) {
 		const char *note = inventory->notes.v[i];

@@ -72,8 +72,7 @@ void prepared_put(struct prepared *p, const struct device_alloc *a, const struct
 	}
 	free(e->state);
 	e->state = packed_copy(device->state);
-	if (!strlist_has(&e->owners, owner))
-		strlist_add(&e->owners, owner);
+	strlist_add_once(&e->owners, owner);
 }
 
 void prepared_drop(struct prepared *p, const struct device_alloc *a)

@@ -122,8 +122,7 @@ static int follow(struct path *path, const struct link_info *link, uint64_t tags
 {
 	cleanup_link_info struct link_info lower = {0};
 
-	path->v = xrealloc(path->v, path->n + 1, sizeof(*path->v));
-	path->v[path->n++] = (struct step){link->ifindex, tags};
+	LIST_ADD(path, (struct step){link->ifindex, tags});
 	/* the second: another tag would not fit */
 	if (depth == MAX_DEPTH || tags >> (64 - TAG_BITS))
 		return 0;

@@ -7,22 +7,16 @@ void suspects_fini(struct suspects *s)
 	strlist_fini(&s->unwell);
 }
 
-static void add_once(struct strlist *to, const char *device)
-{
-	if (!strlist_has(to, device))
-		strlist_add(to, device);
-}
-
 void suspects_add(struct suspects *s, const char *device)
 {
-	add_once(&s->due, device);
+	strlist_add_once(&s->due, device);
 }
 
 void suspects_judged(
 	struct suspects *s, const char *device, const struct device_verdict *verdict)
 {
 	if (!verdict_is_good(verdict))
-		add_once(&s->unwell, device);
+		strlist_add_once(&s->unwell, device);
 }
 
 void suspects_after_inventory(struct suspects *s)

@@ -117,8 +117,7 @@ static int on_address(struct nl_msg *msg, void *ctx)
 	if (h->list.n == MAX_ADDRESSES || !read_address(msg, h->ifindex, &address) ||
 		(!h->all && (address.is_temporary || is_of_the_kernel(&address))))
 		return NL_OK;
-	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(address));
-	h->list.v[h->list.n++] = address;
+	LIST_ADD(&h->list, address);
 	return NL_OK;
 }
 

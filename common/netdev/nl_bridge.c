@@ -59,8 +59,7 @@ static int on_port(struct nl_msg *msg, void *ctx)
 		return NL_OK;
 	port.ifindex = body->ifi_index;
 	read_vlans(attrs[IFLA_AF_SPEC], s->vlan, &port);
-	s->found->v = xrealloc(s->found->v, s->found->n + 1, sizeof(port));
-	s->found->v[s->found->n++] = port;
+	LIST_ADD(s->found, port);
 	return NL_OK;
 }
 

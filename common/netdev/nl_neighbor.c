@@ -50,8 +50,7 @@ static int on_neighbor(struct nl_msg *msg, void *ctx)
 
 	if (h->list.n == MAX_LISTED_NEIGHBORS || !read_neighbor(msg, h, &neighbor))
 		return NL_OK;
-	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(neighbor));
-	h->list.v[h->list.n++] = neighbor;
+	LIST_ADD(&h->list, neighbor);
 	return NL_OK;
 }
 

@@ -133,8 +133,7 @@ static int on_route(struct nl_msg *msg, void *ctx)
 		return NL_OK;
 	if (h->ifindex)
 		route.ifindex = 0;
-	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(route));
-	h->list.v[h->list.n++] = route;
+	LIST_ADD(&h->list, route);
 	return NL_OK;
 }
 

@@ -57,8 +57,7 @@ static int on_rule(struct nl_msg *msg, void *ctx)
 	if (h->list.n == MAX_LISTED_RULES || !read_rule(msg, h->family, &rule) ||
 		(h->proto && rule.proto != h->proto))
 		return NL_OK;
-	h->list.v = xrealloc(h->list.v, h->list.n + 1, sizeof(rule));
-	h->list.v[h->list.n++] = rule;
+	LIST_ADD(&h->list, rule);
 	return NL_OK;
 }
 

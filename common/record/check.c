@@ -112,14 +112,6 @@ static int check_word(const struct word *w, const char *text, struct err *err)
 	return 0;
 }
 
-static bool is_one_of(const char *text, const char *const *list, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(text, list[i]) == 0)
-			return true;
-	return false;
-}
-
 int check_if_name(const char *text, struct err *err)
 {
 	/* "all" and "default" are directories beside the interfaces' in net.ipv4.conf */
@@ -128,7 +120,7 @@ int check_if_name(const char *text, struct err *err)
 
 	if (check_word(&if_name, text, err) < 0)
 		return -1;
-	if (is_one_of(text, reserved, ARRAY_SIZE(reserved)))
+	if (str_is_one_of(text, reserved, ARRAY_SIZE(reserved)))
 		return err_set(err, ERR_INVALID, "interface name \"%s\" is reserved", text);
 	if (str_has_prefix(text, "cilium_"))
 		return err_set(err, ERR_INVALID,

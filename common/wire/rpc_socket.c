@@ -324,8 +324,7 @@ static void on_retry(uv_timer_t *timer)
 		if (!str_equal(c->logged, err.message))
 			LOG(WARN, FIELDS(F("err", err.message)),
 				"cannot reach %s; retrying until it works", c->def->name);
-		free(c->logged);
-		c->logged = xstrdup(err.message);
+		str_replace(&c->logged, err.message);
 		retry_later(c, 5); /* slowly: this costs the server nothing, and its start waits for us */
 		return;
 	}

@@ -194,12 +194,6 @@ static void undo(struct target *t, bool is_first)
 			"cannot undo a failed setup");
 }
 
-static void replace(char **text, const char *with)
-{
-	free(*text);
-	*text = xstrdup(with);
-}
-
 /* The state of a function that the claim binds keeps the kernel's driver, and the name of its link. */
 static void make_prepared(struct target *t, struct device *ret)
 {
@@ -207,13 +201,13 @@ static void make_prepared(struct target *t, struct device *ret)
 	if (t->state->is_nic.v) {
 		t->s->has_had_nic = true;
 		t->state->plug = (struct rec_int){(int64_t)(t->vf.plug & INT64_MAX), true};
-		replace(&t->state->port_boot, link_boot());
+		str_replace(&t->state->port_boot, link_boot());
 	}
 	if (target_has_link(t) || !vf_state_rebinds(t->state)) {
-		replace(&t->state->kernel_if_name, t->link.name);
-		replace(&t->state->driver, t->vf.driver);
+		str_replace(&t->state->kernel_if_name, t->link.name);
+		str_replace(&t->state->driver, t->vf.driver);
 	}
-	replace(&t->state->pf_name, t->vf.pf_name);
+	str_replace(&t->state->pf_name, t->vf.pf_name);
 	t->state->vf_id = (struct rec_int){.v = t->vf.id, .set = true};
 	vf_make_device(t->state, &t->vf, t->link.max_mtu, ret);
 }

@@ -43,8 +43,7 @@ static void follow_parent(struct target *t)
 
 	if (!origin || !origin->parent || !*t->link.parent)
 		return;
-	free(origin->parent);
-	origin->parent = xstrdup(t->link.parent);
+	str_replace(&origin->parent, t->link.parent);
 }
 
 /* udev may rename the link between the two reads. */

@@ -324,7 +324,6 @@ static int find_link(struct sriov *s, const char *name, struct link_info *ret, s
 /* A physical function is down while a claim has it. */
 static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
 {
-	cleanup_free char *note = NULL;
 	struct err err;
 
 	if (link->up || link_is_marked(link))
@@ -333,8 +332,8 @@ static void bring_up(struct sriov *s, const struct link_info *link, struct strli
 		LOG(INFO, FIELDS(F("port", link->name)), "the port was down, and was brought up");
 		return;
 	}
-	note = xasprintf("interface %s: cannot be brought up: %s", link->name, err.message);
-	strlist_add(notes, note);
+	strlist_printf(notes, "interface %s: cannot be brought up: %s", link->name,
+		err.message);
 }
 
 /* A configured name may be an alternative one, which sysfs does not show. */
@@ -390,8 +389,7 @@ int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 	const int left = make_functions(s, &ret->lacks);
 	int rc;
 
-	for (size_t i = 0; i < ret->lacks.n; i++)
-		strlist_add(&ret->notes, ret->lacks.v[i]);
+	strlist_add_all(&ret->notes, &ret->lacks);
 	if (scan_begin(s, err) < 0)
 		return -1;
 	scan_save(s);

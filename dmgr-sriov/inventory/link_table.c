@@ -9,11 +9,6 @@ struct wanted {
 	size_t n;
 };
 
-static int compare_names(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static struct wanted wanted_of(const char *const *names, size_t n)
 {
 	struct wanted w = {.names = xcalloc(n, sizeof(*w.names))};
@@ -23,7 +18,7 @@ static struct wanted wanted_of(const char *const *names, size_t n)
 		if (*names[i])
 			w.names[all++] = names[i];
 	if (all)
-		qsort(w.names, all, sizeof(*w.names), compare_names);
+		qsort(w.names, all, sizeof(*w.names), str_compare_p);
 	for (size_t i = 0; i < all; i++)
 		if (w.n == 0 || strcmp(w.names[w.n - 1], w.names[i]) != 0)
 			w.names[w.n++] = w.names[i];
@@ -35,7 +30,7 @@ static bool is_wanted(const void *ctx, const struct link_info *link)
 	const struct wanted *w = ctx;
 	const char *name = link->name;
 
-	return bsearch(&name, w->names, w->n, sizeof(*w->names), compare_names);
+	return bsearch(&name, w->names, w->n, sizeof(*w->names), str_compare_p);
 }
 
 static bool is_needed(const void *ctx, const struct link_info *link)

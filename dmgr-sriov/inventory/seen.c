@@ -27,8 +27,7 @@ void seen_add_appeared(struct sriov *s, const char *addr)
 	char name[PCI_ADDR_SIZE];
 
 	pci_device_name(addr, name);
-	if (!strlist_has(&s->appeared, name))
-		strlist_add(&s->appeared, name);
+	strlist_add_once(&s->appeared, name);
 }
 
 void seen_suspect(struct sriov *s, const char *addr)
@@ -52,8 +51,7 @@ void sriov_take_appeared(void *ctx, struct strlist *ret)
 {
 	struct sriov *s = ctx;
 
-	for (size_t i = 0; i < s->appeared.n; i++)
-		strlist_add(ret, s->appeared.v[i]);
+	strlist_add_all(ret, &s->appeared);
 	strlist_fini(&s->appeared);
 }
 

@@ -78,8 +78,7 @@ static int start(struct rebinds *all, struct provisioner *p, const char *addr,
 	r.fd = provisioner_ask(p, &r.request, err);
 	if (r.fd < 0)
 		return -1;
-	all->v = xrealloc(all->v, all->n + 1, sizeof(r));
-	all->v[all->n++] = r;
+	LIST_ADD(all, r);
 	return 0;
 }
 

@@ -29,8 +29,7 @@ struct finding *findings_add(struct findings *f, enum finding_level level, const
 
 void findings_move(struct findings *to, struct finding *from)
 {
-	to->v = xrealloc(to->v, to->n + 1, sizeof(*to->v));
-	to->v[to->n++] = *from;
+	LIST_ADD(to, *from);
 	*from = (struct finding){0};
 }
 

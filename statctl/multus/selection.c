@@ -36,8 +36,7 @@ static int add(struct selections *s, struct selection *item, struct err *err)
 		selection_fini(item);
 		return err_set(err, ERR_INVALID, "has more than %d networks", MULTUS_MAX_NETWORKS);
 	}
-	s->v = xrealloc(s->v, s->n + 1, sizeof(*s->v));
-	s->v[s->n++] = *item;
+	LIST_ADD(s, *item);
 	return 0;
 }
 
@@ -125,10 +124,8 @@ static int parse_short_item(const char *item, const char *namespace, struct sele
 		selection_fini(&s);
 		return -1;
 	}
-	if (!*s.namespace) {
-		free(s.namespace);
-		s.namespace = xstrdup(namespace);
-	}
+	if (!*s.namespace)
+		str_replace(&s.namespace, namespace);
 	if (s.interface && !*s.interface)
 		free(take_ptr(s.interface));
 	return add(ret, &s, err);

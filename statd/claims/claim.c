@@ -382,8 +382,7 @@ static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 
 	if (row->attached_ms.set) {
 		ret->mac = xstrdup_opt(row->mac);
-		for (size_t i = 0; i < row->addresses.n; i++)
-			strlist_add(&ret->addresses, row->addresses.v[i]);
+		strlist_add_all(&ret->addresses, &row->addresses);
 		return;
 	}
 	if (!config_is_member(row->config))

@@ -324,8 +324,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	rc = take_from_pool(pool, &in_use, turns, config, &result, err);
 	if (rc < 0)
 		keep_gateways(turns, pool, config);
-	for (size_t i = 0; i < result.addresses.n; i++)
-		strlist_add(use->given, result.addresses.v[i]);
+	strlist_add_all(use->given, &result.addresses);
 	rec_fini(&rec_address_result, &result);
 	return rc;
 }

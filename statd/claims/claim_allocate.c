@@ -357,8 +357,7 @@ int claim_allocate(const struct allocate_rules *rules, const struct allocate_own
 			"spec", "devices", wanted.tree, "status", "allocation", "devices", "results", choice.results, "config",
 			config_of(&wanted.devices, wanted.classes), "reservedFor", "resource", "pods", "name",
 			owner->pod_name, "uid", owner->pod_uid);
-		for (size_t i = 0; i < choice.devices.n; i++)
-			strlist_add(chosen, choice.devices.v[i]);
+		strlist_add_all(chosen, &choice.devices);
 	}
 	json_decref(choice.results);
 	strlist_fini(&choice.devices);

@@ -133,9 +133,7 @@ static void list_request(const json_t *request, struct strlist *ret)
 
 	strlist_add(ret, name);
 	json_array_foreach (json_object_get(request, "firstAvailable"), i, sub) {
-		cleanup_free char *full = xasprintf("%s/%s", name, text_at(sub, "name"));
-
-		strlist_add(ret, full);
+		strlist_printf(ret, "%s/%s", name, text_at(sub, "name"));
 	}
 }
 
@@ -153,10 +151,8 @@ static void list_requests(const struct claim *claim, struct strlist *ret)
 		cleanup_free char *main_request =
 			xmemdup0(request, strcspn(request, "/"));
 
-		if (!strlist_has(ret, main_request))
-			strlist_add(ret, main_request);
-		if (!strlist_has(ret, request))
-			strlist_add(ret, request);
+		strlist_add_once(ret, main_request);
+		strlist_add_once(ret, request);
 	}
 }
 

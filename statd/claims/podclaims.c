@@ -33,8 +33,7 @@ static int add_claim(const json_t *value, struct strlist *ret, struct err *err)
 		return err_set(err, ERR_INVALID, "the claim's name is not a string");
 	if (check_dns_subdomain(name, err) < 0)
 		return -1;
-	if (!strlist_has(ret, name))
-		strlist_add(ret, name);
+	strlist_add_once(ret, name);
 	return 0;
 }
 

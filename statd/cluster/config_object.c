@@ -158,8 +158,7 @@ static void take_object(struct config_object *o, const json_t *object)
 		spec = xstrdup("");
 	o->is_idle = false;
 	o->is_read = true;
-	free(o->uid);
-	o->uid = xstrdup(uid ? uid : "");
+	str_replace(&o->uid, uid ? uid : "");
 	o->generation = json_integer_value(json_object_get(meta, "generation"));
 	o->is_operators = is_written_by_operator(object);
 	ip_set_fini(&o->ranges);

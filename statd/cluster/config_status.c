@@ -31,8 +31,7 @@ static void tell_trouble(struct config_status *r, const struct kube_error *error
 {
 	if (str_equal(r->trouble, error->err.message))
 		return;
-	free(r->trouble);
-	r->trouble = xstrdup(error->err.message);
+	str_replace(&r->trouble, error->err.message);
 	LOG(WARN, FIELDS(F("err", r->trouble)),
 		"cannot write the status of the node's configuration; retrying");
 }

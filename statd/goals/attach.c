@@ -317,10 +317,8 @@ void attach_start(
 		.netns_path = xstrdup_opt(pod->netns_path),
 		.is_sealed = pod->sealed.v,
 	};
-	for (size_t i = 0; i < pod->claims.n; i++)
-		strlist_add(&at->pod.claims, pod->claims.v[i]);
-	for (size_t i = 0; i < pod->ips.n; i++)
-		strlist_add(&at->pod.ips, pod->ips.v[i]);
+	strlist_add_all(&at->pod.claims, &pod->claims);
+	strlist_add_all(&at->pod.ips, &pod->ips);
 	g->pod_ips = &at->pod.ips;
 	at->pod_namespace = xstrdup_opt(pod->pod_namespace);
 	g->sandbox = sandbox_get(&s->sandboxes, pod->sandbox_id);

@@ -289,10 +289,8 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 	if (row.problem) /* the status may show it, also from before a restart */
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	row_set_problem(&row, NULL);
-	if (pod) {
-		free(row.netns_path);
-		row.netns_path = xstrdup_opt(pod->netns_path);
-	}
+	if (pod)
+		str_replace(&row.netns_path, pod->netns_path);
 	if (pod && !*row.pod_uid) /* now the pod is known */
 		row_set_pod(&row, pod->uid, pod->name);
 	if (a->is_incomplete)

@@ -485,8 +485,7 @@ static void try_later(struct prepare *p, const struct err *why, uint64_t left_ms
 			p->ref.name);
 		history_claim_error(&g->s->history, &p->ref, NULL, why->message);
 	}
-	free(p->waits_for);
-	p->waits_for = xstrdup(why->message);
+	str_replace(&p->waits_for, why->message);
 	try_fini(&p->try);
 	goal_reset(g, FIRST_STEPS);
 	retry_later(&g->s->goals.retries, &g->retry, PEER_NONE, left_ms);

@@ -27,8 +27,7 @@ static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item
 		    &s->address_turns, &item->config, err) < 0)
 		return -1;
 	pool = pool_resolve(&s->config.spec.pools, item->manager, row->device, NULL);
-	free(item->logical_pool);
-	item->logical_pool = xstrdup(pool ? pool->name : "");
+	str_replace(&item->logical_pool, pool ? pool->name : "");
 	item->prepared = xcalloc(1, sizeof(*item->prepared));
 	/* only this state says how to restore an unfinished device, until it is set up again */
 	rec_copy(&rec_device, item->prepared,
@@ -109,8 +108,7 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 
 	if (item->unfinished) {
 		strlist_add(ret_pods, item->unfinished->pod_uid);
-		for (size_t i = 0; i < item->unfinished->pods.n; i++)
-			strlist_add(ret_pods, item->unfinished->pods.v[i]);
+		strlist_add_all(ret_pods, &item->unfinished->pods);
 		(void)table_delete(table, row_key(item->unfinished, &old));
 	}
 	plan_row(plan, item, &row);
@@ -155,8 +153,7 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 		row_set_pod(&row, plan->pod_uid, plan->pod_name);
 		row.has_left = (struct rec_bool){0};
 	}
-	for (size_t i = 0; i < row.pods.n; i++)
-		strlist_add(ret_pods, row.pods.v[i]);
+	strlist_add_all(ret_pods, &row.pods);
 	strlist_fini(&row.pods);
 	(void)allocation_put(g, a, &row);
 }

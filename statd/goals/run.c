@@ -325,8 +325,7 @@ static void collect_chosen(const struct statd *s, struct strlist *ret)
 
 	DL_FOREACH(s->runs, run)
 	{
-		for (size_t i = 0; i < run->devices.n; i++)
-			strlist_add(ret, run->devices.v[i]);
+		strlist_add_all(ret, &run->devices);
 	}
 }
 
@@ -359,8 +358,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 		const struct allocate_owner owner = {RUN_NAMESPACE, run->name, run->uid, name};
 		json_t *claim;
 
-		if (!strlist_has(&run->claims, name))
-			strlist_add(&run->claims, name);
+		strlist_add_once(&run->claims, name);
 		if (table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, name))
 			continue;
 		r = claim_allocate(
@@ -369,8 +367,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 			break;
 		r = s->store->ops->add_claim(s->store, claim, err);
 		json_decref(claim);
-		for (size_t d = 0; d < run->devices.n; d++)
-			strlist_add(&taken, run->devices.v[d]);
+		strlist_add_all(&taken, &run->devices);
 	}
 	strlist_fini(&taken);
 	return r;
@@ -474,8 +471,7 @@ void run_adopt(struct statd *s)
 				"a command has devices; waiting for its netclaim-run");
 		}
 		run->is_running |= row_is_in_a_sandbox(row);
-		if (!strlist_has(&run->claims, row->claim_uid))
-			strlist_add(&run->claims, row->claim_uid);
+		strlist_add_once(&run->claims, row->claim_uid);
 		retry_in(&s->goals.retries, &run->retry, RETURN_MS);
 	}
 	/* chosen, but not prepared: netclaim-run asks again */

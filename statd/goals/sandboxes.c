@@ -61,14 +61,9 @@ struct names {
 	size_t n;
 };
 
-static int compare_names(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static bool names_have(const struct names *names, const char *name)
 {
-	return bsearch(&name, names->v, names->n, sizeof(*names->v), compare_names) != NULL;
+	return bsearch(&name, names->v, names->n, sizeof(*names->v), str_compare_p) != NULL;
 }
 
 static void sort_list(const struct pod_sync *list, struct names *sandboxes, struct names *pods)
@@ -81,8 +76,8 @@ static void sort_list(const struct pod_sync *list, struct names *sandboxes, stru
 	}
 	for (size_t i = 0; i < list->host_pods.n; i++)
 		pods->v[pods->n++] = list->host_pods.v[i];
-	qsort(sandboxes->v, sandboxes->n, sizeof(*sandboxes->v), compare_names);
-	qsort(pods->v, pods->n, sizeof(*pods->v), compare_names);
+	qsort(sandboxes->v, sandboxes->n, sizeof(*sandboxes->v), str_compare_p);
+	qsort(pods->v, pods->n, sizeof(*pods->v), str_compare_p);
 }
 
 /* nrihookd does not report a pod that starts with devices of Multus only, so such a pod may be

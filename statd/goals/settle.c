@@ -311,16 +311,14 @@ void settle_appeared(struct statd *s, const struct table_row *at)
 {
 	struct node_claim *claim = settle_soon(s, alloc_row_of(at)->claim_uid);
 
-	if (!strlist_has(&claim->appeared, at->key))
-		strlist_add(&claim->appeared, at->key);
+	strlist_add_once(&claim->appeared, at->key);
 }
 
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key)
 {
 	struct node_claim *claim = settle_soon(s, claim_uid);
 
-	if (!strlist_has(&claim->suspects, key))
-		strlist_add(&claim->suspects, key);
+	strlist_add_once(&claim->suspects, key);
 }
 
 void settle_lease(struct statd *s, const struct address_lost *lost)

@@ -79,8 +79,7 @@ void step_check(struct goal *g, struct allocation *first)
 			add_names(g, row, &request.names);
 			a->due &= ~DUE(STEP_CHECK);
 		}
-		if (!strlist_has(&request.claim_uids, row->claim_uid))
-			strlist_add(&request.claim_uids, row->claim_uid);
+		strlist_add_once(&request.claim_uids, row->claim_uid);
 	}
 	allocation_fds(g, first, fds);
 	goal_call(g, manager, API_DEVICE_CHECK, &request, &fds[1], on_checked);
@@ -96,8 +95,7 @@ static void take_pod_ips(struct alloc_row *row, const struct strlist *ips)
 	if (row_is_in_a_sandbox(row) && own->n > 0)
 		return;
 	strlist_fini(own);
-	for (size_t i = 0; i < ips->n; i++)
-		strlist_add(own, ips->v[i]);
+	strlist_add_all(own, ips);
 }
 
 /* All rows name the sandbox, and are recorded so, before the first device moves. */
@@ -155,11 +153,9 @@ static bool take_network(struct alloc_row *row, const struct device_attach_resul
 	before = row_network(row);
 	if (!row->attached_ms.set)
 		row->attached_ms = (struct rec_int){wall_ms(), true};
-	free(row->mac);
-	row->mac = xstrdup_opt(r->mac);
+	str_replace(&row->mac, r->mac);
 	strlist_fini(&row->addresses);
-	for (size_t i = 0; i < r->addresses.n; i++)
-		strlist_add(&row->addresses, r->addresses.v[i]);
+	strlist_add_all(&row->addresses, &r->addresses);
 	now = row_network(row);
 	/* the files may have what was in an earlier sandbox */
 	if (row->has_left.v || strcmp(before, now) != 0)
@@ -227,10 +223,8 @@ static void add_cluster(const struct statd *s, struct device_attach *to)
 	const struct strlist *configured = &s->config.spec.cluster_subnets;
 	const struct strlist *services = &s->service_subnets.subnets;
 
-	for (size_t i = 0; i < configured->n; i++)
-		strlist_add(&to->cluster_subnets, configured->v[i]);
-	for (size_t i = 0; i < services->n; i++)
-		strlist_add(&to->cluster_subnets, services->v[i]);
+	strlist_add_all(&to->cluster_subnets, configured);
+	strlist_add_all(&to->cluster_subnets, services);
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
 }
 

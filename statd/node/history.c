@@ -36,13 +36,11 @@ void history_error(struct history *h, const struct history_entry *who, const cha
 	if (!key_of(who))
 		return;
 	e = entry_of(h, who);
-	free(e->error);
-	e->error = xstrdup(error);
+	str_replace(&e->error, error);
 	str_sanitize(e->error);
 	e->error_ms = (struct rec_int){wall_ms(), true};
 	if (!e->pod_name && who->pod_name) { /* a first attempt may fail before the pod is known */
-		free(e->pod_uid);
-		e->pod_uid = xstrdup_opt(who->pod_uid);
+		str_replace(&e->pod_uid, who->pod_uid);
 		e->pod_name = xstrdup(who->pod_name);
 	}
 }

@@ -79,8 +79,7 @@ void peer_set_state(
 	if (strcmp(p->state, state) != 0)
 		p->since_ms = wall_ms();
 	(void)snprintf(p->state, sizeof(p->state), "%s", state);
-	free(p->detail);
-	p->detail = xstrdup_opt(detail);
+	str_replace(&p->detail, detail);
 }
 
 void peers_init(struct peers *peers)
@@ -190,8 +189,7 @@ int peer_connected(
 
 void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open)
 {
-	free(peers->peer[role].left_open);
-	peers->peer[role].left_open = xstrdup_opt(left_open);
+	str_replace(&peers->peer[role].left_open, left_open);
 }
 
 void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello)
@@ -212,8 +210,7 @@ bool peer_can(const struct peers *peers, enum peer_role role, enum ability abili
 static void replace(struct strlist *to, const struct strlist *from)
 {
 	strlist_fini(to);
-	for (size_t i = 0; i < from->n; i++)
-		strlist_add(to, from->v[i]);
+	strlist_add_all(to, from);
 }
 
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,

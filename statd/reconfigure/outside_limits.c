@@ -20,7 +20,6 @@ static char *describe(const struct statd *s, const struct alloc_row *row)
 
 void outside_limits_describe(const struct statd *s, struct strlist *to)
 {
-	cleanup_free char *more = NULL;
 	size_t n = 0;
 
 	for (const struct table_row *at = table_first(s->tables.allocations); at;
@@ -32,9 +31,9 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 	}
 	if (n <= MAX_DESCRIBED)
 		return;
-	more = xasprintf("%zu more devices are outside the limits of their pools: see the log",
+	strlist_printf(to,
+		"%zu more devices are outside the limits of their pools: see the log",
 		n - MAX_DESCRIBED);
-	strlist_add(to, more);
 }
 
 void outside_limits_report(struct statd *s)

@@ -132,8 +132,7 @@ static void on_configured(
 	} else if (err->kind == ERR_INVALID) {
 		LOG(ERROR, FIELDS(F("manager", peer_role_name(manager)), F("err", err->message)),
 			"the manager refuses its changed configuration and continues with the earlier one");
-		free(s->refusals[manager]);
-		s->refusals[manager] = xstrdup(err->message);
+		str_replace(&s->refusals[manager], err->message);
 		config_status_changed(&s->cluster.status);
 	} else if (conn) {
 		/* it gets its configuration when it connects again */
@@ -272,13 +271,11 @@ static char *describe_driver(const struct statd *s)
 static void add_refusals(const struct statd *s, struct strlist *to)
 {
 	for (int m = 0; manager_types[m]; m++) {
-		cleanup_free char *text = NULL;
-
 		if (!s->refusals[m])
 			continue;
-		text = xasprintf("%s continues with its earlier configuration, because it refuses the new one: %s",
+		strlist_printf(to,
+			"%s continues with its earlier configuration, because it refuses the new one: %s",
 			peer_role_name((enum peer_role)m), s->refusals[m]);
-		strlist_add(to, text);
 	}
 }
 

@@ -205,8 +205,7 @@ static void place_allocated(
 
 		if (!name)
 			name = "";
-		if (!strlist_has(&names, name))
-			strlist_add(&names, name);
+		strlist_add_once(&names, name);
 	}
 	pool = names.n == 1 ? pool_find(pools, names.v[0]) : NULL;
 	if (strlist_has(&names, "")) {

@@ -30,8 +30,7 @@ void slice_sink_set(struct slice_sink *sink, enum slice_sink_state state, const 
 	if (status->state != state)
 		status->since_ms = wall_ms();
 	status->state = state;
-	free(status->reason);
-	status->reason = xstrdup_opt(reason);
+	str_replace(&status->reason, reason);
 }
 
 bool slice_sink_refuses_counters(struct slice_sink *sink, const char *refusal)

@@ -5,12 +5,6 @@
 
 #define MAX_NOTES 8 /* on addresses that two devices have */
 
-static void add_note(struct strlist *to, char *text)
-{
-	strlist_add(to, text);
-	free(text);
-}
-
 static void note_pool(const struct address_pool *pool, const struct taken_addresses *taken,
 	struct strlist *to)
 {
@@ -21,16 +15,12 @@ static void note_pool(const struct address_pool *pool, const struct taken_addres
 	taken_add_node(taken, &of_node);
 	both = ip_set_common(&ranges, &of_node);
 	if (both.n > 0)
-		add_note(to, xasprintf("address pool %s: its ranges have %" PRIu64
-				       " of the node's addresses and next hops, such as %s, "
-				       "which are skipped; set rangeStart and rangeEnd to "
-				       "addresses that no other host may get",
-				     pool->name, ip_set_count(&both),
-				     ip_format(both.v[0].first, first)));
+		strlist_printf(to,
+			"address pool %s: its ranges have %" PRIu64 " of the node's addresses and next hops, such as %s, which are skipped; set rangeStart and rangeEnd to addresses that no other host may get",
+			pool->name, ip_set_count(&both), ip_format(both.v[0].first, first));
 	if (answers)
-		add_note(to,
-			xasprintf("address pool %s: addresses of other hosts are skipped: %s",
-				pool->name, answers));
+		strlist_printf(to, "address pool %s: addresses of other hosts are skipped: %s",
+			pool->name, answers);
 }
 
 /* One address of one row. */
@@ -72,9 +62,8 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 		if (compare_held(&all[i - 1], &all[i]) != 0 ||
 			all[i - 1].device == all[i].device)
 			continue;
-		add_note(to,
-			xasprintf("devices %s and %s both have the address %s",
-				all[i - 1].device, all[i].device, ip_format(all[i].ip, text)));
+		strlist_printf(to, "devices %s and %s both have the address %s",
+			all[i - 1].device, all[i].device, ip_format(all[i].ip, text));
 		n_notes++;
 	}
 }

@@ -13,25 +13,14 @@ static const char *reason_of(const struct statd *s, bool is_refused)
 	return s->ready || is_refused ? VERDICT_DEGRADED : VERDICT_RESTARTING;
 }
 
-static char *join(const struct strlist *sentences)
-{
-	struct buf text = BUF_INIT;
-
-	for (size_t i = 0; i < sentences->n; i++)
-		buf_printf(&text, "%s%s", i ? "; " : "", sentences->v[i]);
-	return buf_take(&text);
-}
-
 static void add_lacks_of_peers(const struct statd *s, struct strlist *to)
 {
 	for (int role = 0; role < PEER_ROLE_MAX; role++) {
 		const struct strlist *lacks = &s->peers.peer[role].lacks;
 
-		for (size_t i = 0; i < lacks->n; i++) {
-			cleanup_free char *text = xasprintf("%s: %s", peer_role_name((enum peer_role)role), lacks->v[i]);
-
-			strlist_add(to, text);
-		}
+		for (size_t i = 0; i < lacks->n; i++)
+			strlist_printf(to, "%s: %s", peer_role_name((enum peer_role)role),
+				lacks->v[i]);
 	}
 }
 
@@ -96,11 +85,11 @@ void judge_config(void *ctx, struct verdict *ret)
 	if (lacks.n > 0 && !ret->reason)
 		ret->reason = REASON_NO_ADDRESSES;
 	if (ret->reason)
-		ret->message = join(&lacks);
+		ret->message = strlist_join(&lacks, "; ");
 	ret->overlap = s->cluster.overlap.message;
 	ret->in_use = addresses_in_use(s);
 	strlist_fini(&lacks);
 	empty_pools_describe(s, &lacks);
-	ret->empty_pools = lacks.n > 0 ? join(&lacks) : NULL;
+	ret->empty_pools = lacks.n > 0 ? strlist_join(&lacks, "; ") : NULL;
 	strlist_fini(&lacks);
 }

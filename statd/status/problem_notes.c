@@ -6,7 +6,6 @@
 /* What a manager said at the attach is no news. */
 void problem_notes(const struct statd *s, struct strlist *to)
 {
-	cleanup_free char *more = NULL;
 	size_t n = 0;
 
 	for (const struct table_row *at = table_first(s->tables.allocations); at;
@@ -14,19 +13,17 @@ void problem_notes(const struct statd *s, struct strlist *to)
 		const struct alloc_row *row = alloc_row_of(at);
 		cleanup_free char *problems =
 			problems_describe(row, PROBLEM_LOST, PROBLEM_NO_LEASE);
-		cleanup_free char *note = NULL;
 
 		if (!problems || ++n > MAX_NOTES)
 			continue;
-		note = xasprintf("device %s of %s %s/%s%s: %s", row->device_name,
+		strlist_printf(to, "device %s of %s %s/%s%s: %s", row->device_name,
 			row->pod_name ? "pod" : "claim", row->claim_namespace,
 			row->pod_name ? row->pod_name : row->claim_name,
 			problem_find(row, PROBLEM_LOST) ? " is lost" : "", problems);
-		strlist_add(to, note);
 	}
 	if (n <= MAX_NOTES)
 		return;
-	more = xasprintf("%zu more allocations have problems: 'statctl allocations' shows them",
+	strlist_printf(to,
+		"%zu more allocations have problems: 'statctl allocations' shows them",
 		n - MAX_NOTES);
-	strlist_add(to, more);
 }

@@ -161,18 +161,6 @@ void query_tell(struct statd *s, const struct table_commit *commit)
 
 /* --- status ------------------------------------------------------------------------------- */
 
-__attribute__((format(printf, 2, 3))) static void add_sentence(
-	struct strlist *to, const char *fmt, ...)
-{
-	cleanup_buf struct buf text = BUF_INIT;
-	va_list ap;
-
-	va_start(ap, fmt);
-	buf_vprintf(&text, fmt, ap);
-	va_end(ap);
-	strlist_add(to, text.data);
-}
-
 static void add_missing_manager(const struct statd *s, int m, struct strlist *missing)
 {
 	cleanup_free char *initializer = schema_initializer(manager_types[m]);
@@ -181,12 +169,12 @@ static void add_missing_manager(const struct statd *s, int m, struct strlist *mi
 	const char *sep = p->detail ? ", " : "", *detail = p->detail ? p->detail : "";
 
 	if (strlist_has(table_pending(s->tables.devices), initializer))
-		add_sentence(missing, "%s has not published its devices: %s%s%s", name, p->state,
+		strlist_printf(missing, "%s has not published its devices: %s%s%s", name, p->state,
 			sep, detail);
 	else if (config_section(&s->config, manager_types[m]) && !p->conn)
-		add_sentence(missing, "%s is not connected%s%s", name, sep, detail);
+		strlist_printf(missing, "%s is not connected%s%s", name, sep, detail);
 	if (config_section(&s->config, manager_types[m]) && !s->audited[m] && p->conn)
-		add_sentence(missing, "%s is searching for leftovers of earlier runs", name);
+		strlist_printf(missing, "%s is searching for leftovers of earlier runs", name);
 }
 
 /* Before statd is ready the fronts wait for it, so only their connection counts. */
@@ -200,9 +188,9 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 	if (!p->expected)
 		return;
 	if (!p->conn)
-		add_sentence(missing, "%s is not connected%s%s", peer_role_name(role), sep, more);
+		strlist_printf(missing, "%s is not connected%s%s", peer_role_name(role), sep, more);
 	else if (s->ready && !peer_is_registered(p))
-		add_sentence(missing, "%s is not registered with the %s%s%s", peer_role_name(role),
+		strlist_printf(missing, "%s is not registered with the %s%s%s", peer_role_name(role),
 			with, sep, more);
 }
 
@@ -213,29 +201,29 @@ static void add_missing_slices(const struct statd *s, struct strlist *missing)
 	cleanup_free char *text = slice_sink_describe(s->sink);
 
 	if (!status)
-		add_sentence(missing, "statd works from the node's records, and cannot prepare new claims: waiting for %s",
+		strlist_printf(missing, "statd works from the node's records, and cannot prepare new claims: waiting for %s",
 			s->cluster.waits_for);
 	else if (status->state == SLICE_SINK_FAILING)
-		add_sentence(missing, "the devices are not published: %s", text);
+		strlist_printf(missing, "the devices are not published: %s", text);
 	else if (status->state != SLICE_SINK_PUBLISHED && status->generation == 0)
-		add_sentence(missing, "the devices are not published yet");
+		strlist_printf(missing, "the devices are not published yet");
 }
 
 void query_missing(const struct statd *s, struct strlist *missing)
 {
 	if (s->waiting)
-		add_sentence(missing, "waiting for %s", s->waiting);
+		strlist_printf(missing, "waiting for %s", s->waiting);
 	if (!s->configured)
 		return;
 	for (int m = 0; manager_types[m]; m++)
 		add_missing_manager(s, m, missing);
 	for (int r = PEER_NETNSD; r < PEER_DRAPLUGIND; r++)
 		if (s->peers.peer[r].expected && !s->peers.peer[r].conn)
-			add_sentence(missing, "%s is not connected", peer_role_name((enum peer_role)r));
+			strlist_printf(missing, "%s is not connected", peer_role_name((enum peer_role)r));
 	add_missing_front(s, PEER_DRAPLUGIND, "kubelet", missing);
 	add_missing_front(s, PEER_NRIHOOKD, "container runtime", missing);
 	if (s->peers.peer[PEER_IPAM_DHCP].expected && !s->peers.peer[PEER_IPAM_DHCP].conn)
-		add_sentence(missing, "ipam-dhcp is not connected");
+		strlist_printf(missing, "ipam-dhcp is not connected");
 	if (s->ready)
 		add_missing_slices(s, missing);
 }
@@ -280,12 +268,9 @@ static void add_notes(const struct statd *s, struct status_result *r)
 	for (int role = 0; role < PEER_ROLE_MAX; role++) {
 		const struct strlist *notes = &s->peers.peer[role].notes;
 
-		for (size_t i = 0; i < notes->n; i++) {
-			cleanup_free char *text = xasprintf(
-				"%s: %s", peer_role_name((enum peer_role)role), notes->v[i]);
-
-			strlist_add(&r->notes, text);
-		}
+		for (size_t i = 0; i < notes->n; i++)
+			strlist_printf(&r->notes, "%s: %s",
+				peer_role_name((enum peer_role)role), notes->v[i]);
 	}
 }
 
@@ -417,8 +402,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 
 	if (note)
 		strlist_add(&r.notes, note);
-	for (size_t i = 0; i < s->config.doubts.n; i++)
-		strlist_add(&r.notes, s->config.doubts.v[i]);
+	strlist_add_all(&r.notes, &s->config.doubts);
 	reconfigure_notes(s, &r.notes);
 	reconfigure_pool_notes(s, address_pool_check_part, &r.notes);
 	if (s->cluster.overlap.message)
@@ -480,8 +464,7 @@ void query_pools(struct statd *s, struct rpc_call *call)
 					  : NULL,
 			.why_empty = empty_pool_reason(s, p),
 		};
-		for (size_t k = 0; k < p->offer.n; k++)
-			strlist_add(&r.pools.v[i].offer, p->offer.v[k]);
+		strlist_add_all(&r.pools.v[i].offer, &p->offer);
 	}
 	for (const struct table_row *row = table_first(s->tables.devices); row;
 		row = table_next(row))

@@ -151,8 +151,7 @@ static void try_later(struct status_entry *e, const struct err *err)
 	if (!str_equal(q->trouble, err->message)) {
 		LOG(WARN, FIELDS(F("claim", e->claim.uid), F("err", err->message)),
 			"claim status is not written; trying again");
-		free(q->trouble);
-		q->trouble = xstrdup(err->message);
+		str_replace(&q->trouble, err->message);
 	}
 	e->due_ms = now_ms() + kube_backoff_ms(e->attempts++, 0);
 	enqueue(q, e);

@@ -586,12 +586,9 @@ static bool list_file(void *ctx, const char *file)
 		else if (strcmp(kind, "ResourceClaim") == 0)
 			list_claim(a, file, n_claims, object);
 	}
-	if (n_claims == 0 && json_array_size(a->pods) == n_pods) {
-		cleanup_free char *problem = xasprintf(
-			"%s/%s: is neither a ResourceClaim nor a Pod", a->store->path, file);
-
-		strlist_add(&a->problems, problem);
-	}
+	if (n_claims == 0 && json_array_size(a->pods) == n_pods)
+		strlist_printf(&a->problems, "%s/%s: is neither a ResourceClaim nor a Pod",
+			a->store->path, file);
 	json_decref(objects);
 	return false;
 }
@@ -619,12 +616,10 @@ static void check_pod(struct answer *a, const json_t *pod)
 		strlist_add(&a->unreadable, err.message);
 	}
 	for (size_t i = 0; i < names.n; i++) {
-		cleanup_free char *problem = NULL;
-
 		if (has_claim(a->claims, namespace, names.v[i]))
 			continue;
-		problem = xasprintf("claim %s/%s not found in store", namespace, names.v[i]);
-		strlist_add(&a->problems, problem);
+		strlist_printf(&a->problems, "claim %s/%s not found in store", namespace,
+			names.v[i]);
 	}
 	strlist_fini(&names);
 }
