@@ -278,7 +278,7 @@ void host_access_detach(struct macvlan *m, struct child *child)
 int host_access_tidy(void *ctx, struct err *err)
 {
 	struct macvlan *m = ctx;
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	char name[IFNAMSIZ];
 	int rc = 0;
 
@@ -299,7 +299,6 @@ int host_access_tidy(void *ctx, struct err *err)
 		host_reports_clear(&m->host_reports);
 	if (rc == 0)
 		rc = host_links_delete_others(&m->host.nl, &names, err);
-	strlist_fini(&names);
 	return rc;
 }
 

@@ -129,14 +129,13 @@ static void converge_index(struct round *round, int ifindex)
 
 static void read_record(const struct packed *record, struct rxqueue_record *ret)
 {
-	json_t *tree = packed_open(record);
+	json_auto_t *tree = packed_open(record);
 	struct err err;
 
 	if (tree && rec_decode(&rec_rxqueue_record, tree, REC_LENIENT, "record", NULL, ret,
 			    &err) < 0)
 		LOG(ERROR, FIELDS(F("err", err.message)),
 			"the record is dropped: adapters will not be restored");
-	json_decref(tree);
 }
 
 int dedication_converge(struct rxqueue *r, struct device_list *inventory)

@@ -194,7 +194,7 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 
 static int check_as_before(struct selftest *t, const struct strlist *before, struct err *err)
 {
-	struct strlist after = {0};
+	cleanup_strlist struct strlist after = {0};
 	int rc = describe(t, &after, err);
 
 	for (size_t i = 0; rc == 0 && i < MAX(before->n, after.n); i++) {
@@ -205,7 +205,6 @@ static int check_as_before(struct selftest *t, const struct strlist *before, str
 			rc = err_set(
 				err, ERR_INTERNAL, "afterwards it has %s, and had %s", is, was);
 	}
-	strlist_fini(&after);
 	return rc;
 }
 
@@ -291,12 +290,12 @@ static int run_claim(
 static int run_check(
 	struct selftest *t, const struct check *check, struct buf *times, struct err *err)
 {
-	json_t *parameters = json_loads(check->parameters, 0, NULL);
+	json_auto_t *parameters = json_loads(check->parameters, 0, NULL);
 	struct device_config config = {0};
 	struct device device = {0};
 	struct device_alloc a = {
 		.device = &device, .claim_uid = (char[]){"selftest"}, .config = &config};
-	struct strlist before = {0};
+	cleanup_strlist struct strlist before = {0};
 	struct vf_state state;
 	struct err differs;
 	int rc = rec_decode(
@@ -312,11 +311,9 @@ static int run_check(
 		*err = differs;
 		rc = -1;
 	}
-	strlist_fini(&before);
 	rec_fini(&rec_vf_state, &state);
 	rec_fini(&rec_device, &device);
 	rec_fini(&rec_device_config, &config);
-	json_decref(parameters);
 	return rc;
 }
 

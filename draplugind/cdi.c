@@ -99,7 +99,7 @@ static void add_files(json_t *edits, const struct device_files *files, struct st
 static json_t *edits_of(const struct cdi_content *content)
 {
 	cleanup_free char *limit = NULL;
-	struct strlist added = {0};
+	cleanup_strlist struct strlist added = {0};
 	json_t *edits = json_object();
 
 	add_mount(edits, content->host_path, content->container_path);
@@ -111,7 +111,6 @@ static json_t *edits_of(const struct cdi_content *content)
 		add_files(edits, &content->files.v[i], &added);
 	for (size_t i = 0; i < content->variables.n; i++)
 		add_edit(edits, "env", json_string(content->variables.v[i]));
-	strlist_fini(&added);
 	return edits;
 }
 
@@ -124,10 +123,10 @@ static void add_device(json_t *spec, const char *name, json_t *edits)
 static char *format_spec(const struct cdi *cdi, const char *claim_uid, const char *request, const struct cdi_content *content)
 {
 	const struct strlist *device_ids = &content->device_ids;
-	json_t *edits = edits_of(content);
+	json_auto_t *edits = edits_of(content);
 	cleanup_free char *kind = xasprintf("%s/" CDI_CLASS, cdi->driver);
 	cleanup_free char *device = xasprintf("%s_%s", claim_uid, request);
-	json_t *spec = json_pack("{s:s, s:s, s:[]}", "cdiVersion", CDI_VERSION, "kind", kind, "devices");
+	json_auto_t *spec = json_pack("{s:s, s:s, s:[]}", "cdiVersion", CDI_VERSION, "kind", kind, "devices");
 	char *text;
 
 	if (device_ids->n == 0)
@@ -136,8 +135,6 @@ static char *format_spec(const struct cdi *cdi, const char *claim_uid, const cha
 		add_device(spec, device_ids->v[i], edits);
 	text = json_dumps(spec, JSON_INDENT(2));
 
-	json_decref(spec);
-	json_decref(edits);
 	return text;
 }
 
@@ -217,7 +214,7 @@ static bool is_leftover(const char *entry, const char *prefix)
 static int remove_matching(int dir, bool (*matches)(const char *entry, const char *prefix),
 	const char *prefix, struct err *err)
 {
-	struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {0};
 	int r = file_list(dir, &entries, err);
 
 	for (size_t i = 0; r == 0 && i < entries.n; i++) {
@@ -228,7 +225,6 @@ static int remove_matching(int dir, bool (*matches)(const char *entry, const cha
 		if (unlinkat(dir, entry, 0) < 0 && errno != ENOENT)
 			r = err_errno(err, errno, "removing %s", entry);
 	}
-	strlist_fini(&entries);
 	return r;
 }
 

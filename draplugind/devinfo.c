@@ -51,13 +51,11 @@ static char *format_info(const struct prepared_device *device)
 {
 	cleanup_free char *representor = packed_text(device->attributes, "representor", "string");
 	const struct device_access *access = device->access;
-	json_t *info = json_pack("{s:s, s:s, s:{s:s, s:s*, s:s*, s:s*}}", "type", "pci", "version", DEVINFO_VERSION, "pci",
+	json_auto_t *info = json_pack("{s:s, s:s, s:{s:s, s:s*, s:s*, s:s*}}", "type", "pci", "version", DEVINFO_VERSION, "pci",
 		"pci-address", device->multus->device_id, "representor-device", representor,
 		"rdma-device", access ? access->rdma : NULL, "vhost-net", access && access->vhost.v ? "/dev/vhost-net" : NULL);
-	char *text = json_dumps(info, JSON_COMPACT);
 
-	json_decref(info);
-	return text;
+	return json_dumps(info, JSON_COMPACT);
 }
 
 static int write_all(const char *dir, const struct strlist *names, const char *text, struct err *err)
@@ -79,13 +77,10 @@ int devinfo_write(const char *dir, const char *claim_name, const struct prepared
 {
 	const struct multus_device *multus = device->multus;
 	cleanup_free char *text = format_info(device);
-	struct strlist names = {0};
-	int r;
+	cleanup_strlist struct strlist names = {0};
 
 	devinfo_names(multus->resource_name, multus->contract.v == MULTUS_CDI ? claim_name : NULL, multus->device_id, &names);
-	r = names.n ? write_all(dir, &names, text, err) : 0;
-	strlist_fini(&names);
-	return r;
+	return names.n ? write_all(dir, &names, text, err) : 0;
 }
 
 int devinfo_remove(const char *dir, const struct strlist *names, struct err *err)

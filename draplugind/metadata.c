@@ -97,7 +97,7 @@ char *metadata_container_path(const struct metadata *m, const struct claim_ref *
 /* A new object with the same members, sorted by name. */
 static json_t *sorted(const struct packed *attributes)
 {
-	json_t *object = packed_open(attributes);
+	json_auto_t *object = packed_open(attributes);
 	size_t n = 0, size = json_object_size(object);
 	cleanup_free const char **names = xcalloc(size, sizeof(*names));
 	json_t *to = json_object(), *value;
@@ -108,7 +108,6 @@ static json_t *sorted(const struct packed *attributes)
 	qsort(names, n, sizeof(*names), str_compare_p);
 	for (size_t i = 0; i < n; i++)
 		(void)json_object_set(to, names[i], json_object_get(object, names[i]));
-	json_decref(object);
 	return to;
 }
 
@@ -537,7 +536,7 @@ static int remove_request(int of_claim, const char *request, bool keep_dir, stru
 static int remove_requests(int of_claim, const struct claim_ref *claim,
 	const struct strlist *requests, bool *ret_shared, struct err *err)
 {
-	struct strlist own = {0};
+	cleanup_strlist struct strlist own = {0};
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < requests->n; i++) {
@@ -550,7 +549,6 @@ static int remove_requests(int of_claim, const struct claim_ref *claim,
 	*ret_shared = own.n < requests->n;
 	for (size_t i = 0; r == 0 && i < own.n; i++)
 		r = remove_request(of_claim, own.v[i], *ret_shared, err);
-	strlist_fini(&own);
 	return r;
 }
 

@@ -174,7 +174,7 @@ static int add_access(const struct writer *w, const struct device_access *access
 static int find_content(const struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct cdi_content *ret, struct err *err)
 {
-	struct strlist of_resources = {0};
+	cleanup_strlist struct strlist of_resources = {0};
 
 	*ret = (struct cdi_content){
 		.host_path = metadata_host_path(&w->metadata, claim, prepared, request),
@@ -193,7 +193,6 @@ static int find_content(const struct writer *w, const struct claim_ref *claim,
 	}
 	variables_of_resources(&ret->variables, &of_resources);
 	strlist_add_all(&ret->variables, &of_resources);
-	strlist_fini(&of_resources);
 	return 0;
 }
 
@@ -246,7 +245,7 @@ static int write_devinfo(
 static int write_files(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	struct strlist written = {0};
+	cleanup_strlist struct strlist written = {0};
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < prepared->devices.n; i++) {
@@ -257,7 +256,6 @@ static int write_files(struct writer *w, const struct claim_ref *claim,
 		r = write_request(w, claim, prepared, request, err);
 		strlist_add(&written, request);
 	}
-	strlist_fini(&written);
 	return r < 0 ? -1 : write_devinfo(w, claim, prepared, err);
 }
 

@@ -185,11 +185,10 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 /* What the parts of an answer have in common with a claim's parameters is checked as those are. */
 static int check(const struct address_result *result, struct err *err)
 {
-	json_t *tree = rec_encode(&rec_address_result, result);
+	json_auto_t *tree = rec_encode(&rec_address_result, result);
 	struct address_result again = {0};
 	int rc = rec_decode(&rec_address_result, tree, REC_LENIENT, "", NULL, &again, err);
 
-	json_decref(tree);
 	rec_fini(&rec_address_result, &again);
 	return rc;
 }

@@ -82,7 +82,7 @@ static int load(int dir_fd, const char *file, struct grant_record *ret, struct e
 	cleanup_close int fd = openat(dir_fd, file, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK);
 	cleanup_buf struct buf text = BUF_INIT;
 	json_error_t where;
-	json_t *tree;
+	json_auto_t *tree = NULL;
 	ssize_t n;
 	int rc;
 
@@ -94,7 +94,6 @@ static int load(int dir_fd, const char *file, struct grant_record *ret, struct e
 	if (!tree)
 		return err_set(err, ERR_INVALID, "%s: %s", file, where.text);
 	rc = rec_decode(&rec_grant, tree, REC_LENIENT, "", NULL, ret, err);
-	json_decref(tree);
 	return rc < 0 ? err_wrap(err, "%s", file) : 0;
 }
 

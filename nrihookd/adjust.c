@@ -50,7 +50,7 @@ void adjust_put(const struct adjust *a, struct buf *to)
 		.adjust = {.rlimits = &limit, .rlimits_count = a->memlock > a->has_memlock},
 	};
 	cleanup_free nri_pb_key_value_t *pairs = NULL;
-	struct strlist variables = {0};
+	cleanup_strlist struct strlist variables = {0};
 
 	if (a->devices.n > 1)
 		variables_of_resources(&a->devices, &variables);
@@ -64,5 +64,4 @@ void adjust_put(const struct adjust *a, struct buf *to)
 	response.adjust.env_count = (pb_size_t)variables.n;
 	if (response.adjust.rlimits_count || variables.n)
 		ttrpc_put_pb(to, NRI_PB_CREATE_CONTAINER_RESPONSE_FIELDS, &response);
-	strlist_fini(&variables);
 }

@@ -178,7 +178,7 @@ static void write_lease(struct election *e)
 		.path = e->lease ? e->path : e->collection,
 		.timeout_ms = (unsigned)CALL_PART(e->duration_ms),
 	};
-	json_t *body;
+	json_auto_t *body = NULL;
 
 	if (e->lease)
 		(void)json_object_set(metadata, "resourceVersion",
@@ -188,7 +188,6 @@ static void write_lease(struct election *e)
 	request.body = body;
 	e->sent_ms = clock_ms();
 	e->call = kube_start(e->kube, &request, on_written, e);
-	json_decref(body);
 }
 
 /* --- reading it --------------------------------------------------------------------------- */

@@ -63,7 +63,7 @@ static void put_head(struct buf *text)
 /* A line for each node, for people. The name of a node needs no escapes. */
 void ledger_put(struct buf *text, const char *node, const struct holding *holding)
 {
-	json_t *object = holding_encode(holding);
+	json_auto_t *object = holding_encode(holding);
 	cleanup_free char *line = json_dumps(object, JSON_COMPACT);
 
 	if (!line)
@@ -73,7 +73,6 @@ void ledger_put(struct buf *text, const char *node, const struct holding *holdin
 	else
 		buf_puts(text, ",");
 	buf_printf(text, "\n\"%s\":%s", node, line);
-	json_decref(object);
 }
 
 void ledger_end(struct buf *text)

@@ -50,14 +50,11 @@ static const struct cli cli = {
 
 static int confine(const struct operatord *o, struct err *err)
 {
-	struct strlist dirs = {0};
-	int r;
+	cleanup_strlist struct strlist dirs = {0};
 
 	kube_access_dirs(&o->access, &dirs);
-	r = privileges_confine(
+	return privileges_confine(
 		&operatord_privileges, PLACES({.name = "access-dir", .paths = &dirs}), err);
-	strlist_fini(&dirs);
-	return r;
 }
 
 int main(int argc, char **argv)

@@ -130,11 +130,9 @@ static int add_requirement(struct selector *s, const char *key, enum selector_op
 
 static int add_label(struct selector *s, const char *key, json_t *value, struct err *err)
 {
-	json_t *values = json_pack("[O]", value);
-	const int outcome = add_requirement(s, key, SELECTOR_IN, values, err);
+	json_auto_t *values = json_pack("[O]", value);
 
-	json_decref(values);
-	return outcome;
+	return add_requirement(s, key, SELECTOR_IN, values, err);
 }
 
 static int add_expression(struct selector *s, const json_t *expression, struct err *err)

@@ -94,7 +94,7 @@ static void send_event(struct writer *w, const struct row *row, const char *reas
 {
 	cleanup_free char *path = kube_path("events.k8s.io/v1", "default", "events", NULL, NULL), *micro = NULL;
 	char now[RFC3339_SIZE];
-	json_t *event;
+	json_auto_t *event = NULL;
 
 	if (++w->n_events > MAX_EVENTS)
 		return;
@@ -107,7 +107,6 @@ static void send_event(struct writer *w, const struct row *row, const char *reas
 		w->election->identity, "regarding", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND, "name",
 		row->name, "uid", row->uid);
 	(void)kube_create(w->kube, path, event, on_event_sent, NULL);
-	json_decref(event);
 }
 
 static const char *note_of(const struct row *row)
@@ -196,25 +195,23 @@ static void start_replace(struct writer *w, struct row *row)
 static void start_withdraw(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
-	json_t *patch = json_pack("{s{so} s{sn sn}}", "metadata", "resourceVersion",
+	json_auto_t *patch = json_pack("{s{so} s{sn sn}}", "metadata", "resourceVersion",
 		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools");
 
 	start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
 			.content_type = "application/merge-patch+json"},
 		on_node_written);
-	json_decref(patch);
 }
 
 static void start_delete(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
-	json_t *body = json_pack("{ss ss s{ss so}}", "apiVersion", "v1", "kind", "DeleteOptions", "preconditions",
+	json_auto_t *body = json_pack("{ss ss s{ss so}}", "apiVersion", "v1", "kind", "DeleteOptions", "preconditions",
 		"uid", row->uid, "resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
 
 	start(w, &row->write, &(struct kube_request){.method = "DELETE", .path = path, .body = body},
 		on_node_written);
-	json_decref(body);
 }
 
 static void start_step(struct writer *w, struct row *row)
@@ -281,7 +278,7 @@ static uint64_t write_ledger(struct writer *w, uint64_t now)
 {
 	struct world_ledger *l = &w->world->ledger;
 	cleanup_free char *path = NULL;
-	json_t *body;
+	json_auto_t *body = NULL;
 
 	if (!l->is_due || l->write.call || l->write.expected != 0)
 		return UINT64_MAX;
@@ -294,7 +291,6 @@ static uint64_t write_ledger(struct writer *w, uint64_t now)
 			.mask = world_mask(SOURCE_NODES),
 			.content_type = l->exists ? "application/merge-patch+json" : "application/apply-patch+yaml"},
 		on_ledger_written);
-	json_decref(body);
 	return UINT64_MAX;
 }
 
@@ -316,14 +312,13 @@ static void on_status_written(void *ctx, const struct kube_error *error, const j
 static void start_status(struct writer *w, struct config *c, const json_t *status)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, CLUSTER_CONFIGS, c->name, "status");
-	json_t *patch = json_pack("{s{so} sO}", "metadata", "resourceVersion",
+	json_auto_t *patch = json_pack("{s{so} sO}", "metadata", "resourceVersion",
 		json_sprintf("%llu", (unsigned long long)c->version), "status", status);
 
 	start(w, &c->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
 			.content_type = "application/merge-patch+json"},
 		on_status_written);
-	json_decref(patch);
 }
 
 /* Of all that the status depends on: it is made only when this has changed. */
@@ -351,7 +346,7 @@ static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 	const char *ledger_problem = world_ledger_problem(w->world);
 	const uint64_t facts = facts_of(c, ledger_problem);
 	uint64_t wanted, present;
-	json_t *status;
+	json_auto_t *status = NULL;
 
 	if (c->judged == facts || c->write.call || c->write.expected != 0)
 		return UINT64_MAX;
@@ -368,7 +363,6 @@ static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 		c->write.sending = wanted;
 		start_status(w, c, status);
 	}
-	json_decref(status);
 	return UINT64_MAX;
 }
 

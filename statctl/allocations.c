@@ -151,10 +151,9 @@ static void put_parameter(const char *path, const json_t *value, struct buf *out
 static enum tint cell_parameters(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct alloc_row *a = row;
-	json_t *tree = a->config ? rec_encode(&rec_device_config, a->config) : json_object();
+	json_auto_t *tree = a->config ? rec_encode(&rec_device_config, a->config) : json_object();
 
 	put_parameter("", tree, out);
-	json_decref(tree);
 	return TINT_NONE;
 }
 

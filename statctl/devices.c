@@ -99,7 +99,7 @@ static enum tint cell_state(const void *row, const void *ctx, struct buf *out)
 
 void device_attribute(const struct device_row *d, const char *name, struct buf *out)
 {
-	json_t *attributes = packed_open(d->device ? d->device->attributes : NULL);
+	json_auto_t *attributes = packed_open(d->device ? d->device->attributes : NULL);
 	const json_t *attribute = json_object_get(attributes, name);
 	const json_t *number = json_object_get(attribute, "int");
 
@@ -107,7 +107,6 @@ void device_attribute(const struct device_row *d, const char *name, struct buf *
 		buf_printf(out, "%lld", (long long)json_integer_value(number));
 	else
 		put(out, json_string_value(json_object_get(attribute, "string")));
-	json_decref(attributes);
 }
 
 #define ATTRIBUTE_CELL(function, name)                                                         \

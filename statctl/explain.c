@@ -263,7 +263,7 @@ static size_t explain_pool(const struct request *r, const struct facts *f)
 static void show_refusal(const struct pool_status *status, const struct device_row *d)
 {
 	const struct manager_type *manager = manager_type_parse(d->manager);
-	json_t *tree = packed_open(status->filter);
+	json_auto_t *tree = packed_open(status->filter);
 	struct pool_filter filter = {0};
 	const struct pool pool = {.filter = tree ? &filter : NULL, .offer = status->offer};
 	cleanup_free char *why = NULL;
@@ -274,7 +274,6 @@ static void show_refusal(const struct pool_status *status, const struct device_r
 	if (why)
 		output_field("not in", TINT_NONE, "pool %s: %s", status->name, why);
 	rec_fini(&rec_pool_filter, &filter);
-	json_decref(tree);
 }
 
 /* --- devices ---------------------------------------------------------------------------------- */

@@ -177,7 +177,7 @@ int multus_read_kubelet(const struct multus_options *o, struct multus_sources *r
 int multus_read_files(const struct request *request, struct multus_sources *ret, struct err *err)
 {
 	const struct multus_options *o = request->multus;
-	json_t *pods = json_array();
+	json_auto_t *pods = json_array();
 	int outcome = read_objects(request->pod, pods, ret, err);
 
 	if (outcome == 0 &&
@@ -186,6 +186,5 @@ int multus_read_files(const struct request *request, struct multus_sources *ret,
 		outcome = -1;
 	if (outcome == 0)
 		outcome = choose_pod(request, pods, ret, err);
-	json_decref(pods);
 	return outcome == 0 ? multus_read_kubelet(o, ret, err) : -1;
 }

@@ -123,7 +123,7 @@ static int get_definitions(struct cluster *c, struct multus_sources *to, struct 
 static int get_claims(struct cluster *c, const char *namespace, struct multus_sources *to, struct err *err)
 {
 	const char *node = object_text(json_object_get(to->pod, "spec"), "nodeName");
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	int outcome = podclaims_names(to->pod, &names, err);
 
 	for (size_t i = 0; i < names.n && outcome == 0; i++)
@@ -132,7 +132,6 @@ static int get_claims(struct cluster *c, const char *namespace, struct multus_so
 		json_decref(to->slices);
 		outcome = list_slices(c, node, &to->slices, err);
 	}
-	strlist_fini(&names);
 	return outcome;
 }
 

@@ -122,7 +122,7 @@ static bool is_plain_yaml(const char *text)
 
 static void put_yaml_text(const char *text)
 {
-	json_t *string;
+	json_auto_t *string = NULL;
 
 	if (is_plain_yaml(text)) {
 		(void)fputs(text, stdout);
@@ -130,7 +130,6 @@ static void put_yaml_text(const char *text)
 	}
 	string = json_string(text);
 	put_json(string, JSON_ENCODE_ANY);
-	json_decref(string);
 }
 
 static bool has_yaml_lines(const json_t *node)

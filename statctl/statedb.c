@@ -9,12 +9,11 @@
 
 static void put_row(const struct rec_desc *desc, const void *row, bool last)
 {
-	json_t *tree = rec_encode(desc, row);
+	json_auto_t *tree = rec_encode(desc, row);
 
 	printf("    ");
 	(void)json_dumpf(tree, stdout, JSON_COMPACT);
 	printf("%s\n", last ? "" : ",");
-	json_decref(tree);
 }
 
 static void put_devices(const struct table_list_result *rows, bool last)

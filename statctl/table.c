@@ -224,7 +224,7 @@ static void sort_by(
 	const struct output_table *t, const struct output_column *column, char *rows, size_t n)
 {
 	struct sort_key *keys = xcalloc(n, sizeof(*keys));
-	char *sorted = xcalloc(n, t->row_size);
+	cleanup_free char *sorted = xcalloc(n, t->row_size);
 
 	for (size_t i = 0; i < n; i++) {
 		struct buf text = BUF_INIT;
@@ -238,7 +238,6 @@ static void sort_by(
 		free(keys[i].text);
 	}
 	memcpy(rows, sorted, n * t->row_size);
-	free(sorted);
 	free(keys);
 }
 

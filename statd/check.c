@@ -153,7 +153,7 @@ static void check_claims(const struct statd_options *o, const struct names *name
 
 int check_files(const struct statd_options *options)
 {
-	struct strlist mistakes = {0};
+	cleanup_strlist struct strlist mistakes = {0};
 	struct names names = {0};
 	int status;
 
@@ -168,7 +168,6 @@ int check_files(const struct statd_options *options)
 	for (size_t i = 0; i < mistakes.n; i++)
 		cli_print_error("%s", mistakes.v[i]);
 	status = mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-	strlist_fini(&mistakes);
 	free(names.driver);
 	free(names.node);
 	return status;

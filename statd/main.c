@@ -96,18 +96,15 @@ static const struct cli cli = {
 
 static int confine(const struct statd *s, const struct privileges *privileges, struct err *err)
 {
-	struct strlist dirs = {0};
-	int r;
+	cleanup_strlist struct strlist dirs = {0};
 
 	if (s->cluster.access.server)
 		kube_access_dirs(&s->cluster.access, &dirs);
-	r = privileges_confine(privileges,
+	return privileges_confine(privileges,
 		PLACES(PLACE("claims-dir", s->options->claims_dir),
 			{.name = "state-dir", .dir_fd = s->records.dir_fd},
 			{.name = "access-dir", .paths = &dirs}),
 		err);
-	strlist_fini(&dirs);
-	return r;
 }
 
 int main(int argc, char **argv)

@@ -279,17 +279,14 @@ int json_text_next(
 bool json_text_equal(struct json_text value, const char *text)
 {
 	size_t n = strlen(text);
-	json_t *decoded;
-	bool equal;
+	json_auto_t *decoded = NULL;
 
 	if (!json_text_is(value, '"'))
 		return false;
 	if (!memchr(value.at, '\\', value.len))
 		return value.len == n + 2 && memcmp(value.at + 1, text, n) == 0;
 	decoded = json_loadb(value.at, value.len, JSON_DECODE_ANY, NULL);
-	equal = str_equal(json_string_value(decoded), text);
-	json_decref(decoded);
-	return equal;
+	return str_equal(json_string_value(decoded), text);
 }
 
 unsigned json_text_line(struct json_text_lines *lines, const char *at)

@@ -120,11 +120,10 @@ static json_t *delete_options(const char *uid, const char *resource_version)
 struct kube_call *kube_delete(struct kube *kube, const char *path, const char *uid,
 	const char *resource_version, kube_cb *cb, void *ctx)
 {
-	json_t *options = delete_options(uid, resource_version);
+	json_auto_t *options = delete_options(uid, resource_version);
 	struct kube_call *call = kube_start(kube,
 		&(struct kube_request){.method = "DELETE", .path = path, .body = options}, cb,
 		ctx);
 
-	json_decref(options);
 	return call;
 }

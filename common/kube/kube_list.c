@@ -154,15 +154,13 @@ static char *object_name(struct json_text object)
 	static const struct json_mask_member top[] = {{"metadata", &metadata}};
 	static const struct json_mask mask = {.members = top, .n_members = 1};
 	struct err ignored;
-	json_t *tree = kube_decode(object, &mask, &ignored);
+	json_auto_t *tree = kube_decode(object, &mask, &ignored);
 	const json_t *meta = json_object_get(tree, "metadata");
 	const char *namespace = json_string_value(json_object_get(meta, "namespace"));
 	const char *name = json_string_value(json_object_get(meta, "name"));
-	char *text = xasprintf("%s%s%s", namespace ? namespace : "", namespace ? "/" : "",
-		name ? name : "an object without a name");
 
-	json_decref(tree);
-	return text;
+	return xasprintf("%s%s%s", namespace ? namespace : "", namespace ? "/" : "",
+		name ? name : "an object without a name");
 }
 
 /* -1: the list ends with it. */
@@ -192,7 +190,7 @@ static int report_objects(
 
 	while (outcome == 0 && !list->cancelled && json_text_next(&walk, &key, &value) > 0) {
 		struct err err = ERR_INIT;
-		json_t *object;
+		json_auto_t *object = NULL;
 
 		if (!json_text_is(value, '{'))
 			continue;
@@ -201,7 +199,6 @@ static int report_objects(
 			report_object(list, page, object);
 		else
 			outcome = report_undecoded(list, page, value, &err, ret);
-		json_decref(object);
 	}
 	return outcome;
 }

@@ -62,7 +62,7 @@ struct files {
 
 static int confine(const struct files *files, struct err *err)
 {
-	struct strlist dirs = {0};
+	cleanup_strlist struct strlist dirs = {0};
 	int r;
 
 	for (size_t i = 0; i < files->n_paths; i++)
@@ -72,7 +72,6 @@ static int confine(const struct files *files, struct err *err)
 	if (r == 0)
 		r = privileges_confine(&kube_reader_privileges,
 			PLACES({.name = "access-dir", .paths = &dirs}), err);
-	strlist_fini(&dirs);
 	return r;
 }
 

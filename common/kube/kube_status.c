@@ -119,7 +119,7 @@ static void from_text(int status, const char *text, size_t len, struct kube_erro
 void kube_error_from_status(int status, unsigned retry_after_ms, const char *text, size_t len,
 	struct kube_error *ret)
 {
-	json_t *object;
+	json_auto_t *object = NULL;
 
 	*ret = (struct kube_error){.status = status, .retry_after_ms = retry_after_ms};
 	/* the binary form, where it was asked for: its code must do */
@@ -128,7 +128,6 @@ void kube_error_from_status(int status, unsigned retry_after_ms, const char *tex
 	object = len ? json_loadb(text, len, JSON_DECODE_ANY, NULL) : NULL;
 	if (!from_object(object, ret))
 		from_text(status, text, len, ret);
-	json_decref(object);
 }
 
 void kube_error_explain_401(const struct kube_access *access, struct kube_error *error)

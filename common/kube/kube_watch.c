@@ -268,13 +268,12 @@ static json_t *decode_line(const struct kube_watch *w, const char *line, size_t 
 
 static void on_line(struct kube_watch *w, const char *line, size_t len)
 {
-	json_t *tree = decode_line(w, line, len);
+	json_auto_t *tree = decode_line(w, line, len);
 
 	if (tree)
 		on_event(w, tree);
 	else
 		fail_with(w, ERR_INTERNAL, "a line of the watch is no JSON");
-	json_decref(tree);
 }
 
 static void on_lines(struct kube_transfer *t)

@@ -100,13 +100,12 @@ static void explain_json(const struct yaml_text *part, struct json_text rest, st
 {
 	struct json_text_lines lines = {part->text, part->first_line};
 	json_error_t why;
-	json_t *tree = json_loadb(rest.at, rest.len, JSON_DISABLE_EOF_CHECK, &why);
+	json_auto_t *tree = json_loadb(rest.at, rest.len, JSON_DISABLE_EOF_CHECK, &why);
 
 	if (!tree)
 		(void)err_set(err, ERR_INVALID, "%s:%d:%d: %s", part->name,
 			(int)json_text_line(&lines, rest.at) + why.line - 1, why.column,
 			why.text);
-	json_decref(tree);
 }
 
 static void convert_part(struct reading *r, const struct yaml_text *part)

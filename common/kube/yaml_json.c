@@ -200,14 +200,13 @@ static bool is_refused(struct json_text value)
 int yaml_json_check(const char *name, const char *json, size_t len, struct err *err)
 {
 	const char *at = memmem(json, len, REFUSED_START, strlen(REFUSED_START));
-	json_t *text = at ? json_loadb(at, len - (size_t)(at - json),
+	json_auto_t *text = at ? json_loadb(at, len - (size_t)(at - json),
 				    JSON_DECODE_ANY | JSON_ALLOW_NUL | JSON_DISABLE_EOF_CHECK, NULL)
 			  : NULL;
 
 	if (!text)
 		return 0;
 	(void)name_file(name, json_string_value(text) + 2, err);
-	json_decref(text);
 	return -1;
 }
 

@@ -244,7 +244,7 @@ static int restore_broadcast(struct restoring *r, struct err *err)
 static int restore_ethtool(struct restoring *r, struct err *err)
 {
 	const struct strlist *was = &r->origin->ethtool;
-	struct strlist is = {0};
+	cleanup_strlist struct strlist is = {0};
 	int rc;
 
 	if (was->n == 0 || !link_is_of_this_boot(r->origin))
@@ -252,7 +252,6 @@ static int restore_ethtool(struct restoring *r, struct err *err)
 	rc = ethtool_read(r->host, r->link->name, &is, err);
 	if (rc == 0)
 		rc = ethtool_restore(r->host, r->link->name, was, &is, err);
-	strlist_fini(&is);
 	return rc;
 }
 

@@ -59,7 +59,7 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 	char **ret_note, struct err *err)
 {
 	const bool is_of_a_bus = !*link->kind; /* one that was made for its claim has none of tc's */
-	struct strlist ids = {0};
+	cleanup_strlist struct strlist ids = {0};
 	int rc = 0;
 
 	*ret_note = NULL;
@@ -80,7 +80,6 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 	}
 	if (rc == 0)
 		*ret_note = note_programs(&ids);
-	strlist_fini(&ids);
 	return rc < 0 ? refuse_program(err) : 0;
 }
 

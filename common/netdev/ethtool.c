@@ -158,12 +158,11 @@ static bool has_other_rss(const struct strlist *was, const struct strlist *is)
 static int restore_rss(
 	struct nl *nl, const char *name, const struct strlist *was, struct err *err)
 {
-	struct strlist is = {0};
+	cleanup_strlist struct strlist is = {0};
 	int rc = ethtool_rss_read(nl, name, &is, err);
 
 	if (rc == 0 && has_other_rss(was, &is))
 		rc = ethtool_rss_restore(nl, name, find(was, "rss"), find(was, "rsskey"), err);
-	strlist_fini(&is);
 	return rc;
 }
 

@@ -23,11 +23,10 @@ static void put_quoted(struct buf *out, struct mp_text text)
 /* As jansson has it: a number with a fraction stays one. */
 static void put_real(struct buf *out, double v)
 {
-	json_t *tree = json_real(v);
+	json_auto_t *tree = json_real(v);
 	cleanup_free char *text = json_dumps(tree, JSON_ENCODE_ANY);
 
 	buf_puts(out, text ? text : "null");
-	json_decref(tree);
 }
 
 void mp_put_json(struct mp_cursor *c, struct buf *out)

@@ -166,7 +166,7 @@ static void open_function(const struct offering *o, const struct pci_vf *vf, str
 
 static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names)
 {
-	struct strlist readable = {0};
+	cleanup_strlist struct strlist readable = {0};
 	json_t *list;
 
 	link_names_copy(&readable, names);
@@ -176,7 +176,6 @@ static void put_names(json_t *alternatives, const char *attribute, const struct 
 			(void)json_array_append_new(list, json_string(readable.v[i]));
 		(void)json_object_set_new(alternatives, attribute, list);
 	}
-	strlist_fini(&readable);
 }
 
 /* NULL: its links have no alternative names. */

@@ -25,13 +25,12 @@ void link_names_copy(struct strlist *to, const struct strlist *from)
 
 bool link_names_are_copy(const struct strlist *copy, const struct strlist *of)
 {
-	struct strlist again = {0};
+	cleanup_strlist struct strlist again = {0};
 	bool same;
 
 	link_names_copy(&again, of);
 	same = again.n == copy->n;
 	for (size_t i = 0; same && i < again.n; i++)
 		same = strcmp(again.v[i], copy->v[i]) == 0;
-	strlist_fini(&again);
 	return same;
 }

@@ -109,10 +109,9 @@ static int check_name(struct json_text value, struct err *err)
 
 static char *quoted(const char *text)
 {
-	json_t *string = json_string(text);
+	json_auto_t *string = json_string(text);
 	char *value = string ? json_dumps(string, JSON_ENCODE_ANY) : NULL;
 
-	json_decref(string);
 	return value ? value : xstrdup("\"\"");
 }
 

@@ -25,7 +25,7 @@ int shape_parse(const char *text, struct json_text *ret, struct err *err)
 {
 	struct json_text left = {text, strlen(text)};
 	json_error_t why;
-	json_t *tree;
+	json_auto_t *tree = NULL;
 
 	if (json_text_value(&left, ret) == 0 && json_text_is_blank(left))
 		return 0;
@@ -34,7 +34,6 @@ int shape_parse(const char *text, struct json_text *ret, struct err *err)
 	if (!tree)
 		return err_set(err, ERR_INVALID, "at line %d, column %d: %s", why.line,
 			why.column, why.text);
-	json_decref(tree);
 	return err_set(err, ERR_INVALID, "at line 1, column 1: unexpected text");
 }
 
@@ -42,7 +41,7 @@ int shape_parse(const char *text, struct json_text *ret, struct err *err)
 
 char *shape_text(struct json_text value)
 {
-	json_t *decoded;
+	json_auto_t *decoded = NULL;
 	char *text;
 
 	if (!json_text_is(value, '"'))
@@ -51,7 +50,6 @@ char *shape_text(struct json_text value)
 	/* A text with a NUL or half a surrogate pair keeps its escapes. */
 	text = decoded ? xstrdup(json_string_value(decoded))
 		       : xmemdup0(value.at + 1, value.len - 2);
-	json_decref(decoded);
 	return text;
 }
 

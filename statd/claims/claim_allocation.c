@@ -322,10 +322,9 @@ static int merge_source(const struct own_configs *configs, bool of_class, const 
 static int check_merged(const struct device_config *config, struct err *err)
 {
 	struct device_config again = {0};
-	json_t *tree = rec_encode(&rec_device_config, config);
+	json_auto_t *tree = rec_encode(&rec_device_config, config);
 	const int r = rec_decode(&rec_device_config, tree, REC_STRICT, "parameters", NULL, &again, err);
 
-	json_decref(tree);
 	rec_fini(&rec_device_config, &again);
 	return r < 0 || bond_check(config, err) < 0 ? -1 : parameters_check(config, err);
 }

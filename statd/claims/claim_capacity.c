@@ -132,13 +132,12 @@ int capacity_check(const struct tables *tables, const struct plan *plan, size_t 
 	const struct device *device, struct err *err)
 {
 	const struct strmap *all = &plan->items[at].result->consumed_capacity;
-	json_t *capacities = device->capacity ? packed_open(device->capacity) : json_object();
+	json_auto_t *capacities = device->capacity ? packed_open(device->capacity) : json_object();
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < all->n; i++)
 		if (check_one(tables, plan, at, capacities, &all->v[i], err) < 0)
 			rc = err_wrap(err, "consumedCapacity.%s", all->v[i].key);
-	json_decref(capacities);
 	return rc;
 }
 

@@ -571,7 +571,7 @@ static void check_references(struct checking *c, const struct strlist *names, co
 /* The level that has `config`: a claim's devices, or the spec of a class. */
 static void check_configured(struct checking *c, const struct rec_desc *desc)
 {
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	struct level level = {0};
 	struct err twice;
 
@@ -586,7 +586,6 @@ static void check_configured(struct checking *c, const struct rec_desc *desc)
 		check_references(c, &names, "config", i, &level.config.v[i].requests);
 		check_opaque(c, i, level.config.v[i].opaque);
 	}
-	strlist_fini(&names);
 	rec_fini(desc, &level);
 }
 

@@ -32,12 +32,11 @@ static void write_saved(const struct config_object *o, const json_t *saved)
 
 static void save(const struct config_object *o, const json_t *object)
 {
-	json_t *saved = json_pack("{ss ss s{ss} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
+	json_auto_t *saved = json_pack("{ss ss s{ss} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
 		CONFIG_KIND, "metadata", "name", o->node_name, "spec",
 		json_object_get(object, "spec"));
 
 	write_saved(o, saved);
-	json_decref(saved);
 }
 
 static int read_saved(const struct config_object *o, json_t **ret, struct err *err)

@@ -69,7 +69,7 @@ static void write_status(struct config_status *r, json_t *status)
 	const struct config_object *o = r->object;
 	cleanup_free char *path = kube_path(
 		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
-	json_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
+	json_auto_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
 
 	r->sends_subnets = verdict_status_has_subnets(status);
 	r->sends_in_use = json_object_get(status, STATUS_IN_USE) != NULL;
@@ -81,7 +81,6 @@ static void write_status(struct config_status *r, json_t *status)
 			.content_type = "application/merge-patch+json",
 			.body = body},
 		on_written, r);
-	json_decref(body);
 }
 
 /* Whether the verdict can be reported. */

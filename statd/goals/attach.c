@@ -56,13 +56,12 @@ static void send_event(const struct attach *at, enum event_reason reason, const 
  * queues may have added one. */
 static bool has_all_claims(struct attach *at)
 {
-	struct strlist claims = {0};
+	cleanup_strlist struct strlist claims = {0};
 	size_t n_missing = 0;
 
 	attach_rows_claims(at->goal.s, &at->pod, &claims);
 	for (size_t i = 0; i < claims.n; i++)
 		n_missing += !queue_claim_of(&at->goal, claims.v[i]);
-	strlist_fini(&claims);
 	return n_missing == 0;
 }
 

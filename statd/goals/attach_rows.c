@@ -49,14 +49,13 @@ static const struct alloc_row *row_at(
 void attach_rows_claims(
 	const struct statd *s, const struct attach_pod *pod, struct strlist *ret)
 {
-	struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {0};
 
 	find_own(s, pod->uid, &keys);
 	for (size_t i = 0; i < pod->claims.n; i++)
 		(void)find_in_other_pods(s, pod->uid, pod->claims.v[i], &keys);
 	for (size_t i = 0; i < keys.n; i++)
 		strlist_add(ret, row_at(s, &keys, i)->claim_uid);
-	strlist_fini(&keys);
 }
 
 /* --- claims of other pods ----------------------------------------------------------------- */
@@ -100,7 +99,7 @@ static int transfer(
 
 static int take_claims(struct goal *g, const struct attach_pod *pod, struct err *err)
 {
-	struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {0};
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < pod->claims.n; i++)
@@ -115,7 +114,6 @@ static int take_claims(struct goal *g, const struct attach_pod *pod, struct err 
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = transfer(g, pod, keys.v[i], err);
 	goal_drop_allocations(g);
-	strlist_fini(&keys);
 	return rc;
 }
 

@@ -36,7 +36,7 @@ static void consider(struct search *search, const struct alloc_row *row)
 void holders_find(const struct statd *s, const struct claim *claim, struct strlist *ret)
 {
 	struct search search = {.s = s, .keys = ret};
-	struct strlist devices = {0};
+	cleanup_strlist struct strlist devices = {0};
 
 	strlist_add(&search.claims, claim->metadata->uid);
 	claim_list_devices(claim, s->config.spec.driver_name, s->config.node_name, &devices);
@@ -48,7 +48,6 @@ void holders_find(const struct statd *s, const struct claim *claim, struct strli
 		if (known)
 			consider(&search, overlap_find(&s->tables, known->device));
 	}
-	strlist_fini(&devices);
 	strlist_fini(&search.claims);
 }
 

@@ -160,7 +160,7 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 
 size_t prepare_rows_put(struct goal *g, const struct plan *plan)
 {
-	struct strlist pods_before = {0};
+	cleanup_strlist struct strlist pods_before = {0};
 	size_t n_new = 0;
 
 	db_begin(g->s->tables.db);
@@ -174,6 +174,5 @@ size_t prepare_rows_put(struct goal *g, const struct plan *plan)
 	db_commit(g->s->tables.db);
 	for (size_t i = 0; i < pods_before.n; i++)
 		record_check_pod(g->s, pods_before.v[i]);
-	strlist_fini(&pods_before);
 	return n_new;
 }

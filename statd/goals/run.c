@@ -341,7 +341,7 @@ static void collect_broken(const struct statd *s, struct strlist *ret)
 static int allocate(struct run *run, const struct run_start *request, struct err *err)
 {
 	struct statd *s = run->s;
-	struct strlist taken = {0};
+	cleanup_strlist struct strlist taken = {0};
 	const struct allocate_rules rules = {
 		.driver_name = s->config.spec.driver_name,
 		.node_name = s->config.node_name,
@@ -369,7 +369,6 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 		json_decref(claim);
 		strlist_add_all(&taken, &run->devices);
 	}
-	strlist_fini(&taken);
 	return r;
 }
 

@@ -33,7 +33,7 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 void features_ask(struct statd *s)
 {
 	cleanup_free char *path = NULL;
-	json_t *sample;
+	json_auto_t *sample = NULL;
 
 	if (!s->cluster.kube)
 		return;
@@ -43,5 +43,4 @@ void features_ask(struct statd *s)
 		&(struct kube_request){
 			.method = "POST", .path = path, .query = "dryRun=All", .body = sample},
 		on_answer, s);
-	json_decref(sample);
 }

@@ -60,12 +60,10 @@ static void write_driver(int state_fd, const char *name)
 
 static bool has_records(const struct records *r)
 {
-	struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {0};
 	struct err err;
-	const bool any = file_list(r->claims_fd, &entries, &err) < 0 || entries.n > 0;
 
-	strlist_fini(&entries);
-	return any;
+	return file_list(r->claims_fd, &entries, &err) < 0 || entries.n > 0;
 }
 
 static void log_doubts(const struct node_config *config)

@@ -119,7 +119,7 @@ bool faults_change(const struct alloc_row *before, const struct alloc_row *after
 
 void faults_add_taints(const struct device_row *row, const char *driver_name, json_t *device)
 {
-	json_t *taints = json_array();
+	json_auto_t *taints = json_array();
 
 	for (size_t i = 0; i < row->faults.n; i++) {
 		const struct device_fault *f = &row->faults.v[i];
@@ -136,7 +136,6 @@ void faults_add_taints(const struct device_row *row, const char *driver_name, js
 	}
 	if (json_array_size(taints) > 0)
 		(void)json_object_set(device, "taints", taints);
-	json_decref(taints);
 }
 
 char *faults_describe(const struct device_row *row)

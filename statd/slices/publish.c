@@ -135,12 +135,11 @@ static json_t *open_device(const struct device_row *row, const char *pool, const
 
 void flaws_refuse(struct flaws *flaws, const struct device_row *row, const char *why)
 {
-	json_t *device = open_device(row, "", NULL, NULL);
+	json_auto_t *device = open_device(row, "", NULL, NULL);
 	struct flaw *flaw = flaw_set(flaws, row->name,
 		xasprintf("device cannot be published: %.*s", NOTE_MAX / 2, why), true);
 
 	flaw->refused = slice_device_digest(device);
-	json_decref(device);
 }
 
 static void flaws_check(struct flaws *flaws, const struct device_row *row)
@@ -197,7 +196,7 @@ static void place_allocated(
 	const struct pool_list *pools, const struct table_row *first, struct placement *ret)
 {
 	const struct table_row *at = first;
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	const struct pool *pool;
 
 	for (; at; at = table_index_next(at, ALLOC_BY_DEVICE)) {
@@ -220,7 +219,6 @@ static void place_allocated(
 		ret->pool = pool->name;
 		ret->multus = multus_copy(alloc_row_of(first)->multus);
 	}
-	strlist_fini(&names);
 }
 
 static void place_free(
@@ -259,7 +257,7 @@ static void hide(struct placement *p, char *why)
 
 static void add_warning(const char *note, bool hides, struct placement *ret)
 {
-	char *placed = ret->note;
+	cleanup_free char *placed = ret->note;
 
 	if (hides)
 		ret->pool = NULL;
@@ -269,7 +267,6 @@ static void add_warning(const char *note, bool hides, struct placement *ret)
 		str_sanitize(ret->note); /* what is cut may have been in a character */
 	}
 	ret->level = MIN(ret->level, LOG_WARN);
-	free(placed);
 }
 
 static void warn_of_replaced(const struct device *device, struct placement *ret)
@@ -565,13 +562,12 @@ void publish_annotate(struct tables *tables, const struct pool_list *pools, stru
 struct packed *publish_metadata(const struct device *device, const char *pool, const char *manager,
 	const struct multus_device *multus, const struct packed *configured)
 {
-	json_t *object = json_pack(
+	json_auto_t *object = json_pack(
 		"{s:s, s:o}", "name", device->name, "attributes", all_attributes(device, pool, manager, multus, configured));
 	struct packed *attributes;
 
 	slice_limits_filter(object);
 	attributes = packed_new(json_object_get(object, "attributes"));
-	json_decref(object);
 	return attributes;
 }
 

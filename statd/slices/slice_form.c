@@ -71,12 +71,11 @@ static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 
 static uint64_t digest_of(const json_t *node)
 {
-	json_t *form = normal_form(node, false, 0);
+	json_auto_t *form = normal_form(node, false, 0);
 	cleanup_free char *text =
 		form ? json_dumps(form, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENCODE_ANY) : NULL;
 	uint64_t digest = text ? hash_bytes_64(text, strlen(text)) : 0;
 
-	json_decref(form);
 	return digest ? digest : 1;
 }
 

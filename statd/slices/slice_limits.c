@@ -384,7 +384,7 @@ static bool is_essential(const char *name)
 static void make_room(json_t *device, struct notes *notes)
 {
 	json_t *attributes = json_object_get(device, "attributes"), *value;
-	struct strlist spare = {0};
+	cleanup_strlist struct strlist spare = {0};
 	const char *name;
 	struct err why;
 
@@ -399,7 +399,6 @@ static void make_room(json_t *device, struct notes *notes)
 		note(notes, "attribute", spare.v[i], &why);
 		(void)json_object_del(attributes, spare.v[i]);
 	}
-	strlist_fini(&spare);
 }
 
 void slice_limits_filter(json_t *device)
@@ -477,14 +476,13 @@ static bool attributes_pass(const struct packed *attributes, struct err *ignored
 
 static bool capacities_pass(const struct packed *capacity, struct err *ignored)
 {
-	json_t *entries = packed_open(capacity);
+	json_auto_t *entries = packed_open(capacity);
 	const json_t *entry;
 	const char *name;
 	bool pass = true;
 
 	json_object_foreach (entries, name, entry)
 		pass = pass && check_key(name, ignored) == 0 && check_capacity(entry, ignored) == 0;
-	json_decref(entries);
 	return pass;
 }
 

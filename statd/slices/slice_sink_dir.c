@@ -35,19 +35,17 @@ static void put_text(struct file_draft *draft, const char *text)
 
 static void put_slices(struct file_draft *draft, const struct sink_dir *s, const struct slice_plan *plan)
 {
-	json_t *head = slice_head(s->driver_name, s->node_name, NULL);
+	json_auto_t *head = slice_head(s->driver_name, s->node_name, NULL);
 
 	for (size_t i = 0; i < plan->n_slots; i++) {
 		cleanup_free char *name = xasprintf("%0*zx-%s-%s",
 			(int)slice_index_width(plan->n_slots), i, s->driver_name, s->node_name);
-		json_t *slice = slice_build(plan, i, head, name);
+		json_auto_t *slice = slice_build(plan, i, head, name);
 		cleanup_free char *text = json_dumps(slice, JSON_INDENT(2));
 
 		put_text(draft, i ? ",\n" : "\n");
 		put_text(draft, text ? text : "null");
-		json_decref(slice);
 	}
-	json_decref(head);
 }
 
 static int write_file(struct sink_dir *s, struct err *err)

@@ -457,14 +457,13 @@ static void start_write(struct sink_kube *s, size_t index)
 			    : slice_name(index, plan->n_slots, s->driver_name, s->node_name,
 				      s->suffix);
 	cleanup_free char *path = path_of(record ? name : NULL);
-	json_t *slice = slice_build(plan, index, s->head, name);
+	json_auto_t *slice = slice_build(plan, index, s->head, name);
 
 	set_writing(s, name);
 	s->sent.digest = slice_digest(slice);
 	slice_features_count(slice, s->sent.parts);
 	s->sent.revision = plan->revision;
 	s->call = (record ? kube_replace : kube_create)(s->kube, path, slice, on_written, s);
-	json_decref(slice);
 }
 
 static void write_next(struct sink_kube *s)

@@ -52,7 +52,7 @@ static void add_labels(const struct traffic_row *row, struct strlist *to)
 void scrape_traffic(const struct traffic_result *traffic, struct buf *out)
 {
 	const struct traffic_row *rows = traffic->allocations.v;
-	struct strlist labels = {0};
+	cleanup_strlist struct strlist labels = {0};
 	size_t bytes = 0;
 
 	for (size_t i = 0; i < traffic->allocations.n; i++) {
@@ -71,5 +71,4 @@ void scrape_traffic(const struct traffic_result *traffic, struct buf *out)
 	for (size_t i = 0; i < labels.n; i++)
 		if (rows[i].carrier.set)
 			metric_put_count(out, &carrier, labels.v[i], rows[i].carrier.v);
-	strlist_fini(&labels);
 }

@@ -113,7 +113,7 @@ static void send_event(
 	struct events *e, const struct regarding *r, enum event_reason reason, const char *text)
 {
 	cleanup_free char *path = NULL, *note = NULL;
-	json_t *object;
+	json_auto_t *object = NULL;
 
 	if (!e->kube || !r->namespace || !r->name ||
 		!event_admit(e, r->uid, reason, now_ms()))
@@ -122,7 +122,6 @@ static void send_event(
 	note = xstrdup(text);
 	object = event_object(e, r, reason, note);
 	(void)kube_create(e->kube, path, object, on_sent, NULL);
-	json_decref(object);
 }
 
 void event_claim(struct events *e, const struct claim_ref *claim, enum event_reason reason,

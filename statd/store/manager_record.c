@@ -31,12 +31,10 @@ static REC_DESC(
 static int load(int fd, struct manager_file *ret, struct err *err)
 {
 	json_error_t error;
-	json_t *tree = json_loadfd(fd, 0, &error);
-	const int rc = tree ? rec_decode(&rec_file, tree, REC_LENIENT, "", NULL, ret, err)
-			    : err_set(err, ERR_INVALID, "%s", error.text);
+	json_auto_t *tree = json_loadfd(fd, 0, &error);
 
-	json_decref(tree);
-	return rc;
+	return tree ? rec_decode(&rec_file, tree, REC_LENIENT, "", NULL, ret, err)
+			    : err_set(err, ERR_INVALID, "%s", error.text);
 }
 
 struct packed *manager_record_read(const struct records *r, const struct manager_type *manager)

@@ -136,13 +136,12 @@ static int open_dir(int at, const char *path, const struct identity *owner, gid_
 static int for_each_entry(int dir,
 	void (*each)(void *ctx, int dir, const char *entry), void *ctx, struct err *err)
 {
-	struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {0};
 	int rc = file_list(dir, &entries, err);
 
 	for (size_t i = 0; rc == 0 && i < entries.n; i++)
 		if (entries.v[i][0] != '.' || file_is_temporary(entries.v[i], SUFFIX))
 			each(ctx, dir, entries.v[i]);
-	strlist_fini(&entries);
 	return rc;
 }
 
@@ -354,7 +353,7 @@ static void read_entry(void *ctx, int dir, const char *entry)
 	struct claim_record record = {0};
 	struct reading *reading = ctx;
 	cleanup_free char *uid = NULL;
-	struct strlist devices = {0};
+	cleanup_strlist struct strlist devices = {0};
 	struct err err = ERR_INIT;
 
 	if (file_is_temporary(entry, SUFFIX)) {
@@ -372,7 +371,6 @@ static void read_entry(void *ctx, int dir, const char *entry)
 		reading->err = err;
 	else
 		reading->visitor->broken(reading->ctx, uid, &devices, &err);
-	strlist_fini(&devices);
 }
 
 static void remove_entry(void *ctx UNUSED, int dir, const char *entry)

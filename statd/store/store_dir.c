@@ -608,7 +608,7 @@ static bool has_claim(const json_t *claims, const char *namespace, const char *n
 static void check_pod(struct answer *a, const json_t *pod)
 {
 	const char *namespace = text_at(pod, "metadata", "namespace");
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	struct err err;
 
 	if (podclaims_names(pod, &names, &err) < 0) {
@@ -621,7 +621,6 @@ static void check_pod(struct answer *a, const json_t *pod)
 		strlist_printf(&a->problems, "claim %s/%s not found in store", namespace,
 			names.v[i]);
 	}
-	strlist_fini(&names);
 }
 
 static void dir_list(struct store *base, const struct store_listing *listing, void *ctx)

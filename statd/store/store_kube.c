@@ -285,7 +285,7 @@ static void on_pod(void *ctx, const json_t *pod)
 	const json_t *meta = json_object_get(pod, "metadata");
 	const char *namespace = json_string_value(json_object_get(meta, "namespace"));
 	const char *name = json_string_value(json_object_get(meta, "name"));
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	struct listing *l = ctx;
 	struct err err;
 
@@ -297,7 +297,6 @@ static void on_pod(void *ctx, const json_t *pod)
 	}
 	for (size_t i = 0; i < names.n; i++)
 		want(l, namespace, names.v[i]);
-	strlist_fini(&names);
 }
 
 static void listing_next(struct listing *l);

@@ -208,10 +208,9 @@ static void patch_add(json_t *patch, const char *what, char *path, const json_t 
 
 static void patch_test(json_t *patch, const char *path, const char *text)
 {
-	json_t *value = json_string(text ? text : "");
+	json_auto_t *value = json_string(text ? text : "");
 
 	patch_add(patch, "test", xstrdup(path), value);
-	json_decref(value);
 }
 
 /* RFC 6902 */
