@@ -7,50 +7,20 @@
 
 static const struct cli_option cli_options[] = {
 	DAEMON_OPTIONS(struct draplugind_options, base),
-	{
-		.name = "user",
-		.type = CLI_TEXT,
-		.offset = offsetof(struct draplugind_options, user),
-		.arg = "USER[:GROUP]",
-		.doc = "become this user, by name or number",
-	},
+	{CLI_OPTION(struct draplugind_options, user, "user", CLI_TEXT, "USER[:GROUP]",
+		"become this user, by name or number")},
 	STATD_CLIENT_OPTIONS(struct draplugind_options, statd),
-	{
-		.name = "kubelet-dir",
-		.type = CLI_PATH,
-		.offset = offsetof(struct draplugind_options, kubelet_dir),
-		.arg = "DIR",
-		.doc = "the kubelet's root directory, called as the kubelet calls it",
-	},
-	{
-		.name = "cdi-dir",
-		.type = CLI_PATH,
-		.offset = offsetof(struct draplugind_options, cdi_dir),
-		.arg = "DIR",
-		.doc = "where the container runtime reads CDI specifications",
-	},
-	{
-		.name = "devinfo-dir",
-		.type = CLI_PATH,
-		.offset = offsetof(struct draplugind_options, devinfo_dir),
-		.arg = "DIR",
-		.doc = "where Multus reads DeviceInfo files",
-	},
-	{
-		.name = "sysfs-root",
-		.type = CLI_PATH,
-		.offset = offsetof(struct draplugind_options, sysfs_root),
-		.arg = "DIR",
-		.doc = "where the files of devices are looked up",
-	},
-	{
-		.name = "drain",
-		.type = CLI_UINT,
-		.offset = offsetof(struct draplugind_options, drain_s),
-		.arg = "SECONDS",
-		.doc = "on SIGTERM have the devices withdrawn, and serve the kubelet so much longer",
-		.max = DRAIN_MAX_S,
-	},
+	{CLI_OPTION(struct draplugind_options, kubelet_dir, "kubelet-dir", CLI_PATH, "DIR",
+		"the kubelet's root directory, called as the kubelet calls it")},
+	{CLI_OPTION(struct draplugind_options, cdi_dir, "cdi-dir", CLI_PATH, "DIR",
+		"where the container runtime reads CDI specifications")},
+	{CLI_OPTION(struct draplugind_options, devinfo_dir, "devinfo-dir", CLI_PATH, "DIR",
+		"where Multus reads DeviceInfo files")},
+	{CLI_OPTION(struct draplugind_options, sysfs_root, "sysfs-root", CLI_PATH, "DIR",
+		"where the files of devices are looked up")},
+	{CLI_OPTION(struct draplugind_options, drain_s, "drain", CLI_UINT, "SECONDS",
+		"on SIGTERM have the devices withdrawn, and serve the kubelet so much longer"),
+		.max = DRAIN_MAX_S},
 };
 
 static const struct cli cli = {

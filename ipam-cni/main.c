@@ -5,27 +5,12 @@
 static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct ipam_cni_options, base),
 	STATD_CLIENT_OPTIONS(struct ipam_cni_options, statd),
-	{
-		.name = "plugin-dir",
-		.type = CLI_PATHS,
-		.offset = offsetof(struct ipam_cni_options, dirs.plugins),
-		.arg = "DIR",
-		.doc = "where plugins are; may be given several times",
-	},
-	{
-		.name = "plugin-data-dir",
-		.type = CLI_PATHS,
-		.offset = offsetof(struct ipam_cni_options, dirs.data),
-		.arg = "DIR",
-		.doc = "where plugins may write; may be given several times",
-	},
-	{
-		.name = "records-dir",
-		.type = CLI_PATH,
-		.offset = offsetof(struct ipam_cni_options, records_dir),
-		.arg = "DIR",
-		.doc = "of the records of addresses in use; must survive a reboot",
-	},
+	{CLI_OPTION(struct ipam_cni_options, dirs.plugins, "plugin-dir", CLI_PATHS, "DIR",
+		"where plugins are; may be given several times")},
+	{CLI_OPTION(struct ipam_cni_options, dirs.data, "plugin-data-dir", CLI_PATHS, "DIR",
+		"where plugins may write; may be given several times")},
+	{CLI_OPTION(struct ipam_cni_options, records_dir, "records-dir", CLI_PATH, "DIR",
+		"of the records of addresses in use; must survive a reboot")},
 };
 
 static const struct cli cli = {

@@ -5,13 +5,8 @@
 static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct ipam_dhcp_options, base),
 	STATD_CLIENT_OPTIONS(struct ipam_dhcp_options, statd),
-	{
-		.name = "user",
-		.type = CLI_TEXT,
-		.offset = offsetof(struct ipam_dhcp_options, user),
-		.arg = "USER[:GROUP]",
-		.doc = "become this user, by name or number",
-	},
+	{CLI_OPTION(struct ipam_dhcp_options, user, "user", CLI_TEXT, "USER[:GROUP]",
+		"become this user, by name or number")},
 };
 
 static const struct cli cli = {

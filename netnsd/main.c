@@ -6,19 +6,10 @@
 static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct netnsd_options, base),
 	STATD_CLIENT_OPTIONS(struct netnsd_options, statd),
-	{
-		.name = "proc-sys-net-dir",
-		.type = CLI_PATH,
-		.offset = offsetof(struct netnsd_options, proc_sys_net_dir),
-		.arg = "DIR",
-		.doc = "directory sys/net of a writable procfs",
-	},
-	{
-		.name = "dhcp",
-		.type = CLI_FLAG,
-		.offset = offsetof(struct netnsd_options, dhcp),
-		.doc = "serve only ipam-dhcp: open packet sockets, beside a netnsd without this option",
-	},
+	{CLI_OPTION(struct netnsd_options, proc_sys_net_dir, "proc-sys-net-dir", CLI_PATH,
+		"DIR", "directory sys/net of a writable procfs")},
+	{CLI_OPTION(struct netnsd_options, dhcp, "dhcp", CLI_FLAG, NULL,
+		"serve only ipam-dhcp: open packet sockets, beside a netnsd without this option")},
 };
 
 static const struct cli cli = {

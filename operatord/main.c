@@ -5,40 +5,38 @@
 #include "operatord/operatord.h"
 #include "operatord/sandbox.h"
 
-#define OPTION(name_, member_, arg_, type_, doc_)                                              \
-	{                                                                                      \
-		.name = name_, .type = type_,                                                  \
-		.offset = offsetof(struct operator_options, member_), .arg = arg_, .doc = doc_ \
-	}
-#define SECONDS(name_, member_, min_, max_, doc_)                                              \
-	{                                                                                      \
-		.name = name_, .type = CLI_UINT,                                               \
-		.offset = offsetof(struct operator_options, member_), .arg = "SECONDS",        \
-		.doc = doc_, .min = min_, .max = max_                                          \
-	}
-
 static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct operator_options, base),
-	OPTION("kubeconfig", kubeconfig, "FILE", CLI_PATH,
-		"how to connect to the API server; by default as a container of the cluster"),
-	OPTION("kube-context", kube_context, "NAME", CLI_TEXT,
-		"context of the kubeconfig, instead of its current one"),
-	OPTION("service-account-dir", service_account_dir, "DIR", CLI_PATH,
-		"directory of the container's token and CA"),
-	OPTION("max-unavailable", max_unavailable, "NUMBER", CLI_TEXT,
-		"how many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage"),
-	SECONDS("deadline", deadline_s, 1, 86400,
+	{CLI_OPTION(struct operator_options, kubeconfig, "kubeconfig", CLI_PATH, "FILE",
+		"how to connect to the API server; by default as a container of the cluster")},
+	{CLI_OPTION(struct operator_options, kube_context, "kube-context", CLI_TEXT, "NAME",
+		"context of the kubeconfig, instead of its current one")},
+	{CLI_OPTION(struct operator_options, service_account_dir, "service-account-dir",
+		CLI_PATH, "DIR", "directory of the container's token and CA")},
+	{CLI_OPTION(struct operator_options, max_unavailable, "max-unavailable", CLI_TEXT,
+		"NUMBER",
+		"how many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage")},
+	{CLI_OPTION(struct operator_options, deadline_s, "deadline", CLI_UINT, "SECONDS",
 		"how long a node may take to run a changed configuration before the others have to wait"),
-	SECONDS("silence", silence_s, 0, 86400,
+		.min = 1, .max = 86400},
+	{CLI_OPTION(struct operator_options, silence_s, "silence", CLI_UINT, "SECONDS",
 		"how long to wait for a node that never reports whether it runs its configuration"),
-	SECONDS("address-hold", address_hold_s, 0, 365 * 86400,
+		.max = 86400},
+	{CLI_OPTION(struct operator_options, address_hold_s, "address-hold", CLI_UINT,
+		"SECONDS",
 		"how long a deleted node keeps its addresses if pods may still have them"),
-	OPTION("lease-namespace", lease_namespace, "NAME", CLI_TEXT,
-		"namespace of the Lease that elects the leader, and of the ConfigMap of addresses"),
-	SECONDS("lease-duration", lease_s, 3, 3600, "how long another operator waits before it takes over"),
-	OPTION("user", user, "USER[:GROUP]", CLI_TEXT, "run as this user, by name or number"),
-	OPTION("metrics-address", metrics_address, "ADDRESS", CLI_TEXT,
-		"serve metrics and /healthz at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH"),
+		.max = 365 * 86400},
+	{CLI_OPTION(struct operator_options, lease_namespace, "lease-namespace", CLI_TEXT,
+		"NAME",
+		"namespace of the Lease that elects the leader, and of the ConfigMap of addresses")},
+	{CLI_OPTION(struct operator_options, lease_s, "lease-duration", CLI_UINT, "SECONDS",
+		"how long another operator waits before it takes over"),
+		.min = 3, .max = 3600},
+	{CLI_OPTION(struct operator_options, user, "user", CLI_TEXT, "USER[:GROUP]",
+		"run as this user, by name or number")},
+	{CLI_OPTION(struct operator_options, metrics_address, "metrics-address", CLI_TEXT,
+		"ADDRESS",
+		"serve metrics and /healthz at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH")},
 };
 
 static const struct cli cli = {

@@ -31,6 +31,10 @@ struct cli_option {
 	const char *choices; /* CLI_TEXT: the allowed values, "a|b|c"; NULL: any */
 };
 
+/* The members that most rows have: {CLI_OPTION(struct s, path, "config", CLI_PATH, "FILE", "..."), .letter = 'c'} */
+#define CLI_OPTION(s, member, name_, type_, arg_, doc_)                                        \
+	.name = name_, .type = type_, .offset = offsetof(s, member), .arg = arg_, .doc = doc_
+
 struct cli {
 	const char *program;
 	const char *summary;  /* one line */

@@ -418,13 +418,8 @@ static void on_carrier(void *manager)
 static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct manager_options, base),
 	STATD_CLIENT_OPTIONS(struct manager_options, statd),
-	{
-		.name = "sysfs-root",
-		.type = CLI_PATH,
-		.offset = offsetof(struct manager_options, sysfs_root),
-		.arg = "DIR",
-		.doc = "where the host's sysfs is",
-	},
+	{CLI_OPTION(struct manager_options, sysfs_root, "sysfs-root", CLI_PATH, "DIR",
+		"where the host's sysfs is")},
 };
 #define N_OPTIONS_NO_SYSFS (ARRAY_SIZE(options_table) - 1) /* the last is that one */
 
