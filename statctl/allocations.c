@@ -115,20 +115,6 @@ static enum tint cell_since(const void *row, const void *ctx UNUSED, struct buf 
 	return TINT_NONE;
 }
 
-#define TEXT_CELL(function, member)                                                            \
-	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
-	{                                                                                      \
-		const struct alloc_row *a = row;                                               \
-                                                                                               \
-		buf_puts(out, a->member ? a->member : "");                                     \
-		return TINT_NONE;                                                              \
-	}
-TEXT_CELL(cell_pool, logical_pool)
-TEXT_CELL(cell_in_pod, pod_if_name)
-TEXT_CELL(cell_manager, manager)
-TEXT_CELL(cell_pod_uid, pod_uid)
-TEXT_CELL(cell_claim_uid, claim_uid)
-
 /* Appends each value with its path: "interface.mtu=9000". A list is one value. */
 static void put_parameter(const char *path, const json_t *value, struct buf *out)
 {
@@ -159,15 +145,15 @@ static enum tint cell_parameters(const void *row, const void *ctx UNUSED, struct
 
 static const struct output_column columns[] = {
 	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
-	{.heading = "POOL", .cell = cell_pool, .is_name = true},
+	{.heading = "POOL", COLUMN_TEXT(struct alloc_row, logical_pool), .is_name = true},
 	{.heading = "CLAIM", .cell = cell_claim, .is_name = true},
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
 	{.heading = "STATE", .cell = cell_state},
-	{.heading = "IN-POD", .cell = cell_in_pod},
+	{.heading = "IN-POD", COLUMN_TEXT(struct alloc_row, pod_if_name)},
 	{.heading = "SINCE", .cell = cell_since},
-	{.heading = "MANAGER", .cell = cell_manager, .wide = true},
-	{.heading = "CLAIM-UID", .cell = cell_claim_uid, .is_name = true, .wide = true},
-	{.heading = "POD-UID", .cell = cell_pod_uid, .is_name = true, .wide = true},
+	{.heading = "MANAGER", COLUMN_TEXT(struct alloc_row, manager), .wide = true},
+	{.heading = "CLAIM-UID", COLUMN_TEXT(struct alloc_row, claim_uid), .is_name = true, .wide = true},
+	{.heading = "POD-UID", COLUMN_TEXT(struct alloc_row, pod_uid), .is_name = true, .wide = true},
 	{.heading = "PARAMETERS", .cell = cell_parameters, .wide = true},
 };
 

@@ -54,30 +54,6 @@ static void put(struct buf *out, const char *text)
 	buf_puts(out, text ? text : "");
 }
 
-static enum tint cell_name(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct device_row *d = row;
-
-	put(out, d->name);
-	return TINT_NONE;
-}
-
-static enum tint cell_manager(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct device_row *d = row;
-
-	put(out, d->manager);
-	return TINT_NONE;
-}
-
-static enum tint cell_pool(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct device_row *d = row;
-
-	put(out, d->pool);
-	return TINT_NONE;
-}
-
 static enum tint cell_interface(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct device_row *d = row;
@@ -156,9 +132,9 @@ static enum tint cell_pod(const void *row, const void *ctx, struct buf *out)
 }
 
 static const struct output_column columns[] = {
-	{.heading = "DEVICE", .cell = cell_name, .is_name = true},
-	{.heading = "MANAGER", .cell = cell_manager},
-	{.heading = "POOL", .cell = cell_pool, .is_name = true},
+	{.heading = "DEVICE", COLUMN_TEXT(struct device_row, name), .is_name = true},
+	{.heading = "MANAGER", COLUMN_TEXT(struct device_row, manager)},
+	{.heading = "POOL", COLUMN_TEXT(struct device_row, pool), .is_name = true},
 	{.heading = "INTERFACE", .cell = cell_interface},
 	{.heading = "STATE", .cell = cell_state},
 	{.heading = "PF", .cell = cell_pf, .wide = true},

@@ -6,19 +6,6 @@
 #include "common/wire/api.h"
 #include "statctl/table.h"
 
-#define TEXT_CELL(function, member)                                                            \
-	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
-	{                                                                                      \
-		const struct api_method_info *m = row;                                         \
-                                                                                               \
-		buf_puts(out, m->member);                                                      \
-		return TINT_NONE;                                                              \
-	}
-TEXT_CELL(cell_name, name)
-TEXT_CELL(cell_from, from)
-TEXT_CELL(cell_to, to)
-TEXT_CELL(cell_doc, doc)
-
 #define NUMBER_CELL(function, member)                                                          \
 	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
 	{                                                                                      \
@@ -43,13 +30,13 @@ static enum tint cell_deadline(const void *row, const void *ctx UNUSED, struct b
 static void show(void)
 {
 	static const struct output_column columns[] = {
-		{.heading = "METHOD", .cell = cell_name},
-		{.heading = "FROM", .cell = cell_from},
-		{.heading = "TO", .cell = cell_to},
+		{.heading = "METHOD", COLUMN_TEXT(struct api_method_info, name)},
+		{.heading = "FROM", COLUMN_TEXT(struct api_method_info, from)},
+		{.heading = "TO", COLUMN_TEXT(struct api_method_info, to)},
 		{.heading = "DEADLINE-MS", .cell = cell_deadline, .number = true},
 		{.heading = "FDS-IN", .cell = cell_fds_in, .number = true},
 		{.heading = "FDS-OUT", .cell = cell_fds_out, .number = true},
-		{.heading = "WHAT", .cell = cell_doc},
+		{.heading = "WHAT", COLUMN_TEXT(struct api_method_info, doc)},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct api_method_info), NULL};

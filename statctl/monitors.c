@@ -4,14 +4,6 @@
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct monitor_row *m = row;
-
-	buf_puts(out, m->device_name);
-	return TINT_NONE;
-}
-
 static enum tint cell_claim(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct monitor_row *m = row;
@@ -29,28 +21,12 @@ static enum tint cell_pod(const void *row, const void *ctx UNUSED, struct buf *o
 	return TINT_NONE;
 }
 
-static enum tint cell_request(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct monitor_row *m = row;
-
-	buf_puts(out, m->request);
-	return TINT_NONE;
-}
-
-static enum tint cell_claim_uid(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct monitor_row *m = row;
-
-	buf_puts(out, m->claim_uid);
-	return TINT_NONE;
-}
-
 static const struct output_column columns[] = {
-	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
+	{.heading = "DEVICE", COLUMN_TEXT(struct monitor_row, device_name), .is_name = true},
 	{.heading = "CLAIM", .cell = cell_claim, .is_name = true},
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
-	{.heading = "REQUEST", .cell = cell_request},
-	{.heading = "CLAIM-UID", .cell = cell_claim_uid, .is_name = true, .wide = true},
+	{.heading = "REQUEST", COLUMN_TEXT(struct monitor_row, request)},
+	{.heading = "CLAIM-UID", COLUMN_TEXT(struct monitor_row, claim_uid), .is_name = true, .wide = true},
 };
 static const struct output_table table = {
 	columns, ARRAY_SIZE(columns), sizeof(struct monitor_row), NULL};

@@ -29,20 +29,6 @@ static enum tint cell_network(const void *row, const void *ctx UNUSED, struct bu
 	return TINT_NONE;
 }
 
-static enum tint cell_interface(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	buf_puts(out, ((const struct assigned *)row)->interface);
-	return TINT_NONE;
-}
-
-static enum tint cell_resource(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct assigned *a = row;
-
-	buf_puts(out, a->resource ? a->resource : "");
-	return TINT_NONE;
-}
-
 static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct assigned *a = row;
@@ -66,8 +52,8 @@ static enum tint cell_from(const void *row, const void *ctx UNUSED, struct buf *
 
 static const struct output_column columns[] = {
 	{.heading = "NETWORK", .cell = cell_network, .is_name = true},
-	{.heading = "INTERFACE", .cell = cell_interface},
-	{.heading = "RESOURCE", .cell = cell_resource, .is_name = true},
+	{.heading = "INTERFACE", COLUMN_TEXT(struct assigned, interface)},
+	{.heading = "RESOURCE", COLUMN_TEXT(struct assigned, resource), .is_name = true},
 	{.heading = "DEVICE", .cell = cell_device},
 	{.heading = "FROM", .cell = cell_from},
 };

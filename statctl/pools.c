@@ -56,14 +56,6 @@ static void show_empty(const struct pools_result *r)
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_name(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct pool_status *p = row;
-
-	buf_puts(out, p->name);
-	return TINT_NONE;
-}
-
 static enum tint cell_devices(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct pool_status *p = row;
@@ -97,7 +89,7 @@ static enum tint cell_filter(const void *row, const void *ctx UNUSED, struct buf
 }
 
 static const struct output_column columns[] = {
-	{.heading = "POOL", .cell = cell_name, .is_name = true},
+	{.heading = "POOL", COLUMN_TEXT(struct pool_status, name), .is_name = true},
 	{.heading = "DEVICES", .cell = cell_devices, .number = true},
 	{.heading = "TAKEN", .cell = cell_taken, .number = true},
 	{.heading = "FREE", .cell = cell_free, .number = true},

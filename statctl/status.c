@@ -78,14 +78,6 @@ static enum tint state_tint(const char *state)
 	return TINT_NONE; /* still starting */
 }
 
-static enum tint cell_role(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_peer *p = row;
-
-	buf_puts(out, p->role);
-	return TINT_NONE;
-}
-
 static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct status_peer *p = row;
@@ -134,24 +126,16 @@ static enum tint cell_pending(const void *row, const void *ctx UNUSED, struct bu
 	return TINT_NONE;
 }
 
-static enum tint cell_detail(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_peer *p = row;
-
-	buf_puts(out, p->detail ? p->detail : "");
-	return TINT_NONE;
-}
-
 static void show_peers(const struct status_result *r, int64_t now)
 {
 	static const struct output_column columns[] = {
-		{.heading = "PROCESS", .cell = cell_role},
+		{.heading = "PROCESS", COLUMN_TEXT(struct status_peer, role)},
 		{.heading = "STATE", .cell = cell_state},
 		{.heading = "SINCE", .cell = cell_since},
 		{.heading = "PID", .cell = cell_pid, .number = true},
 		{.heading = "UID", .cell = cell_uid, .number = true},
 		{.heading = "PENDING", .cell = cell_pending, .number = true},
-		{.heading = "DETAIL", .cell = cell_detail},
+		{.heading = "DETAIL", COLUMN_TEXT(struct status_peer, detail)},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct status_peer), &now};
@@ -164,14 +148,6 @@ static void show_peers(const struct status_result *r, int64_t now)
 
 /* --- features of the API server --------------------------------------------------------------- */
 
-static enum tint cell_feature(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_feature *f = row;
-
-	buf_puts(out, f->name);
-	return TINT_NONE;
-}
-
 static enum tint cell_available(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct status_feature *f = row;
@@ -180,20 +156,12 @@ static enum tint cell_available(const void *row, const void *ctx UNUSED, struct 
 	return f->state.v == FEATURE_OFF ? TINT_BAD : TINT_NONE;
 }
 
-static enum tint cell_use(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_feature *f = row;
-
-	buf_puts(out, f->use);
-	return TINT_NONE;
-}
-
 static void show_features(const struct status_result *r)
 {
 	static const struct output_column columns[] = {
-		{.heading = "FEATURE GATE", .cell = cell_feature},
+		{.heading = "FEATURE GATE", COLUMN_TEXT(struct status_feature, name)},
 		{.heading = "SERVER", .cell = cell_available},
-		{.heading = "NEEDED FOR", .cell = cell_use},
+		{.heading = "NEEDED FOR", COLUMN_TEXT(struct status_feature, use)},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct status_feature), NULL};

@@ -70,12 +70,24 @@ static void shorten_uid(struct cell *cell)
 	cell->width = width_of(cell->text);
 }
 
+static enum tint put_cell(
+	const struct output_column *column, const void *row, const void *ctx, struct buf *out)
+{
+	const char *text;
+
+	if (column->cell)
+		return column->cell(row, ctx, out);
+	memcpy(&text, (const char *)row + column->text_offset, sizeof(text));
+	buf_puts(out, text ? text : "");
+	return TINT_NONE;
+}
+
 static void make_cell(const struct output_column *column, const void *row, const void *ctx,
 	struct cell *cell)
 {
 	struct buf text = BUF_INIT;
 
-	cell->tint = column->cell(row, ctx, &text);
+	cell->tint = put_cell(column, row, ctx, &text);
 	if (text.len == 0)
 		buf_puts(&text, "-");
 	cell->text = buf_take(&text);
@@ -229,7 +241,7 @@ static void sort_by(
 	for (size_t i = 0; i < n; i++) {
 		struct buf text = BUF_INIT;
 
-		(void)column->cell(rows + i * t->row_size, t->ctx, &text);
+		(void)put_cell(column, rows + i * t->row_size, t->ctx, &text);
 		keys[i] = (struct sort_key){buf_take(&text), i};
 	}
 	qsort(keys, n, sizeof(*keys), compare_keys);
@@ -268,7 +280,7 @@ bool output_table_has(
 	for (size_t i = 0; i < n && !found; i++) {
 		cleanup_buf struct buf name = BUF_INIT;
 
-		(void)t->columns[0].cell((const char *)rows + i * t->row_size, t->ctx, &name);
+		(void)put_cell(t->columns, (const char *)rows + i * t->row_size, t->ctx, &name);
 		found = name.data && fnmatch(pattern, name.data, 0) == 0;
 	}
 	return found;

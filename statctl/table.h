@@ -10,6 +10,7 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
+#include "common/record/rec.h"
 #include "statctl/output.h"
 
 struct output_column {
@@ -19,7 +20,9 @@ struct output_column {
 	bool wide;    /* only with -o wide */
 	/* Appends the cell's text to out; without a text "-" is printed. */
 	enum tint (*cell)(const void *row, const void *ctx, struct buf *out);
+	size_t text_offset; /* without cell: where the row has a string, which may be NULL */
 };
+#define COLUMN_TEXT(s, member) .text_offset = REC_POINTER_(s, member, char)
 
 struct output_table {
 	const struct output_column *columns; /* the first one is the row's name */
