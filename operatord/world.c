@@ -13,6 +13,7 @@
 
 #include "common/base/log.h"
 #include "common/record/address_range.h"
+#include "common/record/json_member.h"
 #include "operatord/ledger.h"
 #include "operatord/plan.h"
 
@@ -29,16 +30,9 @@ static const json_t *metadata_of(const json_t *object)
 	return json_object_get(object, "metadata");
 }
 
-static const char *text_in(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
-
 uint64_t version_of(const json_t *object)
 {
-	return strtoull(text_in(metadata_of(object), "resourceVersion"), NULL, 10);
+	return strtoull(text_at(metadata_of(object), "resourceVersion"), NULL, 10);
 }
 
 #define MEMBERS(name_, ...)                                                                    \
@@ -70,7 +64,7 @@ static const json_t *find_condition(const json_t *status, const char *type)
 	size_t i;
 
 	json_array_foreach(json_object_get(status, "conditions"), i, condition)
-		if (strcmp(text_in(condition, "type"), type) == 0)
+		if (strcmp(text_at(condition, "type"), type) == 0)
 			return condition;
 	return NULL;
 }
@@ -125,11 +119,11 @@ static void read_node_addresses(struct row *row, const json_t *status)
 	ip_set_fini(&row->node_addresses);
 	for (size_t i = 0; i < json_array_size(list) && row->node_addresses.n < MAX_NODE_ADDRESSES; i++) {
 		const json_t *entry = json_array_get(list, i);
-		const char *type = text_in(entry, "type");
+		const char *type = text_at(entry, "type");
 		struct ip ip;
 
 		if ((str_equal(type, "InternalIP") || str_equal(type, "ExternalIP")) &&
-			ip_parse(text_in(entry, "address"), &ip))
+			ip_parse(text_at(entry, "address"), &ip))
 			ip_set_append(&row->node_addresses, (struct ip_span){ip, ip});
 	}
 	ip_set_sort(&row->node_addresses);
@@ -139,7 +133,7 @@ static void read_node_addresses(struct row *row, const json_t *status)
 static void node_status_event(struct row *row, const json_t *object)
 {
 	const json_t *ready = find_condition(json_object_get(object, "status"), "Ready");
-	const bool is_down = ready && strcmp(text_in(ready, "status"), "True") != 0;
+	const bool is_down = ready && strcmp(text_at(ready, "status"), "True") != 0;
 
 	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
 		row->since_ms = now_ms();
@@ -193,14 +187,14 @@ static enum report read_report(const json_t *object, const json_t **ret_reason)
 	if (!json_equal(observed, json_object_get(metadata_of(object), "generation")))
 		return REPORT_PENDING;
 	*ret_reason = accepted;
-	if (strcmp(text_in(accepted, "status"), "False") == 0)
+	if (strcmp(text_at(accepted, "status"), "False") == 0)
 		return REPORT_REFUSED;
 	*ret_reason = applied;
-	if (strcmp(text_in(accepted, "status"), "True") != 0)
+	if (strcmp(text_at(accepted, "status"), "True") != 0)
 		return REPORT_PENDING;
-	if (strcmp(text_in(applied, "status"), "True") == 0)
+	if (strcmp(text_at(applied, "status"), "True") == 0)
 		return REPORT_APPLIED;
-	return strcmp(text_in(applied, "reason"), REASON_NO_ADDRESSES) == 0 ? REPORT_NO_ADDRESSES : REPORT_PENDING;
+	return strcmp(text_at(applied, "reason"), REASON_NO_ADDRESSES) == 0 ? REPORT_NO_ADDRESSES : REPORT_PENDING;
 }
 
 static void set_message(struct row *row, const json_t *condition)
@@ -209,8 +203,8 @@ static void set_message(struct row *row, const json_t *condition)
 	row->message = NULL;
 	if (!condition || row->report == REPORT_APPLIED)
 		return;
-	row->message = xasprintf("%s: %.*s", text_in(condition, "reason"), MESSAGE_MAX,
-		text_in(condition, "message"));
+	row->message = xasprintf("%s: %.*s", text_at(condition, "reason"), MESSAGE_MAX,
+		text_at(condition, "message"));
 	str_sanitize(row->message);
 }
 
@@ -239,7 +233,7 @@ static void read_wants(struct row *row, const json_t *status)
 
 	ip_set_fini(&row->wants);
 	row->reports_wants = condition != NULL;
-	if (!str_equal(text_in(condition, "status"), "False"))
+	if (!str_equal(text_at(condition, "status"), "False"))
 		return;
 	if (!subnets)
 		ip_set_append(&row->wants, (struct ip_span){.last = {UINT64_MAX, UINT64_MAX}});
@@ -268,8 +262,8 @@ static uint64_t written_ms(const json_t *object)
 	size_t i;
 
 	json_array_foreach(json_object_get(metadata_of(object), "managedFields"), i, entry)
-		if (strcmp(text_in(entry, "time"), last) > 0) /* all in UTC, in the same form */
-			last = text_in(entry, "time");
+		if (strcmp(text_at(entry, "time"), last) > 0) /* all in UTC, in the same form */
+			last = text_at(entry, "time");
 	if (!strptime(last, "%Y-%m-%dT%H:%M:%SZ", &parts))
 		return (uint64_t)now;
 	return (uint64_t)(now - MAX(0, MIN(now, wall - (int64_t)timegm(&parts) * 1000)));
@@ -278,7 +272,7 @@ static uint64_t written_ms(const json_t *object)
 static void object_event(struct row *row, const json_t *object)
 {
 	const uint64_t spec = json_hash(json_object_get(object, "spec"));
-	const char *uid = text_in(metadata_of(object), "uid");
+	const char *uid = text_at(metadata_of(object), "uid");
 	const json_t *condition;
 	const enum report report = read_report(object, &condition);
 
@@ -351,8 +345,8 @@ static void read_spec(struct config *c, const json_t *object)
 	struct err err;
 
 	config_clear(c);
-	c->uid = xstrdup(text_in(metadata_of(object), "uid"));
-	c->created = xstrdup(text_in(metadata_of(object), "creationTimestamp"));
+	c->uid = xstrdup(text_at(metadata_of(object), "uid"));
+	c->created = xstrdup(text_at(metadata_of(object), "creationTimestamp"));
 	node_spec_init(&c->spec, json_object_get(spec, "spec"));
 	c->whole_hash = json_hash(spec);
 	c->invalid = NULL;
@@ -366,7 +360,7 @@ static void read_spec(struct config *c, const json_t *object)
 static void config_event(struct world *w, const char *name, const json_t *object)
 {
 	struct config *c = config_find(w, name);
-	const char *uid = text_in(metadata_of(object), "uid");
+	const char *uid = text_at(metadata_of(object), "uid");
 
 	if (!c) {
 		c = xcalloc(1, sizeof(*c));
@@ -405,7 +399,7 @@ static void ledger_event(struct world *w, const json_t *object, uint64_t version
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		holding_fini(&row->draft);
 	free(take_ptr(l->invalid));
-	if (ledger_decode(text_in(json_object_get(object, "data"), LEDGER_KEY), take_holding, w, &err) < 0) {
+	if (ledger_decode(text_at(json_object_get(object, "data"), LEDGER_KEY), take_holding, w, &err) < 0) {
 		l->invalid = xasprintf("ConfigMap " LEDGER_NAME ": " LEDGER_KEY ": %s", err.message);
 		str_sanitize(l->invalid);
 		LOG(ERROR, FIELDS(F("err", l->invalid)), "no addresses are divided until this is corrected, or the ConfigMap is deleted");
@@ -468,7 +462,7 @@ static void row_deleted(struct world *w, struct row *row, enum source source, ui
 
 void world_event(struct world *w, enum source source, enum kube_event event, const json_t *object)
 {
-	const char *name = text_in(metadata_of(object), "name");
+	const char *name = text_at(metadata_of(object), "name");
 	struct row *row;
 
 	if (source == SOURCE_LEDGER) {

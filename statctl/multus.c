@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "statctl/multus/assign.h"
 #include "statctl/multus/claims.h"
 
@@ -129,8 +130,8 @@ static json_t *encode(const json_t *pod, const struct assignment *a)
 			json_pack("{ss ss* ss ss*}", "level", level_names[f->level], "about", f->about, "message", f->text,
 				"remedy", f->remedy));
 	}
-	return json_pack("{s{ss ss} so so}", "pod", "namespace", object_text(metadata, "namespace"), "name",
-		object_text(metadata, "name"), "networks", networks, "findings", findings);
+	return json_pack("{s{ss ss} so so}", "pod", "namespace", text_at(metadata, "namespace"), "name",
+		text_at(metadata, "name"), "networks", networks, "findings", findings);
 }
 
 /* --- the command ------------------------------------------------------------------------------ */

@@ -10,6 +10,7 @@
 
 #include "common/kube/json_mask.h"
 #include "common/kube/manifest.h"
+#include "common/record/json_member.h"
 #include "statctl/multus.h"
 #include "statctl/multus/answer.h"
 #include "statctl/multus/claims.h"
@@ -132,7 +133,7 @@ static int read_whole(const char *path, size_t max_bytes, struct buf *ret, struc
 
 int multus_read_checkpoint(const char *path, struct multus_sources *ret, struct err *err)
 {
-	const char *uid = object_text(json_object_get(ret->pod, "metadata"), "uid");
+	const char *uid = text_at(json_object_get(ret->pod, "metadata"), "uid");
 	cleanup_buf struct buf text = BUF_INIT;
 	int outcome;
 

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "common/base/privileges.h"
+#include "common/record/json_member.h"
 #include "statctl/multus.h"
 #include "statctl/multus/answer.h"
 #include "statctl/multus/claims.h"
@@ -128,7 +129,7 @@ static int call(const char *socket, const char *method, const void *message, siz
 int multus_use_answer(const void *bytes, size_t len, struct multus_sources *ret, struct err *err)
 {
 	const json_t *metadata = json_object_get(ret->pod, "metadata");
-	const char *namespace = object_text(metadata, "namespace"), *name = object_text(metadata, "name");
+	const char *namespace = text_at(metadata, "namespace"), *name = text_at(metadata, "name");
 	json_t *pods = answer_decode(bytes, len, err);
 	int outcome;
 
@@ -149,7 +150,7 @@ static size_t encode_get(const json_t *pod, pb_byte_t *to, size_t size)
 	pb_ostream_t out = pb_ostream_from_buffer(to, size);
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
-		const char *text = object_text(json_object_get(pod, "metadata"), fields[i]);
+		const char *text = text_at(json_object_get(pod, "metadata"), fields[i]);
 
 		if (!pb_encode_tag(&out, PB_WT_STRING, (uint32_t)i + 1) ||
 			!pb_encode_string(&out, (const pb_byte_t *)text, strlen(text)))

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "common/kube/kube.h"
+#include "common/record/json_member.h"
 #include "statctl/multus.h"
 #include "statctl/multus/assign.h"
 #include "statctl/multus/claims.h"
@@ -122,7 +123,7 @@ static int get_definitions(struct cluster *c, struct multus_sources *to, struct 
 
 static int get_claims(struct cluster *c, const char *namespace, struct multus_sources *to, struct err *err)
 {
-	const char *node = object_text(json_object_get(to->pod, "spec"), "nodeName");
+	const char *node = text_at(json_object_get(to->pod, "spec"), "nodeName");
 	cleanup_strlist struct strlist names = {0};
 	int outcome = podclaims_names(to->pod, &names, err);
 
@@ -142,7 +143,7 @@ static int get_objects(struct cluster *c, const char *namespace, const char *nam
 		return err->kind == ERR_NOT_FOUND ? err_set(err, ERR_NOT_FOUND, "there is no pod %.253s in namespace %.63s", name,
 							    namespace)
 						  : -1;
-	if (!*object_text(json_object_get(to->pod, "spec"), "nodeName"))
+	if (!*text_at(json_object_get(to->pod, "spec"), "nodeName"))
 		return err_set(err, ERR_BUSY, "pod %.253s is not scheduled yet, so it has no devices", name);
 	if (get_definitions(c, to, err) < 0)
 		return -1;
@@ -168,7 +169,7 @@ static int ask_kubelet(const struct multus_options *o, struct multus_sources *to
 	if (err->kind == ERR_NOT_FOUND)
 		return err_set(err, ERR_NOT_FOUND,
 			"there is no kubelet here, neither %s nor its checkpoint: run this on the pod's node, %s", socket,
-			object_text(json_object_get(to->pod, "spec"), "nodeName"));
+			text_at(json_object_get(to->pod, "spec"), "nodeName"));
 	return -1;
 }
 

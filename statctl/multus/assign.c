@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 #include "statctl/multus/claims.h"
 #include "statctl/multus/delegate.h"
 
@@ -30,7 +31,7 @@ struct assigning {
 
 static const char *annotation(const json_t *object, const char *name)
 {
-	return object_text(json_object_get(json_object_get(object, "metadata"), "annotations"), name);
+	return text_at(json_object_get(json_object_get(object, "metadata"), "annotations"), name);
 }
 
 static void select_from(struct assigning *a, const char *name, const char *namespace)
@@ -76,7 +77,7 @@ static void check_gateways(struct assigning *a)
 
 static void select_networks(struct assigning *a)
 {
-	const char *namespace = object_text(json_object_get(a->in->pod, "metadata"), "namespace");
+	const char *namespace = text_at(json_object_get(a->in->pod, "metadata"), "namespace");
 	struct assignment *to = a->to;
 
 	select_default(a);
@@ -132,8 +133,8 @@ static bool is_of_init_container(const struct assigning *a, const struct grant *
 	size_t i;
 
 	json_array_foreach (json_object_get(json_object_get(a->in->pod, "spec"), "initContainers"), i, container)
-		if (str_equal(object_text(container, "name"), g->container))
-			return !str_equal(object_text(container, "restartPolicy"), "Always");
+		if (str_equal(text_at(container, "name"), g->container))
+			return !str_equal(text_at(container, "restartPolicy"), "Always");
 	return false;
 }
 
@@ -244,7 +245,7 @@ static void make_config(struct assigning *a, struct assigned *network)
 {
 	const json_t *definition =
 		object_find(a->in->definitions, network->network->namespace, network->network->name);
-	const char *config = object_text(json_object_get(definition, "spec"), "config");
+	const char *config = text_at(json_object_get(definition, "spec"), "config");
 	cleanup_buf struct buf text = BUF_INIT;
 	struct err err;
 

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 static const char wait_for_claim[] = "look at 'kubectl describe resourceclaim': Multus tries again while the claim is missing";
 static const char let_driver_publish[] = "the driver must publish both attributes " ATTRIBUTE_DEVICE_ID " and " ATTRIBUTE_RESOURCE
@@ -23,13 +24,6 @@ struct published {
 	bool is_on_node;
 };
 
-const char *object_text(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
-
 const json_t *object_find(const json_t *list, const char *namespace, const char *name)
 {
 	const json_t *object;
@@ -37,9 +31,9 @@ const json_t *object_find(const json_t *list, const char *namespace, const char 
 
 	json_array_foreach (list, i, object) {
 		const json_t *metadata = json_object_get(object, "metadata");
-		const char *own = object_text(metadata, "namespace");
+		const char *own = text_at(metadata, "namespace");
 
-		if (strcmp(object_text(metadata, "name"), name) == 0 && strcmp(*own ? own : "default", namespace) == 0)
+		if (strcmp(text_at(metadata, "name"), name) == 0 && strcmp(*own ? own : "default", namespace) == 0)
 			return object;
 	}
 	return NULL;
@@ -47,7 +41,7 @@ const json_t *object_find(const json_t *list, const char *namespace, const char 
 
 static const char *namespace_of(const json_t *pod)
 {
-	const char *namespace = object_text(json_object_get(pod, "metadata"), "namespace");
+	const char *namespace = text_at(json_object_get(pod, "metadata"), "namespace");
 
 	return *namespace ? namespace : "default";
 }
@@ -69,7 +63,7 @@ __attribute__((format(printf, 5, 6))) static struct finding *report(struct findi
 
 static const char *attribute(const json_t *device, const char *name)
 {
-	return object_text(json_object_get(json_object_get(device, "attributes"), name), "string");
+	return text_at(json_object_get(json_object_get(device, "attributes"), name), "string");
 }
 
 static void look_into(const json_t *slice, const char *node, const char *name, struct published *ret)
@@ -78,10 +72,10 @@ static void look_into(const json_t *slice, const char *node, const char *name, s
 	size_t i;
 
 	json_array_foreach (json_object_get(spec, "devices"), i, device) {
-		if (strcmp(object_text(device, "name"), name) != 0)
+		if (strcmp(text_at(device, "name"), name) != 0)
 			continue;
-		if (*node && strcmp(object_text(spec, "nodeName"), node) != 0) {
-			ret->elsewhere = object_text(json_object_get(slice, "metadata"), "name");
+		if (*node && strcmp(text_at(spec, "nodeName"), node) != 0) {
+			ret->elsewhere = text_at(json_object_get(slice, "metadata"), "name");
 			continue;
 		}
 		ret->is_on_node = true;
@@ -94,7 +88,7 @@ static void look_into(const json_t *slice, const char *node, const char *name, s
 
 static struct published find_device(const struct claim_sources *from, const json_t *result)
 {
-	const char *node = object_text(json_object_get(from->pod, "spec"), "nodeName");
+	const char *node = text_at(json_object_get(from->pod, "spec"), "nodeName");
 	struct published found = {.id = "", .resource = ""};
 	const json_t *slice;
 	size_t i;
@@ -102,9 +96,9 @@ static struct published find_device(const struct claim_sources *from, const json
 	json_array_foreach (from->slices, i, slice) {
 		const json_t *spec = json_object_get(slice, "spec");
 
-		if (strcmp(object_text(spec, "driver"), object_text(result, "driver")) == 0 &&
-			strcmp(object_text(json_object_get(spec, "pool"), "name"), object_text(result, "pool")) == 0)
-			look_into(slice, node, object_text(result, "device"), &found);
+		if (strcmp(text_at(spec, "driver"), text_at(result, "driver")) == 0 &&
+			strcmp(text_at(json_object_get(spec, "pool"), "name"), text_at(result, "pool")) == 0)
+			look_into(slice, node, text_at(result, "device"), &found);
 	}
 	return found;
 }
@@ -180,9 +174,9 @@ static int add_claim(const struct claim_sources *from, const char *name, struct 
 		const char *remedy = explain(&found, &why);
 
 		if (remedy)
-			(void)report(skipped, FINDING_NOTE, name, remedy, "device %s %s", object_text(result, "device"),
+			(void)report(skipped, FINDING_NOTE, name, remedy, "device %s %s", text_at(result, "device"),
 				why.data);
-		else if (add(&found, name, object_text(result, "request"), NULL, ret, fatal) < 0)
+		else if (add(&found, name, text_at(result, "request"), NULL, ret, fatal) < 0)
 			return -1;
 	}
 	return 0;
@@ -195,7 +189,7 @@ static void explain_direct(const struct claim_sources *from, struct findings *sk
 	size_t i;
 
 	json_array_foreach (json_object_get(json_object_get(from->pod, "spec"), "resourceClaims"), i, entry) {
-		const char *name = object_text(entry, "resourceClaimName");
+		const char *name = text_at(entry, "resourceClaimName");
 		struct findings ignored = {0};
 		struct published found = {0};
 		const json_t *status;
@@ -203,7 +197,7 @@ static void explain_direct(const struct claim_sources *from, struct findings *sk
 		size_t k;
 
 		json_array_foreach (statuses, k, status)
-			is_seen |= strcmp(object_text(status, "resourceClaimName"), name) == 0;
+			is_seen |= strcmp(text_at(status, "resourceClaimName"), name) == 0;
 		if (!*name || is_seen)
 			continue;
 		found = find_device(from, json_array_get(results_of(from, name, &ignored), 0));
@@ -220,7 +214,7 @@ static int add_mapped(const struct claim_sources *from, const char *claim, const
 	struct grants *ret, struct findings *fatal)
 {
 	const struct published found = find_device(from, result);
-	const char *resource = object_text(mapping, "resourceName");
+	const char *resource = text_at(mapping, "resourceName");
 	cleanup_buf struct buf why = BUF_INIT;
 	const char *remedy = explain(&found, &why);
 
@@ -230,15 +224,15 @@ static int add_mapped(const struct claim_sources *from, const char *claim, const
 			found.resource, resource);
 	}
 	if (!remedy)
-		return add(&found, claim, object_text(mapping, "requestName"), object_text(mapping, "containerName"), ret,
+		return add(&found, claim, text_at(mapping, "requestName"), text_at(mapping, "containerName"), ret,
 			fatal);
-	(void)report(fatal, FINDING_FATAL, claim, remedy, "device %s %s", object_text(result, "device"), why.data);
+	(void)report(fatal, FINDING_FATAL, claim, remedy, "device %s %s", text_at(result, "device"), why.data);
 	return -1;
 }
 
 static int add_extended(const struct claim_sources *from, const json_t *status, struct grants *ret, struct findings *fatal)
 {
-	const char *name = object_text(status, "resourceClaimName");
+	const char *name = text_at(status, "resourceClaimName");
 	const json_t *results = results_of(from, name, fatal), *mapping, *result;
 	size_t i, k;
 
@@ -248,7 +242,7 @@ static int add_extended(const struct claim_sources *from, const json_t *status, 
 		bool found = false;
 
 		json_array_foreach (results, k, result) {
-			if (strcmp(object_text(result, "request"), object_text(mapping, "requestName")) != 0)
+			if (strcmp(text_at(result, "request"), text_at(mapping, "requestName")) != 0)
 				continue;
 			found = true;
 			if (add_mapped(from, name, mapping, result, ret, fatal) < 0)
@@ -257,7 +251,7 @@ static int add_extended(const struct claim_sources *from, const json_t *status, 
 		if (found)
 			continue;
 		(void)report(fatal, FINDING_FATAL, name, wait_for_claim, "has no device for request %s",
-			object_text(mapping, "requestName"));
+			text_at(mapping, "requestName"));
 		return -1;
 	}
 	return 0;
@@ -269,7 +263,7 @@ int claims_grants(const struct claim_sources *from, struct grants *ret, struct f
 	size_t i;
 
 	json_array_foreach (json_object_get(status, "resourceClaimStatuses"), i, entry) {
-		const char *name = object_text(entry, "resourceClaimName");
+		const char *name = text_at(entry, "resourceClaimName");
 
 		if (*name && add_claim(from, name, ret, skipped, fatal) < 0)
 			return -1;

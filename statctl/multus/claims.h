@@ -24,5 +24,3 @@ int claims_grants(const struct claim_sources *from, struct grants *ret, struct f
 
 /* The object with this name in a list; NULL: there is none. A missing namespace is "default". */
 const json_t *object_find(const json_t *list, const char *namespace, const char *name);
-/* The text of a member, "" if there is none. */
-const char *object_text(const json_t *object, const char *name);

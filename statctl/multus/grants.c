@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 int grants_add(struct grants *g, const struct grant *grant, struct err *err)
 {
@@ -36,13 +37,6 @@ void grants_fini(struct grants *g)
 	}
 	free(g->v);
 	*g = (struct grants){0};
-}
-
-static const char *text_at(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
 }
 
 /* --- order ------------------------------------------------------------------------------------ */

@@ -164,9 +164,7 @@ static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 static void list_in_use(const struct tables *tables, const struct address_use *use,
 	const struct device_config *own, struct ip_set *ret)
 {
-	const struct table_row *row = table_first(tables->allocations);
-
-	for (; row; row = table_next(row))
+	TABLE_FOR_EACH (row, tables->allocations)
 		if (!is_same_row(alloc_row_of(row), use->replaced))
 			add_addresses(ret, alloc_row_of(row)->config);
 	for (size_t i = 0; i < use->given->n; i++)
@@ -389,7 +387,7 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 {
 	struct ip_set all = {0};
 
-	for (const struct table_row *at = table_first(tables->allocations); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, tables->allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		const char *name = config_interface(row->config)->address_pool;
 		const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;

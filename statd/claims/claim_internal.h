@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 
 #define CLAIM_API_VERSION "resource.k8s.io/v1"
@@ -35,14 +36,6 @@ void add_condition(json_t *to, int64_t generation, const char *type, bool is_tru
 static inline bool same_share(const char *a, const char *b)
 {
 	return strcmp(a ? a : "", b ? b : "") == 0;
-}
-
-/* A string member of an unchecked object; "" if it is missing or of another type. */
-static inline const char *text_at(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
 }
 
 /* The line of the innermost node on a path below this one, with which a message begins:

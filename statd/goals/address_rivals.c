@@ -24,8 +24,7 @@ static bool is_rival(const struct alloc_row *row, const struct alloc_row *other)
 
 void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
 {
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct interface_options *i = config_interface(alloc_row_of(at)->config);
 
 		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
@@ -51,8 +50,7 @@ const struct alloc_row *row_find_rival(
 	struct ip ip = {0};
 
 	(void)ip_parse(address, &ip);
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.allocations)
 		if (has_address(alloc_row_of(at), ip) && is_rival(row, alloc_row_of(at)))
 			return alloc_row_of(at);
 	return NULL;

@@ -64,7 +64,6 @@ struct device_config *config_without_addresses(
 
 void addresses_keep(struct statd *s)
 {
-	const struct table_row *at = table_first(s->tables.allocations);
 	struct rpc_conn *cni = peer_conn(&s->peers, PEER_IPAM_CNI),
 			*dhcp = peer_conn(&s->peers, PEER_IPAM_DHCP);
 	struct address_keep keep = {0};
@@ -72,7 +71,7 @@ void addresses_keep(struct statd *s)
 	/* a claim that cannot be read may have any, as long as this process runs: see audit.c */
 	if ((!cni && !dhcp) || s->has_unreadable)
 		return;
-	for (; at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		cleanup_free char *id =
 			has_source(alloc_row_of(at)) ? row_address_id(alloc_row_of(at)) : NULL;
 

@@ -23,8 +23,7 @@ static bool find_in_other_pods(
 
 	if (claim_is_of_pod(s, claim, pod_uid))
 		return true;
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.allocations)
 		if (row_is_of_claim(alloc_row_of(at), claim))
 			strlist_add(ret, at->key);
 	return ret->n > n_before;

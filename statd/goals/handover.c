@@ -100,7 +100,6 @@ static void on_handed_over(
 
 void handover_start(struct statd *s, enum peer_role manager)
 {
-	const struct table_row *row = table_first(s->tables.allocations);
 	struct handover *h = xcalloc(1, sizeof(*h));
 	struct alloc_list list = {0};
 
@@ -108,7 +107,7 @@ void handover_start(struct statd *s, enum peer_role manager)
 	h->manager = manager;
 	list.allocations.v =
 		xcalloc(table_count(s->tables.allocations), sizeof(*list.allocations.v));
-	for (; row; row = table_next(row)) {
+	TABLE_FOR_EACH (row, s->tables.allocations) {
 		const struct alloc_row *a = alloc_row_of(row);
 
 		if (manager_type_parse(a->manager) != manager_types[manager])

@@ -454,11 +454,9 @@ void run_disconnected(struct statd *s, const struct rpc_conn *conn)
 
 void run_adopt(struct statd *s)
 {
-	const struct table_row *at = table_first(s->tables.allocations);
-
 	if (!serves_runs(s))
 		return;
-	for (; at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		struct run *run = find_run(s, row->pod_uid);
 

@@ -153,8 +153,7 @@ void pods_sync(struct statd *s, const struct pod_sync *list, struct pod_sync_res
 
 	sort_list(list, &sandboxes, &pods);
 	forget_late(s);
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		if (row_is_of_command(s, alloc_row_of(at)))
 			continue;
 		compare_row(s, alloc_row_of(at), &sandboxes);

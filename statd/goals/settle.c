@@ -289,8 +289,7 @@ void settle_after(struct goal *g)
 static void add_chore(struct statd *s, enum goal_step step,
 	bool (*is_needed)(const struct statd *s, const struct alloc_row *row))
 {
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.allocations)
 		if (is_needed(s, alloc_row_of(at)))
 			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(step);
 }

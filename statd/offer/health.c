@@ -43,9 +43,9 @@ static void list_devices(const struct statd *s, struct devices_health *ret)
 {
 	ret->devices.v =
 		xcalloc(table_count(s->tables.devices) + table_count(s->tables.allocations), sizeof(*ret->devices.v));
-	for (const struct table_row *at = table_first(s->tables.devices); at; at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.devices)
 		add_device(s, at->key, device_row_of(at), ret);
-	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const char *name = alloc_row_of(at)->device_name;
 
 		if (alloc_row_of(at)->problems.n > 0 && !device_row_get(&s->tables, name) && find_ailing(s, name) == at)

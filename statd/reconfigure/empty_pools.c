@@ -40,14 +40,12 @@ char *empty_pool_reason(const struct statd *s, const struct pool *pool)
 
 	if (!s->ready)
 		return NULL;
-	for (const struct table_row *at = table_first(s->tables.devices); at;
-		at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.devices)
 		if (str_equal(device_row_of(at)->pool, pool->name))
 			return NULL;
 	if (!pool->filter)
 		return xstrdup("it has no filter: \"filter: {}\" takes every device");
-	for (const struct table_row *at = table_first(s->tables.devices); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.devices) {
 		const struct device_row *row = device_row_of(at);
 		const struct manager_type *manager = manager_type_parse(row->manager);
 		const unsigned distance = pool_distance(pool, manager, row->device);

@@ -22,8 +22,7 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 {
 	size_t n = 0;
 
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		cleanup_free char *text = describe(s, alloc_row_of(at));
 
 		if (text && n++ < MAX_DESCRIBED)
@@ -38,8 +37,7 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 
 void outside_limits_report(struct statd *s)
 {
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		cleanup_free char *text = describe(s, row);
 

@@ -95,11 +95,10 @@ void reconfigure_begin(struct statd *s)
 bool manager_is_wanted(const struct statd *s, enum peer_role manager)
 {
 	cleanup_free struct packed *record = manager_record_read(&s->records, manager_types[manager]);
-	const struct table_row *row;
 
 	if (record || config_section(&s->config, manager_types[manager]))
 		return true;
-	for (row = table_first(s->tables.allocations); row; row = table_next(row))
+	TABLE_FOR_EACH (row, s->tables.allocations)
 		if (manager_type_parse(alloc_row_of(row)->manager) == manager_types[manager])
 			return true;
 	return false;

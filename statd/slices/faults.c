@@ -96,7 +96,7 @@ static void annotate(struct tables *tables, const struct device_taints *taints,
 void faults_annotate(struct tables *tables, const struct device_taints *taints)
 {
 	db_begin(tables->db);
-	for (const struct table_row *at = table_first(tables->devices); at; at = table_next(at))
+	TABLE_FOR_EACH (at, tables->devices)
 		annotate(tables, taints, device_row_of(at));
 	db_commit(tables->db);
 }

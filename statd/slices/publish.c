@@ -373,9 +373,7 @@ static bool is_hidden(const struct tables *tables, const struct pool_list *pools
 static const char *find_hidden_part(const struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const struct device_row *whole)
 {
-	const struct table_row *at;
-
-	for (at = table_first(tables->allocations); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, tables->allocations) {
 		const struct alloc_row *a = alloc_row_of(at);
 		const struct device_row *part = device_row_get(tables, a->device_name);
 		const struct device *device = part ? part->device : a->prepared;
@@ -486,9 +484,7 @@ static void annotate_row(struct tables *tables, const struct pool_list *pools,
 static void annotate_parts(struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const char *whole)
 {
-	const struct table_row *at;
-
-	for (at = table_first(tables->devices); at; at = table_next(at))
+	TABLE_FOR_EACH (at, tables->devices)
 		if (str_equal(device_row_of(at)->device->part_of, whole))
 			annotate_row(tables, pools, flaws, device_row_of(at));
 }
@@ -513,9 +509,7 @@ static void annotate_whole_of(struct tables *tables, const struct pool_list *poo
 /* A claim has got a parent, or has freed it. That is rare, so the children of all parents are placed again. */
 static void annotate_children(struct tables *tables, const struct pool_list *pools, const struct flaws *flaws)
 {
-	const struct table_row *at;
-
-	for (at = table_first(tables->devices); at; at = table_next(at))
+	TABLE_FOR_EACH (at, tables->devices)
 		if (device_row_of(at)->device->parent)
 			annotate_row(tables, pools, flaws, device_row_of(at));
 }
@@ -540,16 +534,14 @@ void publish_annotate_device(struct tables *tables, const struct pool_list *pool
 /* Wholes come first: their parts depend on where they are. */
 void publish_annotate(struct tables *tables, const struct pool_list *pools, struct flaws *flaws)
 {
-	const struct table_row *at;
-
 	db_begin(tables->db);
-	for (at = table_first(tables->devices); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, tables->devices) {
 		if (at->revision > flaws->checked)
 			flaws_check(flaws, device_row_of(at));
 		if (device_row_of(at)->device->parts.set)
 			annotate_row(tables, pools, flaws, device_row_of(at));
 	}
-	for (at = table_first(tables->devices); at; at = table_next(at))
+	TABLE_FOR_EACH (at, tables->devices)
 		if (!device_row_of(at)->device->parts.set)
 			annotate_row(tables, pools, flaws, device_row_of(at));
 	flaws_sweep(flaws, tables);

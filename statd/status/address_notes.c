@@ -44,8 +44,7 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 	size_t n = 0, max = 0, n_notes = 0;
 	char text[IP_TEXT_SIZE];
 
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		const struct interface_options *options = config_interface(row->config);
 

@@ -8,8 +8,7 @@ void problem_notes(const struct statd *s, struct strlist *to)
 {
 	size_t n = 0;
 
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		cleanup_free char *problems =
 			problems_describe(row, PROBLEM_LOST, PROBLEM_NO_LEASE);

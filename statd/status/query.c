@@ -61,12 +61,10 @@ static void reply_rows(struct statd *s, struct rpc_call *call, const struct tabl
 	r.devices.v = xcalloc(table_count(t->devices), sizeof(*r.devices.v));
 	r.allocations.v = xcalloc(table_count(t->allocations), sizeof(*r.allocations.v));
 	if (!only || only == t->devices)
-		for (const struct table_row *row = table_first(t->devices); row;
-			row = table_next(row))
+		TABLE_FOR_EACH (row, t->devices)
 			r.devices.v[r.devices.n++] = *device_row_of(row);
 	if (!only || only == t->allocations)
-		for (const struct table_row *row = table_first(t->allocations); row;
-			row = table_next(row))
+		TABLE_FOR_EACH (row, t->allocations)
 			r.allocations.v[r.allocations.n++] = *alloc_row_of(row);
 	rpc_reply(call, &r, NULL);
 	free(r.devices.v);
@@ -86,11 +84,10 @@ void query_list(struct statd *s, struct rpc_call *call, const struct table_list 
 
 void query_monitors(struct statd *s, struct rpc_call *call)
 {
-	const struct table_row *row = table_first(s->tables.monitors);
 	struct monitors_result r = {0};
 
 	r.monitors.v = xcalloc(table_count(s->tables.monitors), sizeof(*r.monitors.v));
-	for (; row; row = table_next(row))
+	TABLE_FOR_EACH (row, s->tables.monitors)
 		r.monitors.v[r.monitors.n++] = *monitor_row_of(row);
 	rpc_reply(call, &r, NULL);
 	free(r.monitors.v);
@@ -362,7 +359,7 @@ static int64_t count_attach_due(const struct statd *s)
 {
 	int64_t n = 0;
 
-	for (const struct table_row *at = table_first(s->tables.allocations); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 
 		n += row->state.v != STATE_ATTACHED && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
@@ -466,8 +463,7 @@ void query_pools(struct statd *s, struct rpc_call *call)
 		};
 		strlist_add_all(&r.pools.v[i].offer, &p->offer);
 	}
-	for (const struct table_row *row = table_first(s->tables.devices); row;
-		row = table_next(row))
+	TABLE_FOR_EACH (row, s->tables.devices)
 		add_device(s, device_row_of(row), &r);
 	rpc_reply(call, &r, NULL);
 	rec_fini(api_method_info(API_POOLS)->result, &r);

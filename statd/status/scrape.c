@@ -77,7 +77,7 @@ static void put_faults(const struct scraping *to)
 {
 	unsigned n[FAULT_MAX] = {0};
 
-	for (const struct table_row *at = table_first(to->s->tables.devices); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, to->s->tables.devices) {
 		const struct device_row *row = device_row_of(at);
 
 		for (size_t i = 0; i < row->faults.n; i++)
@@ -91,7 +91,7 @@ static void put_problem_kinds(const struct scraping *to)
 {
 	unsigned n[PROBLEM_MAX] = {0};
 
-	for (const struct table_row *at = table_first(to->s->tables.allocations); at; at = table_next(at))
+	TABLE_FOR_EACH (at, to->s->tables.allocations)
 		for (size_t i = 0; i < alloc_row_of(at)->problems.n; i++)
 			n[alloc_row_of(at)->problems.v[i].kind.v]++;
 	for (int kind = 0; kind < PROBLEM_MAX; kind++)
@@ -141,12 +141,10 @@ static bool has_problem(const struct alloc_row *row)
 
 static void count_rows(const struct scraping *to)
 {
-	const struct table_row *at = table_first(to->s->tables.devices);
-
-	for (; at; at = table_next(at))
+	TABLE_FOR_EACH (at, to->s->tables.devices)
 		find_tally(to, device_row_of(at)->manager, device_row_of(at)->pool)
 			->n[TALLY_DEVICES]++;
-	for (at = table_first(to->s->tables.allocations); at; at = table_next(at)) {
+	TABLE_FOR_EACH (at, to->s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 

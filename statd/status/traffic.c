@@ -206,8 +206,7 @@ static struct traffic *traffic_get(struct statd *s)
 	t = s->traffic = xcalloc(1, sizeof(*t));
 	t->s = s;
 	t->end_ms = now_ms() + READING_MS;
-	for (const struct table_row *at = table_first(s->tables.allocations); at;
-		at = table_next(at))
+	TABLE_FOR_EACH (at, s->tables.allocations)
 		strlist_add(&t->keys, at->key);
 	t->result.allocations.v = xcalloc(t->keys.n, sizeof(*t->result.allocations.v));
 	return t;

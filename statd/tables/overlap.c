@@ -37,8 +37,6 @@ const struct alloc_row *overlap_find_parent(const struct tables *tables, const s
 
 const struct alloc_row *overlap_find(const struct tables *tables, const struct device *device)
 {
-	const struct table_row *row;
-
 	if (device->parent)
 		return overlap_find_parent(tables, device);
 	if (device->part_of)
@@ -46,7 +44,7 @@ const struct alloc_row *overlap_find(const struct tables *tables, const struct d
 			tables->allocations, ALLOC_BY_DEVICE, device->part_of));
 	if (!device->parts.set)
 		return NULL;
-	for (row = table_first(tables->allocations); row; row = table_next(row)) {
+	TABLE_FOR_EACH (row, tables->allocations) {
 		const struct device *other = device_of(tables, alloc_row_of(row));
 
 		if (other && is_part_of(other, device))

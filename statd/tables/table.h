@@ -85,6 +85,8 @@ const void *table_get(const struct table *table, const char *key); /* its record
  * after table_next() has returned the following one. */
 const struct table_row *table_first(const struct table *table);
 const struct table_row *table_next(const struct table_row *row);
+#define TABLE_FOR_EACH(at, table)                                                              \
+	for (const struct table_row *at = table_first(table); at; at = table_next(at))
 /* The rows with this value in the index, under the same rules; an update must not change that
  * value. */
 const struct table_row *table_index_first(
