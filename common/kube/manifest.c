@@ -428,16 +428,3 @@ const struct manifest_object *manifest_find(
 			kinds[1] ? kinds[1] : "");
 	return found;
 }
-
-int manifest_parse_one(const char *name, const char *text, size_t len,
-	const struct json_mask *mask, const char *owner, struct doc **ret, struct err *err)
-{
-	cleanup_manifest struct manifest m = {0};
-
-	if (manifest_parse(name, text, len, &m, err) < 0 || manifest_check(&m, err) < 0)
-		return -1;
-	if (m.n_objects > 1)
-		return err_set(err, ERR_INVALID, "%s:%u: a second object starts here", name,
-			m.objects[1].line);
-	return manifest_open(&m, m.objects, mask, owner, ret, err);
-}

@@ -58,6 +58,3 @@ int manifest_open(const struct manifest *m, const struct manifest_object *object
  * objects there are. */
 const struct manifest_object *manifest_find(
 	const struct manifest *m, const char *const *kinds, struct err *err);
-/* Parses a text that must have exactly one object. */
-int manifest_parse_one(const char *name, const char *text, size_t len,
-	const struct json_mask *mask, const char *owner, struct doc **ret, struct err *err);

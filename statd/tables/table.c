@@ -476,14 +476,6 @@ const struct table_row *table_index_next(const struct table_row *row, size_t ind
 	return next && strcmp(o->value(next->rec), o->value(row->rec)) == 0 ? next : NULL;
 }
 
-size_t table_index_parse(const struct table *table, const char *name)
-{
-	for (size_t i = 0; i < table->def->n_indexes; i++)
-		if (strcmp(table->def->indexes[i].name, name) == 0)
-			return i;
-	return TABLE_MAX_INDEXES;
-}
-
 /* --- completeness ------------------------------------------------------------------------- */
 
 void table_expect(struct table *table, const char *initializer)

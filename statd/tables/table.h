@@ -92,8 +92,6 @@ const struct table_row *table_next(const struct table_row *row);
 const struct table_row *table_index_first(
 	const struct table *table, size_t index, const char *value);
 const struct table_row *table_index_next(const struct table_row *row, size_t index);
-/* The index of this name, or TABLE_MAX_INDEXES. */
-size_t table_index_parse(const struct table *table, const char *name);
 
 /* --- completeness ------------------------------------------------------------------------- */
 

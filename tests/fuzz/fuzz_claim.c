@@ -9,6 +9,7 @@
 #include "common/kube/manifest.h"
 #include "statd/claims/claim.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 #define DRIVER "networkdriver.cilium.io"
 

@@ -11,6 +11,7 @@
 #include "common/kube/json_mask.h"
 #include "statd/claims/claim_mask.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 #define DRIVER "networkdriver.cilium.io"
 #define LAX    (JSON_DECODE_ANY | JSON_ALLOW_NUL)

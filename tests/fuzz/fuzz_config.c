@@ -9,6 +9,7 @@
 #include "dmgr-dummy/type.h"
 #include "statd/config/config.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 #define MAX_GIVEN 40 /* addresses of a range */
 

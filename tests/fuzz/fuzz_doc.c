@@ -9,6 +9,7 @@
 #include "common/kube/json_text.h"
 #include "common/kube/manifest.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 static unsigned lines_of(const uint8_t *data, size_t size)
 {

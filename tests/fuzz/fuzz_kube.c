@@ -15,6 +15,7 @@
 #include "common/kube/kube_access.h"
 #include "common/kube/kube_internal.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 /* Whether all lines, the unfinished one too, are short enough. */
 static bool fits(const uint8_t *data, size_t size, size_t max_line)

@@ -8,6 +8,7 @@
 #include "common/record/check.h"
 #include "statd/claims/podclaims.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/unit/one_object.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -13,6 +13,7 @@
 #include "statd/claims/claim_mask.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
+#include "tests/unit/one_object.h"
 
 #define DRIVER "networkdriver.cilium.io"
 

@@ -8,6 +8,7 @@
 #include "tests/unit/managers.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
+#include "tests/unit/one_object.h"
 
 #define HEAD                                                                                   \
 	"apiVersion: cilium.io/v2alpha1\n"                                                     \

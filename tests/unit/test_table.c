@@ -245,8 +245,6 @@ START_TEST(indexes_follow)
 	table_delete(words, "Zeh");
 	assert_index(BY_LANGUAGE, "de", "");
 	assert_index(BY_KIND, "noun", "Auto Haus");
-	ck_assert_uint_eq(table_index_parse(words, "kind"), BY_KIND);
-	ck_assert_uint_eq(table_index_parse(words, "size"), TABLE_MAX_INDEXES);
 }
 END_TEST
 
@@ -626,10 +624,9 @@ START_TEST(seed_names)
 	tables_init(&tables);
 	ck_assert_str_eq(table_def(tables.devices)->name, "networkdriver-dra-devices");
 	ck_assert_str_eq(table_def(tables.allocations)->name, "networkdriver-dra-allocations");
-	ck_assert_uint_eq(table_index_parse(tables.allocations, "claim-uid"), ALLOC_BY_CLAIM);
-	ck_assert_uint_eq(
-		table_index_parse(tables.allocations, "device-name"), ALLOC_BY_DEVICE);
-	ck_assert_uint_eq(table_index_parse(tables.allocations, "pod-uid"), ALLOC_BY_POD);
+	ck_assert_str_eq(table_def(tables.allocations)->indexes[ALLOC_BY_CLAIM].name, "claim-uid");
+	ck_assert_str_eq(table_def(tables.allocations)->indexes[ALLOC_BY_DEVICE].name, "device-name");
+	ck_assert_str_eq(table_def(tables.allocations)->indexes[ALLOC_BY_POD].name, "pod-uid");
 	ck_assert_str_eq(initializer, "device-manager-rxQueue");
 	tables_fini(&tables);
 }
