@@ -5,7 +5,6 @@
 #include <linux/ethtool_netlink.h>
 #include <linux/genetlink.h>
 #include <netlink/attr.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "common/netdev/nl_generic.h"

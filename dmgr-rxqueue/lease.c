@@ -14,7 +14,6 @@
 #include "dmgr-rxqueue/lease.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "common/manager/link_setup.h"
 #include "common/netdev/nl_netns.h"

@@ -9,7 +9,6 @@
 #include "dmgr-rxqueue/rss.h"
 
 #include <errno.h>
-#include <string.h>
 
 #include "common/netdev/ethtool.h"
 

@@ -12,7 +12,6 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-#include "common/manager/link_mark.h"
 #include "common/netdev/link_reports.h"
 #include "dmgr-rxqueue/inventory.h"
 #include "dmgr-rxqueue/lease.h"

@@ -14,7 +14,6 @@
  */
 #include "draplugind/grpc.h"
 
-#include <string.h>
 #include <utlist.h>
 
 #include "common/base/listener.h"

@@ -9,7 +9,6 @@
 #include "draplugind/health.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "common/base/log.h"
 #include "common/record/mp.h"

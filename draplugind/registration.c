@@ -20,8 +20,6 @@
  */
 #include "draplugind/registration.h"
 
-#include <string.h>
-
 #include "common/base/log.h"
 #include "proto/registration.pb.h"
 

@@ -11,10 +11,7 @@
  */
 #include "draplugind/rpc.h"
 
-#include <string.h>
 #include <utlist.h>
-
-#include "common/base/log.h"
 
 /* For a restart of statd, which may take long on a busy node. The kubelet repeats a prepare that has failed after
  * up to minutes, and waits for an answer for 45 s. */

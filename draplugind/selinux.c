@@ -5,8 +5,6 @@
 #include <string.h>
 #include <sys/xattr.h>
 
-#include "common/base/util.h"
-
 #define ATTRIBUTE "security.selinux"
 #define SHARED    "system_u:object_r:container_file_t:s0"
 

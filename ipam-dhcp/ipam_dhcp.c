@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "ipam-dhcp/ipam_dhcp.h"
 
-#include "common/base/log.h"
-
 /* --- serving ------------------------------------------------------------------------------ */
 
 static void on_lease(void *ctx, struct rpc_call *call, const void *request, int *fds)

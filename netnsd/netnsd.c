@@ -14,11 +14,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
-#include <string.h>
 #include <sys/vfs.h>
 
 #include "common/base/log.h"
-#include "common/base/privileges.h"
 #include "common/netdev/netns.h"
 #include "netnsd/inside.h"
 

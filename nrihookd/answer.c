@@ -16,7 +16,6 @@
 #include "nrihookd/answer.h"
 
 #include "common/base/log.h"
-#include "common/base/util.h"
 #include "nrihookd/release.h"
 
 /* For our answer to arrive, and for a loop that is late: an answer that misses the runtime's time

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* operatord: makes the configurations of nodes from those of groups of nodes. */
-#include "common/base/log.h"
 #include "common/base/util.h"
 #include "operatord/operatord.h"
 #include "operatord/sandbox.h"

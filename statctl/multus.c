@@ -6,7 +6,6 @@
 
 #include "common/record/json_member.h"
 #include "statctl/multus/assign.h"
-#include "statctl/multus/claims.h"
 
 static const char *const level_names[] = {
 	[FINDING_NOTE] = "note",

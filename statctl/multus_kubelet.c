@@ -6,7 +6,6 @@
  * calls Get, which has only one pod, and shows its devices all the same.
  */
 #include <curl/curl.h>
-#include <errno.h>
 #include <pb_encode.h>
 #include <string.h>
 #include <strings.h>
@@ -15,7 +14,6 @@
 #include "common/record/json_member.h"
 #include "statctl/multus.h"
 #include "statctl/multus/answer.h"
-#include "statctl/multus/claims.h"
 
 #define GRPC_PREFIX_LEN 5
 #define SERVICE         "http://localhost/v1.PodResourcesLister/"

@@ -4,7 +4,6 @@
  * is that of this machine, unless --pod-resources or --checkpoint names another source.
  */
 #include <errno.h>
-#include <string.h>
 #include <sys/stat.h>
 
 #include "common/kube/kube.h"

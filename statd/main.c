@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* statd: manages the devices and allocations of a node. */
 #include "common/base/daemon.h"
-#include "common/base/log.h"
 #include "common/base/privileges.h"
 #include "common/base/util.h"
 #include "statd/check.h"

@@ -5,7 +5,6 @@
  */
 #include "statd/rpc.h"
 
-#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

@@ -10,7 +10,6 @@
 #include "statd/statd.h"
 
 #include <errno.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 

@@ -28,7 +28,6 @@
 #include "common/kube/kube_internal.h"
 
 #include <assert.h>
-#include <string.h>
 #include <utlist.h>
 
 #include "common/base/log.h"

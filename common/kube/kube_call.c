@@ -2,8 +2,6 @@
 /* Calls: one request, one answer, which is JSON unless something else was asked for. */
 #include "common/kube/kube_internal.h"
 
-#include <string.h>
-
 struct kube_call {
 	struct kube_transfer t;
 	kube_cb *cb;

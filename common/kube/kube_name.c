@@ -17,7 +17,6 @@
 
 #include <arpa/inet.h>
 #include <ares.h>
-#include <assert.h>
 #include <netdb.h>
 #include <stdbool.h>
 

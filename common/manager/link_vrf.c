@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/link_vrf.h"
 
-#include <string.h>
-
 #include "common/netdev/nl_route.h"
 
 /* IFLA_GROUP of a VRF that was made here: "ncvr". Unlike an alias it can be set when a link is created. */

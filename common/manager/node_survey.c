@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/node_survey.h"
 
-#include <string.h>
-
 #include "common/manager/segment.h"
 
 /* Names the link of the node that has the address, if possible one in the device's network. The

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/netdev/ethtool_set.h"
 
-#include <errno.h>
 #include <fnmatch.h>
 #include <linux/ethtool_netlink.h>
 #include <linux/genetlink.h>

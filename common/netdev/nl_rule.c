@@ -9,7 +9,6 @@
 #include <netlink/attr.h>
 #include <netlink/errno.h>
 #include <netlink/route/rule.h>
-#include <string.h>
 
 #include "common/netdev/nl_internal.h"
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The messages of MessagePack-RPC, as rpc.h has them, written and read. */
-#include <string.h>
 
 #include "common/base/util.h"
 #include "common/wire/rpc_internal.h"

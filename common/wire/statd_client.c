@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/wire/statd_client.h"
 
-#include <string.h>
 #include <unistd.h>
 
 #include "common/base/daemon.h"

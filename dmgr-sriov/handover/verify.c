@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "common/manager/link_count.h"
-#include "common/netdev/vfio.h"
 #include "dmgr-sriov/handover/target.h"
 #include "dmgr-sriov/port/port.h"
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/inventory/events.h"
 
-#include <string.h>
-
 #include "common/netdev/link_reports.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/pci_errors.h"

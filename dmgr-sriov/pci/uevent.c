@@ -6,7 +6,6 @@
 
 #include "common/base/util.h"
 #include "common/netdev/reports.h"
-#include "dmgr-sriov/pci/pci.h"
 
 #define KERNEL_GROUP 1    /* lib/kobject_uevent.c; 2 is udev's */
 #define MESSAGE_SIZE 8192 /* UEVENT_BUFFER_SIZE is 2048, and the header comes on top */

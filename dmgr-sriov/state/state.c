@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/state/state.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/netdev/ethtool_link.h"
-#include "common/record/check.h"
 
 static const struct rec_field port_vlan_fields[] = {
 	REC_INT(struct port_vlan, id, "ID", REC_REQUIRED, 0, 4095, "0: none"),

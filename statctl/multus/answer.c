@@ -6,7 +6,6 @@
 #include "statctl/multus/answer.h"
 
 #include <pb_decode.h>
-#include <string.h>
 
 #include "common/base/util.h"
 

@@ -18,8 +18,6 @@
  */
 #include "statd/cluster/cluster.h"
 
-#include <string.h>
-
 #include "common/base/log.h"
 
 #define NEEDS_MAJOR      1

@@ -12,7 +12,6 @@
  */
 #include "statd/goals/steps.h"
 
-#include "common/base/log.h"
 #include "statd/claims/claim.h"
 #include "statd/goals/addresses.h"
 #include "statd/goals/settle.h"

@@ -6,7 +6,6 @@
 #include "statd/slices/faults.h"
 
 #include <assert.h>
-#include <string.h>
 
 struct found {
 	const struct device_taints *taints;

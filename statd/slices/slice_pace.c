@@ -13,7 +13,6 @@
  */
 #include "statd/slices/slice_pace.h"
 
-#include "common/base/util.h"
 #include "common/kube/kube.h"
 
 /* A full second's worth may be made at once. */

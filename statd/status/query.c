@@ -15,7 +15,6 @@
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/reconfigure/reconfigure.h"
-#include "statd/slices/publish.h"
 #include "statd/status/address_notes.h"
 #include "statd/status/problem_notes.h"
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/tables/overlap.h"
 
-#include <string.h>
-
 static bool is_part_of(const struct device *part, const struct device *whole)
 {
 	return str_equal(part->part_of, whole->name);
