@@ -24,6 +24,7 @@ struct decoder {
 	const json_t *tree; /* that the bytes were made of, or NULL */
 	const struct rec_source *source;
 	struct err *err;
+	const struct rec_desc *top; /* of the whole tree */
 };
 
 /* --- what is wrong ------------------------------------------------------------------------ */
@@ -79,59 +80,15 @@ __attribute__((format(printf, 3, 4), cold)) static int fail(
 	return fail_at(d, at);
 }
 
-/* What each type of field is outside. A tree is anything. */
-static const struct {
-	enum mp_type type;
-	const char *name;
-} expected[] = {
-	[REC_TYPE_STR] = {MP_TEXT, "a text"},
-	[REC_TYPE_INT] = {MP_INT, "a whole number"},
-	[REC_TYPE_BOOL] = {MP_BOOL, "true or false"},
-	[REC_TYPE_ENUM] = {MP_TEXT, "a text"},
-	[REC_TYPE_STRLIST] = {MP_LIST, "a list of texts"},
-	[REC_TYPE_STRMAP] = {MP_MAP, "a map of texts"},
-	[REC_TYPE_SWITCHES] = {MP_MAP, "a map to true or false"},
-	[REC_TYPE_TREE] = {MP_INVALID, NULL},
-	[REC_TYPE_OBJECT] = {MP_MAP, "a map"},
-	[REC_TYPE_PACKED] = {MP_MAP, "a map"},
-	[REC_TYPE_SUB] = {MP_MAP, "a map"},
-	[REC_TYPE_LIST] = {MP_LIST, "a list"},
+static const char *const type_names[] = {
+	[MP_NULL] = "null",
+	[MP_BOOL] = "a boolean",
+	[MP_INT] = "a number",
+	[MP_REAL] = "a number",
+	[MP_TEXT] = "a text",
+	[MP_LIST] = "a list",
+	[MP_MAP] = "a map",
 };
-
-/* YAML decides the type of a value by its quotes. */
-static const char *advice(enum mp_type wanted, const struct mp_value *v)
-{
-	const bool is_single = v->type != MP_LIST && v->type != MP_MAP && v->type != MP_NULL;
-
-	if (wanted == MP_TEXT && is_single)
-		return ": put it in quotes";
-	if (wanted == MP_LIST && is_single)
-		return ": put it in brackets";
-	if ((wanted == MP_INT || wanted == MP_BOOL) && v->type == MP_TEXT)
-		return ": write it without quotes";
-	return "";
-}
-
-static int check_type(const struct decoder *d, const struct mp_path *at, enum rec_type type,
-	const struct mp_value *v)
-{
-	static const char *const names[] = {
-		[MP_NULL] = "null",
-		[MP_BOOL] = "a boolean",
-		[MP_INT] = "a number",
-		[MP_REAL] = "a number",
-		[MP_TEXT] = "a text",
-		[MP_LIST] = "a list",
-		[MP_MAP] = "a map",
-	};
-
-	if (type == REC_TYPE_TREE || v->type == expected[type].type)
-		return 0;
-	if (type == REC_TYPE_INT && v->type == MP_REAL)
-		return fail(d, at, "must be a whole number, not %.15g", v->real);
-	return fail(d, at, "must be %s, not %s%s", expected[type].name, names[v->type],
-		advice(expected[type].type, v));
-}
 
 #define DIGITS_SIZE 24
 
@@ -205,14 +162,16 @@ static int decode_int(const struct decoder *d, const struct mp_path *at,
 }
 
 static int refuse_name(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_text name)
+	const struct rec_field *f, const struct mp_value *v)
 {
 	cleanup_buf struct buf names = BUF_INIT;
 
 	for (size_t i = 0; f->names[i]; i++)
 		buf_printf(&names, "%s%s", i ? ", " : "", f->names[i]);
+	if (v->type != MP_TEXT)
+		return fail(d, at, "must be one of %s, not %s", names.data, type_names[v->type]);
 	(void)err_set(d->err, ERR_INVALID, "must be one of %s, not \"%.*s\"", names.data,
-		(int)MIN(name.len, 64), name.v);
+		(int)MIN(v->text.len, 64), v->text.v);
 	str_sanitize(d->err->message); /* what is cut may have been in a character */
 	return fail_at(d, at);
 }
@@ -226,14 +185,14 @@ static bool is_name(const struct decoder *d, struct mp_text text, const char *na
 }
 
 static int decode_enum(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_text from, void *to)
+	const struct rec_field *f, const struct mp_value *v, void *to)
 {
 	struct raw_enum found = {0, true};
 
-	while (f->names[found.v] && !is_name(d, from, f->names[found.v]))
+	while (f->names[found.v] && !is_name(d, v->text, f->names[found.v]))
 		found.v++;
 	if (!f->names[found.v])
-		return refuse_name(d, at, f, from);
+		return refuse_name(d, at, f, v);
 	memcpy(to, &found, sizeof(found));
 	return 0;
 }
@@ -265,6 +224,114 @@ static int decode_tree(
 	return 0;
 }
 
+/* --- values of another type --------------------------------------------------------------- */
+
+/* What each type of field is outside. A tree is anything. */
+static const struct {
+	enum mp_type type;
+	const char *name;
+} expected[] = {
+	[REC_TYPE_STR] = {MP_TEXT, "a text"},
+	[REC_TYPE_INT] = {MP_INT, "a whole number"},
+	[REC_TYPE_BOOL] = {MP_BOOL, "true or false"},
+	[REC_TYPE_ENUM] = {MP_TEXT, "a text"},
+	[REC_TYPE_STRLIST] = {MP_LIST, "a list of texts"},
+	[REC_TYPE_STRMAP] = {MP_MAP, "a map of texts"},
+	[REC_TYPE_SWITCHES] = {MP_MAP, "a map to true or false"},
+	[REC_TYPE_TREE] = {MP_INVALID, NULL},
+	[REC_TYPE_OBJECT] = {MP_MAP, "a map"},
+	[REC_TYPE_PACKED] = {MP_MAP, "a map"},
+	[REC_TYPE_SUB] = {MP_MAP, "a map"},
+	[REC_TYPE_LIST] = {MP_LIST, "a list"},
+};
+
+/* Words that YAML reads as false and true, in turn. */
+static const char *const booleans[] = {"off", "on", "no", "yes", "false", "true"};
+
+/* Whether the field takes this text. If not, the reason is in d->err. */
+static bool takes_text(const struct decoder *d, const struct rec_field *f, const char *text)
+{
+	const struct decoder quiet = {.root = "", .tree = d->tree, .err = d->err};
+	cleanup_free char *copy = NULL;
+
+	return decode_text(&quiet, NULL, f, (struct mp_text){text, strlen(text)}, REC_MAX_TEXT, &copy) == 0;
+}
+
+/* The same for a number or boolean in quotes. Its spelling is lost, so the usual ones are tried. */
+static bool takes_quoted(const struct decoder *d, const struct rec_field *f, const struct mp_value *v)
+{
+	char digits[DIGITS_SIZE];
+
+	if (v->type == MP_BOOL) {
+		for (size_t i = v->truth; i < ARRAY_SIZE(booleans); i += 2)
+			if (takes_text(d, f, booleans[i]))
+				return true;
+		return false;
+	}
+	if (v->type == MP_INT)
+		(void)snprintf(digits, sizeof(digits), "%" PRId64, v->number);
+	else
+		(void)snprintf(digits, sizeof(digits), "%.15g", v->real);
+	return takes_text(d, f, digits);
+}
+
+static bool takes_unquoted(const struct rec_field *f, enum rec_type type, struct mp_text from)
+{
+	cleanup_free char *text = xmemdup0(from.v, from.len);
+	int64_t number;
+
+	for (size_t i = 0; type == REC_TYPE_BOOL && i < ARRAY_SIZE(booleans); i++)
+		if (strcasecmp(text, booleans[i]) == 0)
+			return true;
+	return type == REC_TYPE_INT && parse_i64(text, f->min, f->max, &number) == 0;
+}
+
+static void put_field_names(struct buf *to, const struct rec_desc *desc)
+{
+	for (size_t i = 0; i < desc->n_fields; i++)
+		buf_printf(to, "%s%s", i ? ", " : "", rec_field_at(desc, i)->name);
+}
+
+/* YAML decides the type of a value by its quotes. Advice is given only if it leads to a valid value. */
+static int refuse_type(const struct decoder *d, const struct mp_path *at, const struct rec_field *f,
+	enum rec_type type, const struct mp_value *v)
+{
+	const bool is_single = v->type != MP_LIST && v->type != MP_MAP && v->type != MP_NULL;
+	cleanup_buf struct buf advice = BUF_INIT;
+
+	if (type == REC_TYPE_ENUM)
+		return refuse_name(d, at, f, v);
+	if (type == REC_TYPE_INT && v->type == MP_REAL)
+		return fail(d, at, "must be a whole number, not %.15g", v->real);
+	if (type == REC_TYPE_STR && is_single && !takes_quoted(d, f, v))
+		return fail_at(d, at);
+	if (type == REC_TYPE_STR && is_single) {
+		/* as a sysctl's value, "true" would be refused only by the kernel */
+		buf_puts(&advice, f->flags & REC_NUMERIC && v->type == MP_BOOL ? ": write a number, like 1 or 0"
+									       : ": put it in quotes");
+	} else if (v->type == MP_TEXT && takes_unquoted(f, type, v->text)) {
+		buf_puts(&advice, ": write it without quotes");
+	} else if (type == REC_TYPE_INT && is_single) {
+		buf_printf(&advice, ": the range is %" PRId64 "..%" PRId64, f->min, f->max);
+	} else if (is_single && (type == REC_TYPE_STRLIST || f->flags & REC_SHORT)) {
+		buf_puts(&advice, ": put it in brackets");
+	} else if (f->sub && f->sub->n_fields == 0 && f->name) {
+		buf_printf(&advice, ": write \"%s: {}\", or leave it out", f->name);
+	} else if (f->sub && f->sub->n_fields > 0 && is_single) {
+		buf_printf(&advice, ": %s has the fields ", type == REC_TYPE_LIST ? "each element" : "it");
+		put_field_names(&advice, f->sub);
+	}
+	return fail(d, at, "must be %s, not %s%s", expected[type].name, type_names[v->type],
+		advice.data ? advice.data : "");
+}
+
+/* type: that of the field, or of its elements. */
+static int check_type(const struct decoder *d, const struct mp_path *at, const struct rec_field *f,
+	enum rec_type type, const struct mp_value *v)
+{
+	return type == REC_TYPE_TREE || v->type == expected[type].type ? 0 : refuse_type(d, at, f, type, v);
+}
+
 /* --- lists and maps ----------------------------------------------------------------------- */
 
 static int decode_record(const struct decoder *d, const struct mp_path *at,
@@ -277,17 +344,17 @@ static int decode_text_in(const struct decoder *d, const struct mp_path *at,
 	char digits[DIGITS_SIZE];
 	const struct mp_value v = next_value(d, f, REC_TYPE_STR, c, digits);
 
-	if (check_type(d, at, REC_TYPE_STR, &v) < 0)
+	if (check_type(d, at, f, REC_TYPE_STR, &v) < 0)
 		return -1;
 	return decode_text(d, at, f, v.text, REC_MAX_TEXT, ret);
 }
 
-static int decode_switch(
-	const struct decoder *d, const struct mp_path *at, struct mp_cursor *c, char **ret)
+static int decode_switch(const struct decoder *d, const struct mp_path *at,
+	const struct rec_field *f, struct mp_cursor *c, char **ret)
 {
 	const struct mp_value v = mp_next(c);
 
-	if (check_type(d, at, REC_TYPE_BOOL, &v) < 0)
+	if (check_type(d, at, f, REC_TYPE_BOOL, &v) < 0)
 		return -1;
 	*ret = xstrdup(v.truth ? REC_ON : REC_OFF);
 	return 0;
@@ -302,7 +369,7 @@ static int decode_pair(const struct decoder *d, const struct mp_path *at,
 	if (decode_text(d, &here, f, here.key, REC_MAX_TEXT, &ret->key) < 0)
 		return -1;
 	if (f->type == REC_TYPE_SWITCHES)
-		return decode_switch(d, &here, c, &ret->value);
+		return decode_switch(d, &here, f, c, &ret->value);
 	return decode_text_in(d, &here, &any, c, &ret->value);
 }
 
@@ -368,7 +435,7 @@ static int decode_field(const struct decoder *d, const struct mp_path *at,
 	char digits[DIGITS_SIZE];
 	const struct mp_value v = next_value(d, f, f->type, &c, digits);
 
-	if (check_type(d, at, f->type, &v) < 0)
+	if (check_type(d, at, f, f->type, &v) < 0)
 		return -1;
 	switch (f->type) {
 	case REC_TYPE_STR:
@@ -377,7 +444,7 @@ static int decode_field(const struct decoder *d, const struct mp_path *at,
 	case REC_TYPE_BOOL:
 		*(struct rec_bool *)to = (struct rec_bool){.v = v.truth, .set = true};
 		return 0;
-	case REC_TYPE_ENUM: return decode_enum(d, at, f, v.text, to);
+	case REC_TYPE_ENUM: return decode_enum(d, at, f, &v, to);
 	case REC_TYPE_TREE:
 	case REC_TYPE_OBJECT: return decode_tree(d, at, begin, to);
 	case REC_TYPE_PACKED: return decode_packed(d, at, begin, to);
@@ -407,17 +474,62 @@ static size_t find_field(
 	return desc->n_fields;
 }
 
+/* Returns the table of the record at this place, and appends its path, with a dot before each name. */
+static const struct rec_desc *record_at(const struct decoder *d, const struct mp_path *at, struct buf *path)
+{
+	const struct rec_desc *up = at ? record_at(d, at->up, path) : d->top;
+
+	if (at && at->key.v) {
+		buf_printf(path, ".%.*s", (int)at->key.len, at->key.v);
+		return rec_field_at(up, find_field(up, at->key, 0, false))->sub;
+	}
+	if (at)
+		buf_printf(path, "[%zu]", at->index);
+	return up;
+}
+
+/* Appends " or PATH" for each field of this name in the record at path; with deep also in its records. */
+static void find_places(const struct decoder *d, const struct rec_desc *desc, const char *path,
+	struct mp_text name, bool deep, struct buf *to)
+{
+	const size_t found = find_field(desc, name, 0, true);
+	const char *dot = strrchr(d->root, '.');
+
+	if (found < desc->n_fields) /* alone, a name at the top would only repeat what was written */
+		buf_printf(to, " or %s.%s", *path ? path + 1 : dot ? dot + 1 : d->root, rec_field_at(desc, found)->name);
+	for (size_t i = 0; deep && i < desc->n_fields; i++) {
+		const struct rec_field *f = rec_field_at(desc, i);
+		cleanup_free char *below = NULL;
+
+		if (!f->sub)
+			continue;
+		below = xasprintf("%s.%s%s", path, f->name, f->type == REC_TYPE_LIST ? "[]" : "");
+		find_places(d, f->sub, below, name, true, to);
+	}
+}
+
+/* Where a field of this name belongs: in a record around it, or in the nearest branch that has one. */
+static void find_right_places(const struct decoder *d, const struct mp_path *at, struct buf *to)
+{
+	for (const struct mp_path *step = at; step; step = step->up) {
+		cleanup_buf struct buf path = BUF_INIT;
+		const struct rec_desc *desc = record_at(d, step->up, &path);
+
+		if (step->key.v)
+			find_places(d, desc, path.data ? path.data : "", at->key, to->len == 0, to);
+	}
+}
+
 static int refuse_unknown(
 	const struct decoder *d, const struct mp_path *at, const struct rec_desc *desc)
 {
-	cleanup_buf struct buf names = BUF_INIT;
+	cleanup_buf struct buf names = BUF_INIT, places = BUF_INIT;
 	size_t best_distance = SIZE_MAX, distance;
 	const char *nearest = NULL;
 
 	for (size_t i = 0; i < desc->n_fields; i++) {
 		const char *name = rec_field_at(desc, i)->name;
 
-		buf_printf(&names, "%s%s", i ? ", " : "", name);
 		if (strlen(name) <= CLI_NEAR_MAX &&
 			cli_is_near(at->key.v, at->key.len, name, &distance) &&
 			distance < best_distance) {
@@ -425,6 +537,12 @@ static int refuse_unknown(
 			nearest = name;
 		}
 	}
+	if (find_field(desc, at->key, 0, true) == desc->n_fields) /* else only its case is wrong */
+		find_right_places(d, at, &places);
+	if (places.len > 0) /* one wrong letter is as likely as a wrong level */
+		return fail(d, at, "is not a field of %s; did you mean %s%s?", desc->name,
+			best_distance == 1 ? nearest : "", places.data + (best_distance == 1 ? 0 : strlen(" or ")));
+	put_field_names(&names, desc);
 	return fail(d, at, "is not a field of %s; these are: %s%s%s%s", desc->name,
 		names.data ? names.data : "none", nearest ? "; did you mean " : "",
 		nearest ? nearest : "", nearest ? "?" : "");
@@ -498,8 +616,8 @@ static int decode_record(const struct decoder *d, const struct mp_path *at,
 	int r;
 
 	assert(desc->n_fields <= MAX_FIELDS);
-	if (check_type(d, at, REC_TYPE_SUB, &map) < 0)
-		return -1;
+	if (map.type != MP_MAP)
+		return refuse_type(d, at, &(const struct rec_field){.sub = desc}, REC_TYPE_SUB, &map);
 	r = find_values(d, at, desc, map.count, c, values);
 	for (size_t i = 0; (r == 0 || collects(d)) && i < desc->n_fields; i++)
 		r |= decode_member(d, at, rec_field_at(desc, i), values[i], rec);
@@ -529,7 +647,7 @@ int rec_unpack(const struct rec_desc *desc, struct mp_cursor *from, void *rec, s
 int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mode,
 	const char *root, const struct rec_source *source, void *rec, struct err *err)
 {
-	const struct decoder d = {mode, root, tree, source, err};
+	const struct decoder d = {mode, root, tree, source, err, desc};
 	cleanup_buf struct buf bytes = BUF_INIT;
 	struct mp_cursor c;
 
