@@ -205,7 +205,13 @@ static void on_called(void *ctx, const struct err *err, const void *result, int 
 	struct goal *g = ctx;
 	const bool is_late = err && err->kind == ERR_DEADLINE;
 	const bool is_unanswered = is_late || (err && err->kind == ERR_UNAVAILABLE);
+	struct err advised;
 
+	if (err && !g->is_unsure) { /* the peer was not connected */
+		(void)err_set(
+			&advised, err->kind, "%s; %s", err->message, peer_advice(g->peer));
+		err = &advised;
+	}
 	g->is_unsure &= is_unanswered;
 	if (is_unanswered)
 		g->silent = g->peer;

@@ -42,7 +42,8 @@ static void take(struct goal *g, const struct alloc_row *row, const struct addre
 		return;
 	}
 	(void)err_set(&err, ERR_UNAVAILABLE,
-		"address pool %s needs ipam-cni, which is not connected", pool->name);
+		"address pool %s needs ipam-cni, which is not connected; %s", pool->name,
+		peer_advice(PEER_IPAM_CNI));
 	goal_fail(g, &err);
 }
 

@@ -41,8 +41,8 @@ int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *e
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!peer_conn(&s->peers, needed[i]))
 			return err_set(err, ERR_UNAVAILABLE,
-				"%s needs %s, which is not connected", source,
-				peer_role_name(needed[i]));
+				"%s needs %s, which is not connected; %s", source,
+				peer_role_name(needed[i]), peer_advice(needed[i]));
 	return 0;
 }
 

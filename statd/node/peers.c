@@ -24,6 +24,22 @@ const char *peer_role_name(enum peer_role role)
 	return role < PEER_ROLE_MAX ? role_names[role] : "unknown";
 }
 
+const char *peer_advice(enum peer_role role)
+{
+	static char text[160];
+	const char *name = peer_role_name(role), *chart = "see the container ", *value = name;
+
+	if (role < PEER_NETNSD) {
+		chart = "set the chart value managers.";
+		value = name + strlen("dmgr-");
+	} else if (role == PEER_IPAM_CNI || role == PEER_IPAM_DHCP || role == PEER_NETNSD_DHCP) {
+		chart = "set the chart value ";
+		value = role == PEER_IPAM_CNI ? "ipamCni.enabled" : "ipamDhcp.enabled";
+	}
+	(void)snprintf(text, sizeof(text), "start netclaim-%s.service, or in a cluster %s%s", name, chart, value);
+	return text;
+}
+
 enum peer_role peer_role_of_manager(const char *type)
 {
 	for (int r = 0; manager_types[r]; r++)

@@ -45,6 +45,8 @@ struct peers {
 
 /* Of the program; NULL: there is no such manager. */
 const char *peer_role_name(enum peer_role role);
+/* What an administrator does if the role's daemon is not connected. Valid until the next call. */
+const char *peer_advice(enum peer_role role);
 /* The role for the type in manager.hello. */
 enum peer_role peer_role_of_manager(const char *type);
 /* The role for the role in front.hello. */

@@ -156,8 +156,7 @@ static void enable_manager(struct statd *s, enum peer_role manager)
 	if (s->sleepers[manager])
 		rpc_conn_close(take_ptr(s->sleepers[manager]), "the manager is enabled now");
 	if (!peer_conn(&s->peers, manager))
-		peer_set_state(&s->peers, manager, "missing",
-			"it has not connected since it was enabled: is its service or container running?");
+		peer_set_state(&s->peers, manager, "missing", "it has not connected since it was enabled");
 }
 
 static void disable_manager(struct statd *s, enum peer_role manager)

@@ -163,12 +163,13 @@ static void add_missing_manager(const struct statd *s, int m, struct strlist *mi
 	const struct peer *p = &s->peers.peer[m];
 	const char *name = peer_role_name((enum peer_role)m);
 	const char *sep = p->detail ? ", " : "", *detail = p->detail ? p->detail : "";
+	const char *advice = p->conn ? "" : peer_advice((enum peer_role)m);
 
 	if (strlist_has(table_pending(s->tables.devices), initializer))
-		strlist_printf(missing, "%s has not published its devices: %s%s%s", name, p->state,
-			sep, detail);
+		strlist_printf(missing, "%s has not published its devices: %s%s%s%s%s", name, p->state,
+			sep, detail, p->conn ? "" : "; ", advice);
 	else if (config_section(&s->config, manager_types[m]) && !p->conn)
-		strlist_printf(missing, "%s is not connected%s%s", name, sep, detail);
+		strlist_printf(missing, "%s is not connected%s%s; %s", name, sep, detail, advice);
 	if (config_section(&s->config, manager_types[m]) && !s->audited[m] && p->conn)
 		strlist_printf(missing, "%s is searching for leftovers of earlier runs", name);
 }
@@ -184,7 +185,7 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 	if (!p->expected)
 		return;
 	if (!p->conn)
-		strlist_printf(missing, "%s is not connected%s%s", peer_role_name(role), sep, more);
+		strlist_printf(missing, "%s is not connected%s%s; %s", peer_role_name(role), sep, more, peer_advice(role));
 	else if (s->ready && !peer_is_registered(p))
 		strlist_printf(missing, "%s is not registered with the %s%s%s", peer_role_name(role),
 			with, sep, more);
@@ -215,11 +216,12 @@ void query_missing(const struct statd *s, struct strlist *missing)
 		add_missing_manager(s, m, missing);
 	for (int r = PEER_NETNSD; r < PEER_DRAPLUGIND; r++)
 		if (s->peers.peer[r].expected && !s->peers.peer[r].conn)
-			strlist_printf(missing, "%s is not connected", peer_role_name((enum peer_role)r));
+			strlist_printf(missing, "%s is not connected; %s", peer_role_name((enum peer_role)r),
+				peer_advice((enum peer_role)r));
 	add_missing_front(s, PEER_DRAPLUGIND, "kubelet", missing);
 	add_missing_front(s, PEER_NRIHOOKD, "container runtime", missing);
 	if (s->peers.peer[PEER_IPAM_DHCP].expected && !s->peers.peer[PEER_IPAM_DHCP].conn)
-		strlist_printf(missing, "ipam-dhcp is not connected");
+		strlist_printf(missing, "ipam-dhcp is not connected; %s", peer_advice(PEER_IPAM_DHCP));
 	if (s->ready)
 		add_missing_slices(s, missing);
 }
@@ -412,6 +414,8 @@ void query_status(struct statd *s, struct rpc_call *call)
 	query_missing(s, &r.missing);
 	r.state.v = state_of(s, &r.missing);
 	r.state.set = true;
+	if (r.state.v == NODE_SERVING && !publish_first(&s->tables))
+		strlist_add(&r.notes, "no device is in a pool, so no claim can get one: 'statctl pools' says why");
 	add_peers(s, &r);
 	add_calls(s, &r);
 	add_features(s, &r);

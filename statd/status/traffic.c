@@ -93,6 +93,9 @@ static void set_failure(struct traffic *t, enum peer_role manager, const char *w
 	struct err err;
 
 	(void)err_set(&err, ERR_UNAVAILABLE, "%s: %s", peer_role_name(manager), why);
+	if (!peer_conn(&t->s->peers, manager))
+		(void)err_set(&err, ERR_UNAVAILABLE, "%s: %s; %s", peer_role_name(manager), why,
+			peer_advice(manager));
 	t->failures[manager] = xstrdup(err.message);
 	str_sanitize(t->failures[manager]);
 }

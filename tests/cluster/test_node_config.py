@@ -180,7 +180,7 @@ def test_what_a_manager_makes_of_it(mocked):
 
     netclaim.patch_config({"deviceManagerConfigs": BOTH})
     _, why = netclaim.wait_conditions("Valid", "Degraded")
-    assert "dmgr-rxqueue is not connected" in why and "is its service or container running?" in why
+    assert "dmgr-rxqueue is not connected" in why and "the chart value managers.rxqueue" in why
     nc.MockManager(netclaim, "rxQueue", [nc.shareable("eth0")])
     netclaim.wait_conditions("Valid", "Applied")
 

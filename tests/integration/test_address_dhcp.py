@@ -170,7 +170,7 @@ def test_ipam_dhcp_is_away(node, server):
     node.dhcp.kill()
     node.wait_peer("ipam-dhcp", "missing")
     assert "ipam-dhcp is not connected" in str(node.status()["missing"])
-    with pytest.raises(Exception, match="address pool lan needs ipam-dhcp, which is not connected"):
+    with pytest.raises(Exception, match="address pool lan needs ipam-dhcp, which is not connected; .*netclaim-ipam-dhcp.service.*ipamDhcp.enabled"):
         node.hook.call("claim.prepare", node.claim.ref, timeout=60)
     node.dhcp = node.start_ipam_dhcp()
     node.wait_peer("ipam-dhcp", "registered")

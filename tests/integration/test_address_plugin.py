@@ -166,7 +166,7 @@ def test_without_ipam_cni(node):
     node.ipam.kill()
     node.wait_peer("ipam-cni", "missing")
     assert "ipam-cni is not connected" in str(node.status()["missing"])
-    with pytest.raises(Exception, match="address pool storage needs ipam-cni, which is not connected"):
+    with pytest.raises(Exception, match="address pool storage needs ipam-cni, which is not connected; .*netclaim-ipam-cni.service.*ipamCni.enabled"):
         node.prepare(node.claim("storage", "dummy1"))
     node.unprepare(claim)
     assert node.rows() == [] and node.given() == {"10.9.0.2"}

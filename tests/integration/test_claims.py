@@ -617,7 +617,7 @@ def test_manager_is_not_there(at):
     at.dummy.close()
     at.netclaim.wait_peer("dmgr-dummy", "missing")
     error = at.refused(at.claim("c1", [result("dummy0")]))
-    assert "no process that serves" in error
+    assert "no process that serves" in error and "; start netclaim-" in error
 
 
 def test_state_too_big_for_the_claims_status(at):

@@ -174,14 +174,19 @@ netclaim {version()} on node worker-node-1
   allocations  0"""
     assert missing.splitlines() == [
         "Missing",
-        "  dmgr-dummy has not published its devices: missing, it has not connected yet",
-        "  dmgr-rxqueue has not published its devices: missing, it has not connected yet",
-        "  netnsd is not connected",
-        "  draplugind is not connected",
-        "  nrihookd is not connected"]
+        f"  dmgr-dummy has not published its devices: missing, it has not connected yet; {advice('dmgr-dummy')}",
+        f"  dmgr-rxqueue has not published its devices: missing, it has not connected yet; {advice('dmgr-rxqueue')}",
+        f"  netnsd is not connected; {advice('netnsd')}",
+        f"  draplugind is not connected; {advice('draplugind')}",
+        f"  nrihookd is not connected; {advice('nrihookd')}"]
     assert [line.split()[:2] for line in peers.splitlines()] == [
         ["PROCESS", "STATE"], ["dmgr-dummy", "missing"], ["dmgr-rxqueue", "missing"], ["netnsd", "missing"],
         ["draplugind", "missing"], ["nrihookd", "missing"]]
+
+
+def advice(daemon):
+    chart = f"set the chart value managers.{daemon[5:]}" if daemon.startswith("dmgr-") else f"see the container {daemon}"
+    return f"start netclaim-{daemon}.service, or in a cluster {chart}"
 
 
 def missing_shown(text):
@@ -199,12 +204,12 @@ def test_status_degraded(setting):
     assert (done.returncode, done.stderr) == (4, "")
     assert "  state        degraded: pods with claims may not start\n" in text
     assert missing_shown(text) == [
-        "  netnsd is not connected", "  draplugind is not connected",
+        f"  netnsd is not connected; {advice('netnsd')}", f"  draplugind is not connected; {advice('draplugind')}",
         "  nrihookd is not registered with the container runtime"]
     setting.rx.close()
     setting.netclaim.wait_peer("dmgr-rxqueue", "missing")
     assert missing_shown(setting.statctl.run("status").stdout)[0] == \
-        "  dmgr-rxqueue is not connected, it closed the connection"
+        f"  dmgr-rxqueue is not connected, it closed the connection; {advice('dmgr-rxqueue')}"
     line = next(line for line in text.splitlines() if line.startswith("dmgr-dummy"))
     assert AGO.sub("AGO", line).split() == ["dmgr-dummy", "published", "AGO", str(os.getpid()), str(os.geteuid()),
                                             "0", "3", "devices"]
@@ -262,7 +267,8 @@ def test_last_failed_registration(setting):
     setting.netclaim.wait_peer("draplugind", "failed")
     draplugind.peer.close()
     setting.netclaim.wait_peer("draplugind", "missing")
-    assert missing_shown(setting.statctl.run("status").stdout) == [f"  draplugind is not connected: {reason}"]
+    assert missing_shown(setting.statctl.run("status").stdout) == [
+        f"  draplugind is not connected: {reason}; {advice('draplugind')}"]
     draplugind = Front(setting.netclaim, "draplugind")
     draplugind.report("registering", "attempt 1 of 10")
     setting.netclaim.wait_peer("draplugind", "registering")

@@ -135,7 +135,10 @@ def test_counters_after_restarts(node):
     with node.use(0, ON_WIRE) as use:
         node.manager.kill()
         node.wait_peer("dmgr-macvlan", "missing")
-        assert rows(node)[0]["problem"] == "dmgr-macvlan: it is not connected"
+        assert rows(node)[0]["problem"] == (
+            "dmgr-macvlan: it is not connected; start netclaim-dmgr-macvlan.service, "
+            "or in a cluster set the chart value managers.macvlan"
+        )
         node.start_manager()
         assert rows(node)[0]["counters"]
 
