@@ -49,19 +49,20 @@ static int check_bandwidth(const char *text, struct err *err)
 
 static const struct rec_field macvlan_iface_fields[] = {
 	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_if_name,
-		"interface of the host"),
+		"name of the parent on the host"),
 	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
-		"children to offer; default 0"),
+		"number of children that pods can have at a time; default 0"),
 	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
-		child_type_names, "of the children; default: as the claim says, or macvlan"),
+		child_type_names, "kind of children; default: the claim's, or macvlan"),
 	REC_ENUM(struct macvlan_iface, mode, "mode", REC_OPTIONAL, enum child_mode,
-		child_mode_names, "of macvlan or ipvlan; default bridge or l2"),
+		child_mode_names, "mode of macvlan or ipvlan; default bridge or l2"),
 	REC_STRLIST(struct macvlan_iface, sources, "sourceMACs", REC_MAC, CHILD_MAX_SOURCES,
 		check_mac, "senders that a child in mode source receives from"),
 	REC_BOOL(struct macvlan_iface, shared, "shared", REC_OPTIONAL,
 		"offer one device that count claims can share; default false"),
 	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
-		"that the shares may book; default: the speed of the link"),
+		"bits per second that the shares may book, like 10G; default: the link's "
+		"speed"),
 	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
 		"the node reaches its macvlan children by their addresses; default false"),
 };
@@ -133,12 +134,13 @@ static int check_config(const void *rec, struct err *err)
 }
 
 static const struct rec_field macvlan_config_fields[] = {
-	REC_BOOL(struct macvlan_config, enabled, "enabled", REC_OPTIONAL, "default false"),
+	REC_BOOL(struct macvlan_config, enabled, "enabled", REC_OPTIONAL,
+		"whether children are offered; default false"),
 	REC_RECS(struct macvlan_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct macvlan_iface, &rec_macvlan_iface, "the parents"),
+		struct macvlan_iface, &rec_macvlan_iface, "the parents of the children"),
 };
 static REC_DESC(rec_macvlan_config, struct macvlan_config, "macvlan", macvlan_config_fields,
-	check_config, "the manager of macvlan, ipvlan and VLAN interfaces");
+	check_config, "macvlan, ipvlan and VLAN children of interfaces of the host");
 
 static void set_defaults(void *config)
 {

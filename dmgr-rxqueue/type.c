@@ -8,13 +8,13 @@
 
 static const struct rec_field rxqueue_iface_fields[] = {
 	REC_STR(struct rxqueue_iface, if_name, "ifName", REC_REQUIRED, 0, check_if_name,
-		"physical interface"),
+		"name of the adapter's interface on the host"),
 	REC_INT(struct rxqueue_iface, count, "count", REC_OPTIONAL, 1, MAX_QUEUES,
-		"receive queues to reserve; default 1"),
+		"receive queues to reserve for pods, the highest first; at least one more must be active. Default 1"),
 	REC_BOOL(struct rxqueue_iface, header_split, "headerSplit", REC_OPTIONAL,
 		"turn on tcp-data-split, for zero-copy receive of io_uring; default false"),
 	REC_INT(struct rxqueue_iface, split_threshold, "headerSplitThreshold", REC_OPTIONAL, 0, UINT16_MAX,
-		"hds-thresh: smaller packets are not split; default 0, which io_uring needs"),
+		"smaller packets are not split (hds-thresh); default 0, which io_uring needs"),
 };
 
 static int check_iface(const void *rec, struct err *err)
@@ -38,12 +38,12 @@ static int check_config(const void *rec, struct err *err)
 }
 
 static const struct rec_field rxqueue_config_fields[] = {
-	REC_BOOL(struct rxqueue_config, enabled, "enabled", REC_OPTIONAL, "default false"),
+	REC_BOOL(struct rxqueue_config, enabled, "enabled", REC_OPTIONAL, "whether queues are offered; default false"),
 	REC_RECS(struct rxqueue_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct rxqueue_iface, &rec_rxqueue_iface, "at least one"),
+		struct rxqueue_iface, &rec_rxqueue_iface, "the adapters whose queues are offered, one device for each"),
 };
 static REC_DESC(rec_rxqueue_config, struct rxqueue_config, "rxQueue", rxqueue_config_fields,
-	check_config, "the manager of receive queues");
+	check_config, "receive queues of network adapters, each of which is leased to one pod");
 
 static void set_defaults(void *config)
 {

@@ -24,28 +24,29 @@ static int check_nic(const char *text, struct err *err)
 
 static const struct rec_field sriov_iface_fields[] = {
 	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_any_if_name,
-		"physical function"),
+		"name or alternative name of the physical function's interface"),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
-		"virtual functions to make if it has none; default 0"),
+		"virtual functions to create if it has none; existing ones are kept. Default 0; in a cluster it cannot be changed"),
 	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,
-		"bring its link up whenever it is down; default false"),
+		"bring its link up whenever it is down. Default false: its virtual functions then have the fault no-carrier"),
 };
 static REC_DESC(rec_sriov_iface, struct sriov_iface, "an interface", sriov_iface_fields, NULL,
 	"a physical function whose virtual functions are made at start");
 
 static const struct rec_field sriov_config_fields[] = {
-	REC_BOOL(struct sriov_config, enabled, "enabled", REC_OPTIONAL, "default false"),
+	REC_BOOL(struct sriov_config, enabled, "enabled", REC_OPTIONAL, "whether functions are offered; default false"),
 	REC_STR(struct sriov_config, sysfs_root, "sysBusPCIDevPath", REC_OPTIONAL, 0,
-		check_absolute, "root of sysfs; default: as the manager was started"),
+		check_absolute, "mount point of the host's sysfs, despite the name; empty or absent: as the manager was started"),
 	REC_RECS(struct sriov_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct sriov_iface, &rec_sriov_iface, "where to make virtual functions"),
+		struct sriov_iface, &rec_sriov_iface,
+		"physical functions that get virtual functions. Existing ones of others are offered too"),
 	REC_BOOL(struct sriov_config, reset_functions, "resetFunctions", REC_OPTIONAL,
-		"reset a function after each claim; default false"),
+		"bind a function to its driver again after each claim, so that no setting of a pod remains; default false"),
 	REC_STRLIST(struct sriov_config, nics, "nics", REC_ADDRESSES, MAX_IFACES, check_nic,
 		"adapters to offer whole: names, MAC or PCI addresses, or patterns of them"),
 };
 static REC_DESC(rec_sriov_config, struct sriov_config, "sriov", sriov_config_fields, NULL,
-	"the manager of SR-IOV virtual functions");
+	"virtual functions of network adapters with SR-IOV, and whole adapters");
 
 static void set_defaults(void *config)
 {

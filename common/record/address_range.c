@@ -59,7 +59,7 @@ static int check_range(const void *rec, struct err *err)
 
 static const struct rec_field range_fields[] = {
 	REC_STR(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
-		check_ip_subnet, "10.20.0.0/24"),
+		check_ip_subnet, "the subnet, such as 10.20.0.0/24"),
 	REC_STR(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "first address for pods; unset: the subnet's first"),
 	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,

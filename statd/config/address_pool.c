@@ -41,25 +41,26 @@ struct ip_set address_pool_set(const struct address_pool *pool)
 /* --- records ------------------------------------------------------------------------------ */
 
 static const struct rec_field pool_fields[] = {
-	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name, "unique name"),
+	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name,
+		"unique name, at most 64 characters without a slash"),
 	REC_RECS(struct address_pool, ranges, "ranges", REC_OPTIONAL, MAX_RANGES, struct address_range, &rec_address_range,
-		"a pod gets one address of each family, from the first range with a free one"),
+		"parts of subnets. A pod gets one address of each family, from the first range with a free one"),
 	REC_PACKED(struct address_pool, ipam, "ipam", REC_OPTIONAL,
-		"instead of ranges: an IPAM plugin of CNI, by its type, and its settings"),
+		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),
 	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct empty, &rec_empty,
-		"instead of ranges: {}, for a DHCP server in the device's network"),
+		"instead of ranges: {}, for a DHCP server in the device's network. The node must run ipam-dhcp"),
 	REC_RECS(struct address_pool, routes, "routes", REC_CLEARS, MAX_LINK_ROUTES, struct route_option,
-		&rec_route_option, "for pods whose claims ask for no routes"),
+		&rec_route_option, "routes for pods whose claims ask for no routes"),
 	REC_BOOL(struct address_pool, conflict_detection, "conflictDetection", REC_OPTIONAL,
 		"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"),
 	REC_BOOL(struct address_pool, node_local, "nodeLocal", REC_OPTIONAL,
-		"each node has a network of its own, so all nodes may have the same ranges"),
+		"each node has a network of its own, so the operator gives all nodes the same ranges"),
 	REC_INT(struct address_pool, per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,
-		"of each family, when the operator divides the ranges; unset: as many as a node needs"),
+		"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),
 	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_RANGES, check_ip_subnet,
 		"set by the operator: subnets of which it has no part for this node"),
 	REC_BOOL(struct address_pool, reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,
-		"of the plugin whereabouts: its reconciler does not run in this cluster"),
+		"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run"),
 };
 
 char *address_pool_plugin(const struct address_pool *pool)

@@ -135,18 +135,18 @@ bool limit_has_addresses(const struct limit *limit)
 FIELDS_OF(limit_fields){
 	REC_STRLIST(struct limit, namespaces, "namespaces", REC_CLEARS, MAX_NAMESPACES,
 		check_dns_label,
-		"whose claims it is for; absent: those that no other entry names"),
+		"namespaces that the entry is for; absent: those that no other entry names"),
 	REC_STRLIST(struct limit, vlans, "vlans", REC_CLEARS | REC_NUMERIC, MAX_ELEMENTS,
-		check_vlans, "in which a device may be: 100, 200-299; 0: in none"),
+		check_vlans, "VLANs that a device may be in, like 100 or 200-299; 0: none"),
 	REC_STRLIST(struct limit, address_pools, "addressPools", REC_CLEARS, MAX_ELEMENTS,
-		check_pool_name, "from which a device may get addresses"),
+		check_pool_name, "pools that a device may use; none if only subnets is set"),
 	REC_STRLIST(struct limit, subnets, "subnets", REC_CLEARS, MAX_ELEMENTS, check_ip_subnet,
-		"in which static addresses may be"),
+		"subnets that static addresses may be in; none if only addressPools is set"),
 	REC_STRLIST(struct limit, parameters, "parameters", REC_CLEARS, MAX_ELEMENTS,
-		check_path, "that a claim may set"),
+		check_path, "parameters that a claim may set, like interface.mtu"),
 	REC_STRLIST(struct limit, final, "final", REC_OPTIONAL, MAX_ELEMENTS, check_path,
-		"that a claim may not set, so that the value of its class or of the pool "
-		"applies"),
+		"parameters that a claim must omit, so that the value of its class or of the "
+		"pool applies"),
 };
 
 static int check_limit(const void *rec, struct err *err)

@@ -34,20 +34,23 @@ static int check_not_empty(const char *text, struct err *err)
 
 static const struct rec_field pool_filter_fields[FILTER_MAX] = {
 	[FILTER_DEVICE_MANAGERS] = FILTER_FIELD(
-		device_managers, "deviceManagers", 0, check_manager_type, "types of managers"),
+		device_managers, "deviceManagers", 0, check_manager_type, "kinds of devices: dummy, sr-iov, rxQueue, macvlan"),
 	[FILTER_IF_NAMES] = FILTER_FIELD(
-		if_names, "ifNames", 0, check_any_if_name, "interface names on the host"),
+		if_names, "ifNames", 0, check_any_if_name,
+		"names of interfaces on the host; of virtual functions also alternative names"),
 	[FILTER_PF_NAMES] = FILTER_FIELD(
-		pf_names, "pfNames", 0, check_any_if_name, "names of physical functions, also as pf0#0-3,7"),
+		pf_names, "pfNames", 0, check_any_if_name,
+		"names or alternative names of physical functions, for all their VFs, or as pf0#0-3,7 for some. Ignored for dummies"),
 	[FILTER_PARENT_IF_NAMES] = FILTER_FIELD(parent_if_names, "parentIfNames", 0,
-		check_kernel_if_name, "names of parent interfaces"),
+		check_kernel_if_name,
+		"names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored for VFs; other devices never match"),
 	[FILTER_PCI_ADDRS] =
-		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_addr, "PCI addresses"),
+		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_addr, "PCI addresses, like 0000:03:00.1"),
 	[FILTER_VENDOR_IDS] = FILTER_FIELD(
 		vendor_ids, "vendorIDs", REC_PCI_ID, check_not_empty, "PCI vendor IDs, like 0x15b3"),
 	[FILTER_DEVICE_IDS] = FILTER_FIELD(
 		device_ids, "deviceIDs", REC_PCI_ID, check_not_empty, "PCI device IDs, like 0x1018"),
-	[FILTER_DRIVERS] = FILTER_FIELD(drivers, "drivers", 0, check_not_empty, "kernel drivers"),
+	[FILTER_DRIVERS] = FILTER_FIELD(drivers, "drivers", 0, check_not_empty, "kernel drivers, like mlx5_core or vfio-pci"),
 };
 REC_DESC(rec_pool_filter, struct pool_filter, "a filter", pool_filter_fields, NULL,
 	"which devices are in a pool: those that every list takes");
@@ -87,32 +90,41 @@ static int check_memlock(const char *text, struct err *err)
 }
 
 static const struct rec_field pool_fields[] = {
-	REC_STR(struct pool, name, "name", REC_REQUIRED, 0, check_pool_name, "unique name"),
+	REC_STR(struct pool, name, "name", REC_REQUIRED, 0, check_pool_name,
+		"unique name, at most 64 characters without a slash. DeviceClasses select devices by it, as their attribute pool"),
 	REC_SUB(struct pool, filter, "filter", REC_OPTIONAL, struct pool_filter,
-		&rec_pool_filter, "which devices are in it; absent: none; empty: all"),
+		&rec_pool_filter, "selects the devices that every non-empty list matches; absent: none; empty: all"),
 	REC_ENUM(struct pool, attach, "attach", REC_OPTIONAL, enum pool_attach, pool_attach_names,
-		"which program moves its devices into pods; default netclaim"),
+		"which program moves the devices into pods: netclaim, the default, or multus by a CNI plugin"),
 	REC_STR(struct pool, resource_name, "resourceName", REC_OPTIONAL, 0, check_resource_name,
-		"for Multus, and for the PCIDEVICE variables of containers"),
+		"a resource like vendor.com/name, for the PCIDEVICE variables of containers. Required with \"attach: multus\": "
+		"a NetworkAttachmentDefinition names it in its annotation k8s.v1.cni.cncf.io/resourceName"),
 	REC_ENUM(struct pool, multus_contract, "multusContract", REC_OPTIONAL, enum multus_contract,
-		multus_contract_names, "where Multus reads the device's ID; default attributes"),
+		multus_contract_names,
+		"where Multus reads a device's ID: by default in attributes; with cdi, for 4.1 to 4.3, in CDI names"),
 	REC_STRLIST(struct pool, offer, "offer", REC_OPTIONAL, 3, check_offer,
-		"what it offers of SR-IOV adapters; default: " POOL_VIRTUAL),
+		"what the pool offers of SR-IOV adapters; default " POOL_VIRTUAL ". With " POOL_PHYSICAL " a claim can get a whole "
+		"port while none has a VF of it; that needs the feature gate DRAPartitionableDevices"),
 	REC_STR(struct pool, driver, "driver", REC_DRIVER, 0, check_driver,
-		"that its functions are bound to while a claim has them"),
+		"the driver that each function is bound to while a claim has it"),
 	REC_STRLIST(struct pool, allowed_drivers, "allowedDrivers", REC_DRIVER, 1, check_driver,
-		"that a claim may ask for"),
+		"the drivers that a claim may ask for with its parameter driver"),
 	REC_ENUM(struct pool, vfio_interface, "vfioInterface", REC_OPTIONAL, enum vfio_interface,
-		vfio_interface_names, "which files of VFIO containers get; default group"),
+		vfio_interface_names,
+		"which files of VFIO containers get: by default the group's; with cdev, /dev/iommu and the function's"),
 	REC_BOOL(struct pool, allow_no_iommu, "allowNoIOMMU", REC_OPTIONAL,
 		"VFIO without an IOMMU, with which a pod can write all memory; default false"),
-	REC_BOOL(struct pool, add_vhost_mount, "addVhostMount", REC_OPTIONAL, "default of the parameter"),
-	REC_BOOL(struct pool, rdma, "rdma", REC_OPTIONAL, "default of the parameter"),
+	REC_BOOL(struct pool, add_vhost_mount, "addVhostMount", REC_OPTIONAL,
+		"whether containers get /dev/vhost-net and /dev/net/tun, unless their claim says otherwise"),
+	REC_BOOL(struct pool, rdma, "rdma", REC_OPTIONAL,
+		"whether pods get the RDMA device of their function, unless their claim says otherwise"),
 	REC_STR(struct pool, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, check_memlock,
-		"RLIMIT_MEMLOCK of the containers that have its devices"),
+		"RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited, or a quantity like 2Gi"),
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit,
-		"what claims may do with its devices, by namespace"),
-	REC_PACKED(struct pool, attributes, "attributes", REC_OPTIONAL, "further attributes of its devices"),
+		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; "
+		"without either the claim gets no device. In an entry an absent list allows everything"),
+	REC_PACKED(struct pool, attributes, "attributes", REC_OPTIONAL,
+		"further attributes of the devices: at most 16 names, each with a text, a whole number or a boolean"),
 };
 
 static int check_pool(const void *rec, struct err *err)
@@ -137,8 +149,9 @@ REC_DESC(rec_pool, struct pool, "a pool", pool_fields, check_pool, "a logical po
 
 static const struct rec_field device_attributes_fields[] = {
 	REC_SUB(struct device_attributes, filter, "filter", REC_REQUIRED, struct pool_filter, &rec_pool_filter,
-		"which devices get them"),
-	REC_PACKED(struct device_attributes, attributes, "attributes", REC_REQUIRED, "name -> text, whole number or boolean"),
+		"selects the devices, as the filter of a pool does"),
+	REC_PACKED(struct device_attributes, attributes, "attributes", REC_REQUIRED,
+		"at most 16 names, each with a text, a whole number or a boolean"),
 };
 
 static int check_device_attributes(const void *rec, struct err *err)

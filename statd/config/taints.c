@@ -3,13 +3,13 @@
 
 static const struct rec_field taint_fields[] = {
 	REC_ENUM(struct device_taints, effects[FAULT_NO_CARRIER], "noCarrier", REC_OPTIONAL,
-		enum taint_effect, taint_effect_names, "its port has no carrier"),
+		enum taint_effect, taint_effect_names, "for a device whose port has no carrier"),
 	REC_ENUM(struct device_taints, effects[FAULT_NO_DRIVER], "noDriver", REC_OPTIONAL,
-		enum taint_effect, taint_effect_names, "it has lost its driver"),
+		enum taint_effect, taint_effect_names, "for a device that has lost its driver"),
 	REC_ENUM(struct device_taints, effects[FAULT_PCI_ERROR], "pciError", REC_OPTIONAL,
-		enum taint_effect, taint_effect_names, "it has had a PCI error"),
+		enum taint_effect, taint_effect_names, "for a device that has had a PCI error"),
 	REC_ENUM(struct device_taints, effects[FAULT_NOT_CLEAN], "notClean", REC_OPTIONAL,
-		enum taint_effect, taint_effect_names, "it could not be restored after its last use"),
+		enum taint_effect, taint_effect_names, "for a device that could not be restored after its last use"),
 };
 REC_DESC(rec_device_taints, struct device_taints, "deviceTaints", taint_fields, NULL,
 	"the effects of the taints of devices: None, NoSchedule (the default) or NoExecute");
