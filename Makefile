@@ -5,6 +5,7 @@
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
 #	make check      install the dependencies, test every feature once (root, twenty minutes)
 #	make check-all  the same, then the other versions, the walks and the long tests (root, forty minutes more)
+#	make manifests  write k8s/crds and the names in k8s/parameters.yaml from the tables of fields
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
 #	make install    into $(DESTDIR)$(PREFIX), with systemd units; keeps an existing configuration in /etc
@@ -447,6 +448,9 @@ matrix: test-deps
 lint: test-deps
 	tests/run lint
 
+manifests: $(O)/statctl
+	scripts/manifests.py $< k8s
+
 format: test-deps
 	/usr/bin/python3 -B tests/lint.py
 
@@ -562,7 +566,7 @@ deb:
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

@@ -20,6 +20,7 @@ complete -c statctl -n '__fish_seen_subcommand_from pools' -a '(__statctl_run -o
 complete -c statctl -n '__fish_seen_subcommand_from explain' -a '(__statctl_users 3; __statctl_users 4)'
 complete -c statctl -n '__fish_seen_subcommand_from watch statedb' -a 'devices allocations'
 complete -c statctl -n '__fish_seen_subcommand_from check' -F
+complete -c statctl -n '__fish_seen_subcommand_from schema' -a config
 
 complete -c statctl -s o -l output -x -a 'table wide json yaml name svg' -d 'output format'
 complete -c statctl -l sort -x -d 'sort the rows by this column'

@@ -49,23 +49,23 @@ spec:
       expression: >-
         variables.configs.filter(c, c.?opaque.?driver.orValue("") in variables.drivers)
         .map(c, c.opaque.?parameters.orValue({})).filter(p, p.?kind.orValue("") != "VfConfig")
-    # the fields by type, in lower case: their names are not case-sensitive
+    # The fields by type, in lower case: their names are not case-sensitive. "make manifests" writes these five lists.
     - name: texts
       expression: >-
-        ["apiversion", "kind", "podifname", "ipv4addr", "ipv6addr", "driver"]
+        ["apiversion", "driver", "ipv4addr", "ipv6addr", "kind", "podifname"]
     - name: integers
       expression: >-
         ["vlan"]
     - name: booleans
       expression: >-
-        ["requirequeuelease", "addvhostmount", "rdma", "rdmaumad"]
+        ["addvhostmount", "rdma", "rdmaumad", "requirequeuelease"]
     - name: lists
       expression: >-
-        ["routes", "rules", "neighbors"]
+        ["neighbors", "routes", "rules"]
     - name: maps
       expression: >-
-        ["interfacesysctlipv4", "interfacesysctlipv6", "neighborsysctlipv4", "neighborsysctlipv6", "interface", "ethtool",
-        "vf", "rxqueue", "bond"]
+        ["bond", "ethtool", "interface", "interfacesysctlipv4", "interfacesysctlipv6", "neighborsysctlipv4",
+        "neighborsysctlipv6", "rxqueue", "vf"]
     - name: known
       expression: variables.texts + variables.integers + variables.booleans + variables.lists + variables.maps
     - name: unknown

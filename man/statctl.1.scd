@@ -24,13 +24,14 @@ Control characters in names do not reach the terminal.
 	Whether pods with claims can start. _serving_: they can. _degraded_: statd works, but
 	the kubelet has not registered the driver, the container runtime is not connected, a
 	process is missing, or the devices are not published; the list _Missing_ has the
-	reasons. _not ready_: statd is still starting. _not configured_: the cluster has no
+	reasons, and for a process that is not connected its unit and its value in the chart.
+	_not ready_: statd is still starting. _not configured_: the cluster has no
 	configuration for this node, so it offers no devices. The exit status shows the same.
 
 	For each process its state and since when, process ID, user ID, number of unanswered
 	calls, and details, with the reason if its last registration failed. The line _status_ shows for how many claims the status is not yet written to the API
 	server, the line _to repeat_ how many steps, such as a detach, wait for a daemon that has
-	not answered. The notes show other problems, such as an adapter that does not support the
+	not answered. The notes show other problems, such as that no device is in a pool, an adapter that does not support the
 	configured number of virtual functions, a record that cannot be read, or why a
 	claim's status could not be written; a note of a device manager begins with its
 	name. With an API server it also counts the requests that statd has sent since its
@@ -179,10 +180,11 @@ Control characters in names do not reach the terminal.
 	- _defaultRoute: Preferred_ for a request with static addresses, without an address pool and
 	  without a default route
 
-*schema*
+*schema* [*config*]
 	What the parameters of a claim may have, *netclaim*(5), as JSON Schema. With it an editor
 	completes and checks them in ResourceClaims, ResourceClaimTemplates and
-	DeviceClasses. Does not connect to statd.
+	DeviceClasses. With *config*, the same for the _spec_ of a
+	CiliumNetworkDriverNodeConfig. Does not connect to statd.
 
 *version*
 	The versions of statctl and of the running statd.

@@ -37,8 +37,8 @@ static const struct command commands[] = {
 		"which network of a pod gets which device from Multus, and what goes wrong", run_multus},
 	{"check", "[FILE]...", true, OPTION_DRIVER | OPTION_CHECK, 1u << OUTPUT_TABLE | TREES,
 		"whether claims and configurations are accepted, and what they do; offline", run_check},
-	{"schema", NULL, false, OPTION_DRIVER, 1u << OUTPUT_JSON,
-		"what a claim's parameters may have, as JSON Schema for editors", run_schema},
+	{"schema", "[config]", false, OPTION_DRIVER, 1u << OUTPUT_JSON,
+		"a claim's parameters, or a configuration, as JSON Schema for editors", run_schema},
 	{"version", NULL, false, 0, 1u << OUTPUT_TABLE, "the versions of statctl and statd", run_version},
 	{"help", NULL, false, 0, 1u << OUTPUT_TABLE, "the options and commands", NULL},
 };

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The schema for editors (JSON Schema, draft 7): what the parameters of this driver may have, from the table by
- * which statd reads them.
+ * Schemas (JSON Schema, draft 7) of the parameters of this driver and of a node's configuration, from the tables by
+ * which statd reads them. They serve editors, and scripts/manifests.py, which writes k8s/crds from them.
  *
- * It is one for whole objects, claims, templates and classes, because that is what people edit. Of these it says
- * nothing but what an entry for this driver may have.
+ * They are for whole objects, because that is what people edit. Of claims, templates and classes the schema says
+ * nothing but what an entry for this driver may have, and of a configuration nothing but its spec.
  */
 #include "statctl/commands.h"
 #include "statd/claims/parameters.h"
+#include "statd/config/config.h"
+
+#define DRAFT "http://json-schema.org/draft-07/schema#"
 
 /* --- fields ----------------------------------------------------------------------------------- */
 
@@ -169,12 +172,11 @@ static json_t *of_configs(const char *driver)
 	return json_pack("{so}", "items", member("opaque", opaque));
 }
 
-int run_schema(struct statctl *s UNUSED, const struct request *request, struct err *err UNUSED)
+static json_t *of_claims(const char *driver)
 {
-	json_t *schema = json_pack("{ss ss s{so so so}}", "$schema",
-		"http://json-schema.org/draft-07/schema#", "title",
+	json_t *schema = json_pack("{ss ss s{so so so}}", "$schema", DRAFT, "title",
 		"Claims, claim templates and device classes with parameters for netclaim", "definitions",
-		"parameters", of_parameters(), "configs", of_configs(request->driver),
+		"parameters", of_parameters(), "configs", of_configs(driver),
 		"devices", member("devices", member("config", reference("configs"))));
 	/* of a class, a claim and a template */
 	json_t *spec = member("config", reference("configs"));
@@ -183,6 +185,23 @@ int run_schema(struct statctl *s UNUSED, const struct request *request, struct e
 	put(properties, "devices", member("config", reference("configs")));
 	put(properties, "spec", reference("devices"));
 	put(schema, "properties", json_pack("{so}", "spec", spec));
-	output_tree(request->format, schema);
+	return schema;
+}
+
+static json_t *of_node_config(void)
+{
+	return json_pack("{ss ss s{so}}", "$schema", DRAFT, "title", CONFIG_KIND, "properties", "spec",
+		of_record(config_spec_table()));
+}
+
+int run_schema(struct statctl *s UNUSED, const struct request *request, struct err *err)
+{
+	const char *name = request->operands[0];
+
+	if (name && !str_equal(name, "config")) {
+		(void)err_set(err, ERR_INVALID, "unknown schema \"%.64s\": write config, or nothing for that of claims", name);
+		return RUN_USAGE;
+	}
+	output_tree(request->format, name ? of_node_config() : of_claims(request->driver));
 	return EXIT_SUCCESS;
 }

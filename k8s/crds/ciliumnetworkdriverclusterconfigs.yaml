@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The configuration of a group of nodes, from which the operator creates the configuration of each node. This
-# definition accepts objects that were written for Cilium's definition of the same name, with the same
-# defaults. spec.spec is the spec of ciliumnetworkdrivernodeconfigs.yaml; a test compares them.
+# Do not edit: "make manifests" writes this file from statd's tables and scripts/crds.yaml.
+# It accepts objects that were written for Cilium's definition of the same name, with its defaults.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -11,841 +10,789 @@ spec:
   scope: Cluster
   names:
     categories:
-      - cilium
+    - cilium
     kind: CiliumNetworkDriverClusterConfig
     listKind: CiliumNetworkDriverClusterConfigList
     plural: ciliumnetworkdriverclusterconfigs
     shortNames:
-      - ndcc
+    - ndcc
     singular: ciliumnetworkdriverclusterconfig
   versions:
-    - name: v2alpha1
-      served: true
-      storage: true
-      subresources:
-        status: {}
-      additionalPrinterColumns:
-        - name: Nodes
-          description: Nodes that the configuration applies to.
-          type: integer
-          jsonPath: .status.nodes.selected
-        - name: Updated
-          description: Those of them whose CiliumNetworkDriverNodeConfig has it.
-          type: integer
-          jsonPath: .status.nodes.updated
-        - name: Applied
-          description: Those that report that they run all of it.
-          type: integer
-          jsonPath: .status.nodes.applied
-        - name: Refused
-          description: Those that report that it is invalid on them.
-          type: integer
-          jsonPath: .status.nodes.refused
-        - name: Everywhere
-          description: True if all nodes have it and none is still busy with it.
-          type: string
-          jsonPath: .status.conditions[?(@.type=="RolledOut")].status
-        - name: Conflicting
-          description: >-
-            True if an older configuration already applies to one of the nodes; then this one applies to none.
-          type: string
-          jsonPath: .status.conditions[?(@.type=="cilium.io/ConflictingClusterConfiguration")].status
-        - name: Age
-          type: date
-          jsonPath: .metadata.creationTimestamp
-      schema:
-        openAPIV3Schema:
-          description: >-
-            Configures netclaim on a group of nodes. The operator maintains a CiliumNetworkDriverNodeConfig with this
-            spec for each node that the selector matches. A node belongs to one such configuration: the oldest that
-            selects it, and among equally old ones the first by name. A configuration that selects a node of another
-            one applies to no node at all.
-          type: object
-          required:
-            - spec
-          properties:
-            apiVersion:
-              description: API version, cilium.io/v2alpha1.
-              type: string
-            kind:
-              description: Always CiliumNetworkDriverClusterConfig.
-              type: string
-            metadata:
-              type: object
-            status:
-              description: State of the configuration; written by the operator.
-              type: object
-              properties:
-                observedGeneration:
-                  description: The metadata.generation that the status is about.
-                  type: integer
-                  format: int64
-                nodes:
-                  description: Numbers of nodes.
+  - name: v2alpha1
+    served: true
+    storage: true
+    subresources:
+      status: {}
+    additionalPrinterColumns:
+    - description: Nodes that the configuration applies to.
+      type: integer
+      name: Nodes
+      jsonPath: .status.nodes.selected
+    - description: Those of them whose CiliumNetworkDriverNodeConfig has it.
+      type: integer
+      name: Updated
+      jsonPath: .status.nodes.updated
+    - description: Those that report that they run all of it.
+      type: integer
+      name: Applied
+      jsonPath: .status.nodes.applied
+    - description: Those that report that it is invalid on them.
+      type: integer
+      name: Refused
+      jsonPath: .status.nodes.refused
+    - name: Everywhere
+      description: True if all nodes have it and none is still busy with it.
+      type: string
+      jsonPath: .status.conditions[?(@.type=="RolledOut")].status
+    - name: Conflicting
+      description: True if an older configuration already applies to one of the nodes; then this one applies to
+        none.
+      type: string
+      jsonPath: .status.conditions[?(@.type=="cilium.io/ConflictingClusterConfiguration")].status
+    - name: Age
+      type: date
+      jsonPath: .metadata.creationTimestamp
+    schema:
+      openAPIV3Schema:
+        description: 'Configures netclaim on a group of nodes. The operator maintains a CiliumNetworkDriverNodeConfig
+          with this spec for each node that the selector matches. A node belongs to one such configuration: the
+          oldest that selects it, and among equally old ones the first by name. A configuration that selects a node
+          of another one applies to no node at all.'
+        type: object
+        required:
+        - spec
+        properties:
+          apiVersion:
+            description: API version, cilium.io/v2alpha1.
+            type: string
+          kind:
+            description: Always CiliumNetworkDriverClusterConfig.
+            type: string
+          metadata:
+            type: object
+          status:
+            description: State of the configuration; written by the operator.
+            type: object
+            properties:
+              observedGeneration:
+                description: The metadata.generation that the status is about.
+                type: integer
+                format: int64
+              nodes:
+                description: Numbers of nodes.
+                type: object
+                properties:
+                  selected:
+                    description: Nodes that the configuration applies to.
+                    type: integer
+                  updated:
+                    description: Those of them whose CiliumNetworkDriverNodeConfig has it.
+                    type: integer
+                  applied:
+                    description: Those that report that they run all of it.
+                    type: integer
+                  refused:
+                    description: Those that report that it is invalid on them.
+                    type: integer
+              conditions:
+                description: cilium.io/ConflictingClusterConfiguration has status True while an older configuration
+                  applies to one of the nodes, and is absent otherwise. RolledOut has status True if all nodes have
+                  the configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
+                  InvalidNodeSelector or AddressesNotDivided, and its message names the node or the mistake. AddressesExhausted
+                  has status True while an address pool has no address left for a node that needs one, or no unused
+                  address at all; it is absent if there are no ranges to divide.
+                type: array
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - type
+                items:
+                  description: One condition.
                   type: object
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
                   properties:
-                    selected:
-                      description: Nodes that the configuration applies to.
-                      type: integer
-                    updated:
-                      description: Those of them whose CiliumNetworkDriverNodeConfig has it.
-                      type: integer
-                    applied:
-                      description: Those that report that they run all of it.
-                      type: integer
-                    refused:
-                      description: Those that report that it is invalid on them.
-                      type: integer
-                conditions:
-                  description: >-
-                    cilium.io/ConflictingClusterConfiguration has status True while an older configuration applies to
-                    one of the nodes, and is absent otherwise. RolledOut has status True if all nodes have the
-                    configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
-                    InvalidNodeSelector or AddressesNotDivided, and its message names the node or the mistake.
-                    AddressesExhausted has status True while an address pool has no address left for a node that
-                    needs one, or no unused address at all; it is absent if there are no ranges to divide.
-                  type: array
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type
-                  items:
-                    description: One condition.
-                    type: object
-                    required:
-                      - lastTransitionTime
-                      - message
-                      - reason
-                      - status
-                      - type
-                    properties:
-                      lastTransitionTime:
-                        description: When status last changed.
-                        type: string
-                        format: date-time
-                      message:
-                        description: A message for people; may be empty.
-                        type: string
-                        maxLength: 32768
-                      observedGeneration:
-                        description: The object's metadata.generation to which the condition applies.
-                        type: integer
-                        format: int64
-                        minimum: 0
-                      reason:
-                        description: The reason for status, as one word for programs.
-                        type: string
-                        minLength: 1
-                        maxLength: 1024
-                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                      status:
-                        description: Whether the condition applies.
-                        type: string
-                        enum:
-                          - "True"
-                          - "False"
-                          - Unknown
-                      subnets:
-                        description: >-
-                          Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an
-                          address.
-                        type: array
-                        x-kubernetes-list-type: atomic
-                        items:
-                          type: string
-                      type:
-                        description: The kind of condition.
-                        type: string
-                        maxLength: 316
-                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
-            spec:
-              description: The nodes, and the devices that are managed on them.
-              type: object
-              required:
-                - spec
-              properties:
-                nodeSelector:
-                  description: Selects nodes by their labels. Absent or empty, it selects every node.
-                  type: object
-                  x-kubernetes-map-type: atomic
-                  properties:
-                    matchExpressions:
-                      description: Conditions on labels; all of them must apply.
-                      type: array
-                      x-kubernetes-list-type: atomic
-                      items:
-                        description: A condition on one label.
-                        type: object
-                        required:
-                          - key
-                          - operator
-                        properties:
-                          key:
-                            description: Name of the label.
-                            type: string
-                          operator:
-                            description: How the label is compared with values.
-                            type: string
-                            enum:
-                              - In
-                              - NotIn
-                              - Exists
-                              - DoesNotExist
-                          values:
-                            description: For In and NotIn at least one value, for the other operators none.
-                            type: array
-                            x-kubernetes-list-type: atomic
-                            items:
-                              type: string
-                    matchLabels:
-                      description: Labels that a node must have, with these values.
-                      type: object
-                      additionalProperties:
-                        type: string
-                        maxLength: 63
-                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
-                spec:
-                  description: >-
-                    The devices that are managed on each of the nodes, and the pools in which they are offered.
-                  type: object
-                  properties:
-                    driverName:
-                      description: >-
-                        Name under which the driver registers with the kubelet and with the container runtime: a DNS
-                        name. DeviceClasses and claims refer to it. If you change the default, change the driver's
-                        RBAC rules and admission policies too.
+                    lastTransitionTime:
+                      description: When status last changed.
                       type: string
-                      default: networkdriver.cilium.io
-                    draRegistrationRetryInterval:
-                      description: Seconds between two attempts to register with the kubelet.
+                      format: date-time
+                    message:
+                      description: A message for people; may be empty.
+                      type: string
+                      maxLength: 32768
+                    observedGeneration:
+                      description: The object's metadata.generation to which the condition applies.
                       type: integer
                       format: int64
-                      default: 1
-                    draRegistrationTimeout:
-                      description: Seconds after which an attempt to register fails.
-                      type: integer
-                      format: int64
-                      default: 5
-                    draRegistrationMaxAttempts:
-                      description: Number of attempts after which the registration is reported as failed; the driver continues to try.
-                      type: integer
-                      format: int64
-                      default: 10
-                    addressPools:
-                      description: >-
-                        Pools of IP addresses for the interfaces of pods. A claim names one in the parameter interface.addressPool; the
-                        pod then gets an address of each family that the pool has, and keeps it as long as its device.
+                      minimum: 0
+                    reason:
+                      description: The reason for status, as one word for programs.
+                      type: string
+                      minLength: 1
+                      maxLength: 1024
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                    status:
+                      description: Whether the condition applies.
+                      type: string
+                      enum:
+                      - 'True'
+                      - 'False'
+                      - Unknown
+                    subnets:
                       type: array
-                      x-kubernetes-list-type: atomic
-                      items:
-                        description: A pool of IP addresses.
-                        type: object
-                        required:
-                          - name
-                        properties:
-                          addressesPerNode:
-                            description: >-
-                              How many addresses of each family a node gets when the operator divides the ranges. By default a
-                              node's part grows with the addresses that it uses.
-                            type: integer
-                            minimum: 1
-                            maximum: 65536
-                          conflictDetection:
-                            description: >-
-                              Whether other hosts are asked for an address before a pod gets it. If it is not set, they are asked
-                              if the address is in a subnet of the node.
-                            type: boolean
-                          nodeLocal:
-                            description: >-
-                              Each node has a network of its own, so all nodes may have the same ranges. The operator then does
-                              not divide them.
-                            type: boolean
-                          reconcilerDisabled:
-                            description: >-
-                              For the plugin whereabouts, which is refused without it: its reconciler does not run in this cluster.
-                              It would give the addresses of running pods to other pods.
-                            type: boolean
-                          withoutPart:
-                            description: Set by the operator. Subnets of the ranges of which it has no part left for this node.
-                            type: array
-                            items:
-                              type: string
-                          dhcp:
-                            description: >-
-                              Instead of ranges: a DHCP server in the network of the device. The node must run ipam-dhcp.
-                            type: object
-                          ipam:
-                            description: >-
-                              An IPAM plugin of CNI instead of ranges: its type and its settings, as in a network configuration of CNI. The
-                              node must run ipam-cni.
-                            type: object
-                            required:
-                              - type
-                            properties:
-                              type:
-                                description: Name of the plugin's program.
-                                type: string
-                                pattern: ^[A-Za-z0-9_-][A-Za-z0-9._-]*$
-                            x-kubernetes-preserve-unknown-fields: true
-                          name:
-                            description: Unique name of the pool, at most 64 characters without a slash.
-                            type: string
-                            pattern: ^[^/]+$
-                          ranges:
-                            description: Parts of subnets. Of each family, the address is from the first range that has a free one.
-                            type: array
-                            items:
-                              description: A part of a subnet.
-                              type: object
-                              required:
-                                - subnet
-                              properties:
-                                gateway:
-                                  description: Address of the router, which no pod gets.
-                                  type: string
-                                rangeEnd:
-                                  description: Last address for pods; by default the last of the subnet.
-                                  type: string
-                                rangeStart:
-                                  description: First address for pods; by default the first of the subnet.
-                                  type: string
-                                subnet:
-                                  description: The subnet, such as 10.20.0.0/24.
-                                  type: string
-                          routes:
-                            description: Routes for pods whose claims ask for no routes.
-                            type: array
-                            items:
-                              description: A route by the interface.
-                              type: object
-                              required:
-                                - destination
-                              properties:
-                                advMSS:
-                                  description: TCP segment size to announce.
-                                  type: integer
-                                destination:
-                                  description: Subnet, or 'default', whose family is that of the gateway.
-                                  type: string
-                                gateway:
-                                  description: Next hop.
-                                  type: string
-                                metric:
-                                  description: The route with the lowest one is used.
-                                  type: integer
-                                mtu:
-                                  description: MTU of the path.
-                                  type: integer
-                                onLink:
-                                  description: The gateway is on the link even if no subnet has it.
-                                  type: boolean
-                                scope:
-                                  description: Scope of an IPv4 route by its number, 0 for global, 253 for link, 254 for host.
-                                  type: integer
-                                source:
-                                  description: Preferred source address.
-                                  type: string
-                                table:
-                                  description: Routing table; 0 is the main table, or that of the interface's VRF.
-                                  type: integer
-                    clusterSubnets:
-                      description: Subnets of the cluster's pods and Services, which pods keep reaching by their own interface.
-                      type: array
-                      maxItems: 32
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
-                    deviceAttributes:
-                      description: >-
-                        Attributes for selectors and constraints, such as a rail or a switch. A later entry
-                        replaces the value of an earlier one, and of the pool.
-                      type: array
-                      x-kubernetes-list-type: atomic
-                      items:
-                        description: Attributes for the devices that a filter matches.
-                        type: object
-                        required:
-                          - attributes
-                          - filter
-                        properties:
-                          attributes:
-                            description: >-
-                              The attributes: at most 16 names, each with a text,
-                              a whole number or a boolean.
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          filter:
-                            description: Selects the devices, as the filter of a pool does.
-                            type: object
-                            properties:
-                              deviceIDs:
-                                description: PCI device IDs, such as 0x1018.
-                                type: array
-                                items:
-                                  type: string
-                              deviceManagers:
-                                description: Kinds of devices, any of dummy, sr-iov and rxQueue.
-                                type: array
-                                items:
-                                  type: string
-                              drivers:
-                                description: Kernel drivers that devices are bound to, such as mlx5_core or vfio-pci.
-                                type: array
-                                items:
-                                  type: string
-                              ifNames:
-                                description: >-
-                                  Names of interfaces on the host; for virtual functions also alternative names.
-                                type: array
-                                items:
-                                  type: string
-                              parentIfNames:
-                                description: >-
-                                  Names of parent interfaces. Ignored for virtual functions; other devices have no
-                                  parent and never match.
-                                type: array
-                                items:
-                                  type: string
-                              pciAddrs:
-                                description: PCI addresses in the form of sysfs, such as 0000:03:00.1.
-                                type: array
-                                items:
-                                  type: string
-                              pfNames:
-                                description: >-
-                                  Names or alternative names of physical functions; matches their virtual functions.
-                                  Ignored for dummy interfaces.
-                                type: array
-                                items:
-                                  type: string
-                              vendorIDs:
-                                description: PCI vendor IDs, such as 0x15b3.
-                                type: array
-                                items:
-                                  type: string
-                    deviceTaints:
-                      description: >-
-                        Effects of the taints that devices with faults get. With None a device has no taint; with NoSchedule it is not
-                        allocated to further claims; with NoExecute pods that use it are evicted as well.
+                      description: 'Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which
+                        pods wait for an address.'
+                    type:
+                      description: The kind of condition.
+                      type: string
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+          spec:
+            description: The nodes, and the devices that are managed on them.
+            type: object
+            required:
+            - spec
+            properties:
+              nodeSelector:
+                description: Selects nodes by their labels. Absent or empty, it selects every node.
+                type: object
+                x-kubernetes-map-type: atomic
+                properties:
+                  matchExpressions:
+                    description: Conditions on labels; all of them must apply.
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    items:
+                      description: A condition on one label.
                       type: object
+                      required:
+                      - key
+                      - operator
                       properties:
-                        noCarrier:
-                          description: Of a device whose port has no carrier.
+                        key:
+                          description: Name of the label.
                           type: string
-                          default: NoSchedule
-                          enum:
-                            - None
-                            - NoSchedule
-                            - NoExecute
-                        noDriver:
-                          description: Of a device that has lost its driver.
+                        operator:
+                          description: How the label is compared with values.
                           type: string
-                          default: NoSchedule
                           enum:
-                            - None
-                            - NoSchedule
-                            - NoExecute
-                        notClean:
-                          description: Of a device that could not be restored after its last use.
-                          type: string
-                          default: NoSchedule
-                          enum:
-                            - None
-                            - NoSchedule
-                            - NoExecute
-                        pciError:
-                          description: Of a device that has had a PCI error.
-                          type: string
-                          default: NoSchedule
-                          enum:
-                            - None
-                            - NoSchedule
-                            - NoExecute
-                    deviceManagerConfigs:
-                      description: >-
-                        One section for each kind of device. A kind is managed if its section exists and is enabled.
+                          - In
+                          - NotIn
+                          - Exists
+                          - DoesNotExist
+                        values:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                          description: For In and NotIn at least one value, for the other operators none.
+                  matchLabels:
+                    description: Labels that a node must have, with these values.
+                    type: object
+                    additionalProperties:
+                      type: string
+                      maxLength: 63
+                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+              spec:
+                description: The devices that are managed on each of the nodes, and the pools in which they are
+                  offered.
+                type: object
+                properties:
+                  addressPools:
+                    description: IP addresses for pods. A claim names a pool in interface.addressPool, and gets
+                      an address of each of its families.
+                    type: array
+                    items:
                       type: object
+                      required:
+                      - name
                       properties:
-                        dummy:
-                          description: Dummy interfaces, which are created on demand and need no hardware.
+                        addressesPerNode:
+                          description: 'Addresses of each family for a node when the operator divides the ranges;
+                            unset: as many as it needs.'
+                          type: integer
+                          minimum: 1
+                          maximum: 65536
+                        conflictDetection:
+                          description: 'Whether other hosts are asked for an address before a pod gets it; unset:
+                            if it is in a subnet of the node.'
+                          type: boolean
+                        dhcp:
+                          description: 'Instead of ranges: {}, for a DHCP server in the device''s network. The node
+                            must run ipam-dhcp.'
                           type: object
-                          properties:
-                            enabled:
-                              description: Whether dummy interfaces are offered.
-                              type: boolean
-                              default: false
-                            count:
-                              description: Number of interfaces to offer, named dummy0, dummy1 and so on.
-                              type: integer
-                              minimum: 0
-                              default: 0
-                        sriov:
-                          description: Virtual functions of network adapters with SR-IOV.
-                          type: object
-                          properties:
-                            enabled:
-                              description: Whether virtual functions are offered.
-                              type: boolean
-                              default: false
-                            sysBusPCIDevPath:
-                              description: >-
-                                Mount point of the host's sysfs, despite the field's name: the PCI devices are in
-                                bus/pci/devices below it. If it is empty or absent the manager uses the path that it
-                                was started with, by default /host/sys.
-                              type: string
-                            nics:
-                              description: >-
-                                Adapters without virtual functions that are offered whole: names, alternative names, MAC addresses,
-                                PCI addresses, or patterns of them.
-                              type: array
-                              maxItems: 1024
-                              items:
-                                type: string
-                            resetFunctions:
-                              description: >-
-                                Whether a virtual function is unbound from its driver and bound again after each
-                                claim, so that no setting of a pod remains. Default false.
-                              type: boolean
-                            ifaces:
-                              description: >-
-                                Physical functions for which virtual functions are created. Existing virtual functions
-                                are offered even if their physical function is not listed.
-                              type: array
-                              x-kubernetes-list-type: map
-                              x-kubernetes-list-map-keys:
-                                - ifName
-                              items:
-                                description: A physical function.
-                                type: object
-                                required:
-                                  - ifName
-                                properties:
-                                  ifName:
-                                    description: Name of its interface on the host, or an alternative name of it.
-                                    type: string
-                                  bringUp:
-                                    description: >-
-                                      Whether its interface is brought up whenever it is down. Default false: its virtual
-                                      functions then have the fault no-carrier.
-                                    type: boolean
-                                  vfCount:
-                                    description: >-
-                                      Number of virtual functions to create if it has none. Existing ones are kept,
-                                      whatever their number. Cannot be changed.
-                                    type: integer
-                                    default: 0
-                                    x-kubernetes-validations:
-                                      - rule: self == oldSelf
-                                        message: VFCount is immutable
-                        rxQueue:
-                          description: Receive queues of network adapters, each of which is leased to one pod.
-                          type: object
-                          properties:
-                            enabled:
-                              description: Whether receive queues are offered.
-                              type: boolean
-                              default: false
-                            ifaces:
-                              description: The adapters whose receive queues are offered, one device for each.
-                              type: array
-                              minItems: 1
-                              x-kubernetes-list-type: map
-                              x-kubernetes-list-map-keys:
-                                - ifName
-                              items:
-                                description: A network adapter.
-                                type: object
-                                required:
-                                  - ifName
-                                properties:
-                                  ifName:
-                                    description: Name of its interface on the host.
-                                    type: string
-                                  count:
-                                    description: >-
-                                      Number of receive queues that are reserved for pods, the highest first. At least
-                                      one more must be active.
-                                    type: integer
-                                    minimum: 1
-                                    default: 1
-                                  headerSplit:
-                                    description: Turns on header split of the adapter, for zero-copy receive of io_uring.
-                                    type: boolean
-                                  headerSplitThreshold:
-                                    description: Smaller packets are not split. The default is 0, which io_uring needs.
-                                    type: integer
-                                    minimum: 0
-                                    maximum: 65535
-                        macvlan:
-                          description: Children of interfaces of the host, which are macvlan, ipvlan or VLAN interfaces.
-                          type: object
-                          properties:
-                            enabled:
-                              description: Whether children are offered.
-                              type: boolean
-                              default: false
-                            ifaces:
-                              description: The parents.
-                              type: array
-                              maxItems: 256
-                              x-kubernetes-list-type: map
-                              x-kubernetes-list-map-keys:
-                                - parentIfName
-                              items:
-                                description: An interface whose children are offered.
-                                type: object
-                                required:
-                                  - parentIfName
-                                properties:
-                                  parentIfName:
-                                    description: Its name on the host.
-                                    type: string
-                                  hostAccess:
-                                    description: Whether the node reaches the macvlan children of this parent. By default it does not.
-                                    type: boolean
-                                  count:
-                                    description: Number of children that pods can have at a time.
-                                    type: integer
-                                    minimum: 0
-                                    maximum: 4096
-                                    default: 0
-                                  type:
-                                    description: What the children are. Without type and mode each claim chooses.
-                                    type: string
-                                    enum:
-                                      - macvlan
-                                      - ipvlan
-                                      - vlan
-                                  mode:
-                                    description: The mode of macvlan, by default bridge, or of ipvlan, by default l2.
-                                    type: string
-                                    enum:
-                                      - private
-                                      - vepa
-                                      - bridge
-                                      - passthru
-                                      - source
-                                      - l2
-                                      - l3
-                                      - l3s
-                                  sourceMACs:
-                                    description: In mode source, the senders that a child receives from.
-                                    type: array
-                                    maxItems: 64
-                                    items:
-                                      type: string
-                                  shared:
-                                    description: Whether the parent is one device that count claims can share.
-                                    type: boolean
-                                  bandwidth:
-                                    description: Bits per second that the shares may book, such as 10G; by default the link's speed.
-                                    type: string
-                        eswitchSriov:
-                          description: >-
-                            Exists in Cilium's definition only; netclaim has no such manager. The server keeps the
-                            section unchanged, so that the node can refuse it by name instead of ignoring it silently.
+                        ipam:
+                          description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
+                            of CNI. The node must run ipam-cni.'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
-                    pools:
-                      description: >-
-                        The pools in which devices are offered. A device belongs to the first pool, in alphabetical
-                        order, whose filter matches it; a device that no filter matches is not offered. Pool names
-                        must be unique, and so must interfaces and PCI addresses in the filters of all pools; the node
-                        checks this.
-                      type: array
-                      x-kubernetes-list-type: atomic
-                      items:
-                        description: A pool of devices for one purpose.
-                        type: object
-                        required:
-                          - name
-                        properties:
-                          name:
-                            description: >-
-                              Name of the pool, at most 64 characters without a slash. DeviceClasses can select
-                              devices by it: it is their attribute 'pool'.
-                            type: string
-                            pattern: ^[^/]+$
-                          attach:
-                            description: >-
-                              Which program moves the devices of the pool into pods: netclaim, the default, or multus,
-                              which calls a CNI plugin for it. netclaim then prepares the devices, and restores them
-                              after the pod.
-                            type: string
-                            enum:
-                              - netclaim
-                              - multus
-                          resourceName:
-                            description: >-
-                              A resource such as vendor.com/name, from which the names of the containers' PCIDEVICE
-                              variables are made. Required with "attach: multus": NetworkAttachmentDefinitions name it
-                              in their annotation k8s.v1.cni.cncf.io/resourceName.
-                            type: string
-                            maxLength: 64
-                          multusContract:
-                            description: >-
-                              For "attach: multus": where Multus reads which device a pod has. By default in
-                              attributes of the ResourceSlice; with cdi, for Multus 4.1 to 4.3, in the names of CDI
-                              devices.
-                            type: string
-                            enum:
-                              - attributes
-                              - cdi
-                          offer:
-                            description: >-
-                              What the pool offers of SR-IOV adapters; by default virtual functions. With physicalFunctions a claim can get a
-                              whole port, while no claim has a virtual function of it, and only if the API server has the feature gate
-                              DRAPartitionableDevices.
-                            type: array
-                            items:
+                          required:
+                          - type
+                          properties:
+                            type:
+                              description: Name of the plugin's program.
                               type: string
-                              enum:
-                                - virtualFunctions
-                                - physicalFunctions
-                                - infiniBandFunctions
-                          driver:
-                            description: >-
-                              The driver that each function of the pool is bound to while a claim has it.
-                            type: string
-                            enum:
-                              - vfio-pci
-                          allowedDrivers:
-                            description: >-
-                              The drivers that a claim may ask for with its parameter driver.
-                            type: array
-                            maxItems: 1
-                            items:
-                              type: string
-                              enum:
-                                - vfio-pci
-                          vfioInterface:
-                            description: >-
-                              Which files of VFIO containers get: by default those of the IOMMU group; with cdev,
-                              /dev/iommu and the function's own.
-                            type: string
-                            enum:
-                              - group
-                              - cdev
-                          allowNoIOMMU:
-                            description: >-
-                              Whether VFIO may be used without an IOMMU. A pod can then write all memory of the node.
-                            type: boolean
-                          addVhostMount:
-                            description: >-
-                              Whether containers get /dev/vhost-net and /dev/net/tun, unless their claim says otherwise.
-                            type: boolean
-                          rdma:
-                            description: >-
-                              Whether pods get the RDMA device of their function, unless their claim says otherwise.
-                            type: boolean
-                          limits:
-                            description: >-
-                              What claims may do with the devices of the pool. The entry that names a claim's
-                              namespace applies, or else the one that names none; without either the claim
-                              gets no device. In an entry an absent list allows everything.
-                            type: array
-                            x-kubernetes-list-type: atomic
-                            items:
-                              description: The limits for some namespaces.
-                              type: object
-                              properties:
-                                namespaces:
-                                  description: >-
-                                    Namespaces whose claims the entry is for.
-                                  type: array
-                                  items:
-                                    type: string
-                                vlans:
-                                  description: >-
-                                    VLANs in which a device may be, such as 100 or 200-299. 0 allows a device
-                                    without a VLAN.
-                                  type: array
-                                  items:
-                                    description: A VLAN or a range.
-                                    x-kubernetes-int-or-string: true
-                                addressPools:
-                                  description: >-
-                                    Address pools that a device may use. If only subnets is set, none.
-                                  type: array
-                                  items:
-                                    type: string
-                                subnets:
-                                  description: >-
-                                    Subnets in which static addresses may be. If only addressPools is set, none.
-                                  type: array
-                                  items:
-                                    type: string
-                                parameters:
-                                  description: >-
-                                    Parameters that a claim may set, such as podIfName or interface.mtu.
-                                  type: array
-                                  items:
-                                    type: string
-                                final:
-                                  description: >-
-                                    Parameters that a claim may not set, so that the value of its class or of the
-                                    pool applies.
-                                  type: array
-                                  items:
-                                    type: string
-                          attributes:
-                            description: >-
-                              Further attributes of the devices of the pool: at most 16 names, each with a text,
-                              a whole number or a boolean.
+                              pattern: ^[A-Za-z0-9_-][A-Za-z0-9._-]*$
+                        name:
+                          description: Unique name, at most 64 characters without a slash.
+                          type: string
+                          pattern: ^[^/]+$
+                        nodeLocal:
+                          description: Each node has a network of its own, so the operator gives all nodes the same
+                            ranges.
+                          type: boolean
+                        ranges:
+                          description: Parts of subnets. A pod gets one address of each family, from the first range
+                            with a free one.
+                          type: array
+                          items:
                             type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          memlockLimit:
-                            description: >-
-                              RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited, or a quantity
-                              such as 2Gi.
+                            required:
+                            - subnet
+                            properties:
+                              gateway:
+                                description: Address of the router, which no pod gets.
+                                type: string
+                              rangeEnd:
+                                description: 'Last address for pods; unset: the subnet''s last.'
+                                type: string
+                              rangeStart:
+                                description: 'First address for pods; unset: the subnet''s first.'
+                                type: string
+                              subnet:
+                                description: The subnet, such as 10.20.0.0/24.
+                                type: string
+                        reconcilerDisabled:
+                          description: 'Required for the plugin whereabouts: its reconciler, which would give away
+                            the addresses of running pods, does not run.'
+                          type: boolean
+                        routes:
+                          description: Routes for pods whose claims ask for no routes.
+                          type: array
+                          items:
+                            type: object
+                            required:
+                            - destination
+                            properties:
+                              advMSS:
+                                description: TCP segment size to announce.
+                                type: integer
+                              destination:
+                                description: Subnet, or "default", whose family is that of the gateway.
+                                type: string
+                              gateway:
+                                description: Next hop.
+                                type: string
+                              metric:
+                                description: The route with the lowest metric is used.
+                                type: integer
+                              mtu:
+                                description: MTU of the path.
+                                type: integer
+                              onLink:
+                                description: The gateway is on the link even if no subnet has it.
+                                type: boolean
+                              scope:
+                                description: 'Scope of an IPv4 route by its number: 0 global, 253 link, 254 host.'
+                                type: integer
+                              source:
+                                description: Preferred source address.
+                                type: string
+                              table:
+                                description: Routing table; 0 is the main table, or that of the interface's VRF.
+                                type: integer
+                        withoutPart:
+                          description: 'Set by the operator: subnets of which it has no part for this node.'
+                          type: array
+                          items:
                             type: string
-                          filter:
-                            description: >-
-                              Selects the devices of the pool: those that every non-empty list matches. An empty
-                              filter matches all devices, a pool without a filter none.
+                    x-kubernetes-list-type: atomic
+                  clusterSubnets:
+                    description: Subnets of the cluster's pods and Services, which pods keep reaching by their own
+                      interface.
+                    type: array
+                    items:
+                      type: string
+                    x-kubernetes-list-type: atomic
+                    maxItems: 32
+                  deviceAttributes:
+                    description: Attributes for selectors and constraints, such as a rail. An entry overrides earlier
+                      ones, and the pool.
+                    type: array
+                    items:
+                      type: object
+                      required:
+                      - attributes
+                      - filter
+                      properties:
+                        attributes:
+                          description: At most 16 names, each with a text, a whole number or a boolean.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        filter:
+                          description: Selects the devices, as the filter of a pool does.
+                          type: object
+                          properties:
+                            deviceIDs:
+                              description: PCI device IDs, like 0x1018.
+                              type: array
+                              items:
+                                type: string
+                            deviceManagers:
+                              description: 'Kinds of devices: dummy, sr-iov, rxQueue, macvlan.'
+                              type: array
+                              items:
+                                type: string
+                            drivers:
+                              description: Kernel drivers, like mlx5_core or vfio-pci.
+                              type: array
+                              items:
+                                type: string
+                            ifNames:
+                              description: Names of interfaces on the host; of virtual functions also alternative
+                                names.
+                              type: array
+                              items:
+                                type: string
+                            parentIfNames:
+                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored
+                                for VFs; other devices never match.
+                              type: array
+                              items:
+                                type: string
+                            pciAddrs:
+                              description: PCI addresses, like 0000:03:00.1.
+                              type: array
+                              items:
+                                type: string
+                            pfNames:
+                              description: Names or alternative names of physical functions, for all their VFs,
+                                or as pf0#0-3,7 for some. Ignored for dummies.
+                              type: array
+                              items:
+                                type: string
+                            vendorIDs:
+                              description: PCI vendor IDs, like 0x15b3.
+                              type: array
+                              items:
+                                type: string
+                    x-kubernetes-list-type: atomic
+                  deviceManagerConfigs:
+                    description: A section for each kind of device, which is managed if its section is enabled.
+                    type: object
+                    properties:
+                      dummy:
+                        description: Dummy interfaces, which are created on demand and need no hardware.
+                        type: object
+                        properties:
+                          count:
+                            description: Number of interfaces to offer, named dummy0, dummy1 and so on; default
+                              0.
+                            type: integer
+                            minimum: 0
+                            default: 0
+                          enabled:
+                            description: Whether they are offered; default false.
+                            type: boolean
+                            default: false
+                      macvlan:
+                        description: Macvlan, ipvlan and VLAN children of interfaces of the host.
+                        type: object
+                        properties:
+                          enabled:
+                            description: Whether children are offered; default false.
+                            type: boolean
+                            default: false
+                          ifaces:
+                            description: The parents of the children.
+                            type: array
+                            items:
+                              type: object
+                              required:
+                              - parentIfName
+                              properties:
+                                bandwidth:
+                                  description: 'Bits per second that the shares may book, like 10G; default: the
+                                    link''s speed.'
+                                  type: string
+                                count:
+                                  description: Number of children that pods can have at a time; default 0.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 4096
+                                  default: 0
+                                hostAccess:
+                                  description: The node reaches its macvlan children by their addresses; default
+                                    false.
+                                  type: boolean
+                                mode:
+                                  description: Mode of macvlan or ipvlan; default bridge or l2.
+                                  type: string
+                                  enum:
+                                  - private
+                                  - vepa
+                                  - bridge
+                                  - passthru
+                                  - source
+                                  - l2
+                                  - l3
+                                  - l3s
+                                parentIfName:
+                                  description: Name of the parent on the host.
+                                  type: string
+                                shared:
+                                  description: Offer one device that count claims can share; default false.
+                                  type: boolean
+                                sourceMACs:
+                                  description: Senders that a child in mode source receives from.
+                                  type: array
+                                  items:
+                                    type: string
+                                  maxItems: 64
+                                type:
+                                  description: 'Kind of children; default: the claim''s, or macvlan.'
+                                  type: string
+                                  enum:
+                                  - macvlan
+                                  - ipvlan
+                                  - vlan
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                            - parentIfName
+                            maxItems: 256
+                      rxQueue:
+                        description: Receive queues of network adapters, each of which is leased to one pod.
+                        type: object
+                        properties:
+                          enabled:
+                            description: Whether queues are offered; default false.
+                            type: boolean
+                            default: false
+                          ifaces:
+                            description: The adapters whose queues are offered, one device for each.
+                            type: array
+                            items:
+                              type: object
+                              required:
+                              - ifName
+                              properties:
+                                count:
+                                  description: Receive queues to reserve for pods, the highest first; at least one
+                                    more must be active. Default 1.
+                                  type: integer
+                                  minimum: 1
+                                  default: 1
+                                headerSplit:
+                                  description: Turn on tcp-data-split, for zero-copy receive of io_uring; default
+                                    false.
+                                  type: boolean
+                                headerSplitThreshold:
+                                  description: Smaller packets are not split (hds-thresh); default 0, which io_uring
+                                    needs.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 65535
+                                ifName:
+                                  description: Name of the adapter's interface on the host.
+                                  type: string
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                            - ifName
+                            minItems: 1
+                      sriov:
+                        description: Virtual functions of network adapters with SR-IOV, and whole adapters.
+                        type: object
+                        properties:
+                          enabled:
+                            description: Whether functions are offered; default false.
+                            type: boolean
+                            default: false
+                          ifaces:
+                            description: Physical functions that get virtual functions. Existing ones of others
+                              are offered too.
+                            type: array
+                            items:
+                              type: object
+                              required:
+                              - ifName
+                              properties:
+                                bringUp:
+                                  description: 'Bring its link up whenever it is down. Default false: its virtual
+                                    functions then have the fault no-carrier.'
+                                  type: boolean
+                                ifName:
+                                  description: Name or alternative name of the physical function's interface.
+                                  type: string
+                                vfCount:
+                                  description: Virtual functions to create if it has none; existing ones are kept.
+                                    Default 0; in a cluster it cannot be changed.
+                                  type: integer
+                                  default: 0
+                                  x-kubernetes-validations:
+                                  - rule: self == oldSelf
+                                    message: VFCount is immutable
+                            x-kubernetes-list-type: map
+                            x-kubernetes-list-map-keys:
+                            - ifName
+                          nics:
+                            description: 'Adapters to offer whole: names, MAC or PCI addresses, or patterns of them.'
+                            type: array
+                            items:
+                              type: string
+                            maxItems: 1024
+                          resetFunctions:
+                            description: Bind a function to its driver again after each claim, so that no setting
+                              of a pod remains; default false.
+                            type: boolean
+                          sysBusPCIDevPath:
+                            description: 'Mount point of the host''s sysfs, despite the name; empty or absent: as
+                              the manager was started.'
+                            type: string
+                      eswitchSriov:
+                        description: Exists in Cilium's definition only; netclaim has no such manager. The server
+                          keeps the section unchanged, so that the node can refuse it by name instead of ignoring
+                          it silently.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                  deviceTaints:
+                    description: 'Effects of the taints of devices with faults: None for no taint, NoSchedule for
+                      no further claims, NoExecute to evict pods too.'
+                    type: object
+                    properties:
+                      noCarrier:
+                        description: For a device whose port has no carrier.
+                        type: string
+                        enum:
+                        - None
+                        - NoSchedule
+                        - NoExecute
+                        default: NoSchedule
+                      noDriver:
+                        description: For a device that has lost its driver.
+                        type: string
+                        enum:
+                        - None
+                        - NoSchedule
+                        - NoExecute
+                        default: NoSchedule
+                      notClean:
+                        description: For a device that could not be restored after its last use.
+                        type: string
+                        enum:
+                        - None
+                        - NoSchedule
+                        - NoExecute
+                        default: NoSchedule
+                      pciError:
+                        description: For a device that has had a PCI error.
+                        type: string
+                        enum:
+                        - None
+                        - NoSchedule
+                        - NoExecute
+                        default: NoSchedule
+                  draRegistrationMaxAttempts:
+                    description: Attempts after which the registration is reported as failed, though it goes on;
+                      default 10.
+                    type: integer
+                    format: int64
+                    default: 10
+                  draRegistrationRetryInterval:
+                    description: Seconds between two attempts to register with the kubelet; default 1.
+                    type: integer
+                    format: int64
+                    default: 1
+                  draRegistrationTimeout:
+                    description: Seconds after which an attempt to register fails; default 5.
+                    type: integer
+                    format: int64
+                    default: 5
+                  driverName:
+                    description: DNS name under which the driver registers, and to which classes and claims refer.
+                      If you change the default, change the driver's RBAC rules and admission policies too.
+                    type: string
+                    default: networkdriver.cilium.io
+                  pools:
+                    description: The pools in which devices are offered. A device is in the first one, in alphabetical
+                      order, whose filter matches it, or else not offered. No name, interface or PCI address may
+                      be in two pools.
+                    type: array
+                    items:
+                      type: object
+                      required:
+                      - name
+                      properties:
+                        addVhostMount:
+                          description: Whether containers get /dev/vhost-net and /dev/net/tun, unless their claim
+                            says otherwise.
+                          type: boolean
+                        allowNoIOMMU:
+                          description: VFIO without an IOMMU, with which a pod can write all memory; default false.
+                          type: boolean
+                        allowedDrivers:
+                          description: The drivers that a claim may ask for with its parameter driver.
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                            - vfio-pci
+                          maxItems: 1
+                        attach:
+                          description: 'Which program moves the devices into pods: netclaim, the default, or multus
+                            by a CNI plugin.'
+                          type: string
+                          enum:
+                          - netclaim
+                          - multus
+                        attributes:
+                          description: 'Further attributes of the devices: at most 16 names, each with a text, a
+                            whole number or a boolean.'
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        driver:
+                          description: The driver that each function is bound to while a claim has it.
+                          type: string
+                          enum:
+                          - vfio-pci
+                        filter:
+                          description: 'Selects the devices that every non-empty list matches; absent: none; empty:
+                            all.'
+                          type: object
+                          properties:
+                            deviceIDs:
+                              description: PCI device IDs, like 0x1018.
+                              type: array
+                              items:
+                                type: string
+                            deviceManagers:
+                              description: 'Kinds of devices: dummy, sr-iov, rxQueue, macvlan.'
+                              type: array
+                              items:
+                                type: string
+                            drivers:
+                              description: Kernel drivers, like mlx5_core or vfio-pci.
+                              type: array
+                              items:
+                                type: string
+                            ifNames:
+                              description: Names of interfaces on the host; of virtual functions also alternative
+                                names.
+                              type: array
+                              items:
+                                type: string
+                            parentIfNames:
+                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored
+                                for VFs; other devices never match.
+                              type: array
+                              items:
+                                type: string
+                            pciAddrs:
+                              description: PCI addresses, like 0000:03:00.1.
+                              type: array
+                              items:
+                                type: string
+                            pfNames:
+                              description: Names or alternative names of physical functions, for all their VFs,
+                                or as pf0#0-3,7 for some. Ignored for dummies.
+                              type: array
+                              items:
+                                type: string
+                            vendorIDs:
+                              description: PCI vendor IDs, like 0x15b3.
+                              type: array
+                              items:
+                                type: string
+                        limits:
+                          description: What claims may do with the devices. The entry that names a claim's namespace
+                            applies, or else the one that names none; without either the claim gets no device. In
+                            an entry an absent list allows everything.
+                          type: array
+                          items:
                             type: object
                             properties:
-                              deviceIDs:
-                                description: PCI device IDs, such as 0x1018.
+                              addressPools:
+                                description: Pools that a device may use; none if only subnets is set.
                                 type: array
                                 items:
                                   type: string
-                              deviceManagers:
-                                description: Kinds of devices, any of dummy, sr-iov and rxQueue.
+                              final:
+                                description: Parameters that a claim must omit, so that the value of its class or
+                                  of the pool applies.
                                 type: array
                                 items:
                                   type: string
-                              drivers:
-                                description: Kernel drivers that devices are bound to, such as mlx5_core or vfio-pci.
+                              namespaces:
+                                description: 'Namespaces that the entry is for; absent: those that no other entry
+                                  names.'
                                 type: array
                                 items:
                                   type: string
-                              ifNames:
-                                description: >-
-                                  Names of interfaces on the host; for virtual functions also alternative names.
+                              parameters:
+                                description: Parameters that a claim may set, like interface.mtu.
                                 type: array
                                 items:
                                   type: string
-                              parentIfNames:
-                                description: >-
-                                  Names of parent interfaces. Ignored for virtual functions; other devices have no
-                                  parent and never match.
+                              subnets:
+                                description: Subnets that static addresses may be in; none if only addressPools
+                                  is set.
                                 type: array
                                 items:
                                   type: string
-                              pciAddrs:
-                                description: PCI addresses in the form of sysfs, such as 0000:03:00.1.
+                              vlans:
+                                description: 'VLANs that a device may be in, like 100 or 200-299; 0: none.'
                                 type: array
                                 items:
-                                  type: string
-                              pfNames:
-                                description: >-
-                                  Names or alternative names of physical functions; matches their virtual functions.
-                                  Ignored for dummy interfaces.
-                                type: array
-                                items:
-                                  type: string
-                              vendorIDs:
-                                description: PCI vendor IDs, such as 0x15b3.
-                                type: array
-                                items:
-                                  type: string
+                                  description: A VLAN or a range.
+                                  x-kubernetes-int-or-string: true
+                          x-kubernetes-list-type: atomic
+                        memlockLimit:
+                          description: 'RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited,
+                            or a quantity like 2Gi.'
+                          type: string
+                        multusContract:
+                          description: 'Where Multus reads a device''s ID: by default in attributes; with cdi, for
+                            4.1 to 4.3, in CDI names.'
+                          type: string
+                          enum:
+                          - attributes
+                          - cdi
+                        name:
+                          description: Unique name, at most 64 characters without a slash. DeviceClasses select
+                            devices by it, as their attribute pool.
+                          type: string
+                          pattern: ^[^/]+$
+                        offer:
+                          description: What the pool offers of SR-IOV adapters; default virtualFunctions. With physicalFunctions
+                            a claim can get a whole port while none has a VF of it; that needs the feature gate
+                            DRAPartitionableDevices.
+                          type: array
+                          items:
+                            type: string
+                            enum:
+                            - virtualFunctions
+                            - physicalFunctions
+                            - infiniBandFunctions
+                        rdma:
+                          description: Whether pods get the RDMA device of their function, unless their claim says
+                            otherwise.
+                          type: boolean
+                        resourceName:
+                          description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
+                            Required with "attach: multus": a NetworkAttachmentDefinition names it in its annotation
+                            k8s.v1.cni.cncf.io/resourceName.'
+                          type: string
+                          maxLength: 64
+                        vfioInterface:
+                          description: 'Which files of VFIO containers get: by default the group''s; with cdev,
+                            /dev/iommu and the function''s.'
+                          type: string
+                          enum:
+                          - group
+                          - cdev
+                    x-kubernetes-list-type: atomic

@@ -60,28 +60,43 @@ static int check_cluster_subnet(const char *text, struct err *err)
 
 static const struct rec_field spec_fields[] = {
 	REC_STR(struct node_config_spec, driver_name, "driverName", REC_OPTIONAL, 0,
-		check_driver_name, "DRA driver and NRI plugin; default " CONFIG_DEFAULT_DRIVER),
+		check_driver_name,
+		"DNS name under which the driver registers, and to which classes and claims refer. "
+		"If you change the default, change the driver's RBAC rules and admission policies too"),
 	REC_INT(struct node_config_spec, retry_interval_s, "draRegistrationRetryInterval",
-		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds between attempts; default 1"),
+		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds between two attempts to register with the kubelet; default 1"),
 	REC_INT(struct node_config_spec, registration_timeout_s, "draRegistrationTimeout",
-		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds for one attempt; default 5"),
+		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds after which an attempt to register fails; default 5"),
 	REC_INT(struct node_config_spec, max_attempts, "draRegistrationMaxAttempts",
-		REC_OPTIONAL, 1, MAX_TRIES, "attempts before giving up; default 10"),
+		REC_OPTIONAL, 1, MAX_TRIES,
+		"attempts after which the registration is reported as failed, though it goes on; default 10"),
 	REC_SUB(struct node_config_spec, managers, "deviceManagerConfigs", REC_OPTIONAL,
-		struct manager_configs, &rec_manager_configs, "the device managers"),
+		struct manager_configs, &rec_manager_configs,
+		"a section for each kind of device, which is managed if its section is enabled"),
 	REC_RECS(struct node_config_spec, pools.pools, "pools", REC_OPTIONAL, MAX_POOLS,
-		struct pool, &rec_pool, "logical pools"),
+		struct pool, &rec_pool,
+		"the pools in which devices are offered. A device is in the first one, in alphabetical order, whose filter matches it, "
+		"or else not offered. No name, interface or PCI address may be in two pools"),
 	REC_RECS(struct node_config_spec, pools.attributes, "deviceAttributes", REC_OPTIONAL, MAX_POOLS,
-		struct device_attributes, &rec_device_attributes, "attributes that the administrator sets"),
+		struct device_attributes, &rec_device_attributes,
+		"attributes for selectors and constraints, such as a rail. An entry overrides earlier ones, and the pool"),
 	REC_RECS(struct node_config_spec, address_pools.pools, "addressPools", REC_OPTIONAL, MAX_POOLS,
-		struct address_pool, &rec_address_pool, "IP addresses for the interfaces of pods"),
+		struct address_pool, &rec_address_pool,
+		"IP addresses for pods. A claim names a pool in interface.addressPool, and gets an address of each of its families"),
 	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
 		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
-		&rec_device_taints, "taints of devices with faults"),
+		&rec_device_taints,
+		"effects of the taints of devices with faults: None for no taint, NoSchedule for no further claims, NoExecute to evict pods too"),
 };
-REC_DESC(rec_node_config_spec, struct node_config_spec, "spec", spec_fields, NULL,
+static REC_DESC(rec_node_config_spec, struct node_config_spec, "spec", spec_fields, NULL,
 	"how the node's devices are managed and grouped");
+
+const struct rec_desc *config_spec_table(void)
+{
+	define_sections();
+	return &rec_node_config_spec;
+}
 
 struct object {
 	char *api_version, *kind;

@@ -38,7 +38,8 @@ struct node_config_spec {
 	struct strlist cluster_subnets;
 	struct device_taints *taints;
 };
-extern const struct rec_desc rec_node_config_spec;
+/* Its table, with a section for each manager. */
+const struct rec_desc *config_spec_table(void);
 
 /* The whole object. Once loaded every field of spec that has a default is set. */
 struct node_config {

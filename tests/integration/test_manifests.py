@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """k8s/ without a cluster: the forms of configuration against what statd itself accepts and understands,
 and whether the manifests fit together. tests/cluster has the same cases with real servers."""
-import json
 import re
 import subprocess
 
@@ -69,7 +68,7 @@ def test_definition(plural, short):
 @pytest.mark.parametrize("plural", (NODE_CONFIGS, CLUSTER_CONFIGS))
 def test_every_field_is_described(plural):
     for path, node in nodes(form(plural).schema):
-        if path.endswith("[]") and node.get("type") == "string":
+        if path.endswith("[]"):
             continue  # the list says what is in it
         if path == ".metadata":
             assert node == {"type": "object"}  # the server allows no word about it
@@ -82,71 +81,12 @@ def spec_of(plural):
     return spec["properties"]["spec"] if plural == CLUSTER_CONFIGS else spec
 
 
-def test_one_spec():
-    [node, cluster] = [spec_of(plural) for plural in (NODE_CONFIGS, CLUSTER_CONFIGS)]
-    assert node["properties"] == cluster["properties"]
-    assert {key: node[key] for key in node if key != "description"} == \
-           {key: cluster[key] for key in cluster if key != "description"}
-
-
-def test_one_form_of_conditions():
-    """The operator reads those of nodes as it writes its own."""
-    [node, cluster] = [form(plural).schema["properties"]["status"]["properties"]["conditions"]
-                       for plural in (NODE_CONFIGS, CLUSTER_CONFIGS)]
-    assert {key: node[key] for key in node if key != "description"} == \
-           {key: cluster[key] for key in cluster if key != "description"}
-
-
-def table(path, array):
-    """A record's table of fields in the sources: name -> (type, required)."""
-    source = (ROOT / path).read_text()
-    body = source[re.search(rf"\b{array}[\[)]", source).start():]
-    body = body[:body.index("\n};")]
-    found = {name: (kind, need == "REQUIRED") for kind, name, need in
-             re.findall(r'REC_(\w+)\([^"]*?"(\w+)",\s*REC_(\w+)', body)}
-    found.update({name: ("STRLIST", False) for name in re.findall(r'FILTER_FIELD\(\s*\w+,\s*"(\w+)"', body)})
-    assert len(found) == (body.count("FILTER_FIELD(") or body.count("REC_") // 2), (array, found)
-    return found
-
-
-@pytest.mark.parametrize("where,source,array", [
-    ((), "statd/config/config.c", "spec_fields"),
-    (("deviceManagerConfigs", "dummy"), "dmgr-dummy/type.c", "dummy_config_fields"),
-    (("deviceManagerConfigs", "sriov"), "dmgr-sriov/type.c", "sriov_config_fields"),
-    (("deviceManagerConfigs", "sriov", "ifaces"), "dmgr-sriov/type.c", "sriov_iface_fields"),
-    (("deviceManagerConfigs", "macvlan"), "dmgr-macvlan/type.c", "macvlan_config_fields"),
-    (("deviceManagerConfigs", "macvlan", "ifaces"), "dmgr-macvlan/type.c", "macvlan_iface_fields"),
-    (("deviceManagerConfigs", "rxQueue"), "dmgr-rxqueue/type.c", "rxqueue_config_fields"),
-    (("deviceManagerConfigs", "rxQueue", "ifaces"), "dmgr-rxqueue/type.c", "rxqueue_iface_fields"),
-    (("pools",), "statd/config/pool.c", "pool_fields"),
-    (("pools", "filter"), "statd/config/pool.c", "pool_filter_fields"),
-    (("addressPools",), "statd/config/address_pool.c", "pool_fields"),
-    (("addressPools", "ranges"), "common/record/address_range.c", "range_fields"),
-    (("addressPools", "routes"), "common/parameters/link_options.c", "route_fields"),
-    (("deviceTaints",), "statd/config/taints.c", "taint_fields"),
-])
-def test_fields_are_those_of_statd(where, source, array):
-    node = spec_of(NODE_CONFIGS)
-    for name in where:
-        node = node["properties"][name]
-        node = node.get("items", node)
-    types = {"STR": "string", "INT": "integer", "BOOL": "boolean", "STRLIST": "array", "RECS": "array", "SUB": "object",
-             "PACKED": "object", "ENUM": "string"}
-    ours = {name: (types[kind], required) for name, (kind, required) in table(source, array).items()}
-    theirs = {name: (sub["type"], name in node.get("required", ())) for name, sub in node["properties"].items()}
-    for name in NOT_OURS.intersection(theirs):
-        assert node["properties"][name]["x-kubernetes-preserve-unknown-fields"]
-        del theirs[name]
-    assert theirs == ours
-
-
-def test_sections_are_those_of_the_managers():
-    node = spec_of(NODE_CONFIGS)["properties"]["deviceManagerConfigs"]
-    ours = {re.search(r'\.section = "(\w+)"', path.read_text())[1] for path in ROOT.glob("dmgr-*/type.c")}
-    assert node["properties"].keys() - NOT_OURS == ours and not node.get("required")
-    assert all(node["properties"][name]["x-kubernetes-preserve-unknown-fields"]
-               for name in NOT_OURS & node["properties"].keys())
-    assert {node["properties"][name]["type"] for name in ours} == {"object"}
+def test_generated_files_are_current(builddir, tmp_path):
+    subprocess.run([ROOT / "scripts/manifests.py", builddir / "statctl", tmp_path], check=True)
+    written = sorted(str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*.yaml"))
+    assert written == [path for path in MANIFESTS if path.startswith("crds/") or path == "parameters.yaml"]
+    stale = [path for path in written if (ROOT / "k8s" / path).read_text() != (tmp_path / path).read_text()]
+    assert not stale, "run: make manifests"
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
@@ -304,18 +244,12 @@ def test_policy_of_one_pod():
     assert rule["resources"] == ["resourceclaims/status"] and rule["operations"] == ["UPDATE"]
 
 
-def test_policy_of_parameters(builddir):
-    """It knows the fields that statd's table has, with their types, for the same drivers as the others."""
+def test_policy_of_parameters():
+    """It concerns the same drivers as the others."""
     policy, binding = documents("parameters.yaml")
     assert binding["spec"] == {"policyName": policy["metadata"]["name"], "validationActions": ["Deny"]}
     variables = {variable["name"]: variable["expression"] for variable in policy["spec"]["variables"]}
     assert variables["drivers"] == f'["{DRIVER}"]'
-    schema = json.loads(subprocess.run([builddir / "statctl", "schema"], capture_output=True, check=True).stdout)
-    fields = schema["definitions"]["parameters"]["properties"]
-    expected = {"apiversion": "texts", "kind": "texts"}
-    types = {"string": "texts", "integer": "integers", "boolean": "booleans", "array": "lists", "object": "maps"}
-    expected.update({name.lower(): types[field["type"]] for name, field in fields.items()})
-    assert {name: kind for kind in types.values() for name in json.loads(variables[kind])} == expected
 
 
 def test_namespace_can_be_changed():

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: Apache-2.0
+# The parts of k8s/crds that no table of statd has. "make manifests" joins them with the tables: see manifests.py.
+
+# What the API server does with fields of a configuration beyond their types, by their paths in the spec; "*" is any
+# one name. A new field needs no entry. A released field may not refuse more than it did, and one of Cilium's keeps
+# Cilium's default. "bounds" names those bounds of the table that the server checks; the node checks all of them.
+fields:
+  driverName: {default: networkdriver.cilium.io}
+  draRegistrationRetryInterval: {format: int64, default: 1}
+  draRegistrationTimeout: {format: int64, default: 5}
+  draRegistrationMaxAttempts: {format: int64, default: 10}
+  addressPools: &atomic {x-kubernetes-list-type: atomic}
+  addressPools.addressesPerNode: {bounds: [minimum, maximum]}
+  addressPools.name: {pattern: "^[^/]+$"}
+  addressPools.ipam:
+    required: [type]
+    properties:
+      type: {description: Name of the plugin's program., type: string, pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]*$"}
+  # Routes have the table of a claim's parameters, in which these texts are only fragments.
+  addressPools.routes.metric: {description: The route with the lowest metric is used.}
+  addressPools.routes.mtu: {description: MTU of the path.}
+  addressPools.routes.scope: {description: "Scope of an IPv4 route by its number: 0 global, 253 link, 254 host."}
+  addressPools.routes.table: {description: "Routing table; 0 is the main table, or that of the interface's VRF."}
+  clusterSubnets: {<<: *atomic, bounds: [maxItems]}
+  deviceAttributes: *atomic
+  deviceTaints.*: {default: NoSchedule}
+  deviceManagerConfigs:
+    properties:
+      eswitchSriov:
+        description: >-
+          Exists in Cilium's definition only; netclaim has no such manager. The server keeps the section unchanged, so
+          that the node can refuse it by name instead of ignoring it silently.
+        type: object
+        x-kubernetes-preserve-unknown-fields: true
+  deviceManagerConfigs.*.enabled: {default: false}
+  deviceManagerConfigs.dummy.count: {bounds: [minimum], default: 0}
+  deviceManagerConfigs.sriov.nics: {bounds: [maxItems]}
+  deviceManagerConfigs.sriov.ifaces: &by-name {x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [ifName]}
+  deviceManagerConfigs.sriov.ifaces.vfCount:
+    default: 0
+    x-kubernetes-validations: [{rule: self == oldSelf, message: VFCount is immutable}]
+  deviceManagerConfigs.rxQueue.ifaces: {<<: *by-name, minItems: 1}
+  deviceManagerConfigs.rxQueue.ifaces.count: {bounds: [minimum], default: 1}
+  deviceManagerConfigs.rxQueue.ifaces.headerSplitThreshold: {bounds: [minimum, maximum]}
+  deviceManagerConfigs.macvlan.ifaces: {<<: *by-name, x-kubernetes-list-map-keys: [parentIfName], bounds: [maxItems]}
+  deviceManagerConfigs.macvlan.ifaces.count: {bounds: [minimum, maximum], default: 0}
+  deviceManagerConfigs.macvlan.ifaces.sourceMACs: {bounds: [maxItems]}
+  pools: *atomic
+  pools.name: {pattern: "^[^/]+$"}
+  pools.resourceName: {maxLength: 64}
+  pools.offer: {items: {type: string, enum: [virtualFunctions, physicalFunctions, infiniBandFunctions]}}
+  pools.driver: {enum: [vfio-pci]}
+  pools.allowedDrivers: {bounds: [maxItems], items: {type: string, enum: [vfio-pci]}}
+  pools.limits: *atomic
+  pools.limits.vlans: {items: {description: A VLAN or a range., x-kubernetes-int-or-string: true}}
+
+# The innermost "spec" of each gets the fields of the configuration.
+definitions:
+  - kind: CiliumNetworkDriverNodeConfig
+    shortName: ndnc
+    description: >-
+      Configures netclaim on one node: which network devices it manages, and in which pools it offers them. The object has
+      the name of the node. The driver applies a change at once; devices that are in use stay as they are until they are
+      free.
+    columns:
+      - name: Accepted
+        description: Whether the configuration is valid; if not, the node continues with the last valid one.
+        type: string
+        jsonPath: .status.conditions[?(@.type=="Accepted")].status
+      - name: Applied
+        description: Whether the node runs this configuration, all of it.
+        type: string
+        jsonPath: .status.conditions[?(@.type=="Applied")].status
+    spec:
+      description: The devices that are managed on the node, and the pools in which they are offered.
+    status:
+      description: What the node makes of the configuration; written by the driver.
+      type: object
+      properties:
+        observedGeneration: &generation
+          description: The object's metadata.generation to which the conditions apply.
+          type: integer
+          format: int64
+          minimum: 0
+        addressesInUse:
+          <<: &texts {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
+          description: >-
+            The addresses that claims on the node have from address pools, each as one address or as FIRST-LAST. The
+            operator gives them to no other node. Absent if the operator has not made this object, or if the node does
+            not know all of its claims yet.
+        conditions: &conditions
+          description: >-
+            Accepted is True if the configuration is valid on the node; if not, the node continues with the last valid
+            one. Applied is True if the node runs this configuration, all of it; if not, the message says what is missing,
+            and what helps. AddressesUnique is False while the address ranges of an object that was made by hand overlap
+            with those of another node, and is absent otherwise. PodsHaveAddresses is False while a pod waits for an
+            address from ranges that the operator divides, and is absent if there are no such ranges. PoolsHaveDevices is
+            False while a pool takes no device, and is absent otherwise.
+          type: array
+          x-kubernetes-list-type: map
+          x-kubernetes-list-map-keys: [type]
+          items:
+            description: One condition.
+            type: object
+            required: [lastTransitionTime, message, reason, status, type]
+            properties:
+              lastTransitionTime: {description: When status last changed., type: string, format: date-time}
+              message: {description: A message for people; may be empty., type: string, maxLength: 32768}
+              observedGeneration:
+                <<: *generation
+                description: The object's metadata.generation to which the condition applies.
+              reason:
+                description: The reason for status, as one word for programs.
+                type: string
+                minLength: 1
+                maxLength: 1024
+                pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+              status: {description: Whether the condition applies., type: string, enum: ["True", "False", Unknown]}
+              subnets:
+                <<: *texts
+                description: >-
+                  Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an address.
+              type:
+                description: The kind of condition.
+                type: string
+                maxLength: 316
+                pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+
+  - kind: CiliumNetworkDriverClusterConfig
+    shortName: ndcc
+    description: >-
+      Configures netclaim on a group of nodes. The operator maintains a CiliumNetworkDriverNodeConfig with this spec for
+      each node that the selector matches. A node belongs to one such configuration: the oldest that selects it, and among
+      equally old ones the first by name. A configuration that selects a node of another one applies to no node at all.
+    columns:
+      - name: Nodes
+        <<: &selected {description: Nodes that the configuration applies to., type: integer}
+        jsonPath: .status.nodes.selected
+      - name: Updated
+        <<: &updated {description: Those of them whose CiliumNetworkDriverNodeConfig has it., type: integer}
+        jsonPath: .status.nodes.updated
+      - name: Applied
+        <<: &applied {description: Those that report that they run all of it., type: integer}
+        jsonPath: .status.nodes.applied
+      - name: Refused
+        <<: &refused {description: Those that report that it is invalid on them., type: integer}
+        jsonPath: .status.nodes.refused
+      - name: Everywhere
+        description: True if all nodes have it and none is still busy with it.
+        type: string
+        jsonPath: .status.conditions[?(@.type=="RolledOut")].status
+      - name: Conflicting
+        description: True if an older configuration already applies to one of the nodes; then this one applies to none.
+        type: string
+        jsonPath: .status.conditions[?(@.type=="cilium.io/ConflictingClusterConfiguration")].status
+    spec:
+      description: The nodes, and the devices that are managed on them.
+      type: object
+      required: [spec]
+      properties:
+        nodeSelector:
+          description: Selects nodes by their labels. Absent or empty, it selects every node.
+          type: object
+          x-kubernetes-map-type: atomic
+          properties:
+            matchExpressions:
+              description: Conditions on labels; all of them must apply.
+              type: array
+              x-kubernetes-list-type: atomic
+              items:
+                description: A condition on one label.
+                type: object
+                required: [key, operator]
+                properties:
+                  key: {description: Name of the label., type: string}
+                  operator:
+                    description: How the label is compared with values.
+                    type: string
+                    enum: [In, NotIn, Exists, DoesNotExist]
+                  values:
+                    <<: *texts
+                    description: For In and NotIn at least one value, for the other operators none.
+            matchLabels:
+              description: Labels that a node must have, with these values.
+              type: object
+              additionalProperties: {type: string, maxLength: 63, pattern: "^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$"}
+        spec:
+          description: The devices that are managed on each of the nodes, and the pools in which they are offered.
+    status:
+      description: State of the configuration; written by the operator.
+      type: object
+      properties:
+        observedGeneration: {description: The metadata.generation that the status is about., type: integer, format: int64}
+        nodes:
+          description: Numbers of nodes.
+          type: object
+          properties: {selected: *selected, updated: *updated, applied: *applied, refused: *refused}
+        conditions:
+          <<: *conditions
+          description: >-
+            cilium.io/ConflictingClusterConfiguration has status True while an older configuration applies to one of the
+            nodes, and is absent otherwise. RolledOut has status True if all nodes have the configuration and none is
+            still busy with it; else its reason is InProgress, Stopped, Conflict, InvalidNodeSelector or
+            AddressesNotDivided, and its message names the node or the mistake. AddressesExhausted has status True while
+            an address pool has no address left for a node that needs one, or no unused address at all; it is absent if
+            there are no ranges to divide.
