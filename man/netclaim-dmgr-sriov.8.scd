@@ -105,7 +105,8 @@ dmgr-sriov creates virtual functions once, when it has received its configuratio
 A virtual function is not offered, and *statctl status* shows the reason,
 
 - if the node uses its interface: as a port of a bridge, bond or VRF, below another interface
-  such as a VLAN, or for a default route of any table,
+  such as a VLAN, or for a default route, unless that is in a table which no rule selects for
+  more than the interface's own addresses,
 - if it has no physical function on this node, as in a virtual machine, unless _nics_ names it,
 - if it has no driver,
 - if its physical function has no interface on the host,

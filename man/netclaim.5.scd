@@ -654,7 +654,8 @@ _addressing_
 	Where the addresses come from. _Static_, the default: from _addresses_ and _addressPool_.
 	_DHCP_: also from a server, *netclaim-ipam-dhcp*(8), instead of a pool. _SLAAC_: also from a
 	router's advertisement, for which the pod's containers wait up to 20 seconds. _Inherit_: the
-	interface has the addresses, routes and neighbors that it had on the host. _Unnumbered_: it has
+	interface has the addresses, routes and neighbors that it had on the host. A route of another
+	table than main keeps its table; the host's rules are not copied, so select it with _rules_. _Unnumbered_: it has
 	none, and ignores routers. The last two exclude _addresses_ and _addressPool_.
 
 _addresses_

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/netdev/nl_route.h"
+#include "common/netdev/nl_rule.h"
 
 /* The two ends of a pair name each other as their lower link. */
 bool link_is_upper(const struct link_info *link)
@@ -55,15 +56,69 @@ static const struct link_info *find_upper(const struct uppers *uppers, int ifind
 	return bsearch(&key, uppers->links.v, uppers->links.n, sizeof(key), compare_lowers);
 }
 
+/* Whether a selector of a rule is a single address, and the link has it. */
+static bool is_own_address(const struct address_list *own, const char *selector)
+{
+	char host[ADDRESS_SIZE];
+
+	for (size_t i = 0; i < own->n; i++) {
+		const char *local = own->v[i].local;
+
+		(void)snprintf(host, sizeof(host), "%.*s/%d", (int)strcspn(local, "/"), local,
+			strchr(local, ':') ? 128 : 32);
+		if (strcmp(host, selector) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Returns 1 if the table may route more than the packets from or to the link's own addresses. */
+static int table_serves_node(
+	struct nl *host, int ifindex, int family, uint32_t table, struct err *err)
+{
+	cleanup_address_list struct address_list own = {0};
+	cleanup_rule_list struct rule_list rules = {0};
+
+	if (table == RT_TABLE_MAIN)
+		return 1;
+	if (nl_rule_list(host, family, 0, &rules, err) < 0 ||
+		nl_address_list_all(host, ifindex, &own, err) < 0)
+		return -1;
+	for (size_t i = 0; i < rules.n; i++) {
+		const struct link_rule *rule = &rules.v[i];
+		const bool is_of_link = is_own_address(&own, rule->source) ||
+					is_own_address(&own, rule->destination);
+
+		if ((rule->table == table || !rule->table) &&
+			(rule->is_inverted || !is_of_link))
+			return 1;
+	}
+	return rules.n == MAX_LISTED_RULES; /* there may be more */
+}
+
+/* Returns 1 if the link has a default route in a table that serves the node. */
+static int find_default(struct nl *host, int ifindex, int family, struct err *err)
+{
+	uint32_t table = 0;
+	int rc;
+
+	while ((rc = nl_route_next_default(host, ifindex, family, &table, err)) > 0)
+		if ((rc = table_serves_node(host, ifindex, family, table, err)) != 0)
+			break;
+	return rc;
+}
+
 int node_use_check(struct nl *host, const struct uppers *uppers, const struct link_info *link,
 	const char *subject, struct err *err)
 {
 	const struct link_info *upper = find_upper(uppers, link->ifindex);
-	bool has_default = false;
+	int has_default = 0;
 
 	/* a link that is down has no routes */
 	if (!link->master && !upper && link->up &&
-		nl_route_has_default(host, link->ifindex, &has_default, err) < 0)
+		(has_default = find_default(host, link->ifindex, AF_INET, err)) == 0)
+		has_default = find_default(host, link->ifindex, AF_INET6, err);
+	if (has_default < 0)
 		return -1;
 	if (link->master)
 		(void)err_set(err, ERR_CONFLICT,

@@ -32,6 +32,7 @@
 int link_reports_open(bool with_routes, struct err *err)
 {
 	const uint32_t of_routes = GROUP(RTNLGRP_IPV4_ROUTE) | GROUP(RTNLGRP_IPV6_ROUTE) | GROUP(RTNLGRP_IPV4_IFADDR) |
+				   GROUP(RTNLGRP_IPV6_IFADDR) | GROUP(RTNLGRP_IPV4_RULE) | GROUP(RTNLGRP_IPV6_RULE) |
 				   GROUP(RTNLGRP_NEXTHOP);
 	cleanup_close int fd = reports_open(NETLINK_ROUTE, WHAT, err);
 
@@ -56,20 +57,19 @@ static void put(struct filter *f, uint16_t code, uint32_t k, uint8_t if_true, ui
 	f->v[f->n++] = (struct sock_filter)BPF_JUMP(code, k, if_true, if_false);
 }
 
-/* Ends with the routes and nexthops decided, and goes on for links and addresses. A filter reads the byte order of the
+/* Ends with the routes, rules and nexthops decided, and goes on for links and addresses. A filter reads the byte order of the
  * network, and a message has that of the host. */
 static void put_types(struct filter *f)
 {
 	const uint16_t equals = BPF_JMP | BPF_JEQ | BPF_K;
 
 	put(f, BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type), 0, 0);
-	put(f, equals, htons(RTM_DELLINK), 10, 0);
-	put(f, equals, htons(RTM_NEWLINK), 9, 0);
-	put(f, equals, htons(RTM_DELADDR), 8, 0);
-	put(f, equals, htons(RTM_NEWNEXTHOP), 5, 0);
-	put(f, equals, htons(RTM_DELNEXTHOP), 4, 0);
+	put(f, equals, htons(RTM_DELLINK), 9, 0);
+	put(f, equals, htons(RTM_NEWLINK), 8, 0);
+	put(f, equals, htons(RTM_DELADDR), 7, 0);
+	put(f, equals, htons(RTM_NEWADDR), 6, 0);
 	put(f, equals, htons(RTM_NEWROUTE), 1, 0);
-	put(f, equals, htons(RTM_DELROUTE), 0, 3);
+	put(f, equals, htons(RTM_DELROUTE), 0, 2);
 	put(f, BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_dst_len), 0, 0);
 	put(f, BPF_JMP | BPF_JGT | BPF_K, DEFAULT_ROUTE_MAX_LEN, 1, 0);
 	put(f, BPF_RET | BPF_K, PASS, 0, 0);
@@ -160,7 +160,8 @@ static void read_altnames(struct strlist *to, struct nlattr *list)
 	}
 }
 
-/* The kernel removes the IPv4 routes of an address with it, and does not report them. */
+/* The kernel removes the IPv4 routes of an address with it, and does not report them. An address also decides whether
+ * a rule is the link's own. */
 static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
 {
 	const struct ifaddrmsg *address = nlmsg_data(header);
@@ -169,9 +170,13 @@ static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
 	switch (header->nlmsg_type) {
 	case RTM_NEWROUTE:
 	case RTM_DELROUTE:
+	case RTM_NEWRULE:
+	case RTM_DELRULE:
 	case RTM_NEWNEXTHOP:
 	case RTM_DELNEXTHOP: return true;
+	case RTM_NEWADDR:
 	case RTM_DELADDR:
+		ret->lost_address = header->nlmsg_type == RTM_DELADDR;
 		ret->ifindex = nlmsg_valid_hdr(header, sizeof(*address)) ? (int)address->ifa_index : 0;
 		return ret->ifindex != 0;
 	default: return false;

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Changes of links for which there are no uevents: MTU, flags, master and alternative names (RTNLGRP_LINK
- * of rtnetlink(7)); on request also changes of default routes. */
+ * of rtnetlink(7)); on request also changes of default routes, and of the rules and addresses that select them. */
 
 #include <net/if.h>
 #include <stdbool.h>
@@ -15,6 +15,7 @@
 struct link_report {
 	int ifindex;
 	bool is_of_routes; /* default routes may have changed: of this link, or with ifindex 0 of any; the rest is unset */
+	bool lost_address; /* only with is_of_routes */
 	bool is_gone; /* it was deleted or has left the namespace */
 	bool has_master;
 	char name[IFNAMSIZ];

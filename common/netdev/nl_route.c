@@ -171,37 +171,43 @@ int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err
 	return nl_route_list(nl, 0, ret, err);
 }
 
+struct table_search {
+	uint32_t after, lowest;
+};
+
 static int on_default(struct nl_msg *msg, void *ctx)
 {
-	const struct nlmsghdr *h = nlmsg_hdr(msg);
+	struct nlmsghdr *h = nlmsg_hdr(msg);
 	const struct rtmsg *body = nlmsg_data(h);
-	bool *is_found = ctx;
+	struct table_search *s = ctx;
+	uint32_t table;
 
-	*is_found |= h->nlmsg_type == RTM_NEWROUTE && nlmsg_valid_hdr(h, sizeof(*body)) &&
-		     body->rtm_dst_len <= DEFAULT_ROUTE_MAX_LEN && body->rtm_type == RTN_UNICAST;
+	if (h->nlmsg_type != RTM_NEWROUTE || !nlmsg_valid_hdr(h, sizeof(*body)) ||
+		body->rtm_dst_len > DEFAULT_ROUTE_MAX_LEN || body->rtm_type != RTN_UNICAST)
+		return NL_OK;
+	table = nl_u32_or_0(nlmsg_find_attr(h, sizeof(*body), RTA_TABLE));
+	if (table > s->after && (!s->lowest || table < s->lowest))
+		s->lowest = table;
 	return NL_OK;
 }
 
 static void forget_default(void *ctx)
 {
-	*(bool *)ctx = false;
+	((struct table_search *)ctx)->lowest = 0;
 }
 
 /* The kernel's filter knows every way in which a route can use a link: fib_info_nh_uses_dev(), fib6_info_uses_dev(). */
-int nl_route_has_default(struct nl *nl, int ifindex, bool *ret, struct err *err)
+int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err)
 {
-	static const int families[] = {AF_INET, AF_INET6};
+	const struct rtmsg body = {.rtm_family = (uint8_t)family};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+	struct table_search s = {.after = *table};
 
-	*ret = false;
-	for (size_t i = 0; !*ret && i < ARRAY_SIZE(families); i++) {
-		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
-		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
-
-		nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
-		if (nl_collect(nl, msg, on_default, forget_default, ret, err) < 0)
-			return err_wrap(err, "looking for default routes");
-	}
-	return 0;
+	nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
+	if (nl_collect(nl, msg, on_default, forget_default, &s, err) < 0)
+		return err_wrap(err, "looking for default routes");
+	*table = s.lowest;
+	return s.lowest != 0;
 }
 
 static int on_any(struct nl_msg *msg, void *ctx)

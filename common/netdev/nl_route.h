@@ -42,8 +42,9 @@ int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3
-/* Whether a default route of any table uses the link: directly, as one of several next hops, or by a nexthop object. */
-int nl_route_has_default(struct nl *nl, int ifindex, bool *ret, struct err *err);
+/* Advances *table, at first 0, to the next table with a default route that uses the link: directly, as one of several next
+ * hops, or by a nexthop object. Returns 1, or 0 if there is no further one. */
+int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err);
 /* Whether the table has no route at all. */
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
 

@@ -34,6 +34,7 @@ static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 		.mask = nl_u32_or_0(attrs[FRA_FWMASK]),
 		.table = attrs[FRA_TABLE] ? nl_u32_or_0(attrs[FRA_TABLE]) : body->table,
 		.proto = nl_u8_or_0(attrs[FRA_PROTOCOL]),
+		.is_inverted = body->flags & FIB_RULE_INVERT,
 	};
 	nl_format_address(ret->source, family, attrs[FRA_SRC], body->src_len);
 	nl_format_address(ret->destination, family, attrs[FRA_DST], body->dst_len);

@@ -11,8 +11,9 @@ struct link_rule {
 	char source[ADDRESS_SIZE], destination[ADDRESS_SIZE]; /* subnets; "": any */
 	uint32_t mark, mask;     /* mask 0: any */
 	char incoming[IFNAMSIZ]; /* name of the link that a packet comes in by; "": any */
-	uint32_t table;
-	uint8_t proto; /* RTPROT_* of the program that has added it */
+	uint32_t table;          /* 0: that of the packet's VRF */
+	uint8_t proto;           /* RTPROT_* of the program that has added it */
+	bool is_inverted;        /* it applies to the packets that do not match; only listed */
 	/* these are not listed, and need not be named to delete a rule: */
 	uint8_t ip_proto;          /* IPPROTO_*; 0: any */
 	uint32_t suppressed_group; /* a route by a link of this IFLA_GROUP counts as none; 0: no group */
