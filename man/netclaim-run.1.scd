@@ -18,8 +18,8 @@ it ends, the devices return to the host as they were. As long as it runs, no oth
 them.
 
 A claim is a file with a ResourceClaim or a ResourceClaimTemplate, as in a cluster. Its structure is
-checked as the API server would, but _apiVersion_ and _metadata_ may be missing, and parameters
-for another driver are refused. There are no
+checked as the API server would, but _apiVersion_ and _metadata_ may be missing. Parameters
+for another driver are ignored, unless its name is _netclaim_ or a misspelling of this driver's. There are no
 device classes on a host, so _deviceClassName_ is the name of a pool, with or without a dot and
 the name of the driver behind it. If the file has a DeviceClass of that name, its parameters apply,
 but not its selectors. _count_ is the number of devices, and _capacity.requests_

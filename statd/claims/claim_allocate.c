@@ -106,7 +106,8 @@ static int check_parameters(const struct allocate_rules *rules, const struct doc
 	json_array_foreach (json_object_get(parent, "config"), i, config) {
 		const json_t *opaque = json_object_get(config, "opaque");
 		struct device_config parameters = {0};
-		const int rc = parameters_read(json_object_get(opaque, "parameters"), &parameters, err);
+		const bool is_ours = strcmp(text_at(opaque, "driver"), rules->driver_name) == 0;
+		const int rc = is_ours ? parameters_read(json_object_get(opaque, "parameters"), &parameters, err) : 0;
 
 		rec_fini(&rec_device_config, &parameters);
 		if (rc < 0 || (rc > 0 && !rules->warn_unknown))

@@ -513,7 +513,7 @@ static void check_opaque(struct checking *c, size_t i, const struct claim_opaque
 	const char *ours = c->rules->driver_name;
 
 	if (strcmp(opaque->driver, ours) != 0) {
-		if (c->rules->is_standalone || strcmp(opaque->driver, "netclaim") == 0 ||
+		if (strcmp(opaque->driver, "netclaim") == 0 ||
 			is_typo_of(opaque->driver, strlen(opaque->driver), ours))
 			refuse(c,
 				"config[%zu].opaque.driver: parameters for \"%s\" would be "

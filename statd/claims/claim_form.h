@@ -12,7 +12,7 @@
 
 struct claim_form_rules {
 	const char *driver_name;
-	/* For netclaim-run: apiVersion and a name may be missing, and no other driver exists. */
+	/* For netclaim-run: apiVersion and a name may be missing. */
 	bool is_standalone;
 };
 
