@@ -18,6 +18,7 @@ CODE = {".c", ".h", ".proto", ".py", ".sh"}
 WORDS = ("iif", "nd", "te")  # that codespell takes for misspelt
 # Files that this commit has are older than the checks of format, types and circles, and are left as they are.
 OLD_FILES = "1594f87"
+OLD_TESTS = "d362fe0"  # the same for the check that tests use the one harness
 CLANG_FORMAT = "clang-format-19"  # the same version on Debian 12 and 13: each version formats a little differently
 RUFF = "/usr/local/bin/ruff"  # the version of scripts/packages.sh, whatever PATH has
 # functions that cannot be called safely
@@ -58,17 +59,18 @@ def changed(base):
             git_files("ls-files", "--others", "--exclude-standard"))
 
 
-def new_files(files):
-    """Those of the files that OLD_FILES does not have. A file that was moved stays old."""
+def new_files(files, commit=None):
+    """Those of the files that the commit, by default OLD_FILES, does not have. A file that was moved stays old."""
+    commit = commit or OLD_FILES
     try:
-        old = set(git_names("ls-tree", "-r", "--name-only", OLD_FILES))
+        old = set(git_names("ls-tree", "-r", "--name-only", commit))
         moves = ("--find-renames", "--diff-filter=R", "--name-status")
-        words = git_names("log", "--reverse", "--topo-order", "--format=", *moves, f"{OLD_FILES}..HEAD") + git_names("diff", *moves, "HEAD")
+        words = git_names("log", "--reverse", "--topo-order", "--format=", *moves, f"{commit}..HEAD") + git_names("diff", *moves, "HEAD")
         for before, after in zip(words[1::3], words[2::3]):
             if before in old:
                 old.add(after)
     except subprocess.CalledProcessError:
-        raise OSError(f"commit {OLD_FILES} cannot be read: the checks need the project's history; "
+        raise OSError(f"commit {commit} cannot be read: the checks need the project's history; "
                       "in a shallow clone: git fetch --unshallow") from None
     return [path for path in files if str(path.relative_to(ROOT)) not in old]
 
@@ -228,6 +230,17 @@ def mypy(files):
         "--cache-dir=build/mypy", name)]
 
 
+def harness(files):
+    """New tests build on tests/lib."""
+    mistakes = {
+        r"^[ \t]*class (Node|Statd)\b": "defines a class {}: use tests/lib/node_builder.py or fake_statd.py",
+        r"^[ \t]*(?:from|import) (?:[\w., ]+, *)?(test_\w+)": "imports {}: move what both need to tests/lib",
+    }
+    return [f"{path.relative_to(ROOT)} {advice.format(name)}" for path in python_files(new_files(files, OLD_TESTS))
+            if path.is_relative_to(ROOT / "tests") and path != ROOT / "tests/lib/node_builder.py"
+            for pattern, advice in mistakes.items() for name in re.findall(pattern, path.read_text(), re.MULTILINE)]
+
+
 def format_new_files():
     """Rewrites them as clang_format() and ruff() want them."""
     files = new_files(sources())
@@ -320,6 +333,7 @@ CHECKS = (
     ("clang-format", clang_format),
     ("ruff", ruff),
     ("mypy", mypy),
+    ("harness", harness),
     ("SPDX lines", licence_lines),
     ("codespell", codespell),
     ("shellcheck", shellcheck),

@@ -71,7 +71,7 @@ def prepare_behind(node, pool):
 
 
 def lan(report, chosen):
-    version = [*releases.BUILDABLE][-1]
+    version = releases.LAST
     old_build = releases.released(version).build
     times = defaultdict(list)
     ip(f"link add {PARENT} up type veth peer name wire")

@@ -59,7 +59,7 @@ def attach(node, options=None):
 
 
 def queues(report, chosen):
-    version = [*releases.COMMITS][-1]
+    version = releases.LAST
     old, new, plain, steered, bare = ([] for _ in range(5))
     with started(chosen.dir, releases.released(version).build) as then, started(chosen.dir) as now:
         for _ in range(chosen.reps):

@@ -102,7 +102,7 @@ def idle(figures_of, chosen, builds):
 
 
 def release(report, chosen):
-    version = [*releases.COMMITS][-1]
+    version = releases.LAST
     builds = releases.released(version).build, procs.BUILD
     figures_of = {build: defaultdict(list) for build in builds}
     with Running() as running, journaled(chosen.dir) as directory:

@@ -7,10 +7,10 @@ import subprocess
 import tempfile
 import time
 
-import managed
 import procs as procs_module
 from node import Sample, cpu_of, kind_of_link
 from report import median
+from fake_statd import FakeStatd
 from sysfs_tree import SysfsTree
 
 FUNCTIONS, ADAPTERS = 256, 2
@@ -60,7 +60,7 @@ def sriov(report, chosen):
     root = pathlib.Path(tempfile.mkdtemp(prefix="netclaim-bench-", dir=chosen.dir))
     processes = procs_module.Processes(root)
     taken, bare, computed = [], [], []
-    statd = managed.Statd(root, {})
+    statd = FakeStatd(root, {})
     try:
         make_links(make_tree(root / "sys"))
         statd.start()
@@ -82,6 +82,5 @@ def sriov(report, chosen):
                      [(sample.pss, sample.anonymous, sample.private, sample.peak, round(median(computed) / 1e6, 2))])
     finally:
         processes.finish()
-        if statd.server:
-            statd.stop()
+        statd.stop()
         shutil.rmtree(root)

@@ -15,10 +15,15 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-COMMITS = {"0.1.0": "1b2788c", "0.2.0": "1594f87"}  # oldest first; a new release adds its own
-LAST = "0.3.0"  # benchmarks compare with it, and tests/local updates it
-BUILDABLE = COMMITS | {LAST: "d362fe0"}
+# oldest first; a new release adds its own
+COMMITS = {"0.1.0": "1b2788c", "0.2.0": "1594f87", "0.3.0": "d362fe0"}
+LAST = [*COMMITS][-1]  # benchmarks compare with it, and tests/local updates it
 STAND_IN = "tests/bench/dmgr-standin"
+
+
+def since(version):
+    """This version and the later ones."""
+    return [*COMMITS][[*COMMITS].index(version) :]
 
 
 def output_of(*argv, **options):
@@ -58,11 +63,11 @@ def directory_of(version):
     home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
     cache = pathlib.Path(os.environ.get("NETCLAIM_CACHE") or pathlib.Path(home) / "netclaim")
     compiler = output_of("gcc", "-dumpfullversion").strip()
-    return cache / "releases" / f"{BUILDABLE[version]}-gcc-{compiler}"
+    return cache / "releases" / f"{COMMITS[version]}-gcc-{compiler}"
 
 
 def build(version, source):
-    commit = BUILDABLE[version]
+    commit = COMMITS[version]
     print(f"building netclaim {version} from commit {commit}, once", flush=True)
     shutil.rmtree(source, ignore_errors=True)
     source.mkdir()
@@ -96,7 +101,7 @@ def released(version):
 
 if __name__ == "__main__":
     try:
-        for wanted in BUILDABLE:
+        for wanted in COMMITS:
             released(wanted)
     except RuntimeError as error:
         sys.exit(str(error))

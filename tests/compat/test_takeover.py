@@ -10,7 +10,7 @@ import interfaces
 import pod_links
 from nri_wire import CREATE, REMOVE, RUN, STOP
 from procs import wait_for
-from releases import COMMITS
+from releases import since
 from updated_node import TABLES, VF, Pod, UpdatedNode
 
 pytestmark = pytest.mark.needs_root
@@ -87,7 +87,7 @@ def end_pods(node, pods):
 
 @pytest.mark.parametrize(
     "old, by_records",
-    [("0.1.0", False), *((version, by) for version in [*COMMITS][1:] for by in (True, False))],
+    [("0.1.0", False), *((version, by) for version in since("0.2.0") for by in (True, False))],
     indirect=["old"],
     ids={True: "records", False: "status of the claims"}.get,
 )

@@ -1,27 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What nrihookd sees of statd: its front socket, and methods that a test may replace."""
+"""The fake statd with the methods for sandboxes, which nrihookd calls."""
 import os
 import threading
 
 import mprpc
+from fake_statd import FakeStatd
 from procs import STRETCH, wait_for
-
-DRIVER = "networkdriver.cilium.io"
 
 
 def sandbox_id(ident):
     return ident.ljust(64, "0")
 
 
-class Statd:
+class HookStatd(FakeStatd):
     """What nrihookd sees of statd. attach and detach may be replaced by a test; wanted are the pods
     (by UID) that have devices. It keeps no record unless a test has it do so: keep_record()."""
 
     def __init__(self, rundir):
-        self.rundir = rundir
+        super().__init__(rundir)
         self.state_dir = None
-        self.settings = {"driverName": DRIVER, "nodeName": "n", "retryIntervalMs": 100,
-                         "registrationTimeoutMs": 5000, "maxAttempts": 3, "ready": True}
         self.wanted = set()
         self.attached = set()  # sandbox ids
         self.attach = lambda params: {"devices": 1}
@@ -33,18 +30,14 @@ class Statd:
         self.claims = []  # what pod.attach and pod.check named, each
         self.sync_goes = threading.Event()  # cleared: the answer to pod.sync is kept back
         self.sync_goes.set()
-        self.states = []
-        self.hellos = []
         self.busy = self.busiest = 0
         self._lock = threading.Lock()
-        self.server = mprpc.Server(rundir / "front.sock", {
-            "front.hello": self._hello,
-            "front.state": lambda peer, params, fds: self.states.append(params),
+        self.front.methods |= {
             "pod.attach": mprpc.OnArrival(self._attach),
             "pod.detach": mprpc.OnArrival(self._detach),
             "pod.sync": self._sync,
             "pod.check": self._check,
-        })
+        }
 
     def keep_record(self, directory=None):
         """Makes its state directory, and reports it from the next hello on."""
@@ -59,10 +52,6 @@ class Statd:
 
     def forget(self, uid):
         (self.state_dir / "pods" / uid).unlink()
-
-    def _hello(self, peer, params, fds):
-        self.hellos.append(params)
-        return self.settings
 
     def _attach(self, peer, params, fds):
         inode = os.fstat(fds[0]).st_ino
@@ -104,17 +93,13 @@ class Statd:
         wanted = params["podUID"] in self.wanted
         return {"wanted": int(wanted), "there": int(wanted and params["sandboxID"] in self.attached)}
 
-    def start(self):
-        self.server.start()
-        return self
-
     def stop(self):
         """As its end: what it knew of attached sandboxes is gone with it."""
-        self.server.stop()
+        super().stop()
         self.attached.clear()
 
     def ready(self):
-        self.server.wait_peer().notify("front.ready")
+        self.front.wait_peer().notify("front.ready")
 
     def wait_calls(self, *calls):
         """Waits until these, in this order, are all calls so far."""
@@ -125,24 +110,13 @@ class Statd:
     def wait_syncs(self, count):
         wait_for(lambda: len(self.syncs) >= count, what=f"{count} pod.sync")
         if self.sync_goes.is_set():
-            wait_for(lambda: self.server.answered.count("pod.sync") >= count, what=f"the answer to {count} pod.sync")
+            wait_for(lambda: self.front.answered.count("pod.sync") >= count, what=f"the answer to {count} pod.sync")
         return {ident.rstrip("0") for _, ident in self.syncs[-1]}
 
     def wait_state(self, state):
+        """Only the latest one counts."""
         return wait_for(lambda: [s for s in self.states[-1:] if s["state"] == state],
                         what=f"state {state}")[0]
-
-
-class Held:
-    """A handler that answers when the test permits it."""
-
-    def __init__(self, result):
-        self.result = result
-        self.go = threading.Event()
-
-    def __call__(self, params):
-        self.go.wait(30 * STRETCH)
-        return self.result
 
 
 class Refusing:

@@ -20,6 +20,10 @@ class Netns:
     def open(self):
         return os.open(self.path, os.O_RDONLY | os.O_CLOEXEC)
 
+    def inside(self, *argv):
+        """The command that runs argv inside."""
+        return ["nsenter", f"--net={self.path}", "--", *map(str, argv)]
+
     def ip(self, *args):
         """Output of ip(8) inside."""
         return subprocess.run(["ip", "-n", self.name, *args], check=True, capture_output=True, text=True).stdout

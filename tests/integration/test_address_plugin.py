@@ -11,6 +11,7 @@ import pytest
 import netclaim as nc
 import mprpc
 from netclaim import opaque, result
+from node_builder import Node
 from procs import wait_for
 
 DEVICES = 8
@@ -18,14 +19,14 @@ HOST_LOCAL = "/usr/lib/cni"
 SUBNET = {"subnet": "10.9.0.0/28"}
 
 
-class Node(nc.Netclaim):
+class PluginNode(Node):
     def __init__(self, procs, rundir, plugins):
         super().__init__(procs, rundir)
         self.data, self.kept = rundir / "cni", rundir / "ipam"
         self.plugins = plugins
-        self.count, self.options, self.devices = 0, (), DEVICES
+        self.count, self.n_devices = 0, DEVICES
         self.beside = concurrent.futures.ThreadPoolExecutor(1)
-        self.ipam = self.manager = self.statd = None
+        self.ipam = None
         self.set_pools(self.host_local("storage", routes=[{"dst": "10.0.0.0/8"}]))
 
     def host_local(self, name, **more):
@@ -39,20 +40,15 @@ class Node(nc.Netclaim):
         return {"name": "script", "ipam": {"type": "script"}}
 
     def set_pools(self, *pools):
-        config = nc.config({"dummy": {"enabled": True, "count": self.devices}}, [{"name": "all", "filter": {}}])
+        config = nc.config({"dummy": {"enabled": True, "count": self.n_devices}}, [{"name": "all", "filter": {}}])
         config["spec"]["addressPools"] = list(pools)
         self.configure(config)
 
     def start(self, *options):
-        self.options = options
-        self.start_all()
-        self.start_ipam()
-        return self
-
-    def start_all(self):
-        self.statd = self.start_statd(*self.options)
-        self.manager = nc.MockManager(self, "dummy", [nc.dedicated(f"dummy{i}") for i in range(self.devices)])
+        self.start_statd(*options)
+        self.mock("dummy", [nc.dedicated(f"dummy{i}") for i in range(self.n_devices)])
         self.wait_ready()
+        self.start_ipam()
 
     def start_ipam(self, wait=True):
         self.ipam = self.start_ipam_cni("--plugin-dir", self.plugins, "--plugin-dir", HOST_LOCAL)
@@ -61,27 +57,18 @@ class Node(nc.Netclaim):
 
     def restart_statd(self, between=lambda: None):
         self.statd.kill()
-        self.manager.close()
         between()
-        self.start_all()
-        self.wait_peer("ipam-cni", "connected")
+        self.restart("statd")
 
     def claim(self, pool, *devices, **more):
         self.count += 1
         return nc.Claim(self, f"c{self.count}", [result(device, f"r{i}") for i, device in enumerate(devices)],
                        [opaque({"interface": {"addressPool": pool}, **more})])
 
-    def prepare(self, claim):
-        self.hook.call("claim.prepare", claim.ref, timeout=60)
-        return claim
-
     def prepare_beside(self, claim):
         """Returns the future."""
         hook = self.hook
         return self.beside.submit(lambda: hook.call("claim.prepare", claim.ref, timeout=60))
-
-    def unprepare(self, claim):
-        self.hook.call("claim.unprepare", claim.ref)
 
     def addresses(self, claim):
         return [a["address"] for row in self.rows() if row["ClaimUID"] == claim.uid
@@ -103,7 +90,7 @@ class Node(nc.Netclaim):
 @pytest.fixture
 def node(procs, rundir, tmp_path):
     """Plugins are on a disk, because programs in /dev/shm may not run."""
-    made = Node(procs, rundir, tmp_path)
+    made = PluginNode(procs, rundir, tmp_path)
     yield made
     made.beside.shutdown()
     if made.manager:
@@ -237,14 +224,14 @@ def test_address_that_another_device_has(node, pods):
 def test_plugins_that_hang_delay_no_other_pool(node):
     """More of them than one pool may run."""
     called = node.data / "called"
-    node.devices = 20
+    node.n_devices = 20
     node.set_pools(node.host_local("storage"), node.script(f"[ $CNI_COMMAND = DEL ] && exit; echo >>{called}; kill -STOP $$"))
     node.start()
-    for i in range(1, node.devices):
+    for i in range(1, node.n_devices):
         node.hook.send_call("claim.prepare", node.claim("script", f"dummy{i}").ref)
     wait_for(lambda: called.exists() and called.read_text().count("\n") == 16, 10, "the plugins' start")
     assert node.addresses(node.prepare(node.claim("storage", "dummy0"))) == ["10.9.0.2/28"]
-    assert len(node.rows()) == node.devices  # none has been given up yet
+    assert len(node.rows()) == node.n_devices  # none has been given up yet
     node.ipam.kill()
 
 

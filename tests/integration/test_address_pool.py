@@ -7,6 +7,7 @@ import pytest
 
 import netclaim as nc
 from netclaim import opaque, result
+from node_builder import Node
 from procs import wait_for
 
 DEVICES = 12
@@ -17,33 +18,20 @@ STORAGE = {"name": "storage", "ranges": [
 SMALL = {"name": "small", "ranges": [{"subnet": "192.0.2.0/29"}]}
 
 
-class Node(nc.Netclaim):
+class PoolNode(Node):
     def __init__(self, procs, rundir):
-        config = nc.config({"dummy": {"enabled": True, "count": DEVICES}}, [{"name": "all", "filter": {}}])
-        config["spec"]["addressPools"] = [STORAGE, SMALL]
-        super().__init__(procs, rundir, config)
+        super().__init__(procs, rundir, None, nc.config({"dummy": {"enabled": True, "count": DEVICES}}, [{"name": "all", "filter": {}}]))
+        self.set_spec(addressPools=[STORAGE, SMALL])
         self.count = 0
-        self.start()
-
-    def start(self):
-        self.statd = self.start_statd()
-        self.manager = nc.MockManager(self, "dummy", [nc.dedicated(f"dummy{i}") for i in range(DEVICES)])
+        self.start_statd()
+        self.mock("dummy", [nc.dedicated(f"dummy{i}") for i in range(DEVICES)])
         self.wait_ready()
-
-    def restart(self):
-        self.statd.kill()
-        self.manager.close()
-        self.start()
 
     def prepare(self, pool, *devices, **more):
         self.count += 1
         claim = nc.Claim(self, f"c{self.count}", [result(device, f"r{i}") for i, device in enumerate(devices)],
                         [opaque({"interface": {"addressPool": pool, **more}})])
-        self.hook.call("claim.prepare", claim.ref)
-        return claim
-
-    def unprepare(self, claim):
-        self.hook.call("claim.unprepare", claim.ref)
+        return super().prepare(claim)
 
     def addresses(self, claim):
         """Of all its devices, as its manager receives them."""
@@ -53,7 +41,7 @@ class Node(nc.Netclaim):
 
 @pytest.fixture
 def node(procs, rundir):
-    made = Node(procs, rundir)
+    made = PoolNode(procs, rundir)
     yield made
     made.manager.close()
 
@@ -69,7 +57,7 @@ def test_next_free_address(node):
     node.unprepare(first)
     assert node.addresses(node.prepare("storage", "dummy3"))[0] == "10.20.0.2/29"
     assert node.addresses(node.prepare("storage", "dummy4"))[0] == "10.30.0.1/30"
-    node.restart()
+    node.restart("statd")
     assert node.addresses(node.prepare("storage", "dummy5"))[0] == "10.30.0.2/30"
     with pytest.raises(Exception, match="address pool storage has no free IPv4 address"):
         node.prepare("storage", "dummy6")
@@ -117,7 +105,7 @@ def test_random_lives(node):
             with pytest.raises(Exception, match="no free IPv4 address"):
                 node.prepare("small", device)
         if random.random() < 0.05:
-            node.restart()
+            node.restart("statd")
     for claim, _ in held.values():
         node.unprepare(claim)
     wait_for(lambda: node.rows() == [], 5, "an empty table")

@@ -2,7 +2,6 @@
 """ipam-dhcp with Debian's dnsmasq, through the sockets that netnsd opens; the test plays statd."""
 import json
 import pathlib
-import queue
 import socket
 import time
 
@@ -10,38 +9,34 @@ import pytest
 
 import mprpc
 from dhcpd import SERVER, Dhcpd
+from fake_statd import FakeStatd
 from nsfd import Netns
 from procs import wait_for
 from world import Pod
 
 pytestmark = pytest.mark.needs_root
 
-FRONT = {"driverName": "networkdriver.cilium.io", "nodeName": "n", "retryIntervalMs": 100, "registrationTimeoutMs": 5000,
-         "maxAttempts": 3, "ready": True}
 DEVICE = "6c1f9f2e-0000-4000-8000-000000000001.eth1"
 OWN, OWN_MAC = "10.8.0.20", "02:00:00:00:00:20"  # of the node
 
 
-class Statd:
+class DhcpCaller(FakeStatd):
     def __init__(self, procs, rundir):
-        self.procs, self.rundir = procs, rundir
-        self.lost = queue.Queue()
-        self.front = mprpc.Server(rundir / "front.sock", {
-            "front.hello": lambda *_: FRONT, "front.state": lambda *_: None,
-            "address.lost": lambda peer, params, fds: self.lost.put(params)}).start()
-        self.manager = mprpc.Server(rundir / "manager.sock", {"manager.hello": lambda *_: {"config": {}}}).start()
+        super().__init__(rundir)
+        self.procs = procs
+        self.start()
         procs.start("netnsd", "--dhcp", "--runtime-dir", rundir, "--log-level", "debug")
         self.netnsd = self.manager.wait_peer()
-        self.dhcp = self.start()
+        self.dhcp = self.start_dhcp()
 
-    def start(self):
+    def start_dhcp(self):
         return self.procs.start("ipam-dhcp", "--runtime-dir", self.rundir, "--log-level", "debug")
 
     def restart(self):
         before = self.front.wait_peer()
         self.dhcp.kill()
         before.closed.wait(10)
-        self.dhcp = self.start()
+        self.dhcp = self.start_dhcp()
 
     def call(self, method, netns, device=DEVICE, **more):
         """With a packet socket of the link "pod"."""
@@ -49,14 +44,10 @@ class Statd:
         with socket.socket(fileno=fds[0]) as sock:
             return self.front.wait_peer().call(method, {"id": device, **more}, [sock.fileno()], timeout=60)
 
-    def stop(self):
-        self.front.stop()
-        self.manager.stop()
-
 
 @pytest.fixture
 def statd(procs, rundir):
-    s = Statd(procs, rundir)
+    s = DhcpCaller(procs, rundir)
     yield s
     s.stop()
 

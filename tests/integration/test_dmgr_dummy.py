@@ -7,9 +7,9 @@ import socket
 
 import pytest
 
-import managed
 import mprpc
 import pod_links
+from fake_statd import FakeStatd, without_place
 from netclaim import STAND_IN
 from nsfd import Netns
 from procs import wait_for
@@ -46,19 +46,17 @@ def attachment(name="dummy0", uid=UID, if_name="net1", **more):
     return {"allocation": alloc(name, uid), "ifName": if_name, "sandboxID": SANDBOX, **more}
 
 
-class Statd(managed.Statd):
+class DummyCaller(FakeStatd):
     def attach(self, pod, **kw):
-        with socket.socket(fileno=pod.open_socket()) as sock:
-            return managed.without_place(self.call("device.attach", attachment(**kw), [pod.fd, sock.fileno()]))
+        return without_place(self.call_in_pod("device.attach", attachment(**kw), pod))
 
     def detach(self, pod, **kw):
-        with socket.socket(fileno=pod.open_socket()) as sock:
-            return self.call("device.detach", attachment(**kw), [pod.fd, sock.fileno()])
+        return self.call_in_pod("device.detach", attachment(**kw), pod)
 
 
 @pytest.fixture
 def statd(rundir):
-    s = Statd(rundir, {"enabled": True, "count": 3})
+    s = DummyCaller(rundir, {"enabled": True, "count": 3})
     s.start()
     yield s
     s.stop()
@@ -131,7 +129,7 @@ def test_no_devices_are_published_too(statd, start):
 
 
 def test_a_request_that_nobody_waits_for_any_more_is_not_carried_out(statd, manager):
-    peer = statd.server.wait_peer()
+    peer = statd.manager.wait_peer()
     with pytest.raises(mprpc.Error) as e:
         peer.call("device.audit", {"claimUIDs": []}, about=({"deadlineMs": 1},))
     assert e.value.code == "deadline" and "waited" in e.value.message
@@ -183,7 +181,7 @@ def test_configuration_that_changes(statd, manager):
     assert "out of range" in statd.refused("invalid", "manager.configure", {"config": {"count": -1}})
     statd.call("manager.configure", {"config": {"count": 2}})
     assert statd.next_inventory() == [device(), device("dummy1")]
-    assert statd.hellos.empty(), "the connection stays"
+    assert statd.new_hellos.empty(), "the connection stays"
 
 
 def test_privileges_are_those_of_the_table(manager):
@@ -358,7 +356,7 @@ def test_link_whose_mark_the_pod_has_overwritten_is_still_there(statd, manager, 
         statd.refused("not_found", "device.attach", params, fds)
         again = statd.call("device.attach", {**params, "mayBeThere": True}, fds)
         assert again.pop("hardwareAddress") == before["its" if rename else "net1"]["address"]
-        assert managed.without_place(again) == {"ifName": "its" if rename else "net1", "wasThere": True}
+        assert without_place(again) == {"ifName": "its" if rename else "net1", "wasThere": True}
         after = pod.links()
         assert after.keys() == before.keys() and "dummy0" not in host.links()
         assert UID in after["its" if rename else "net1"]["ifalias"], "it has its mark again"
@@ -444,7 +442,7 @@ def test_killed_manager_goes_on_where_it_was(statd, manager, start, host, pod):
     manager.kill()
     start()
     statd.next_hello()
-    statd.hellos.queue.clear()
+    statd.new_hellos.queue.clear()
     assert statd.restore(alloc())[0]["device"] == device()
     statd.next_inventory()
     assert statd.attach(pod)["wasThere"]

@@ -10,11 +10,12 @@ import pytest
 
 import ethtool
 import netclaim as nc
-import managed
 import mprpc
+from fake_statd import FakeStatd
 from netclaim import opaque, result
 from netns import Netns
 from pod_links import network_data
+from node_builder import Node
 from procs import BUILD, wait_for
 from sysfs_tree import SysfsTree
 from world import NamedPod
@@ -25,19 +26,12 @@ SHARES = [f"aaaaaaaa-aaaa-4aaa-8aaa-{n:012d}" for n in range(9)]
 QUEUE = {"rxQueues": "1"}
 
 
-class Node(nc.Netclaim):
-    def __init__(self, procs, rundir, host, ifaces, *options):
-        self.options = options
-        super().__init__(procs, rundir, nc.config({"rxQueue": {"enabled": True, "ifaces": ifaces}},
-                                                 [{"name": "queues", "filter": {"deviceManagers": ["rxQueue"]}}]))
-        self.via = ["nsenter", f"--net={host.path}", "--"]
-        self.statd = self.start_statd()
-        self.start_manager()
-        self.front = self.as_nrihookd()
-
-    def start_manager(self):
-        self.manager = self.start_rxqueue(*self.options, via=self.via)
-        self.wait_peer("dmgr-rxqueue", "published")
+class RxQueueNode(Node):
+    def __init__(self, procs, rundir, host, ifaces, tree=None):
+        super().__init__(procs, rundir, None, nc.config({"rxQueue": {"enabled": True, "ifaces": ifaces}},
+                                                       [{"name": "queues", "filter": {"deviceManagers": ["rxQueue"]}}]))
+        self.host, self.tree = host, tree
+        self.start_daemons("dmgr-rxqueue")
 
     def claim(self, name, share, device="nic0", config=(), capacity=None):
         return nc.Claim(self, name, [result(device, share=share, capacity=QUEUE if capacity is None else capacity)],
@@ -45,15 +39,11 @@ class Node(nc.Netclaim):
 
     def prepare(self, claim):
         """Returns the queue on the host's interface."""
-        self.front.call("claim.prepare", claim.ref)
-        return self.state_of(claim)["physicalQueueID"]
-
-    def unprepare(self, claim):
-        self.front.call("claim.unprepare", claim.ref)
+        return self.state_of(super().prepare(claim))["physicalQueueID"]
 
     def refused(self, claim):
         with pytest.raises(mprpc.Error) as caught:
-            self.front.call("claim.prepare", claim.ref)
+            self.hook.call("claim.prepare", claim.ref)
         return str(caught.value)
 
     def state_of(self, claim):
@@ -83,14 +73,14 @@ def host():
 
 @pytest.fixture
 def node(procs, rundir, host):
-    return Node(procs, rundir, host, [{"ifName": "nic0", "count": 2}])
+    return RxQueueNode(procs, rundir, host, [{"ifName": "nic0", "count": 2}])
 
 
 # --- the inventory
 
 
 def test_device(procs, rundir, host):
-    node = Node(procs, rundir, host, [{"ifName": "nic0", "count": 3}])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "nic0", "count": 3}])
     link, = json.loads(host.ip("-j", "link", "show", "nic0"))
     driver = host.run("/usr/sbin/ethtool", "-i", "nic0").split("version: ")[1].partition("\n")[0]
     assert node.devices() == {"nic0": {
@@ -111,7 +101,7 @@ def test_attributes_of_the_adapter(procs, rundir, host):
     tree = SysfsTree(rundir / "sys")
     tree.pf("0000:03:00.1", "nic0", total=0, numa_node=1)
     tree.set_netdev("0000:03:00.1", "nic0", speed=25000)
-    node = Node(procs, rundir, host, [{"ifName": "nic0", "count": 2}], "--sysfs-root", tree.path)
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "nic0", "count": 2}], tree)
     expected = {
         "resource.kubernetes.io/pciBusID": "0000:03:00.1", "pfPCIAddr": "0000:03:00.1", "adapter": "0000:03:00",
         "vendor": "0x8086", "deviceID": "0x10c9", "driver": "igb", "resource.kubernetes.io/pcieRoot": "pci0000:00",
@@ -124,7 +114,7 @@ def test_attributes_of_the_adapter(procs, rundir, host):
     a = node.claim("a", SHARES[0])
     node.prepare(a)
     node.manager.kill()
-    node.start_manager()
+    node.start_daemon("dmgr-rxqueue")
     node.wait_ready()
     assert has_all(node.devices()["nic0"])
     node.unprepare(a)
@@ -132,7 +122,7 @@ def test_attributes_of_the_adapter(procs, rundir, host):
 
 def test_changes_of_the_interface(procs, rundir, host):
     """Its attributes follow, and change once a second at most, however often it does."""
-    statd = managed.Statd(rundir, {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]})
+    statd = FakeStatd(rundir, {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]})
     statd.start()
     via = ["nsenter", f"--net={host.path}", "--"]
     procs.start("dmgr-rxqueue", "--runtime-dir", rundir, via=via)
@@ -157,7 +147,7 @@ def test_port_that_flaps_is_one_fault(node, host):
     assert not faults()
     before = node.status()["revision"]
     flaps = "".join(f"link set nic0-peer {state}\n" for _ in range(500) for state in ("down", "up"))
-    subprocess.run([*node.via, "ip", "-batch", "-"], input=flaps, text=True, check=True)
+    subprocess.run([*node.host.inside(), "ip", "-batch", "-"], input=flaps, text=True, check=True)
     wait_for(faults, what="the fault")
     assert faults() == ["port nic0 has no carrier"]
     assert node.status()["revision"] - before <= 3  # the carrier, the fault, and its taint
@@ -166,7 +156,7 @@ def test_port_that_flaps_is_one_fault(node, host):
 def test_links_with_the_marks_of_others(procs, rundir, host):
     """One that no claim knows is its own manager's to free."""
     host.ip("link", "set", "nic0-peer", "alias", "netclaim:11111111-2222-3333-4444-555555555555:dummy0")
-    node = Node(procs, rundir, host, [{"ifName": "nic0", "count": 2}])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "nic0", "count": 2}])
     wait_for(lambda: node.status()["ready"], 5, "a statd that has asked for leftovers")
     assert node.prepare(node.claim("a", SHARES[0])) == 7
     assert node.manager.running()
@@ -176,7 +166,7 @@ def test_links_with_the_marks_of_others(procs, rundir, host):
     (1, 1, None), (8, 8, None), (1, 2, [1]), (3, 4, [3, 2, 1]), (4, 64, [63, 62, 61, 60])])
 def test_reserved_queues(procs, rundir, host, count, queues, reserved):
     nic(host, "nic1", queues)
-    node = Node(procs, rundir, host, [{"ifName": "nic1", "count": count}])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "nic1", "count": count}])
     if reserved:
         assert node.devices()["nic1"]["state"]["reservedQueueIDs"] == reserved
     else:
@@ -189,7 +179,7 @@ def test_interface_that_is_not_there_yet_or_down(procs, rundir, host):
     """Each is offered when it can be; the others are not concerned."""
     host.ip("link", "set", "nic0", "down")
     nic(host, "nic2")
-    node = Node(procs, rundir, host, [{"ifName": name} for name in ("nic0", "nic1", "nic2")])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": name} for name in ("nic0", "nic1", "nic2")])
     assert list(node.devices()) == ["nic2"]
     down, missing = node.notes()
     assert down == "RX queue interface nic0: is down: ip link set nic0 up"
@@ -210,7 +200,7 @@ def test_number_of_queues_changes(node, host):
 
 def test_interface_whose_name_is_no_name_of_a_device(procs, rundir, host):
     nic(host, "Nic_0.1")
-    node = Node(procs, rundir, host, [{"ifName": "Nic_0.1"}])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "Nic_0.1"}])
     (name, device), = node.devices().items()
     assert name.startswith("nicx0x1-") and device["attributes"]["ifName"] == {"string": "Nic_0.1"}
     assert node.prepare(node.claim("a", SHARES[0], name)) == 7
@@ -268,7 +258,7 @@ def test_vlan(node):
 def test_pod_whose_interface_leases_no_queue(node):
     """Claims' sysctls are for that interface; the status says what is missing. What the kernel can lease:
     tests/vm/test_leases.py."""
-    node.start_netnsd(via=node.via)
+    node.start_netnsd(via=node.host.inside())
     node.wait_peer("netnsd", "connected")
     sandbox = {"podUID": "pod-1", "sandboxID": "s1"}
     with NamedPod() as pod:
@@ -280,10 +270,10 @@ def test_pod_whose_interface_leases_no_queue(node):
             claim.write()
             node.prepare(claim)
         with pytest.raises(mprpc.Error, match="writing the files of the claim's containers"):
-            node.front.call("pod.attach", sandbox, [fd])
+            node.hook.call("pod.attach", sandbox, [fd])
         node.start_draplugind()
         node.wait_peer("draplugind", "registering")
-        assert node.front.call("pod.attach", sandbox, [fd])["devices"] == 2
+        assert node.hook.call("pod.attach", sandbox, [fd])["devices"] == 2
         os.close(fd)
         assert pod.sysctl("ipv4/conf/eth0/arp_filter") == "1"
         shown = network_data(pod.ip("-j", "addr"), "eth0")
@@ -293,7 +283,7 @@ def test_pod_whose_interface_leases_no_queue(node):
             assert message.startswith(f"leasing RX queue nic0/{queue} to eth0: "), message
         files = list(node.plugin_dir.glob("dra-device-metadata/*/*/*.json"))
         assert len(files) == 2 and all('"rxQueueID"' in path.read_text() for path in files)
-        node.front.call("pod.detach", sandbox)
+        node.hook.call("pod.detach", sandbox)
         for claim in a, b:
             node.unprepare(claim)
 
@@ -301,7 +291,7 @@ def test_pod_whose_interface_leases_no_queue(node):
 def test_interface_that_is_renamed(procs, rundir, host):
     """It is another device then, with the same queues."""
     host.ip("link", "property", "add", "dev", "nic0", "altname", "rack3")
-    node = Node(procs, rundir, host, [{"ifName": "rack3", "count": 2}])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": "rack3", "count": 2}])
     a, b = node.claim("a", SHARES[0]), node.claim("b", SHARES[1], device="nic9")
     assert node.prepare(a) == 7
     for change in ["down"], ["name", "nic9"], ["up"]:
@@ -316,7 +306,7 @@ def test_interfaces_with_the_same_address(procs, rundir, host):
     """As the ports of a bond have it: each has its own queues."""
     nic(host, "nic1")
     host.ip("link", "set", "nic1", "address", json.loads(host.ip("-j", "link", "show", "nic0"))[0]["address"])
-    node = Node(procs, rundir, host, [{"ifName": name, "count": 1} for name in ("nic0", "nic1")])
+    node = RxQueueNode(procs, rundir, host, [{"ifName": name, "count": 1} for name in ("nic0", "nic1")])
     assert [node.prepare(node.claim(name, SHARES[n], device=f"nic{n}")) for n, name in enumerate("ab")] == [7, 7]
 
 
@@ -331,12 +321,11 @@ def test_restart(node, killed):
     if killed != "statd":
         node.manager.kill()
     if killed != "manager":
-        node.statd = node.start_statd()
+        node.start_statd()
     if killed != "statd":
-        node.start_manager()
+        node.start_daemon("dmgr-rxqueue")
     node.wait_peer("dmgr-rxqueue", "published")
     node.wait_ready()
-    node.front = node.as_nrihookd()
     assert [node.prepare(b), node.prepare(c)] == [6, 7]
 
 
@@ -354,7 +343,7 @@ def test_state_that_cannot_be_restored(procs, rundir, host, changed, words):
         return {"claimUID": f"claim-{share}", "shareID": share, "consumedCapacity": QUEUE, "device": {
             "name": "nic0", "ifName": "eth0", "kernelIfName": "eth0",
             "state": {key: value for key, value in state.items() if value is not None}}}
-    statd = managed.Statd(rundir, {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]})
+    statd = FakeStatd(rundir, {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]})
     statd.start()
     procs.start("dmgr-rxqueue", "--runtime-dir", rundir, via=["nsenter", f"--net={host.path}", "--"])
     statd.next_hello()
@@ -367,7 +356,7 @@ def test_state_that_cannot_be_restored(procs, rundir, host, changed, words):
 def test_shares_stay_when_the_configuration_changes(procs, rundir, host):
     nic(host, "nic1")
     ifaces = [{"ifName": "nic0", "count": 2}]
-    statd = managed.Statd(rundir, {"enabled": True, "ifaces": ifaces})
+    statd = FakeStatd(rundir, {"enabled": True, "ifaces": ifaces})
     statd.start()
     procs.start("dmgr-rxqueue", "--runtime-dir", rundir, via=["nsenter", f"--net={host.path}", "--"])
     statd.next_hello()

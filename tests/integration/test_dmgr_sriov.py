@@ -2,7 +2,6 @@
 """The very dmgr-sriov, in a network namespace that is the host to it, led by a statd on
 python3-msgpack. Its sysfs is made of files, and links of another kind stand in for those of virtual
 functions; they have no VLAN. With real ones it is test_sriov_vm.py."""
-import contextlib
 import fcntl
 import json
 import os
@@ -17,8 +16,8 @@ import zlib
 import pytest
 
 import bpf
-import managed
 import pod_links
+from fake_statd import FakeStatd, without_place
 from nsfd import Netns
 from procs import STRETCH, children_of, patient, wait_for
 from sysfs_tree import SysfsTree
@@ -51,7 +50,7 @@ def alloc(device, uid=UID, **changes):
     return {"device": device, "claimUID": uid, **changes}
 
 
-class Statd(managed.Statd):
+class SriovCaller(FakeStatd):
     """allocation, as it is in the calls, has the device that setup() returned."""
 
     def serve(self, *allocations):
@@ -66,10 +65,7 @@ class Statd(managed.Statd):
 
     def in_pod(self, method, pod, allocation, if_name="net1", refused=None):
         params = {"allocation": allocation, "ifName": if_name, "sandboxID": SANDBOX}
-        with socket.socket(fileno=pod.open_socket()) as sock:
-            if refused:
-                return self.refused(refused, method, params, [pod.fd, sock.fileno()])
-            return self.call(method, params, [pod.fd, sock.fileno()])
+        return self.call_in_pod(method, params, pod, refused)
 
     def attach(self, pod, allocation, **kw):
         return self.in_pod("device.attach", pod, allocation, **kw)
@@ -107,7 +103,7 @@ def tree(rundir):
 
 @pytest.fixture
 def statd(rundir):
-    s = Statd(rundir, {"enabled": True})
+    s = SriovCaller(rundir, {"enabled": True})
     s.start()
     yield s
     s.stop()
@@ -294,7 +290,7 @@ def test_name_that_cannot_be_published(statd, start, tree, host, name, shown):
     assert set(found) == {DEV0, DEV2} and found[DEV0] == devices[DEV0]
     assert statd.notes == [f'virtual function {VF1} is not offered: its link is called "{shown}1", which is not a name that '
                            "can be published: rename it"]
-    assert statd.hellos.empty(), "statd took all messages"
+    assert statd.new_hellos.empty(), "statd took all messages"
     statd.call("device.free", prepared)
     rename(host, tree, VF1, name + b"1", b"vf1")
     assert host.alias("vf0") == ""
@@ -309,7 +305,7 @@ def test_leftover_whose_name_no_message_can_hold(statd, tree, host, vf0):
     assert "kernelIfName" not in leftover["device"] and leftover["claimUID"] == UID
     statd.call("device.free", leftover)
     rename(host, tree, VF0, b"eth\xe9", b"vf0")
-    assert host.alias() == "" and statd.hellos.empty()
+    assert host.alias() == "" and statd.new_hellos.empty()
 
 
 def test_setup_whose_answer_no_message_can_hold(statd, tree, host, vf0):
@@ -318,7 +314,7 @@ def test_setup_whose_answer_no_message_can_hold(statd, tree, host, vf0):
     rename(host, tree, VF0, b"vf0", b"eth\xe9")
     assert "UTF-8" in statd.refused("conflict", "device.setup", alloc(vf0))
     rename(host, tree, VF0, b"eth\xe9", b"vf0")
-    assert host.alias() == "before" and statd.hellos.empty()
+    assert host.alias() == "before" and statd.new_hellos.empty()
 
 
 def test_link_that_is_made_late(statd, start, tree, host):
@@ -827,10 +823,10 @@ def test_a_claims_life(statd, host, pod, vf0):
     before = host.state()
     prepared = statd.setup(vf0)
     address = before["address"]
-    assert managed.without_place(statd.attach(pod, prepared)) == {"ifName": "net1", "wasThere": False, "hardwareAddress": address}
+    assert without_place(statd.attach(pod, prepared)) == {"ifName": "net1", "wasThere": False, "hardwareAddress": address}
     link = pod.links()["net1"]
     assert "UP" in link["flags"] and link["ifalias"] == mark() and "vf0" not in host.links()
-    assert managed.without_place(statd.attach(pod, prepared)) == {"ifName": "net1", "wasThere": True, "hardwareAddress": address}
+    assert without_place(statd.attach(pod, prepared)) == {"ifName": "net1", "wasThere": True, "hardwareAddress": address}
     spoil(pod, mark())
     pod.ip("link set spoilt up")
     assert statd.detach(pod, prepared) == {}

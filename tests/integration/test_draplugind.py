@@ -6,13 +6,13 @@ import os
 import shutil
 import signal
 import socket
-import threading
 import time
 
 import grpc
 import pytest
 
 import mprpc
+from fake_statd import FakeStatd, Held
 from kubelet import (CLAIMS_REQUEST, PREPARE_RESPONSE, REGISTRATION, REGISTRATION_STATUS,
                      REGISTRATION_STATUS_RESPONSE, Client, Kubelet, claim, dra_path)
 from procs import STRETCH, bound, children_of, paths_held_by, wait_for
@@ -31,59 +31,6 @@ def device(request="net", name="dummy0", if_name="net1", share=None, attributes=
             "attributes": attributes or {"pool": {"string": "fast-net"}, "deviceManager": {"string": "dummy"}}}
 
 
-class Statd:
-    """What draplugind sees of statd. prepare and unprepare may be replaced by a test."""
-
-    def __init__(self, rundir):
-        self.settings = {"driverName": DRIVER, "nodeName": NODE, "retryIntervalMs": 100,
-                         "registrationTimeoutMs": 5000 * STRETCH, "maxAttempts": 3, "ready": True}
-        self.states = []
-        self.hellos = []
-        self.calls = []  # (method, claim's uid) in the order of their arrival
-        self.prepare = lambda ref: {"devices": [device()]}
-        self.unprepare = lambda ref: {}
-        self.server = mprpc.Server(rundir / "front.sock", {
-            "front.hello": self._hello,
-            "front.state": lambda peer, params, fds: self.states.append(params),
-            "claim.prepare": lambda peer, params, fds: self._call("prepare", params),
-            "claim.unprepare": lambda peer, params, fds: self._call("unprepare", params),
-        })
-
-    def _hello(self, peer, params, fds):
-        self.hellos.append(params)
-        return self.settings
-
-    def _call(self, method, params):
-        self.calls.append((method, params["uid"]))
-        return getattr(self, method)(params)
-
-    def start(self):
-        self.server.start()
-        return self
-
-    def stop(self):
-        self.server.stop()
-
-    def wait_calls(self, count):
-        wait_for(lambda: len(self.calls) >= count, what=f"{count} calls of statd")
-
-    def wait_state(self, state):
-        return wait_for(lambda: [s for s in self.states if s["state"] == state][-1:],
-                        what=f"state {state}")[0]
-
-
-class Held:
-    """A handler that answers when the test permits it."""
-
-    def __init__(self, result):
-        self.result = result
-        self.go = threading.Event()
-
-    def __call__(self, ref):
-        self.go.wait(30 * STRETCH)
-        return self.result
-
-
 class Node:
     """One node: directories, statd, draplugind, kubelet."""
 
@@ -95,7 +42,8 @@ class Node:
         self.cdi_dir = rundir / "cdi"
         self.plugin_dir = self.kubelet_dir / "plugins" / DRIVER
         self.dra_socket = self.plugin_dir / "dra.sock"
-        self.statd = Statd(rundir)
+        self.statd = FakeStatd(rundir, nodeName=NODE, registrationTimeoutMs=5000 * STRETCH)
+        self.statd.prepare = lambda ref: {"devices": [device()]}
         self.kubelet = Kubelet(self.kubelet_dir, DRIVER)
         self.process = None
         self.serving = False
@@ -206,7 +154,7 @@ def test_the_name_by_which_the_kubelet_calls_the_server_does_not_matter(node):
 def test_registers_only_when_statd_is_ready(node):
     node.statd.settings["ready"] = False
     process = node.start()
-    peer = node.statd.server.wait_peer()
+    peer = node.statd.front.wait_peer()
     process.wait_log("configured by statd")
     assert node.statd.wait_state("waiting")
     assert not os.path.exists(node.kubelet.registry_socket)
@@ -473,7 +421,7 @@ class Expecting:
         self.seen = []
 
     def __call__(self, ref):
-        self.node.statd.server.wait_peer().notify("claim.expected", {"uid": ref["uid"], "prepared": self.expected})
+        self.node.statd.front.wait_peer().notify("claim.expected", {"uid": ref["uid"], "prepared": self.expected})
         wait_for(self.node.cdi_path().exists, what="the files")
         self.seen.append((identity(self.node.metadata_path()), identity(self.node.cdi_path())))
         if isinstance(self.answer, Exception):
@@ -736,7 +684,7 @@ def test_a_call_that_was_with_statd_is_made_again(node):
     held = Held({"devices": [device(name="never")]})
     node.statd.prepare = held
     future = node.registered().start_prepare([C1, claim("default", "c2", UID2)])
-    node.statd.wait_calls(2)
+    node.statd.wait_call_count(2)
     node.statd.stop()
     node.statd.prepare = lambda ref: {"devices": [device()]}
     node.statd.start()
@@ -751,12 +699,12 @@ def test_a_call_waits_until_statd_is_ready(node):
     node.statd.stop()
     node.statd.settings["ready"] = False
     node.statd.start()
-    node.statd.server.wait_peer()
+    node.statd.front.wait_peer()
     future = kubelet.start_prepare([C1])
     answer = kubelet.prepare([claim("default", "c2", UID2)], timeout=2)
     assert answer == {UID2: {"error": "statd is not ready yet"}}
     assert node.statd.calls == []
-    node.statd.server.wait_peer().notify("front.ready")
+    node.statd.front.wait_peer().notify("front.ready")
     assert future.result()["claims"][UID]["devices"]
 
 
@@ -788,16 +736,12 @@ def test_another_driver_name_is_another_start(node):
 def test_a_statd_that_refuses_us(node):
     """The claims' errors say so, and when it does not any more, it goes on."""
     kubelet = node.registered()
-    greet = node.statd.server.methods["front.hello"]
-
-    def refuse(peer, params, fds):
-        raise mprpc.Error("invalid", "unknown role")
     node.statd.stop()
-    node.statd.server.methods["front.hello"] = refuse
+    node.statd.refusal = mprpc.Error("invalid", "unknown role")
     node.statd.start()
     node.process.wait_log("statd refuses us; trying again.*unknown role")
     assert kubelet.prepare([C1]) == {UID: {"error": "statd refuses draplugind: unknown role"}}
-    node.statd.server.methods["front.hello"] = greet
+    node.statd.refusal = None
     wait_for(lambda: "error" not in kubelet.prepare([C1])[UID], 10, "a claim that is prepared")
 
 
@@ -808,7 +752,7 @@ def test_a_blocked_prepare_blocks_nobody(node):
     kubelet = node.registered()
     node.statd.prepare = held = Held({"devices": [device()]})
     future = kubelet.start_prepare([C1])
-    node.statd.wait_calls(1)
+    node.statd.wait_call_count(1)
     client = kubelet.registration()
     assert kubelet.get_info(client)["name"] == DRIVER
     client.close()
@@ -821,7 +765,7 @@ def test_work_on_one_claim_is_done_in_order(node):
     kubelet = node.registered()
     node.statd.prepare = held = Held({"devices": [device()]})
     first = kubelet.start_prepare([C1])
-    node.statd.wait_calls(1)
+    node.statd.wait_call_count(1)
     first.cancel()
     unprepared = kubelet.start_unprepare([C1])
     again = kubelet.start_prepare([C1])
@@ -858,7 +802,7 @@ NO_CARRIER = "no-carrier: port eth0 has no carrier"
 
 
 def report(node, **faults):
-    node.statd.server.wait_peer().notify("devices.health", {
+    node.statd.front.wait_peer().notify("devices.health", {
         "devices": [{"name": name, **({"faults": text} if text else {})} for name, text in faults.items()]})
 
 
@@ -983,7 +927,7 @@ def test_silent_connections_make_room(node):
     kubelet = node.registered()
     node.statd.prepare = held = Held({"devices": [device()]})
     future = kubelet.start_prepare([C1])
-    node.statd.wait_calls(1)
+    node.statd.wait_call_count(1)
     others = [socket.socket(socket.AF_UNIX) for _ in range(8)]
     for other in others:
         other.settimeout(5 * STRETCH)
@@ -1015,7 +959,7 @@ def test_sigterm_finishes_what_is_in_flight(node):
     kubelet = node.registered()
     node.statd.prepare = held = Held({"devices": [device()]})
     future = kubelet.start_prepare([C1])
-    node.statd.wait_calls(1)
+    node.statd.wait_call_count(1)
     node.process.signal(signal.SIGTERM)
     wait_for(lambda: not os.path.exists(kubelet.registry_socket), what="the end of the sockets")
     held.go.set()

@@ -2,14 +2,13 @@
 """Filters as people write them, and what a node says of a pool that they leave empty."""
 
 import json
-import subprocess
 from xml.etree import ElementTree
 
 import pytest
 
 import netclaim as nc
-from procs import BUILD
-from test_metrics import UnixConnection, get
+from node_builder import Node
+from scrape import UnixConnection, get
 
 pytestmark = pytest.mark.needs_root
 
@@ -23,18 +22,14 @@ def function(number):
     return nc.dedicated(f"vf{number}", attributes=attributes | {"vfID": {"int": number}})
 
 
-class Node(nc.Netclaim):
+class PoolsNode(Node):
     def __init__(self, procs, rundir, pools, managers=None):
         pools = [{"name": name, "filter": given} for name, given in pools.items()]
-        super().__init__(procs, rundir, nc.config(managers or ON, pools))
-        self.statd = self.start_statd("--metrics-address", f"unix:{rundir}/metrics.sock")
+        super().__init__(procs, rundir, None, nc.config(managers or ON, pools))
+        self.start_statd("--metrics-address", f"unix:{rundir}/metrics.sock")
         if not managers:
-            self.manager = nc.MockManager(self, "sr-iov", [function(n) for n in range(4)])
+            self.mock("sr-iov", [function(n) for n in range(4)])
         self.wait_ready()
-
-    def statctl(self, *arguments):
-        argv = [BUILD / "statctl", "--runtime-dir", self.runtime_dir, *arguments]
-        return subprocess.run(argv, capture_output=True, text=True, check=False)
 
 
 def test_spellings(procs, rundir):
@@ -43,10 +38,10 @@ def test_spellings(procs, rundir):
         "b": {"pfNames": ["pf0#1-2"], "drivers": ["mlx5-core"]},
         "c": {"vendorIDs": ["15b3"], "deviceIDs": ["0x101E"]},
     }
-    node = Node(procs, rundir, pools)
+    node = PoolsNode(procs, rundir, pools)
     found = {pool["name"]: pool["devices"] for pool in node.query("pools")["pools"]}
     assert found == {"a": ["vf0"], "b": ["vf1", "vf2"], "c": ["vf3"]}
-    assert "empty" not in node.statctl("pools").stdout
+    assert "empty" not in node.statctl("pools")
 
 
 def test_reasons(procs, rundir):
@@ -62,15 +57,15 @@ def test_reasons(procs, rundir):
         "c": "it refuses device vf2 because vendorIDs does not contain 0x15b3",
         "d": "it refuses device vf0 because pfNames does not contain pf0#0",
     }
-    node = Node(procs, rundir, pools)
+    node = PoolsNode(procs, rundir, pools)
     for name, reason in reasons.items():
         node.statd.wait_log(f"pool {name} is empty: {reason}")
-        assert f"Pool {name} is empty: {reason}\n" in node.statctl("pools").stdout
-        assert reason in node.statctl("explain", name).stdout
-    assert "pool c: vendorIDs does not contain 0x15b3" in node.statctl("explain", "vf2").stdout
-    assert "vf2 not offered" in node.statctl("topology").stdout
+        assert f"Pool {name} is empty: {reason}\n" in node.statctl("pools")
+        assert reason in node.statctl("explain", name)
+    assert "pool c: vendorIDs does not contain 0x15b3" in node.statctl("explain", "vf2")
+    assert "vf2 not offered" in node.statctl("topology")
     node.manager.publish([function(n) for n in range(5)])
-    assert "Pool d" not in node.statctl("pools").stdout
+    assert "Pool d" not in node.statctl("pools")
     assert node.statd.log.count("pool c is empty") == 1
 
 
@@ -86,25 +81,25 @@ def test_reasons(procs, rundir):
 )
 def test_what_cannot_be_meant(procs, rundir, managers, given, words):
     """A node runs with it and says so; the check refuses it."""
-    node = Node(procs, rundir, {"p": given}, managers)
+    node = PoolsNode(procs, rundir, {"p": given}, managers)
     assert any(words in note for note in node.status()["notes"])
     node.statd.wait_log("the configuration probably has a mistake")
-    assert ("sriov does not have" in node.statctl("pools").stdout) == bool(managers)
-    done = node.statctl("check", node.config_path)
+    assert ("sriov does not have" in node.statctl("pools")) == bool(managers)
+    done = node.run_statctl("check", node.config_path)
     assert done.returncode == 1 and words in done.stderr
 
 
 def test_names_stay_text(procs, rundir):
     controls = "\x1b\x7f\x9b\u202e\uffff"
     name = f"a{controls}b"
-    node = Node(procs, rundir, {name: {"pfNames": ["pf0#0"]}, f"e{name}": {"drivers": [name]}})
+    node = PoolsNode(procs, rundir, {name: {"pfNames": ["pf0#0"]}, f"e{name}": {"drivers": [name]}})
     node.manager.publish([function(0), nc.dedicated("x", attributes={"pfName": {"string": name}})])
     node.statd.wait_log("is empty")
     shown = [get(connection=UnixConnection(str(rundir / "metrics.sock")))[2], node.statd.log]
     commands = "pools", "pools -o json", "pools -o yaml", "devices -o wide", "explain x", "topology"
     for command in *commands, "topology -o svg", f"pools x{name}":
-        done = node.statctl(*command.split(" "))
+        done = node.run_statctl(*command.split(" "))
         shown.append(done.stdout + done.stderr)
     assert all(shown) and not set("".join(shown)) & set(controls)
-    assert json.loads(node.statctl("pools", "-o", "json").stdout)["pools"][0]["name"] == name
-    ElementTree.fromstring(node.statctl("topology", "-o", "svg").stdout)
+    assert json.loads(node.statctl("pools", "-o", "json"))["pools"][0]["name"] == name
+    ElementTree.fromstring(node.statctl("topology", "-o", "svg"))

@@ -1,45 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the clients of statd do while it does not take them: one policy for all of them (common/wire/statd_client.h)."""
 import socket
-import time
 
 import pytest
 
 import mprpc
+from fake_statd import FakeStatd
 from procs import STRETCH, wait_for
 
 pytestmark = pytest.mark.needs_root
 
 REASON = "the role is taken by pid 1"
-FRONT = {"driverName": "networkdriver.cilium.io", "nodeName": "n", "retryIntervalMs": 100, "registrationTimeoutMs": 5000,
-         "maxAttempts": 3, "ready": False}
-MANAGER = {"config": {}}
 SYSFS = "bus/pci/devices"
 CLIENTS = ("draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue", "dmgr-macvlan", "ipam-cni", "ipam-dhcp")
-
-
-class Statd:
-    """Refuses so many hellos."""
-
-    def __init__(self, rundir, refusals):
-        self.refusals = refusals
-        self.hellos = []  # when
-        self.servers = [mprpc.Server(rundir / "front.sock", {"front.hello": self._answer(FRONT)}).start(),
-                        mprpc.Server(rundir / "manager.sock", {
-                            "manager.hello": self._answer(MANAGER),
-                            "manager.devices": lambda peer, params, fds: {}}).start()]
-
-    def _answer(self, result):
-        def hello(peer, params, fds):
-            self.hellos.append(time.monotonic())
-            if len(self.hellos) <= self.refusals:
-                raise mprpc.Error("conflict", REASON)
-            return result
-        return hello
-
-    def stop(self):
-        for server in self.servers:
-            server.stop()
 
 
 class Supervisor:
@@ -65,8 +38,9 @@ class Supervisor:
 
 @pytest.fixture
 def statd(rundir):
-    s = Statd(rundir, refusals=2)
-    yield s
+    s = FakeStatd(rundir, ready=False)
+    s.refusal, s.refusals = mprpc.Error("conflict", REASON), 2
+    yield s.start()
     s.stop()
 
 
@@ -117,10 +91,10 @@ def test_refused_hello(statd, procs, rundir, program):
     process.wait_log(f"; trying again .*{REASON}")
     wait_for(lambda: REASON in supervisor.look(), what="the reason in the status")
     wait_for(lambda: len(statd.hellos) == 3, 10, "the third hello")
-    assert statd.hellos[1] - statd.hellos[0] >= 0.9
-    assert statd.hellos[2] - statd.hellos[1] >= 1.9
+    assert statd.hello_times[1] - statd.hello_times[0] >= 0.9
+    assert statd.hello_times[2] - statd.hello_times[1] >= 1.9
     assert process.log.count(REASON) == 1
     assert "lost statd" not in process.log
     if program.startswith("dmgr"):
-        wait_for(lambda: restored(statd.servers[1].wait_peer()), what="a manager that serves")
+        wait_for(lambda: restored(statd.manager.wait_peer()), what="a manager that serves")
     wait_for(lambda: REASON not in supervisor.look(), what="another status")

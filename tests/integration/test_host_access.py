@@ -97,14 +97,10 @@ def restart_manager(node):
 
 
 def restart_statd(node, **iface):
-    config = json.loads(node.config_path.read_text())
-    config["spec"]["deviceManagerConfigs"]["macvlan"]["ifaces"][0] |= iface
-    node.configure(config)
-    node.running("statd").kill()
-    node.start_statd()
-    node.wait_peer("dmgr-macvlan", "published", 30)
-    node.wait_peer("netnsd", "connected", 30)
-    node.wait_ready()
+    managers = node.spec()["deviceManagerConfigs"]
+    managers["macvlan"]["ifaces"][0] |= iface
+    node.set_spec(deviceManagerConfigs=managers)
+    node.restart("statd")
 
 
 def test_node_and_pod_reach_each_other(node):

@@ -8,7 +8,7 @@ import pytest
 import nri_wire as wire
 import pbmini as pb
 from fake_runtime import pod
-from hook_statd import Held
+from fake_statd import Held
 from nri_wire import RUN
 from test_hostile_kubelet import most_memory
 from test_nrihookd import node  # noqa: F401 (a fixture)

@@ -32,13 +32,14 @@ class Project:
         self.write("tool/ping.c", calls("ping", "pong"))
         self.write("tool/pong.c", calls("pong", "ping"))
         self.write("old.py", UNUSED_IMPORT + UNTYPED)
+        self.write("tests/test_old.py", "import test_other\n")
         who = ("-c", "user.name=test", "-c", "user.email=test@netclaim.invalid")
         for command in (("init",), ("add", "."), (*who, "commit", "-m", "old")):
             subprocess.run(["git", *command], cwd=root, check=True, capture_output=True)
         spec = importlib.util.spec_from_file_location("lint", root / "tests/lint.py")
         self.lint = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(self.lint)
-        self.lint.OLD_FILES = "HEAD"
+        self.lint.OLD_FILES = self.lint.OLD_TESTS = "HEAD"
 
     def write(self, name, text):
         (self.root / name).parent.mkdir(exist_ok=True)
@@ -53,7 +54,7 @@ def project(tmp_path):
     return Project(tmp_path)
 
 
-@pytest.mark.parametrize("check", ["clang-format", "ruff", "mypy", "circles"])
+@pytest.mark.parametrize("check", ["clang-format", "ruff", "mypy", "circles", "harness"])
 def test_old_files_are_left_alone(project, check):
     assert project.problems(check) == ""
 
@@ -73,6 +74,10 @@ def test_old_file_that_is_moved_stays_old(project):
 @pytest.mark.parametrize(
     "check, name, text, problem",
     [
+        ("harness", "tests/test_new.py", "class Node(Base):\n", "defines a class Node"),
+        ("harness", "tests/test_new.py", "class Statd:\n", "defines a class Statd"),
+        ("harness", "tests/test_new.py", "from test_old import node\n", "imports test_old"),
+        ("harness", "tests/helper.py", "import os, test_old\n", "imports test_old"),
         ("clang-format", "tool/new.c", UNFORMATTED, "should be clang-formatted"),
         ("clang-format", "tests/new.h", UNFORMATTED, "should be clang-formatted"),
         ("ruff", "new.py", UNUSED_IMPORT, "`os` imported but unused"),

@@ -13,7 +13,7 @@ import workloads
 from adapter_node import ADDRESS
 from child_node import PARENT, ChildNode, link_in
 from procs import patient, wait_for
-from test_metrics import ENDPOINT, Metrics
+from scrape import ENDPOINT, Metrics
 from world import PEER, WIRE, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root

@@ -14,6 +14,7 @@ import netclaim as nc
 import mprpc
 import procs as procs_module
 from netclaim import opaque, result
+from node_builder import Node
 
 RESOURCE = "intel.com/sriov_net"
 POOL = {"name": "sriov", "filter": {"deviceManagers": ["sr-iov"]}, "attach": "multus", "resourceName": RESOURCE}
@@ -31,28 +32,19 @@ def function(address):
 FIRST, SECOND = (function(address)["name"] for address in ADDRESSES)
 
 
-class Node(nc.Netclaim):
+class MultusNode(Node):
     def __init__(self, procs, rundir, pool):
         managers = {"sriov": {"enabled": True}, "dummy": {"enabled": True, "count": 1}}
-        super().__init__(procs, rundir, nc.config(managers, [pool, MIXED]))
+        super().__init__(procs, rundir, None, nc.config(managers, [pool, MIXED]))
         self.devinfo_dir.mkdir()
-        self.start()
+        self.start_statd(hook=False)  # Multus needs no nrihookd
+        self.mock("sr-iov", [function(address) for address in ADDRESSES],
+                  rebuild=lambda name: next(f for f in map(function, ADDRESSES) if f["name"] == name))
+        self.mock("dummy", [nc.dedicated("dummy0")])
+        self.wait_ready()
         self.start_draplugind()
         self.kube = self.kubelet()
         self.kube.register()
-
-    def start(self):
-        self.statd = self.start_statd(hook=False)  # Multus needs no nrihookd
-        self.sriov = nc.MockManager(self, "sr-iov", [function(address) for address in ADDRESSES],
-                                   rebuild=lambda name: next(f for f in map(function, ADDRESSES) if f["name"] == name))
-        self.dummy = nc.MockManager(self, "dummy", [nc.dedicated("dummy0")])
-        self.wait_ready()
-
-    def restart(self):
-        self.statd.kill()
-        self.sriov.close()
-        self.dummy.close()
-        self.start()
 
     def prepare(self, claim):
         return self.kube.prepare([claim.ref])[claim.uid]
@@ -67,8 +59,7 @@ class Node(nc.Netclaim):
 
     def published(self, device):
         """The attributes by which Multus finds it, in the ResourceSlice."""
-        slices = json.loads((self.claims_dir / "resourceslices.json").read_text())["items"]
-        attributes, = (d["attributes"] for s in slices for d in s["spec"]["devices"] if d["name"] == device)
+        attributes = self.offered()[device]["attributes"]
         return {name.rpartition("/")[2]: value["string"] for name, value in attributes.items()
                 if name.startswith("k8s.cni.cncf.io/")}
 
@@ -76,7 +67,7 @@ class Node(nc.Netclaim):
         def look():
             try:
                 return self.published(device) == expected
-            except (OSError, ValueError):
+            except (OSError, ValueError, KeyError):
                 return False
         procs_module.wait_for(look, what=f"{device} with {expected} in the slice")
 
@@ -90,8 +81,7 @@ class Node(nc.Netclaim):
 
     def close(self):
         self.kube.close()
-        self.sriov.close()
-        self.dummy.close()
+        self.close_mocks()
 
 
 @pytest.fixture
@@ -99,7 +89,7 @@ def make_node(procs, rundir):
     nodes = []
 
     def make(**pool):
-        nodes.append(Node(procs, rundir, {**POOL, **pool}))
+        nodes.append(MultusNode(procs, rundir, {**POOL, **pool}))
         return nodes[-1]
     yield make
     for node in nodes:
@@ -123,7 +113,7 @@ def test_device_is_prepared_and_not_moved(node):
     device, = node.prepared(claim)
     assert device["cdi_device_ids"] == [f"{nc.DRIVER}/metadata={claim.uid}_net"]
     for method in ("device.observe", "device.setup"):
-        assert [call["byCNI"] for call in node.sriov.asked(method)] == [True]
+        assert [call["byCNI"] for call in node.manager.asked(method)] == [True]
 
     name, metadata = node.metadata(claim)
     attributes = metadata["requests"][0]["devices"][0]["attributes"]
@@ -142,8 +132,8 @@ def test_device_is_prepared_and_not_moved(node):
     assert "attached by Multus" in shown
 
     assert node.unprepare(claim) == ""
-    assert [call["byCNI"] for call in node.sriov.asked("device.free")] == [True]
-    assert node.sriov.asked("device.attach") == node.sriov.asked("device.detach") == []
+    assert [call["byCNI"] for call in node.manager.asked("device.free")] == [True]
+    assert node.manager.asked("device.attach") == node.manager.asked("device.detach") == []
     assert node.devinfo() == {} and node.files_left() == []
 
 
@@ -156,16 +146,16 @@ def test_what_only_a_cni_plugin_can_do_is_refused(node, parameters, named):
     claim = nc.Claim(node, "c1", [result(FIRST)], [opaque(parameters)])
     error = node.prepare(claim)["error"]
     assert f"parameters.{named}: Multus attaches the devices of pool sriov" in error
-    assert node.sriov.asked("device.setup") == [] and node.devinfo() == {}
+    assert node.manager.asked("device.setup") == [] and node.devinfo() == {}
 
 
 def test_what_the_cni_left_keeps_the_claim_until_it_is_restored(node):
     claim = nc.Claim(node, "c1", [result(FIRST)])
     node.prepared(claim)
-    node.sriov.failures["device.free", FIRST] = mprpc.Error("busy", "the link is in another network namespace")
+    node.manager.failures["device.free", FIRST] = mprpc.Error("busy", "the link is in another network namespace")
     assert "the link is in another network namespace" in node.unprepare(claim)
     assert [row["DeviceName"] for row in node.rows()] == [FIRST]
-    node.sriov.failures.clear()
+    node.manager.failures.clear()
     assert node.unprepare(claim) == "" and node.rows() == [] and node.devinfo() == {}
 
 
@@ -175,7 +165,7 @@ def test_multus_finds_a_device_as_it_was_prepared(node):
     node.prepared(claim)
     node.configure(nc.config({"sriov": {"enabled": True}, "dummy": {"enabled": True, "count": 1}},
                             [{**POOL, "resourceName": "other.com/net"}, MIXED]))
-    node.restart()
+    node.restart("statd")
     node.wait_published(SECOND, {"deviceID": ADDRESSES[1], "resourceName": "other.com/net"})
     assert node.published(FIRST) == BY_MULTUS
     node.prepared(claim)
@@ -192,9 +182,9 @@ def test_caller_that_goes_while_another_prepares_its_claim(node):
     def fail():
         observed.set()
         go_on.wait(20)
-        node.sriov.failures.clear()
+        node.manager.failures.clear()
         raise mprpc.Error("invalid", "the first one fails")
-    node.sriov.failures["device.observe", FIRST] = fail
+    node.manager.failures["device.observe", FIRST] = fail
     with concurrent.futures.ThreadPoolExecutor() as calls:
         first = calls.submit(node.prepare, claim)
         assert observed.wait(20)

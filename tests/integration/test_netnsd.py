@@ -2,7 +2,6 @@
 """The very netnsd, asked by a statd on python3-msgpack, in namespaces of the test's own."""
 import os
 import pathlib
-import queue
 import shutil
 import signal
 import socket
@@ -11,7 +10,8 @@ import threading
 import pytest
 
 import mprpc
-from procs import STRETCH, children_of, wait_for
+from fake_statd import FakeStatd
+from procs import children_of, wait_for
 from world import Pod
 
 pytestmark = pytest.mark.needs_root
@@ -21,46 +21,21 @@ SO_DETACH_FILTER = 27
 CAP_NET_ADMIN, CAP_NET_RAW, CAP_SYS_ADMIN = 12, 13, 21
 
 
-class Statd:
-    """What netnsd sees of statd."""
-
-    def __init__(self, rundir):
-        self.rundir = rundir
-        self.hellos = queue.Queue()
-        self.refusal = None
-        self.server = None
-
-    def start(self):
-        self.server = mprpc.Server(self.rundir / "manager.sock", {"manager.hello": self._hello}).start()
-
-    def _hello(self, peer, params, fds):
-        self.hellos.put(params)
-        if self.refusal:
-            raise self.refusal
-        return {"config": {}}
-
-    def stop(self):
-        self.server.stop()
-
-    def next_hello(self):
-        hello = self.hellos.get(timeout=10 * STRETCH)
-        hello.pop("leftOpen", None)  # the kernel's matter
-        return hello
-
+class NetnsdCaller(FakeStatd):
     def socket(self, fd, protocol="route"):
-        _, fds = self.server.wait_peer().call_fds("netns.socket", {"protocol": protocol}, [fd])
+        _, fds = self.manager.wait_peer().call_fds("netns.socket", {"protocol": protocol}, [fd])
         assert len(fds) == 1
         return fds[0]
 
     def sysctl(self, fd, if_name, *settings):
         settings = [{"family": family, "leaf": leaf, "value": value} for family, leaf, value in settings]
-        return self.server.wait_peer().call(
+        return self.manager.wait_peer().call(
             "netns.sysctl", {"ifName": if_name, "settings": settings}, [fd])
 
 
 @pytest.fixture
 def statd(rundir):
-    s = Statd(rundir)
+    s = NetnsdCaller(rundir)
     s.start()
     yield s
     s.stop()
@@ -135,7 +110,7 @@ def test_packet_socket(statd, for_dhcp, pod):
     pod.ip("address add 10.0.0.1/24 dev peer")
     for link in ("net1", "peer"):
         pod.ip(f"link set {link} up")
-    _, fds = statd.server.wait_peer().call_fds("netns.socket", {"protocol": "dhcp", "ifName": "net1"}, [pod.fd])
+    _, fds = statd.manager.wait_peer().call_fds("netns.socket", {"protocol": "dhcp", "ifName": "net1"}, [pod.fd])
     with socket.socket(fileno=fds[0]) as sock:
         assert sock.family == socket.AF_PACKET and pod.has_socket(sock.fileno())
         with pytest.raises(PermissionError):
@@ -150,16 +125,16 @@ def test_packet_socket(statd, for_dhcp, pod):
                 s.sendto(b"{port}", ("255.255.255.255", {port}))""")
         assert sock.recv(1500)[28:] == b"68"
     with pytest.raises(mprpc.Error, match="interface none: No such device"):
-        statd.server.wait_peer().call("netns.socket", {"protocol": "dhcp", "ifName": "none"}, [pod.fd])
+        statd.manager.wait_peer().call("netns.socket", {"protocol": "dhcp", "ifName": "none"}, [pod.fd])
 
 
 def test_no_packet_socket_without_dhcp(statd, netnsd, pod):
     with pytest.raises(mprpc.Error, match="this netnsd runs without --dhcp"):
-        statd.server.wait_peer().call("netns.socket", {"protocol": "dhcp", "ifName": "net1"}, [pod.fd])
+        statd.manager.wait_peer().call("netns.socket", {"protocol": "dhcp", "ifName": "net1"}, [pod.fd])
 
 
 def test_new_namespace(statd, for_dhcp):
-    _, fds = statd.server.wait_peer().call_fds("netns.create")
+    _, fds = statd.manager.wait_peer().call_fds("netns.create")
     assert os.readlink(f"/proc/self/fd/{fds[0]}") != os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{for_dhcp.pid}/ns/net")
     with socket.socket(fileno=statd.socket(fds[0])) as sock:
         assert sock.family == socket.AF_NETLINK

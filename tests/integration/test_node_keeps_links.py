@@ -160,15 +160,7 @@ class QueuesAndFunctions(ChildNode):
         }
         pool = {"name": "all", "filter": {}, "offer": ["virtualFunctions", "physicalFunctions"]}
         self.configure(nc.config(managers, [pool]))
-        on_node = self.world.node.inside()
-        self.start_statd()
-        self.start_netnsd(via=on_node)
-        self.start_sriov("--sysfs-root", self.tree.path, via=on_node)
-        self.start_rxqueue("--sysfs-root", self.tree.path, via=on_node)
-        for manager in ("dmgr-sriov", "dmgr-rxqueue"):
-            self.wait_peer(manager, "published", 30)
-        self.wait_peer("netnsd", "connected", 30)
-        self.wait_ready()
+        self.start_daemons()
 
     def wait_offered(self, *names):
         wait_for(lambda: set(self.offered()) == set(names), 10, self.devices)

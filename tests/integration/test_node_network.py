@@ -12,12 +12,19 @@ pytestmark = pytest.mark.needs_root
 LINK = "port0v0"
 UP = (f"link set {LINK} up", f"address add 203.0.113.10/24 dev {LINK}")
 VIA = f"via 203.0.113.1 dev {LINK}"
+IN_TABLE = f"route add default {VIA} table 7"
 ROUTE, BRIDGE, BELOW = "has a default route", "is a port of another interface", "is below interface"
 # how the node begins to use the link, how it ends that, and the reason in the note
 USES = {
     "default route": ([f"route add default {VIA} metric 9"], "route del default metric 9", ROUTE),
     "IPv6": ([f"route add ::/0 dev {LINK} metric 9"], "route del ::/0 metric 9", ROUTE),
-    "another table": ([f"route add default {VIA} table 7"], "route del default table 7", ROUTE),
+    "another table": (["rule add fwmark 1 table 7", IN_TABLE], "route del default table 7", ROUTE),
+    "table default": ([f"route add default {VIA} table 253"], "route del default table 253", ROUTE),
+    "second of two tables": (
+        [IN_TABLE, "rule add fwmark 1 table 70000", f"route add default {VIA} table 70000"],
+        "rule del table 70000",
+        ROUTE,
+    ),
     "two halves": (
         [f"route add 0.0.0.0/1 {VIA}", f"route add 128.0.0.0/1 {VIA}"],
         f"address flush dev {LINK}",  # the kernel does not report the routes that go with it
@@ -73,6 +80,32 @@ def test_not_offered_for_as_long_as_the_node_uses_it(adapter_node, function, use
     adapter_node.wait_note(f"{function.address} is not offered: the node uses it: it {reason}")
     configure(adapter_node.world.node, end)
     wait_offered(adapter_node, function, True)
+
+
+@pytest.mark.parametrize(
+    "family, own, other, subnet",
+    [
+        ("-4", "203.0.113.11", "203.0.113.12", "203.0.113.0/24"),
+        ("-6", "2001:db8:7::b", "2001:db8:7::c", "2001:db8:7::/64"),
+    ],
+    ids=["IPv4", "IPv6"],
+)
+def test_table_counts_if_a_rule_selects_it_for_more_than_the_link(
+    adapter_node, function, family, own, other, subnet
+):
+    def change(command, is_offered):
+        adapter_node.world.node.ip(f"{family} {command}")
+        wait_offered(adapter_node, function, is_offered)
+
+    address = f"{own}/{subnet.partition('/')[2]} dev {LINK}"
+    adapter_node.start()
+    change(f"route add default dev {LINK} table 7", True)
+    change(f"rule add from {own} table 7", False)
+    change(f"address add {address}", True)
+    for selector in "from all", f"from {other}", f"from {subnet}", f"not from {own}", "iif uplink0":
+        change(f"rule add {selector} priority 9 table 7", False)
+        change("rule del priority 9", True)
+    change(f"address del {address}", False)
 
 
 @pytest.mark.parametrize("use", ["default route", "bridge"])

@@ -68,7 +68,6 @@ a claim that the kubelet does not prepare again             test_container_that_
 and in nobody's way who has no claim                        test_pod_that_the_record_does_not_name,
                                                             test_gates.py test_plain_pods_while_statd_is_dead
 """
-import contextlib
 import os
 import pathlib
 import re
@@ -82,7 +81,8 @@ import pytest
 import nri_wire
 import pbmini as pb
 from fake_runtime import VERSIONS, Runtime, pod
-from hook_statd import DRIVER, Held, Refusing, Statd, sandbox_id
+from fake_statd import DRIVER, Held
+from hook_statd import HookStatd, Refusing, sandbox_id
 from nri_wire import CREATE, REMOVE, RUN, STOP
 from procs import ROOT, STRETCH, bound, children_of, paths_held_by, wait_for
 
@@ -134,7 +134,7 @@ class Node:
         self.procs = procs
         self.nri_socket = rundir / "nri.sock"
         self.netns = Namespaces(rundir / "netns")
-        self.statd = Statd(rundir)
+        self.statd = HookStatd(rundir)
         self.runtime = Runtime(self.nri_socket, timeout=BUDGET)
         self.process = None
         self.serving = False

@@ -8,7 +8,8 @@ import pytest
 
 import cri
 from crilib import leaves_refused_sandboxes
-from hook_statd import DRIVER, Refusing, Statd
+from fake_statd import DRIVER
+from hook_statd import HookStatd, Refusing
 from procs import wait_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
@@ -21,7 +22,7 @@ class Hooked:
         self.lab = lab
         self.rundir = rundir
         self.procs = procs
-        self.statd = Statd(rundir).start()
+        self.statd = HookStatd(rundir).start()
         self.process = None
         self.cdi_file = None
 
@@ -128,10 +129,10 @@ def test_container_of_sandbox_that_is_new_to_us(hooked):
     other = hooked.lab.pod("p2")  # when it has started, the list is answered
     pod.start_container("c1")
     assert hooked.statd.calls == [("attach", other.id)]  # the first was in the list, and lacked nothing
-    hooked.statd.server.stop()
+    hooked.statd.front.stop()
     hooked.process.wait_log("lost statd")
     pod.start_container("c2")
-    hooked.statd.server.start()
+    hooked.statd.front.start()
 
 
 def test_container_that_was_given_a_claim(hooked):
@@ -148,11 +149,11 @@ def test_container_that_was_given_a_claim(hooked):
     hooked.statd.attach = lambda params: {"devices": 1}
     pod.start_container("c1", [device])
     assert hooked.statd.claims == [["default_c1"]] * 2
-    hooked.statd.server.stop()
+    hooked.statd.front.stop()
     hooked.process.wait_log("lost statd")
     pod.start_container("c3", [device])
     second = hooked.lab.pod("p2")
     second.start_container("c1")
     with pytest.raises(cri.RpcError, match="claim default/c1: whether the devices are there is not known"):
         second.start_container("c2", [device])
-    hooked.statd.server.start()
+    hooked.statd.front.start()

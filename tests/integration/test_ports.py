@@ -4,6 +4,7 @@ import pytest
 
 import netclaim as nc
 from netclaim import result
+from node_builder import Node
 from nsfd import Netns
 from procs import wait_for
 from sysfs_tree import SysfsTree
@@ -14,9 +15,9 @@ FUNCTIONS = {"name": "functions", "filter": {"deviceManagers": ["sr-iov"]}, "off
 PORTS = {"name": "ports", "filter": {"deviceManagers": ["sr-iov"]}, "offer": ["physicalFunctions"]}
 
 
-class Node(nc.Netclaim):
+class PortNode(Node):
     def __init__(self, procs, rundir, host, wire):
-        super().__init__(procs, rundir, nc.config({"sriov": {"enabled": True}}, [PORTS, FUNCTIONS]))
+        super().__init__(procs, rundir, None, nc.config({"sriov": {"enabled": True}}, [PORTS, FUNCTIONS]))
         self.host = host
         self.tree = SysfsTree(rundir / "sys")
         self.tree.pf("0000:03:00.0", "port0", total=1)
@@ -25,15 +26,8 @@ class Node(nc.Netclaim):
         wire.ip("link set cable up")
         wire.ip(f"link set port0 netns {host.path}")
         host.ip("link set port0 up")
-        self.statd = self.start_statd()
-        self.manager = self.start_manager()
+        self.start_daemons("dmgr-sriov")
         wait_for(lambda: self.pools() == {PORT: "ports", FUNCTION: "functions"}, what="both pools")
-        self.wait_ready()
-
-    def start_manager(self):
-        manager = self.start_sriov("--sysfs-root", self.tree.path, via=self.host.inside())
-        manager.wait_log(r"serving \d+ devices", 20)
-        return manager
 
     def pools(self):
         return {row["Name"]: row.get("Pool") for row in self.rows(nc.DEVICES)}
@@ -51,7 +45,7 @@ def wire():
 @pytest.fixture
 def node(procs, rundir, wire):
     with Netns() as host:
-        yield Node(procs, rundir, host, wire)
+        yield PortNode(procs, rundir, host, wire)
 
 
 def test_functions_return_after_a_port_that_no_pool_offers(node):
@@ -73,7 +67,7 @@ def test_port_that_loses_its_carrier_while_a_claim_has_it(node, wire):
     node.hook.call("claim.prepare", claim.ref)
     wire.ip("link set cable down")
     node.manager.kill()
-    node.start_manager()
+    node.start_daemon("dmgr-sriov")
     node.wait_ready()
     assert node.faults() == {PORT: [], FUNCTION: []}
     node.hook.call("claim.unprepare", claim.ref)

@@ -19,11 +19,11 @@ import pytest
 import bpf
 import ethtool
 import netclaim as nc
-import managed
 import mprpc
 import nsfd
 import pod_links
 import sriovlib
+from fake_statd import FakeStatd
 from netclaim import opaque, result
 from procs import wait_for
 from sriovlib import device_name, ip, link_of, vlan_of
@@ -567,7 +567,7 @@ def test_functions_that_vanish_from_the_pods(procs, rundir, functions):
 # --- dmgr-sriov alone, and the kernel that returns what a namespace held -----------------------------
 
 
-class Manager(managed.Statd):
+class Manager(FakeStatd):
     """dmgr-sriov, called by the test in statd's place."""
 
     def __init__(self, procs, rundir, **more):
@@ -916,7 +916,7 @@ def test_values_that_the_adapter_does_not_take_back(manager, functions):
 # --- what the manager sees and says, led by the test as its statd -----------------------------------
 
 
-class Led(managed.Statd):
+class Led(FakeStatd):
     """dmgr-sriov on the VM's adapters, whose statd is the test."""
 
     def __init__(self, procs, rundir):
@@ -1129,7 +1129,7 @@ def test_names_that_no_message_can_hold(led, functions):
     assert led.next_appeared() == device_name(addr)
     led.process.kill()
     led.run(prepared)
-    assert led.devices == devices and led.notes == [] and led.hellos.empty()
+    assert led.devices == devices and led.notes == [] and led.new_hellos.empty()
     led.call("device.free", prepared)
     assert_as_before(before)
 

@@ -65,9 +65,6 @@ class LanNode(ChildNode):
     def plugin_state(self):
         return {"dataDir": str(self.directory / "cni")}
 
-    def notes(self):
-        return "\n".join(self.status().get("notes") or ())
-
 
 def addresses_of(pod):
     """The global addresses of net1, without their lengths."""

@@ -3,21 +3,13 @@
 
 import uuid
 
-import mprpc
 import netclaim as nc
+from fake_statd import FakeStatd
 from sysfs_tree import SysfsTree
 
 PF, VFIO, RDMA, GPU = "0000:01:00.0", "0000:01:10.0", "0000:01:10.1", "0000:05:00.0"
 SHARING, BESIDE = "0000:01:10.2", "0000:01:10.3"  # on vfio-pci, in one IOMMU group
 ADDRESSES = (PF, VFIO, RDMA, GPU, SHARING, BESIDE)
-SETTINGS = {
-    "driverName": nc.DRIVER,
-    "nodeName": "node-1",
-    "retryIntervalMs": 1000,
-    "registrationTimeoutMs": 10000,
-    "maxAttempts": 3,
-    "ready": True,
-}
 
 
 def make_tree(path):
@@ -43,13 +35,9 @@ class Node(nc.Netclaim):
         self.devinfo_dir.mkdir()
         self.runtime_dir.mkdir(mode=0o755)
         self.devices, self.claim = [], None
-        methods = {
-            "front.hello": lambda *_: SETTINGS,
-            "front.state": lambda *_: None,
-            "claim.prepare": lambda *_: {"devices": self.devices},
-            "claim.unprepare": lambda *_: {},
-        }
-        self.statd = mprpc.Server(self.runtime_dir / "front.sock", methods)
+        settings = {"nodeName": "node-1", "retryIntervalMs": 1000, "registrationTimeoutMs": 10000}
+        self.statd = FakeStatd(self.runtime_dir, **settings)
+        self.statd.prepare = lambda _: {"devices": self.devices}
         self.caller = self.kubelet()
 
     def __enter__(self):

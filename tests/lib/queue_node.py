@@ -3,10 +3,9 @@
 
 import json
 import subprocess
-import uuid
 
 import netclaim as nc
-from adapter_node import Use
+from node_builder import Node, Use
 from procs import wait_for
 
 NIC, QUEUES = "nic0", 8
@@ -18,13 +17,12 @@ def add_veth(world):
     world.node.ip("link set far up")
 
 
-class QueueNode(nc.Netclaim):
+class QueueNode(Node):
     def __init__(self, procs, rundir, world, adapter=None):
         """adapter: a QueueAdapter; without one NIC is as the kernel has it."""
-        super().__init__(procs, rundir)
-        self.world, self.adapter = world, adapter
+        super().__init__(procs, rundir, world)
+        self.adapter = adapter
         self.via = world.node.inside(*(adapter.via if adapter else ()))
-        self.daemons = {}
 
     def offer(self, enabled=True, **iface):
         section = {"enabled": enabled, "ifaces": [{"ifName": NIC, "count": 2} | iface]}
@@ -35,7 +33,7 @@ class QueueNode(nc.Netclaim):
         self.offer(**iface)
         self.restart("dmgr-rxqueue")
         self.start_draplugind()
-        self.start_netnsd(via=self.world.node.inside())
+        self.start_daemon("netnsd")
         self.wait_serving()
 
     def wait_serving(self):
@@ -46,16 +44,13 @@ class QueueNode(nc.Netclaim):
         self.wait_peer("draplugind", "registered", 30)
 
     def restart(self, *names):
+        """Also for the first start. It does not wait: the manager may be held or disabled."""
         for name in names:
             self.kill(name)
-            is_statd = name == "statd"
-            self.daemons[name] = (
-                self.start_statd() if is_statd else self.start_rxqueue(via=self.via)
-            )
-
-    def kill(self, name):
-        if name in self.daemons and self.daemons[name].running():
-            self.daemons[name].kill()
+            if name == "statd":
+                self.start_statd()
+            else:
+                self.start_rxqueue(via=self.via)
 
     def ethtool(self, words):
         command = [*self.via, "/usr/sbin/ethtool", *words.split()]
@@ -75,9 +70,6 @@ class QueueNode(nc.Netclaim):
         (row,) = self.rows(nc.DEVICES)
         return {name: next(iter(v.values())) for name, v in row["Device"]["attributes"].items()}
 
-    def notes(self):
-        return "\n".join(self.status()["notes"])
-
     def problems(self):
         """{kind: message} of the one allocation, without the note of a pod that has no lease."""
         (row,) = self.rows()
@@ -91,10 +83,7 @@ class QueueNode(nc.Netclaim):
         wait_for(lambda: self.rows()[0]["State"] == state and not self.problems(), 8, self.rows)
 
     def use(self, queue_options=None, ips=IPS):
-        use = Use(self, NIC, {"rxQueue": queue_options} if queue_options else {})
-        share = nc.result(NIC, share=str(uuid.uuid4()), capacity={"rxQueues": "1"})
-        use.claim.object["status"]["allocation"]["devices"]["results"] = [share]
-        use.claim.write()
+        use = Use(self, NIC, {"rxQueue": queue_options} if queue_options else {}).book(rxQueues="1")
         use.attach_with = {"ips": ips}
         return use
 

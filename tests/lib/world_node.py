@@ -9,6 +9,7 @@ import json
 import subprocess
 
 import netclaim as nc
+from node_builder import Node
 from procs import BUILD, STATD_USER, patient
 from sysfs_tree import SysfsTree
 
@@ -17,10 +18,9 @@ FUNCTIONS = {"fn0": "0000:3b:02.0", "fn1": "0000:3b:02.1"}
 POOL = "lan"
 
 
-class Machine(nc.Netclaim):
+class Machine(Node):
     def __init__(self, procs, rundir, world):
-        super().__init__(procs, rundir)
-        self.world = world
+        super().__init__(procs, rundir, world)
         self.claim_numbers = itertools.count(1)
         self.tree = SysfsTree(rundir / "sys")
         self.tree.pf(PORT_ADDRESS, PORT, total=8, numvfs=len(FUNCTIONS))
@@ -33,24 +33,9 @@ class Machine(nc.Netclaim):
     def start(self, address_pools=()):
         """Starts the daemons that the pool of functions and these address pools need."""
         pool = {"name": POOL, "filter": {"deviceManagers": ["sr-iov"]}}
-        config = nc.config({"sriov": {"enabled": True}}, [pool])
-        config["spec"]["addressPools"] = list(address_pools)
-        self.configure(config)
-        on_node = self.world.node.inside()
-        self.statd = self.start_statd()
-        self.start_netnsd(via=on_node)
-        self.start_sriov("--sysfs-root", self.tree.path, via=on_node)
-        peers = {"netnsd": "connected", "dmgr-sriov": "published"}
-        if any("dhcp" in pool for pool in address_pools):
-            self.start_netnsd_dhcp(via=on_node)
-            self.start_ipam_dhcp()
-            peers |= {"netnsd-dhcp": "connected", "ipam-dhcp": "registered"}
-        if any("ipam" in pool for pool in address_pools):
-            self.start_ipam_cni("--plugin-dir", "/usr/lib/cni", via=on_node)
-            peers["ipam-cni"] = "connected"
-        for peer, state in peers.items():
-            self.wait_peer(peer, state, 30)
-        self.wait_ready()
+        self.configure(nc.config({"sriov": {"enabled": True}}, [pool]))
+        self.set_spec(addressPools=list(address_pools))
+        self.start_daemons()
 
     def command(self, pod, parameters, *argv, count=1):
         """What runs argv in the pod while that has `count` functions with these parameters."""

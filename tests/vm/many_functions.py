@@ -13,7 +13,7 @@ import uuid
 
 import pytest
 
-import managed
+from fake_statd import FakeStatd
 from sriovlib import device_name, ip
 from sysfs_tree import SysfsTree
 
@@ -43,7 +43,7 @@ def pf():
     subprocess.run(["umount", DEBUGFS], check=True)
 
 
-class Manager(managed.Statd):
+class Manager(FakeStatd):
     """dmgr-sriov, called by the test in statd's place."""
 
     def __init__(self, procs, rundir, pf):

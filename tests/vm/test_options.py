@@ -14,8 +14,9 @@ import uuid
 
 import pytest
 
-import managed
+import mprpc
 import sriovlib
+from fake_statd import FakeStatd
 from sriovlib import device_name, ip
 from sysfs_tree import SysfsTree
 
@@ -39,7 +40,7 @@ def settings(link):
             for option in ("-k", "-l", "-g", "-c", "-a", "-x", "--show-priv-flags", "--show-fec")}
 
 
-class Manager(managed.Statd):
+class Manager(FakeStatd):
     """dmgr-sriov, called by the test in statd's place."""
 
     def __init__(self, procs, rundir):
@@ -225,7 +226,7 @@ def test_driver_that_refuses(manager, addr, options, said):
     before = manager.state(addr)
     allocation = {"device": manager.devices[device_name(addr)], "claimUID": str(uuid.uuid4()),
                   "config": {"vlan": 9, "vf": {"trust": True}, "ethtool": options}}
-    with pytest.raises(managed.mprpc.Error) as error:
+    with pytest.raises(mprpc.Error) as error:
         manager.call("device.setup", allocation)
     assert said in str(error.value)
     assert manager.state(addr) == before

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a release's managers and address daemons have recorded or set up, this build takes over."""
+
+import pytest
+
+import queue_adapter
+from child_node import link_in
+from lan_node import OF_POOL, RANGE, LanNode, addresses_of
+from procs import wait_for
+from queue_node import NIC, QUEUES, QueueNode, add_veth
+from releases import since
+from world import LAN_SUBNETS, ROUTER, reaches
+
+pytestmark = [
+    pytest.mark.needs_root,
+    pytest.mark.parametrize("old", since("0.3.0"), indirect=True),
+]
+
+
+def update(node, release):
+    """Stops all daemons, and starts those of this release."""
+    for daemon in reversed(node.daemons.values()):
+        daemon.stop()
+    node.procs.build = release.build
+    node.restart(*(name for name in node.daemons if name != "draplugind"))
+
+
+@pytest.fixture
+def queue_node(procs, rundir, world):
+    add_veth(world)
+    adapter = queue_adapter.QueueAdapter(rundir, NIC, QUEUES)
+    yield QueueNode(procs, rundir, world, adapter)
+    procs.finish()  # they cannot end without the simulation
+    adapter.trap.close()
+
+
+def test_rss_table_and_steering_rules(queue_node, old, new):
+    """Only the release's record has the table of before."""
+    node, adapter = queue_node, queue_node.adapter
+    node.ethtool(f"-X {NIC} weight 1 0 3 1 0 0 2 2")
+    before = adapter.table
+    node.procs.build = old.build
+    node.start()
+    with node.use({"podEndpoint": {"port": "8080", "protocol": "TCP"}}):
+        rules, table = dict(adapter.rules), adapter.table
+        assert rules and table != before
+        for daemon in reversed(node.daemons.values()):
+            daemon.stop()
+        node.procs.build = new.build
+        node.start()
+        node.wait_well()
+        assert (adapter.rules, adapter.table) == (rules, table)
+    assert not adapter.rules
+    node.offer(enabled=False)
+    wait_for(lambda: adapter.table == before, what="the table of before")
+
+
+@pytest.mark.parametrize("source", ["ranges", "ipam", "dhcp"])
+def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, source):
+    node = LanNode(procs, rundir, world)
+    first = {"rangeStart": "192.0.2.100"}
+    plugin = {"type": "host-local", "subnet": LAN_SUBNETS[0]} | first | node.plugin_state()
+    server = node.serve() if source == "dhcp" else None
+    links = set(world.node.links())
+    procs.build = old.build
+    node.start_on_lan(
+        pool={source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]}
+    )
+    with node.claim(OF_POOL) as use:
+        index, (address,) = link_in(use.pod)["ifindex"], addresses_of(use.pod)
+        update(node, new)
+        with node.claim(OF_POOL, 1) as other:
+            assert addresses_of(other.pod) != [address]
+        assert (link_in(use.pod)["ifindex"], addresses_of(use.pod)) == (index, [address])
+        assert reaches(use.pod, ROUTER[0])
+        assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
+    assert {name for name in world.node.links() if not name.startswith("pod")} == links
+    assert node.records() == {}
+    wait_for(lambda: not [*rundir.glob(f"cni/*/{address}"), *rundir.glob("ipam/*.json")])
+    wait_for(lambda: not (server and server.given()), what="the release of the leases")
