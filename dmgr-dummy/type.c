@@ -16,6 +16,14 @@ static void set_defaults(void *config)
 	c->count.set = true;
 }
 
+static void list_examples(const void *config, struct device_list *to)
+{
+	const struct dummy_config *c = config;
+
+	if (!c || c->count.v > 0)
+		(void)manager_add_example(to);
+}
+
 const struct manager_type manager_dummy = {
 	.name = "dummy",
 	.program = "dmgr-dummy",
@@ -24,6 +32,8 @@ const struct manager_type manager_dummy = {
 	.set_defaults = set_defaults,
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
+	.kinds = KIND_LINK,
+	.list_examples = list_examples,
 	.filter = {
 		[FILTER_IF_NAMES] = FILTER_COMPARED,
 		[FILTER_PF_NAMES] = FILTER_IGNORED,

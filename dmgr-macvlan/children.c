@@ -75,46 +75,6 @@ static int free_index(const struct macvlan *m)
 
 /* --- what the child will be --------------------------------------------------------------- */
 
-static int refuse_choice(const struct child_state *s, const char *parameter,
-	const char *configured, struct err *err)
-{
-	return err_set(err, ERR_INVALID,
-		"%s: the node's configuration gives the children of %s %s", parameter,
-		s->parent, configured);
-}
-
-static int choose_type(const struct macvlan *m, const struct device_config *config,
-	struct child_state *s, struct err *err)
-{
-	static const enum child_type types[] = {[INTERFACE_MACVLAN] = CHILD_MACVLAN,
-		[INTERFACE_IPVLAN] = CHILD_IPVLAN,
-		[INTERFACE_VLAN] = CHILD_VLAN};
-	const struct interface_options *options = config_interface(config);
-	const enum interface_type wanted = config_interface_type(config);
-	const char *parameter = options->type.set ? "interface.type"
-				: options->ipvlan ? "interface.ipvlan"
-						  : "vlan";
-	cleanup_free char *configured = xasprintf("the type %s", child_type_names[s->type.v]);
-
-	if (wanted != INTERFACE_PASSTHROUGH) {
-		if (s->type.set && s->type.v != types[wanted])
-			return refuse_choice(s, parameter, configured, err);
-		if (wanted == INTERFACE_IPVLAN && host_access_is_on(m, s->parent))
-			return refuse_choice(
-				s, parameter, "hostAccess, which ipvlan cannot have", err);
-		s->type.v = types[wanted];
-	}
-	s->type.set = true;
-	if (s->type.v != CHILD_VLAN)
-		return 0;
-	if (!config || !config->vlan.v)
-		return err_set(err, ERR_INVALID,
-			"vlan: is missing, and the children of %s are VLAN interfaces",
-			s->parent);
-	s->vlan = config->vlan;
-	return 0;
-}
-
 /* What neither the configuration nor the claim has chosen is as the node's own ipvlan interfaces have it. */
 static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
 	bool has_flag, struct err *err)
@@ -139,26 +99,15 @@ static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mod
 	return 0;
 }
 
-static int choose_mode(struct macvlan *m, struct manager_device *d, struct err *err)
+static int choose_type_and_mode(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct ipvlan_options *ipvlan = config_interface(d->alloc->config)->ipvlan;
 	struct child_state *s = d->state;
 	const bool has_mode = s->mode.set || (ipvlan && ipvlan->mode.set),
 		   has_flag = ipvlan && ipvlan->flag.set;
-	cleanup_free char *configured = xasprintf("the mode %s", child_mode_names[s->mode.v]);
 
-	if (ipvlan && ipvlan->mode.set) {
-		const enum child_mode wanted = (enum child_mode)(MODE_L2 + (int)ipvlan->mode.v);
-
-		if (s->mode.set && s->mode.v != wanted)
-			return refuse_choice(s, "interface.ipvlan.mode", configured, err);
-		s->mode.v = wanted;
-	} else if (!s->mode.set) {
-		s->mode.v = s->type.v == CHILD_IPVLAN ? MODE_L2 : MODE_BRIDGE;
-	}
-	s->mode.set = s->type.v != CHILD_VLAN;
-	s->flag.v = ipvlan ? ipvlan->flag.v : IPVLAN_BRIDGE;
-	s->flag.set = s->type.v == CHILD_IPVLAN;
+	if (child_choose(s, d->alloc->config, err) != 0)
+		return -1;
 	return s->flag.set && !(has_mode && has_flag)
 		       ? follow_node(m, d, has_mode, has_flag, err)
 		       : 0;
@@ -170,10 +119,6 @@ static int choose_mac(
 {
 	unsigned char b[ETH_ALEN];
 
-	if (config_mac(config) && s->type.v == CHILD_IPVLAN)
-		return err_set(err, ERR_INVALID,
-			"interface.hardwareAddr: an ipvlan interface has the address of its "
-			"parent");
 	free(s->mac);
 	s->mac = xstrdup_opt(config_mac(config));
 	if (s->mac || s->type.v != CHILD_MACVLAN || s->mode.v == MODE_PASSTHRU)
@@ -208,8 +153,8 @@ static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 	struct child_state *s = d->state;
 	char number[24];
 
-	if (choose_type(m, config, s, err) < 0 || choose_mode(m, d, err) < 0 ||
-		choose_mac(config, s, err) < 0 || choose_rate(d->alloc, s, err) < 0)
+	if (choose_type_and_mode(m, d, err) < 0 || choose_mac(config, s, err) < 0 ||
+		choose_rate(d->alloc, s, err) < 0)
 		return -1;
 	s->ifindex = (struct rec_int){known ? known->ifindex : free_index(m), true};
 	if (d->alloc->share_id) {
@@ -231,14 +176,8 @@ static int check_options(const struct device_config *config, const struct child_
 		return err_set(err, ERR_INVALID,
 			"interface.mtu: %" PRId64 " is more than the %u of parent %s",
 			options->mtu.v, parent->numbers[LINK_MTU], s->parent);
-	if (s->type.v == CHILD_IPVLAN && s->mode.v != MODE_L2 &&
-		(options->addressing.v == ADDRESSING_DHCP ||
-			options->addressing.v == ADDRESSING_SLAAC))
-		return err_set(err, ERR_INVALID,
-			"interface.addressing: %s needs broadcasts, and ipvlan has none in "
-			"mode %s",
-			addressing_names[options->addressing.v], child_mode_names[s->mode.v]);
-	return 0;
+	return child_check_options(
+		s, config, err); /* the mode may be that of the node's links */
 }
 
 static int check_sibling(

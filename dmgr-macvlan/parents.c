@@ -287,13 +287,7 @@ static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct p
 	struct device_list *to)
 {
 	cleanup_link_info struct link_info link = {0};
-	struct child_state s = {
-		.parent = iface->parent,
-		.type = {iface->mode.set ? child_type_of_mode(iface->mode.v) : iface->type.v,
-			iface->mode.set || iface->type.set},
-		.mode = {iface->mode.v, iface->mode.set},
-		.sources = iface->sources,
-	};
+	struct child_state s = child_state_of(iface);
 	struct err why;
 	const int rc = parent_open(m, &s, &link, &why);
 

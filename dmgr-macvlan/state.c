@@ -4,34 +4,7 @@
 #include <string.h>
 
 #include "common/manager/attributes.h"
-#include "common/record/check.h"
 #include "dmgr-macvlan/macvlan.h"
-
-static const struct rec_field state_fields[] = {
-	REC_STR(struct child_state, parent, "ParentName", REC_REQUIRED, 0, check_if_name,
-		"interface of the host"),
-	REC_STR(struct child_state, if_name, "KernelIfaceName", REC_REQUIRED, 0,
-		check_kernel_if_name, "default name in the pod"),
-	REC_ENUM(struct child_state, type, "Type", REC_OPTIONAL, enum child_type,
-		child_type_names, "kind of link"),
-	REC_ENUM(struct child_state, mode, "Mode", REC_OPTIONAL, enum child_mode,
-		child_mode_names, "of macvlan or ipvlan"),
-	REC_STRLIST(struct child_state, sources, "SourceMACs", REC_OPTIONAL, CHILD_MAX_SOURCES,
-		check_mac, "of mode source"),
-	REC_STR(struct child_state, parent_device, "ParentDevice", REC_OPTIONAL, 0,
-		check_dns_label, "the parent as a device"),
-	REC_INT(struct child_state, ifindex, "IfIndex", REC_OPTIONAL, 1, UINT16_MAX,
-		"in a pod; set if it is prepared"),
-	REC_STR(struct child_state, mac, "HWAddr", REC_OPTIONAL, 0, check_mac,
-		"unset: the parent's"),
-	REC_ENUM(struct child_state, flag, "Flag", REC_OPTIONAL, enum ipvlan_flag,
-		ipvlan_flag_names, "of ipvlan"),
-	REC_INT(struct child_state, vlan, "VLAN", REC_OPTIONAL, 1, 4094, "of a VLAN interface"),
-	REC_INT(struct child_state, rate, "Rate", REC_OPTIONAL, 1, INT64_MAX,
-		"booked bits per second"),
-};
-REC_DESC(rec_child_state, struct child_state, "child", state_fields, NULL,
-	"state of a child interface");
 
 int child_state_check(const void *state, const char *device, struct err *err)
 {

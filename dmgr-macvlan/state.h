@@ -9,23 +9,6 @@
 #define CAPACITY_INTERFACES "interfaces"
 #define CAPACITY_BANDWIDTH  "bandwidth"
 
-struct child_state {
-	char *parent;
-	char *if_name; /* in the pod, unless the claim has another */
-	/* as in struct macvlan_iface; of a prepared child both are set, but a VLAN has no mode */
-	struct REC_ENUM_OF(enum child_type) type;
-	struct REC_ENUM_OF(enum child_mode) mode;
-	struct strlist sources;
-	char *parent_device;
-	/* of a prepared child */
-	struct rec_int ifindex; /* in a pod, if it is free there */
-	char *mac;              /* NULL: the parent's */
-	struct REC_ENUM_OF(enum ipvlan_flag) flag;
-	struct rec_int vlan;
-	struct rec_int rate; /* bits per second that it may send */
-};
-extern const struct rec_desc rec_child_state;
-
 int child_state_check(const void *state, const char *device, struct err *err);
 
 /* "eth0.3". A long name of the parent loses its beginning. The caller frees it. */

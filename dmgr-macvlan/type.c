@@ -6,6 +6,7 @@
 
 #include "common/base/quantity.h"
 #include "common/record/check.h"
+#include "common/record/mp.h"
 
 #define MAX_IFACES 256
 
@@ -150,6 +151,184 @@ static void set_defaults(void *config)
 		c->ifaces.v[i].count.set = true;
 }
 
+/* --- what a child will be ----------------------------------------------------------------- */
+
+static const struct rec_field state_fields[] = {
+	REC_STR(struct child_state, parent, "ParentName", REC_REQUIRED, 0, check_if_name,
+		"interface of the host"),
+	REC_STR(struct child_state, if_name, "KernelIfaceName", REC_REQUIRED, 0,
+		check_kernel_if_name, "default name in the pod"),
+	REC_ENUM(struct child_state, type, "Type", REC_OPTIONAL, enum child_type,
+		child_type_names, "kind of link"),
+	REC_ENUM(struct child_state, mode, "Mode", REC_OPTIONAL, enum child_mode,
+		child_mode_names, "of macvlan or ipvlan"),
+	REC_STRLIST(struct child_state, sources, "SourceMACs", REC_OPTIONAL, CHILD_MAX_SOURCES,
+		check_mac, "of mode source"),
+	REC_STR(struct child_state, parent_device, "ParentDevice", REC_OPTIONAL, 0,
+		check_dns_label, "the parent as a device"),
+	REC_INT(struct child_state, ifindex, "IfIndex", REC_OPTIONAL, 1, UINT16_MAX,
+		"in a pod; set if it is prepared"),
+	REC_STR(struct child_state, mac, "HWAddr", REC_OPTIONAL, 0, check_mac,
+		"unset: the parent's"),
+	REC_ENUM(struct child_state, flag, "Flag", REC_OPTIONAL, enum ipvlan_flag,
+		ipvlan_flag_names, "of ipvlan"),
+	REC_INT(struct child_state, vlan, "VLAN", REC_OPTIONAL, 1, 4094, "of a VLAN interface"),
+	REC_INT(struct child_state, rate, "Rate", REC_OPTIONAL, 1, INT64_MAX,
+		"booked bits per second"),
+	REC_BOOL(struct child_state, host_access, "HostAccess", REC_OPTIONAL,
+		"of its parent, in the inventory"),
+};
+REC_DESC(rec_child_state, struct child_state, "child", state_fields, NULL,
+	"state of a child interface");
+
+struct child_state child_state_of(const struct macvlan_iface *iface)
+{
+	return (struct child_state){
+		.parent = iface->parent,
+		.type = {iface->mode.set ? child_type_of_mode(iface->mode.v) : iface->type.v,
+			iface->mode.set || iface->type.set},
+		.mode = {iface->mode.v, iface->mode.set},
+		.sources = iface->sources,
+		.host_access = {iface->host_access.v, iface->host_access.v},
+	};
+}
+
+static int refuse_choice(const struct child_state *s, const char *parameter, const char *what,
+	const char *configured, struct err *err)
+{
+	return err_set(err, ERR_INVALID,
+		"parameters.%s: the node's configuration gives the children of %s %s %s",
+		parameter, s->parent, what, configured);
+}
+
+static int choose_type(
+	struct child_state *s, const struct device_config *config, struct err *err)
+{
+	static const enum child_type types[] = {[INTERFACE_MACVLAN] = CHILD_MACVLAN,
+		[INTERFACE_IPVLAN] = CHILD_IPVLAN,
+		[INTERFACE_VLAN] = CHILD_VLAN};
+	const struct interface_options *options = config_interface(config);
+	const enum interface_type wanted = config_interface_type(config);
+	const char *parameter = options->type.set ? "interface.type"
+				: options->ipvlan ? "interface.ipvlan"
+						  : "vlan";
+
+	if (wanted != INTERFACE_PASSTHROUGH) {
+		if (s->type.set && s->type.v != types[wanted])
+			return refuse_choice(
+				s, parameter, "the type", child_type_names[s->type.v], err);
+		if (wanted == INTERFACE_IPVLAN && s->host_access.v)
+			return refuse_choice(
+				s, parameter, "hostAccess,", "which ipvlan cannot have", err);
+		s->type.v = types[wanted];
+	}
+	s->type.set = true;
+	s->host_access = (struct rec_bool){0};
+	if (s->type.v != CHILD_VLAN)
+		return 0;
+	if (config && config->vlan.v) {
+		s->vlan = config->vlan;
+		return 0;
+	}
+	(void)err_set(err, ERR_INVALID,
+		"parameters.vlan: is missing, and the children of %s are VLAN interfaces",
+		s->parent);
+	return FIT_INCOMPLETE;
+}
+
+int child_choose(struct child_state *s, const struct device_config *config, struct err *err)
+{
+	const struct ipvlan_options *ipvlan = config_interface(config)->ipvlan;
+	const int rc = choose_type(s, config, err);
+
+	if (rc != 0)
+		return rc;
+	if (ipvlan && ipvlan->mode.set) {
+		const enum child_mode wanted = (enum child_mode)(MODE_L2 + (int)ipvlan->mode.v);
+
+		if (s->mode.set && s->mode.v != wanted)
+			return refuse_choice(s, "interface.ipvlan.mode", "the mode",
+				child_mode_names[s->mode.v], err);
+		s->mode.v = wanted;
+	} else if (!s->mode.set) {
+		s->mode.v = s->type.v == CHILD_IPVLAN ? MODE_L2 : MODE_BRIDGE;
+	}
+	s->mode.set = s->type.v != CHILD_VLAN;
+	s->flag.v = ipvlan ? ipvlan->flag.v : IPVLAN_BRIDGE;
+	s->flag.set = s->type.v == CHILD_IPVLAN;
+	return 0;
+}
+
+int child_check_options(
+	const struct child_state *s, const struct device_config *config, struct err *err)
+{
+	const enum addressing addressing = config_interface(config)->addressing.v;
+
+	if (s->type.v != CHILD_IPVLAN)
+		return 0;
+	if (config_mac(config))
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.hardwareAddr: an ipvlan interface has the "
+			"address of its parent");
+	if (s->mode.v != MODE_L2 &&
+		(addressing == ADDRESSING_DHCP || addressing == ADDRESSING_SLAAC))
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.addressing: %s needs broadcasts, and ipvlan has "
+			"none in mode %s",
+			addressing_names[addressing], child_mode_names[s->mode.v]);
+	return 0;
+}
+
+/* A state that cannot be read is refused by the manager. */
+static int check_parameters(
+	const struct candidate *d, const struct device_config *config, struct err *err)
+{
+	const struct interface_options *i = config_interface(config);
+	struct mp_cursor packed = mp_cursor(d->device->state->bytes);
+	struct child_state s = {0};
+	int rc;
+
+	if (i->type.set && i->type.v == INTERFACE_PASSTHROUGH)
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.type: %s is a child of an interface, which stays "
+			"on the host",
+			d->subject);
+	if (i->addressing.v == ADDRESSING_INHERIT)
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.addressing: %s is created in the pod, and has no "
+			"addresses to inherit",
+			d->subject);
+	if (rec_unpack(&rec_child_state, &packed, &s, err) < 0)
+		return 0;
+	rc = child_choose(&s, config, err);
+	rc = rc != 0 ? rc : child_check_options(&s, config, err);
+	rec_fini(&rec_child_state, &s);
+	return rc;
+}
+
+static void add_example(const struct macvlan_iface *iface, struct device_list *to)
+{
+	struct device *device = manager_add_example(to);
+	struct child_state s = child_state_of(iface);
+
+	s.if_name = s.parent;
+	device->state = rec_packed(&rec_child_state, &s);
+	device->attributes =
+		packed_take(json_pack("{s{ss}}", "parentIfName", "string", iface->parent));
+}
+
+static void list_examples(const void *config, struct device_list *to)
+{
+	const struct macvlan_config *c = config;
+	char any[] = "parent";
+
+	if (!c)
+		add_example(&(const struct macvlan_iface){.parent = any}, to);
+	for (size_t i = 0; c && i < c->ifaces.n; i++)
+		if (c->ifaces.v[i].count.v > 0)
+			add_example(&c->ifaces.v[i], to);
+}
+
 const struct manager_type manager_macvlan = {
 	.name = "macvlan",
 	.program = "dmgr-macvlan",
@@ -160,7 +339,9 @@ const struct manager_type manager_macvlan = {
 	.iface_key = "parentIfName",
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
-	.makes_children = true,
+	.kinds = KIND_CHILD,
+	.check = check_parameters,
+	.list_examples = list_examples,
 	.filter =
 		{
 			[FILTER_IF_NAMES] = FILTER_COMPARED,

@@ -41,6 +41,32 @@ struct macvlan_config {
 	struct REC_LIST(struct macvlan_iface) ifaces;
 };
 
+struct child_state {
+	char *parent;
+	char *if_name; /* in the pod, unless the claim has another */
+	/* as in struct macvlan_iface; of a prepared child both are set, but a VLAN has no mode */
+	struct REC_ENUM_OF(enum child_type) type;
+	struct REC_ENUM_OF(enum child_mode) mode;
+	struct strlist sources;
+	char *parent_device;
+	struct rec_bool host_access;
+	/* of a prepared child */
+	struct rec_int ifindex; /* in a pod, if it is free there */
+	char *mac;              /* NULL: the parent's */
+	struct REC_ENUM_OF(enum ipvlan_flag) flag;
+	struct rec_int vlan;
+	struct rec_int rate; /* bits per second that it may send */
+};
+extern const struct rec_desc rec_child_state;
+
+/* As the inventory has it, without its name. It borrows from iface. */
+struct child_state child_state_of(const struct macvlan_iface *iface);
+/* Sets type, mode, flag and VLAN as the claim has them, or else to their defaults. Returns as manager_fit() does. */
+int child_choose(struct child_state *s, const struct device_config *config, struct err *err);
+/* Refuses parameters that a child of this type and mode cannot have. */
+int child_check_options(
+	const struct child_state *s, const struct device_config *config, struct err *err);
+
 extern const struct manager_type manager_macvlan;
 
 enum child_type child_type_of_mode(enum child_mode mode);

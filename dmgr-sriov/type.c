@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/mp.h"
 #include "dmgr-sriov/pci/pci.h"
 
 #define MAX_IFACES 1024
@@ -58,6 +59,87 @@ static void set_defaults(void *config)
 		c->ifaces.v[i].vf_count.set = true;
 }
 
+/* --- parameters --------------------------------------------------------------------------- */
+
+static bool is_nic(const struct device *device)
+{
+	struct mp_cursor state = mp_cursor(device->state ? device->state->bytes : NULL);
+
+	return device->state && mp_find(&state, STATE_IS_NIC);
+}
+
+/* A physical function is bound for a claim only if it has no virtual functions and nics names it. */
+static enum device_kind kind_of(const struct device *device, const struct device_config *config)
+{
+	const bool is_bound = device->attributes && !device->kernel_if_name;
+
+	if (device->parts.set)
+		return is_bound ? KIND_VFIO_NIC : KIND_PF;
+	if (is_nic(device))
+		return is_bound || config_driver(config) ? KIND_VFIO_NIC : KIND_NIC;
+	if (is_bound || config_driver(config))
+		return KIND_VFIO_VF;
+	return device->infiniband.v ? KIND_IB_VF : KIND_VF;
+}
+
+/*
+ * In most modes the kernel gives the members another MAC address than their own (bond_enslave(),
+ * drivers/net/bonding/bond_main.c). The port of a virtual function allows that only if it trusts the
+ * function. Two kinds of bonds need no trust: one that takes the address of its active member, and one
+ * whose members all have the claim's hardwareAddr, which is set at their ports before.
+ */
+static int check_bond(const struct device_config *c, const char *subject, struct err *err)
+{
+	const enum bond_mode mode = bond_mode(c->bond);
+
+	if (mode == BOND_8023AD)
+		return err_set(err, ERR_INVALID,
+			"parameters.bond.mode: 802.3ad cannot work over %s, a virtual function: a "
+			"switch has one LACP partner on a port, and all functions share the "
+			"port; use active-backup, or whole adapters",
+			subject);
+	if (mode == BOND_BALANCE_TLB || mode == BOND_BALANCE_ALB)
+		return err_set(err, ERR_INVALID,
+			"parameters.bond.mode: %s cannot work over %s, a virtual function: it "
+			"moves MAC addresses between the members and sends with those of "
+			"others, which the spoof check of a port drops; use active-backup, or "
+			"whole adapters",
+			bond_mode_names[mode], subject);
+	if (bond_keeps_own_macs(c) || config_interface(c)->mac || (c->vf && c->vf->trust.v))
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"parameters.bond.%s: the bond would change the MAC address of %s, "
+		"a virtual function, which its port may refuse: set interface.hardwareAddr or vf.trust",
+		mode == BOND_ACTIVE_BACKUP ? "failOverMac" : "mode", subject);
+}
+
+static int check_parameters(const struct candidate *d, const struct device_config *c, struct err *err)
+{
+	if (c->bond && c->rdma.v)
+		return err_set(err, ERR_INVALID,
+			"parameters.rdma: the RDMA device of a member would not have the addresses of its bond: set \"rdma: false\"");
+	if (c->bond && d->device->part_of && check_bond(c, d->subject, err) < 0)
+		return -1;
+	if (!c->umad.v || c->rdma.v)
+		return 0;
+	(void)err_set(err, ERR_INVALID, "parameters.rdmaUmad: needs \"rdma: true\"");
+	return FIT_INCOMPLETE;
+}
+
+static void list_examples(const void *config, struct device_list *to)
+{
+	const struct sriov_config *c = config;
+	struct device *infiniband;
+
+	manager_add_example(to)->part_of = xstrdup("port");
+	infiniband = manager_add_example(to);
+	infiniband->part_of = xstrdup("port");
+	infiniband->infiniband = (struct rec_bool){true, true};
+	manager_add_example(to)->parts.set = true;
+	if (!c || c->nics.n > 0)
+		manager_add_example(to)->state = packed_take(json_pack("{sb}", STATE_IS_NIC, true));
+}
+
 const struct manager_type manager_sriov = {
 	.name = "sr-iov",
 	.program = "dmgr-sriov",
@@ -67,7 +149,10 @@ const struct manager_type manager_sriov = {
 	.iface = "SR-IOV interface",
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
-	.has_vlan = true,
+	.kinds = KINDS_PCI,
+	.kind_of = kind_of,
+	.check = check_parameters,
+	.list_examples = list_examples,
 	.filter = {
 		[FILTER_IF_NAMES] = FILTER_COMPARED,
 		[FILTER_PF_NAMES] = FILTER_COMPARED,

@@ -4,7 +4,7 @@
  * claims do. It needs neither statd nor a cluster: it has the readers with which statd is built.
  *
  * All files are read before the first object is checked, since a claim may name a DeviceClass of another file,
- * and is held against the limits of a configuration there.
+ * and is held against the pools of a configuration there.
  * Only the classes stay in memory as trees.
  */
 #include <ctype.h>
@@ -31,12 +31,13 @@ struct checking {
 	struct manifest *files;
 	size_t n_files;
 	json_t *classes; /* all DeviceClasses, by name */
-	struct limited_pools limited;
+	struct known_pools pools;
 	json_t *others;  /* the names of other drivers, as keys */
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
 	struct address_warnings addresses;
 	struct strlist warnings; /* for standard error */
 	bool is_refused;         /* an object */
+	bool has_warned;
 	json_t *objects; /* the result for -o json and -o yaml */
 	size_t n_objects;
 	bool is_unreadable; /* a file */
@@ -87,7 +88,7 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 		return;
 	of_node = strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
 	if (config_decode(of_node, NULL, NULL, &config, &later) == 0) {
-		limited_pools_add(&c->limited, &config.spec.pools);
+		known_pools_add(&c->pools, &config);
 		address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
 	}
 	config_fini(&config);
@@ -121,7 +122,7 @@ static void read_file(struct checking *c, const char *path)
 /* --- the result ------------------------------------------------------------------------------- */
 
 /* "FILE:LINE: FIELD: MESSAGE" as an object; line and field may be missing. */
-static json_t *encode_mistake(const char *file, const char *text)
+static json_t *encode_mistake(const char *file, const char *text, bool has_field)
 {
 	json_t *mistake = json_pack("{ss}", "file", file);
 	const char *rest = text + (str_has_prefix(text, file) ? strlen(file) : 0), *colon;
@@ -131,7 +132,7 @@ static json_t *encode_mistake(const char *file, const char *text)
 	colon = strstr(rest, ": ");
 	rest = colon ? colon + 2 : rest;
 	colon = strstr(rest, ": ");
-	if (colon && strcspn(rest, " \"") > (size_t)(colon - rest)) {
+	if (has_field && colon && strcspn(rest, " \"") > (size_t)(colon - rest)) {
 		(void)json_object_set_new(mistake, "field", json_stringn(rest, (size_t)(colon - rest)));
 		rest = colon + 2;
 	}
@@ -139,28 +140,24 @@ static json_t *encode_mistake(const char *file, const char *text)
 	return mistake;
 }
 
-static json_t *encode_mistakes(const char *file, const struct strlist *mistakes)
+/* A warning has no field, though its message may begin like one. */
+static json_t *encode_mistakes(const char *file, const struct strlist *mistakes, bool are_warnings)
 {
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < mistakes->n; i++)
-		(void)json_array_append_new(list, encode_mistake(file, mistakes->v[i]));
+		(void)json_array_append_new(list, encode_mistake(file, mistakes->v[i], !are_warnings));
 	return list;
 }
 
-/* A warning has no field, though its message may begin like one. */
-static json_t *encode_warnings(const char *file, const struct strlist *warnings)
+/* Of a device for which the parameters name no interface. */
+static const char *place_of(const struct examined_request *r)
 {
-	json_t *list = json_array();
-
-	for (size_t i = 0; i < warnings->n; i++) {
-		char *rest;
-		const long line = strtol(warnings->v[i] + strlen(file) + strlen(":"), &rest, 10);
-
-		(void)json_array_append_new(
-			list, json_pack("{ss si ss}", "file", file, "line", (int)line, "message", rest + strlen(": ")));
-	}
-	return list;
+	if (r->kind & KINDS_VFIO || config_driver(&r->config))
+		return "without an interface, for a program in user space";
+	if (r->kind == KIND_QUEUE)
+		return "a receive queue";
+	return r->is_by_multus ? "attached by Multus" : "in the pod with the device's own name";
 }
 
 static void describe(const struct examined_request *r, struct buf *out)
@@ -169,7 +166,7 @@ static void describe(const struct examined_request *r, struct buf *out)
 
 	words_of_config(&r->config, &words);
 	if (r->name && !r->config.pod_if_name)
-		buf_printf(out, "in the pod with the device's own name%s", words.len ? ", " : "");
+		buf_printf(out, "%s%s", place_of(r), words.len ? ", " : "");
 	else if (!words.len)
 		buf_puts(out, "nothing is set");
 	if (words.len)
@@ -215,18 +212,21 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 	const unsigned line = object->line;
 
 	c->n_objects++;
-	if (c->request->policy)
+	c->has_warned |= warnings->n > 0;
+	if (c->request->policy && !c->request->strict)
 		return;
-	if (c->request->format != OUTPUT_TABLE) {
+	if (c->request->format != OUTPUT_TABLE && !c->request->policy) {
 		(void)json_array_append_new(c->objects,
 			json_pack("{ss si ss ss sb so so so*}", "file", doc_name(doc), "line", (int)line, "kind", kind, "name",
-				name, "accepted", is_accepted, "mistakes", encode_mistakes(doc_name(doc), mistakes),
+				name, "accepted", is_accepted, "mistakes", encode_mistakes(doc_name(doc), mistakes, false),
 				"requests", encode_requests(e),
-				"warnings", warnings->n > 0 ? encode_warnings(doc_name(doc), warnings) : NULL));
+				"warnings", warnings->n > 0 ? encode_mistakes(doc_name(doc), warnings, true) : NULL));
 		return;
 	}
 	for (size_t i = 0; i < warnings->n; i++)
 		strlist_add(&c->warnings, warnings->v[i]);
+	if (c->request->policy)
+		return;
 	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s %s: %s", doc_name(doc), line, kind, name,
 		is_accepted ? "accepted" : "refused");
 	if (is_accepted)
@@ -255,30 +255,40 @@ static void complete_places(
 	}
 }
 
-static void check_config(const struct doc *doc, const json_t *object, struct strlist *mistakes)
+/* Takes why, which may be NULL. */
+static void warn_of_pool(const struct doc *doc, const json_t *object, const char *list, size_t at, const char *what, char *why, struct strlist *to)
 {
-	const json_t *pools = json_object_get(json_object_get(object, "spec"), "addressPools");
+	const json_t *pool = json_array_get(json_object_get(json_object_get(object, "spec"), list), at);
+	cleanup_free char *text = why ? xasprintf("%s:%u: spec.%s[%zu]%s: %s", doc_name(doc), doc_line(doc, pool), list, at, what, why) : NULL;
+
+	if (text)
+		strlist_add(to, text);
+	free(why);
+}
+
+/* What a node runs with is no mistake. */
+static void check_config(const struct doc *doc, const json_t *object, struct strlist *warnings)
+{
+	struct examples examples = {0};
 	struct node_config config;
 	struct err err;
 
 	if (config_decode(object, doc, NULL, &config, &err) < 0)
 		return;
 	for (size_t i = 0; i < config.doubts.n; i++)
-		strlist_add(mistakes, config.doubts.v[i]);
-	for (size_t i = 0; i < config.spec.address_pools.pools.n; i++) {
-		cleanup_free char *text = NULL;
-
-		if (address_pool_check_safe(&config.spec.address_pools.pools.v[i], &err) == 0)
-			continue;
-		text = xasprintf("%s:%u: spec.addressPools[%zu].ipam: %s", doc_name(doc),
-			doc_line(doc, json_array_get(pools, i)), i, err.message);
-		strlist_add(mistakes, text);
-	}
+		strlist_add(warnings, config.doubts.v[i]);
+	examples_list(&config, &examples);
+	for (size_t i = 0; config.doubts.n == 0 && i < config.spec.pools.pools.n; i++)
+		warn_of_pool(doc, object, "pools", i, ": takes no device", pool_why_empty(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
+	for (size_t i = 0; i < config.spec.address_pools.pools.n; i++)
+		if (address_pool_check_safe(&config.spec.address_pools.pools.v[i], &err) < 0)
+			warn_of_pool(doc, object, "addressPools", i, ".ipam", xstrdup(err.message), warnings);
+	examples_fini(&examples);
 	config_fini(&config);
 }
 
 static void report_overlap(const struct checking *c, const struct doc *doc, const struct node_ranges *node,
-	struct strlist *mistakes)
+	struct strlist *warnings)
 {
 	for (size_t i = 0; i < c->n_nodes; i++) {
 		cleanup_ip_set struct ip_set both = ip_set_common(&node->ranges, &c->nodes[i].ranges);
@@ -289,12 +299,12 @@ static void report_overlap(const struct checking *c, const struct doc *doc, cons
 			continue;
 		text = xasprintf("%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
 			doc_name(doc), c->nodes[i].name, ip_span_format(&both.v[0], span));
-		strlist_add(mistakes, text);
+		strlist_add(warnings, text);
 		return;
 	}
 }
 
-static void check_overlap(struct checking *c, const struct doc *doc, const json_t *object, struct strlist *mistakes)
+static void check_overlap(struct checking *c, const struct doc *doc, const json_t *object, struct strlist *warnings)
 {
 	const struct node_ranges node = {.name = xstrdup(text_at(json_object_get(object, "metadata"), "name")),
 		.ranges = address_ranges_of_spec(json_object_get(object, "spec"))};
@@ -308,7 +318,7 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 		overlaps |= both.n > 0;
 	}
 	if (overlaps)
-		report_overlap(c, doc, &node, mistakes);
+		report_overlap(c, doc, &node, warnings);
 	ip_set_add(&joined, &node.ranges);
 	for (; c->n_nodes >> level & 1; level++) {
 		ip_set_add(&joined, &c->ranges[level]);
@@ -319,21 +329,31 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 	c->nodes[c->n_nodes++] = node;
 }
 
-static void check_node(
-	struct checking *c, const struct doc *doc, const json_t *object, const char *path, struct strlist *mistakes)
+static void check_node_or_group(struct checking *c, const struct doc *doc, const struct manifest_object *o, struct strlist *warnings)
 {
-	check_config(doc, object, mistakes);
-	check_overlap(c, doc, object, mistakes);
-	complete_places(doc, object, path, false, mistakes);
+	const bool is_group = strcmp(o->kind, GROUP_KIND) == 0;
+	json_t *of_node = is_group ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
+
+	check_config(doc, of_node, warnings);
+	if (!is_group)
+		check_overlap(c, doc, of_node, warnings);
+	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
+	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
+	json_decref(of_node);
 }
 
-static void check_group(const struct doc *doc, const json_t *object, const char *path, struct strlist *mistakes)
+/* The configuration of the nodes that have the pool may be in other files. */
+static void check_class_pool(const struct checking *c, const struct doc *doc, const char *path, struct strlist *warnings)
 {
-	json_t *of_node = node_of_group(object);
+	const char *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
+	const char *pool = text_at(c->pools.missing, name);
+	const json_t *selectors = json_object_get(json_object_get(doc_root(doc), "spec"), "selectors");
+	cleanup_free char *text = xasprintf("%s:%u: %sspec.selectors: no configuration in the files has a pool \"%s\", so pods with this class would stay Pending",
+		doc_name(doc), doc_line(doc, selectors), path, pool);
 
-	check_config(doc, of_node, mistakes);
-	complete_places(doc, object, path, true, mistakes);
-	json_decref(of_node);
+	str_sanitize(text);
+	if (*pool)
+		strlist_add(warnings, text);
 }
 
 /* Of an object that names none. */
@@ -346,7 +366,7 @@ static void check_claim(struct checking *c, const struct doc *doc, const char *p
 {
 	const struct claim_form_rules form = {.driver_name = c->request->driver};
 	const struct plan_rules rules = {.driver_name = c->request->driver};
-	const struct examine_context context = {c->classes, c->limited.v, c->limited.n, default_namespace(c)};
+	const struct examine_context context = {c->classes, c->pools.v, c->pools.of_class, default_namespace(c)};
 	struct strlist *mistakes = doc_source(doc)->mistakes;
 	size_t n_form, n;
 	struct err last;
@@ -405,10 +425,12 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 	doc_collect(doc, &mistakes);
 	if (is_claim)
 		check_claim(c, doc, o->path, &examined);
-	else if (is_node)
-		check_node(c, doc, doc_root(doc), o->path, &mistakes);
 	else
-		check_group(doc, doc_root(doc), o->path, &mistakes);
+		check_node_or_group(c, doc, o, &warnings);
+	if (strcmp(o->kind, "DeviceClass") == 0)
+		check_class_pool(c, doc, o->path, &warnings);
+	for (size_t i = 0; i < examined.warnings.n; i++)
+		strlist_add(&warnings, examined.warnings.v[i]);
 	if (is_claim && mistakes.n == 0)
 		address_warnings_find(&c->addresses, doc, default_namespace(c), &examined, &warnings);
 	report(c, doc, o, &mistakes, &warnings, &examined);
@@ -443,13 +465,18 @@ static void print_result(const struct checking *c)
 /* A policy of files with mistakes might lack limits, and would replace one that has them. */
 static void print_policy(struct checking *c)
 {
-	if (c->mistakes.n > 0 || c->is_unreadable)
+	json_t *list;
+
+	if (c->mistakes.n > 0 || c->is_unreadable || (c->request->strict && c->has_warned))
 		return;
-	if (c->limited.n == 0)
+	if (!c->pools.has_limits) {
 		strlist_add(&c->mistakes, "statctl: no pool of a configuration in the files has limits");
-	else
-		output_tree(c->request->format == OUTPUT_JSON ? OUTPUT_JSON : OUTPUT_YAML,
-			policy_of_limits(&c->limited, c->classes, c->request->driver));
+		return;
+	}
+	list = policy_of_limits(&c->pools, c->classes, c->request->driver);
+	if (json_array_size(json_object_get(list, "items")) > 2)
+		strlist_add(&c->warnings, "the limits need several policies; those of an earlier output stay in force until they are deleted: their label is " POLICY_LABEL);
+	output_tree(c->request->format == OUTPUT_JSON ? OUTPUT_JSON : OUTPUT_YAML, list);
 }
 
 static void print(struct checking *c)
@@ -459,9 +486,9 @@ static void print(struct checking *c)
 	else
 		print_result(c);
 	output_flush();
-	for (size_t i = 0; i < c->limited.unknown.n; i++)
+	for (size_t i = 0; i < c->pools.unknown.n; i++)
 		cli_print_error("warning: DeviceClass %s selects no single pool, so only the node holds its claims against limits",
-			c->limited.unknown.v[i]);
+			c->pools.unknown.v[i]);
 	for (size_t i = 0; i < c->warnings.n; i++)
 		cli_print_error("warning: %s", c->warnings.v[i]);
 	for (size_t i = 0; i < c->mistakes.n; i++)
@@ -477,16 +504,19 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 		(void)err_set(err, ERR_INVALID, "check needs a file, or - for standard input");
 		return RUN_USAGE;
 	}
+	known_pools_init(&c.pools);
 	c.classes = json_object();
 	c.others = json_object();
 	c.objects = json_array();
 	for (size_t i = 0; request->operands[i]; i++)
 		read_file(&c, request->operands[i]);
-	limited_pools_find_classes(&c.limited, c.classes, request->driver);
+	known_pools_find_classes(&c.pools, c.classes, request->driver);
 	for (size_t i = 0; i < c.n_files; i++)
 		for (size_t k = 0; k < c.files[i].n_objects; k++)
 			check_object(&c, &c.files[i], &c.files[i].objects[k]);
+	c.has_warned = c.pools.unknown.n > 0 || c.has_warned;
 	print(&c);
+	c.is_refused |= request->strict && c.has_warned;
 	status = c.is_unreadable ? EXIT_USAGE : c.is_refused || c.mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 	if (status == EXIT_SUCCESS && c.n_objects == 0) {
 		fputs("statctl: the files have no object that netclaim reads\n", stderr);
@@ -505,7 +535,7 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	strlist_fini(&c.warnings);
 	address_warnings_fini(&c.addresses);
 	json_decref(c.others);
-	limited_pools_fini(&c.limited);
+	known_pools_fini(&c.pools);
 	for (size_t i = 0; i < c.n_files; i++)
 		manifest_fini(&c.files[i]);
 	free(c.files);

@@ -6,6 +6,9 @@
  * spellings. It cannot read a DeviceClass, so whether a class's own value is allowed is decided here,
  * and counts for a request whose claim does not replace that value.
  *
+ * The validations are the same for any limits. The limits are data: a part has the entries of one pool for
+ * a range of namespaces, each as one text (claim_limits.h). A policy has as many parts as fit.
+ *
  * That version of CEL cannot flatten a list, so lists of names are joined and split again.
  */
 #include "statctl/policy.h"
@@ -16,6 +19,10 @@
 #include "statd/claims/claim_limits.h"
 
 #define NAME "netclaim-limits"
+
+#define PART_BYTES 50000 /* and one more entry: an expression has at most 100,000 characters */
+#define POLICY_BYTES                                                                           \
+	230000 /* of its parts: kubectl apply keeps a copy in an annotation, which has 256 KiB */
 
 /* --- CEL ---------------------------------------------------------------------------------- */
 
@@ -29,46 +36,12 @@ static void put_string(struct buf *to, const char *text)
 	json_decref(string);
 }
 
-static char *lower(const char *text)
+/* The policy compares paths in lower case. Returns text. */
+static char *to_lower(char *text)
 {
-	char *copy = xstrdup(text);
-
-	for (char *c = copy; *c; c++)
+	for (char *c = text; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
-	return copy;
-}
-
-/* "VALUE in [...]" */
-static void put_is_in(struct buf *to, const char *value, const struct strlist *list)
-{
-	if (list->n == 0) {
-		buf_puts(to, "false");
-		return;
-	}
-	buf_printf(to, "%s in [", value);
-	for (size_t i = 0; i < list->n; i++) {
-		buf_puts(to, i ? ", " : "");
-		put_string(to, list->v[i]);
-	}
-	buf_puts(to, "]");
-}
-
-/* Whether the path x is in the list, or below one that is. */
-static void put_is_below(struct buf *to, const struct strlist *paths)
-{
-	struct strlist lowered = {0};
-
-	for (size_t i = 0; i < paths->n; i++) {
-		cleanup_free char *path = lower(paths->v[i]);
-
-		strlist_add(&lowered, path);
-	}
-	buf_puts(to, "(");
-	put_is_in(to, "x", &lowered);
-	buf_puts(to, " || ");
-	put_is_in(to, "x.split('.')[0]", &lowered);
-	buf_puts(to, ")");
-	strlist_fini(&lowered);
+	return text;
 }
 
 /* Whether the request u has a value v at a path in lower case for which the condition holds. */
@@ -102,12 +75,12 @@ static void put_aliases(struct buf *to)
 {
 	buf_puts(to, "{'ifname': 'podifname', 'apiversion': '', 'kind': '', "
 		     "'netattachdefname': '', 'netattachdefnamespace': ''");
-	for (const struct parameter_alias *a = parameter_aliases; a->path; a++) {
-		cleanup_free char *pair = xasprintf(
-			", '%s': '%s %s'", a->path, a->main[0], a->main[1] ? a->main[1] : "");
-		cleanup_free char *lowered = lower(pair);
+	FOR_EACH_PARAMETER (at, NULL) {
+		const char *const *main = at.row->main;
 
-		buf_puts(to, lowered);
+		if (main[0])
+			buf_printf(to, ", '%s': '%s %s'", at.path, main[0],
+				main[1] ? main[1] : "");
 	}
 	buf_puts(to, "}");
 }
@@ -116,20 +89,14 @@ static void put_aliases(struct buf *to)
 static void put_emptiable(struct buf *to)
 {
 	buf_puts(to, "[''");
-	for (const struct rec_field *outer = rec_field_at(&rec_parameters, 0);
-		outer < rec_field_at(&rec_parameters, 0) + rec_parameters.n_fields; outer++) {
-		for (size_t i = 0; outer->type == REC_TYPE_SUB && i < outer->sub->n_fields;
-			i++) {
-			const struct rec_field *f = rec_field_at(outer->sub, i);
-			const bool is_list =
-				f->type == REC_TYPE_STRLIST || f->type == REC_TYPE_LIST;
-			cleanup_free char *path = xasprintf("%s.%s", outer->name, f->name);
-			cleanup_free char *lowered = lower(path);
+	FOR_EACH_PARAMETER (at, NULL) {
+		const struct rec_field *f = &at.row->field;
+		const bool is_list = f->type == REC_TYPE_STRLIST || f->type == REC_TYPE_LIST;
 
-			if (f->type == REC_TYPE_STRMAP || f->type == REC_TYPE_SWITCHES ||
-				(is_list && !(f->flags & REC_CLEARS)))
-				buf_printf(to, ", '%s'", lowered);
-		}
+		if (at.row != at.outer &&
+			(f->type == REC_TYPE_STRMAP || f->type == REC_TYPE_SWITCHES ||
+				(is_list && !(f->flags & REC_CLEARS))))
+			buf_printf(to, ", '%s'", at.path);
 	}
 	buf_puts(to, "]");
 }
@@ -146,8 +113,8 @@ static json_t *make_variables(const char *driver)
 			   "c.?opaque.?driver.orValue('') == ");
 	put_string(&configs, driver);
 	buf_puts(&configs, ")");
-	add_variable(all, "aliases", aliases.data);
-	add_variable(all, "emptiable", emptiable.data);
+	add_variable(all, "aliases", to_lower(aliases.data));
+	add_variable(all, "emptiable", to_lower(emptiable.data));
 	add_variable(all, "devices",
 		"dyn(object).spec.?devices.or(dyn(object).spec.?spec.?devices).orValue({})");
 	add_variable(all, "configs", configs.data);
@@ -180,248 +147,297 @@ static json_t *make_variables(const char *driver)
 	return all;
 }
 
-/* --- values ------------------------------------------------------------------------------- */
+/* --- validations -------------------------------------------------------------------------- */
 
-/* The spellings of each value, and when one of them, v, is outside the limit. "@(TEXT)" stands for
- * the test that an address is outside the subnets, "#" for the test of the entry's own list. */
-static const struct {
-	const char *what;
-	struct {
-		const char *path, *is_outside;
-	} spellings[2];
-} values[LIMITED_MAX] = {
-	[LIMITED_VLAN] = {"the VLAN, or its absence,", {{"vlan", "!(#)"}, {"vf.vlan", "!(#)"}}},
-	[LIMITED_ADDRESS_POOL] = {"the address pool", {{"interface.addresspool", "!(#)"}}},
-	[LIMITED_ADDRESSES] = {"an address",
-		{{"interface.addresses", "v.exists(a, type(a) == string ? @(a) : a.exists(n, "
-					 "n.lowerAscii() == 'address' && @(a[n])))"}}},
-	[LIMITED_IPV4_ADDRESS] = {"ipv4Addr", {{"ipv4addr", "v != '' && @(v)"}}},
-	[LIMITED_IPV6_ADDRESS] = {"ipv6Addr", {{"ipv6addr", "v != '' && @(v)"}}},
-	[LIMITED_ADDRESSING] = {"addressing by DHCP, SLAAC or Inherit",
-		{{"interface.addressing", "!(v.lowerAscii() in ['static', 'unnumbered'])"},
-			{"interface.dhcp", "v == true"}}},
-	[LIMITED_NEIGHBORS] = {"the address of a proxy neighbor",
-		{{"neighbors",
-			"v.exists(e, e.exists(n, n.lowerAscii() == 'proxy' && e[n] == true) && "
-			"e.exists(n, n.lowerAscii() == 'destination' && @(e[n])))"}}},
-	[LIMITED_PROXY_ARP] = {"proxy_arp",
-		{{"interfacesysctlipv4.proxy_arp", "string(v) != '0'"}}},
-	[LIMITED_PROXY_ARP_PVLAN] = {"proxy_arp_pvlan",
-		{{"interfacesysctlipv4.proxy_arp_pvlan", "string(v) != '0'"}}},
+struct policy {
+	json_t *variables, *validations;
+	size_t n_parts, bytes;
 };
 
-static void put_in_vlans(struct buf *to, const struct limit *limit)
+/* found: a list of the messages for the rule r, if the guard holds of it. */
+static void add_validation(struct policy *p, const char *guard, const char *found)
 {
-	unsigned first, last;
+	cleanup_free char *name = xasprintf("found%zu", json_array_size(p->validations));
+	cleanup_free char *all =
+		xasprintf("variables.rules.filter(r, %s).map(r, %s).filter(m, m.size() > 0)",
+			guard, found);
 
-	for (size_t i = 0; i < limit->vlans.n; i++)
-		if (limit_parse_vlans(limit->vlans.v[i], &first, &last))
-			buf_printf(to, "%sv >= %u && v <= %u", i ? " || " : "", first, last);
+	add_variable(p->variables, name, all);
+	(void)json_array_append_new(p->validations,
+		json_pack("{ss++ ss ss++}", "expression", "variables.", name, ".size() == 0",
+			"message",
+			"the limits of a pool do not allow this claim in this namespace",
+			"messageExpression", "string(variables.", name, "[0][0])"));
 }
 
-static void put_outside_subnets(
-	struct buf *to, const struct limit *limit, const char *text, int len)
+#define IS_LISTED(list) "r.e.size() > 1 && " list " != '*'"
+#define BY_LIMIT(rest)                                                                         \
+	" is not allowed in this namespace by limits[' + " CEL_INDEX " + ']" rest              \
+	" of pool ' + r.pool"
+#define IS_IN(list) "(x in " list ".split(' ') || x.split('.')[0] in " list ".split(' '))"
+
+/* condition: of a path x that a claim sets. */
+static void refuse_paths(
+	struct policy *p, const char *guard, const char *condition, const char *by)
 {
-	buf_printf(to, "![%.*s.split('/')[0]].exists(t, isIP(t) && (false", len, text);
-	for (size_t i = 0; i < limit->subnets.n; i++)
-		buf_printf(to, " || cidr('%s').containsIP(t)", limit->subnets.v[i]);
-	buf_puts(to, "))");
+	cleanup_free char *found =
+		xasprintf("r.uses.map(u, u.paths.filter(x, %s)).filter(n, n.size() > 0)"
+			  ".map(n, n[0] + ': setting this parameter in a claim%s)",
+			condition, by);
+
+	add_validation(p, guard, found);
 }
 
-static char *expand(const struct limit *limit, enum limited what, const char *pattern)
+static bool has_limited_value(const struct parameter *row)
 {
-	struct buf text = BUF_INIT;
+	return value_limits[row->limit].check && !row->is_moved;
+}
 
-	for (const char *at = pattern; *at; at++) {
-		if (*at == '@') {
-			const size_t len = strcspn(at + 2, ")");
+/* A claim replaces the value of its class as a whole, in any spelling. */
+static void refuse_value(struct policy *p, const struct parameter_at *of)
+{
+	const struct value_limit *form = &value_limits[of->row->limit];
+	cleanup_buf struct buf found = BUF_INIT, unset = BUF_INIT;
+	cleanup_free char *path = to_lower(xstrdup(of->path));
 
-			put_outside_subnets(&text, limit, at + 2, (int)len);
-			at += 2 + len;
-		} else if (*at == '#' && what == LIMITED_VLAN) {
-			put_in_vlans(&text, limit);
-		} else if (*at == '#') {
-			put_is_in(&text, "v", &limit->address_pools);
-		} else {
-			buf_put(&text, at, 1);
-		}
+	buf_puts(&found, "r.uses.filter(u, ");
+	FOR_EACH_PARAMETER (at, NULL) {
+		if (at.row != of->row &&
+			!(at.row->is_moved && strcmp(at.row->main[0], of->path) == 0))
+			continue;
+		put_has(&found, to_lower(at.path), form->is_outside);
+		buf_puts(&found, " || ");
+		buf_puts(&unset, " && !");
+		put_has(&unset, at.path, "true");
 	}
-	return buf_take(&text);
+	buf_printf(&found,
+		"('%s=' + u.class) in " CEL_CLASSES
+		".split(' ')%s).map(u, '%s" BY_LIMIT(".%s") ")",
+		path, unset.data, form->what ? form->what : of->row->field.name, form->list);
+	add_validation(p,
+		of->row->limit == LIMIT_VLAN ? IS_LISTED(CEL_VLANS) : IS_LISTED(CEL_SUBNETS),
+		found.data);
 }
 
-/* --- validations -------------------------------------------------------------------------- */
+static void add_validations(struct policy *p)
+{
+	cleanup_buf struct buf rules = BUF_INIT, hardware = BUF_INIT;
+
+	for (size_t i = 0; i < p->n_parts; i++)
+		buf_printf(&rules, "%svariables.part%zu", i ? ", " : "[", i);
+	buf_puts(&rules, "].filter(p, p.entry.size() > 0).map(p, {'pool': dyn(p.pool[0]), 'e': "
+			 "dyn(p.entry), "
+			 "'uses': dyn(variables.uses.filter(u, u.class in "
+			 "p.classes))}).filter(r, r.uses.size() > 0)");
+	add_variable(p->variables, "rules", rules.data);
+	add_validation(p, "r.e.size() == 1",
+		"['the limits of pool ' + r.pool + ' have no entry for this namespace, so its "
+		"claims get no device of the pool']");
+	refuse_paths(p, IS_LISTED(CEL_FINAL), IS_IN(CEL_FINAL), BY_LIMIT(".final"));
+	refuse_paths(p, IS_LISTED(CEL_PARAMETERS), "!" IS_IN(CEL_PARAMETERS),
+		BY_LIMIT(".parameters"));
+	FOR_EACH_PARAMETER (at, NULL) {
+		if (has_limited_value(at.row))
+			refuse_value(p, &at);
+		if (at.row->limit == LIMIT_HARDWARE_ADDRESS)
+			buf_printf(&hardware, "%sx == '%s'", hardware.len ? " || " : "",
+				to_lower(at.path));
+	}
+	refuse_paths(p, IS_LISTED(CEL_SUBNETS) " && " CEL_PARAMETERS " == '*'", hardware.data,
+		BY_LIMIT(
+			"") " + ', which limits addresses and does not list it in parameters'");
+}
+
+/* --- entries ------------------------------------------------------------------------------ */
 
 struct writing {
 	const json_t *classes;
 	const char *driver;
-	const struct limited_pool *of;
-	const struct limit *limit; /* NULL: for the namespaces that have no entry */
-	json_t *validations;
+	struct policy policy; /* that is being filled */
+	json_t *items;
+	const struct known_pool *of;
+	struct device_config *of_classes; /* for each class of the pool */
 };
 
-static void put_in_namespaces(struct buf *to, const struct writing *w)
+/* Ends the field, too. */
+static void put_words(struct buf *to, bool is_listed, const struct strlist *list)
 {
-	const struct limits *limits = &w->of->pool.limits;
-	struct strlist named = {0};
-
-	if (w->limit && w->limit->namespaces.n > 0) {
-		put_is_in(to, "request.namespace", &w->limit->namespaces);
-		return;
-	}
-	for (size_t i = 0; i < limits->n; i++)
-		for (size_t k = 0; k < limits->v[i].namespaces.n; k++)
-			strlist_add(&named, limits->v[i].namespaces.v[k]);
-	buf_puts(to, "!(");
-	put_is_in(to, "request.namespace", &named);
-	buf_puts(to, ")");
-	strlist_fini(&named);
-}
-
-static void put_uses(struct buf *to, const struct writing *w)
-{
-	buf_puts(to, "variables.uses.filter(u, ");
-	put_is_in(to, "u.class", &w->of->classes);
-	buf_puts(to, ")");
-}
-
-/* is_outside: of the request u. Returns the validation, borrowed. */
-static json_t *add_validation(const struct writing *w, const char *is_outside, char *message)
-{
-	cleanup_buf struct buf expression = BUF_INIT;
-	json_t *validation;
-
-	buf_puts(&expression, "!(");
-	put_in_namespaces(&expression, w);
-	buf_puts(&expression, ") || !");
-	put_uses(&expression, w);
-	buf_printf(&expression, ".exists(u, %s)", is_outside);
-	str_sanitize(message);
-	validation = json_pack("{ss ss}", "expression", expression.data, "message", message);
-	(void)json_array_append_new(w->validations, validation);
-	return validation;
-}
-
-static char *refusal(const struct writing *w, const char *what, const char *list)
-{
-	return xasprintf("%s is not allowed in this namespace by limits[%zu].%s of pool %s",
-		what, (size_t)(w->limit - w->of->pool.limits.v), list, w->of->pool.name);
+	for (size_t i = 0; i < list->n; i++)
+		buf_printf(to, "%s%s", i ? " " : "", list->v[i]);
+	buf_puts(to, is_listed ? ";" : "*;");
 }
 
 /* The classes in the files whose own value is outside the limit. */
-static void list_outside_classes(
-	const struct writing *w, enum limited what, struct strlist *ret)
+static void put_outside_classes(
+	const struct writing *w, const struct limit *limit, struct buf *to)
 {
+	const struct strlist *classes = &w->of->classes;
+
+	for (size_t i = 0; i < classes->n; i++) {
+		struct device_config config = w->of_classes[i];
+
+		if (!json_object_get(w->classes, classes->v[i]))
+			continue;
+		config.vlan.set = true; /* none is VLAN 0 */
+		FOR_EACH_PARAMETER (at, &config)
+			if (!limit_allows(limit, &at))
+				buf_printf(to, "%s=%s ", at.path, classes->v[i]);
+	}
+}
+
+/* The caller's. */
+static char *format_entry(const struct writing *w, const struct limit *limit)
+{
+	struct strlist allowed = {0}, final = {0};
+	struct buf text = BUF_INIT;
+	unsigned first, last;
+
+	buf_printf(&text, "%td;%s", limit - w->of->pool.limits.v, limit->vlans.v ? "" : "*");
+	for (size_t i = 0; i < limit->vlans.n; i++)
+		if (limit_parse_vlans(limit->vlans.v[i], &first, &last))
+			buf_printf(&text, "%s%u-%u", i ? " " : "", first, last);
+	buf_puts(&text, ";");
+	put_words(&text, limit_has_addresses(limit), &limit->subnets);
+	limit_allowed(limit, &allowed);
+	put_words(&text, limit->parameters.v, &allowed);
+	limit_final(limit, &final);
+	put_words(&text, final.n > 0, &final);
+	put_outside_classes(w, limit, &text);
+	(void)to_lower(text.data);
+	buf_puts(&text, ";/");
+	for (size_t i = 0; i < limit->address_pools.n; i++)
+		buf_printf(&text, "%s/", limit->address_pools.v[i]);
+	strlist_fini(&allowed);
+	strlist_fini(&final);
+	return buf_take(&text);
+}
+
+/* --- policies ----------------------------------------------------------------------------- */
+
+static void add_object(json_t *items, const char *kind, const char *name, json_t *spec)
+{
+	(void)json_array_append_new(
+		items, json_pack("{ss ss s{ss s{ss ss}} so}", "apiVersion",
+			       "admissionregistration.k8s.io/v1", "kind", kind, "metadata",
+			       "name", name, "labels", "app.kubernetes.io/name", "netclaim",
+			       "app.kubernetes.io/component", "limits", "spec", spec));
+}
+
+/* The spec of a claim or template cannot be changed, so only new objects are checked. */
+static void end_policy(struct writing *w)
+{
+	const size_t number = json_array_size(w->items) / 2 + 1;
+	cleanup_free char *name = number > 1 ? xasprintf(NAME "-%zu", number) : xstrdup(NAME);
+	json_t *rule = json_pack("{s[s] s[s] s[s] s[ss]}", "apiGroups", "resource.k8s.io",
+		"apiVersions", "v1", "operations", "CREATE", "resources", "resourceclaims",
+		"resourceclaimtemplates");
+
+	add_validations(&w->policy);
+	add_object(w->items, "ValidatingAdmissionPolicy", name,
+		json_pack("{ss s{ss s[o]} so so}", "failurePolicy", "Fail", "matchConstraints",
+			"matchPolicy", "Equivalent", "resourceRules", rule, "variables",
+			w->policy.variables, "validations", w->policy.validations));
+	add_object(w->items, "ValidatingAdmissionPolicyBinding", name,
+		json_pack("{ss s[s]}", "policyName", name, "validationActions", "Deny"));
+	w->policy = (struct policy){0};
+}
+
+/* table: the entries of the namespaces from `first` on, and before `end` unless that is NULL. others: that of the rest. */
+static void add_part(struct writing *w, const char *first, const char *end,
+	const struct buf *table, const char *others)
+{
+	cleanup_buf struct buf part = BUF_INIT;
+	cleanup_free char *name = NULL;
+	json_t *text;
+	size_t bytes;
+
+	buf_puts(&part, "{'pool': [");
+	put_string(&part, w->of->pool.name);
+	buf_puts(&part, "], 'classes': [''");
 	for (size_t i = 0; i < w->of->classes.n; i++) {
-		const json_t *class = json_object_get(w->classes, w->of->classes.v[i]);
-		struct device_config config = {0};
-
-		examine_class(class, w->driver, &config);
-		if (class && !limit_allows(w->limit, what, &config))
-			strlist_add(ret, w->of->classes.v[i]);
-		rec_fini(&rec_device_config, &config);
+		buf_puts(&part, ", ");
+		put_string(&part, w->of->classes.v[i]);
 	}
+	buf_printf(&part,
+		"], 'entry': request.namespace >= '%s' && request.namespace < '%s' ? {'': "
+		"''%s}[?request.namespace].orValue(",
+		first, end ? end : "~", table->len ? table->data : "");
+	put_string(&part, others);
+	buf_puts(&part, ").split(';', " CEL_ENTRY_FIELDS ") : []}");
+	text = json_string(part.data);
+	bytes = json_dumpb(text, NULL, 0, JSON_ENCODE_ANY) + 100; /* with its name */
+	json_decref(text);
+	if (w->policy.n_parts > 0 && w->policy.bytes + bytes > POLICY_BYTES)
+		end_policy(w);
+	if (w->policy.n_parts == 0)
+		w->policy = (struct policy){
+			.variables = make_variables(w->driver), .validations = json_array()};
+	name = xasprintf("part%zu", w->policy.n_parts++);
+	add_variable(w->policy.variables, name, part.data);
+	w->policy.bytes += bytes;
 }
 
-static void add_value(const struct writing *w, enum limited what)
+/* A namespace and the text of its entry. */
+static int compare_keys(const void *a, const void *b)
 {
-	cleanup_free char *message =
-		refusal(w, values[what].what, limit_list_name(w->limit, what));
-	cleanup_buf struct buf outside = BUF_INIT, unset = BUF_INIT;
-	struct strlist classes = {0};
-
-	for (size_t i = 0;
-		i < ARRAY_SIZE(values[what].spellings) && values[what].spellings[i].path; i++) {
-		cleanup_free char *condition =
-			expand(w->limit, what, values[what].spellings[i].is_outside);
-
-		buf_puts(&outside, i ? " || " : "");
-		put_has(&outside, values[what].spellings[i].path, condition);
-		buf_puts(&unset, " && !");
-		put_has(&unset, values[what].spellings[i].path, "true");
-	}
-	list_outside_classes(w, what, &classes);
-	if (classes.n > 0) {
-		buf_puts(&outside, " || ");
-		put_is_in(&outside, "u.class", &classes);
-		buf_puts(&outside, unset.data);
-	}
-	(void)add_validation(w, outside.data, message);
-	strlist_fini(&classes);
-}
-
-static void add_paths(const struct writing *w, bool is_final)
-{
-	cleanup_free char *message = refusal(
-		w, "setting this parameter in a claim", is_final ? "final" : "parameters");
-	cleanup_buf struct buf paths = BUF_INIT, outside = BUF_INIT, detailed = BUF_INIT;
-	struct strlist listed = {0};
-	json_t *validation;
-
-	(is_final ? limit_final : limit_allowed)(w->limit, &listed);
-	buf_printf(&paths, "u.paths.filter(x, %s", is_final ? "" : "!");
-	put_is_below(&paths, &listed);
-	buf_puts(&paths, ")");
-	buf_printf(&outside, "%s.size() > 0", paths.data);
-	validation = add_validation(w, outside.data, message);
-	put_uses(&detailed, w);
-	buf_printf(&detailed, ".map(u, %s).filter(names, names.size() > 0)[0][0] + ': ' + ",
-		paths.data);
-	put_string(&detailed, message);
-	(void)json_object_set_new(validation, "messageExpression", json_string(detailed.data));
-	strlist_fini(&listed);
+	return strcmp(
+		((const struct strmap_entry *)a)->key, ((const struct strmap_entry *)b)->key);
 }
 
 static void add_pool(struct writing *w)
 {
 	const struct limits *limits = &w->of->pool.limits;
-	cleanup_free char *message =
-		xasprintf("the limits of pool %s have no entry for this namespace, so its "
-			  "claims get no device of the pool",
-			w->of->pool.name);
+	cleanup_buf struct buf table = BUF_INIT;
+	cleanup_free char *others = NULL;
+	struct strmap named = {0};
+	const char *first = "";
 
-	for (w->limit = limits->v; w->limit < limits->v + limits->n; w->limit++) {
-		if (w->limit->final.n > 0)
-			add_paths(w, true);
-		if (w->limit->parameters.v)
-			add_paths(w, false);
-		for (enum limited what = 0; what < LIMITED_MAX; what++)
-			if (limit_applies(w->limit, what))
-				add_value(w, what);
+	for (const struct limit *limit = limits->v; limit < limits->v + limits->n; limit++) {
+		cleanup_free char *entry = format_entry(w, limit);
+
+		for (size_t i = 0; i < limit->namespaces.n; i++)
+			strmap_put(&named, limit->namespaces.v[i], entry);
+		if (limit->namespaces.n == 0) {
+			free(others);
+			others = take_ptr(entry);
+		}
 	}
-	w->limit = NULL;
-	if (!limits_find(limits, ""))
-		(void)add_validation(w, "true", message);
+	if (named.n > 0)
+		qsort(named.v, named.n, sizeof(*named.v), compare_keys);
+	for (size_t i = 0; i < named.n; i++) {
+		if (i > 0 && compare_keys(&named.v[i - 1], &named.v[i]) == 0)
+			continue;
+		if (table.len > PART_BYTES) {
+			add_part(w, first, named.v[i].key, &table, others ? others : "");
+			first = named.v[i].key;
+			buf_shift(&table, table.len);
+		}
+		buf_printf(&table, ", '%s': ", named.v[i].key);
+		put_string(&table, named.v[i].value);
+	}
+	add_part(w, first, NULL, &table, others ? others : "");
+	strmap_fini(&named);
 }
 
-static json_t *make_object(const char *kind, json_t *spec)
-{
-	return json_pack("{ss ss s{ss s{ss}} so}", "apiVersion",
-		"admissionregistration.k8s.io/v1", "kind", kind, "metadata", "name", NAME,
-		"labels", "app.kubernetes.io/name", "netclaim", "spec", spec);
-}
-
-/* The spec of a claim or template cannot be changed, so only new objects are checked. */
 json_t *policy_of_limits(
-	const struct limited_pools *all, const json_t *classes, const char *driver)
+	const struct known_pools *all, const json_t *classes, const char *driver)
 {
-	struct writing w = {.classes = classes, .driver = driver, .validations = json_array()};
-	json_t *rule = json_pack("{s[s] s[s] s[s] s[ss]}", "apiGroups", "resource.k8s.io",
-		"apiVersions", "v1", "operations", "CREATE", "resources", "resourceclaims",
-		"resourceclaimtemplates");
-	json_t *policy, *binding = json_pack(
-				"{ss s[s]}", "policyName", NAME, "validationActions", "Deny");
+	struct writing w = {.classes = classes, .driver = driver, .items = json_array()};
 
-	for (size_t i = 0; i < all->n; i++) {
-		w.of = &all->v[i];
+	for (w.of = all->v; w.of < all->v + all->n; w.of++) {
+		const struct strlist *names = &w.of->classes;
+
+		if (w.of->pool.limits.n == 0)
+			continue;
+		w.of_classes = xcalloc(names->n + 1, sizeof(*w.of_classes));
+		for (size_t i = 0; i < names->n; i++)
+			examine_class(json_object_get(classes, names->v[i]), driver,
+				&w.of_classes[i]);
 		add_pool(&w);
+		for (size_t i = 0; i < names->n; i++)
+			rec_fini(&rec_device_config, &w.of_classes[i]);
+		free(w.of_classes);
 	}
-	if (json_array_size(w.validations) == 0) /* a policy must have one */
-		(void)json_array_append_new(
-			w.validations, json_pack("{ss}", "expression", "true"));
-	policy = json_pack("{ss s{ss s[o]} so so}", "failurePolicy", "Fail", "matchConstraints",
-		"matchPolicy", "Equivalent", "resourceRules", rule, "variables",
-		make_variables(driver), "validations", w.validations);
-	return json_pack("{ss ss s[oo]}", "apiVersion", "v1", "kind", "List", "items",
-		make_object("ValidatingAdmissionPolicy", policy),
-		make_object("ValidatingAdmissionPolicyBinding", binding));
+	end_policy(&w);
+	return json_pack("{ss ss so}", "apiVersion", "v1", "kind", "List", "items", w.items);
 }

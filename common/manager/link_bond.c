@@ -20,6 +20,7 @@
 #include <string.h>
 
 #include "common/manager/link_setup.h"
+#include "common/parameters/parameter.h"
 #include "common/netdev/nl_bond.h"
 #include "common/netdev/patience.h"
 

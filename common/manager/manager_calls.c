@@ -86,12 +86,19 @@ static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
 
 /* --- setup -------------------------------------------------------------------------------- */
 
-static int check_offered(struct manager *m, const struct device_alloc *a, struct err *err)
+/* What the manager has observed of a device may hide its kind, so only one of the inventory is judged in full. */
+static int check_offered(struct manager *m, const struct device_alloc *a, bool is_observed, struct err *err)
 {
-	if (manager_has_name(m, a->device->name))
+	cleanup_free char *subject = xasprintf("device %s", a->device->name);
+	struct candidate candidate = {.device = a->device, .subject = subject};
+
+	if (!manager_has_name(m, a->device->name))
+		return err_set(err, ERR_NOT_FOUND, "is not in the inventory of manager '%s'", m->ops->type->name);
+	if (!a->config)
 		return 0;
-	return err_set(err, ERR_NOT_FOUND, "is not in the inventory of manager '%s'",
-		m->ops->type->name);
+	if (is_observed)
+		return parameters_fit(a->config, m->ops->type->kinds, subject, err);
+	return manager_fit(m->ops->type, &candidate, a->config, err) == 0 ? 0 : -1;
 }
 
 static int run(struct manager *m, const struct device_alloc *a, manager_device_op *op,
@@ -113,7 +120,7 @@ static int serve_observe(struct manager *m, const void *request, int *fds UNUSED
 {
 	struct device_result *r = result;
 
-	if (check_offered(m, request, err) < 0)
+	if (check_offered(m, request, false, err) < 0)
 		return -1;
 	if (!m->ops->observe)
 		return err_set(err, ERR_INVALID, "manager '%s' does not support device.observe",
@@ -138,25 +145,6 @@ static int check_prepared(struct manager *m, const struct device_alloc *a,
 	return -1;
 }
 
-static int check_supported(const struct manager *m, const struct device_alloc *a, struct err *err)
-{
-	if (a->config && a->config->vlan.set && !m->ops->type->has_vlan && !m->ops->type->makes_children)
-		return err_set(err, ERR_INVALID, "vlan: devices of manager '%s' have no VLAN",
-			m->ops->type->name);
-	if (a->config && a->config->vf && !m->ops->type->has_vlan)
-		return err_set(err, ERR_INVALID,
-			"vf: devices of manager '%s' are no virtual functions",
-			m->ops->type->name);
-	if (a->config && a->config->ethtool && !m->ops->type->moves_link)
-		return err_set(err, ERR_INVALID,
-			"ethtool: devices of manager '%s' have no link of their own",
-			m->ops->type->name);
-	if (a->config && (a->config->require_lease.set || a->config->queue) && !m->ops->type->has_lease)
-		return err_set(err, ERR_INVALID, "%s: devices of manager '%s' are no receive queues",
-			a->config->queue ? "rxQueue" : "requireQueueLease", m->ops->type->name);
-	return 0;
-}
-
 /* Of a link that was created for the claim; managers of others do so themselves. */
 static int set_ethtool(struct manager *m, const struct device_alloc *a, struct err *err)
 {
@@ -173,7 +161,7 @@ static int set_ethtool(struct manager *m, const struct device_alloc *a, struct e
 static int prepare(struct manager *m, const struct device_alloc *a, manager_device_op *op,
 	struct device_result *ret, struct err *err)
 {
-	if (check_supported(m, a, err) < 0 || run(m, a, op, ret, err) < 0 ||
+	if (run(m, a, op, ret, err) < 0 ||
 		check_prepared(m, a, ret->device, err) < 0 || set_ethtool(m, a, err) < 0)
 		return -1;
 	manager_keep_prepared(m, a, ret->device);
@@ -183,7 +171,7 @@ static int prepare(struct manager *m, const struct device_alloc *a, manager_devi
 static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
-	if (check_offered(m, request, err) < 0)
+	if (check_offered(m, request, m->ops->observe != NULL, err) < 0)
 		return -1;
 	return prepare(m, request, m->ops->setup, result, err);
 }

@@ -24,7 +24,7 @@ static int find_holder(const struct manager_device *d, const char *uplink, const
 				return -1;
 			continue;
 		}
-		if (!d->ops->type->makes_children &&
+		if (d->ops->type->kinds != KIND_CHILD &&
 			str_equal(link.name, d->alloc->device->kernel_if_name))
 			continue;
 		if (uplink && segment_is_shared(&d->host->nl, link.ifindex, uplink, vlan,

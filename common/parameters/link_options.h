@@ -8,8 +8,8 @@
  * ("Device configuration options"), `interface`, `routes`, `rules`, `neighbors` and `ethtool` are named as in
  * dranet's NetworkConfig, `vf` as in the VfConfig of dra-driver-sriov. The options are those of ip(8) and ethtool(8).
  *
- * What can be said in two places has one place here after parameters_read() (statd/claims/parameters.h), which is
- * before anything but the reader of claims sees it.
+ * parameter.h describes their rows. What can be said in two places has one place here after
+ * device_config_normalize(), which is before anything but the reader of claims sees it.
  */
 
 #include "common/parameters/bond_options.h"
@@ -21,6 +21,9 @@
 #define MAX_LINK_ADDRESSES 16 /* networkData.ips of a claim's status: resource.k8s.io/v1 */
 #define MAX_LINK_ROUTES    64 /* all parameters are 10 KiB at most: resource.k8s.io/v1 */
 #define IPV6_MTU_MIN       1280 /* RFC 8200, section 5 */
+#define MAX_ADDRESS_TEXT   43 /* "xxxx:…:255.255.255.255/128" */
+#define MTU_MIN            68 /* RFC 791; the device may have a higher limit */
+#define MTU_MAX            65535
 #define MAX_LINK_RULES     32
 #define MAX_LINK_NEIGHBORS 64
 
@@ -208,7 +211,8 @@ struct device_config {
 	struct rec_bool rdma, umad;
 	struct learnt *learnt;
 };
-extern const struct rec_desc rec_device_config, rec_route_option;
+extern const struct rec_desc rec_device_config, rec_route_option, rec_rule_option, rec_neighbor_option,
+	rec_ethtool_options, rec_learnt;
 extern const struct rec_desc rec_parameters; /* the fields that a claim can set */
 
 /* The text of `driver`. */
@@ -237,16 +241,12 @@ struct learnt *config_learnt(struct device_config *config);
 
 /* --- members of a bond -------------------------------------------------------------------- */
 
-/* Parameters that borrow from others. */
-struct bare_config {
-	struct device_config config;
-	struct interface_options interface;
-};
-
 /* Whether the device is a member of a bond, and whether it is the first one. Both accept NULL. */
 bool config_is_member(const struct device_config *config);
 bool config_is_first_member(const struct device_config *config);
 /* The name of a member's own link in the pod. Returns out. */
 char *config_member_name(const struct device_config *config, char out[static BOND_NAME_SIZE]);
-/* The parameters of a member without those that only the bond gets. The result is in ret. */
-struct device_config *config_of_member(const struct device_config *config, struct bare_config *ret);
+/* Refuses merged parameters that no bond can have. It accepts a device that is in no bond. */
+int bond_check(const struct device_config *config, struct err *err);
+/* Whether a bond with a virtual function takes the MAC address of its active member, which is its default. */
+bool bond_keeps_own_macs(const struct device_config *config);

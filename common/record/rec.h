@@ -276,3 +276,7 @@ int rec_check_agree(
 bool rec_is_given(const struct rec_field *field, const void *rec);
 /* The sub-record or the map that is in this field of the record. */
 const void *rec_below(const struct rec_field *field, const void *rec);
+/* Of the member at this place: a list or map is set if it is not empty. */
+bool rec_is_set(const struct rec_field *field, const void *at);
+/* Unsets a field of a shallow copy, and frees nothing. */
+void rec_forget(const struct rec_field *field, void *rec);

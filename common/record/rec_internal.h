@@ -88,5 +88,3 @@ static inline void *element(struct raw_list l, const struct rec_desc *desc, size
 
 /* Of two members. */
 bool rec_field_equal(const struct rec_field *f, const void *a, const void *b);
-/* Of a member at this place: a list or map is set if it is not empty. */
-bool rec_is_set(const struct rec_field *f, const void *at);

@@ -40,6 +40,11 @@ const void *rec_below(const struct rec_field *field, const void *rec)
 	return field->type == REC_TYPE_SUB ? ptr_load(at) : at;
 }
 
+void rec_forget(const struct rec_field *field, void *rec)
+{
+	memset(member(rec, field), 0, member_size(field->type));
+}
+
 /* --- merging ------------------------------------------------------------------------------ */
 
 static void merge_map(struct strmap *to, const struct strmap *from)

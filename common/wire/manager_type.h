@@ -7,7 +7,8 @@
  * than this. All managers are listed in statd/config/manager_list.c.
  */
 
-#include "common/record/rec.h"
+#include "common/parameters/parameter.h"
+#include "common/wire/api.h"
 
 /* The lists of a pool's filter; statd/config/pool.c says which attribute each is compared with. */
 enum filter_list {
@@ -36,6 +37,15 @@ enum pod_socket {
 	POD_SOCKET_MAX
 };
 
+/* A device that parameters are held against. */
+struct candidate {
+	const struct device *device; /* of the inventory, or an example */
+	const char *subject;         /* for messages: "device eth1" */
+	enum device_kind kind;       /* with these parameters; manager_fit() sets it */
+};
+
+#define FIT_INCOMPLETE 1 /* a parameter is missing, and err names it */
+
 struct manager_type {
 	const char *name;    /* in claims, pools and manager.hello, whatever its case */
 	const char *program;
@@ -48,9 +58,21 @@ struct manager_type {
 	const char *iface_key; /* in place of `ifName`, or NULL */
 	enum pod_socket socket;
 	bool moves_link; /* into the pod; but for a device that has no link on the host */
-	bool makes_children; /* that link is created in the pod, on top of one of the host, and may be a VLAN */
-	bool has_vlan;   /* its devices are virtual functions: a claim may set their VLAN and the rest of their port */
-	bool has_lease;  /* a claim may ask for one from the kernel */
 	bool keeps_record; /* its configuration changes the node, and it undoes that: manager.record */
 	enum filter_use filter[FILTER_MAX];
+	unsigned kinds; /* enum device_kind: what its devices can be */
+	/* NULL if it has one kind. */
+	enum device_kind (*kind_of)(const struct device *device, const struct device_config *config);
+	/* What the rows of parameters cannot say; it returns as manager_fit() does. NULL: nothing. */
+	int (*check)(const struct candidate *candidate, const struct device_config *config, struct err *err);
+	/* Adds a device of each sort that a section offers, or that any could if it is NULL, with what kind_of() and
+	 * check() read. NULL: all its devices are alike. */
+	void (*list_examples)(const void *config, struct device_list *to);
 };
+
+/* Whether a device takes these merged parameters: statd, the manager and `statctl check` all ask this. Returns 0, -1 or
+ * FIT_INCOMPLETE. The message begins with "parameters". */
+int manager_fit(const struct manager_type *manager, struct candidate *candidate,
+	const struct device_config *config, struct err *err);
+/* For list_examples(): one more device, which has a link. Borrowed. */
+struct device *manager_add_example(struct device_list *to);

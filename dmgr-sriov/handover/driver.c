@@ -61,11 +61,6 @@ int driver_record(struct target *t, struct err *err)
 {
 	if (!config_driver(t->d->alloc->config) || t->state->bound || is_on_vfio(t))
 		return 0;
-	if (vf_state_is_physical(t->state) && !t->state->is_nic.v)
-		return err_set(err, ERR_INVALID,
-			"driver: physical function %s is bound for a claim only if it has no "
-			"virtual functions and nics names it",
-			t->state->addr);
 	if (!target_has_link(t))
 		return err_set(err, ERR_INVALID,
 			"driver: function %s is bound to %s, and stays so", t->state->addr,

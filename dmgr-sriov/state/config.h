@@ -5,6 +5,8 @@
 
 #include "common/record/rec.h"
 
+#define STATE_IS_NIC "NIC" /* the field of a function's state that type.c reads, too */
+
 struct sriov_iface {
 	char *if_name;
 	struct rec_int vf_count;

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "common/netdev/ethtool_link.h"
+#include "common/record/check.h"
+#include "dmgr-sriov/state/config.h"
 
 static const struct rec_field port_vlan_fields[] = {
 	REC_INT(struct port_vlan, id, "ID", REC_REQUIRED, 0, 4095, "0: none"),
@@ -82,7 +84,7 @@ static const struct rec_field state_fields[] = {
 	REC_BOOL(struct vf_state, vfio, "VFIO", REC_OPTIONAL, "containers get the files of VFIO"),
 	REC_SUB(struct vf_state, rdma, "RDMA", REC_OPTIONAL, struct rdma_state, &rec_rdma_state,
 		"its RDMA device, which the claim asks for"),
-	REC_BOOL(struct vf_state, is_nic, "NIC", REC_OPTIONAL, "it is offered whole, and has no virtual functions"),
+	REC_BOOL(struct vf_state, is_nic, STATE_IS_NIC, REC_OPTIONAL, "it is offered whole, and has no virtual functions"),
 	REC_INT(struct vf_state, plug, "Plug", REC_OPTIONAL, 0, INT64_MAX, "changes when it is unplugged, within PortBoot"),
 	REC_STR(struct vf_state, vf_macs, "VFMACs", REC_OPTIONAL, VF_MACS_MAX, NULL,
 		"MAC addresses of the ports of its virtual functions before the claim, by their index"),

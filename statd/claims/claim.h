@@ -99,9 +99,9 @@ struct plan_item {
 	bool in_status;          /* status.devices contains it */
 	const struct manager_type *manager;
 	struct multus_device *multus; /* of a device that is to be set up; NULL: netclaim attaches it */
+	char *logical_pool;           /* likewise; "": none */
 	/* set while the plan is carried out */
 	struct device *prepared; /* for a device that is to be set up: from the inventory */
-	char *logical_pool;
 	size_t n_static; /* addresses of config that are not from its pool */
 };
 

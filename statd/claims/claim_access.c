@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/claims/claim_access.h"
 
-/* The first parameter that only a manager of virtual functions fulfils; NULL: none. */
-static const char *function_parameter(const struct device_config *c)
-{
-	return config_driver(c) ? "driver" : c->rdma.v ? "rdma" : c->umad.v ? "rdmaUmad" : NULL;
-}
-
 static void inherit(struct rec_bool *of_claim, struct rec_bool of_pool)
 {
 	if (!of_claim->set && of_pool.v)
@@ -32,18 +26,6 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 		pool ? pool->name : "(none)", c->driver);
 }
 
-static int check_rdma(const struct device_config *c, struct err *err)
-{
-	if (c->umad.v && !c->rdma.v)
-		return err_set(err, ERR_INVALID, "parameters.rdmaUmad: needs \"rdma: true\"");
-	if (c->rdma.v && config_driver(c))
-		return err_set(err, ERR_INVALID,
-			"parameters.rdma: a function on %s has no RDMA device: the claim and "
-			"its pool may set only one of rdma and driver",
-			c->driver);
-	return 0;
-}
-
 /* The resource of Multus is in the row. */
 static void learn_from_pool(const struct pool *pool, struct device_config *c)
 {
@@ -58,25 +40,16 @@ static void learn_from_pool(const struct pool *pool, struct device_config *c)
 		config_learnt(c)->no_iommu = pool->allow_no_iommu;
 }
 
-int plan_settle_access(const struct plan_rules *rules, struct plan_item *item,
+int plan_settle_access(const struct pool *pool, struct plan_item *item,
 	const struct device *device, struct err *err)
 {
-	const struct pool *pool =
-		rules->pools ? pool_resolve(rules->pools, item->manager, device, NULL) : NULL;
-	struct device_config *c = &item->config;
-
 	if (pool)
-		learn_from_pool(pool, c);
-	if (!item->manager->has_vlan && function_parameter(c))
-		return err_set(err, ERR_INVALID,
-			"parameters.%s: devices of manager %s are no PCI functions: take it "
-			"out of the parameters",
-			function_parameter(c), item->manager->name);
-	if (!item->manager->has_vlan)
+		learn_from_pool(pool, &item->config);
+	if (!(item->manager->kinds & KINDS_PCI))
 		return 0;
 	if (pool)
-		inherit(&c->rdma, pool->rdma);
-	return settle_driver(pool, c, device, err) < 0 ? -1 : check_rdma(c, err);
+		inherit(&item->config.rdma, pool->rdma);
+	return settle_driver(pool, &item->config, device, err);
 }
 
 struct device_access *row_access(const struct alloc_row *row)

@@ -326,7 +326,7 @@ static int check_merged(const struct device_config *config, struct err *err)
 	const int r = rec_decode(&rec_device_config, tree, REC_STRICT, "parameters", NULL, &again, err);
 
 	rec_fini(&rec_device_config, &again);
-	return r < 0 || bond_check(config, err) < 0 ? -1 : parameters_check(config, err);
+	return r < 0 ? -1 : parameters_check(config, err);
 }
 
 int own_configs_merge(const struct own_configs *configs, struct plan_item *item, struct err *err)

@@ -12,13 +12,6 @@
 /* Whether two devices of one claim are in the same bond. Either may be NULL. */
 bool bond_is_same(const struct device_config *a, const struct device_config *b);
 
-/* These accept a device that is in no bond. */
-/* Refuses merged parameters that no bond can have. */
-int bond_check(const struct device_config *config, struct err *err);
-/* Refuses a device that cannot be a member of this bond. */
-int bond_check_device(
-	const struct plan_item *item, const struct device *device, struct err *err);
-
 /* Refuses two members that describe their bond differently. other_name: the device that has other. */
 int bond_check_pair(const struct device_config *config, const struct device_config *other,
 	const char *other_name, struct err *err);

@@ -100,23 +100,13 @@ int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
 int own_configs_merge(const struct own_configs *configs, struct plan_item *item, struct err *err);
 void own_configs_fini(struct own_configs *configs);
 
-/* --- claim_fit.c -------------------------------------------------------------------------- */
-
-/* Refuses parameters that the device does not support. Otherwise its manager would refuse them
- * during setup, or the kernel when the pod starts. */
-int plan_check_parameters(const struct plan_item *item, const struct device *device, struct err *err);
-/* Estimates the size in the claim's status, which is accurate enough before the device is set up. */
-int plan_check_size(const struct plan_item *item, const struct device *device, struct err *err);
-/* Refuses merged parameters that these two would refuse for every device. */
-int parameters_check_any_device(const struct device_config *config, struct err *err);
-
 /* --- claim_limits.c ----------------------------------------------------------------------- */
 
 /* Adds the main paths of what the claim, and not its class, sets for this request. */
 void own_configs_list(const struct own_configs *configs, const char *request, struct strlist *to);
-/* Holds the merged parameters of the item against the limits of the device's pool, and sets item->own_parameters. */
-int plan_check_limits(const struct plan_rules *rules, const char *namespace, const struct own_configs *configs,
-	struct plan_item *item, const struct device *device, struct err *err);
+/* Holds the merged parameters of the item against the limits of the pool, and sets item->own_parameters. */
+int plan_check_limits(const struct pool *pool, const char *namespace, const struct own_configs *configs,
+	struct plan_item *item, struct err *err);
 
 /* --- claim_monitor.c ---------------------------------------------------------------------- */
 
@@ -139,9 +129,8 @@ int plan_check_monitor_configs(const struct plan *plan, const struct own_configs
 
 /* --- claim_multus.c ----------------------------------------------------------------------- */
 
-/* Sets item->multus if Multus attaches the devices of the pool that takes this one. Refuses what only netclaim's
+/* Sets item->multus if Multus attaches the devices of the pool. Refuses what only netclaim's
  * attach can do then. */
-int plan_find_multus(const struct plan_rules *rules, struct plan_item *item, const struct device *device,
-	struct err *err);
+int plan_find_multus(const struct pool *pool, struct plan_item *item, const struct device *device, struct err *err);
 /* Refuses devices that one version of Multus cannot tell apart in a claim. */
 int plan_check_multus(const struct plan *plan, struct err *err);

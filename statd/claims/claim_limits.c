@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The checks see parameters in their canonical form, after the merge, so spellings and the forms of
- * other drivers need no thought here. statctl/policy.c has the same rules in CEL, for all spellings.
+ * other drivers need no thought here. Each rule stands beside its form in CEL, which statctl/policy.c applies to all spellings.
  */
 #include "statd/claims/claim_limits.h"
 
 #include <inttypes.h>
 #include <string.h>
-#include <strings.h>
 
 #include "common/record/check.h"
 #include "statd/claims/claim_internal.h"
@@ -16,168 +15,122 @@
 
 /* --- values ------------------------------------------------------------------------------- */
 
-static bool has_vlan(const struct limit *limit, int64_t vlan)
+static int check_vlan(const struct limit *limit, const void *value, struct err *err)
 {
+	const int64_t vlan = ((const struct rec_int *)value)->v;
 	unsigned first, last;
 
 	for (size_t i = 0; i < limit->vlans.n; i++)
 		if (limit_parse_vlans(limit->vlans.v[i], &first, &last) && vlan >= first &&
 			vlan <= last)
-			return true;
-	return false;
+			return 0;
+	return vlan ? err_set(err, ERR_INVALID, "%" PRId64, vlan)
+		    : err_set(err, ERR_INVALID, "a device without a VLAN");
 }
 
-/* True also for no address. */
-static bool has_address(const struct limit *limit, const char *text)
+static int check_pool(const struct limit *limit, const void *value, struct err *err)
 {
-	struct ip_prefix subnet, address;
+	const char *name = *(char *const *)value;
 
-	if (!ip_prefix_parse(text, &address))
-		return !text || !*text;
-	for (size_t i = 0; i < limit->subnets.n; i++)
+	return strlist_has(&limit->address_pools, name) ? 0
+							: err_set(err, ERR_INVALID, "%s", name);
+}
+
+static int check_address(const struct limit *limit, const void *value, struct err *err)
+{
+	const char *text = *(char *const *)value;
+	struct ip_prefix subnet, address;
+	const bool is_valid = ip_prefix_parse(text, &address);
+
+	for (size_t i = 0; is_valid && i < limit->subnets.n; i++)
 		if (ip_prefix_parse(limit->subnets.v[i], &subnet) &&
 			ip_prefix_has(&subnet, &address))
-			return true;
-	return false;
+			return 0;
+	return *text ? err_set(err, ERR_INVALID, "%s", text) : 0;
 }
 
-static int check_address(
-	const struct limit *limit, const char *path, const char *address, struct err *err)
+static int check_addresses(const struct limit *limit, const void *value, struct err *err)
 {
-	return has_address(limit, address)
-		       ? 0
-		       : err_set(err, ERR_INVALID, "parameters.%s: %s", path, address);
-}
+	const __typeof__(((struct interface_options *)0)->addresses) *list = value;
 
-/* These take addresses that neither a pool nor the subnets have. */
-static int check_addressing(const struct interface_options *i, struct err *err)
-{
-	if (i->addressing.v == ADDRESSING_STATIC || i->addressing.v == ADDRESSING_UNNUMBERED)
-		return 0;
-	return err_set(err, ERR_INVALID, "parameters.interface.addressing: an address by %s",
-		addressing_names[i->addressing.v]);
-}
-
-/* An interface that answers for an address takes its traffic. */
-static int check_proxy(const struct device_config *c, const char *sysctl, struct err *err)
-{
-	for (size_t i = 0; i < c->sysctl_ipv4.n; i++)
-		if (strcasecmp(c->sysctl_ipv4.v[i].key, sysctl) == 0 &&
-			strcmp(c->sysctl_ipv4.v[i].value, "0") != 0)
-			return err_set(err, ERR_INVALID,
-				"parameters.interfaceSysctlIPv4.%s: answering for any address",
-				sysctl);
+	for (size_t i = 0; i < list->n; i++)
+		if (check_address(limit, &list->v[i].address, err) < 0)
+			return -1;
 	return 0;
 }
 
-/* err says what is outside the limit. */
-static int check_value(const struct limit *limit, enum limited what,
-	const struct device_config *c, struct err *err)
+/* These take addresses that neither a pool nor the subnets have. */
+static int check_addressing(
+	const struct limit *limit UNUSED, const void *value, struct err *err)
 {
-	const struct interface_options *i = config_interface(c);
+	const enum addressing addressing = *(const enum addressing *)value;
 
-	switch (what) {
-	case LIMITED_VLAN:
-		if (has_vlan(limit, c->vlan.v))
-			return 0;
-		return c->vlan.v ? err_set(err, ERR_INVALID, "parameters.vlan: %" PRId64,
-					   c->vlan.v)
-				 : err_set(err, ERR_INVALID,
-					   "parameters.vlan: a device without a VLAN");
-	case LIMITED_ADDRESS_POOL:
-		if (!i->address_pool || strlist_has(&limit->address_pools, i->address_pool))
-			return 0;
-		return err_set(err, ERR_INVALID, "parameters.interface.addressPool: %s",
-			i->address_pool);
-	case LIMITED_ADDRESSES:
-		for (size_t n = 0; n < i->addresses.n; n++)
-			if (check_address(limit, "interface.addresses",
-				    i->addresses.v[n].address, err) < 0)
-				return -1;
+	if (addressing == ADDRESSING_STATIC || addressing == ADDRESSING_UNNUMBERED)
 		return 0;
-	case LIMITED_IPV4_ADDRESS:
-		return check_address(limit, "ipv4Addr", c->ipv4_address, err);
-	case LIMITED_IPV6_ADDRESS:
-		return check_address(limit, "ipv6Addr", c->ipv6_address, err);
-	case LIMITED_ADDRESSING: return check_addressing(i, err);
-	case LIMITED_NEIGHBORS:
-		for (size_t n = 0; n < c->neighbors.n; n++)
-			if (c->neighbors.v[n].proxy.v &&
-				check_address(limit, "neighbors", c->neighbors.v[n].destination,
-					err) < 0)
-				return -1;
+	return err_set(err, ERR_INVALID, "an address by %s", addressing_names[addressing]);
+}
+
+/* An interface that answers for an address takes its traffic. */
+static int check_neighbors(const struct limit *limit, const void *value, struct err *err)
+{
+	const __typeof__(((struct device_config *)0)->neighbors) *list = value;
+
+	for (size_t i = 0; i < list->n; i++)
+		if (list->v[i].proxy.v &&
+			check_address(limit, &list->v[i].destination, err) < 0)
+			return -1;
+	return 0;
+}
+
+static int check_zero(const struct limit *limit UNUSED, const void *value, struct err *err)
+{
+	return strcmp(value, "0") == 0
+		       ? 0
+		       : err_set(err, ERR_INVALID, "taking or answering for any address");
+}
+
+#define OUTSIDE(address)                                                                       \
+	"![" address ".split('/')[0]].exists(t, isIP(t) && " CEL_SUBNETS                       \
+	".split(' ').exists(s, s != '' && cidr(s).containsIP(t)))"
+
+/* clang-format off */
+const struct value_limit value_limits[LIMIT_MAX] = {
+	[LIMIT_VLAN] = {"vlans", "the VLAN, or its absence,", check_vlan,
+		"!" CEL_VLANS ".split(' ').exists(s, v >= int(s.split('-')[0]) && v <= int(s.split('-')[1]))"},
+	[LIMIT_ADDRESS_POOL] = {"addressPools", "the address pool", check_pool,
+		"v.contains('/') || !" CEL_ADDRESS_POOLS ".contains('/' + v + '/')"},
+	[LIMIT_ADDRESS] = {"subnets", NULL, check_address, "v != '' && " OUTSIDE("v")},
+	[LIMIT_ADDRESSES] = {"subnets", "an address", check_addresses,
+		"v.exists(a, type(a) == string ? " OUTSIDE("a") " : a.exists(n, n.lowerAscii() == 'address' && " OUTSIDE("a[n]") "))"},
+	[LIMIT_ADDRESSING] = {"addressPools", "addressing by DHCP, SLAAC or Inherit", check_addressing,
+		"type(v) == bool ? v == true : !(v.lowerAscii() in ['static', 'unnumbered'])"},
+	[LIMIT_NEIGHBORS] = {"subnets", "the address of a proxy neighbor", check_neighbors,
+		"v.exists(e, e.exists(n, n.lowerAscii() == 'proxy' && e[n] == true) && "
+		"e.exists(n, n.lowerAscii() == 'destination' && " OUTSIDE("e[n]") "))"},
+	[LIMIT_ZERO] = {"subnets", NULL, check_zero, "string(v) != '0'"},
+};
+/* clang-format on */
+
+static int check_value(
+	const struct limit *limit, const struct parameter_at *at, struct err *err)
+{
+	const struct value_limit *form = &value_limits[at->row->limit];
+	const bool applies = at->row->limit == LIMIT_VLAN ? limit->vlans.v != NULL
+							  : limit_has_addresses(limit);
+
+	if (!applies || !form->check || form->check(limit, at->value, err) == 0)
 		return 0;
-	case LIMITED_PROXY_ARP: return check_proxy(c, "proxy_arp", err);
-	case LIMITED_PROXY_ARP_PVLAN: return check_proxy(c, "proxy_arp_pvlan", err);
-	case LIMITED_MAX: break;
-	}
-	abort();
+	return err_wrap(err, "parameters.%s", at->path);
 }
 
-bool limit_applies(const struct limit *limit, enum limited what)
-{
-	return what == LIMITED_VLAN ? limit->vlans.v != NULL : limit_has_addresses(limit);
-}
-
-static const struct strlist *list_of(const struct limit *limit, enum limited what)
-{
-	if (what == LIMITED_VLAN)
-		return &limit->vlans;
-	return what == LIMITED_ADDRESS_POOL || what == LIMITED_ADDRESSING
-		       ? &limit->address_pools
-		       : &limit->subnets;
-}
-
-const char *limit_list_name(const struct limit *limit, enum limited what)
-{
-	const struct strlist *list = list_of(limit, what);
-
-	return list == &limit->vlans     ? "vlans"
-	       : list == &limit->subnets ? "subnets"
-					 : "addressPools";
-}
-
-bool limit_allows(
-	const struct limit *limit, enum limited what, const struct device_config *config)
+bool limit_allows(const struct limit *limit, const struct parameter_at *at)
 {
 	struct err why;
 
-	return check_value(limit, what, config, &why) == 0;
+	return check_value(limit, at, &why) == 0;
 }
 
 /* --- what a claim sets -------------------------------------------------------------------- */
-
-static void add_inner(struct strlist *to, const char *outer, const char *inner)
-{
-	cleanup_free char *path = xasprintf("%s.%s", outer, inner);
-
-	parameter_add_main(to, path);
-}
-
-static void list_field(
-	const struct rec_field *f, const struct device_config *config, struct strlist *to)
-{
-	if (f->type == REC_TYPE_SUB) {
-		for (size_t i = 0; i < f->sub->n_fields; i++)
-			if (rec_is_given(rec_field_at(f->sub, i), rec_below(f, config)))
-				add_inner(to, f->name, rec_field_at(f->sub, i)->name);
-	} else if (f->type == REC_TYPE_STRMAP) {
-		const struct strmap *map = rec_below(f, config);
-
-		for (size_t i = 0; i < map->n; i++)
-			add_inner(to, f->name, map->v[i].key);
-	} else {
-		parameter_add_main(to, f->name);
-	}
-}
-
-/* An empty list counts: it replaces that of the class. */
-void parameters_list(const struct device_config *config, struct strlist *to)
-{
-	for (size_t i = 0; i < rec_parameters.n_fields; i++)
-		if (rec_is_given(rec_field_at(&rec_parameters, i), config))
-			list_field(rec_field_at(&rec_parameters, i), config, to);
-}
 
 void own_configs_list(
 	const struct own_configs *configs, const char *request, struct strlist *to)
@@ -192,8 +145,9 @@ void own_configs_list(
 
 /* Completes err, which says what is outside. */
 static int name_limit(const struct pool *pool, const struct limit *limit, const char *namespace,
-	const char *list_name, const struct strlist *list, struct err *err)
+	const char *list_name, struct err *err)
 {
+	const struct strlist *list = limit_list(limit, list_name);
 	cleanup_buf struct buf allowed = BUF_INIT;
 	const struct err what = *err;
 
@@ -221,17 +175,37 @@ static int check_own(const struct pool *pool, const struct limit *limit,
 		if (!is_final && (!limit->parameters.v || parameter_is_in(&allowed, path)))
 			continue;
 		(void)err_set(err, ERR_INVALID, "parameters.%s: setting it in a claim", path);
-		r = name_limit(pool, limit, use->namespace, is_final ? "final" : "parameters",
-			is_final ? &limit->final : &limit->parameters, err);
+		r = name_limit(
+			pool, limit, use->namespace, is_final ? "final" : "parameters", err);
 	}
 	strlist_fini(&allowed);
 	strlist_fini(&final);
 	return r;
 }
 
+/* With the hardware address of another host, an interface takes that host's traffic. */
+static int check_hardware_address(const struct pool *pool, const struct limit *limit,
+	const struct limits_use *use, struct err *err)
+{
+	for (size_t i = 0;
+		limit_has_addresses(limit) && !limit->parameters.v && i < use->own->n; i++) {
+		const struct parameter *outer, *row = parameter_find(use->own->v[i], &outer);
+
+		if (row && row->limit == LIMIT_HARDWARE_ADDRESS)
+			return err_set(err, ERR_INVALID,
+				"parameters.%s: setting it in a claim is not allowed in "
+				"namespace %s by limits[%zu] of pool %s, which limits "
+				"addresses and does not list it in parameters",
+				use->own->v[i], use->namespace,
+				(size_t)(limit - pool->limits.v), pool->name);
+	}
+	return 0;
+}
+
 int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
+	struct device_config whole = *use->config;
 
 	if (!pool || pool->limits.n == 0)
 		return 0;
@@ -240,25 +214,20 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 			"parameters: the limits of pool %s have no entry for namespace %s, so "
 			"its claims get no device of the pool",
 			pool->name, use->namespace);
-	if (check_own(pool, limit, use, err) < 0)
+	if (check_own(pool, limit, use, err) < 0 ||
+		check_hardware_address(pool, limit, use, err) < 0)
 		return -1;
-	for (enum limited what = 0; what < LIMITED_MAX; what++) {
-		if (!limit_applies(limit, what) ||
-			(what == LIMITED_VLAN && use->lacks_class && !use->config->vlan.set))
-			continue;
-		if (check_value(limit, what, use->config, err) < 0)
+	whole.vlan.set |= !use->lacks_class; /* none is VLAN 0 */
+	FOR_EACH_PARAMETER (at, &whole)
+		if (check_value(limit, &at, err) < 0)
 			return name_limit(pool, limit, use->namespace,
-				limit_list_name(limit, what), list_of(limit, what), err);
-	}
+				value_limits[at.row->limit].list, err);
 	return 0;
 }
 
-int plan_check_limits(const struct plan_rules *rules, const char *namespace,
-	const struct own_configs *configs, struct plan_item *item, const struct device *device,
-	struct err *err)
+int plan_check_limits(const struct pool *pool, const char *namespace,
+	const struct own_configs *configs, struct plan_item *item, struct err *err)
 {
-	const struct pool *pool =
-		rules->pools ? pool_resolve(rules->pools, item->manager, device, NULL) : NULL;
 	struct strlist own = {0};
 	const struct limits_use use = {namespace, &item->config, &own, false};
 	struct buf text = BUF_INIT;
@@ -301,4 +270,27 @@ int limits_check_row(
 	r = limits_check(pool, &use, err);
 	strlist_fini(&own);
 	return r;
+}
+
+void limits_bind_port(const struct pool *pool, const char *namespace,
+	const struct candidate *device, struct device_config *config)
+{
+	const struct limit *limit = pool ? limits_find(&pool->limits, namespace) : NULL;
+
+	if (limit && limit->vlans.v && device->kind & KINDS_VF && !device->device->infiniband.v)
+		config->vlan.set = true;
+}
+
+/* A claim with SLAAC was prepared before the limit. */
+bool limits_refuse_routers(const struct pool_list *pools, const struct alloc_row *row)
+{
+	const struct pool *pool = pool_find(pools, row->logical_pool ? row->logical_pool : "");
+	const struct limit *limit = pool && row->claim_namespace
+					    ? limits_find(&pool->limits, row->claim_namespace)
+					    : NULL;
+
+	return limit && limit_has_addresses(limit) &&
+	       manager_type_parse(row->manager)->moves_link &&
+	       config_interface(row->config)->addressing.v != ADDRESSING_SLAAC &&
+	       (!config_is_member(row->config) || config_is_first_member(row->config));
 }

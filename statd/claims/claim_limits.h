@@ -10,30 +10,29 @@
 
 #include "statd/claims/claim.h"
 
-/* The values that are limited. A claim replaces each of its class as a whole. */
-enum limited {
-	LIMITED_VLAN,
-	LIMITED_ADDRESS_POOL,
-	LIMITED_ADDRESSES,
-	LIMITED_IPV4_ADDRESS,
-	LIMITED_IPV6_ADDRESS,
-	LIMITED_ADDRESSING,
-	LIMITED_NEIGHBORS,
-	LIMITED_PROXY_ARP,
-	LIMITED_PROXY_ARP_PVLAN,
-	LIMITED_MAX
+/* How a value of one form is limited. */
+struct value_limit {
+	const char *list; /* of an entry, which decides on it; NULL: the value is not limited */
+	const char *what; /* for the policy's message; NULL: the parameter's name */
+	/* Fills err with what is outside the entry. */
+	int (*check)(const struct limit *limit, const void *value, struct err *err);
+	/* The same in CEL, for a value v as it is written and the entry r.e: true if it is outside. */
+	const char *is_outside;
 };
+extern const struct value_limit value_limits[LIMIT_MAX];
 
-/* Whether the entry limits this value at all. */
-bool limit_applies(const struct limit *limit, enum limited what);
-/* The list of the entry that decides on it: "vlans". */
-const char *limit_list_name(const struct limit *limit, enum limited what);
-/* Whether the value of config is within an entry that limits it. */
-bool limit_allows(
-	const struct limit *limit, enum limited what, const struct device_config *config);
+/* An entry in the policy is a list of these texts. Lists have spaces between their elements, and are * if absent. */
+#define CEL_INDEX         "r.e[0]"
+#define CEL_VLANS         "r.e[1]" /* 100-100 200-299 */
+#define CEL_SUBNETS       "r.e[2]" /* absent only if the address pools are, too */
+#define CEL_PARAMETERS    "r.e[3]"
+#define CEL_FINAL         "r.e[4]"
+#define CEL_CLASSES       "r.e[5]" /* whose own value is outside: PATH=CLASS */
+#define CEL_ADDRESS_POOLS "r.e[6]" /* /red/blue/: a name may have any other character */
+#define CEL_ENTRY_FIELDS  "7"
 
-/* Adds the main paths of what these parameters set. */
-void parameters_list(const struct device_config *config, struct strlist *to);
+/* Whether the value of a parameter is within the entry. */
+bool limit_allows(const struct limit *limit, const struct parameter_at *at);
 
 struct limits_use {
 	const char *namespace;
@@ -47,3 +46,10 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 /* The same of a device that is prepared. */
 int limits_check_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err);
+
+/* Limits bind the device, not only what a claim says. Under `vlans` a VF without the parameter leaves the VLAN that it
+ * was in. pool may be NULL. */
+void limits_bind_port(const struct pool *pool, const char *namespace,
+	const struct candidate *device, struct device_config *config);
+/* Whether the interface of the row must take no address from a router. */
+bool limits_refuse_routers(const struct pool_list *pools, const struct alloc_row *row);

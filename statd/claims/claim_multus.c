@@ -5,35 +5,18 @@
  */
 #include "statd/claims/claim_internal.h"
 
-/* The first parameter that only netclaim's own attach fulfils; NULL: none. */
-static const char *find_pod_parameter(const struct device_config *c)
+int plan_find_multus(const struct pool *pool, struct plan_item *item, const struct device *device, struct err *err)
 {
-	return c->bond            ? "bond"
-	       : c->pod_if_name   ? "podIfName"
-	       : c->interface     ? "interface"
-	       : c->routes.n      ? "routes"
-	       : c->rules.n       ? "rules"
-	       : c->neighbors.n   ? "neighbors"
-	       : c->sysctl_ipv4.n ? "interfaceSysctlIPv4"
-	       : c->sysctl_ipv6.n ? "interfaceSysctlIPv6"
-	       : c->neigh_ipv4.n  ? "neighborSysctlIPv4"
-	       : c->neigh_ipv6.n  ? "neighborSysctlIPv6"
-				  : NULL;
-}
-
-int plan_find_multus(const struct plan_rules *rules, struct plan_item *item, const struct device *device, struct err *err)
-{
-	const struct pool *pool =
-		rules->pools ? pool_resolve(rules->pools, item->manager, device, NULL) : NULL;
-	const char *parameter = find_pod_parameter(&item->config);
-
 	if (pool_multus(pool, item->manager, device, &item->multus, err) < 0)
 		return -1;
-	if (!pool || !item->multus || !parameter)
+	if (!pool || !item->multus)
 		return 0;
-	return err_set(err, ERR_INVALID,
-		"parameters.%s: Multus attaches the devices of pool %s, so this belongs into the NetworkAttachmentDefinition: take it out of the parameters",
-		parameter, pool->name);
+	FOR_EACH_PARAMETER (at, &item->config)
+		if (at.row->scopes & SCOPES_IN_POD && !at.is_empty)
+			return err_set(err, ERR_INVALID,
+				"parameters.%s: Multus attaches the devices of pool %s, so this belongs into the NetworkAttachmentDefinition: take it out of the parameters",
+				at.path, pool->name);
+	return 0;
 }
 
 static const struct multus_device *multus_of(const struct plan_item *item)

@@ -13,10 +13,11 @@
 #include <string.h>
 
 #include "common/record/check.h"
-#include "statd/claims/claim_access.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_capacity.h"
+#include "statd/claims/claim_fit.h"
 #include "statd/claims/claim_internal.h"
+#include "statd/claims/claim_limits.h"
 #include "statd/tables/overlap.h"
 
 struct making {
@@ -397,6 +398,35 @@ static int refuse_missing(const struct plan_item *item, struct err *err)
 	return err_set(err, ERR_NOT_FOUND, "device not found: %s is not in the inventory of this node", item->result->device);
 }
 
+/* The pool in which the device is published: an allocation keeps it in its pool, whatever the filters say now. */
+static const struct pool *find_pool(const struct making *m, const struct plan_item *item, const struct device *device)
+{
+	const struct alloc_row *other = alloc_row_of(table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, device->name));
+	const struct pool *pool = other && other->logical_pool ? pool_find(m->rules->pools, other->logical_pool) : NULL;
+
+	return pool ? pool : pool_resolve(m->rules->pools, item->manager, device, NULL);
+}
+
+/* Gives the item its pool and its parameters. */
+static int settle_item(const struct making *m, struct plan_item *item, const struct device *device, struct err *err)
+{
+	const struct pool *pool = m->rules->pools ? find_pool(m, item, device) : NULL;
+	const char *namespace = m->claim->metadata->namespace;
+	cleanup_free char *subject = xasprintf("device %s", device->name);
+	struct candidate candidate = {.device = device, .subject = subject};
+
+	if (!pool && m->rules->pools && pools_have_limits(m->rules->pools))
+		return err_set(err, ERR_INVALID,
+			"device %s is no longer in a pool, so it is unknown which limits apply: delete the pod to get another device",
+			device->name);
+	item->logical_pool = xstrdup(pool ? pool->name : "");
+	if (own_configs_merge(&m->configs, item, err) < 0 || plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
+		plan_fit(pool, item, &candidate, err) != 0)
+		return -1;
+	limits_bind_port(pool, namespace, &candidate, &item->config);
+	return plan_check_size(item, device, err);
+}
+
 /* Checks a device that is to be set up. */
 static int check_fresh(const struct making *m, size_t at, struct err *err)
 {
@@ -412,12 +442,7 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 		check_no_overlap(m, at, row->device, err) < 0 ||
 		capacity_check(m->tables, m->plan, at, row->device, err) < 0)
 		return -1;
-	if (own_configs_merge(&m->configs, item, err) < 0 ||
-		plan_check_limits(m->rules, m->claim->metadata->namespace, &m->configs, item, row->device, err) < 0 ||
-		plan_settle_access(m->rules, item, row->device, err) < 0 ||
-		plan_check_parameters(item, row->device, err) < 0 ||
-		plan_find_multus(m->rules, item, row->device, err) < 0 ||
-		plan_check_size(item, row->device, err) < 0 || check_name(m, at, err) < 0)
+	if (settle_item(m, item, row->device, err) < 0 || check_name(m, at, err) < 0)
 		return -1;
 	return check_beside(m, at, err);
 }

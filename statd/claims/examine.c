@@ -13,6 +13,7 @@
 
 struct examining {
 	const struct doc *doc;
+	const char *name; /* of the object */
 	struct examine_context context;
 	const struct plan_rules *rules;
 	struct claim claim; /* borrowed parts of the object, for the names of its requests */
@@ -21,6 +22,7 @@ struct examining {
 	char **paths;  /* of each of them in the document */
 	bool is_wrong; /* one of them has a mistake: whether they fit together is not known */
 	struct examined *ret;
+	struct strlist *found; /* the mistakes of the document, or the warnings */
 	size_t n_mistakes; /* of the document before */
 	struct strlist held, monitored; /* requests */
 };
@@ -35,8 +37,8 @@ static void add_mistake(
 	cleanup_free char *text = line ? xasprintf("%s:%u: %s%s", doc_name(x->doc), line, path, found)
 				       : xasprintf("%s: %s%s", doc_name(x->doc), path, found);
 
-	if (!strlist_has(doc_source(x->doc)->mistakes, text))
-		strlist_add(doc_source(x->doc)->mistakes, text);
+	if (!strlist_has(x->found, text))
+		strlist_add(x->found, text);
 }
 
 /* --- the parameters --------------------------------------------------------------------------- */
@@ -159,24 +161,68 @@ static void add_merge_mistake(const struct examining *x, const char *request, co
 }
 
 /* The claim may have no parameters at all, so the mistake is the request's. */
-static void examine_limits(const struct examining *x, const char *name, const char *class_name,
-	const struct own_configs *all, const struct device_config *config)
+static void add_request_mistake(const struct examining *x, const char *name, const char *message)
+{
+	cleanup_free char *found = xasprintf(".requests: request %s: %s", name, message);
+
+	add_mistake(x, json_object_get(x->claim.spec, "devices"), x->place, found);
+}
+
+/* A request, and what it has of the parameters. */
+struct asking {
+	const char *name; /* NULL: each request for the class */
+	const json_t *pools; /* their indexes */
+	bool lacks_part;     /* the class or the claim is not known */
+	bool has_own;        /* the object has parameters for it */
+	struct examined_request *request;
+};
+
+static const struct known_pool *pool_at(const struct examining *x, const struct asking *a, size_t i)
+{
+	return &x->context.pools[json_integer_value(json_array_get(a->pools, i))];
+}
+
+static void examine_limits(const struct examining *x, const struct asking *a, const struct own_configs *all)
 {
 	struct strlist own = {0};
-	const struct limits_use use = {x->context.namespace, config, &own, !json_object_get(x->context.classes, class_name)};
+	const struct limits_use use = {x->context.namespace, &a->request->config, &own, a->lacks_part};
 	struct err err;
 
-	own_configs_list(all, name, &own);
-	for (size_t i = 0; i < x->context.n_limited; i++) {
-		const struct limited_pool *limited = &x->context.limited[i];
-		cleanup_free char *found = NULL;
-
-		if (!strlist_has(&limited->classes, class_name) || limits_check(&limited->pool, &use, &err) == 0)
-			continue;
-		found = xasprintf(".requests: request %s: %s", name, err.message);
-		add_mistake(x, json_object_get(x->claim.spec, "devices"), x->place, found);
-	}
+	own_configs_list(all, a->name, &own);
+	for (size_t i = 0; i < json_array_size(a->pools); i++)
+		if (limits_check(&pool_at(x, a, i)->pool, &use, &err) < 0)
+			add_request_mistake(x, a->name, err.message);
 	strlist_fini(&own);
+}
+
+/* It is enough that one of the nodes can prepare it. A pool without devices is the mistake of its configuration. */
+static void examine_devices(const struct examining *x, const struct asking *a)
+{
+	const char *address_pool = config_interface(&a->request->config)->address_pool;
+	struct examining reporting = *x;
+	struct err err = ERR_INIT;
+
+	for (size_t i = 0; i < json_array_size(a->pools); i++) {
+		const struct known_pool *known = pool_at(x, a, i);
+		struct example_fit fit = {0};
+		int rc = known->examples.n ? examples_fit(&known->examples, &known->pool, &a->request->config, &fit, &err) : 0;
+
+		if (rc == 0 && address_pool && !json_object_get(known->address_pools, address_pool))
+			rc = err_set(&err, ERR_INVALID,
+				"parameters.interface.addressPool: no configuration with pool %s has an address pool \"%s\"",
+				known->pool.name, address_pool);
+		if (rc == 0 || (rc == FIT_INCOMPLETE && a->lacks_part)) {
+			a->request->kind = fit.kind;
+			a->request->is_by_multus = known->pool.attach.v == POOL_ATTACH_MULTUS;
+			return;
+		}
+		if (fit.is_possible)
+			reporting.found = &x->ret->warnings;
+	}
+	if (a->has_own && str_has_prefix(err.message, "parameters."))
+		add_merge_mistake(&reporting, a->name ? a->name : "", err.message);
+	else if (a->name)
+		add_request_mistake(&reporting, a->name, err.message);
 }
 
 static json_t *list_written(const struct examining *x, const char *request)
@@ -195,35 +241,38 @@ static void examine_request(struct examining *x, const char *name, const char *c
 	const json_t *class = json_object_get(x->context.classes, class_name);
 	const struct claim_result result = {.request = (char *)(uintptr_t)(name ? name : "")};
 	struct plan_item item = {.result = &result};
-	struct examined_request *request;
+	struct examined_request request = {0};
+	struct asking asking = {name, json_object_get(x->context.pools_of_class, name ? class_name : x->name), !class, false, &request};
 	struct own_configs all = {.place = x->place};
-	const size_t n_mistakes = doc_source(x->doc)->mistakes->n;
-	size_t n_class, n_applying = 0;
+	const size_t n_mistakes = x->found->n;
+	size_t n_class;
 	struct err err;
+	bool is_valid;
 
 	if (class)
 		add_class(x->rules->driver_name, class, &all);
 	n_class = all.n;
 	all.v = xrealloc(all.v, all.n + x->configs.n + 1, sizeof(*all.v));
 	for (size_t i = 0; i < x->configs.n; i++) {
-		n_applying += config_applies(&x->configs.v[i].config, result.request);
+		asking.has_own |= config_applies(&x->configs.v[i].config, result.request);
 		all.v[all.n++] = x->configs.v[i]; /* borrowed */
 	}
-	if (n_class + n_applying > 0) {
-		if ((own_configs_merge(&all, &item, &err) < 0 || parameters_check_any_device(&item.config, &err) < 0) &&
-			n_applying > 0 && !x->is_wrong)
-			add_merge_mistake(x, result.request, err.message);
+	is_valid = (n_class == 0 && !asking.has_own) ||
+		   (own_configs_merge(&all, &item, &err) == 0 && parameters_check_any_device(&item.config, &err) == 0);
+	request.config = item.config;
+	if (!is_valid && asking.has_own && !x->is_wrong)
+		add_merge_mistake(x, result.request, err.message);
+	if (asking.pools && name && x->found->n == n_mistakes && !x->is_wrong)
+		examine_limits(x, &asking, &all);
+	if (asking.pools && is_valid && x->found->n == n_mistakes && !x->is_wrong)
+		examine_devices(x, &asking);
+	if (n_class > 0 || asking.has_own) {
+		request.name = xstrdup_opt(name);
+		request.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL;
+		request.written = list_written(x, result.request);
 		x->ret->v = xrealloc(x->ret->v, x->ret->n + 1, sizeof(*x->ret->v));
-		request = &x->ret->v[x->ret->n++];
-		*request = (struct examined_request){
-			.name = xstrdup_opt(name),
-			.config = item.config,
-			.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL,
-			.written = list_written(x, result.request),
-		};
+		x->ret->v[x->ret->n++] = request;
 	}
-	if (*class_name && x->context.n_limited > 0 && doc_source(x->doc)->mistakes->n == n_mistakes && !x->is_wrong)
-		examine_limits(x, name, class_name, &all, &item.config);
 	all.n = n_class;
 	own_configs_fini(&all);
 }
@@ -439,12 +488,13 @@ void examine(const struct doc *doc, const char *path, const struct examine_conte
 	const struct plan_rules *rules, struct examined *ret)
 {
 	const json_t *object = doc_root(doc);
-	struct examining x = {.doc = doc, .rules = rules, .ret = ret,
+	struct examining x = {.doc = doc, .rules = rules, .ret = ret, .found = doc_source(doc)->mistakes,
 		.n_mistakes = doc_source(doc)->mistakes->n};
 	const char *kind = text_at(object, "kind");
 	const json_t *spec = json_object_get(object, "spec");
 	const char *namespace = text_at(json_object_get(object, "metadata"), "namespace");
 
+	x.name = text_at(json_object_get(object, "metadata"), "name");
 	if (context)
 		x.context = *context;
 	if (*namespace)
@@ -480,5 +530,6 @@ void examined_fini(struct examined *e)
 	}
 	free(e->v);
 	strlist_fini(&e->others);
+	strlist_fini(&e->warnings);
 	*e = (struct examined){0};
 }

@@ -7,7 +7,7 @@
  */
 
 #include "common/kube/doc.h"
-#include "statd/claims/claim.h"
+#include "statd/claims/claim_fit.h"
 
 /* What the device of one request would get. */
 struct examined_request {
@@ -15,6 +15,8 @@ struct examined_request {
 	struct device_config config;
 	/* The DeviceClass, if it is not known: its parameters are missing in config. */
 	char *unknown_class;
+	enum device_kind kind; /* that its device may be; 0: its pool is unknown */
+	bool is_by_multus;
 	bool has_several; /* devices, or may have */
 	json_t *written; /* a list of the document's own parameters that apply to the request, for their lines */
 };
@@ -23,19 +25,22 @@ struct examined {
 	struct examined_request *v; /* those for which there are parameters */
 	size_t n;
 	struct strlist others; /* drivers whose parameters were found, and not examined */
+	struct strlist warnings; /* in the form of mistakes */
 };
 
-/* A pool with limits, and the DeviceClasses whose devices are of it. */
-struct limited_pool {
+/* A pool that one configuration has, or several alike, and the DeviceClasses whose devices are of it. */
+struct known_pool {
 	struct pool pool;
 	struct strlist classes;
+	struct examples examples; /* of its devices on any of these nodes */
+	json_t *address_pools;    /* of these nodes, as keys */
 };
 
 /* What is known beside the object. */
 struct examine_context {
 	const json_t *classes; /* the DeviceClasses, by their names */
-	const struct limited_pool *limited;
-	size_t n_limited;
+	const struct known_pool *pools;
+	const json_t *pools_of_class; /* name -> [index of a pool, ...] */
 	const char *namespace; /* of an object that names none */
 };
 

@@ -98,7 +98,8 @@ static void add_map(
 			add(to, family, map->v[i].key, map->v[i].value, false);
 }
 
-void link_sysctls(const struct device_config *c, bool with_defaults, struct netns_sysctl *ret)
+void link_sysctls(const struct device_config *c, bool with_defaults, bool refuses_routers,
+	struct netns_sysctl *ret)
 {
 	const char *last;
 
@@ -106,6 +107,8 @@ void link_sysctls(const struct device_config *c, bool with_defaults, struct netn
 		return;
 	if (with_defaults)
 		add_defaults(ret, c);
+	if (with_defaults && refuses_routers)
+		add_default(ret, c, SYSCTL_IPV6, "autoconf", "0");
 	add_map(ret, SYSCTL_IPV4, &c->sysctl_ipv4);
 	add_map(ret, SYSCTL_IPV6, &c->sysctl_ipv6);
 	add_map(ret, SYSCTL_NEIGH_IPV4, &c->neigh_ipv4);

@@ -5,45 +5,13 @@
 #include <strings.h>
 
 #include "common/record/check.h"
-#include "common/parameters/link_options.h"
+#include "common/parameters/parameter.h"
 
 #define MAX_NAMESPACES 1024
 #define MAX_ELEMENTS   128
 #define MAX_VLAN       4094
 
 /* --- parameters --------------------------------------------------------------------------- */
-
-const struct parameter_alias parameter_aliases[] = {
-	{"interface.name", {"podIfName"}},
-	{"vf.vlan", {"vlan"}},
-	{"vf.mac", {"interface.hardwareAddr"}},
-	{"ipv4Addr", {"interface.addresses"}},
-	{"ipv6Addr", {"interface.addresses"}},
-	{"interface.dhcp", {"interface.addressing"}},
-	{"interface.ipvlan", {"interface.type"}},
-	{"interface.forwarding",
-		{"interfaceSysctlIPv4.forwarding", "interfaceSysctlIPv6.forwarding"}},
-	{"interface.arpIgnore", {"interfaceSysctlIPv4.arp_ignore"}},
-	{"interface.arpAnnounce", {"interfaceSysctlIPv4.arp_announce"}},
-	{"interfaceSysctlIPv6.addr_gen_mode", {"interface.addrGenMode"}},
-	{0},
-};
-
-static void add_once(struct strlist *to, const char *path)
-{
-	if (path && !strlist_has(to, path))
-		strlist_add(to, path);
-}
-
-void parameter_add_main(struct strlist *to, const char *path)
-{
-	const struct parameter_alias *alias = parameter_aliases;
-
-	while (alias->path && strcasecmp(alias->path, path) != 0)
-		alias++;
-	add_once(to, alias->path ? alias->main[0] : path);
-	add_once(to, alias->main[1]);
-}
 
 bool parameter_is_in(const struct strlist *paths, const char *path)
 {
@@ -67,32 +35,21 @@ void limit_final(const struct limit *limit, struct strlist *ret)
 {
 	for (size_t i = 0; i < limit->final.n; i++)
 		parameter_add_main(ret, limit->final.v[i]);
-	for (const struct parameter_alias *alias = parameter_aliases; alias->path; alias++)
-		if (parameter_is_in(&limit->final, alias->path))
-			parameter_add_main(ret, alias->path);
-}
-
-static const struct rec_field *find_field(
-	const struct rec_desc *desc, const char *name, size_t len)
-{
-	for (size_t i = 0; i < desc->n_fields; i++)
-		if (strlen(rec_field_at(desc, i)->name) == len &&
-			strncasecmp(rec_field_at(desc, i)->name, name, len) == 0)
-			return rec_field_at(desc, i);
-	return NULL;
+	if (limit->final.n == 0)
+		return;
+	FOR_EACH_PARAMETER (at, NULL)
+		if (at.row->main[0] && parameter_is_in(&limit->final, at.path))
+			parameter_add_main(ret, at.path);
 }
 
 static int check_path(const char *text, struct err *err)
 {
-	const size_t len = strcspn(text, ".");
-	const struct rec_field *outer = find_field(&rec_parameters, text, len);
-	const char *inner = text[len] ? text + len + 1 : NULL;
+	const struct parameter *outer;
 
-	if (outer && inner && outer->type == REC_TYPE_STRMAP)
-		return outer->check(inner, err);
-	if (outer && (!inner || (outer->type == REC_TYPE_SUB &&
-					find_field(outer->sub, inner, strlen(inner)))))
+	if (parameter_find(text, &outer))
 		return 0;
+	if (outer && outer->field.type == REC_TYPE_STRMAP)
+		return outer->field.check(text + strlen(outer->field.name) + 1, err);
 	return err_set(err, ERR_INVALID,
 		"\"%.64s\" is not a parameter: write one name or two, like vlan or vf.trust; "
 		"'statctl schema' lists them",
@@ -148,6 +105,15 @@ FIELDS_OF(limit_fields){
 		"parameters that a claim must omit, so that the value of its class or of the "
 		"pool applies"),
 };
+
+const struct strlist *limit_list(const struct limit *limit, const char *name)
+{
+	const struct rec_field *field = limit_fields;
+
+	while (strcmp(field->name, name) != 0)
+		field++;
+	return rec_below(field, limit);
+}
 
 static int check_limit(const void *rec, struct err *err)
 {

@@ -29,20 +29,13 @@ int limits_check_unique(const struct limits *limits, struct err *err);
 /* The entry for this namespace; NULL: there is none. */
 const struct limit *limits_find(const struct limits *limits, const char *namespace);
 
+/* The list of this name, which must exist. */
+const struct strlist *limit_list(const struct limit *limit, const char *name);
 /* Of an element of vlans. False: it is malformed. */
 bool limit_parse_vlans(const char *text, unsigned *ret_first, unsigned *ret_last);
 /* addressPools and subnets are one limit: otherwise each would be the way round the other. */
 bool limit_has_addresses(const struct limit *limit);
 
-/* Another path for the same setting. It can stand for two main paths, or for none. */
-struct parameter_alias {
-	const char *path, *main[2];
-};
-/* Ends with a NULL path. */
-extern const struct parameter_alias parameter_aliases[];
-
-/* Adds the main paths of what this path sets, unless the list has them. */
-void parameter_add_main(struct strlist *to, const char *path);
 /* Whether the path is in the list, or below one that is. */
 bool parameter_is_in(const struct strlist *paths, const char *path);
 /* The main paths of `parameters`, and of `final`. What is final is so in each spelling: "vf"

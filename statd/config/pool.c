@@ -348,6 +348,14 @@ bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_li
 	return one.offers_physical.v == other.offers_physical.v && one.binds.v == other.binds.v;
 }
 
+bool pools_have_limits(const struct pool_list *pools)
+{
+	for (size_t i = 0; i < pools->pools.n; i++)
+		if (pools->pools.v[i].limits.n > 0)
+			return true;
+	return false;
+}
+
 bool pool_allows_driver(const struct pool *pool, const char *driver)
 {
 	return str_equal(pool->driver, driver) || strlist_has(&pool->allowed_drivers, driver);
@@ -366,6 +374,17 @@ bool pool_match(const struct pool *pool, const struct manager_type *manager,
 	const struct device *device)
 {
 	return pool->filter && is_offered(pool, device) && refusing_field(pool->filter, manager, device) == FILTER_MAX;
+}
+
+bool pool_match_example(const struct pool *pool, const struct manager_type *manager, const struct device *example)
+{
+	for (int field = 0; pool->filter && field < FILTER_MAX; field++) {
+		cleanup_free char *text = manager->filter[field] == FILTER_COMPARED ? attribute_text(example, attributes[field]) : NULL;
+
+		if ((!text || *text) && !field_takes(pool->filter, field, manager, example))
+			return false;
+	}
+	return pool->filter && is_offered(pool, example);
 }
 
 static int compare_names(const void *a, const void *b)
@@ -524,7 +543,7 @@ int pool_multus(const struct pool *pool, const struct manager_type *manager, con
 	*ret = NULL;
 	if (!pool || pool->attach.v != POOL_ATTACH_MULTUS)
 		return 0;
-	if (!manager->moves_link || manager->makes_children)
+	if (!(manager->kinds & (KIND_LINK | KINDS_PCI)))
 		return err_set(err, ERR_INVALID,
 			"Multus attaches the devices of pool %s, and those of manager %s have no interface to move",
 			pool->name, manager->name);

@@ -70,6 +70,9 @@ struct packed *pool_attributes(const struct pool_list *pools, const char *pool_n
 bool pool_match(const struct pool *pool, const struct manager_type *manager,
 	const struct device *device);
 
+/* The same of an example of a manager: a list counts only if the example has its attribute. */
+bool pool_match_example(const struct pool *pool, const struct manager_type *manager, const struct device *example);
+
 /* The pool that takes the device: the first by byte order of the names. NULL if none does.
  * Borrowed from pools. If ret_matches is not NULL, the names of all that do are added to it,
  * sorted. */
@@ -81,6 +84,7 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 struct manager_hello_result pools_for_managers(const struct pool_list *pools);
 bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_list *b);
 
+bool pools_have_limits(const struct pool_list *pools);
 bool pool_allows_driver(const struct pool *pool, const char *driver);
 /* memlock_limit in bytes, which must be set. */
 int64_t pool_memlock(const struct pool *pool);

@@ -44,24 +44,6 @@ char *row_address_source(const struct alloc_row *row)
 	return name ? xasprintf("address pool %s", name) : xstrdup("addressing DHCP");
 }
 
-struct device_config *config_without_addresses(
-	const struct device_config *config, struct bare_config *ret)
-{
-	ret->config = *config;
-	ret->config.routes.n = ret->config.rules.n = ret->config.neighbors.n = 0;
-	ret->config.learnt = NULL;
-	ret->config.bond = NULL;
-	if (config->interface) {
-		ret->interface = *config->interface;
-		ret->interface.addresses.n = 0;
-		ret->interface.addressing.v = ADDRESSING_STATIC;
-		ret->interface.source_routing = (struct rec_bool){0};
-		ret->interface.vrf = NULL;
-		ret->config.interface = &ret->interface;
-	}
-	return &ret->config;
-}
-
 void addresses_keep(struct statd *s)
 {
 	struct rpc_conn *cni = peer_conn(&s->peers, PEER_IPAM_CNI),

@@ -13,11 +13,6 @@ const struct address_pool *row_address_pool(const struct statd *s, const struct 
 /* The same for messages. The caller frees it. */
 char *row_address_source(const struct alloc_row *row);
 
-/* The parameters of a link as the pod will have it, without those that need an address. The result
- * is in ret, and borrows from config. */
-struct device_config *config_without_addresses(
-	const struct device_config *config, struct bare_config *ret);
-
 /* Has the addresses of devices without a row given back. */
 void addresses_keep(struct statd *s);
 /* The row with this row_address_id(); NULL: there is none. */

@@ -46,7 +46,7 @@ static void choose(struct goal *g)
 		const struct manager_type *manager =
 			manager_type_parse(allocation_row(g, a)->manager);
 
-		are_children &= manager && manager->makes_children;
+		are_children &= manager && manager->kinds == KIND_CHILD;
 	}
 	if (are_children && g->allocations.n > 0 && g->call)
 		rpc_reply(take_ptr(g->call), &none, NULL);

@@ -13,7 +13,6 @@ static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item
 	const struct address_use use = {.replaced = item->unfinished, .given = given};
 	const struct device_row *row = device_row_get(&s->tables, item->result->device);
 	const char *holder = strmap_get(&s->broken_devices, item->result->device);
-	const struct pool *pool;
 
 	if (holder && strlist_has(&s->broken, holder) && strcmp(holder, claim_uid) != 0)
 		return err_set(err, ERR_CONFLICT,
@@ -26,8 +25,6 @@ static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item
 	if (claim_take_addresses(&s->config.spec.address_pools, &s->tables, &use,
 		    &s->address_turns, &item->config, err) < 0)
 		return -1;
-	pool = pool_resolve(&s->config.spec.pools, item->manager, row->device, NULL);
-	str_replace(&item->logical_pool, pool ? pool->name : "");
 	item->prepared = xcalloc(1, sizeof(*item->prepared));
 	/* only this state says how to restore an unfinished device, until it is set up again */
 	rec_copy(&rec_device, item->prepared,

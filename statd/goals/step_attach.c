@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_limits.h"
 #include "statd/claims/link_sysctls.h"
 
 void attach_failed(
@@ -120,7 +121,8 @@ static struct netns_sysctl sysctls_of(const struct goal *g, const struct allocat
 	const struct alloc_row *row = allocation_row(g, a);
 	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
 
-	link_sysctls(row->config, a->before != STATE_ATTACHED || !a->was_there, &sysctls);
+	link_sysctls(row->config, a->before != STATE_ATTACHED || !a->was_there,
+		limits_refuse_routers(&g->s->config.spec.pools, row), &sysctls);
 	return sysctls;
 }
 

@@ -20,7 +20,7 @@
 static bool needs_files(const struct goal *g, const struct allocation *a)
 {
 	return a->aim == AIM_ATTACHED &&
-	       (manager_type_parse(allocation_row(g, a)->manager)->has_lease ||
+	       (manager_type_parse(allocation_row(g, a)->manager)->kinds & KIND_QUEUE ||
 		       row_has_rdma(allocation_row(g, a)));
 }
 

@@ -16,7 +16,10 @@ static void note_pool(const struct address_pool *pool, const struct taken_addres
 	both = ip_set_common(&ranges, &of_node);
 	if (both.n > 0)
 		strlist_printf(to,
-			"address pool %s: its ranges have %" PRIu64 " of the node's addresses and next hops, such as %s, which are skipped; set rangeStart and rangeEnd to addresses that no other host may get",
+			"address pool %s: its ranges have %" PRIu64
+			" of the node's addresses and next hops, such as %s, which are "
+			"skipped; set rangeStart and rangeEnd to addresses that no other host "
+			"may get",
 			pool->name, ip_set_count(&both), ip_format(both.v[0].first, first));
 	if (answers)
 		strlist_printf(to, "address pool %s: addresses of other hosts are skipped: %s",

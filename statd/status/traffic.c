@@ -71,8 +71,8 @@ static bool has_link(const struct statd *s, const struct alloc_row *row)
 
 static bool has_port(const struct alloc_row *row)
 {
-	return row->state.v == STATE_PREPARED && manager_type_parse(row->manager)->has_vlan &&
-	       !row_needs_attach(row);
+	return row->state.v == STATE_PREPARED &&
+	       manager_type_parse(row->manager)->kinds & KINDS_VF && !row_needs_attach(row);
 }
 
 /* --- the managers ------------------------------------------------------------------------- */

@@ -34,7 +34,7 @@ static int load(int fd, struct manager_file *ret, struct err *err)
 	json_auto_t *tree = json_loadfd(fd, 0, &error);
 
 	return tree ? rec_decode(&rec_file, tree, REC_LENIENT, "", NULL, ret, err)
-			    : err_set(err, ERR_INVALID, "%s", error.text);
+		    : err_set(err, ERR_INVALID, "%s", error.text);
 }
 
 struct packed *manager_record_read(const struct records *r, const struct manager_type *manager)

@@ -23,6 +23,7 @@ static const struct manager_type lease = {
 	.section = "lease",
 	.config = &rec_lease_config,
 	.socket = POD_SOCKET_GENERIC,
+	.kinds = KIND_QUEUE,
 };
 
 const struct manager_type *const manager_types[MANAGERS_MAX + 1] = {

@@ -14,5 +14,6 @@ const struct manager_type manager_ifb = {
 	.config = &rec_ifb_config,
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
+	.kinds = KIND_LINK,
 	.filter = {[FILTER_IF_NAMES] = FILTER_COMPARED},
 };

@@ -2,8 +2,10 @@
 /* The parameters of a receive queue. */
 #include <string.h>
 
+#include "common/parameters/parameter.h"
 #include "common/record/check.h"
-#include "common/parameters/link_options.h"
+
+#define OF_QUEUE(...) PARAMETER(KIND_QUEUE, SCOPE_PORT, LIMIT_NAME_ONLY, __VA_ARGS__)
 
 #define MAX_PORT_NAME 15 /* IsValidPortName(), k8s.io/apimachinery */
 
@@ -30,23 +32,30 @@ static int check_port(const char *text, struct err *err)
 		"must be a number from 1 to 65535, or the name of a container's port");
 }
 
-FIELDS_OF(endpoint_fields){
-	REC_STR(struct pod_endpoint, port, "port", REC_REQUIRED | REC_NUMERIC, 0, check_port,
-		"a number, or the name of a container's port"),
-	REC_ENUM(struct pod_endpoint, protocol, "protocol", REC_OPTIONAL, enum port_protocol,
-		port_protocol_names, "default: that of the container's port, or TCP"),
+PARTS_OF(endpoint_fields){
+	PARAMETER_PART("steering of port $",
+		REC_STR(struct pod_endpoint, port, "port", REC_REQUIRED | REC_NUMERIC, 0,
+			check_port, "a number, or the name of a container's port")),
+	PARAMETER_PART(" of $", REC_ENUM(struct pod_endpoint, protocol, "protocol",
+					REC_OPTIONAL, enum port_protocol, port_protocol_names,
+					"default: that of the container's port, or TCP")),
 };
 static REC_DESC(rec_endpoint, struct pod_endpoint, "podEndpoint", endpoint_fields, NULL,
 	"a port of the pod");
 
-FIELDS_OF(queue_fields){
-	REC_SUB(struct queue_options, endpoint, "podEndpoint", REC_OPTIONAL,
-		struct pod_endpoint, &rec_endpoint,
-		"packets to this port of the pod's addresses arrive on the queue"),
-	REC_BOOL(struct queue_options, all_traffic, "allTraffic", REC_OPTIONAL,
-		"all packets to the pod's addresses arrive on the queue"),
-	REC_BOOL(struct queue_options, require_zero_copy, "requireZeroCopy", REC_OPTIONAL,
-		"the pod starts only if io_uring can receive on the queue without a copy"),
+PARAMETERS_OF(queue_fields){
+	OF_QUEUE(NULL,
+		REC_SUB(struct queue_options, endpoint, "podEndpoint", REC_OPTIONAL,
+			struct pod_endpoint, &rec_endpoint,
+			"packets to this port of the pod's addresses arrive on the queue")),
+	OF_QUEUE("steering of all the pod's traffic",
+		REC_BOOL(struct queue_options, all_traffic, "allTraffic", REC_OPTIONAL,
+			"all packets to the pod's addresses arrive on the queue")),
+	OF_QUEUE(
+		"only with zero-copy receive", REC_BOOL(struct queue_options, require_zero_copy,
+						       "requireZeroCopy", REC_OPTIONAL,
+						       "the pod starts only if io_uring can "
+						       "receive on the queue without a copy")),
 };
 REC_DESC(rec_queue_options, struct queue_options, "rxQueue", queue_fields, NULL,
 	"what a receive queue gets");

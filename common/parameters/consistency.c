@@ -8,8 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/parameters/parameter.h"
 #include "common/record/check.h"
-#include "statd/claims/parameters.h"
 
 /* --- the port of a virtual function ------------------------------------------------------------------------------- */
 
@@ -171,6 +171,8 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 
 int parameters_check(const struct device_config *c, struct err *err)
 {
+	if (bond_check(c, err) < 0)
+		return -1;
 	if (config_interface(c)->source_routing.v && !config_has_addresses(c))
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.sourceRouting: the interface has no address: set addresses, addressPool or addressing");

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What statd stores and sends beside the parameters of a device. */
+#include "common/parameters/parameter.h"
+#include "common/record/check.h"
+
+PARTS_OF(learnt_fields){
+	PARAMETER_PART("learnt routes $",
+		REC_BOOL(struct learnt, routes, "routes", REC_OPTIONAL,
+			"true: they have come with an address; false: the claim wants none")),
+	PARAMETER_PART(NULL, REC_INT(struct learnt, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
+				     "of a DHCP server")),
+	PARAMETER_PART(
+		NULL, REC_STR(struct learnt, lease, "lease", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+			      check_ip_prefix, "address from a DHCP server")),
+	PARAMETER_PART(NULL, REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0,
+				     check_mac, "by which the DHCP server knows the client")),
+	PARAMETER_PART(NULL, REC_STR(struct learnt, resource_name, "resourceName", REC_OPTIONAL,
+				     0, check_resource_name, "of the pool")),
+	PARAMETER_PART(NULL, REC_INT(struct learnt, memlock, "memlock", REC_OPTIONAL, 1,
+				     MEMLOCK_UNLIMITED, "memlockLimit of the pool, in bytes")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, vfio_cdev, "vfioCdev", REC_OPTIONAL,
+				     "the pool's vfioInterface is cdev")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, no_iommu, "noIOMMU", REC_OPTIONAL,
+				     "allowNoIOMMU of the pool")),
+	PARAMETER_PART(NULL, REC_INT(struct learnt, port, "port", REC_OPTIONAL, 1, UINT16_MAX,
+				     "of the container, which podEndpoint names")),
+	PARAMETER_PART(NULL, REC_ENUM(struct learnt, protocol, "protocol", REC_OPTIONAL,
+				     enum port_protocol, port_protocol_names, "of that port")),
+	PARAMETER_PART(NULL,
+		REC_STRLIST(struct learnt, pod_ips, "podIPs", REC_OPTIONAL, MAX_POD_IPS,
+			check_ip_address, "whose traffic is steered to the receive queue")),
+	PARAMETER_PART(NULL, REC_INT(struct learnt, member, "member", REC_OPTIONAL, 0,
+				     BOND_MAX_MEMBERS - 1, "its index in its bond")),
+	PARAMETER_PART(NULL, REC_INT(struct learnt, members, "members", REC_OPTIONAL, 2,
+				     BOND_MAX_MEMBERS, "of that bond")),
+};
+REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
+	"what statd has added to the parameters");
+
+bool config_refuses_routes(const struct device_config *config)
+{
+	return config && config->learnt && config->learnt->routes.set &&
+	       !config->learnt->routes.v;
+}
+
+struct learnt *config_learnt(struct device_config *config)
+{
+	if (!config->learnt)
+		config->learnt = xcalloc(1, sizeof(*config->learnt));
+	return config->learnt;
+}
+
+bool config_is_member(const struct device_config *config)
+{
+	return config && config->bond && config->pod_if_name && config->learnt &&
+	       config->learnt->member.set;
+}
+
+bool config_is_first_member(const struct device_config *config)
+{
+	return config_is_member(config) && config->learnt->member.v == 0;
+}
+
+char *config_member_name(const struct device_config *config, char out[static BOND_NAME_SIZE])
+{
+	return bond_member_name(config->pod_if_name, config->learnt->member.v, out);
+}

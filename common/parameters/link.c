@@ -1,0 +1,287 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parameter `interface`: the link in the pod, and its addresses. */
+#include "common/parameters/parameter.h"
+#include "common/record/check.h"
+
+const char *const addressing_names[] = {[ADDRESSING_STATIC] = "Static",
+	[ADDRESSING_INHERIT] = "Inherit",
+	[ADDRESSING_DHCP] = "DHCP",
+	[ADDRESSING_SLAAC] = "SLAAC",
+	[ADDRESSING_UNNUMBERED] = "Unnumbered",
+	NULL};
+const char *const default_route_names[] = {[DEFAULT_ROUTE_FALLBACK] = "Fallback",
+	[DEFAULT_ROUTE_PREFERRED] = "Preferred",
+	[DEFAULT_ROUTE_NONE] = "None",
+	NULL};
+const char *const addr_gen_mode_names[] = {[ADDR_GEN_EUI64] = "eui64",
+	[ADDR_GEN_NONE] = "none",
+	[ADDR_GEN_STABLE_PRIVACY] = "stable-privacy",
+	[ADDR_GEN_RANDOM] = "random",
+	NULL};
+
+PARTS_OF(address_fields){
+	PARAMETER_PART("$", REC_STR(struct address_option, address, "address", REC_REQUIRED,
+				    MAX_ADDRESS_TEXT, check_ip_prefix,
+				    "address with the length of its subnet: 10.0.0.2/24")),
+	PARAMETER_PART(" with peer $",
+		REC_STR(struct address_option, peer, "peer", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+			check_ip_address, "the other end of a point-to-point link")),
+	PARAMETER_PART(" with broadcast $",
+		REC_STR(struct address_option, broadcast, "broadcast", REC_OPTIONAL,
+			MAX_ADDRESS_TEXT, check_ip_address, "of IPv4; unset: none")),
+	PARAMETER_PART(
+		" with metric $", REC_INT(struct address_option, metric, "metric", REC_OPTIONAL,
+					  0, UINT32_MAX, "of the route to its subnet")),
+	PARAMETER_PART(" without duplicate address detection",
+		REC_BOOL(struct address_option, no_dad, "noDAD", REC_OPTIONAL,
+			"IPv6: use it without looking for another host that has it")),
+	PARAMETER_PART(" without a route to its subnet",
+		REC_BOOL(struct address_option, no_prefix_route, "noPrefixRoute", REC_OPTIONAL,
+			"add no route to its subnet")),
+	PARAMETER_PART(
+		" for $ s", REC_INT(struct address_option, valid_lifetime, "validLifetime",
+				    REC_OPTIONAL, 1, UINT32_MAX, "seconds; unset: for ever")),
+	PARAMETER_PART(" preferred for $ s",
+		REC_INT(struct address_option, preferred_lifetime, "preferredLifetime",
+			REC_OPTIONAL, 0, UINT32_MAX,
+			"seconds for new connections; unset: as validLifetime")),
+};
+
+static int check_address(const void *rec, struct err *err)
+{
+	const struct address_option *a = rec;
+
+	if (a->broadcast && (is_ipv6(a->address) || is_ipv6(a->broadcast)))
+		return err_set(
+			err, ERR_INVALID, "broadcast: only IPv4 has broadcast addresses");
+	if (a->peer && is_ipv6(a->address) != is_ipv6(a->peer))
+		return err_set(err, ERR_INVALID, "peer: %s and %s are not of the same family",
+			a->peer, a->address);
+	if (a->preferred_lifetime.set && a->valid_lifetime.set &&
+		a->preferred_lifetime.v > a->valid_lifetime.v)
+		return err_set(
+			err, ERR_INVALID, "preferredLifetime: is longer than validLifetime");
+	return 0;
+}
+static REC_DESC(rec_address_option, struct address_option, "an address", address_fields,
+	check_address, "an IP address of the interface");
+
+PARTS_OF(vrf_fields){
+	PARAMETER_PART("in VRF $", REC_STR(struct vrf_option, name, "name", REC_REQUIRED, 0,
+					   check_if_name, "of the VRF's own interface")),
+	PARAMETER_PART(" with table $",
+		REC_INT(struct vrf_option, table, "table", REC_OPTIONAL, 1, UINT32_MAX,
+			"its routing table; unset: the first free one")),
+};
+
+static int check_vrf(const void *rec, struct err *err)
+{
+	const struct vrf_option *vrf = rec;
+
+	if (vrf->table.v >= 253 && vrf->table.v <= 255)
+		return err_set(err, ERR_INVALID, "table: %lld is a table of the kernel",
+			(long long)vrf->table.v);
+	return 0;
+}
+static REC_DESC(rec_vrf_option, struct vrf_option, "vrf", vrf_fields, check_vrf,
+	"virtual routing and forwarding");
+
+const char *const interface_type_names[] = {[INTERFACE_PASSTHROUGH] = "Passthrough",
+	[INTERFACE_MACVLAN] = "MACVLAN",
+	[INTERFACE_IPVLAN] = "IPVLAN",
+	[INTERFACE_VLAN] = "VLAN",
+	NULL};
+static const char *const ipvlan_layer_names[] = {
+	[IPVLAN_L2] = "L2", [IPVLAN_L3] = "L3", [IPVLAN_L3S] = "L3S", NULL};
+const char *const ipvlan_flag_names[] = {
+	[IPVLAN_BRIDGE] = "Bridge", [IPVLAN_PRIVATE] = "Private", [IPVLAN_VEPA] = "VEPA", NULL};
+
+PARTS_OF(ipvlan_fields){
+	PARAMETER_PART("ipvlan mode $",
+		REC_ENUM(struct ipvlan_options, mode, "mode", REC_OPTIONAL, enum ipvlan_layer,
+			ipvlan_layer_names,
+			"whether it takes part in the link layer, or the host routes for it")),
+	PARAMETER_PART(
+		"ipvlan flag $", REC_ENUM(struct ipvlan_options, flag, "flag", REC_OPTIONAL,
+					 enum ipvlan_flag, ipvlan_flag_names,
+					 "whether children of one parent reach each other "
+					 "directly, not at all, or by the switch")),
+};
+static REC_DESC(rec_ipvlan_options, struct ipvlan_options, "ipvlan", ipvlan_fields, NULL,
+	"an ipvlan interface");
+
+#define KINDS_WITH_MAC                                                                         \
+	((KINDS_WITH_LINK & ~(unsigned)KIND_IB_VF) |                                           \
+		KIND_VFIO_VF) /* a VF gets it at its port */
+#define OF_LINK(...)   PARAMETER(KINDS_WITH_LINK, SCOPE_LINK, LIMIT_NAME_ONLY, __VA_ARGS__)
+/* A member queues, divides and joins packets itself, so it has the bond's numbers, too. */
+#define OF_MEMBER(...) PARAMETER(KINDS_WITH_LINK, SCOPE_MEMBER, LIMIT_NAME_ONLY, __VA_ARGS__)
+
+static bool names_child(const struct device_config *config)
+{
+	return config->interface->type.v != INTERFACE_PASSTHROUGH;
+}
+
+PARAMETERS_OF(interface_fields){
+	PARAMETER(KINDS_WITH_MAC, SCOPE_MEMBER, LIMIT_HARDWARE_ADDRESS, "MAC address $",
+		REC_STR(struct interface_options, mac, "hardwareAddr", REC_MAC, 0, check_mac,
+			"MAC address")),
+	OF_MEMBER("MTU $", REC_INT(struct interface_options, mtu, "mtu", REC_OPTIONAL, MTU_MIN,
+				   MTU_MAX, "bytes")),
+	OF_MEMBER("transmit queue of $ packets",
+		REC_INT(struct interface_options, tx_queue_len, "txQueueLen", REC_OPTIONAL, 0,
+			32767, "packets")),
+	OF_MEMBER("GSO up to $ bytes",
+		REC_INT(struct interface_options, gso_max_size, "gsoMaxSize", REC_OPTIONAL, 1,
+			UINT32_MAX, "bytes of a packet that the adapter divides")),
+	OF_MEMBER("GRO up to $ bytes",
+		REC_INT(struct interface_options, gro_max_size, "groMaxSize", REC_OPTIONAL, 1,
+			UINT32_MAX,
+			"bytes of a packet that is put together from received ones")),
+	OF_MEMBER("GSO of IPv4 up to $ bytes",
+		REC_INT(struct interface_options, gso_ipv4_max_size, "gsoIPv4MaxSize",
+			REC_OPTIONAL, 1, UINT32_MAX, "the same for IPv4")),
+	OF_MEMBER("GRO of IPv4 up to $ bytes",
+		REC_INT(struct interface_options, gro_ipv4_max_size, "groIPv4MaxSize",
+			REC_OPTIONAL, 1, UINT32_MAX, "the same for IPv4")),
+	PARAMETER(KIND_CHILD, SCOPE_LINK, LIMIT_NAME_ONLY, "type $",
+		REC_ENUM(struct interface_options, type, "type", REC_OPTIONAL,
+			enum interface_type, interface_type_names,
+			"Passthrough: the device itself; the others: what a child of an "
+			"interface of the host is"),
+		.has_effect = names_child),
+	PARAMETER(KIND_CHILD, SCOPE_LINK, LIMIT_NAME_ONLY, NULL,
+		REC_SUB(struct interface_options, ipvlan, "ipvlan", REC_OPTIONAL,
+			struct ipvlan_options, &rec_ipvlan_options,
+			"settings of the type IPVLAN"),
+		COUNTS_AS("interface.type")),
+	OF_LINK("promiscuous mode $",
+		REC_BOOL(struct interface_options, promiscuous, "promiscuous", REC_OPTIONAL,
+			"receive every packet")),
+	OF_LINK("all multicast packets $",
+		REC_BOOL(struct interface_options, all_multicast, "allMulticast", REC_OPTIONAL,
+			"receive every multicast packet")),
+	OF_LINK("link-local IPv6 address by $",
+		REC_ENUM(struct interface_options, addr_gen_mode, "addrGenMode", REC_OPTIONAL,
+			enum addr_gen_mode, addr_gen_mode_names,
+			"how its link-local IPv6 address is made")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, NULL,
+		REC_SUB(struct interface_options, vrf, "vrf", REC_OPTIONAL, struct vrf_option,
+			&rec_vrf_option,
+			"the interface belongs to this VRF, which is made if the pod has it "
+			"not")),
+	OF_MEMBER("without BPF programs of the host",
+		REC_BOOL(struct interface_options, disable_ebpf, "disableEbpfPrograms",
+			REC_OPTIONAL,
+			"detach the BPF programs that the host has put on the interface")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSING, "addressing $",
+		REC_ENUM(struct interface_options, addressing, "addressing", REC_OPTIONAL,
+			enum addressing, addressing_names,
+			"where addresses come from. Inherit: the interface on the host; DHCP: "
+			"a server; SLAAC: a router; Unnumbered: nowhere")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSES, NULL,
+		REC_RECS(struct interface_options, addresses, "addresses",
+			REC_SHORT | REC_CLEARS, MAX_LINK_ADDRESSES, struct address_option,
+			&rec_address_option,
+			"IP addresses; a text stands for one with only its address")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS_POOL, "an address of pool $",
+		REC_STR(struct interface_options, address_pool, "addressPool", REC_OPTIONAL, 0,
+			check_pool_name,
+			"pool of the node's configuration, of which it gets an address")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "default route $",
+		REC_ENUM(struct interface_options, default_route, "defaultRoute", REC_OPTIONAL,
+			enum default_route, default_route_names,
+			"whether its default route is used after the pod's own, instead of it, "
+			"or not at all")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "routing by source",
+		REC_BOOL(struct interface_options, source_routing, "sourceRouting",
+			REC_OPTIONAL,
+			"packets from its addresses leave by this interface, through a routing "
+			"table of its own")),
+	OF_MEMBER(NULL,
+		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0, check_if_name,
+			"as podIfName"),
+		MOVED_TO("podIfName")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSING, NULL,
+		REC_BOOL(struct interface_options, dhcp, "dhcp", REC_OPTIONAL,
+			"short for addressing: DHCP"),
+		MOVED_TO("interface.addressing")),
+	OF_LINK(NULL,
+		REC_BOOL(struct interface_options, forwarding, "forwarding", REC_OPTIONAL,
+			"short for the sysctl forwarding of IPv4 and IPv6"),
+		MOVED_TO("interfaceSysctlIPv4.forwarding", "interfaceSysctlIPv6.forwarding")),
+	OF_LINK(NULL,
+		REC_INT(struct interface_options, arp_ignore, "arpIgnore", REC_OPTIONAL, 0, 8,
+			"short for the sysctl arp_ignore"),
+		MOVED_TO("interfaceSysctlIPv4.arp_ignore")),
+	OF_LINK(NULL,
+		REC_INT(struct interface_options, arp_announce, "arpAnnounce", REC_OPTIONAL, 0,
+			2, "short for the sysctl arp_announce"),
+		MOVED_TO("interfaceSysctlIPv4.arp_announce")),
+};
+
+static int check_interface(const void *rec, struct err *err)
+{
+	const struct interface_options *i = rec;
+	const enum addressing mode = i->addressing.v;
+	const char *other = NULL;
+
+	if (i->ipvlan && i->type.set && i->type.v != INTERFACE_IPVLAN)
+		return err_set(err, ERR_INVALID, "ipvlan: has no effect with the type %s",
+			interface_type_names[i->type.v]);
+	if (i->source_routing.v && i->vrf)
+		return err_set(err, ERR_INVALID,
+			"sourceRouting: an interface in a VRF has a table already: remove one "
+			"of them");
+	if (i->source_routing.v && (mode == ADDRESSING_SLAAC || mode == ADDRESSING_UNNUMBERED))
+		other = "sourceRouting";
+	else if (i->addresses.n &&
+		 (mode == ADDRESSING_INHERIT || mode == ADDRESSING_UNNUMBERED))
+		other = "addresses";
+	else if (i->address_pool && mode != ADDRESSING_STATIC && mode != ADDRESSING_SLAAC)
+		other = "addressPool";
+	if (other)
+		return err_set(err, ERR_INVALID, "addressing: %s and %s exclude each other",
+			addressing_names[mode], other);
+	return 0;
+}
+REC_DESC(rec_interface_options, struct interface_options, "interface", interface_fields,
+	check_interface, "the interface in the pod, as ip(8) sets it");
+
+const struct interface_options *config_interface(const struct device_config *config)
+{
+	static const struct interface_options none = {0};
+
+	return config && config->interface ? config->interface : &none;
+}
+
+const char *config_mac(const struct device_config *config)
+{
+	return config && config->vf && config->vf->mac ? config->vf->mac
+						       : config_interface(config)->mac;
+}
+
+enum interface_type config_interface_type(const struct device_config *config)
+{
+	const struct interface_options *i = config_interface(config);
+
+	if (i->type.set)
+		return i->type.v;
+	if (i->ipvlan)
+		return INTERFACE_IPVLAN;
+	return config && config->vlan.v ? INTERFACE_VLAN : INTERFACE_PASSTHROUGH;
+}
+
+bool config_has_addresses(const struct device_config *config)
+{
+	const struct interface_options *i = config_interface(config);
+
+	return i->addresses.n || i->address_pool ||
+	       (i->addressing.v != ADDRESSING_STATIC &&
+		       i->addressing.v != ADDRESSING_UNNUMBERED);
+}
+
+bool config_has_routing(const struct device_config *config)
+{
+	return config && (config->routes.n > 0 || config_has_addresses(config));
+}

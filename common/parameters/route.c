@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The parameters `routes`, `rules` and `neighbors`. */
+#include <string.h>
+
+#include "common/parameters/parameter.h"
+#include "common/record/check.h"
+
+PARTS_OF(route_fields){
+	PARAMETER_PART("route $",
+		REC_STR(struct route_option, destination, "destination", REC_REQUIRED,
+			MAX_ADDRESS_TEXT, check_ip_destination,
+			"subnet, or \"default\", whose family is that of the gateway")),
+	PARAMETER_PART(" via $", REC_STR(struct route_option, gateway, "gateway", REC_OPTIONAL,
+					 MAX_ADDRESS_TEXT, check_ip_address, "next hop")),
+	PARAMETER_PART(" from $",
+		REC_STR(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+			check_ip_address, "preferred source address")),
+	PARAMETER_PART(" with scope $",
+		REC_INT(struct route_option, scope, "scope", REC_OPTIONAL, 0, 254,
+			"of IPv4, by its number: 0 global, 253 link, 254 host")),
+	PARAMETER_PART(" in table $",
+		REC_INT(struct route_option, table, "table", REC_OPTIONAL, 0, UINT32_MAX,
+			"0: the main table, or that of the interface's VRF")),
+	PARAMETER_PART(
+		" with metric $", REC_INT(struct route_option, metric, "metric", REC_OPTIONAL,
+					  0, UINT32_MAX, "the lowest one is used")),
+	PARAMETER_PART(" with MTU $", REC_INT(struct route_option, mtu, "mtu", REC_OPTIONAL,
+					      MTU_MIN, MTU_MAX, "of the path")),
+	PARAMETER_PART(
+		" with MSS $", REC_INT(struct route_option, adv_mss, "advMSS", REC_OPTIONAL, 1,
+				       MTU_MAX, "TCP segment size to announce")),
+	PARAMETER_PART(
+		" on the link", REC_BOOL(struct route_option, on_link, "onLink", REC_OPTIONAL,
+					"the gateway is on the link even if no subnet has it")),
+};
+
+static int check_route(const void *rec, struct err *err)
+{
+	const struct route_option *r = rec;
+	const bool is_default = strcmp(r->destination, "default") == 0;
+
+	if (r->gateway && !is_default && is_ipv6(r->gateway) != is_ipv6(r->destination))
+		return err_set(err, ERR_INVALID,
+			"gateway: %s and %s are not of the same family", r->gateway,
+			r->destination);
+	if (r->gateway && r->source && is_ipv6(r->gateway) != is_ipv6(r->source))
+		return err_set(err, ERR_INVALID, "source: %s and %s are not of the same family",
+			r->source, r->gateway);
+	if (r->scope.v != 0 && r->gateway)
+		return err_set(err, ERR_INVALID, "scope: a route with a gateway has scope 0");
+	return 0;
+}
+REC_DESC(rec_route_option, struct route_option, "a route", route_fields, check_route,
+	"a route by the interface");
+
+bool route_is_default(const struct route_option *route)
+{
+	struct ip_prefix subnet;
+
+	return !ip_prefix_parse(route->destination, &subnet) || subnet.length == 0;
+}
+
+bool route_is_ipv6(const struct route_option *route)
+{
+	return is_ipv6(route->destination) ||
+	       (strcmp(route->destination, "default") == 0 &&
+		       (is_ipv6(route->gateway) || is_ipv6(route->source)));
+}
+
+PARTS_OF(rule_fields){
+	PARAMETER_PART(
+		" $", REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
+			      "0 or unset: the next free one before the main table's")),
+	PARAMETER_PART(" from $", REC_STR(struct rule_option, source, "source", REC_OPTIONAL,
+					  MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
+	PARAMETER_PART(
+		" to $", REC_STR(struct rule_option, destination, "destination", REC_OPTIONAL,
+				 MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
+	PARAMETER_PART(" with mark $", REC_INT(struct rule_option, mark, "mark", REC_OPTIONAL,
+					       0, UINT32_MAX, "firewall mark")),
+	PARAMETER_PART(" and mask $", REC_INT(struct rule_option, mask, "mask", REC_OPTIONAL, 0,
+					      UINT32_MAX, "of the mark")),
+	PARAMETER_PART(" for what comes in here",
+		REC_BOOL(struct rule_option, incoming, "incoming", REC_OPTIONAL,
+			"only what comes in by the interface")),
+	PARAMETER_PART(" uses table $",
+		REC_INT(struct rule_option, table, "table", REC_OPTIONAL, 0, UINT32_MAX,
+			"where to look; 0 or unset: the main table")),
+};
+
+static int check_rule(const void *rec, struct err *err)
+{
+	const struct rule_option *r = rec;
+
+	if (r->source && r->destination && is_ipv6(r->source) != is_ipv6(r->destination))
+		return err_set(err, ERR_INVALID,
+			"destination: %s and %s are not of the same family", r->destination,
+			r->source);
+	if (r->mask.set && !r->mark.set)
+		return err_set(err, ERR_INVALID, "mask: has no mark");
+	return 0;
+}
+REC_DESC(rec_rule_option, struct rule_option, "a rule", rule_fields, check_rule,
+	"a rule of policy routing");
+
+PARTS_OF(neighbor_fields){
+	PARAMETER_PART("neighbor $",
+		REC_STR(struct neighbor_option, destination, "destination", REC_REQUIRED,
+			MAX_ADDRESS_TEXT, check_ip_address, "IP address")),
+	PARAMETER_PART(" at $", REC_STR(struct neighbor_option, mac, "hardwareAddr", REC_MAC, 0,
+					check_mac, "its MAC address")),
+	PARAMETER_PART(" answered for by the interface",
+		REC_BOOL(struct neighbor_option, proxy, "proxy", REC_OPTIONAL,
+			"answer for this address on the interface")),
+};
+
+static int check_neighbor(const void *rec, struct err *err)
+{
+	const struct neighbor_option *n = rec;
+
+	if (!n->mac == !n->proxy.v)
+		return err_set(err, ERR_INVALID, "hardwareAddr: needed, unless proxy is true");
+	return 0;
+}
+REC_DESC(rec_neighbor_option, struct neighbor_option, "a neighbor", neighbor_fields,
+	check_neighbor, "a permanent entry of the neighbor table");

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * CEL is not evaluated. A class is of a pool if one of its selectors requires `pool == "NAME"` and has
+ * no operator that could undo that. Otherwise its name decides, as for netclaim-run.
+ */
+#include "statctl/known_pools.h"
+
+#include <string.h>
+
+#include "common/record/spelling.h"
+
+#define SPACE " \t\r\n"
+
+void known_pools_init(struct known_pools *all)
+{
+	*all = (struct known_pools){
+		.index = json_object(), .of_class = json_object(), .missing = json_object()};
+}
+
+/* --- their devices ------------------------------------------------------------------------ */
+
+/* The filter shows in the examples. An encoded record does not tell an empty list from an absent one. */
+static struct known_pool *find_or_add(struct known_pools *all, const struct pool *pool)
+{
+	cleanup_buf struct buf key = BUF_INIT;
+	struct pool rest = *pool;
+	const json_t *at;
+
+	rest.filter = NULL;
+	rest.attributes = NULL;
+	rec_pack(&rec_pool, &rest, &key);
+	for (size_t i = 0; i < pool->limits.n; i++)
+		for (size_t k = 0; k < rec_limit.n_fields; k++)
+			buf_puts(&key,
+				rec_is_given(rec_field_at(&rec_limit, k), &pool->limits.v[i])
+					? "1"
+					: "0");
+	at = json_object_getn(all->index, key.data, key.len);
+	if (at)
+		return &all->v[json_integer_value(at)];
+	(void)json_object_setn_new_nocheck(
+		all->index, key.data, key.len, json_integer((json_int_t)all->n));
+	all->v = xrealloc(all->v, all->n + 1, sizeof(*all->v));
+	all->v[all->n] = (struct known_pool){.address_pools = json_object()};
+	rec_copy(&rec_pool, &all->v[all->n].pool, &rest);
+	all->has_limits |= pool->limits.n > 0;
+	return &all->v[all->n++];
+}
+
+static void add_example(
+	struct known_pools *all, struct known_pool *to, const struct example *example)
+{
+	struct examples *list = &to->examples;
+	cleanup_buf struct buf key = BUF_INIT;
+
+	buf_printf(
+		&key, "%td %s %d", to - all->v, example->manager->name, example->is_unlikely);
+	rec_pack(&rec_device, &example->device, &key);
+	if (json_object_getn(all->index, key.data, key.len))
+		return;
+	(void)json_object_setn_new_nocheck(all->index, key.data, key.len, json_null());
+	list->v = xrealloc(list->v, list->n + 1, sizeof(*list->v));
+	list->v[list->n] = *example;
+	rec_copy(&rec_device, &list->v[list->n++].device, &example->device);
+}
+
+/* An administrator may have bound a function to vfio-pci. The filter says whether that is expected. */
+static void add_with_drivers(struct known_pools *all, struct known_pool *to,
+	const struct strlist *drivers, const struct example *example)
+{
+	struct example bound = *example;
+	size_t n_vfio = 0;
+
+	for (size_t i = 0; i < drivers->n; i++)
+		n_vfio += spelling_is_same_driver(drivers->v[i], DRIVER_VFIO);
+	if (!(example->manager->kinds & KINDS_VFIO) || drivers->n == 0 || n_vfio < drivers->n)
+		add_example(all, to, example);
+	if (!(example->manager->kinds & KINDS_VFIO) || (drivers->n > 0 && n_vfio == 0))
+		return;
+	bound.is_unlikely = drivers->n == 0;
+	bound.device.kernel_if_name = NULL;
+	bound.device.attributes = packed_take(json_pack("{s{ss} s{ss}}", "driver", "string",
+		DRIVER_VFIO, "resource.kubernetes.io/pciBusID", "string", "0000:00:00.0"));
+	add_example(all, to, &bound);
+	free(bound.device.attributes);
+}
+
+void known_pools_add(struct known_pools *all, const struct node_config *config)
+{
+	const struct pool_list *pools = &config->spec.pools;
+	struct examples examples = {0};
+
+	examples_list(config, &examples);
+	for (size_t i = 0; i < pools->pools.n; i++) {
+		const struct pool *pool = &pools->pools.v[i];
+		struct known_pool *known = find_or_add(all, pool);
+
+		for (size_t k = 0; k < config->spec.address_pools.pools.n; k++)
+			(void)json_object_set_new(known->address_pools,
+				config->spec.address_pools.pools.v[k].name, json_null());
+		for (size_t k = 0; k < examples.n; k++)
+			if (pool_match_example(
+				    pool, examples.v[k].manager, &examples.v[k].device))
+				add_with_drivers(
+					all, known, &pool->filter->drivers, &examples.v[k]);
+	}
+	examples_fini(&examples);
+}
+
+char *pool_why_empty(const struct node_config *config, const struct examples *examples,
+	const struct pool *pool)
+{
+	if (!pool->filter)
+		return NULL;
+	for (size_t i = 0; i < examples->n; i++)
+		if (pool_match_example(pool, examples->v[i].manager, &examples->v[i].device))
+			return NULL;
+	for (size_t i = 0; i < pool->filter->device_managers.n; i++) {
+		const struct manager_type *manager =
+			manager_type_parse(pool->filter->device_managers.v[i]);
+
+		if (!config_section(config, manager))
+			return xasprintf("it is for manager %s, and deviceManagerConfigs.%s "
+					 "does not have \"enabled: true\"",
+				manager->name, manager->section);
+	}
+	return xstrdup("its filter matches nothing that deviceManagerConfigs offers: compare "
+		       "the names, and see that enabled and count are set");
+}
+
+/* --- their classes ------------------------------------------------------------------------ */
+
+/* The caller's; NULL: the expression does not say. */
+static char *pool_of_expression(const char *expression)
+{
+	static const char *const spellings[] = {".pool", "[\"pool\"]", "['pool']"};
+
+	if (strstr(expression, "||") || strstr(expression, "!(") || strchr(expression, '?'))
+		return NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(spellings); i++) {
+		for (const char *at = expression; (at = strstr(at, spellings[i]));) {
+			at += strlen(spellings[i]);
+			at += strspn(at, SPACE);
+			if (!str_has_prefix(at, "=="))
+				continue;
+			at += 2 + strspn(at + 2, SPACE);
+			if ((*at == '"' || *at == '\'') && strchr(at + 1, *at))
+				return xmemdup0(at + 1, (size_t)(strchr(at + 1, *at) - at - 1));
+		}
+	}
+	return NULL;
+}
+
+/* *ret_is_ours: a selector names the driver. */
+static char *pool_of_class(const json_t *class, const char *driver, bool *ret_is_ours)
+{
+	const json_t *selector;
+	char *pool = NULL;
+	size_t i;
+
+	*ret_is_ours = false;
+	json_array_foreach (
+		json_object_get(json_object_get(class, "spec"), "selectors"), i, selector) {
+		const char *expression = json_string_value(
+			json_object_get(json_object_get(selector, "cel"), "expression"));
+
+		if (!expression || !strstr(expression, driver))
+			continue;
+		*ret_is_ours = true;
+		pool = pool ? pool : pool_of_expression(expression);
+	}
+	return pool;
+}
+
+/* Appends to the list that has this name in the object. */
+static void append(json_t *lists, const char *name, json_t *element)
+{
+	if (!json_object_get(lists, name))
+		(void)json_object_set_new(lists, name, json_array());
+	(void)json_array_append_new(json_object_get(lists, name), element);
+}
+
+static void add_class(struct known_pools *all, size_t at, const char *class)
+{
+	strlist_add(&all->v[at].classes, class);
+	append(all->of_class, class, json_integer((json_int_t)at));
+	(void)json_object_del(all->missing, class);
+}
+
+void known_pools_find_classes(
+	struct known_pools *all, const json_t *classes, const char *driver)
+{
+	json_t *selecting = json_object(), *selected = json_object(),
+	       *class; /* pool -> [class, ...]; class -> pool */
+	const char *name;
+	size_t k;
+
+	json_object_foreach ((json_t *)(uintptr_t)classes, name, class) {
+		bool is_ours;
+		cleanup_free char *pool = pool_of_class(class, driver, &is_ours);
+
+		if (pool) {
+			(void)json_object_set_new(selected, name, json_string(pool));
+			append(selecting, pool, json_string(name));
+		} else if (is_ours && all->has_limits) {
+			strlist_add(&all->unknown, name);
+		}
+	}
+	if (all->n > 0)
+		(void)json_object_update(all->missing, selected);
+	for (size_t i = 0; i < all->n; i++) {
+		cleanup_free char *long_name = xasprintf("%s.%s", all->v[i].pool.name, driver);
+		const char *const by_name[] = {all->v[i].pool.name, long_name};
+
+		for (k = 0; k < ARRAY_SIZE(by_name); k++)
+			if (!json_object_get(selected, by_name[k])) {
+				add_class(all, i, by_name[k]);
+				strlist_remove(&all->unknown, by_name[k]);
+			}
+		json_array_foreach (json_object_get(selecting, all->v[i].pool.name), k, class)
+			add_class(all, i, json_string_value(class));
+	}
+	json_decref(selecting);
+	json_decref(selected);
+}
+
+void known_pools_fini(struct known_pools *all)
+{
+	for (size_t i = 0; i < all->n; i++) {
+		rec_fini(&rec_pool, &all->v[i].pool);
+		strlist_fini(&all->v[i].classes);
+		examples_fini(&all->v[i].examples);
+		json_decref(all->v[i].address_pools);
+	}
+	free(all->v);
+	json_decref(all->index);
+	json_decref(all->of_class);
+	json_decref(all->missing);
+	strlist_fini(&all->unknown);
+}
