@@ -239,7 +239,8 @@ _vlans_
 
 _addressPools_, _subnets_
 	The address pools that a device may use, and the subnets of its static addresses. If only one of
-	them is given, the other counts as empty.
+	them is given, the other counts as empty. With either, the device takes no address from a
+	router, and a claim can set its MAC address or GUID only if _parameters_ lists that.
 
 _parameters_
 	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_.

@@ -150,15 +150,16 @@ Control characters in names do not reach the terminal.
 	reads them, see *netclaim*(5). The command checks ResourceClaims,
 	ResourceClaimTemplates, DeviceClasses, CiliumNetworkDriverNodeConfigs and
 	CiliumNetworkDriverClusterConfigs (but not their node selectors), and passes over all
-	others. Address ranges that two NodeConfigs in the files share are a mistake.
+	others.
 
 	The structure of claims, templates and classes is checked as the API server does, but
 	expressions in CEL are not compiled, and of labels and annotations only the types are checked.
 
-	If a configuration in the files has pools with _limits_, claims are held against them. With
-	*--policy* the command prints the limits as a ValidatingAdmissionPolicy instead of its report.
-	It finds a request's pool by its class: by a selector that requires _pool == "NAME"_, or else by
-	the class's name.
+	With a configuration among the files, each request is held against its pool as a node would:
+	against the kinds of devices that the pool can have, its _allowedDrivers_ and _limits_, and the
+	address pools. The command finds a request's pool by its class: by a selector that requires
+	_pool == "NAME"_, or else by the class's name. With *--policy* it prints the limits as
+	ValidatingAdmissionPolicies instead of its report.
 
 	For each request it shows what the parameters of its DeviceClass and of the claim do
 	together; the class must be in one of the files. Parameters in the form of another
@@ -166,12 +167,16 @@ Control characters in names do not reach the terminal.
 	not checked, and mentioned once; a driver's name that is _netclaim_, or nearly that of *--driver*,
 	is a mistake. Mistakes go to standard error, all at once, each with
 	file, line and field. Parameters that fit no kind of device, or not into the claim's status, are
-	refused; whether a certain device supports them is known on its node only.
+	refused; whether a certain adapter supports them is known on its node only.
 
-	An accepted object can have warnings, which do not change the exit status. Each names the
-	file, the line and the remedy. They go to standard error, or with *-o json* and *-o yaml* into
-	the object's list _warnings_; *--policy* leaves them out. The command warns of:
+	An accepted object can have warnings, which change the exit status only with *--strict*. Each
+	names the file, the line and the remedy. They go to standard error, or with *-o json* and
+	*-o yaml* into the object's list _warnings_; *--policy* alone leaves them out. The command warns of:
 
+	- a setting of a configuration that has no effect, and a pool that can take no device
+	- address ranges that two NodeConfigs in the files share
+	- a DeviceClass that selects a pool which no configuration in the files has
+	- parameters that only a device bound to vfio-pci beforehand takes, if the pool does not ask for one
 	- a static address in a ResourceClaimTemplate or a DeviceClass, which every pod gets
 	- a static address for a request of several devices that are not a bond
 	- the same static address in two ResourceClaims with the same _vlan_, or with none; the
@@ -266,7 +271,10 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 *--policy*
 	With *check*: print the limits of the pools as a ValidatingAdmissionPolicy and its binding, in
-	YAML or JSON. Nothing is printed if the files have a mistake.
+	YAML or JSON; many limits make several. Nothing is printed if the files have a mistake.
+
+*--strict*
+	With *check*: a warning makes the exit status 1, too.
 
 *-w*, *--watch*
 	With *devices* and *allocations*: print lines like the command *watch*, for the rows
@@ -319,7 +327,7 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 *1*
 	Failure: statd cannot be reached, refuses the request, or exits. From *check*: an object has
-	a mistake. From *multus*: a network has no device or the wrong one, or the pod does not start.
+	a mistake, or with *--strict* a warning. From *multus*: a network has no device or the wrong one, or the pod does not start.
 	From *settle*: the daemons cannot stop yet.
 
 *2*

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
+#include "common/record/json_member.h"
 #include "statctl/address_warnings.h"
 #include "statctl/commands.h"
 #include "statctl/policy.h"
@@ -48,13 +49,6 @@ struct checking {
 };
 
 /* --- files ------------------------------------------------------------------------------------ */
-
-static const char *text_at(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
 
 static void add_class(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {

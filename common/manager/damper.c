@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/damper.h"
 
+#include "common/base/util.h"
+
 #define GRACE_MS  4000 /* an adapter that is reset has its carrier again after some two seconds */
 #define MAX_DROPS 3    /* with as many it is a fault at once */
 #define HOLD_MS   4000 /* for each drop, */

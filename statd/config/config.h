@@ -49,7 +49,7 @@ struct node_config {
 	 * manager.hello. */
 	json_t *sections;
 	/* What is valid but cannot be meant, each with its place. A node reports it and runs, because
-	 * earlier releases did; `statctl check` refuses it. */
+	 * earlier releases did; `statctl check` warns of it. */
 	struct strlist doubts;
 };
 

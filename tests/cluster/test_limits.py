@@ -6,7 +6,6 @@ import collections
 import json
 import random
 import re
-import subprocess
 
 import pytest
 import yaml
@@ -14,34 +13,16 @@ import yaml
 import limit_cases as cases
 import netclaim as nc
 from cluster_netclaim import RESOURCE, ClusterNetclaim
-from procs import BUILD, wait_for
+from limit_cases import configuration, statctl_check, valid_pool
+from procs import wait_for
 
 pytestmark = pytest.mark.needs_root
 
 POOLS = 12
 ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
+LABEL = "app.kubernetes.io%2Fcomponent%3Dlimits"
 MANAGERS = {"sriov": {"enabled": True}}
-
-
-def statctl_check(objects, *options):
-    text = "\n".join(map(json.dumps, objects))
-    argv = [BUILD / "statctl", "check", *options, "-"]
-    return subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
-
-
-def configuration(pools):
-    found = nc.config(MANAGERS, pools)
-    found["spec"]["addressPools"] = cases.ADDRESS_POOLS
-    return found
-
-
-def valid_pool(rng, name):
-    while True:
-        pool = cases.random_pool(rng, name)
-        done = statctl_check([configuration([pool])])
-        if done.returncode == 0:
-            return pool
-        assert "which is also final" in done.stderr
 
 
 def refusal_of_server(cluster, claim):
@@ -61,15 +42,17 @@ def policy_in_the_cluster(cluster, monkeypatch):
     def apply(pools, classes):
         closed = {"name": marker, "filter": {}, "limits": [{"namespaces": ["nobody"]}]}
         done = statctl_check([configuration([*pools, closed]), *classes], "--policy")
-        assert (done.returncode, done.stderr) == (0, "")
-        for found in yaml.safe_load(done.stdout)["items"]:
+        assert done.returncode == 0, done.stderr
+        for found in yaml.load(done.stdout, yaml.CSafeLoader)["items"]:
             plural = "policies" if found["kind"].endswith("Policy") else "policybindings"
+            copy = json.dumps(found, separators=(",", ":"))  # as kubectl apply keeps one
+            found["metadata"]["annotations"] = {LAST_APPLIED: copy}
             cluster.ok("POST", f"{ADMISSION}/validatingadmission{plural}", found)
         wait_for(lambda: refusal_of_server(cluster, probe), 60, "the policy")
 
     yield apply
     for plural in "policybindings", "policies":
-        cluster.api("DELETE", f"{ADMISSION}/validatingadmission{plural}/netclaim-limits")
+        cluster.ok("DELETE", f"{ADMISSION}/validatingadmission{plural}?labelSelector={LABEL}")
     wait_for(lambda: not refusal_of_server(cluster, probe), 60, "the end of the policy")
 
 
@@ -130,7 +113,9 @@ def test_all_agree(cluster, apply_policy, procs, rundir, seed, count):
         assert bool(refusal_of_server(cluster, claim)) == bool(refusal), about
         if refusal:
             assert verdict["mistakes"][0]["message"].partition(": ")[2] in refusal, about
-            seen[re.search(r"limits\[\d+\]\.(\w+)|no entry", refusal)[1]] += 1
+            seen[
+                re.search(r"limits\[\d+\]\.(\w+)|no entry|which limits addresses", refusal)[1]
+            ] += 1
         else:
             alone = node.try_claim(namespace, "free", request, of_class)[1]
             assert cases.outside(cases.entry_for(pool, namespace), config, alone) == [], about
@@ -139,6 +124,32 @@ def test_all_agree(cluster, apply_policy, procs, rundir, seed, count):
     node.manager.close()
     assert seen["accepted"] > count / 5 and seen["invalid"] < count / 10, seen
     assert {"vlans", "subnets", "addressPools", "parameters", "final"} <= set(seen), seen
+
+
+@pytest.mark.parametrize("tenants", [60, 1024])
+def test_policy_for_many_tenants(cluster, apply_policy, tenants):
+    """The namespaces that exist are among those of the first, a middle and the last entry."""
+    names = [f"team-{n}" for n in range(tenants)]
+    for at, namespace in zip((0, tenants // 2, -1), cases.NAMESPACES, strict=True):
+        names[at] = namespace
+    limits = [
+        {"namespaces": [name], "vlans": [100 + n], "final": ["vf.trust"]}
+        | {"subnets": [f"10.{n // 250}.{n % 250}.0/24"]}
+        for n, name in enumerate(names)
+    ]
+    apply_policy([{"name": "fast", "filter": {}, "limits": limits}], [])
+
+    def refusal(namespace, vlan):
+        request = {"name": "nic", "exactly": {"deviceClassName": "fast"}}
+        spec = {"devices": {"requests": [request], "config": [cases.opaque({"vlan": vlan})]}}
+        claim = {"apiVersion": cases.V1, "kind": "ResourceClaim", "spec": spec}
+        return refusal_of_server(
+            cluster, claim | {"metadata": {"name": "c", "namespace": namespace}}
+        )
+
+    for namespace in cases.NAMESPACES:
+        wait_for(lambda namespace=namespace: refusal(namespace, 99), 60, "the policy")
+        assert not refusal(namespace, 100 + names.index(namespace))
 
 
 def test_limit_that_changes(cluster, procs, rundir):

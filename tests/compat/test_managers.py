@@ -69,6 +69,7 @@ def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, 
     with node.claim(OF_POOL) as use:
         index, (address,) = link_in(use.pod)["ifindex"], addresses_of(use.pod)
         update(node, new)
+        use.attach()  # as nrihookd reports the pods that run
         with node.claim(OF_POOL, 1) as other:
             assert addresses_of(other.pod) != [address]
         assert (link_in(use.pod)["ifindex"], addresses_of(use.pod)) == (index, [address])

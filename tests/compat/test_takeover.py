@@ -16,7 +16,12 @@ from updated_node import TABLES, VF, Pod, UpdatedNode
 pytestmark = pytest.mark.needs_root
 
 SHARE = {"share": "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa", "capacity": {"rxQueues": "1"}}
-RECORDED_TIMES = (".ReadySince", ".AttachedSince")  # a status does not have them
+RECORDED_TIMES = (
+    ".ReadySince",
+    ".AttachedSince",
+    ".StateSince",
+    ".LeftSince",
+)  # a status does not have them
 FROM_POOL = {"podIfName": "net1", "interface": {"addressPool": "lan"}}
 
 
@@ -103,6 +108,12 @@ def test_claims_are_taken_over(node, old, new, by_records):
         node.event(RUN, pod)
         pod.check()
     node.sysfs.remove_netdev(VF, "vf0")  # as the kernel does when the link leaves
+    if not by_records and any("State" in row for row in node.rows()):
+        node.stop()  # it shows what only its records have, so it must start without them, too
+        shutil.rmtree(node.state_dir)
+        node.start(old, running)
+        linked = sum(bool(pod.given_links()) for pod in running)
+        wait_for(lambda: sum(row["State"] == "attached" for row in node.rows()) >= linked)
     shown, links = node.shown(pods), {pod: pod.given_links() for pod in pods}
     node.stop()
     if not by_records:

@@ -103,6 +103,8 @@ class Claim:
 
 
 class Netclaim:
+    statd_program = "statd"
+
     def __init__(self, procs, directory, configuration=None):
         self.procs = procs
         self.directory = directory
@@ -132,7 +134,7 @@ class Netclaim:
         nrihookd runs."""
         waits = () if "--prepare-wait" in more else ("--prepare-wait", "0")
         at_once = () if "--status-delay" in more else ("--status-delay", "20")
-        statd = self.procs.start("statd", "--config", self.config_path, "--claims-dir", self.claims_dir,
+        statd = self.procs.start(self.statd_program, "--config", self.config_path, "--claims-dir", self.claims_dir,
                                  "--runtime-dir", self.runtime_dir, "--user", STATD_USER,
                                  "--log-level", "debug", *waits, *at_once, *more, via=via)
         statd.wait_log(": ready$")

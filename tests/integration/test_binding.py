@@ -133,10 +133,14 @@ def test_refusal_names_its_cause(node, spoil, message):
     [
         ({}, VFIO, "pool lan does not allow vfio-pci: add it to the pool's allowedDrivers"),
         (ALLOWS, {"driver": "igb_uio"}, "driver: must be vfio-pci"),
-        (ALLOWS, VFIO | {"interface": {"mtu": 1400}}, "parameters.interface: device"),
-        (ALLOWS, VFIO | {"rdma": True}, "a function on vfio-pci has no RDMA device"),
+        (
+            ALLOWS,
+            VFIO | {"interface": {"mtu": 1400}},
+            "interface.mtu: is for devices with an interface",
+        ),
+        (ALLOWS, VFIO | {"rdma": True}, "rdma: is for VFs with a kernel driver"),
         ({}, {"rdmaUmad": True}, 'needs "rdma: true"'),
-        ({}, {"vf": {"guid": GUID}}, "is of Ethernet: set vf.mac"),
+        ({}, {"vf": {"guid": GUID}}, "vf.guid: is for VFs of InfiniBand"),
         (ALLOWS | {"vfioInterface": "cdev"}, VFIO, "CONFIG_VFIO_DEVICE_CDEV"),
     ],
 )
@@ -248,6 +252,7 @@ def test_lock_is_recorded_before_the_port_is_written(node, background, driver):
         store(function, what, value)
         if what == "mac" and value != NO_MAC:
             function.adapter.driver.store = store
+            statd.expected = True
             statd.signal(signal.SIGKILL)
 
     function.adapter.driver.store = store_and_kill
@@ -270,9 +275,7 @@ def test_infiniband_is_offered_by_name(node):
 def test_infiniband_guid(node):
     function, _ = start(node, "mlx5-infiniband", pool={"offer": ["infiniBandFunctions"]})
     before = picture(node, function)
-    assert "vlan: function 0000:3b:02.0 is of InfiniBand" in refusal(
-        node.use(function, {"vlan": 5})
-    )
+    assert "is a VF of InfiniBand" in refusal(node.use(function, {"vlan": 5}))
     with node.use(function, {"vf": {"guid": GUID}, "podIfName": "ib0"}) as use:
         wanted = int(GUID.replace(":", ""), 16)
         assert (function.port.node_guid, function.port.port_guid) == (wanted, wanted)

@@ -161,7 +161,7 @@ def test_child_that_the_pod_has_disguised(node):
         ({}, {"interface": {"type": "VLAN"}}, "a VLAN interface needs its ID"),
         ({}, {"interface": IPVLAN, "vlan": 5}, "use a parent that is in the VLAN"),
         ({}, {"interface": IPVLAN | {"hardwareAddr": MAC}}, "has the address of its parent"),
-        ({}, {"vf": {"trust": True}}, "are no virtual functions"),
+        ({}, {"vf": {"trust": True}}, "vf: is for VFs, and device lan-0 is a macvlan"),
         ({}, {"podIfName": "eth0"}, "eth0"),
         ({}, {"ethtool": {"features": {"no-such": True}}}, "no-such"),
         ({}, {"routes": [{"destination": "10.244.0.1/32"}]}, "routes[0]"),

@@ -323,12 +323,12 @@ def test_device_twice_in_one_claim(at):
      ["interfaceSysctlIPv4", "net.ipv4.conf.net1.arp_filter", "only the part behind the interface: arp_filter"]),
     ({"podIfName": "net1", "interfaceSysctlIPv6": {"net1.accept_ra": "1"}},
      ["interfaceSysctlIPv6", "only the part behind the interface: accept_ra"]),
-    ({"podIfNam": "net1"}, ["podIfNam", "these are: podIfName, ipv4Addr, ipv6Addr, vlan, interfaceSysctlIPv4, interfaceSysctlIPv6",
+    ({"podIfNam": "net1"}, ["podIfNam", "these are: podIfName, bond, interface, routes",
                             "did you mean podIfName?"]),
     ({"Vlann": 42}, ["Vlann", "did you mean vlan?"]),
     ({"mtu": 9000}, ["mtu", "is not a field"]),
     ({"podIfName": "net1", "podifname": "net2"}, ["podIfName", "podifname", "twice"]),
-    ({"vlan": 42}, ["vlan", "device dummy1", "manager dummy have no VLAN"]),
+    ({"vlan": 42}, ["vlan", "device dummy1", "is a virtual interface of the host"]),
 ])
 def test_wrong_parameters_touch_nothing(at, parameters, words):
     c = at.claim("c1", [result("dummy0"), result("dummy1", "b")], config=[opaque(parameters, ["b"])])

@@ -237,7 +237,7 @@ def test_only_its_own_devices_are_set_up(statd, manager, host):
 
 def test_vlan_is_refused_before_anything_is_touched(statd, manager, host):
     for vlan in (0, 7):
-        assert statd.refused("invalid", "device.setup", alloc(config={"vlan": vlan})).startswith("vlan: ")
+        assert statd.refused("invalid", "device.setup", alloc(config={"vlan": vlan})).startswith("parameters.vlan: ")
     assert "dummy0" not in host.links()
 
 

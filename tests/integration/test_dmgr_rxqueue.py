@@ -251,7 +251,7 @@ def test_allocation_that_is_not_one_queue(node, capacity, words):
 
 
 def test_vlan(node):
-    assert "devices of manager rxQueue have no VLAN" in node.refused(
+    assert "device nic0 is a receive queue" in node.refused(
         node.claim("a", SHARES[0], config=[opaque({"vlan": 5})]))
 
 

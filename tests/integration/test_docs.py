@@ -63,8 +63,8 @@ def test_options(builddir, program):
 def test_commands(builddir):
     text = help_of(builddir, "statctl").split("Commands:\n")[1]
     commands = re.findall(r"^  (\w+(?: \[\w+\](?:\.\.\.)?)?)  +", text, re.MULTILINE)
-    documented = re.findall(r"^\*(\w+)\*( \[_\w+_\](?:\.\.\.)?)?$", section(page("statctl.1"), "COMMANDS"), re.MULTILINE)
-    assert [name + operand.replace("_", "") for name, operand in documented] == commands
+    documented = re.findall(r"^\*(\w+)\*( \[[_*]\w+[_*]\](?:\.\.\.)?)?$", section(page("statctl.1"), "COMMANDS"), re.MULTILINE)
+    assert [name + re.sub("[_*]", "", operand) for name, operand in documented] == commands
 
 
 @pytest.mark.parametrize("name", [path.stem for path in sorted((ROOT / "man").glob("*.scd"))])

@@ -80,13 +80,14 @@ def test_reasons(procs, rundir):
     ],
 )
 def test_what_cannot_be_meant(procs, rundir, managers, given, words):
-    """A node runs with it and says so; the check refuses it."""
+    """A node runs with it and says so; the check warns of it."""
     node = PoolsNode(procs, rundir, {"p": given}, managers)
     assert any(words in note for note in node.status()["notes"])
     node.statd.wait_log("the configuration probably has a mistake")
     assert ("sriov does not have" in node.statctl("pools")) == bool(managers)
     done = node.run_statctl("check", node.config_path)
-    assert done.returncode == 1 and words in done.stderr
+    assert done.returncode == 0 and done.stderr.startswith("warning: ") and words in done.stderr
+    assert node.run_statctl("check", "--strict", node.config_path).returncode == 1
 
 
 def test_names_stay_text(procs, rundir):

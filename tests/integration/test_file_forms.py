@@ -181,7 +181,7 @@ SLIPS = {
     "podIfName: must be a text, not a boolean: put it in quotes": ("net1", "on"),
     "is the octal number 8": ("podIfName: net1", "vlan: 010"),
     "is more than a sysctl": ("podIfName: net1", "interfaceSysctlIPv4: {net.ipv4.x: 1}"),
-    "are no receive queues|no interface of their own": (
+    "is for receive queues": (
         "podIfName: net1",
         "{rxQueue: {allTraffic: true}, interface: {mtu: 1400}}",
     ),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """k8s/ without a cluster: the forms of configuration against what statd itself accepts and understands,
 and whether the manifests fit together. tests/cluster has the same cases with real servers."""
+import json
 import re
 import subprocess
 
@@ -10,7 +11,7 @@ import yaml
 from crd_form import Form, Refused, nodes
 from manifest_cases import (CASES, CHANGES, CLUSTER_CONFIGS, DEFAULTED, DRIVER, NODE_CONFIGS, PUBLISHED,
                             PUBLISHED_CLAIMS, cluster_config, definition, documents, node_config)
-from procs import ROOT
+from procs import BUILD, ROOT
 from statd_reads import refusal, understood
 
 MANIFESTS = sorted(str(path.relative_to(ROOT / "k8s")) for path in (ROOT / "k8s").rglob("*.yaml")
@@ -348,9 +349,8 @@ def test_operator():
 
 
 def device_parameters():
-    source = (ROOT / "common/parameters/link_options.c").read_text()
-    start = source.index("FIELDS_OF(device_config_fields)")
-    return set(re.findall(r'"(\w+)", (?:REC_|")', source[start:source.index("\n};", start)]))
+    schema = json.loads(subprocess.check_output([BUILD / "statctl", "schema"]))
+    return set(schema["definitions"]["parameters"]["properties"])
 
 
 @pytest.mark.parametrize("path", EXAMPLES)

@@ -57,9 +57,9 @@ def test_function_of_a_virtual_machine_goes_and_returns(node):
         use.pod.ip("link set net1 address 02:00:00:00:00:66 alias mine")
     assert node.link(nic) == before
     assert "10.9.0.9/24" in node.world.node.ip("address show ens6")
-    with pytest.raises(mprpc.Error, match="has no port of its own"):
+    with pytest.raises(mprpc.Error, match="vlan: is for VFs .* is a whole NIC"):
         node.use(nic, {"vlan": 5}).prepare()
-    with pytest.raises(mprpc.Error, match="request a device of manager macvlan"):
+    with pytest.raises(mprpc.Error, match="type: is for macvlan, ipvlan and VLAN interfaces"):
         node.use(nic, {"interface": {"type": "IPVLAN"}}).prepare()
     node.use(nic, {"interface": {"type": "Passthrough"}}).prepare()
 
@@ -67,6 +67,7 @@ def test_function_of_a_virtual_machine_goes_and_returns(node):
 def test_what_is_not_offered_has_a_note(node):
     used, free = add(node, "lan0"), add(node, "lan1")
     node.world.node.ip("route add default dev lan0 table 7")
+    node.world.node.ip("rule add fwmark 7 table 7")
     node.start(nics=["lan*", "eth9", UPLINK])
     assert list(node.offered()) == [free.device]
     node.wait_note(f"{used.address} is not offered: the node uses it: it has a default route")

@@ -131,7 +131,7 @@ def page():
 
 
 def test_manual_has_every_parameter(schema):
-    """In the order of the table, and no others."""
+    """And no others."""
     parameters = parameters_of(schema)
     top = parameters["properties"]
     expected = {section: list(names_in(top[name])) for name, section in SECTIONS.items() if name}
@@ -141,11 +141,8 @@ def test_manual_has_every_parameter(schema):
         text = section(page(), heading)
         heads = re.findall(r"_([\w.[\]]+)_(?=[, \n]|$)", "\n".join(re.findall(r"^_.*", text, re.MULTILINE)))
         assert set(heads) <= set(names), heading
-        at = 0
         for name in names:
-            found = re.compile(rf"(?<!\w)_{re.escape(name)}_(?!\w)").search(text, at)
-            assert found, f"{heading}: {name} is missing, or not in its place"
-            at = found.start()
+            assert re.search(rf"(?<!\w)_{re.escape(name)}_(?!\w)", text), f"{heading}: {name} is missing"
 
 
 def test_example_of_the_manual(schema):

@@ -542,8 +542,8 @@ def test_wide(fake, statctl):
     assert statctl.ok("--no-headers", "-o", "wide", "devices").split() == [
         "vf", "dummy", "fast-net", "ens1f0v0", "prepared", "ens1f0", "0000:03:00.1", "iavf", "1", "ok", *users]
     assert statctl.ok("--no-headers", "-o", "wide", "allocations").split() == [
-        "vf", "fast-net", *users, "prepared", "-", "-", "dummy", "uid-1", UID, "podIfName=net1", "vlan=7",
-        "interfaceSysctlIPv4.arp_filter=1", "interface.mtu=9000", "interface.addresses=[{\"address\":\"10.0.0.2/24\"}]"]
+        "vf", "fast-net", *users, "prepared", "-", "-", "dummy", "uid-1", UID, "podIfName=net1", "interface.mtu=9000",
+        "interface.addresses=[{\"address\":\"10.0.0.2/24\"}]", "interfaceSysctlIPv4.arp_filter=1", "vlan=7"]
 
 
 def test_faults(fake, statctl):
@@ -881,7 +881,7 @@ def test_explain_what_nobody_knows(setting):
     done = setting.statctl.run("explain", "nothing")
     assert done.returncode == 1
     assert done.stderr.startswith("statctl: this node has no device, and knows no recent claim or pod nothing. ")
-    assert "  node         degraded: netnsd is not connected\n" in done.stdout
+    assert "  node         degraded: netnsd is not connected; start netclaim-netnsd.service" in done.stdout
 
 
 def test_history_is_bounded(setting):
@@ -1178,7 +1178,7 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 31 and len(commands) == 16
+    assert len(options) == 32 and len(commands) == 16
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:
@@ -1187,7 +1187,7 @@ def test_completion_is_complete(statctl):
         if command == "check":  # and the files of this directory
             assert found > options
         else:
-            assert found == options | (tables if takes_table else set())
+            assert found == options | (tables if takes_table else {"config"} if command == "schema" else set())
 
 
 def test_completion_of_parts(tmp_path):

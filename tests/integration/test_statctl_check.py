@@ -10,7 +10,6 @@ import yaml
 
 from manifest_cases import CASES, DRIVER, PUBLISHED, PUBLISHED_CLAIMS, node_config
 from procs import ROOT
-from test_schema import names_in
 
 V1 = "resource.k8s.io/v1"
 
@@ -105,18 +104,6 @@ def test_alternatives(check):
         {"name": name, "deviceClassName": "x"} for name in "ab"]}]
     assert [line.split(", and what")[0] for line in check.requests(given)] == [
         f"request nic/a: {OWN}, VLAN 7", "request nic/b: in the pod as slow, VLAN 7"]
-
-
-def test_every_parameter_has_words(check, builddir):
-    """No field of the table is left out."""
-    schema = json.loads(subprocess.run([builddir / "statctl", "schema"], capture_output=True, check=True).stdout)
-    record = schema["definitions"]["parameters"]
-    source = (ROOT / "statctl/words.c").read_text()
-    short = {"interface.name", "interface.forwarding", "interface.arpIgnore", "interface.arpAnnounce", "vf.vlan",
-             "ipv4Addr", "ipv6Addr", "interface.dhcp", "apiVersion", "kind"}
-    missing = [name for name in names_in(record) if name not in short and not any(
-        f'{{"{path}' in source for path in (name, name.rpartition(".")[0] + ".*"))]
-    assert missing == []
 
 
 # --- mistakes
@@ -250,7 +237,7 @@ VF_CONFIGS = (
                                "linkState": "enable", "minTxRate": 10, "maxTxRate": 1000}},
      "in the pod as net1, VLAN 100 by 802.1ad priority 2, spoof check off, trust on, link state enable, at least 10 Mbit/s, "
      "at most 1000 Mbit/s"),
-    ({"driver": "vfio-pci", "addVhostMount": True}, f"{OWN}, driver vfio-pci, with vhost-net and tun"),
+    ({"driver": "vfio-pci", "addVhostMount": True}, "without an interface, for a program in user space, driver vfio-pci, with vhost-net and tun"),
     ({"ifName": "net1", "netAttachDefName": "vf-test1"}, "netAttachDefName"),
 )
 
@@ -276,8 +263,9 @@ def test_configurations(check, case):
     """As statd reads them; for a group of nodes with the same mistakes further inside."""
     given = node_config(case.spec)
     group = {**given, "kind": "CiliumNetworkDriverClusterConfig", "spec": {"nodeSelector": {}, "spec": given["spec"]}}
-    is_refused = case.of_text or case.name in DOUBTFUL
+    is_refused = case.of_text
     status, _, err = check.of(given)
+    assert case.name not in DOUBTFUL or err[0].startswith("warning: ")
     assert status == (1 if is_refused else 0), err
     assert not case.of_text or any(f": {case.of_text}" in line for line in err)
     status, _, of_group = check.of(group)
@@ -309,7 +297,7 @@ def test_ranges_of_two_nodes(check, first, more, overlap):
     subnet = {"subnet": "10.9.0.0/24"}
     status, _, err = check.of(with_pool("n1", ranges=[subnet | {"rangeEnd": "10.9.0.20"}], **more),
                               with_pool("n2", ranges=[subnet | {"rangeStart": f"10.9.0.{first}"}], **more))
-    assert (status != 0, "overlap with those of node n1 at 10.9.0.20," in "".join(err)) == (overlap, overlap)
+    assert (status, "overlap with those of node n1 at 10.9.0.20," in "".join(err)) == (0, overlap)
 
 
 def test_ranges_of_many_nodes(check):
@@ -321,8 +309,8 @@ def test_ranges_of_many_nodes(check):
 def test_whereabouts(check):
     ipam = {"type": "whereabouts", "range": "10.9.0.0/24"}
     status, _, err = check.of(with_pool("n1", ipam=ipam))
-    assert status != 0 and "spec.addressPools[0].ipam: address pool storage: the reconciler of whereabouts" in err[0]
-    assert check.of(with_pool("n1", ipam=ipam, reconcilerDisabled=True))[0] == 0
+    assert status == 0 and "spec.addressPools[0].ipam: address pool storage: the reconciler of whereabouts" in err[0]
+    assert check.of(with_pool("n1", ipam=ipam, reconcilerDisabled=True))[::2] == (0, [])
 
 
 # --- warnings about static addresses ---

@@ -3,8 +3,11 @@
 is within its limits."""
 
 import ipaddress
+import json
+import subprocess
 
 import netclaim as nc
+from procs import BUILD
 
 V1 = "resource.k8s.io/v1"
 VF_CONFIG = {"apiVersion": "sriovnetwork.k8snetworkplumbingwg.io/v1alpha1", "kind": "VfConfig"}
@@ -74,6 +77,27 @@ def random_pool(rng, name):
     limits = [random_limit(rng) | {"namespaces": [n]} for n in some(rng, NAMESPACES, 2)]
     limits += [random_limit(rng)] * (not limits or rng.random() < 0.8)
     return {"name": name, "filter": {"ifNames": [name]}, "limits": limits}
+
+
+def statctl_check(objects, *options):
+    text = "\n".join(map(json.dumps, objects))
+    argv = [BUILD / "statctl", "check", *options, "-"]
+    return subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
+
+
+def configuration(pools):
+    found = nc.config({"sriov": {"enabled": True}}, pools)
+    found["spec"]["addressPools"] = ADDRESS_POOLS
+    return found
+
+
+def valid_pool(rng, name):
+    while True:
+        pool = random_pool(rng, name)
+        done = statctl_check([configuration([pool])])
+        if done.returncode == 0:
+            return pool
+        assert "which is also final" in done.stderr
 
 
 def spelt(rng, name):

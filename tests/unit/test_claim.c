@@ -200,7 +200,7 @@ static const struct refusal {
 	{{.results = RESULT("a", "pf2v0", "") ", " RESULT("b", "pf2", "")},
 		"device pf2 cannot be used beside pf2v0, which this claim has"},
 	{{.results = RESULT("net", "pf2", ""), .configs = CONFIG("", "'vlan': 7")},
-		"parameters.vlan: device pf2 is a physical function"},
+		"interfaces, and device pf2 is a physical function"},
 	/* capacities */
 	{{.results = SHARE("s1", "'other': '1'")},
 		"request net, device rxq0: consumedCapacity.other: device rxq0 has no such capacity"},
@@ -236,14 +236,10 @@ static const struct refusal {
 	/* parameters */
 	{{.configs = CONFIG("", "'podIfNam': 'net1'")},
 		AT_NET CONFIG_AT "parameters.podIfNam: is not a field of device configuration; these "
-				 "are: podIfName, ipv4Addr, ipv6Addr, vlan, interfaceSysctlIPv4, interfaceSysctlIPv6, "
-				 "neighborSysctlIPv4, neighborSysctlIPv6, requireQueueLease, interface, "
-				 "routes, rules, neighbors, ethtool, vf, rxQueue, bond, driver, addVhostMount, rdma, rdmaUmad; did you mean podIfName?"},
+				 "are: podIfName, bond, interface, routes"},
 	{{.results = RESULT("net", "vf0", ""), .configs = CONFIG("'net'", "'vlann': 42")},
 		"request net, device vf0: " CONFIG_AT "parameters.vlann: is not a field of device "
-		"configuration; these are: podIfName, ipv4Addr, ipv6Addr, vlan, interfaceSysctlIPv4, "
-		"interfaceSysctlIPv6, neighborSysctlIPv4, neighborSysctlIPv6, requireQueueLease, interface, "
-		"routes, rules, neighbors, ethtool, vf, rxQueue, bond, driver, addVhostMount, rdma, rdmaUmad; did you mean vlan?"},
+		"configuration; these are: podIfName, bond"},
 	{{.configs = CONFIG("", "'podIfName': 'a', 'podifname': 'b'")},
 		"parameters.podIfName: is there twice: podifname is the same name"},
 	{{.configs = "{'source': 'FromClass', 'opaque': {'driver': '" DRIVER
@@ -258,9 +254,9 @@ static const struct refusal {
 	{{.configs = CONFIG("", "'vlan': 4095")},
 		AT_NET CONFIG_AT "parameters.vlan: 4095 is out of range 0..4094"},
 	{{.configs = CONFIG("", "'vlan': 42")},
-		AT_NET "parameters.vlan: devices of manager dummy have no VLAN"},
+		AT_NET "parameters.vlan: is for VFs of Ethernet and for macvlan, ipvlan and VLAN interfaces, and device dummy0 is a virtual"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'vlan': 0")},
-		"request net, device rxq0: parameters.vlan: devices of manager rxQueue have no VLAN"},
+		"request net, device rxq0: parameters.vlan: is for VFs of Ethernet"},
 	{{.configs = CONFIG("", "'interfaceSysctlIPv4': {'net.ipv4.conf.net1.arp_filter': '1'}")},
 		AT_NET "parameters.interfaceSysctlIPv4: \"net.ipv4.conf.net1.arp_filter\" is more than "
 		       "a sysctl of the interface: only the part behind the interface: arp_filter"},
@@ -282,14 +278,14 @@ static const struct refusal {
 		"request net, device vf0: parameters.vf: minTxRate: 100 is more than maxTxRate, 50"},
 	/* parameters for another kind of device */
 	{{.configs = CONFIG("", "'vf': {'trust': true}")},
-		AT_NET "parameters.vf: devices of manager dummy are no virtual functions"},
+		AT_NET "parameters.vf: is for VFs, and device dummy0 is a virtual interface of the host"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'interface': {'mtu': 1400}")},
-		"request net, device rxq0: parameters.interface: devices of manager rxQueue have no interface "
+		"request net, device rxq0: parameters.interface: is for devices with an interface "
 		"of their own"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'ethtool': {'fec': ['off']}")},
-		"parameters.ethtool: devices of manager rxQueue"},
+		"parameters.ethtool: is for devices with an interface of their own, and device rxq0 is a receive queue"},
 	{{.results = RESULT("net", "vfio0", ""), .configs = CONFIG("", "'routes': [{'destination': 'default'}]")},
-		"request net, device vfio0: parameters.routes: device vfio0 has no interface"},
+		"request net, device vfio0: parameters.routes: is for devices with an interface of their own, and device vfio0 is a VF with a driver for user space"},
 	/* of two devices in one pod */
 	{{.results = NET ", " RESULT("b", "dummy1", ""), .configs = CONFIG("", "'interface': {'addresses': ['10.0.0.2/24']}")},
 		"request b, device dummy1: parameters.interface.addresses[0]: device dummy0 has 10.0.0.2/24 in "
