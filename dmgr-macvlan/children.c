@@ -211,9 +211,7 @@ static int check_siblings(
 	struct link_mark mark;
 	struct err why;
 
-	for (size_t i = 0; i < m->children.n; i++) {
-		const struct child *other = &m->children.v[i];
-
+	LIST_FOR_EACH (const struct child, other, &m->children) {
 		if (strcmp(other->parent, s->parent) != 0 ||
 			check_sibling(s, other, &why) == 0 ||
 			strcmp(other->mark, d->mark) == 0 ||

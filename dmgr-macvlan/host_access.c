@@ -174,9 +174,7 @@ static int add_pod_neighbors(const struct access *a, const struct child *child,
 	struct link_neighbor node = {.proto = LINK_PROTO};
 
 	memcpy(node.mac, a->link.mac, sizeof(node.mac));
-	for (size_t i = 0; i < a->routes.n; i++) {
-		const struct host_route *route = &a->routes.v[i];
-
+	LIST_FOR_EACH (const struct host_route, route, &a->routes) {
 		if (route->child != child || route->refusal ||
 			has_own_neighbor(config, route->source))
 			continue;
@@ -193,9 +191,7 @@ static int check_routed(
 	char address[IP_TEXT_SIZE];
 	bool has_route = false;
 
-	for (size_t i = 0; i < routes->n; i++) {
-		const struct host_route *route = &routes->v[i];
-
+	LIST_FOR_EACH (const struct host_route, route, routes) {
 		if (route->child == child && route->refusal)
 			return err_set(err, ERR_CONFLICT, "no route to %s: %s",
 				ip_format(route->address, address), route->refusal);
@@ -308,12 +304,9 @@ static bool on_far_macvlan(void *ctx, const struct link_info *link)
 {
 	const struct macvlan *m = ctx;
 
-	for (size_t i = 0; i < m->children.n; i++) {
-		struct child *c = &m->children.v[i];
-
+	LIST_FOR_EACH (struct child, c, &m->children)
 		if (c->place == PLACE_UNKNOWN && strcasecmp(c->mac, link->mac) == 0)
 			c->place = PLACE_POD;
-	}
 	return false;
 }
 
@@ -373,9 +366,7 @@ bool host_access_converge(struct macvlan *m, struct device_list *inventory)
 		manager_note(&m->host, inventory, LOG_WARN, err.message);
 		again = true;
 	}
-	for (size_t i = 0; i < m->config.ifaces.n; i++) {
-		const struct macvlan_iface *iface = &m->config.ifaces.v[i];
-
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
 		/* a missing parent has a note already, and the kernel reports its return */
 		if (!iface->host_access.v || converge_parent(m, iface->parent, &err) == 0 ||
 			err.sys == ENODEV)

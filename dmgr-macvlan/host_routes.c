@@ -187,14 +187,11 @@ static void refuse_routed_elsewhere(
 {
 	char address[IP_TEXT_SIZE];
 
-	for (size_t i = 0; i < routes->n; i++) {
-		struct host_route *route = &routes->v[i];
-
+	LIST_FOR_EACH (struct host_route, route, routes)
 		if (!route->refusal && !route->has_route &&
 			!nl_host_is_on_link(host, parent, ip_format(route->address, address)))
 			route->refusal =
 				"the node has the address itself, or another route to it";
-	}
 }
 
 static int delete_other_neighbors(

@@ -44,9 +44,7 @@ void parents_watch(const struct macvlan *m)
 
 	for (size_t i = 0; i < m->parents.n; i++)
 		indexes[n++] = m->parents.v[i].ifindex;
-	for (size_t i = 0; i < m->children.n; i++) {
-		const struct child *c = &m->children.v[i];
-
+	LIST_FOR_EACH (const struct child, c, &m->children) {
 		is_missing |= c->waits_for_parent;
 		if (c->parent_ifindex && !is_configured_parent(m, c->parent_ifindex))
 			indexes[n++] = c->parent_ifindex;
@@ -78,8 +76,7 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 {
 	const bool is_up = !report->is_gone && report->flags & IFF_UP;
 
-	for (size_t i = 0; i < m->children.n; i++) {
-		struct child *c = &m->children.v[i];
+	LIST_FOR_EACH (struct child, c, &m->children) {
 		const bool is_own = c->parent_ifindex == report->ifindex;
 
 		if (is_own && (report->is_gone ||

@@ -124,9 +124,7 @@ static int check_vlan(
 
 	if (nl_link_find_all(host, adds_tags, NULL, &links, err) < 0)
 		return -1;
-	for (size_t i = 0; i < links.n; i++) {
-		struct link_info *link = &links.v[i];
-
+	LIST_FOR_EACH (struct link_info, link, &links) {
 		if (link->vlan && link->vlan != vlan)
 			continue;
 		if (segment_is_above(host, link, parent->ifindex, vlan, &is_above, err) < 0)

@@ -268,8 +268,7 @@ static void note_taken_vlans(struct macvlan *m, const char *parent, struct devic
 {
 	struct link_mark mark;
 
-	for (size_t i = 0; i < m->children.n; i++) {
-		const struct child *c = &m->children.v[i];
+	LIST_FOR_EACH (const struct child, c, &m->children) {
 		cleanup_free char *text = NULL;
 
 		if (c->type != CHILD_VLAN || strcmp(c->parent, parent) != 0 ||

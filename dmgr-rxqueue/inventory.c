@@ -188,8 +188,7 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSE
 		return converged;
 	ports = xcalloc(n, sizeof(*ports));
 	ret->devices.v = xcalloc(n, sizeof(*ret->devices.v));
-	for (size_t i = 0; i < n; i++) {
-		const struct rxqueue_iface *iface = &r->config.ifaces.v[i];
+	ARRAY_FOR_EACH (const struct rxqueue_iface, iface, r->config.ifaces.v, n) {
 		struct err why;
 
 		if (look(r, iface, &ports[n_ports], ret, &why) < 0) {

@@ -89,13 +89,10 @@ struct reservation *reservation_of_share(struct rxqueue *r, const struct manager
 {
 	const struct rxqueue_state *s = d->state;
 
-	for (size_t i = 0; i < r->reservations.n; i++) {
-		struct reservation *v = &r->reservations.v[i];
-
+	LIST_FOR_EACH (struct reservation, v, &r->reservations)
 		if (str_equal(v->if_name, s->if_name) &&
 			str_equal(v->share_id, d->alloc->share_id))
 			return v;
-	}
 	return NULL;
 }
 
@@ -104,13 +101,10 @@ const struct reservation *reservation_of_queue(
 {
 	const struct reservation *found = NULL;
 
-	for (size_t i = 0; i < r->reservations.n; i++) {
-		const struct reservation *v = &r->reservations.v[i];
-
+	LIST_FOR_EACH (const struct reservation, v, &r->reservations)
 		if (v->queue == queue && is_of(v, link) &&
 			(!found || v->ifindex == link->ifindex))
 			found = v;
-	}
 	return found;
 }
 
@@ -125,8 +119,7 @@ void reservations_of_link(
 static const struct reservation *find_rival(
 	const struct rxqueue *r, const struct reservation *of)
 {
-	for (size_t i = 0; i < r->reservations.n; i++) {
-		const struct reservation *v = &r->reservations.v[i];
+	LIST_FOR_EACH (const struct reservation, v, &r->reservations) {
 		const bool is_same_link = v->ifindex && v->ifindex == of->ifindex;
 
 		if (v->queue == of->queue &&

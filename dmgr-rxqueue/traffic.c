@@ -37,13 +37,10 @@ int traffic_read(struct nl *nl, const char *if_name, struct traffic *ret, struct
 	ret->has_tables = rc > 0;
 	if (rc < 0 || rules_read(nl, if_name, &ret->rules, err) < 0)
 		return -1;
-	for (size_t i = 0; i < ret->rules.n; i++) {
-		const struct rule *rule = &ret->rules.v[i];
-
+	LIST_FOR_EACH (const struct rule, rule, &ret->rules)
 		if (rule->spreads && !find_context(ret, rule->context) &&
 			add_context(ret, rule->context, err) < 0)
 			return -1;
-	}
 	return 0;
 }
 
@@ -73,13 +70,10 @@ int traffic_check(
 		return err_set(err, ERR_BUSY,
 			"the RSS table sends it the node's traffic (`ethtool -x %s`)",
 			t->rules.if_name);
-	for (size_t i = 0; i < t->rules.n; i++) {
-		const struct rule *rule = &t->rules.v[i];
-
+	LIST_FOR_EACH (const struct rule, rule, &t->rules)
 		if (!(own && rule_steers(rule, own, queue)) &&
 			check_rule(t, rule, queue, err) < 0)
 			return -1;
-	}
 	return 0;
 }
 

@@ -21,13 +21,10 @@ bool driver_leases(const struct rxqueue *r, const char *driver)
 
 static bool is_configured(const struct rxqueue *r, const struct link_info *link)
 {
-	for (size_t i = 0; i < r->config.ifaces.n; i++) {
-		const struct rxqueue_iface *iface = &r->config.ifaces.v[i];
-
+	LIST_FOR_EACH (const struct rxqueue_iface, iface, &r->config.ifaces)
 		if (strcmp(iface->if_name, link->name) == 0 ||
 			strlist_has(&link->altnames, iface->if_name))
 			return iface->header_split.v;
-	}
 	return false;
 }
 

@@ -70,8 +70,7 @@ static int choose_function(struct selftest *t, const struct pci_pf *pf, struct e
 
 	if (uppers_read(host, &uppers, err) < 0)
 		return -1;
-	for (size_t i = 0; i < t->s.scan.n_vfs; i++) {
-		const struct pci_vf *vf = &t->s.scan.vfs[i];
+	ARRAY_FOR_EACH (const struct pci_vf, vf, t->s.scan.vfs, t->s.scan.n_vfs) {
 		cleanup_link_info struct link_info link = {0};
 
 		if (vf->why || strcmp(vf->pf_addr, pf->addr) != 0 ||

@@ -428,8 +428,7 @@ static void batch_start(struct batch *batch)
 
 	/* one more, so that the batch is not answered before all its work has begun */
 	batch->n_open = 1;
-	for (size_t i = 0; i < n; i++) {
-		struct work *work = &batch->works[i];
+	ARRAY_FOR_EACH (struct work, work, batch->works, n) {
 		bool busy;
 
 		if (work->error)

@@ -306,12 +306,9 @@ uint64_t grpc_call_left_ms(const struct grpc_call *call)
 static const struct grpc_method *find_method(
 	const struct grpc_service *service, const char *path, size_t len)
 {
-	for (size_t i = 0; i < service->n_methods; i++) {
-		const struct grpc_method *m = &service->methods[i];
-
+	ARRAY_FOR_EACH (const struct grpc_method, m, service->methods, service->n_methods)
 		if (strlen(m->path) == len && memcmp(m->path, path, len) == 0)
 			return m;
-	}
 	return NULL;
 }
 

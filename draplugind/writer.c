@@ -180,8 +180,7 @@ static int find_content(const struct writer *w, const struct claim_ref *claim,
 		.host_path = metadata_host_path(&w->metadata, claim, prepared, request),
 		.container_path = metadata_container_path(&w->metadata, claim, prepared->pod_claim_name, request),
 	};
-	for (size_t i = 0; i < prepared->devices.n; i++) {
-		const struct prepared_device *device = &prepared->devices.v[i];
+	LIST_FOR_EACH (const struct prepared_device, device, &prepared->devices) {
 		cleanup_free char *of = metadata_request(device->request);
 
 		if (strcmp(of, request) != 0)

@@ -150,12 +150,9 @@ static const char *gateway_of(const struct cni_answer *answer, const struct cni_
 {
 	if (route->gateway || route->scope.v != 0)
 		return route->gateway;
-	for (size_t i = 0; i < answer->ips.n; i++) {
-		const struct cni_ip *ip = &answer->ips.v[i];
-
+	LIST_FOR_EACH (const struct cni_ip, ip, &answer->ips)
 		if (ip->gateway && is_ipv6(ip->gateway) == is_ipv6(route->destination))
 			return ip->gateway;
-	}
 	return NULL;
 }
 
@@ -167,9 +164,7 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 			strlist_add(&ret->gateways, answer->ips.v[i].gateway);
 	}
 	ret->routes.v = xcalloc(answer->routes.n, sizeof(*ret->routes.v));
-	for (size_t i = 0; i < answer->routes.n; i++) {
-		const struct cni_route *route = &answer->routes.v[i];
-
+	LIST_FOR_EACH (const struct cni_route, route, &answer->routes) {
 		ret->routes.v[ret->routes.n++] = (struct route_option){
 			.destination = xstrdup(route->destination),
 			.gateway = xstrdup_opt(gateway_of(answer, route)),

@@ -329,13 +329,10 @@ static int write_sysctls(const void *ctx, struct err *err)
 {
 	const struct sysctl_job *job = ctx;
 
-	for (size_t i = 0; i < job->sysctls->settings.n; i++) {
-		const struct sysctl_setting *s = &job->sysctls->settings.v[i];
-
+	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
 		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
 			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
 				job->sysctls->if_name, s->leaf, s->value);
-	}
 	return 0;
 }
 

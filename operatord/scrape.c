@@ -50,11 +50,8 @@ static void put_stopped(const struct scraping *to)
 static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s))
 {
 	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = c->hh.next)
-		for (size_t i = 0; i < c->spec.n_supplies; i++) {
-			const struct supply *s = &c->spec.supplies[i];
-
+		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
 			metric_put(to->out, to->metric, VALUES(c->name, s->pool, s->is_v6 ? "ipv6" : "ipv4"), value(s));
-		}
 }
 
 static double free_of(const struct supply *s)

@@ -331,8 +331,7 @@ static uint64_t facts_of(const struct config *c, const char *ledger_problem)
 		c->contested ? (uintptr_t)c->contested->owner : 0, (uintptr_t)c->obstacle,
 		c->obstacle ? c->obstacle->version : 0};
 
-	for (size_t i = 0; i < c->spec.n_supplies; i++) {
-		const struct supply *s = &c->spec.supplies[i];
+	ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies) {
 		const uint64_t more[] = {facts[0], s->n_short, s->n_short ? (uintptr_t)s->short_node : 0, s->n_retired > 0};
 
 		facts[0] = hash_bytes_64(more, sizeof(more));

@@ -38,9 +38,7 @@ void address_warnings_add_pools(
 
 	if (!w->gateways)
 		w->gateways = json_object();
-	for (size_t i = 0; i < pools->pools.n; i++) {
-		const struct address_pool *pool = &pools->pools.v[i];
-
+	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
 		for (size_t k = 0; k < pool->ranges.n; k++)
 			if (pool->ranges.v[k].gateway)
 				(void)json_object_set_new(w->gateways,

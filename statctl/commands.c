@@ -76,8 +76,7 @@ const struct command *command_find(const char *name, struct err *err)
 void commands_help(struct buf *out)
 {
 	buf_puts(out, "Commands:");
-	for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
-		const struct command *c = &commands[i];
+	ARRAY_FOR_EACH (const struct command, c, commands, ARRAY_SIZE(commands)) {
 		cleanup_free char *usage = xasprintf(
 			"%s%s%s", c->name, c->operands ? " " : "", c->operands ? c->operands : "");
 

@@ -16,9 +16,7 @@ static struct use use_of(const char *device, const struct table_list_result *row
 {
 	struct use use = {0};
 
-	for (size_t i = 0; i < rows->allocations.n; i++) {
-		const struct alloc_row *a = &rows->allocations.v[i];
-
+	LIST_FOR_EACH (const struct alloc_row, a, &rows->allocations) {
 		if (strcmp(a->device_name, device) != 0)
 			continue;
 		use.rows[alloc_state(a)]++;
@@ -159,9 +157,7 @@ static void show_folded(const struct table_list_result *rows, const struct devic
 	cleanup_buf struct buf names = BUF_INIT;
 	size_t n = 0;
 
-	for (size_t i = 0; i < rows->devices.n; i++) {
-		const struct device_row *d = &rows->devices.v[i];
-
+	LIST_FOR_EACH (const struct device_row, d, &rows->devices) {
 		if (!is_idle(d, rows) || strcmp(d->manager, first->manager) != 0 ||
 			!str_equal(d->note, first->note))
 			continue;

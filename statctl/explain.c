@@ -186,9 +186,7 @@ static size_t explain_claims(const struct request *r, const struct facts *f)
 		explain_claim(a, f);
 		n++;
 	}
-	for (size_t i = 0; i < f->history.entries.n; i++) {
-		const struct history_entry *e = &f->history.entries.v[i];
-
+	LIST_FOR_EACH (const struct history_entry, e, &f->history.entries) {
 		if (!e->claim_uid || has_row(f, e->claim_uid) ||
 			(!is_claim(r, e->namespace, e->claim_name, e->claim_uid) &&
 				!is_claim(r, e->namespace, e->pod_name, e->pod_uid)))
@@ -206,9 +204,7 @@ static size_t explain_monitors(const struct request *r, const struct facts *f)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < f->monitors.monitors.n; i++) {
-		const struct monitor_row *m = &f->monitors.monitors.v[i];
-
+	LIST_FOR_EACH (const struct monitor_row, m, &f->monitors.monitors) {
 		if (strcmp(m->device_name, r->operands[0]) != 0 &&
 			!is_claim(r, m->claim_namespace, m->claim_name, m->claim_uid) &&
 			!is_claim(r, m->claim_namespace, m->pod_name, m->pod_uid))
@@ -227,9 +223,7 @@ static size_t explain_monitors(const struct request *r, const struct facts *f)
 /* Its claims are explained besides. */
 static size_t explain_pod(const struct request *r, const struct facts *f)
 {
-	for (size_t i = 0; i < f->history.entries.n; i++) {
-		const struct history_entry *e = &f->history.entries.v[i];
-
+	LIST_FOR_EACH (const struct history_entry, e, &f->history.entries) {
 		if (e->claim_uid || !is_claim(r, e->namespace, e->pod_name, e->pod_uid))
 			continue;
 		output_line(TINT_HEAD, "pod %s/%s", e->namespace ? e->namespace : "",
@@ -245,9 +239,7 @@ static size_t explain_pod(const struct request *r, const struct facts *f)
 
 static size_t explain_pool(const struct request *r, const struct facts *f)
 {
-	for (size_t i = 0; i < f->pools.pools.n; i++) {
-		const struct pool_status *p = &f->pools.pools.v[i];
-
+	LIST_FOR_EACH (const struct pool_status, p, &f->pools.pools) {
 		if (strcmp(p->name, r->operands[0]) != 0)
 			continue;
 		output_line(TINT_HEAD, "pool %s", p->name);
@@ -293,11 +285,8 @@ static void show_rescue(const struct device_row *d, const struct facts *f)
 	const struct manager_type *manager = manager_type_parse(d->manager);
 	bool is_unfinished = false;
 
-	for (size_t i = 0; i < f->rows.allocations.n; i++) {
-		const struct alloc_row *a = &f->rows.allocations.v[i];
-
+	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations)
 		is_unfinished |= strcmp(a->device_name, d->name) == 0 && a->unfinished.v;
-	}
 	if (is_unfinished && manager)
 		output_field("rescue", TINT_NONE,
 			"correct the cause, then 'systemctl restart netclaim-%s': the device is restored at once, and pods keep theirs",
@@ -312,9 +301,7 @@ static bool find_missing(const struct facts *f, const char *name, struct device_
 {
 	static char note[] = "its manager does not report the device any more: no other claim can get it";
 
-	for (size_t i = 0; i < f->rows.allocations.n; i++) {
-		const struct alloc_row *a = &f->rows.allocations.v[i];
-
+	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations) {
 		if (strcmp(a->device_name, name) != 0)
 			continue;
 		*ret = (struct device_row){.name = a->device_name, .manager = a->manager, .note = note};

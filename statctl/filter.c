@@ -69,9 +69,7 @@ void filter_rows(const struct request *r, struct table_list_result *rows)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < rows->devices.n; i++) {
-		struct device_row *d = &rows->devices.v[i];
-
+	LIST_FOR_EACH (struct device_row, d, &rows->devices) {
 		if (filter_device(r, d, rows))
 			rows->devices.v[n++] = *d;
 		else
@@ -79,9 +77,7 @@ void filter_rows(const struct request *r, struct table_list_result *rows)
 	}
 	rows->devices.n = n;
 	n = 0;
-	for (size_t i = 0; i < rows->allocations.n; i++) {
-		struct alloc_row *a = &rows->allocations.v[i];
-
+	LIST_FOR_EACH (struct alloc_row, a, &rows->allocations) {
 		if (filter_allocation(r, a))
 			rows->allocations.v[n++] = *a;
 		else

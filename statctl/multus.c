@@ -79,9 +79,7 @@ static void print_config(const struct assigned *a)
 
 static void print_findings(const struct findings *findings)
 {
-	for (size_t i = 0; i < findings->n; i++) {
-		const struct finding *f = &findings->v[i];
-
+	LIST_FOR_EACH (const struct finding, f, findings) {
 		output_line(level_tints[f->level], "%s: %s%s", f->about ? f->about : "pod", f->text,
 			f->level == FINDING_FATAL ? ". The pod does not start" : "");
 		if (f->remedy)
@@ -122,13 +120,10 @@ static json_t *encode(const json_t *pod, const struct assignment *a)
 
 	for (size_t i = 0; i < a->n; i++)
 		(void)json_array_append_new(networks, encode_network(&a->v[i]));
-	for (size_t i = 0; i < a->findings.n; i++) {
-		const struct finding *f = &a->findings.v[i];
-
+	LIST_FOR_EACH (const struct finding, f, &a->findings)
 		(void)json_array_append_new(findings,
 			json_pack("{ss ss* ss ss*}", "level", level_names[f->level], "about", f->about, "message", f->text,
 				"remedy", f->remedy));
-	}
 	return json_pack("{s{ss ss} so so}", "pod", "namespace", text_at(metadata, "namespace"), "name",
 		text_at(metadata, "name"), "networks", networks, "findings", findings);
 }

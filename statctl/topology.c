@@ -80,9 +80,7 @@ static size_t put_users(
 {
 	size_t users = 0;
 
-	for (size_t i = 0; i < rows->allocations.n; i++) {
-		const struct alloc_row *a = &rows->allocations.v[i];
-
+	LIST_FOR_EACH (const struct alloc_row, a, &rows->allocations) {
 		if (strcmp(a->device_name, d->name) != 0)
 			continue;
 		buf_printf(out, "%s %s: claim ", users++ ? "," : "", alloc_state_name(alloc_state(a)));

@@ -158,14 +158,11 @@ static void print_rows(const struct request *request, struct traffic_result *r)
 static const struct traffic_row *find_row(
 	const struct traffic_result *r, const struct traffic_row *row)
 {
-	for (size_t i = 0; i < r->allocations.n; i++) {
-		const struct traffic_row *other = &r->allocations.v[i];
-
+	LIST_FOR_EACH (const struct traffic_row, other, &r->allocations)
 		if (strcmp(other->device, row->device) == 0 &&
 			str_equal(other->share_id, row->share_id) &&
 			str_equal(other->claim_uid, row->claim_uid))
 			return other;
-	}
 	return NULL;
 }
 

@@ -40,8 +40,7 @@ static const char *const socket_names[SOCKET_MAX] = {
 
 static bool changes_pool_addresses(const struct table_commit *commit)
 {
-	for (size_t i = 0; i < commit->n_changes; i++) {
-		const struct table_change *change = &commit->changes[i];
+	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
 		const struct alloc_row *row = change->new_rec ? change->new_rec : change->old_rec;
 
 		if (config_interface(row->config)->address_pool)

@@ -155,12 +155,9 @@ static int add_narrow(scmp_filter_ctx filter, const struct privileges *p, struct
 	 * not receive any */
 	const struct scmp_arg_cmp self = {0, SCMP_CMP_EQ, (scmp_datum_t)getpid(), 0};
 
-	for (size_t i = 0; i < ARRAY_SIZE(narrow_syscalls); i++) {
-		const struct narrow *n = &narrow_syscalls[i];
-
+	ARRAY_FOR_EACH (const struct narrow, n, narrow_syscalls, ARRAY_SIZE(narrow_syscalls))
 		if (!str_is_one_of(n->name, p->syscalls, p->n_syscalls) && add_rule(filter, SCMP_ACT_ALLOW, n->name, &n->arg, err) < 0)
 			return -1;
-	}
 	if (p->uses_ethtool && add_rule(filter, SCMP_ACT_ALLOW, "ioctl", &ethtool, err) < 0)
 		return -1;
 	if (p->uses_rdma && add_rdma(filter, err) < 0)

@@ -33,6 +33,11 @@ void *array_grown(void *v, size_t n, size_t *max, size_t size);
 #define LIST_ADD(list, ...)                                                                    \
 	((list)->v = xrealloc((list)->v, (list)->n + 1, sizeof(*(list)->v)),                   \
 		(list)->v[(list)->n++] = (__VA_ARGS__))
+/* Loops over n elements at v, or over a struct with the members v and n, and declares `type *each`.
+ * The body must not add or remove elements. v may be NULL if n is 0. */
+#define ARRAY_FOR_EACH(type, each, v, n)                                                       \
+	for (type *each = (v), *each##_end = (n) ? each + (n) : each; each != each##_end; each++)
+#define LIST_FOR_EACH(type, each, list) ARRAY_FOR_EACH (type, each, (list)->v, (list)->n)
 char *xstrdup(const char *s) __attribute__((malloc, returns_nonnull));
 /* Returns NULL for NULL. */
 char *xstrdup_opt(const char *s);

@@ -59,8 +59,7 @@ static int find_near_link(struct nl *host, const struct node_net *net, const cha
 	struct ip ip = {0};
 
 	(void)ip_parse(address, &ip);
-	for (size_t i = 0; i < net->own.n; i++) {
-		const struct own_address *a = &net->own.v[i];
+	LIST_FOR_EACH (const struct own_address, a, &net->own) {
 		cleanup_link_info struct link_info link = {0};
 
 		if (ip_compare(a->subnet.first, ip) > 0 || ip_compare(ip, a->subnet.last) > 0 ||

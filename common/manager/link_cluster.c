@@ -126,8 +126,7 @@ static const struct link_route *find_own(const struct keeping *k, const struct i
 	const struct link_route *best = NULL;
 	int best_length = NO_ROUTE;
 
-	for (size_t i = 0; i < k->routes->n; i++) {
-		const struct link_route *route = &k->routes->v[i];
+	LIST_FOR_EACH (const struct link_route, route, k->routes) {
 		const int length = is_own(k, route) ? length_if_covers(route, to) : NO_ROUTE;
 
 		if (length > best_length ||
@@ -466,13 +465,10 @@ static int keep_subnet(const struct keeping *k, const char *text, int longest, s
 
 	if (is_ipv6(text) != k->v6 || !ip_prefix_parse(text, &subnet))
 		return 0;
-	for (size_t i = 0; i < k->config->rules.n; i++) {
-		const struct rule_option *rule = &k->config->rules.v[i];
-
+	LIST_FOR_EACH (const struct rule_option, rule, &k->config->rules)
 		if (diverts(rule, &subnet, longest) && keep_in_table(k, (uint32_t)rule->table.v,
 							       &subnet, text, longest, err) < 0)
 			return -1;
-	}
 	return is_taken(k, RT_TABLE_MAIN, &subnet, longest)
 		       ? keep_by_rules(k, &subnet, text, err)
 		       : 0;

@@ -232,13 +232,10 @@ static int route_by_source(const struct routing *r, struct err *err)
 
 	if (nl_address_list_all(r->pod, r->ifindex, &addresses, err) < 0)
 		return -1;
-	for (size_t i = 0; i < addresses.n; i++) {
-		const struct link_address *a = &addresses.v[i];
-
+	LIST_FOR_EACH (const struct link_address, a, &addresses)
 		if (a->scope < RT_SCOPE_LINK &&
 			(add_subnet(r, a, err) < 0 || add_source_rule(r, a, err) < 0))
 			return err_wrap(err, "address %s", a->local);
-	}
 	return fill_table(r, err);
 }
 

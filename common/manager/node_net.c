@@ -81,9 +81,7 @@ static bool span_has(struct ip_span span, struct ip ip)
 /* Routes are listed after addresses. DHCPv6 gives a /128, and a router names the subnet. */
 static void add_route(struct node_net *net, bool is_default, const struct own_address *route)
 {
-	for (size_t i = 0; i < net->own.n; i++) {
-		struct own_address *a = &net->own.v[i];
-
+	LIST_FOR_EACH (struct own_address, a, &net->own) {
 		if (a->ifindex != route->ifindex)
 			continue;
 		if (is_default) {

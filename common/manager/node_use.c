@@ -84,8 +84,7 @@ static int table_serves_node(
 	if (nl_rule_list(host, family, 0, &rules, err) < 0 ||
 		nl_address_list_all(host, ifindex, &own, err) < 0)
 		return -1;
-	for (size_t i = 0; i < rules.n; i++) {
-		const struct link_rule *rule = &rules.v[i];
+	LIST_FOR_EACH (const struct link_rule, rule, &rules) {
 		const bool is_of_link = is_own_address(&own, rule->source) ||
 					is_own_address(&own, rule->destination);
 

@@ -66,8 +66,7 @@ static int on_numbers(struct nl_msg *msg, void *ctx)
 {
 	const struct numbers *numbers = ctx;
 
-	for (size_t i = 0; i < numbers->n; i++) {
-		struct ethtool_number *number = &numbers->v[i];
+	LIST_FOR_EACH (struct ethtool_number, number, numbers) {
 		const struct nlattr *attr = nl_generic_find(msg, number->attr);
 
 		if (!number->is_wanted || !attr)
@@ -250,9 +249,7 @@ static int want_members(struct ethtool_bits *bits, const char *name, const char 
 {
 	bool can_change = false, is_on = false;
 
-	for (size_t i = 0; i < bits->n; i++) {
-		struct ethtool_bit *bit = &bits->v[i];
-
+	LIST_FOR_EACH (struct ethtool_bit, bit, bits) {
 		if (fnmatch(members, bit->name, 0) != 0)
 			continue;
 		is_on |= bit->is_on;

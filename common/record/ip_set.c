@@ -215,9 +215,7 @@ struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other
 {
 	struct ip_set common = {0};
 
-	for (size_t i = 0; i < set->n; i++) {
-		const struct ip_span *a = &set->v[i];
-
+	LIST_FOR_EACH (const struct ip_span, a, set) {
 		for (size_t at = search(other, a->first);
 			at < other->n && ip_compare(other->v[at].first, a->last) <= 0; at++) {
 			struct ip_span both = other->v[at];

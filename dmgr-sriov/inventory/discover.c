@@ -354,13 +354,10 @@ static void open_iface(
 /* Whether it is the link of a physical function that a pod has. */
 static bool is_in_pod(const struct sriov *s, const char *if_name)
 {
-	for (size_t i = 0; i < s->n_pfs; i++) {
-		const struct seen_pf *pf = &s->pfs[i];
-
+	ARRAY_FOR_EACH (const struct seen_pf, pf, s->pfs, s->n_pfs)
 		if (!pf->ifindex && held_by_claim(s, pf->addr) &&
 			(strcmp(pf->name, if_name) == 0 || strlist_has(&pf->altnames, if_name)))
 			return true;
-	}
 	return false;
 }
 
@@ -371,12 +368,9 @@ static int make_functions(struct sriov *s, struct strlist *notes)
 		xcalloc(s->config.ifaces.n, sizeof(*ifaces));
 	size_t n = 0;
 
-	for (size_t i = 0; i < s->config.ifaces.n; i++) {
-		const struct sriov_iface *iface = &s->config.ifaces.v[i];
-
+	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
 		if (!is_in_pod(s, iface->if_name))
 			open_iface(s, iface, &ifaces[n++], notes);
-	}
 	s->has_waited = true;
 	return provision(s->provisioner, s->sys_fd, ifaces, n, wait_ms,
 		s->config.reset_functions.v || s->keeps_child, notes);

@@ -59,9 +59,7 @@ static bool use_changes(const struct sriov *s, const struct link_report *report)
 {
 	if (report->is_of_routes && !report->ifindex)
 		return true;
-	for (size_t i = 0; i < s->n_vfs; i++) {
-		const struct seen_vf *vf = &s->vfs[i];
-
+	ARRAY_FOR_EACH (const struct seen_vf, vf, s->vfs, s->n_vfs) {
 		if (vf->ifindex != report->ifindex || !*vf->if_name)
 			continue;
 		if (held_by_claim(s, vf->addr)) /* a lost one may wait for that */

@@ -59,8 +59,7 @@ static int check_port(struct sriov *s, const struct port *p, struct err *err)
 				p->scan->vfs[i].addr);
 	if (uppers_read(&s->host.nl, &uppers, err) < 0)
 		return -1;
-	for (size_t i = 0; i < p->links.n; i++) {
-		const struct link_info *link = &p->links.v[i];
+	LIST_FOR_EACH (const struct link_info, link, &p->links) {
 		cleanup_free char *function = xasprintf("its virtual function '%s'", link->name);
 
 		if (node_use_check(&s->host.nl, &uppers, link, link->ifindex == p->link->ifindex ? "it" : function, err) < 0)

@@ -143,9 +143,7 @@ static void collect_from_kubelet(struct assigning *a)
 	const char *init_container = NULL, *classless_claim = NULL;
 	struct err err;
 
-	for (size_t i = 0; i < a->in->kubelet->n; i++) {
-		const struct grant *g = &a->in->kubelet->v[i];
-
+	LIST_FOR_EACH (const struct grant, g, a->in->kubelet) {
 		if (a->in->release == MULTUS_4_1 && g->claim && !*g->resource)
 			classless_claim = g->claim;
 		if (!a->in->omits_init_containers || !is_of_init_container(a, g))
@@ -294,12 +292,9 @@ static void explain_missing(struct assigning *a, const struct assigned *network)
 	else
 		report(a, network, level, "ask for a device in resources.limits of a container, or with a ResourceClaim",
 			"gets no device%s: the pod has none of %s", need, network->resource);
-	for (size_t i = 0; i < a->skipped.n; i++) {
-		struct finding *f = &a->skipped.v[i];
-
+	LIST_FOR_EACH (struct finding, f, &a->skipped)
 		if (f->text && (!f->resource || strcmp(f->resource, network->resource) == 0))
 			findings_move(&a->to->findings, f);
-	}
 }
 
 static void check_device(struct assigning *a, const struct assigned *network)
@@ -439,20 +434,15 @@ static bool is_repetition_taken(const struct assigning *a, const char *resource)
 /* Whether one network more would get a device that no other network has. */
 static bool is_next_device_free(const struct assigning *a, const char *resource)
 {
-	for (size_t i = 0; i < a->to->grants.n; i++) {
-		const struct grant *g = &a->to->grants.v[i];
-
+	LIST_FOR_EACH (const struct grant, g, &a->to->grants)
 		if (!g->is_taken && str_equal(g->resource, resource))
 			return !g->is_repeated && !is_in_network(a, g);
-	}
 	return false;
 }
 
 static void check_unused(struct assigning *a)
 {
-	for (size_t i = 0; i < a->to->grants.n; i++) {
-		const struct grant *g = &a->to->grants.v[i];
-
+	LIST_FOR_EACH (const struct grant, g, &a->to->grants) {
 		if (g->is_repeated || is_in_network(a, g) || count_networks(a, g->resource) == 0 ||
 			is_repetition_taken(a, g->resource))
 			continue;

@@ -613,8 +613,7 @@ bool claim_restore(const struct claim *claim, const char *driver_name,
 
 	if (!claim->status)
 		return false;
-	for (size_t i = 0; i < claim->status->devices.n; i++) {
-		const struct claim_device_status *d = &claim->status->devices.v[i];
+	LIST_FOR_EACH (const struct claim_device_status, d, &claim->status->devices) {
 		struct alloc_row row = {0};
 		struct err err;
 

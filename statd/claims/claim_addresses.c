@@ -183,8 +183,7 @@ static void set_wanted(const struct address_pool *pool, bool v6, bool is_wanted,
 /* The next address of the first range that has one, which the caller frees; NULL: there is none. */
 static char *next_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded, struct address_turns *turns)
 {
-	for (size_t i = 0; i < pool->ranges.n; i++) {
-		const struct address_range *range = &pool->ranges.v[i];
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
 		char *address;
 
 		if (is_ipv6(range->subnet) != v6)

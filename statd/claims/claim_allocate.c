@@ -321,8 +321,7 @@ static json_t *config_of(const struct devices *wanted, const json_t *classes)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < wanted->requests.n; i++) {
-		const struct request *r = &wanted->requests.v[i];
+	LIST_FOR_EACH (const struct request, r, &wanted->requests) {
 		const json_t *entry;
 		size_t k;
 
@@ -330,8 +329,7 @@ static json_t *config_of(const struct devices *wanted, const json_t *classes)
 			(void)json_array_append_new(list, json_pack("{ss s[s] sO}", "source", "FromClass", "requests",
 								  r->name, "opaque", json_object_get(entry, "opaque")));
 	}
-	for (size_t i = 0; i < wanted->config.n; i++) {
-		const struct config *c = &wanted->config.v[i];
+	LIST_FOR_EACH (const struct config, c, &wanted->config) {
 		json_t *requests = json_array();
 
 		for (size_t r = 0; r < c->requests.n; r++)

@@ -532,9 +532,7 @@ static void check_opaque(struct checking *c, size_t i, const struct claim_opaque
 
 static void list_names(const struct level *devices, struct strlist *ret)
 {
-	for (size_t i = 0; i < devices->requests.n; i++) {
-		const struct request *r = &devices->requests.v[i];
-
+	LIST_FOR_EACH (const struct request, r, &devices->requests) {
 		strlist_add(ret, r->name);
 		for (size_t k = 0; k < r->alternatives.n; k++) {
 			cleanup_free char *name =

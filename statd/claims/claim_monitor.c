@@ -90,8 +90,7 @@ bool plan_has_new_monitor(const struct plan *plan, const struct tables *tables)
 
 int plan_find_monitored(const struct plan *plan, const struct tables *tables, struct err *err)
 {
-	for (size_t i = 0; i < plan->n_monitors; i++) {
-		struct monitor_row *m = &plan->monitors[i];
+	ARRAY_FOR_EACH (struct monitor_row, m, plan->monitors, plan->n_monitors) {
 		const struct monitor_row *earlier = find_earlier(tables, m);
 		const struct device_row *row = device_row_get(tables, m->device_name);
 

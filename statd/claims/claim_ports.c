@@ -91,8 +91,7 @@ static int resolve(
 
 int plan_find_ports(struct plan *plan, const json_t *pod, struct err *err)
 {
-	for (size_t i = 0; i < plan->n_items; i++) {
-		struct plan_item *item = &plan->items[i];
+	ARRAY_FOR_EACH (struct plan_item, item, plan->items, plan->n_items) {
 		const struct pod_endpoint *e = named_endpoint(item);
 		struct err why;
 

@@ -253,9 +253,7 @@ static const struct mention *find_repeated(struct mentions *m, const struct ment
 
 	if (m->n > 0)
 		qsort(m->v, m->n, sizeof(*m->v), compare_mentions);
-	for (size_t i = 0; i < m->n; i++) {
-		const struct mention *here = &m->v[i];
-
+	LIST_FOR_EACH (const struct mention, here, m) {
 		if (strcmp(here->text, first->text) != 0)
 			first = here;
 		if (here->owner == first->owner || (again && here->order > again->order))

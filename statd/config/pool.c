@@ -400,9 +400,7 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 {
 	const struct pool *first = NULL;
 
-	for (size_t i = 0; i < pools->pools.n; i++) {
-		const struct pool *pool = &pools->pools.v[i];
-
+	LIST_FOR_EACH (const struct pool, pool, &pools->pools) {
 		if (!pool_match(pool, manager, device))
 			continue;
 		if (!first || strcmp(pool->name, first->name) < 0)

@@ -262,12 +262,9 @@ static bool status_is_complete(const struct prepare *p)
 
 	if (plan->n_monitors > 0 || p->try.has_stale)
 		return false;
-	for (size_t i = 0; i < plan->n_items; i++) {
-		const struct plan_item *item = &plan->items[i];
-
+	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
 		if (!item->in_status || !item->reuse || item->reuse->state.v == STATE_HELD)
 			return false;
-	}
 	for (size_t i = 0; i < status->devices.n; i++)
 		n_ours += strcmp(status->devices.v[i].driver,
 				  p->goal.s->config.spec.driver_name) == 0;

@@ -79,9 +79,7 @@ static void on_record(void *ctx, struct claim_record *record)
 	struct statd *s = ctx;
 
 	monitors_restore(s, record);
-	for (size_t i = 0; i < record->devices.n; i++) {
-		struct alloc_row *row = &record->devices.v[i];
-
+	LIST_FOR_EACH (struct alloc_row, row, &record->devices) {
 		load_row(record, row);
 		is_interrupted |= row->unfinished.v;
 		is_status_due |= row->state.v == STATE_RELEASING;

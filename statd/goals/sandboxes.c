@@ -159,9 +159,7 @@ void pods_sync(struct statd *s, const struct pod_sync *list, struct pod_sync_res
 		compare_row(s, alloc_row_of(at), &sandboxes);
 		settle_absence(s, at, is_absent(alloc_row_of(at), &pods));
 	}
-	for (size_t i = 0; i < list->pods.n; i++) {
-		const struct pod_ref *pod = &list->pods.v[i];
-
+	LIST_FOR_EACH (const struct pod_ref, pod, &list->pods) {
 		if (pod->lacks_netns.v)
 			add_path(s, pod->sandbox_id, &ret->netns_paths);
 		if (!lacks_devices(s, pod, &sandboxes))

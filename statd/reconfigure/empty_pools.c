@@ -68,8 +68,7 @@ char *empty_pool_reason(const struct statd *s, const struct pool *pool)
 
 void empty_pools_describe(const struct statd *s, struct strlist *to)
 {
-	for (size_t i = 0; i < s->config.spec.pools.pools.n; i++) {
-		const struct pool *pool = &s->config.spec.pools.pools.v[i];
+	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools) {
 		cleanup_free char *why = empty_pool_reason(s, pool);
 		cleanup_free char *text =
 			why ? xasprintf("pool %s is empty: %s", pool->name, why) : NULL;

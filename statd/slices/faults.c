@@ -120,8 +120,7 @@ void faults_add_taints(const struct device_row *row, const char *driver_name, js
 {
 	json_auto_t *taints = json_array();
 
-	for (size_t i = 0; i < row->faults.n; i++) {
-		const struct device_fault *f = &row->faults.v[i];
+	LIST_FOR_EACH (const struct device_fault, f, &row->faults) {
 		cleanup_free char *key = xasprintf("%s/%s", driver_name, fault_names[f->fault.v]);
 		char since[RFC3339_SIZE];
 

@@ -127,8 +127,7 @@ static bool touch_devices(struct strlist *touched, const struct table_commit *co
 {
 	bool any = false;
 
-	for (size_t i = 0; i < commit->n_changes; i++) {
-		const struct table_change *c = &commit->changes[i];
+	ARRAY_FOR_EACH (const struct table_change, c, commit->changes, commit->n_changes) {
 		const struct alloc_row *row = c->new_rec ? c->new_rec : c->old_rec;
 
 		if (c->op == TABLE_UPDATE && !faults_change(c->old_rec, c->new_rec))

@@ -261,9 +261,7 @@ static void put_answers(const struct scraping *to, const struct kube_count *coun
 	char verb[KUBE_COUNT_TEXT], code[16];
 	const char *resource = split_request(count, verb);
 
-	for (size_t i = 0; i < count->n_answers; i++) {
-		const struct kube_answers *a = &count->answers[i];
-
+	ARRAY_FOR_EACH (const struct kube_answers, a, count->answers, count->n_answers) {
 		(void)snprintf(code, sizeof(code), "%d", a->status);
 		put(to,
 			VALUES(verb, resource,
@@ -282,8 +280,7 @@ static void put_requests(const struct scraping *to)
 
 static void put_requests_in_flight(const struct scraping *to)
 {
-	for (size_t i = 0; i < counts_of(to)->n; i++) {
-		const struct kube_count *count = &counts_of(to)->v[i];
+	LIST_FOR_EACH (const struct kube_count, count, counts_of(to)) {
 		char verb[KUBE_COUNT_TEXT];
 		const char *resource = split_request(count, verb);
 		uint64_t n = count->n;

@@ -261,12 +261,9 @@ static int read_file(int dir, const char *name, size_t max, struct buf *to, stru
 /* A row's share is always shown (api.c), and empty if there is none. */
 static void unset_empty_shares(struct claim_record *record)
 {
-	for (size_t i = 0; i < record->devices.n; i++) {
-		struct alloc_row *row = &record->devices.v[i];
-
+	LIST_FOR_EACH (struct alloc_row, row, &record->devices)
 		if (row->share_id && !*row->share_id)
 			free(take_ptr(row->share_id));
-	}
 }
 
 /* The last line: what follows the last end of a line that has anything behind it. */

@@ -53,9 +53,7 @@ static void report_init(
 		.manager = type->name,
 		.devices = xcalloc(list->devices.n, sizeof(*r->devices)),
 	};
-	for (size_t i = 0; i < list->devices.n; i++) {
-		const struct device *device = &list->devices.v[i];
-
+	LIST_FOR_EACH (const struct device, device, &list->devices) {
 		if (is_text(device->name))
 			r->devices[n++] = device;
 		else
