@@ -26,6 +26,7 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 #include "common/wire/claim_files.h"
 #include "draplugind/selinux.h"
 #include "draplugind/tree.h"
@@ -100,10 +101,9 @@ static json_t *sorted(const struct packed *attributes)
 	json_auto_t *object = packed_open(attributes);
 	size_t n = 0, size = json_object_size(object);
 	cleanup_free const char **names = xcalloc(size, sizeof(*names));
-	json_t *to = json_object(), *value;
-	const char *name;
+	json_t *to = json_object();
 
-	json_object_foreach (object, name, value)
+	JSON_FOR_EACH_MEMBER (name, value, object)
 		names[n++] = name;
 	qsort(names, n, sizeof(*names), str_compare_p);
 	for (size_t i = 0; i < n; i++)
@@ -459,11 +459,8 @@ static const char *text_of(const json_t *attributes, const char *name)
 
 static void visit_devices(const json_t *file, metadata_multus_cb *each, void *ctx)
 {
-	const json_t *request, *device;
-	size_t i, j;
-
-	json_array_foreach (json_object_get(file, "requests"), i, request)
-		json_array_foreach (json_object_get(request, "devices"), j, device) {
+	JSON_FOR_EACH (request, json_object_get(file, "requests"))
+		JSON_FOR_EACH (device, json_object_get(request, "devices")) {
 			const json_t *attributes = json_object_get(device, "attributes");
 			const char *resource = text_of(attributes, MULTUS_RESOURCE_NAME),
 				   *id = text_of(attributes, MULTUS_DEVICE_ID);

@@ -2,14 +2,14 @@
 #include "operatord/ledger.h"
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 #define VERSION 1
 
 static int check_tree(const json_t *tree, struct err *err)
 {
 	const json_t *version = json_object_get(tree, "version");
-	json_t *nodes = json_object_get(tree, "nodes"), *object;
-	const char *name;
+	json_t *nodes = json_object_get(tree, "nodes");
 
 	if (json_integer_value(version) > VERSION)
 		return err_set(err, ERR_INVALID,
@@ -17,7 +17,7 @@ static int check_tree(const json_t *tree, struct err *err)
 			VERSION);
 	if (json_integer_value(version) != VERSION || !json_is_object(nodes))
 		return err_set(err, ERR_INVALID, "it lacks version or nodes");
-	json_object_foreach (nodes, name, object) {
+	JSON_FOR_EACH_MEMBER (name, object, nodes) {
 		struct holding holding = {0};
 
 		if (check_dns_subdomain(name, err) < 0)
@@ -33,9 +33,8 @@ int ledger_decode(const char *text,
 	void (*each)(void *ctx, const char *node, struct holding *holding), void *ctx,
 	struct err *err)
 {
-	json_t *tree, *nodes, *object;
+	json_t *tree, *nodes;
 	json_error_t where;
-	const char *name;
 	int rc;
 
 	if (!text || !*text)
@@ -45,7 +44,7 @@ int ledger_decode(const char *text,
 		return err_set(err, ERR_INVALID, "line %d: %s", where.line, where.text);
 	rc = check_tree(tree, err);
 	nodes = rc == 0 ? json_object_get(tree, "nodes") : NULL;
-	json_object_foreach (nodes, name, object) {
+	JSON_FOR_EACH_MEMBER (name, object, nodes) {
 		struct holding holding = {0};
 
 		(void)holding_decode(object, &holding, err);

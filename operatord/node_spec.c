@@ -10,6 +10,7 @@
 #include "common/base/hash.h"
 #include "common/record/address_range.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 static char *text_of(const json_t *value)
 {
@@ -62,12 +63,9 @@ static bool is_divided(const json_t *pool, struct ip_set *ret)
 
 void node_spec_init(struct node_spec *s, const json_t *spec)
 {
-	const json_t *pool;
-	size_t i;
-
 	*s = (struct node_spec){.text = text_of(spec), .tree = json_deep_copy(spec)};
 	s->hash = text_hash(s->text);
-	json_array_foreach (json_object_get(s->tree, "addressPools"), i, pool) {
+	JSON_FOR_EACH (pool, json_object_get(s->tree, "addressPools")) {
 		cleanup_ip_set struct ip_set ranges = {0};
 
 		if (!is_divided(pool, &ranges))

@@ -8,6 +8,7 @@
 
 #include "common/base/hash.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 #define WORD_MAX 63 /* bytes of a value, and of a key after its prefix */
 
@@ -31,14 +32,11 @@ static int compare_numbers(const void *a, const void *b)
 
 void labels_init(struct labels *labels, const json_t *object)
 {
-	const char *key;
-	json_t *value;
-
 	*labels = (struct labels){0};
 	if (json_object_size(object) == 0)
 		return;
 	labels->v = xcalloc(json_object_size(object), sizeof(*labels->v));
-	json_object_foreach((json_t *)(uintptr_t)object, key, value)
+	JSON_FOR_EACH_MEMBER (key, value, object)
 		if (json_is_string(value))
 			labels->v[labels->n++] = label_of(key, json_string_value(value));
 	qsort(labels->v, labels->n, sizeof(*labels->v), compare_numbers); /* the key comes first */

@@ -60,10 +60,7 @@ const struct json_mask *world_mask(enum source source)
 
 static const json_t *find_condition(const json_t *status, const char *type)
 {
-	const json_t *condition;
-	size_t i;
-
-	json_array_foreach(json_object_get(status, "conditions"), i, condition)
+	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
 		if (strcmp(text_at(condition, "type"), type) == 0)
 			return condition;
 	return NULL;
@@ -256,12 +253,10 @@ static void read_ranges(struct row *row, const json_t *spec)
 static uint64_t written_ms(const json_t *object)
 {
 	const int64_t wall = wall_ms(), now = (int64_t)now_ms();
-	const json_t *entry;
 	const char *last = "";
 	struct tm parts = {0};
-	size_t i;
 
-	json_array_foreach(json_object_get(metadata_of(object), "managedFields"), i, entry)
+	JSON_FOR_EACH (entry, json_object_get(metadata_of(object), "managedFields"))
 		if (strcmp(text_at(entry, "time"), last) > 0) /* all in UTC, in the same form */
 			last = text_at(entry, "time");
 	if (!strptime(last, "%Y-%m-%dT%H:%M:%SZ", &parts))

@@ -9,6 +9,8 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "common/record/json_member.h"
+
 /* One request of the object that is checked. */
 struct subject {
 	struct address_warnings *all;
@@ -50,16 +52,14 @@ void address_warnings_add_pools(
 /* The first string below node that equals text, or NULL. */
 static const json_t *find_string(const json_t *node, const char *text)
 {
-	const json_t *child, *found;
-	const char *key;
-	size_t i;
+	const json_t *found;
 
 	if (str_equal(json_string_value(node), text))
 		return node;
-	json_array_foreach (node, i, child)
+	JSON_FOR_EACH (child, node)
 		if ((found = find_string(child, text)))
 			return found;
-	json_object_foreach ((json_t *)(uintptr_t)node, key, child)
+	JSON_FOR_EACH_MEMBER (key, child, node)
 		if ((found = find_string(child, text)))
 			return found;
 	return NULL;
@@ -181,8 +181,6 @@ void address_warnings_find(struct address_warnings *w, const struct doc *doc,
 				   doc_line(doc, doc_root(doc)), doc_name(doc));
 	struct subject s = {
 		w, doc, member_text(doc_root(doc), "kind"), name, NULL, json_object()};
-	const json_t *unused;
-	const char *text;
 
 	if (!w->claimed)
 		w->claimed = json_object();
@@ -195,7 +193,7 @@ void address_warnings_find(struct address_warnings *w, const struct doc *doc,
 			check_static_address(&s, options->addresses.v[i].address);
 		check_preferred_route(&s);
 	}
-	json_object_foreach (s.found, text, unused)
+	JSON_FOR_EACH_MEMBER (text, unused, s.found)
 		strlist_add(to, text);
 	json_decref(s.found);
 }

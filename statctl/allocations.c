@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command "allocations": a row for each device or share that a claim holds. */
 
+#include "common/record/json_member.h"
 #include "statctl/commands.h"
 
 enum alloc_state alloc_state(const struct alloc_row *a)
@@ -119,10 +120,8 @@ static enum tint cell_since(const void *row, const void *ctx UNUSED, struct buf 
 static void put_parameter(const char *path, const json_t *value, struct buf *out)
 {
 	cleanup_free char *text = NULL;
-	const char *name;
-	json_t *inner;
 
-	json_object_foreach ((json_t *)(uintptr_t)value, name, inner) {
+	JSON_FOR_EACH_MEMBER (name, inner, value) {
 		cleanup_free char *longer = xasprintf("%s%s%s", path, *path ? "." : "", name);
 
 		put_parameter(longer, inner, out);

@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 #define LABEL_WIDTH 12
 
@@ -158,11 +159,7 @@ static void put_yaml_value(const json_t *node, int indent)
 /* The lines of an object or list. The first one is already indented if is_in_line. */
 static void put_yaml(const json_t *node, int indent, bool is_in_line)
 {
-	const char *key;
-	json_t *value;
-	size_t i;
-
-	json_array_foreach (node, i, value) {
+	JSON_FOR_EACH (value, node) {
 		printf("%*s-", indent, "");
 		if (json_object_size(value) > 0) {
 			(void)putchar(' ');
@@ -171,7 +168,7 @@ static void put_yaml(const json_t *node, int indent, bool is_in_line)
 			put_yaml_value(value, indent + 2);
 		}
 	}
-	json_object_foreach ((json_t *)(uintptr_t)node, key, value) {
+	JSON_FOR_EACH_MEMBER (key, value, node) {
 		printf("%*s", is_in_line ? 0 : indent, "");
 		is_in_line = false;
 		put_yaml_text(key);

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command "pools": filter, number of devices and usage of each configured pool. */
+#include "common/record/json_member.h"
 #include "statctl/commands.h"
 
 /* Formats the filter on one line: "deviceManagers=dummy ifNames=dummy0,dummy1". */
 static void format_filter(const struct packed *packed, struct buf *out)
 {
-	json_t *filter = packed_open(packed), *values, *value;
-	const char *field;
-	size_t i;
+	json_t *filter = packed_open(packed);
 
 	if (!filter) {
 		buf_puts(out, "none: matches no device");
@@ -15,9 +14,9 @@ static void format_filter(const struct packed *packed, struct buf *out)
 	}
 	if (json_object_size(filter) == 0)
 		buf_puts(out, "empty: matches every device");
-	json_object_foreach (filter, field, values) {
+	JSON_FOR_EACH_MEMBER (field, values, filter) {
 		buf_printf(out, "%s%s=", out->len ? " " : "", field);
-		json_array_foreach (values, i, value)
+		JSON_FOR_EACH_AT (i, value, values)
 			buf_printf(out, "%s%s", i ? "," : "", json_string_value(value));
 	}
 	json_decref(filter);

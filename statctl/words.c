@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/parameters/parameter.h"
+#include "common/record/json_member.h"
 
 static void put_value(const json_t *value, struct buf *out)
 {
@@ -40,11 +41,10 @@ static void say_record(const struct rec_desc *desc, const json_t *record, struct
 /* Of a field's value, or of one element of it. */
 static void say_value(const struct rec_field *field, json_t *value, struct buf *out)
 {
-	const char *phrase = parameter_phrase(field), *name;
-	json_t *member;
+	const char *phrase = parameter_phrase(field);
 
 	if (phrase && strchr(phrase, '@')) {
-		json_object_foreach (value, name, member)
+		JSON_FOR_EACH_MEMBER (name, member, value)
 			say(phrase, name, member, out);
 		return;
 	}

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/netdev/pci_function.h"
+#include "common/record/json_member.h"
 
 #define RESOURCE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
 
@@ -87,13 +88,12 @@ static void add_resource(const char *resource, json_t *devices, struct strlist *
 {
 	cleanup_free char *info = json_dumps(devices, JSON_COMPACT);
 	cleanup_buf struct buf text = BUF_INIT;
-	const char *addr, *before = "=";
-	json_t *unused;
+	const char *before = "=";
 
 	if (!info)
 		out_of_memory();
 	buf_printf(&text, "PCIDEVICE_%s", resource);
-	json_object_foreach (devices, addr, unused) {
+	JSON_FOR_EACH_MEMBER (addr, unused, devices) {
 		buf_printf(&text, "%s%s", before, addr);
 		before = ",";
 	}

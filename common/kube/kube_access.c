@@ -22,6 +22,7 @@
 #include "common/base/util.h"
 #include "common/kube/kube_reader.h"
 #include "common/kube/manifest.h"
+#include "common/record/json_member.h"
 #include "common/record/rec.h"
 
 #define MAX_PEM    (1u << 20) /* a bundle of authorities; the system's has 220 KiB */
@@ -399,10 +400,7 @@ static int find_entry(const struct files *files, const char *list, const char *n
 	struct place *ret, struct err *err)
 {
 	for (size_t file = 0; file < files->n; file++) {
-		const json_t *entry;
-		size_t i;
-
-		json_array_foreach (json_object_get(doc_root(files->docs[file]), list), i, entry) {
+		JSON_FOR_EACH_AT (i, entry, json_object_get(doc_root(files->docs[file]), list)) {
 			if (!str_equal(json_string_value(json_object_get(entry, "name")), name))
 				continue;
 			*ret = (struct place){.doc = files->docs[file], .node = entry};

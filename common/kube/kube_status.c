@@ -13,6 +13,7 @@
 
 #include "common/base/hash.h"
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 
 #define MAX_PATH_SHOWN 200
 #define MAX_TEXT_SHOWN 200
@@ -55,10 +56,7 @@ void kube_error_set(struct kube_error *ret, enum err_kind kind, const char *fmt,
  * that a webhook wrote need not. */
 static void add_causes(struct buf *message, const json_t *causes)
 {
-	const json_t *cause;
-	size_t i;
-
-	json_array_foreach (causes, i, cause) {
+	JSON_FOR_EACH_AT (i, cause, causes) {
 		const char *text = NULL, *field = NULL;
 
 		if (i == MAX_CAUSES)

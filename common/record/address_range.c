@@ -2,6 +2,7 @@
 #include "common/record/address_range.h"
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 #define MAX_ADDRESS 43
 
@@ -113,10 +114,8 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 struct ip_set address_ranges_of_spec(const json_t *spec)
 {
 	struct ip_set all = {0};
-	const json_t *pool;
-	size_t i;
 
-	json_array_foreach (json_object_get(spec, "addressPools"), i, pool)
+	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
 		(void)address_ranges_of_pool(pool, &all);
 	return all;
 }

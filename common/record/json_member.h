@@ -2,6 +2,7 @@
 #pragma once
 
 #include <jansson.h>
+#include <stdint.h>
 
 /* A string member of an unchecked object; "" if it is missing or of another type. */
 static inline const char *text_at(const json_t *object, const char *name)
@@ -10,3 +11,14 @@ static inline const char *text_at(const json_t *object, const char *name)
 
 	return text ? text : "";
 }
+
+/* jansson's loops, with variables that they declare themselves: an outer `for` runs once, and only holds
+ * a variable. A value of another type, or NULL, has no elements. */
+#define JSON_FOR_EACH_AT(index, element, array)                                                \
+	for (size_t index = 0, element##_once = 1; element##_once; element##_once = 0)         \
+		for (const json_t *element; (element = json_array_get(array, index)); index++)
+#define JSON_FOR_EACH(element, array) JSON_FOR_EACH_AT (element##_at, element, array)
+#define JSON_FOR_EACH_MEMBER(key, value, object)                                               \
+	for (const char *key = ""; key; key = NULL)                                            \
+		for (const json_t *value = json_null(); value; value = NULL)                   \
+			json_object_foreach ((json_t *)(uintptr_t)(object), key, value)

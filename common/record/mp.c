@@ -22,6 +22,8 @@
 #include <msgpack.h>
 #include <string.h>
 
+#include "common/record/json_member.h"
+
 /* --- heads -------------------------------------------------------------------------------- */
 
 /* What the first bytes from 0xc0 on stand for, and how many bytes behind them have the number, the
@@ -478,21 +480,17 @@ json_t *mp_tree(struct mp_cursor *c)
 
 void mp_encode(const json_t *tree, struct buf *out)
 {
-	const json_t *value;
-	const char *key;
-	size_t i;
-
 	switch (json_typeof(tree)) {
 	case JSON_OBJECT:
 		mp_put_map(out, json_object_size(tree));
-		json_object_foreach ((json_t *)(uintptr_t)tree, key, value) {
+		JSON_FOR_EACH_MEMBER (key, value, tree) {
 			mp_put_text(out, key);
 			mp_encode(value, out);
 		}
 		break;
 	case JSON_ARRAY:
 		mp_put_list(out, json_array_size(tree));
-		json_array_foreach (tree, i, value)
+		JSON_FOR_EACH (value, tree)
 			mp_encode(value, out);
 		break;
 	case JSON_STRING:

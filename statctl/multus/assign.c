@@ -129,10 +129,7 @@ static size_t count_networks(const struct assigning *a, const char *resource)
 /* Whether the grant is of an init container that ends before the other containers start, and so passes its devices on. */
 static bool is_of_init_container(const struct assigning *a, const struct grant *g)
 {
-	const json_t *container;
-	size_t i;
-
-	json_array_foreach (json_object_get(json_object_get(a->in->pod, "spec"), "initContainers"), i, container)
+	JSON_FOR_EACH (container, json_object_get(json_object_get(a->in->pod, "spec"), "initContainers"))
 		if (str_equal(text_at(container, "name"), g->container))
 			return !str_equal(text_at(container, "restartPolicy"), "Always");
 	return false;

@@ -26,10 +26,7 @@ struct published {
 
 const json_t *object_find(const json_t *list, const char *namespace, const char *name)
 {
-	const json_t *object;
-	size_t i;
-
-	json_array_foreach (list, i, object) {
+	JSON_FOR_EACH (object, list) {
 		const json_t *metadata = json_object_get(object, "metadata");
 		const char *own = text_at(metadata, "namespace");
 
@@ -68,10 +65,9 @@ static const char *attribute(const json_t *device, const char *name)
 
 static void look_into(const json_t *slice, const char *node, const char *name, struct published *ret)
 {
-	const json_t *spec = json_object_get(slice, "spec"), *device;
-	size_t i;
+	const json_t *spec = json_object_get(slice, "spec");
 
-	json_array_foreach (json_object_get(spec, "devices"), i, device) {
+	JSON_FOR_EACH (device, json_object_get(spec, "devices")) {
 		if (strcmp(text_at(device, "name"), name) != 0)
 			continue;
 		if (*node && strcmp(text_at(spec, "nodeName"), node) != 0) {
@@ -90,10 +86,8 @@ static struct published find_device(const struct claim_sources *from, const json
 {
 	const char *node = text_at(json_object_get(from->pod, "spec"), "nodeName");
 	struct published found = {.id = "", .resource = ""};
-	const json_t *slice;
-	size_t i;
 
-	json_array_foreach (from->slices, i, slice) {
+	JSON_FOR_EACH (slice, from->slices) {
 		const json_t *spec = json_object_get(slice, "spec");
 
 		if (strcmp(text_at(spec, "driver"), text_at(result, "driver")) == 0 &&
@@ -163,12 +157,11 @@ static int add(const struct published *p, const char *claim, const char *request
 static int add_claim(const struct claim_sources *from, const char *name, struct grants *ret, struct findings *skipped,
 	struct findings *fatal)
 {
-	const json_t *results = results_of(from, name, fatal), *result;
-	size_t i;
+	const json_t *results = results_of(from, name, fatal);
 
 	if (!results)
 		return -1;
-	json_array_foreach (results, i, result) {
+	JSON_FOR_EACH (result, results) {
 		const struct published found = find_device(from, result);
 		cleanup_buf struct buf why = BUF_INIT;
 		const char *remedy = explain(&found, &why);
@@ -185,18 +178,15 @@ static int add_claim(const struct claim_sources *from, const char *name, struct 
 /* Claims that the pod names itself are not in its status. */
 static void explain_direct(const struct claim_sources *from, struct findings *skipped)
 {
-	const json_t *statuses = json_object_get(json_object_get(from->pod, "status"), "resourceClaimStatuses"), *entry;
-	size_t i;
+	const json_t *statuses = json_object_get(json_object_get(from->pod, "status"), "resourceClaimStatuses");
 
-	json_array_foreach (json_object_get(json_object_get(from->pod, "spec"), "resourceClaims"), i, entry) {
+	JSON_FOR_EACH (entry, json_object_get(json_object_get(from->pod, "spec"), "resourceClaims")) {
 		const char *name = text_at(entry, "resourceClaimName");
 		struct findings ignored = {0};
 		struct published found = {0};
-		const json_t *status;
 		bool is_seen = false;
-		size_t k;
 
-		json_array_foreach (statuses, k, status)
+		JSON_FOR_EACH (status, statuses)
 			is_seen |= strcmp(text_at(status, "resourceClaimName"), name) == 0;
 		if (!*name || is_seen)
 			continue;
@@ -233,15 +223,14 @@ static int add_mapped(const struct claim_sources *from, const char *claim, const
 static int add_extended(const struct claim_sources *from, const json_t *status, struct grants *ret, struct findings *fatal)
 {
 	const char *name = text_at(status, "resourceClaimName");
-	const json_t *results = results_of(from, name, fatal), *mapping, *result;
-	size_t i, k;
+	const json_t *results = results_of(from, name, fatal);
 
 	if (!results)
 		return -1;
-	json_array_foreach (json_object_get(status, "requestMappings"), i, mapping) {
+	JSON_FOR_EACH (mapping, json_object_get(status, "requestMappings")) {
 		bool found = false;
 
-		json_array_foreach (results, k, result) {
+		JSON_FOR_EACH (result, results) {
 			if (strcmp(text_at(result, "request"), text_at(mapping, "requestName")) != 0)
 				continue;
 			found = true;
@@ -259,10 +248,9 @@ static int add_extended(const struct claim_sources *from, const json_t *status, 
 
 int claims_grants(const struct claim_sources *from, struct grants *ret, struct findings *skipped, struct findings *fatal)
 {
-	const json_t *status = json_object_get(from->pod, "status"), *entry, *extended;
-	size_t i;
+	const json_t *status = json_object_get(from->pod, "status"), *extended;
 
-	json_array_foreach (json_object_get(status, "resourceClaimStatuses"), i, entry) {
+	JSON_FOR_EACH (entry, json_object_get(status, "resourceClaimStatuses")) {
 		const char *name = text_at(entry, "resourceClaimName");
 
 		if (*name && add_claim(from, name, ret, skipped, fatal) < 0)

@@ -71,11 +71,10 @@ static void sort(struct grants *g, enum multus_release release)
 static size_t place_of(const json_t *pod, const char *name)
 {
 	static const char *const lists[] = {"initContainers", "containers"};
-	const json_t *container;
-	size_t place = 0, i;
+	size_t place = 0;
 
 	for (size_t k = 0; k < ARRAY_SIZE(lists); k++)
-		json_array_foreach (json_object_get(json_object_get(pod, "spec"), lists[k]), i, container) {
+		JSON_FOR_EACH (container, json_object_get(json_object_get(pod, "spec"), lists[k])) {
 			if (str_equal(text_at(container, "name"), name))
 				return place;
 			place++;
@@ -110,11 +109,8 @@ bool grants_order(struct grants *g, const json_t *pod, enum multus_release relea
 
 static int add_devices(const json_t *container, struct grants *ret, struct err *err)
 {
-	const json_t *entry, *id;
-	size_t i, k;
-
-	json_array_foreach (json_object_get(container, "devices"), i, entry)
-		json_array_foreach (json_object_get(entry, "deviceIds"), k, id) {
+	JSON_FOR_EACH (entry, json_object_get(container, "devices"))
+		JSON_FOR_EACH (id, json_object_get(entry, "deviceIds")) {
 			const struct grant grant = {
 				.resource = (char *)(uintptr_t)text_at(entry, "resourceName"),
 				.id = (char *)(uintptr_t)json_string_value(id),
@@ -139,11 +135,9 @@ static int add_claim(const json_t *container, const json_t *claim, enum multus_r
 	struct err *err)
 {
 	const char *key = text_at(claim, release == MULTUS_4_1 ? "className" : "claimName");
-	const json_t *resource, *device;
-	size_t i, k;
 
-	json_array_foreach (json_object_get(claim, "claimResources"), i, resource)
-		json_array_foreach (json_object_get(resource, "cdiDevices"), k, device) {
+	JSON_FOR_EACH (resource, json_object_get(claim, "claimResources"))
+		JSON_FOR_EACH (device, json_object_get(resource, "cdiDevices")) {
 			const struct grant grant = {
 				.resource = (char *)(uintptr_t)key,
 				.id = (char *)(uintptr_t)id_of_cdi(text_at(device, "name")),
@@ -159,12 +153,9 @@ static int add_claim(const json_t *container, const json_t *claim, enum multus_r
 
 static int add_container(const json_t *container, enum multus_release release, struct grants *ret, struct err *err)
 {
-	const json_t *claim;
-	size_t i;
-
 	if (add_devices(container, ret, err) < 0)
 		return -1;
-	json_array_foreach (json_object_get(container, "dynamicResources"), i, claim)
+	JSON_FOR_EACH (claim, json_object_get(container, "dynamicResources"))
 		if (release != MULTUS_NOW && add_claim(container, claim, release, ret, err) < 0)
 			return -1;
 	return 0;
@@ -173,15 +164,13 @@ static int add_container(const json_t *container, enum multus_release release, s
 int grants_of_answer(const json_t *pods, const char *namespace, const char *name, enum multus_release release,
 	struct grants *ret, struct err *err)
 {
-	const json_t *pod, *container;
 	int outcome = 1;
-	size_t i, k;
 
-	json_array_foreach (pods, i, pod) {
+	JSON_FOR_EACH (pod, pods) {
 		if (strcmp(text_at(pod, "name"), name) != 0 || strcmp(text_at(pod, "namespace"), namespace) != 0)
 			continue;
 		outcome = 0;
-		json_array_foreach (json_object_get(pod, "containers"), k, container)
+		JSON_FOR_EACH (container, json_object_get(pod, "containers"))
 			if (add_container(container, release, ret, err) < 0)
 				return -1;
 	}
@@ -193,10 +182,7 @@ int grants_of_answer(const json_t *pods, const char *namespace, const char *name
 
 static int add_ids(const json_t *entry, const json_t *ids, struct grants *ret, struct err *err)
 {
-	const json_t *id;
-	size_t i;
-
-	json_array_foreach (ids, i, id) {
+	JSON_FOR_EACH (id, ids) {
 		const struct grant grant = {
 			.resource = (char *)(uintptr_t)text_at(entry, "ResourceName"),
 			.id = (char *)(uintptr_t)json_string_value(id),
@@ -214,12 +200,11 @@ static int add_ids(const json_t *entry, const json_t *ids, struct grants *ret, s
 /* The IDs are in a list for each NUMA node; old kubelets have one list. */
 static int add_entry(const json_t *entry, struct grants *ret, struct err *err)
 {
-	json_t *ids = json_object_get(entry, "DeviceIDs"), *of_node;
-	const char *node;
+	json_t *ids = json_object_get(entry, "DeviceIDs");
 
 	if (json_is_array(ids))
 		return add_ids(entry, ids, ret, err);
-	json_object_foreach (ids, node, of_node)
+	JSON_FOR_EACH_MEMBER (node, of_node, ids)
 		if (add_ids(entry, of_node, ret, err) < 0)
 			return -1;
 	return 0;
@@ -251,13 +236,11 @@ int grants_of_checkpoint(const char *text, size_t len, const char *uid, enum mul
 	struct err *err)
 {
 	json_t *tree = load_checkpoint(text, len, err);
-	const json_t *entry;
 	int outcome = 1;
-	size_t i;
 
 	if (!tree)
 		return -1;
-	json_array_foreach (json_object_get(json_object_get(tree, "Data"), "PodDeviceEntries"), i, entry) {
+	JSON_FOR_EACH (entry, json_object_get(json_object_get(tree, "Data"), "PodDeviceEntries")) {
 		if (strcmp(text_at(entry, "PodUID"), uid) != 0)
 			continue;
 		outcome = add_entry(entry, ret, err);

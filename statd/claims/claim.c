@@ -510,10 +510,7 @@ static bool is_result_of(const json_t *result, const struct claim_device_status 
 
 static const char *request_of(const struct claim *claim, const struct claim_device_status *d)
 {
-	const json_t *result;
-	size_t i;
-
-	json_array_foreach (results_of(claim), i, result)
+	JSON_FOR_EACH (result, results_of(claim))
 		if (is_result_of(result, d))
 			return json_string_value(json_object_get(result, "request"));
 	return NULL;
@@ -595,10 +592,7 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 
 static bool has_result(const struct claim *claim, const char *driver_name, const char *node_name)
 {
-	const json_t *result;
-	size_t i;
-
-	json_array_foreach (results_of(claim), i, result)
+	JSON_FOR_EACH (result, results_of(claim))
 		if (strcmp(text_at(result, "driver"), driver_name) == 0 &&
 			strcmp(text_at(result, "pool"), node_name) == 0)
 			return !claim_only_monitors(claim, driver_name);

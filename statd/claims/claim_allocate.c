@@ -100,10 +100,7 @@ struct wanted {
 /* So that a mistake is reported with its place in the user's file. parent: what has the list config. */
 static int check_parameters(const struct allocate_rules *rules, const struct doc *doc, const char *path, const json_t *parent, struct err *err)
 {
-	const json_t *config;
-	size_t i;
-
-	json_array_foreach (json_object_get(parent, "config"), i, config) {
+	JSON_FOR_EACH_AT (i, config, json_object_get(parent, "config")) {
 		const json_t *opaque = json_object_get(config, "opaque");
 		struct device_config parameters = {0};
 		const bool is_ours = strcmp(text_at(opaque, "driver"), rules->driver_name) == 0;
@@ -322,10 +319,7 @@ static json_t *config_of(const struct devices *wanted, const json_t *classes)
 	json_t *list = json_array();
 
 	LIST_FOR_EACH (const struct request, r, &wanted->requests) {
-		const json_t *entry;
-		size_t k;
-
-		json_array_foreach (json_object_get(classes, r->exactly->class), k, entry)
+		JSON_FOR_EACH (entry, json_object_get(classes, r->exactly->class))
 			(void)json_array_append_new(list, json_pack("{ss s[s] sO}", "source", "FromClass", "requests",
 								  r->name, "opaque", json_object_get(entry, "opaque")));
 	}

@@ -89,15 +89,15 @@ static int check_unprepare(const struct plan *plan, struct err *err)
 
 int allocation_read_results(struct plan *plan, const struct plan_rules *rules, struct err *err)
 {
-	const json_t *node, *results = results_of(plan->claim);
-	size_t i, n = json_array_size(results);
+	const json_t *results = results_of(plan->claim);
+	size_t n = json_array_size(results);
 
 	if (check_list(results, CLAIM_MAX_RESULTS, "status.allocation.devices.results", err) <
 		0)
 		return -1;
 	plan->results = xcalloc(n, sizeof(*plan->results));
 	plan->items = xcalloc(n, sizeof(*plan->items));
-	json_array_foreach (results, i, node)
+	JSON_FOR_EACH_AT (i, node, results)
 		if (strcmp(text_at(node, "driver"), rules->driver_name) == 0 &&
 			decode_result(plan, rules, node, i, err) < 0)
 			return -1;
@@ -128,25 +128,22 @@ static const json_t *spec_requests(const struct claim *claim)
 static void list_request(const json_t *request, struct strlist *ret)
 {
 	const char *name = text_at(request, "name");
-	const json_t *sub;
-	size_t i;
 
 	strlist_add(ret, name);
-	json_array_foreach (json_object_get(request, "firstAvailable"), i, sub) {
+	JSON_FOR_EACH (sub, json_object_get(request, "firstAvailable")) {
 		strlist_printf(ret, "%s/%s", name, text_at(sub, "name"));
 	}
 }
 
 static void list_requests(const struct claim *claim, struct strlist *ret)
 {
-	const json_t *node, *requests = spec_requests(claim);
-	size_t i;
+	const json_t *requests = spec_requests(claim);
 
-	json_array_foreach (requests, i, node)
+	JSON_FOR_EACH (node, requests)
 		list_request(node, ret);
 	if (requests)
 		return;
-	json_array_foreach (results_of(claim), i, node) {
+	JSON_FOR_EACH (node, results_of(claim)) {
 		const char *request = text_at(node, "request");
 		cleanup_free char *main_request =
 			xmemdup0(request, strcspn(request, "/"));
@@ -254,13 +251,12 @@ static int decode_config(struct plan *plan, const struct plan_rules *rules, cons
 int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
 	struct own_configs *ret, struct err *err)
 {
-	const json_t *node, *list = configs_of(plan->claim);
-	size_t i;
+	const json_t *list = configs_of(plan->claim);
 
 	if (check_list(list, CLAIM_MAX_CONFIGS, "status.allocation.devices.config", err) < 0)
 		return -1;
 	ret->v = xcalloc(json_array_size(list), sizeof(*ret->v));
-	json_array_foreach (list, i, node) {
+	JSON_FOR_EACH_AT (i, node, list) {
 		const json_t *opaque = json_object_get(node, "opaque");
 
 		if (strcmp(text_at(opaque, "driver"), rules->driver_name) == 0 &&

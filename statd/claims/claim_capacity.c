@@ -23,11 +23,9 @@ static bool read_quantity(const json_t *object, const char *name, struct quantit
 static bool is_in_list(const json_t *values, struct quantity value)
 {
 	struct quantity valid;
-	const json_t *node;
 	struct err err;
-	size_t i;
 
-	json_array_foreach (values, i, node)
+	JSON_FOR_EACH (node, values)
 		if (json_is_string(node) && quantity_parse(json_string_value(node), &valid, &err) == 0 &&
 			quantity_compare(valid, value) == 0)
 			return true;
@@ -153,13 +151,12 @@ static bool has_room(const struct tables *tables, const char *device, const char
 json_t *capacity_book(const struct tables *tables, const struct device *device, const struct strmap *requests)
 {
 	json_t *capacities = device->capacity ? packed_open(device->capacity) : json_object();
-	json_t *consumed = json_object(), *capacity;
-	const char *name;
+	json_t *consumed = json_object();
 	bool fits = true;
 
 	for (size_t i = 0; i < requests->n; i++)
 		fits &= json_object_get(capacities, requests->v[i].key) != NULL;
-	json_object_foreach (capacities, name, capacity) {
+	JSON_FOR_EACH_MEMBER (name, capacity, capacities) {
 		const json_t *preset = json_object_get(json_object_get(capacity, "requestPolicy"), "default");
 		const char *text = strmap_get(requests, name);
 

@@ -66,10 +66,8 @@ static int check_namespace(const char *text, struct err *err)
 static int check_metadata(const void *rec, struct err *err)
 {
 	const struct metadata *m = rec;
-	const char *key;
-	json_t *value;
 
-	json_object_foreach (m->annotations, key, value)
+	JSON_FOR_EACH_MEMBER (key, value, m->annotations)
 		if (!json_is_string(value) && !json_is_null(value))
 			return err_set(err, ERR_INVALID,
 				"annotations.%.128s: must be a text: put it in quotes", key);

@@ -19,11 +19,9 @@ static bool is_monitored(const json_t *result)
 
 bool claim_only_monitors(const struct claim *claim, const char *driver_name)
 {
-	const json_t *result;
 	bool any = false;
-	size_t i;
 
-	json_array_foreach (results_of(claim), i, result) {
+	JSON_FOR_EACH (result, results_of(claim)) {
 		if (strcmp(text_at(result, "driver"), driver_name) != 0)
 			continue;
 		if (!is_monitored(result))
@@ -36,10 +34,7 @@ bool claim_only_monitors(const struct claim *claim, const char *driver_name)
 /* A device that the claim both holds and sees has one entry, with the data of the held one. */
 bool claim_monitors(const struct claim *claim, const struct claim_device_status *d)
 {
-	const json_t *result;
-	size_t i;
-
-	json_array_foreach (results_of(claim), i, result)
+	JSON_FOR_EACH (result, results_of(claim))
 		if (is_monitored(result) && strcmp(text_at(result, "driver"), d->driver) == 0 &&
 			strcmp(text_at(result, "device"), d->device) == 0 &&
 			same_share(text_at(result, "shareID"), d->share_id))
@@ -153,10 +148,7 @@ int plan_check_monitor_configs(const struct plan *plan, const struct own_configs
 
 static bool has_entry(const json_t *entries, const struct monitor_row *m)
 {
-	const json_t *entry;
-	size_t i;
-
-	json_array_foreach (entries, i, entry)
+	JSON_FOR_EACH (entry, entries)
 		if (strcmp(text_at(entry, "device"), m->device_name) == 0 &&
 			same_share(text_at(entry, "shareID"), m->share_id))
 			return true;

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
+
 #define MASK(name_, ...)                                                                       \
 	static const struct json_mask_member name_##_members[] = {__VA_ARGS__};                \
 	static const struct json_mask name_ = {                                                \
@@ -41,13 +43,13 @@ bool plan_names_ports(const struct plan *plan)
 static const json_t *find_port(const json_t *pod, const char *wanted, struct buf *others)
 {
 	static const char *const lists[] = {"containers", "initContainers"};
-	const json_t *container, *port;
-	size_t c, p;
+	const json_t *container;
+	size_t c;
 
 	for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
 		json_array_foreach (
 			json_object_get(json_object_get(pod, "spec"), lists[l]), c, container)
-			json_array_foreach (json_object_get(container, "ports"), p, port) {
+			JSON_FOR_EACH (port, json_object_get(container, "ports")) {
 				const char *name =
 					json_string_value(json_object_get(port, "name"));
 

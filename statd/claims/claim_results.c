@@ -12,10 +12,7 @@ static bool is_of_node(const json_t *result, const char *driver_name, const char
 void claim_list_devices(const struct claim *claim, const char *driver_name,
 	const char *node_name, struct strlist *ret)
 {
-	const json_t *result;
-	size_t i;
-
-	json_array_foreach (results_of(claim), i, result)
+	JSON_FOR_EACH (result, results_of(claim))
 		if (is_of_node(result, driver_name, node_name))
 			strlist_add(ret, text_at(result, "device"));
 }
@@ -23,10 +20,7 @@ void claim_list_devices(const struct claim *claim, const char *driver_name,
 bool claim_has_device(const struct claim *claim, const char *driver_name, const char *node_name,
 	const struct alloc_row *row)
 {
-	const json_t *result;
-	size_t i;
-
-	json_array_foreach (results_of(claim), i, result)
+	JSON_FOR_EACH (result, results_of(claim))
 		if (is_of_node(result, driver_name, node_name) &&
 			strcmp(text_at(result, "device"), row->device_name) == 0 &&
 			same_share(text_at(result, "shareID"), row->share_id))

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/record/json_member.h"
 #include "proto/claim.pb.h"
 
 static const char magic[] = {'k', '8', 's', '\0'};
@@ -137,13 +138,10 @@ static void fill_condition(claim_pb_condition_t *to, const json_t *from)
 /* Borrows the strings; ips has a place for each address. */
 static void fill_network(claim_pb_network_device_data_t *to, const json_t *from, char **ips)
 {
-	const json_t *ip;
-	size_t i;
-
 	to->interface_name = text_of(from, "interfaceName");
 	to->hardware_address = text_of(from, "hardwareAddress");
 	to->ips = ips;
-	json_array_foreach (json_object_get(from, "ips"), i, ip)
+	JSON_FOR_EACH (ip, json_object_get(from, "ips"))
 		ips[to->ips_count++] = (char *)(uintptr_t)json_string_value(ip);
 }
 
@@ -189,10 +187,8 @@ static int broken(struct err *err)
 static int splice_status(struct bytes status, const struct splice_owner *owner, const json_t *devices,
 	struct buf *ret, struct err *err)
 {
-	const json_t *entry;
 	struct field f;
 	int outcome;
-	size_t i;
 
 	while ((outcome = next_field(&status, &f)) > 0)
 		if (f.tag != STATUS_DEVICES ||
@@ -201,7 +197,7 @@ static int splice_status(struct bytes status, const struct splice_owner *owner, 
 			buf_put(ret, f.whole.data, f.whole.len);
 	if (outcome < 0)
 		return broken(err);
-	json_array_foreach (devices, i, entry)
+	JSON_FOR_EACH (entry, devices)
 		put_device(ret, entry);
 	return 0;
 }

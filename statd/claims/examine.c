@@ -83,16 +83,13 @@ static void read_config(struct examining *x, const json_t *node, const char *pat
 
 static void read_configs(struct examining *x, const json_t *list, const char *path)
 {
-	const json_t *node;
-	size_t i;
-
 	if (json_array_size(list) > CLAIM_MAX_CONFIGS) {
 		add_mistake(x, list, path, ": has more than 64 elements");
 		list = NULL;
 	}
 	x->configs.v = xcalloc(json_array_size(list), sizeof(*x->configs.v));
 	x->paths = xcalloc(json_array_size(list), sizeof(*x->paths));
-	json_array_foreach (list, i, node) {
+	JSON_FOR_EACH_AT (i, node, list) {
 		const char *driver = text_at(json_object_get(node, "opaque"), "driver");
 		cleanup_free char *at = xasprintf("%s[%zu]", path, i);
 
@@ -109,14 +106,13 @@ static void read_configs(struct examining *x, const json_t *list, const char *pa
 /* Appends the parameters of a class, as far as they can be read: its mistakes are its own. */
 static void add_class(const char *driver_name, const json_t *class, struct own_configs *to)
 {
-	const json_t *node, *list = json_object_get(json_object_get(class, "spec"), "config");
+	const json_t *list = json_object_get(json_object_get(class, "spec"), "config");
 	struct err err;
-	size_t i;
 
 	if (json_array_size(list) > CLAIM_MAX_CONFIGS)
 		return;
 	to->v = xrealloc(to->v, to->n + json_array_size(list) + 1, sizeof(*to->v));
-	json_array_foreach (list, i, node) {
+	JSON_FOR_EACH_AT (i, node, list) {
 		struct own_config *own = &to->v[to->n];
 
 		*own = (struct own_config){.index = i};
@@ -313,10 +309,7 @@ static void examine_one(struct examining *x, const char *name, const json_t *req
 
 static void examine_requests(struct examining *x, const json_t *requests)
 {
-	const json_t *request, *sub;
-	size_t i, k;
-
-	json_array_foreach (requests, i, request) {
+	JSON_FOR_EACH_AT (i, request, requests) {
 		const json_t *alternatives = json_object_get(request, "firstAvailable");
 		const char *name = text_at(request, "name");
 
@@ -324,7 +317,7 @@ static void examine_requests(struct examining *x, const json_t *requests)
 			return;
 		if (json_array_size(alternatives) == 0)
 			examine_one(x, name, request);
-		json_array_foreach (alternatives, k, sub) {
+		JSON_FOR_EACH (sub, alternatives) {
 			cleanup_free char *full = xasprintf("%s/%s", name, text_at(sub, "name"));
 
 			examine_one(x, full, sub);
@@ -355,10 +348,9 @@ static void examine_result(struct examining *x, const json_t *node, const char *
 
 static size_t count_results(const json_t *results, const char *request)
 {
-	const json_t *node;
-	size_t i, n = 0;
+	size_t n = 0;
 
-	json_array_foreach (results, i, node)
+	JSON_FOR_EACH (node, results)
 		n += str_equal(text_at(node, "request"), request);
 	return n;
 }

@@ -11,13 +11,11 @@
 #include <strings.h>
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 const json_t *member_of(const json_t *object, const char *name, size_t len)
 {
-	const char *key;
-	json_t *value;
-
-	json_object_foreach ((json_t *)(uintptr_t)object, key, value)
+	JSON_FOR_EACH_MEMBER (key, value, object)
 		if (strlen(key) == len && strncasecmp(key, name, len) == 0)
 			return value;
 	return NULL;
@@ -45,14 +43,11 @@ static const struct foreign_field {
 static bool has_path(const json_t *tree, const char *path)
 {
 	const size_t len = strcspn(path, ".");
-	const char *name;
-	json_t *value;
-	size_t i;
 
-	json_array_foreach (tree, i, value)
+	JSON_FOR_EACH (value, tree)
 		if (json_is_object(value) && has_path(value, path))
 			return true;
-	json_object_foreach ((json_t *)(uintptr_t)tree, name, value)
+	JSON_FOR_EACH_MEMBER (name, value, tree)
 		if (strlen(name) == len && strncasecmp(name, path, len) == 0)
 			return path[len] == '\0' || has_path(value, path + len + 1);
 	return false;

@@ -8,14 +8,14 @@
 #include "statd/claims/podclaims.h"
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 /* The entry of status.resourceClaimStatuses for this name, or NULL. */
 static const json_t *claim_status(const json_t *pod, const char *name)
 {
-	const json_t *entry, *status = json_object_get(pod, "status");
-	size_t i;
+	const json_t *status = json_object_get(pod, "status");
 
-	json_array_foreach (json_object_get(status, "resourceClaimStatuses"), i, entry) {
+	JSON_FOR_EACH (entry, json_object_get(status, "resourceClaimStatuses")) {
 		if (str_equal(json_string_value(json_object_get(entry, "name")), name))
 			return entry;
 	}
@@ -66,12 +66,11 @@ int podclaims_names(const json_t *pod, struct strlist *ret, struct err *err)
 {
 	const json_t *spec = json_object_get(pod, "spec"),
 		     *status = json_object_get(pod, "status");
-	const json_t *extended = json_object_get(status, "extendedResourceClaimStatus"), *entry;
+	const json_t *extended = json_object_get(status, "extendedResourceClaimStatus");
 	struct err here = ERR_INIT;
 	int outcome = 0;
-	size_t i;
 
-	json_array_foreach (json_object_get(spec, "resourceClaims"), i, entry) {
+	JSON_FOR_EACH_AT (i, entry, json_object_get(spec, "resourceClaims")) {
 		if (add_entry(pod, entry, ret, &here) < 0) {
 			(void)err_wrap(&here, "spec.resourceClaims[%zu]", i);
 			outcome = keep_first(outcome, err, &here);

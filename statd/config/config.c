@@ -15,6 +15,7 @@
 
 #include "common/kube/json_mask.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 #define MAX_POOLS   1024 /* they are named by people */
 #define MAX_WAIT_S  86400
@@ -390,11 +391,9 @@ static int check_ifaces(const struct source *src, const struct manager_type *man
 	cleanup_free char *what = xasprintf("duplicate %s", manager->iface);
 	const char *key = manager->iface_key ? manager->iface_key : "ifName";
 	struct mentions m = {0};
-	const json_t *iface;
 	int outcome;
-	size_t i;
 
-	json_array_foreach (json_object_get(section, "ifaces"), i, iface)
+	JSON_FOR_EACH_AT (i, iface, json_object_get(section, "ifaces"))
 		mentions_add(&m, json_string_value(json_object_get(iface, key)), i,
 			xasprintf("spec.deviceManagerConfigs.%s.ifaces[%zu].%s",
 				manager->section, i, key));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 
 /* of resource.k8s.io/v1 */
 #define MAX_DOMAIN     63
@@ -44,14 +45,13 @@ static int check_value(const json_t *value, struct err *err)
 
 int attributes_check(const struct packed *given, struct err *err)
 {
-	json_t *tree = packed_open(given), *value;
-	const char *name;
+	json_t *tree = packed_open(given);
 	int r = 0;
 
 	if (json_object_size(tree) > CONFIG_MAX_ATTRIBUTES)
 		r = err_set(err, ERR_INVALID, "attributes: has %zu, at most %d are allowed",
 			json_object_size(tree), CONFIG_MAX_ATTRIBUTES);
-	json_object_foreach (tree, name, value)
+	JSON_FOR_EACH_MEMBER (name, value, tree)
 		if (r == 0 &&
 			(check_attribute_name(name, err) < 0 || check_value(value, err) < 0))
 			r = err_wrap(err, "attributes.%.100s", name);
@@ -61,10 +61,9 @@ int attributes_check(const struct packed *given, struct err *err)
 
 void attributes_put(json_t *to, const struct packed *given)
 {
-	json_t *tree = packed_open(given), *value;
-	const char *name;
+	json_t *tree = packed_open(given);
 
-	json_object_foreach (tree, name, value) {
+	JSON_FOR_EACH_MEMBER (name, value, tree) {
 		const char *type = json_is_string(value)    ? "string"
 				   : json_is_integer(value) ? "int"
 							    : "bool";

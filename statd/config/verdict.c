@@ -4,13 +4,11 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 static const json_t *condition_of(const json_t *status, const char *type)
 {
-	const json_t *condition;
-	size_t i;
-
-	json_array_foreach (json_object_get(status, "conditions"), i, condition)
+	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
 		if (str_equal(json_string_value(json_object_get(condition, "type")), type))
 			return condition;
 	return NULL;

@@ -23,6 +23,7 @@
 #include <string.h>
 
 #include "common/base/hash.h"
+#include "common/record/json_member.h"
 #include "statd/slices/slice_form.h"
 #include "statd/slices/slice_limits.h"
 #include "statd/tables/overlap.h"
@@ -271,10 +272,9 @@ static void add_warning(const char *note, bool hides, struct placement *ret)
 
 static void warn_of_replaced(const struct device *device, struct placement *ret)
 {
-	json_t *configured = packed_open(ret->attributes), *reported = packed_open(device->attributes), *unused;
-	const char *name;
+	json_t *configured = packed_open(ret->attributes), *reported = packed_open(device->attributes);
 
-	json_object_foreach (configured, name, unused) {
+	JSON_FOR_EACH_MEMBER (name, unused, configured) {
 		cleanup_free char *note = json_object_get(reported, name)
 			? xasprintf("attribute '%s' of the configuration is left out: the device has its own", name) : NULL;
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "common/record/json_member.h"
 #include "statd/slices/slice_features.h"
 
 const struct slice_feature_info slice_features[SLICE_FEATURE_MAX] = {
@@ -32,10 +33,8 @@ json_t *slice_features_sample(const char *driver_name, const char *node_name)
 static size_t count_shares(const json_t *device)
 {
 	size_t n = json_is_true(json_object_get(device, "allowMultipleAllocations"));
-	const char *name;
-	json_t *entry;
 
-	json_object_foreach (json_object_get(device, "capacity"), name, entry)
+	JSON_FOR_EACH_MEMBER (name, entry, json_object_get(device, "capacity"))
 		n += json_object_get(entry, "requestPolicy") != NULL;
 	return n;
 }

@@ -12,6 +12,7 @@
 #include "common/base/hash.h"
 #include "common/base/util.h"
 #include "common/base/quantity.h"
+#include "common/record/json_member.h"
 
 /* Deeper than any field of a slice. What is below is not compared, but counts as something. */
 #define MAX_DEPTH 16
@@ -37,9 +38,7 @@ static bool has_quantities(const char *member)
 /* A new reference; NULL if nothing is in it. */
 static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 {
-	json_t *form, *value, *part;
-	const char *key;
-	size_t i;
+	json_t *form, *part;
 
 	if (!node || json_is_null(node))
 		return NULL;
@@ -50,7 +49,7 @@ static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 	if (depth == MAX_DEPTH)
 		return json_true();
 	form = json_is_object(node) ? json_object() : json_array();
-	json_object_foreach ((json_t *)(uintptr_t)node, key, value) {
+	JSON_FOR_EACH_MEMBER (key, value, node) {
 		if (strcmp(key, "timeAdded") == 0)
 			continue; /* of a taint; the server sets it where it is missing */
 		part = normal_form(
@@ -58,7 +57,7 @@ static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 		if (part)
 			(void)json_object_set_new(form, key, part);
 	}
-	json_array_foreach (node, i, value) {
+	JSON_FOR_EACH (value, node) {
 		part = normal_form(value, quantities, depth + 1);
 		if (part)
 			(void)json_array_append_new(form, part);
@@ -89,17 +88,16 @@ static uint64_t add(uint64_t digest, const json_t *node)
 
 uint64_t slice_digest(const json_t *object)
 {
-	json_t *spec = json_copy(json_object_get(object, "spec")), *device;
+	json_t *spec = json_copy(json_object_get(object, "spec"));
 	const json_t *devices = json_object_get(json_object_get(object, "spec"), "devices");
 	uint64_t digest = digest_of(
 		json_object_get(json_object_get(object, "metadata"), "ownerReferences"));
-	size_t i;
 
 	(void)json_object_del(spec, "pool");
 	(void)json_object_del(spec, "devices");
 	digest = add(digest, spec);
 	json_decref(spec);
-	json_array_foreach (devices, i, device)
+	JSON_FOR_EACH (device, devices)
 		digest = add(digest, device);
 	return digest;
 }

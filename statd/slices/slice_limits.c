@@ -15,6 +15,7 @@
 
 #include "common/base/util.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "common/record/mp.h"
 #include "common/base/quantity.h"
 
@@ -191,15 +192,13 @@ static int check_valid_values(const json_t *values, struct quantity capacity, in
 {
 	struct quantity value, before = {0};
 	bool has_preset = false;
-	const json_t *node;
-	size_t i;
 
 	if (json_array_size(values) > MAX_VALID_VALUES)
 		return err_set(err, ERR_INVALID,
 			"there are %zu valid values, at most %d are "
 			"allowed",
 			json_array_size(values), MAX_VALID_VALUES);
-	json_array_foreach (values, i, node) {
+	JSON_FOR_EACH_AT (i, node, values) {
 		if (!json_is_string(node))
 			return err_set(err, ERR_INVALID, "a valid value is not a quantity");
 		if (quantity_parse(json_string_value(node), &value, err) < 0)
@@ -383,16 +382,15 @@ static bool is_essential(const char *name)
 /* Removes attributes until the device fits, the last ones first. */
 static void make_room(json_t *device, struct notes *notes)
 {
-	json_t *attributes = json_object_get(device, "attributes"), *value;
+	json_t *attributes = json_object_get(device, "attributes");
 	cleanup_strlist struct strlist spare = {0};
-	const char *name;
 	struct err why;
 
 	if (count_entries(device) <= SLICE_MAX_ENTRIES)
 		return;
 	(void)err_set(&why, ERR_INVALID, "a ResourceSlice has room for %d; it is in the claim's metadata file",
 		SLICE_MAX_ENTRIES);
-	json_object_foreach (attributes, name, value)
+	JSON_FOR_EACH_MEMBER (name, value, attributes)
 		if (!is_essential(name))
 			strlist_add(&spare, name);
 	for (size_t i = spare.n; i-- > 0 && count_entries(device) > SLICE_MAX_ENTRIES;) {
@@ -477,11 +475,9 @@ static bool attributes_pass(const struct packed *attributes, struct err *ignored
 static bool capacities_pass(const struct packed *capacity, struct err *ignored)
 {
 	json_auto_t *entries = packed_open(capacity);
-	const json_t *entry;
-	const char *name;
 	bool pass = true;
 
-	json_object_foreach (entries, name, entry)
+	JSON_FOR_EACH_MEMBER (name, entry, entries)
 		pass = pass && check_key(name, ignored) == 0 && check_capacity(entry, ignored) == 0;
 	return pass;
 }

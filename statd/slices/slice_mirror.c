@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "statd/slices/slice_form.h"
 
 #define MAX_WORD     64  /* bytes of a UID or a resource version: what servers make has 36 */
@@ -26,7 +27,7 @@
  * better than to hold whatever anybody puts there. */
 #define MAX_ATTACHED 4096
 
-static const char *text_at(const json_t *object, const char *outer, const char *inner)
+static const char *text_in(const json_t *object, const char *outer, const char *inner)
 {
 	return json_string_value(json_object_get(json_object_get(object, outer), inner));
 }
@@ -73,12 +74,9 @@ static uint64_t parse_version(const char *text)
 
 static void read_members(struct slice_record *record, const json_t *devices)
 {
-	const json_t *device;
-	size_t i;
-
 	record->members = xcalloc(MIN(json_array_size(devices), (size_t)MAX_MEMBERS) + 1,
 		sizeof(*record->members));
-	json_array_foreach (devices, i, device) {
+	JSON_FOR_EACH_AT (i, device, devices) {
 		const char *name = json_string_value(json_object_get(device, "name"));
 
 		if (i >= MAX_MEMBERS)
@@ -115,13 +113,13 @@ struct head {
 static int read_head(const struct slice_mirror *mirror, const json_t *object, struct head *ret,
 	struct err *err)
 {
-	const char *driver = text_at(object, "spec", "driver"),
-		   *node = text_at(object, "spec", "nodeName");
+	const char *driver = text_in(object, "spec", "driver"),
+		   *node = text_in(object, "spec", "nodeName");
 
 	*ret = (struct head){
-		.name = text_at(object, "metadata", "name"),
-		.uid = text_at(object, "metadata", "uid"),
-		.resource_version = text_at(object, "metadata", "resourceVersion"),
+		.name = text_in(object, "metadata", "name"),
+		.uid = text_in(object, "metadata", "uid"),
+		.resource_version = text_in(object, "metadata", "resourceVersion"),
 	};
 	if (!ret->name || check_dns_subdomain(ret->name, err) < 0 || !is_word(ret->uid) ||
 		!is_word(ret->resource_version))

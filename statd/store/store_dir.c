@@ -25,6 +25,7 @@
 #include "common/base/file.h"
 #include "common/base/util.h"
 #include "common/kube/manifest.h"
+#include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"
 #include "statd/claims/claim_ports.h"
@@ -92,28 +93,24 @@ bool store_dir_has_object(const char *name)
 	return stem_length(name) > 0;
 }
 
-static const char *text_at(const json_t *object, const char *outer, const char *inner)
+static const char *metadata_text(const json_t *object, const char *name)
 {
-	const json_t *node = json_object_get(object, outer);
-	const char *text = json_string_value(inner ? json_object_get(node, inner) : node);
-
-	return text ? text : "";
+	return text_at(json_object_get(object, "metadata"), name);
 }
 
 static bool is_object(const json_t *object, const char *kind, const char *namespace, const char *name)
 {
-	return strcmp(text_at(object, "kind", NULL), kind) == 0 &&
-	       strcmp(text_at(object, "metadata", "namespace"), namespace) == 0 &&
-	       strcmp(text_at(object, "metadata", "name"), name) == 0;
+	return strcmp(text_at(object, "kind"), kind) == 0 &&
+	       strcmp(metadata_text(object, "namespace"), namespace) == 0 &&
+	       strcmp(metadata_text(object, "name"), name) == 0;
 }
 
 static size_t count_claims(const json_t *objects)
 {
-	const json_t *object;
-	size_t i, n = 0;
+	size_t n = 0;
 
-	json_array_foreach (objects, i, object)
-		n += strcmp(text_at(object, "kind", NULL), "ResourceClaim") == 0;
+	JSON_FOR_EACH (object, objects)
+		n += strcmp(text_at(object, "kind"), "ResourceClaim") == 0;
 	return n;
 }
 
@@ -124,7 +121,7 @@ static char *status_name(const char *file, size_t n_claims, const json_t *claim)
 
 	if (n_claims == 1)
 		return xasprintf("%.*s%s", (int)stem_length(file), file, STATUS_SUFFIX);
-	name = xasprintf("%s_%s%s", text_at(claim, "metadata", "namespace"), text_at(claim, "metadata", "name"), STATUS_SUFFIX);
+	name = xasprintf("%s_%s%s", metadata_text(claim, "namespace"), metadata_text(claim, "name"), STATUS_SUFFIX);
 	for (char *slash = name; (slash = strchr(slash, '/'));)
 		*slash = '_';
 	return name;
@@ -178,7 +175,7 @@ static int merge_status(
 	if (read_status(s, name, &written, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
 	status = json_object_get(claim, "status");
-	if (strcmp(text_at(written, "metadata", "uid"), text_at(claim, "metadata", "uid")) !=
+	if (strcmp(metadata_text(written, "uid"), metadata_text(claim, "uid")) !=
 			0 ||
 		!json_is_object(status)) {
 		json_decref(written);
@@ -186,7 +183,7 @@ static int merge_status(
 	}
 	devices = json_copy(json_object_get(json_object_get(written, "status"), "devices"));
 	json_array_foreach (json_object_get(status, "devices"), i, entry) {
-		if (strcmp(text_at(entry, "driver", NULL), s->base.driver_name) != 0)
+		if (strcmp(text_at(entry, "driver"), s->base.driver_name) != 0)
 			(void)json_array_append(devices, entry);
 	}
 	if (devices)
@@ -451,7 +448,7 @@ static int write_claim_status(struct store_dir *s, const struct claim_ref *ref,
 
 	if (load_claim(s, ref->namespace, ref->name, &name, &claim, err) < 0)
 		return -1;
-	if (strcmp(text_at(claim, "metadata", "uid"), ref->uid) != 0) {
+	if (strcmp(metadata_text(claim, "uid"), ref->uid) != 0) {
 		r = err_set(err, ERR_CONFLICT, "claim %s/%s was replaced meanwhile",
 			ref->namespace, ref->name);
 		json_decref(claim);
@@ -503,7 +500,7 @@ static bool remove_status_file(void *ctx, const char *file)
 			r->err = err;
 		return false;
 	}
-	is_it = strcmp(text_at(written, "metadata", "uid"), r->uid) == 0;
+	is_it = strcmp(metadata_text(written, "uid"), r->uid) == 0;
 	json_decref(written);
 	if (!is_it)
 		return false;
@@ -539,8 +536,8 @@ static void dir_remove_status(struct store *base, const struct claim_ref *claim,
 
 static int dir_add_claim(struct store *base, const json_t *claim, struct err *err)
 {
-	cleanup_free char *file = xasprintf("%s_%s.json", text_at(claim, "metadata", "namespace"),
-		text_at(claim, "metadata", "name"));
+	cleanup_free char *file = xasprintf("%s_%s.json", metadata_text(claim, "namespace"),
+		metadata_text(claim, "name"));
 
 	return write_json(container_of(base, struct store_dir, base), file, claim, err);
 }
@@ -579,7 +576,7 @@ static bool list_file(void *ctx, const char *file)
 	}
 	n_claims = count_claims(objects);
 	json_array_foreach (objects, i, object) {
-		const char *kind = text_at(object, "kind", NULL);
+		const char *kind = text_at(object, "kind");
 
 		if (strcmp(kind, "Pod") == 0)
 			(void)json_array_append(a->pods, object);
@@ -595,10 +592,7 @@ static bool list_file(void *ctx, const char *file)
 
 static bool has_claim(const json_t *claims, const char *namespace, const char *name)
 {
-	const json_t *claim;
-	size_t i;
-
-	json_array_foreach (claims, i, claim)
+	JSON_FOR_EACH (claim, claims)
 		if (is_object(claim, "ResourceClaim", namespace, name))
 			return true;
 	return false;
@@ -607,12 +601,12 @@ static bool has_claim(const json_t *claims, const char *namespace, const char *n
 /* Claims that a pod names and that are not there. */
 static void check_pod(struct answer *a, const json_t *pod)
 {
-	const char *namespace = text_at(pod, "metadata", "namespace");
+	const char *namespace = metadata_text(pod, "namespace");
 	cleanup_strlist struct strlist names = {0};
 	struct err err;
 
 	if (podclaims_names(pod, &names, &err) < 0) {
-		(void)err_wrap(&err, "pod %s/%s", namespace, text_at(pod, "metadata", "name"));
+		(void)err_wrap(&err, "pod %s/%s", namespace, metadata_text(pod, "name"));
 		strlist_add(&a->unreadable, err.message);
 	}
 	for (size_t i = 0; i < names.n; i++) {
@@ -626,14 +620,12 @@ static void check_pod(struct answer *a, const json_t *pod)
 static void dir_list(struct store *base, const struct store_listing *listing, void *ctx)
 {
 	struct answer *a = answer_new(base, ctx);
-	const json_t *pod;
-	size_t i;
 
 	a->listing = listing;
 	a->claims = json_array();
 	a->pods = json_array();
 	a->failed = each_file(a->store, store_dir_has_object, list_file, a, &a->err) < 0;
-	json_array_foreach (a->pods, i, pod)
+	JSON_FOR_EACH (pod, a->pods)
 		check_pod(a, pod);
 }
 

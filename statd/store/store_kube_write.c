@@ -35,6 +35,7 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_splice.h"
 
@@ -85,10 +86,7 @@ static bool is_ours(const struct write *w, const json_t *entry)
 
 static bool has_ours(const struct write *w, const json_t *devices)
 {
-	const json_t *entry;
-	size_t i;
-
-	json_array_foreach (devices, i, entry)
+	JSON_FOR_EACH (entry, devices)
 		if (is_ours(w, entry))
 			return true;
 	return false;
@@ -274,10 +272,9 @@ static bool same_entry(const json_t *a, const json_t *b)
 /* Whether our entries are what they are to be. */
 static bool is_written(const struct write *w, const json_t *devices)
 {
-	const json_t *entry;
-	size_t i, n = 0;
+	size_t n = 0;
 
-	json_array_foreach (devices, i, entry)
+	JSON_FOR_EACH (entry, devices)
 		if (is_ours(w, entry) &&
 			!same_entry(json_array_get(w->devices, n++), entry))
 			return false;
@@ -301,10 +298,9 @@ static void write_elsewhere(struct write *w)
 
 static void on_read(struct op *op, const struct err *err, const struct op_answer *answer)
 {
-	const json_t *meta, *devices, *entry;
+	const json_t *meta, *devices;
 	struct claim_seen seen = {0};
 	struct write *w = op->ctx;
-	size_t i;
 
 	if (err) {
 		write_failed(w, err);
@@ -325,7 +321,7 @@ static void on_read(struct op *op, const struct err *err, const struct op_answer
 		return;
 	}
 	seen.version = xstrdup_opt(json_string_value(json_object_get(meta, "resourceVersion")));
-	json_array_foreach (devices, i, entry)
+	JSON_FOR_EACH (entry, devices)
 		strlist_add(&seen.drivers, is_ours(w, entry) ? w->driver_name : "");
 	start_patch(w, &seen);
 	free(seen.version);
