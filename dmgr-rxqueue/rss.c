@@ -107,10 +107,7 @@ static int restore(const struct rss_task *task, unsigned size, struct err *err)
 
 static struct rss_record *record_new(const char *table, int64_t written, int64_t replaced)
 {
-	struct rss_record *r = xcalloc(1, sizeof(*r));
-
-	*r = (struct rss_record){xstrdup_opt(table), {written, true}, {replaced, true}};
-	return r;
+	return NEW(struct rss_record, xstrdup_opt(table), {written, true}, {replaced, true});
 }
 
 struct rss_record *rss_record_copy(const struct rss_record *r)

@@ -101,9 +101,8 @@ static int load(int dir_fd, const char *file, struct grant_record *ret, struct e
 
 static struct grant *grant_new(struct grants *g, const struct grant_record *record)
 {
-	struct grant *grant = xcalloc(1, sizeof(*grant));
+	struct grant *grant = NEW(struct grant, .all = g, .record = *record);
 
-	*grant = (struct grant){.all = g, .record = *record};
 	DL_APPEND(g->list, grant);
 	return grant;
 }

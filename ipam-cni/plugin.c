@@ -106,8 +106,7 @@ struct plugin *plugin_start(uv_loop_t *loop, int launcher, const char *type, con
 		(void)close(ends[0]);
 		return NULL;
 	}
-	p = xcalloc(1, sizeof(*p));
-	*p = (struct plugin){.done = done, .ctx = ctx, .input = *input};
+	p = NEW(struct plugin, .done = done, .ctx = ctx, .input = *input);
 	*input = (struct buf)BUF_INIT;
 	(void)uv_pipe_init(loop, &p->pipe, 0);
 	p->pipe.data = p;

@@ -57,8 +57,7 @@ static struct device_lease *find_or_add(struct leases *l, const char *id)
 
 	if (d)
 		return d;
-	d = xcalloc(1, sizeof(*d));
-	*d = (struct device_lease){.all = l, .id = xstrdup(id)};
+	d = NEW(struct device_lease, .all = l, .id = xstrdup(id));
 	d->session = session_new(l->loop, id, &session_events, d);
 	(void)uv_timer_init(l->loop, &d->deadline);
 	d->deadline.data = d;

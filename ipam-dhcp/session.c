@@ -42,9 +42,9 @@ struct session {
 
 struct session *session_new(uv_loop_t *loop, const char *id, const struct session_events *events, void *ctx)
 {
-	struct session *s = xcalloc(1, sizeof(*s));
+	struct session *s = NEW(struct session,
+		.loop = loop, .id = xstrdup(id), .fd = -1, .events = events, .ctx = ctx);
 
-	*s = (struct session){.loop = loop, .id = xstrdup(id), .fd = -1, .events = events, .ctx = ctx};
 	(void)uv_timer_init(loop, &s->timer);
 	s->timer.data = s;
 	return s;

@@ -470,8 +470,7 @@ static void keep_result(struct nri *n, uint32_t stream, const struct adjust *adj
 		adjust_put(adjust, &payload);
 	if (!payload.len)
 		return;
-	result = xcalloc(1, sizeof(*result));
-	*result = (struct nri_result){.stream = stream, .payload = payload};
+	result = NEW(struct nri_result, .stream = stream, .payload = payload);
 	LL_PREPEND(n->results, result);
 }
 

@@ -63,10 +63,8 @@ static void put_head(struct buf *text)
 void ledger_put(struct buf *text, const char *node, const struct holding *holding)
 {
 	json_auto_t *object = holding_encode(holding);
-	cleanup_free char *line = json_dumps(object, JSON_COMPACT);
+	cleanup_free char *line = allocated(json_dumps(object, JSON_COMPACT));
 
-	if (!line)
-		out_of_memory();
 	if (text->len == 0)
 		put_head(text);
 	else

@@ -70,13 +70,12 @@ static void on_acceptable(uv_poll_t *poll, int status UNUSED, int events UNUSED)
 struct listener *listener_new(
 	uv_loop_t *loop, int *fd, const char *name, listener_cb *accepted, void *ctx)
 {
-	struct listener *l = xcalloc(1, sizeof(*l));
-
-	*l = (struct listener){.open_handles = 2,
+	struct listener *l = NEW(struct listener, .open_handles = 2,
 		.fd = take_fd(fd),
 		.name = name,
 		.accepted = accepted,
-		.ctx = ctx};
+		.ctx = ctx);
+
 	/* an inherited socket may be blocking */
 	(void)fcntl(l->fd, F_SETFL, fcntl(l->fd, F_GETFL) | O_NONBLOCK);
 	if (uv_poll_init(loop, &l->poll, l->fd) < 0)

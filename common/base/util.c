@@ -13,22 +13,26 @@ void out_of_memory(void)
 	abort();
 }
 
-void *xcalloc(size_t n, size_t size)
+void *allocated(void *p)
 {
-	void *p = calloc(n ? n : 1, size ? size : 1);
-
 	if (!p)
 		out_of_memory();
 	return p;
 }
 
+void *xmemdup(const void *data, size_t size)
+{
+	return memcpy(xcalloc(1, size), data, size);
+}
+
+void *xcalloc(size_t n, size_t size)
+{
+	return allocated(calloc(n ? n : 1, size ? size : 1));
+}
+
 void *xrealloc(void *p, size_t n, size_t size)
 {
-	void *q = reallocarray(p, n ? n : 1, size ? size : 1);
-
-	if (!q)
-		out_of_memory();
-	return q;
+	return allocated(reallocarray(p, n ? n : 1, size ? size : 1));
 }
 
 void *array_grown(void *v, size_t n, size_t *max, size_t size)
@@ -41,11 +45,7 @@ void *array_grown(void *v, size_t n, size_t *max, size_t size)
 
 char *xstrdup(const char *s)
 {
-	char *p = strdup(s);
-
-	if (!p)
-		out_of_memory();
-	return p;
+	return allocated(strdup(s));
 }
 
 char *xstrdup_opt(const char *s)

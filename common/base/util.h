@@ -27,6 +27,11 @@
 void out_of_memory(void) __attribute__((noreturn, cold));
 void *xcalloc(size_t n, size_t size) __attribute__((malloc, returns_nonnull));
 void *xrealloc(void *p, size_t n, size_t size) __attribute__((returns_nonnull));
+/* Returns p, the result of a library's allocation, unless it is NULL. */
+void *allocated(void *p) __attribute__((returns_nonnull));
+void *xmemdup(const void *data, size_t size) __attribute__((malloc, returns_nonnull));
+/* A struct on the heap, with these initializers: NEW(struct turn, .goal = g). */
+#define NEW(type, ...) ((type *)xmemdup(&(type){__VA_ARGS__}, sizeof(type)))
 /* Grows an array if needed, so that one more element of `size` bytes fits. */
 void *array_grown(void *v, size_t n, size_t *max, size_t size);
 /* Appends an element to a struct with the members v and n. list is evaluated several times. */

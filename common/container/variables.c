@@ -43,10 +43,8 @@ static char *info_of(const struct device_access *access, const struct device_fil
 		(void)json_object_set_new(info, "vhost",
 			json_pack("{s:s, s:s}", "net-mount", path_of(files, DEVICE_FILE_VHOST),
 				"tun-mount", path_of(files, DEVICE_FILE_TUN)));
-	text = json_dumps(info, JSON_COMPACT);
+	text = allocated(json_dumps(info, JSON_COMPACT));
 	json_decref(info);
-	if (!text)
-		out_of_memory();
 	return text;
 }
 
@@ -86,12 +84,10 @@ static void add_device(json_t *resources, const char *variable)
 
 static void add_resource(const char *resource, json_t *devices, struct strlist *to)
 {
-	cleanup_free char *info = json_dumps(devices, JSON_COMPACT);
+	cleanup_free char *info = allocated(json_dumps(devices, JSON_COMPACT));
 	cleanup_buf struct buf text = BUF_INIT;
 	const char *before = "=";
 
-	if (!info)
-		out_of_memory();
 	buf_printf(&text, "PCIDEVICE_%s", resource);
 	JSON_FOR_EACH_MEMBER (addr, unused, devices) {
 		buf_printf(&text, "%s%s", before, addr);

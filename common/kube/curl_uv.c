@@ -75,12 +75,9 @@ CURLM *curl_uv_multi(const struct curl_uv *c)
 
 struct curl_uv *curl_uv_new(uv_loop_t *loop, void (*progress)(void *ctx), void *ctx)
 {
-	struct curl_uv *c = xcalloc(1, sizeof(*c));
+	struct curl_uv *c = NEW(struct curl_uv, .loop = loop, .progress = progress, .ctx = ctx);
 
-	*c = (struct curl_uv){.loop = loop, .progress = progress, .ctx = ctx};
-	c->multi = curl_multi_init();
-	if (!c->multi)
-		out_of_memory();
+	c->multi = allocated(curl_multi_init());
 	c->sockets = socket_set_new(loop, on_socket_ready, c);
 	c->timer.data = c;
 	(void)uv_timer_init(loop, &c->timer);

@@ -274,17 +274,15 @@ static const struct kube_transfer_ops list_ops = {.done = list_done};
 struct kube_list *kube_list_start(struct kube *kube, const char *path, const char *query,
 	unsigned page_size, kube_each_cb *each, kube_listed_cb *done, void *ctx)
 {
-	struct kube_list *list = xcalloc(1, sizeof(*list));
-
-	*list = (struct kube_list){
+	struct kube_list *list = NEW(struct kube_list,
 		.kube = kube,
 		.path = xstrdup(path),
 		.query = xstrdup_opt(query),
 		.page_size = page_size,
 		.each = each,
 		.done = done,
-		.ctx = ctx,
-	};
+		.ctx = ctx);
+
 	ask(list);
 	return list;
 }

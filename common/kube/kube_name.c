@@ -150,10 +150,9 @@ static void on_begin(uv_timer_t *timer)
 
 struct kube_name *kube_name_new(uv_loop_t *loop, const char *host, kube_name_cb *cb, void *ctx)
 {
-	struct kube_name *name = xcalloc(1, sizeof(*name));
+	struct kube_name *name = NEW(struct kube_name,
+		.host = xstrdup(host), .cb = cb, .ctx = ctx, .err = ERR_INIT);
 
-	*name = (struct kube_name){
-		.host = xstrdup(host), .cb = cb, .ctx = ctx, .err = ERR_INIT};
 	name->sockets = socket_set_new(loop, on_socket_ready, name);
 	name->timer.data = name;
 	(void)uv_timer_init(loop, &name->timer);

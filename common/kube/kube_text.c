@@ -18,10 +18,8 @@
 
 static void put_escaped(struct buf *b, const char *text)
 {
-	char *escaped = curl_easy_escape(NULL, text, 0);
+	char *escaped = allocated(curl_easy_escape(NULL, text, 0));
 
-	if (!escaped)
-		out_of_memory();
 	buf_puts(b, escaped);
 	curl_free(escaped);
 }

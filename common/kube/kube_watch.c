@@ -358,17 +358,15 @@ static void proceed(struct kube_watch *w)
 struct kube_watch *kube_watch_new(struct kube *kube, const char *path, const char *query,
 	unsigned page_size, const struct kube_watch_ops *ops, void *ctx)
 {
-	struct kube_watch *w = xcalloc(1, sizeof(*w));
-
-	*w = (struct kube_watch){
+	struct kube_watch *w = NEW(struct kube_watch,
 		.kube = kube,
 		.path = xstrdup(path),
 		.query = xstrdup_opt(query),
 		.page_size = page_size,
 		.ops = ops,
 		.ctx = ctx,
-		.lines = {.max_line = KUBE_MAX_ANSWER},
-	};
+		.lines = {.max_line = KUBE_MAX_ANSWER});
+
 	w->timer.data = w;
 	(void)uv_timer_init(kube->loop, &w->timer);
 	DL_APPEND(kube->watches, w);

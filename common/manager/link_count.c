@@ -13,7 +13,6 @@ static const char *identity_of(const struct link_info *link)
 struct link_place *link_place_of(const struct link_ends *ends, const char *name)
 {
 	cleanup_link_info struct link_info link = {0};
-	struct link_place *place;
 	struct err err;
 	int id;
 
@@ -21,10 +20,8 @@ struct link_place *link_place_of(const struct link_ends *ends, const char *name)
 		nl_netns_number(ends->host, ends->pod_netns_fd, &id, &err) < 0 ||
 		id == NETNS_NO_ID)
 		return NULL;
-	place = xcalloc(1, sizeof(*place));
-	*place = (struct link_place){
-		{id, true}, {link.ifindex, true}, xstrdup(identity_of(&link))};
-	return place;
+	return NEW(struct link_place, {id, true}, {link.ifindex, true},
+		xstrdup(identity_of(&link)));
 }
 
 /* A record has 63 bits. */

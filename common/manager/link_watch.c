@@ -107,9 +107,8 @@ int link_watch_start(struct link_watches *watches, uv_loop_t *loop, struct nl *h
 	if (subscribe(own, (int)a->link->ifindex.v, err) < 0 ||
 		link_at_place(host, a->link, &link, err) < 0)
 		return -1;
-	w = xcalloc(1, sizeof(*w));
-	*w = (struct link_watch){
-		.owner = watches, .netns_id = a->link->netns_id.v, .ifindex = link.ifindex};
+	w = NEW(struct link_watch, .owner = watches, .netns_id = a->link->netns_id.v,
+		.ifindex = link.ifindex);
 	if ((rc = uv_poll_init(loop, &w->poll, own)) < 0)
 		return err_errno(err, -rc, "watching its link");
 	w->poll.data = w;

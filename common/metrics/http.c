@@ -242,9 +242,9 @@ static void on_accepted(void *ctx, int *fd)
 struct http_server *http_server_new(
 	uv_loop_t *loop, int *fd, const struct http_page *pages, void *ctx)
 {
-	struct http_server *s = xcalloc(1, sizeof(*s));
+	struct http_server *s = NEW(struct http_server,
+		.loop = loop, .pages = pages, .ctx = ctx);
 
-	*s = (struct http_server){.loop = loop, .pages = pages, .ctx = ctx};
 	s->listener = listener_new(loop, fd, "metrics", on_accepted, s);
 	return s;
 }

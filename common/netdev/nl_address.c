@@ -266,9 +266,7 @@ struct nl_addr *nl_address_of(const char *text, int family, struct err *err)
 
 	if (prefix_len < 0)
 		return NULL;
-	address = nl_addr_build(family, bytes, family == AF_INET ? 4 : 16);
-	if (!address)
-		out_of_memory();
+	address = allocated(nl_addr_build(family, bytes, family == AF_INET ? 4 : 16));
 	nl_addr_set_prefixlen(address, prefix_len);
 	return address;
 }

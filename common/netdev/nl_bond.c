@@ -34,12 +34,10 @@ static void put_settings(struct nl_msg *msg, const struct new_bond *bond)
 
 int nl_bond_add(struct nl *nl, const struct new_bond *bond, struct err *err)
 {
-	struct rtnl_link *link = rtnl_link_alloc();
+	struct rtnl_link *link = allocated(rtnl_link_alloc());
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	if (!link)
-		out_of_memory();
 	rtnl_link_set_name(link, bond->name);
 	rtnl_link_set_group(link, bond->group);
 	if (bond->mtu)

@@ -24,11 +24,8 @@ static struct nl_addr *address_of(const char *mac)
 {
 	uint8_t bytes[LINK_MAC_SIZE / 3];
 	const size_t len = nl_parse_mac(mac, bytes);
-	struct nl_addr *address = nl_addr_build(AF_LLC, bytes, len);
 
-	if (!address)
-		out_of_memory();
-	return address;
+	return allocated(nl_addr_build(AF_LLC, bytes, len));
 }
 
 /* These return an error of libnl. */
@@ -86,12 +83,10 @@ static void put_ipvlan(struct nl_msg *msg, const struct new_child *child)
 
 int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err)
 {
-	struct rtnl_link *link = rtnl_link_alloc();
+	struct rtnl_link *link = allocated(rtnl_link_alloc());
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	if (!link)
-		out_of_memory();
 	rc = describe(link, child);
 	if (rc == 0)
 		rc = rtnl_link_build_add_request(

@@ -300,9 +300,7 @@ static int add_next_hop(struct rtnl_route *to, int ifindex, const struct link_ro
 
 	if (*r->gateway && !(gateway = nl_address_of(r->gateway, family, err)))
 		return -1;
-	hop = rtnl_route_nh_alloc();
-	if (!hop)
-		out_of_memory();
+	hop = allocated(rtnl_route_nh_alloc());
 	rtnl_route_nh_set_ifindex(hop, ifindex);
 	if (r->on_link)
 		rtnl_route_nh_set_flags(hop, RTNH_F_ONLINK);
@@ -341,12 +339,10 @@ static int describe(struct rtnl_route *to, int ifindex, const struct link_route 
 static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags, int ifindex,
 	const struct link_route *route, struct err *err)
 {
-	struct rtnl_route *object = rtnl_route_alloc();
+	struct rtnl_route *object = allocated(rtnl_route_alloc());
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	if (!object)
-		out_of_memory();
 	rc = describe(object, ifindex, route, err);
 	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
 		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));

@@ -122,12 +122,10 @@ static int describe(struct rtnl_rule *to, const struct link_rule *r, struct err 
 static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl_msg **), int flags,
 	const struct link_rule *rule, struct err *err)
 {
-	struct rtnl_rule *object = rtnl_rule_alloc();
+	struct rtnl_rule *object = allocated(rtnl_rule_alloc());
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	if (!object)
-		out_of_memory();
 	rc = describe(object, rule, err);
 	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
 		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));

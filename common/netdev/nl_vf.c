@@ -327,10 +327,8 @@ int nl_vf_get(
 
 static struct rtnl_link_vf *change_new(unsigned vf)
 {
-	struct rtnl_link_vf *change = rtnl_link_vf_alloc();
+	struct rtnl_link_vf *change = allocated(rtnl_link_vf_alloc());
 
-	if (!change)
-		out_of_memory();
 	rtnl_link_vf_set_index(change, vf);
 	return change;
 }
@@ -338,12 +336,10 @@ static struct rtnl_link_vf *change_new(unsigned vf)
 /* Sends the change, and frees it. */
 static int change_send(struct nl *nl, const char *pf_name, struct rtnl_link_vf *change, struct err *err)
 {
-	struct rtnl_link *link = rtnl_link_alloc();
+	struct rtnl_link *link = allocated(rtnl_link_alloc());
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	if (!link)
-		out_of_memory();
 	rtnl_link_set_name(link, pf_name);
 	rc = rtnl_link_vf_add(link, change);
 	if (rc == 0)
@@ -364,9 +360,7 @@ int nl_vf_set_mac(struct nl *nl, const char *pf_name, unsigned vf, const char *m
 
 	if (nl_parse_mac(mac, bytes) != ETH_ALEN)
 		return err_set(err, ERR_INVALID, "'%s' is not an Ethernet address", mac);
-	address = nl_addr_build(AF_LLC, bytes, ETH_ALEN);
-	if (!address)
-		out_of_memory();
+	address = allocated(nl_addr_build(AF_LLC, bytes, ETH_ALEN));
 	change = change_new(vf);
 	rtnl_link_vf_set_addr(change, address);
 	if (change_send(nl, pf_name, change, err) < 0)

@@ -362,12 +362,9 @@ static struct rpc_call *call_new(struct rpc_conn *conn, const struct rpc_message
 struct rpc_call *rpc_call_local(
 	uv_loop_t *loop, enum api_method method, rpc_done_cb *cb, void *ctx)
 {
-	struct rpc_call *call = xcalloc(1, sizeof(*call));
-
-	*call = (struct rpc_call){.method = method,
+	return NEW(struct rpc_call, .method = method,
 		.deadline_ms = now_ms() + api_method_info(method)->deadline_ms,
-		.local = rpc_local_new(loop, method, cb, ctx)};
-	return call;
+		.local = rpc_local_new(loop, method, cb, ctx));
 }
 
 void rpc_call_drop(struct rpc_call *call)

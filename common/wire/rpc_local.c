@@ -14,9 +14,8 @@ struct rpc_local {
 struct rpc_local *rpc_local_new(
 	uv_loop_t *loop, enum api_method method, rpc_done_cb *cb, void *ctx)
 {
-	struct rpc_local *l = xcalloc(1, sizeof(*l));
+	struct rpc_local *l = NEW(struct rpc_local, .method = method, .cb = cb, .ctx = ctx);
 
-	*l = (struct rpc_local){.method = method, .cb = cb, .ctx = ctx};
 	(void)uv_timer_init(loop, &l->timer);
 	l->timer.data = l;
 	return l;

@@ -338,13 +338,12 @@ static void on_retry(uv_timer_t *timer)
 struct rpc_client *rpc_client_new(
 	uv_loop_t *loop, const char *path, const struct rpc_listen *def, void *ctx)
 {
-	struct rpc_client *c = xcalloc(1, sizeof(*c));
-
-	*c = (struct rpc_client){.loop = loop,
+	struct rpc_client *c = NEW(struct rpc_client, .loop = loop,
 		.path = xstrdup(path),
 		.def = def,
 		.ctx = ctx,
-		.retry_ms = RETRY_FIRST_MS};
+		.retry_ms = RETRY_FIRST_MS);
+
 	(void)uv_timer_init(loop, &c->retry);
 	c->retry.data = c;
 	(void)uv_timer_start(&c->retry, on_retry, 0, 0);

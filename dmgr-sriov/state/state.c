@@ -150,12 +150,8 @@ struct vf_vlan vf_vlan_of(const struct port_vlan *p)
 
 struct port_vlan *port_vlan_of(const struct vf_vlan *v)
 {
-	struct port_vlan *p = xcalloc(1, sizeof(*p));
-
-	*p = (struct port_vlan){
+	return NEW(struct port_vlan,
 		.id = {.v = v->id, .set = true},
 		.qos = {.v = v->qos, .set = v->qos != 0},
-		.proto = {.v = v->proto, .set = v->proto != ETH_P_8021Q},
-	};
-	return p;
+		.proto = {.v = v->proto, .set = v->proto != ETH_P_8021Q});
 }

@@ -70,12 +70,9 @@ struct device_access *row_access(const struct alloc_row *row)
 
 	if (!addr && !c->add_vhost_mount.v && !learnt->memlock.set)
 		return NULL;
-	access = xcalloc(1, sizeof(*access));
-	*access = (struct device_access){
-		.pci_addr = addr,
+	access = NEW(struct device_access, .pci_addr = addr,
 		.vhost = {c->add_vhost_mount.v, c->add_vhost_mount.v},
-		.memlock = learnt->memlock,
-	};
+		.memlock = learnt->memlock);
 	if (!addr)
 		return access;
 	access->vfio.set = needs->vfio.v;

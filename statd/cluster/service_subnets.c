@@ -59,9 +59,8 @@ void service_subnets_read(
 	const struct kube_request request = {.method = "GET",
 		.path = "/apis/networking.k8s.io/v1/servicecidrs",
 		.timeout_ms = TIMEOUT_MS};
-	struct reading *r = xcalloc(1, sizeof(*r));
+	struct reading *r = NEW(struct reading, all, done, ctx);
 
-	*r = (struct reading){all, done, ctx};
 	(void)kube_start(kube, &request, on_services_listed, r);
 }
 

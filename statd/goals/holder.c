@@ -98,8 +98,7 @@ void holders_check(struct goal *g, struct strlist *keys)
 		g->due |= DUE(STEP_HOLDER);
 	if (!row)
 		return;
-	reading = xcalloc(1, sizeof(*reading));
-	*reading = (struct reading){g, xstrdup(row->claim_uid)};
+	reading = NEW(struct reading, g, xstrdup(row->claim_uid));
 	goal_wait(g);
 	g->s->store->ops->get_claim(
 		g->s->store, row->claim_namespace, row->claim_name, on_read, reading);

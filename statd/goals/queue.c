@@ -82,8 +82,7 @@ struct node_claim *queue_add_claim(struct goal *g, const char *uid)
 		HASH_ADD_KEYPTR(hh, g->s->goals.claims, claim->uid, strlen(uid), claim);
 	}
 	claim->n_goals++;
-	turn = xcalloc(1, sizeof(*turn));
-	*turn = (struct turn){.goal = g, .claim = claim, .sibling = g->turns};
+	turn = NEW(struct turn, .goal = g, .claim = claim, .sibling = g->turns);
 	g->turns = turn;
 	return claim;
 }

@@ -63,9 +63,8 @@ static void on_retry(struct retry *retry)
 
 static struct run *run_new(struct statd *s, const char *name, const char *uid)
 {
-	struct run *run = xcalloc(1, sizeof(*run));
+	struct run *run = NEW(struct run, .s = s, .netns_fd = -1);
 
-	*run = (struct run){.s = s, .netns_fd = -1};
 	run->name = xstrdup(name);
 	run->uid = xstrdup(uid);
 	run->retry.run = on_retry;

@@ -123,15 +123,13 @@ struct slice_sink *slice_sink_dir_new(uv_loop_t *loop, const char *path,
 		(void)err_errno(err, errno, "directory of ResourceSlices %s", path);
 		return NULL;
 	}
-	s = xcalloc(1, sizeof(*s));
-	*s = (struct sink_dir){
+	s = NEW(struct sink_dir,
 		.base = {.ops = &dir_ops},
 		.tables = tables,
 		.path = xstrdup(path),
 		.driver_name = xstrdup(driver_name),
 		.node_name = xstrdup(node_name),
-		.fd = fd,
-	};
+		.fd = fd);
 	(void)uv_timer_init(loop, &s->retry);
 	s->retry.data = &s->base;
 	return &s->base;

@@ -574,17 +574,15 @@ struct slice_sink *slice_sink_kube_new(uv_loop_t *loop, struct kube *kube,
 	const struct tables *tables, const char *driver_name, const char *node_name,
 	const char *node_uid)
 {
-	struct sink_kube *s = xcalloc(1, sizeof(*s));
-
-	*s = (struct sink_kube){
+	struct sink_kube *s = NEW(struct sink_kube,
 		.base = {.ops = &kube_ops},
 		.loop = loop,
 		.kube = kube,
 		.tables = tables,
 		.driver_name = xstrdup(driver_name),
 		.node_name = xstrdup(node_name),
-		.path = path_of(NULL),
-	};
+		.path = path_of(NULL));
+
 	s->mirror.driver_name = s->driver_name;
 	s->mirror.node_name = s->node_name;
 	set_owner(s, node_uid);

@@ -97,7 +97,6 @@ void query_monitors(struct statd *s, struct rpc_call *call)
 void query_watch(struct statd *s, struct rpc_call *call, const struct table_list *request)
 {
 	const struct table *table;
-	struct query_watch *w;
 	struct err err;
 
 	if (find_table(s, request->table, &table, &err) < 0) {
@@ -105,9 +104,7 @@ void query_watch(struct statd *s, struct rpc_call *call, const struct table_list
 		return;
 	}
 	query_forget(s, rpc_call_conn(call));
-	w = xcalloc(1, sizeof(*w));
-	*w = (struct query_watch){s->query_watches, rpc_call_conn(call), table};
-	s->query_watches = w;
+	s->query_watches = NEW(struct query_watch, s->query_watches, rpc_call_conn(call), table);
 	reply_rows(s, call, table);
 }
 

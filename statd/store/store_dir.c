@@ -393,9 +393,8 @@ static void answer_give(uv_timer_t *timer)
 static struct answer *answer_new(struct store *base, void *ctx)
 {
 	struct store_dir *s = container_of(base, struct store_dir, base);
-	struct answer *a = xcalloc(1, sizeof(*a));
+	struct answer *a = NEW(struct answer, .store = s, .ctx = ctx);
 
-	*a = (struct answer){.store = s, .ctx = ctx};
 	DL_PREPEND(s->answers, a);
 	(void)uv_timer_init(s->loop, &a->timer);
 	a->timer.data = a;
@@ -675,8 +674,7 @@ struct store *store_dir_new(uv_loop_t *loop, const char *path, struct err *err)
 		(void)err_errno(err, errno, "claims directory %s", path);
 		return NULL;
 	}
-	s = xcalloc(1, sizeof(*s));
-	*s = (struct store_dir){.base = {.ops = &dir_ops}, .loop = loop, .fd = fd};
+	s = NEW(struct store_dir, .base = {.ops = &dir_ops}, .loop = loop, .fd = fd);
 	s->path = xstrdup(path);
 	s->base.description = xasprintf("directory %s", path);
 	/* what a statd that was killed was writing */

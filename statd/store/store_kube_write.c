@@ -413,18 +413,14 @@ static void start_remove_first(struct write *w)
 static struct write *write_new(struct store *base, const struct claim_ref *claim,
 	const char *driver_name, json_t *devices, store_done_cb *cb, void *ctx)
 {
-	struct write *w = xcalloc(1, sizeof(*w));
-
-	*w = (struct write){
+	return NEW(struct write,
 		.store = container_of(base, struct store_kube, base),
 		.ref = {xstrdup(claim->namespace), xstrdup(claim->name), xstrdup(claim->uid)},
 		.driver_name = xstrdup(driver_name),
 		.devices = devices,
 		.started_ms = now_ms(),
 		.cb = cb,
-		.ctx = ctx,
-	};
-	return w;
+		.ctx = ctx);
 }
 
 void store_kube_write_status(struct store *base, const struct claim_ref *claim,

@@ -513,15 +513,13 @@ const struct strlist *table_pending(const struct table *table)
 
 struct table_watch *table_watch(struct table *table, table_watch_cb *cb, void *ctx)
 {
-	struct table_watch *watch = xcalloc(1, sizeof(*watch));
-
-	*watch = (struct table_watch){
+	struct table_watch *watch = NEW(struct table_watch,
 		.table = table,
 		.cb = cb,
 		.ctx = ctx,
 		/* an open transaction is reported completely, because it is one commit */
-		.after = table->db->changed ? table->db->revision - 1 : table->db->revision,
-	};
+		.after = table->db->changed ? table->db->revision - 1 : table->db->revision);
+
 	LL_APPEND(table->watches, watch);
 	return watch;
 }

@@ -51,7 +51,7 @@ static void teardown(void)
 }
 
 /* Bytes that are allocated. */
-static size_t allocated(void)
+static size_t heap_bytes(void)
 {
 	struct mallinfo2 info;
 
@@ -153,16 +153,16 @@ START_TEST(device_row)
 	size_t before, bytes;
 
 	make_message(kinds[_i].make, &message);
-	before = allocated();
+	before = heap_bytes();
 	report(kinds[_i].manager, &message);
 	put_into_pool();
-	bytes = (allocated() - before) / N_DEVICES;
+	bytes = (heap_bytes() - before) / N_DEVICES;
 	ck_assert_uint_eq(table_count(tables.devices), N_DEVICES);
 	ck_assert_msg(bytes <= kinds[_i].max, "the row of a %s takes %zu bytes", kinds[_i].what,
 		bytes);
-	before = allocated();
+	before = heap_bytes();
 	report(kinds[_i].manager, &message);
-	bytes = (allocated() - before) / N_DEVICES;
+	bytes = (heap_bytes() - before) / N_DEVICES;
 	ck_assert_msg(bytes <= MAX_SAME_ROW, "the same again takes %zu bytes more", bytes);
 }
 END_TEST
@@ -174,12 +174,12 @@ START_TEST(unpacked_device)
 	size_t before, bytes;
 
 	make_message(virtual_function, &message);
-	before = allocated();
+	before = heap_bytes();
 	read_message(&message, &list);
-	bytes = (allocated() - before) / N_DEVICES;
+	bytes = (heap_bytes() - before) / N_DEVICES;
 	ck_assert_msg(bytes <= MAX_VF_UNPACKED, "a device of a message takes %zu bytes", bytes);
 	rec_fini(&rec_device_list, &list);
-	ck_assert_uint_le(allocated() - before, 65536);
+	ck_assert_uint_le(heap_bytes() - before, 65536);
 }
 END_TEST
 
@@ -215,10 +215,10 @@ START_TEST(allocation_row)
 {
 	size_t before, bytes;
 
-	before = allocated();
+	before = heap_bytes();
 	for (unsigned i = 0; i < N_ALLOCS; i++)
 		insert_allocation(i);
-	bytes = (allocated() - before) / N_ALLOCS;
+	bytes = (heap_bytes() - before) / N_ALLOCS;
 	ck_assert_msg(bytes <= MAX_ALLOC_ROW, "an allocation's row takes %zu bytes", bytes);
 }
 END_TEST
@@ -235,7 +235,7 @@ START_TEST(status_that_is_due)
 		insert_allocation(i);
 	ck_assert_int_eq(uv_loop_init(&loop), 0);
 	status_queue_init(&queue, &loop, &no_store, NULL, NULL);
-	before = allocated();
+	before = heap_bytes();
 	for (const struct table_row *at = table_first(tables.allocations); at; at = table_next(at)) {
 		const struct alloc_row *row = alloc_row_of(at);
 		const struct claim_ref ref = {row->claim_namespace, row->claim_name, row->claim_uid};
@@ -245,7 +245,7 @@ START_TEST(status_that_is_due)
 		ck_assert_int_eq(claim_status_entries(&row, 1, "driver.example.com", 0, &devices, &err), 0);
 		status_queue_write(&queue, &ref, NULL, devices, 0, NULL, NULL);
 	}
-	bytes = (allocated() - before) / N_ALLOCS;
+	bytes = (heap_bytes() - before) / N_ALLOCS;
 	ck_assert_msg(bytes <= MAX_STATUS_DUE, "a status that is due takes %zu bytes", bytes);
 	status_queue_close(&queue);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
@@ -257,7 +257,7 @@ END_TEST
 static void note_most(void *ctx, const struct err *err, const json_t *claim)
 {
 	size_t *most = ctx;
-	const size_t now = allocated();
+	const size_t now = heap_bytes();
 
 	ck_assert(!err && claim);
 	*most = MAX(*most, now);
@@ -280,7 +280,7 @@ START_TEST(claims_that_are_asked_for_at_once)
 	store->driver_name = driver;
 	ck_assert_int_eq(store->ops->add_claim(store, claim, &err), 0);
 	json_decref(claim);
-	before = allocated();
+	before = heap_bytes();
 	for (unsigned i = 0; i < N_ALLOCS; i++)
 		store->ops->get_claim(store, "default", "c1", note_most, &most);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
