@@ -86,31 +86,25 @@ struct cni_answer {
 	struct REC_LIST(struct cni_route) routes;
 };
 
-FIELDS_OF(ip_fields){
+static RECORD(rec_ip, struct cni_ip, "an address", NULL, "IP address",
 	REC_STR(struct cni_ip, address, "address", REC_REQUIRED, 0, check_ip_prefix, "10.0.0.2/24"),
-	REC_STR(struct cni_ip, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address, "of its subnet"),
-};
-static REC_DESC(rec_ip, struct cni_ip, "an address", ip_fields, NULL, "IP address");
+	REC_STR(struct cni_ip, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address, "of its subnet"));
 
-FIELDS_OF(cni_route_fields){
+static RECORD(rec_route, struct cni_route, "a route", NULL, "route",
 	REC_STR(struct cni_route, destination, "dst", REC_REQUIRED, 0, check_ip_subnet, "subnet"),
 	REC_STR(struct cni_route, gateway, "gw", REC_OPTIONAL, 0, check_ip_address, "next hop"),
 	REC_INT(struct cni_route, mtu, "mtu", REC_OPTIONAL, 0, INT64_MAX, "of the path"),
 	REC_INT(struct cni_route, adv_mss, "advmss", REC_OPTIONAL, 0, INT64_MAX, "TCP segment size to announce"),
 	REC_INT(struct cni_route, priority, "priority", REC_OPTIONAL, 0, INT64_MAX, "metric"),
 	REC_INT(struct cni_route, table, "table", REC_OPTIONAL, 0, INT64_MAX, "routing table"),
-	REC_INT(struct cni_route, scope, "scope", REC_OPTIONAL, 0, INT64_MAX, "253: the destination is on the link"),
-};
-static REC_DESC(rec_route, struct cni_route, "a route", cni_route_fields, NULL, "route");
+	REC_INT(struct cni_route, scope, "scope", REC_OPTIONAL, 0, INT64_MAX, "253: the destination is on the link"));
 
-FIELDS_OF(answer_fields){
+static RECORD(rec_answer, struct cni_answer, "answer", NULL, "result or error of a plugin",
 	REC_INT(struct cni_answer, code, "code", REC_OPTIONAL, 0, INT64_MAX, "of an error"),
 	REC_STR(struct cni_answer, message, "msg", REC_OPTIONAL, CNI_MAX_OUTPUT, NULL, "of an error"),
 	REC_STR(struct cni_answer, details, "details", REC_OPTIONAL, CNI_MAX_OUTPUT, NULL, "of an error"),
 	REC_RECS(struct cni_answer, ips, "ips", REC_OPTIONAL, MAX_IPS, struct cni_ip, &rec_ip, "addresses"),
-	REC_RECS(struct cni_answer, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct cni_route, &rec_route, "routes"),
-};
-static REC_DESC(rec_answer, struct cni_answer, "answer", answer_fields, NULL, "result or error of a plugin");
+	REC_RECS(struct cni_answer, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct cni_route, &rec_route, "routes"));
 
 static int report(struct cni_answer *answer, struct err *err)
 {

@@ -52,13 +52,11 @@ static void grant_begin(struct grants *g, const struct address_take *take, struc
 
 /* --- files -------------------------------------------------------------------------------- */
 
-FIELDS_OF(record_fields){
+static RECORD(rec_grant, struct grant_record, "record", NULL, "the addresses of a device",
 	REC_SUB(struct grant_record, take, "request", REC_REQUIRED, struct address_take, &rec_address_take,
 		"as statd has sent it"),
 	REC_SUB(struct grant_record, result, "result", REC_OPTIONAL, struct address_result, &rec_address_result,
-		"what the plugin has given"),
-};
-static REC_DESC(rec_grant, struct grant_record, "record", record_fields, NULL, "the addresses of a device");
+		"what the plugin has given"));
 
 static char *file_of(const struct grant *grant)
 {

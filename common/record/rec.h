@@ -205,7 +205,11 @@ static inline const struct rec_field *rec_field_at(const struct rec_desc *desc, 
 		.offset = offsetof(s, m) + 0 * sizeof((T *)0 == ((s *)0)->m.v), .max = max_,   \
 		.sub = sub_, .doc = doc_                                                       \
 	}
-/* FIELDS_OF(pool_fields){REC_STR(...), ...}; */
+/* Defines a record with its fields, outside of functions; `static` may precede it:
+ *	RECORD(rec_pool, struct pool, "pool", check_pool, "a set of devices", REC_STR(...), ...); */
+#define RECORD(var, s, name_, check_, doc_, ...)                                               \
+	REC_DESC(var, s, name_, ((const struct rec_field[]){__VA_ARGS__}), check_, doc_)
+/* The same in two steps, for a table that needs a name: FIELDS_OF(pool_fields){REC_STR(...), ...}; */
 #define FIELDS_OF(name) static const struct rec_field name[] =
 #define REC_DESC(var, s, name_, fields_, check_, doc_)                                         \
 	const struct rec_desc var = {                                                          \

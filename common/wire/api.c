@@ -26,7 +26,7 @@ const char *const ability_names[] = {
 	NULL,
 };
 
-FIELDS_OF(manager_hello_fields){
+static RECORD(rec_manager_hello, struct manager_hello, "hello", NULL, "a process that connects",
 	REC_STR(struct manager_hello, type, "type", REC_REQUIRED, MAX_WORD, NULL,
 		"a manager's type, netns, netns-dhcp or ipam"),
 	REC_STR(struct manager_hello, version, "version", REC_REQUIRED, MAX_WORD, NULL,
@@ -36,12 +36,10 @@ FIELDS_OF(manager_hello_fields){
 	REC_BOOL(struct manager_hello, probes, "probes", REC_OPTIONAL,
 		"as a device manager it serves device.probe"),
 	REC_STRLIST(struct manager_hello, can, "can", REC_OPTIONAL, 64, NULL,
-		"the abilities of a device manager: probe, bonds, drivers, survey, verify"),
-};
-static REC_DESC(rec_manager_hello, struct manager_hello, "hello", manager_hello_fields, NULL,
-	"a process that connects");
+		"the abilities of a device manager: probe, bonds, drivers, survey, verify"));
 
-FIELDS_OF(manager_hello_result_fields){
+static RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NULL,
+	"the configuration of a manager",
 	REC_OBJECT(struct manager_hello_result, config, "config", REC_REQUIRED,
 		"its section of deviceManagerConfigs"),
 	REC_BOOL(struct manager_hello_result, offers_physical, "offersPhysicalFunctions",
@@ -52,16 +50,11 @@ FIELDS_OF(manager_hello_result_fields){
 		"whether statd repeats a call whose answer is unfinished"),
 	REC_BOOL(struct manager_hello_result, records, "records", REC_OPTIONAL, "whether statd has manager.record"),
 	REC_PACKED(struct manager_hello_result, record, "record", REC_OPTIONAL,
-		"what the manager has recorded in this boot; only in the answer to the hello"),
-};
-static REC_DESC(rec_manager_hello_result, struct manager_hello_result, "hello result",
-	manager_hello_result_fields, NULL, "the configuration of a manager");
+		"what the manager has recorded in this boot; only in the answer to the hello"));
 
-FIELDS_OF(manager_record_fields){
-	REC_PACKED(struct manager_record, record, "record", REC_OPTIONAL, "the manager's own; unset: there is none"),
-};
-static REC_DESC(rec_manager_record, struct manager_record, "record", manager_record_fields, NULL,
-	"what a manager has to undo when its configuration ends");
+static RECORD(rec_manager_record, struct manager_record, "record", NULL,
+	"what a manager has to undo when its configuration ends",
+	REC_PACKED(struct manager_record, record, "record", REC_OPTIONAL, "the manager's own; unset: there is none"));
 
 static int check_note(const char *text, struct err *err)
 {
@@ -71,74 +64,59 @@ static int check_note(const char *text, struct err *err)
 	return 0;
 }
 
-FIELDS_OF(device_list_fields){
+RECORD(rec_device_list, struct device_list, "inventory", NULL, "devices of a manager",
 	REC_RECS(struct device_list, devices, "devices", REC_OPTIONAL, MAX_DEVICES,
 		struct device, &rec_device, "the complete inventory"),
 	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
 		check_note, "what an operator should know, a sentence each"),
 	REC_STRLIST(struct device_list, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
-		check_note, "those of the notes that name a part of the configuration which is not in effect"),
-};
-REC_DESC(rec_device_list, struct device_list, "inventory", device_list_fields, NULL, "devices of a manager");
+		check_note, "those of the notes that name a part of the configuration which is not in effect"));
 
-FIELDS_OF(alloc_list_fields){
+static RECORD(rec_alloc_list, struct alloc_list, "allocations", NULL,
+	"allocations of a manager",
 	REC_RECS(struct alloc_list, allocations, "allocations", REC_OPTIONAL, MAX_ALLOCATIONS,
-		struct device_alloc, &rec_device_alloc, "what was prepared before"),
-};
-static REC_DESC(rec_alloc_list, struct alloc_list, "allocations", alloc_list_fields, NULL,
-	"allocations of a manager");
+		struct device_alloc, &rec_device_alloc, "what was prepared before"));
 
-FIELDS_OF(restore_verdict_fields){
+static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
+	"one restored allocation",
 	REC_SUB(struct restore_verdict, device, "device", REC_OPTIONAL, struct device,
 		&rec_device, "rebuilt"),
 	REC_STR(struct restore_verdict, error, "error", REC_OPTIONAL, MAX_ERROR, NULL,
-		"why it could not be"),
-};
-static REC_DESC(rec_restore_verdict, struct restore_verdict, "verdict", restore_verdict_fields,
-	NULL, "one restored allocation");
+		"why it could not be"));
 
-FIELDS_OF(restore_result_fields){
+static RECORD(rec_restore_result, struct restore_result, "verdicts", NULL,
+	"answer to a restore",
 	REC_RECS(struct restore_result, verdicts, "verdicts", REC_OPTIONAL, MAX_ALLOCATIONS,
-		struct restore_verdict, &rec_restore_verdict, "one each, in order"),
-};
-static REC_DESC(rec_restore_result, struct restore_result, "verdicts", restore_result_fields,
-	NULL, "answer to a restore");
+		struct restore_verdict, &rec_restore_verdict, "one each, in order"));
 
-FIELDS_OF(device_result_fields){
+static RECORD(rec_device_result, struct device_result, "prepared device", NULL,
+	"answer to setup and recover",
 	REC_SUB(struct device_result, device, "device", REC_REQUIRED, struct device,
 		&rec_device, "prepared"),
 	REC_STR(struct device_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR, NULL,
 		"what it waits for: record the device and repeat the call"),
 	REC_STR(struct device_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
-		"what the pod's user should know"),
-};
-static REC_DESC(rec_device_result, struct device_result, "prepared device",
-	device_result_fields, NULL, "answer to setup and recover");
+		"what the pod's user should know"));
 
-FIELDS_OF(device_free_result_fields){
+static RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
+	"answer to free",
 	REC_STR(struct device_free_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR, NULL,
-		"what it waits for: repeat the call"),
-};
-static REC_DESC(rec_device_free_result, struct device_free_result, "freed device",
-	device_free_result_fields, NULL, "answer to free");
+		"what it waits for: repeat the call"));
 
-FIELDS_OF(name_list_fields){
+static RECORD(rec_name_list, struct name_list, "names", NULL,
+	"names to be checked in a namespace",
 	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,
 		check_kernel_if_name, "interface names about to be used"),
 	REC_STRLIST(struct name_list, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_POD_DEVICES,
-		check_uid, "claims whose marked links do not count"),
-};
-static REC_DESC(rec_name_list, struct name_list, "names", name_list_fields, NULL,
-	"names to be checked in a namespace");
+		check_uid, "claims whose marked links do not count"));
 
-FIELDS_OF(device_appeared_fields){
+static RECORD(rec_device_appeared, struct device_appeared, "device", NULL,
+	"a device of which there is news",
 	REC_STR(struct device_appeared, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
-		"of the device"),
-};
-static REC_DESC(rec_device_appeared, struct device_appeared, "device", device_appeared_fields,
-	NULL, "a device of which there is news");
+		"of the device"));
 
-FIELDS_OF(device_attach_fields){
+static RECORD(rec_device_attach, struct device_attach, "attachment", NULL,
+	"a device and a sandbox",
 	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
 		struct device_alloc, &rec_device_alloc, "what is attached"),
 	/* what the claim asks for was checked as such; without a wish it is the device's own */
@@ -153,12 +131,10 @@ FIELDS_OF(device_attach_fields){
 	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL, 2 * MAX_CLUSTER_SUBNETS,
 		check_ip_subnet, "which the pod keeps reaching by its own interface"),
 	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
-		"the subnet of the pods is derived from the pod's own address"),
-};
-static REC_DESC(rec_device_attach, struct device_attach, "attachment", device_attach_fields,
-	NULL, "a device and a sandbox");
+		"the subnet of the pods is derived from the pod's own address"));
 
-FIELDS_OF(device_attach_result_fields){
+static RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
+	"answer to attach",
 	REC_STR(struct device_attach_result, if_name, "ifName", REC_REQUIRED, MAX_IF_NAME,
 		check_kernel_if_name, "its name in the pod"),
 	REC_BOOL(struct device_attach_result, was_there, "wasThere", REC_OPTIONAL,
@@ -174,30 +150,23 @@ FIELDS_OF(device_attach_result_fields){
 	REC_STR(struct device_attach_result, member, "member", REC_OPTIONAL, MAX_IF_NAME, check_kernel_if_name,
 		"name of its own link, if ifName is a bond"),
 	REC_SUB(struct device_attach_result, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
-		"for device.count"),
-};
-static REC_DESC(rec_device_attach_result, struct device_attach_result, "attached device",
-	device_attach_result_fields, NULL, "answer to attach");
+		"for device.count"));
 
-FIELDS_OF(device_rdma_fields){
+static RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
+	"an RDMA device and its interface",
 	REC_SUB(struct device_rdma, allocation, "allocation", REC_REQUIRED, struct device_alloc,
 		&rec_device_alloc, "whose RDMA device it is"),
 	REC_STR(struct device_rdma, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"its interface in the pod"),
 	REC_STRLIST(struct device_rdma, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
-		"of that interface"),
-};
-static REC_DESC(rec_device_rdma, struct device_rdma, "RDMA device", device_rdma_fields, NULL,
-	"an RDMA device and its interface");
+		"of that interface"));
 
-FIELDS_OF(device_probe_fields){
+static RECORD(rec_device_probe, struct device_probe, "probe", NULL,
+	"an interface, and what it needs",
 	REC_STR(struct device_probe, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the pod"),
 	REC_BOOL(struct device_probe, ipv6, "ipv6", REC_OPTIONAL, "its addresses of IPv6 must not be tentative"),
-	REC_BOOL(struct device_probe, slaac, "slaac", REC_OPTIONAL, "it must have an address from a router"),
-};
-static REC_DESC(rec_device_probe, struct device_probe, "probe", device_probe_fields, NULL,
-	"an interface, and what it needs");
+	REC_BOOL(struct device_probe, slaac, "slaac", REC_OPTIONAL, "it must have an address from a router"));
 
 const char *const link_wait_names[] = {[LINK_WAIT_NOTHING] = "nothing",
 	[LINK_WAIT_CARRIER] = "carrier",
@@ -205,44 +174,33 @@ const char *const link_wait_names[] = {[LINK_WAIT_NOTHING] = "nothing",
 	[LINK_WAIT_ROUTER] = "router",
 	NULL};
 
-FIELDS_OF(device_probe_result_fields){
+static RECORD(rec_device_probe_result, struct device_probe_result, "probed device", NULL,
+	"answer to probe",
 	REC_ENUM(struct device_probe_result, waits_for, "waitsFor", REC_REQUIRED, enum link_wait, link_wait_names,
 		"before it can be used; dad: duplicate address detection"),
 	REC_STRLIST(struct device_probe_result, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
-		"of the interface as it is now"),
-};
-static REC_DESC(rec_device_probe_result, struct device_probe_result, "probed device",
-	device_probe_result_fields, NULL, "answer to probe");
+		"of the interface as it is now"));
 
-FIELDS_OF(device_verdict_fields){
+static RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to verify",
 	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL, "how the claim has lost it"),
 	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is to be recovered or attached again now"),
 	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL, "what it lacks although the pod has it"),
-	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"),
-};
-static REC_DESC(rec_device_verdict, struct device_verdict, "verdict", device_verdict_fields, NULL, "answer to verify");
+	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"));
 
-FIELDS_OF(device_reclaim_result_fields){
+static RECORD(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device", NULL,
+	"answer to reclaim",
 	REC_BOOL(struct device_reclaim_result, not_found, "notFound", REC_OPTIONAL,
-		"the link is not on the host; if its namespace has ended, it was deleted with it"),
-};
-static REC_DESC(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device",
-	device_reclaim_result_fields, NULL, "answer to reclaim");
+		"the link is not on the host; if its namespace has ended, it was deleted with it"));
 
-FIELDS_OF(device_audit_fields){
+static RECORD(rec_device_audit, struct device_audit, "audit", NULL, "which claims are known",
 	REC_STRLIST(struct device_audit, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_ALLOCATIONS,
-		check_uid, "claims that have allocations, or are being prepared"),
-};
-static REC_DESC(rec_device_audit, struct device_audit, "audit", device_audit_fields, NULL,
-	"which claims are known");
+		check_uid, "claims that have allocations, or are being prepared"));
 
-FIELDS_OF(device_audit_result_fields){
+static RECORD(rec_device_audit_result, struct device_audit_result, "leftovers", NULL,
+	"answer to an audit",
 	REC_RECS(struct device_audit_result, leftovers, "leftovers", REC_OPTIONAL, MAX_DEVICES,
 		struct device_alloc, &rec_device_alloc,
-		"what was found: device.free undoes it"),
-};
-static REC_DESC(rec_device_audit_result, struct device_audit_result, "leftovers",
-	device_audit_result_fields, NULL, "answer to an audit");
+		"what was found: device.free undoes it"));
 
 const char *const netns_protocol_names[] = {
 	[NETNS_ROUTE] = "route", [NETNS_GENERIC] = "generic", [NETNS_DHCP] = "dhcp",
@@ -271,45 +229,37 @@ static int check_netns_socket(const void *rec, struct err *err)
 static REC_DESC(rec_netns_socket, struct netns_socket, "socket", netns_socket_fields, check_netns_socket,
 	"which socket to open");
 
-FIELDS_OF(netns_rdma_fields){
-	REC_INT(struct netns_rdma, index, "index", REC_REQUIRED, 0, UINT32_MAX, "of the RDMA device"),
-};
-static REC_DESC(rec_netns_rdma, struct netns_rdma, "RDMA device", netns_rdma_fields, NULL,
-	"an RDMA device in a namespace");
+static RECORD(rec_netns_rdma, struct netns_rdma, "RDMA device", NULL,
+	"an RDMA device in a namespace",
+	REC_INT(struct netns_rdma, index, "index", REC_REQUIRED, 0, UINT32_MAX, "of the RDMA device"));
 
-FIELDS_OF(sysctl_setting_fields){
+static RECORD(rec_sysctl_setting, struct sysctl_setting, "setting", NULL,
+	"one sysctl of an interface",
 	REC_ENUM(struct sysctl_setting, family, "family", REC_REQUIRED, enum sysctl_family,
 		sysctl_family_names, "below net.<family>.conf, or net.<family>.neigh"),
 	REC_STR(struct sysctl_setting, leaf, "leaf", REC_REQUIRED, MAX_TEXT, check_sysctl_leaf,
 		"below the interface"),
 	REC_STR(struct sysctl_setting, value, "value", REC_REQUIRED, 0, NULL, "to be written"),
 	REC_BOOL(struct sysctl_setting, if_present, "ifPresent", REC_OPTIONAL,
-		"skipped if the kernel does not have it for the interface"),
-};
-static REC_DESC(rec_sysctl_setting, struct sysctl_setting, "setting", sysctl_setting_fields,
-	NULL, "one sysctl of an interface");
+		"skipped if the kernel does not have it for the interface"));
 
-FIELDS_OF(netns_sysctl_fields){
+static RECORD(rec_netns_sysctl, struct netns_sysctl, "settings", NULL,
+	"sysctls of one interface",
 	REC_STR(struct netns_sysctl, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the namespace"),
 	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 5 * MAX_SYSCTLS,
-		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"),
-};
-static REC_DESC(rec_netns_sysctl, struct netns_sysctl, "settings", netns_sysctl_fields, NULL,
-	"sysctls of one interface");
+		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"));
 
-FIELDS_OF(front_hello_fields){
+static RECORD(rec_front_hello, struct front_hello, "hello", NULL, "a process that connects",
 	REC_STR(struct front_hello, role, "role", REC_REQUIRED, MAX_WORD, NULL,
 		"draplugind or nrihookd"),
 	REC_STR(struct front_hello, version, "version", REC_REQUIRED, MAX_WORD, NULL,
 		"of the program"),
 	REC_STR(struct front_hello, left_open, "leftOpen", REC_OPTIONAL, MAX_TEXT, NULL,
-		"what the kernel cannot restrict for this process"),
-};
-static REC_DESC(
-	rec_front_hello, struct front_hello, "hello", front_hello_fields, NULL, "a process that connects");
+		"what the kernel cannot restrict for this process"));
 
-FIELDS_OF(front_hello_result_fields){
+static RECORD(rec_front_hello_result, struct front_hello_result, "hello result", NULL,
+	"the settings of draplugind or nrihookd",
 	REC_STR(struct front_hello_result, driver_name, "driverName", REC_REQUIRED, MAX_LABEL,
 		check_driver_name, "DRA driver and NRI plugin"),
 	REC_STR(struct front_hello_result, node_name, "nodeName", REC_REQUIRED, MAX_SUBDOMAIN,
@@ -329,31 +279,24 @@ FIELDS_OF(front_hello_result_fields){
 	REC_INT(struct front_hello_result, netns_dev, "netnsDev", REC_OPTIONAL, INT64_MIN,
 		INT64_MAX, "st_dev of the host's network namespace"),
 	REC_INT(struct front_hello_result, netns_ino, "netnsIno", REC_OPTIONAL, INT64_MIN,
-		INT64_MAX, "st_ino of the host's network namespace"),
-};
-static REC_DESC(rec_front_hello_result, struct front_hello_result, "hello result",
-	front_hello_result_fields, NULL, "the settings of draplugind or nrihookd");
+		INT64_MAX, "st_ino of the host's network namespace"));
 
-FIELDS_OF(front_state_fields){
+static RECORD(rec_front_state, struct front_state, "state", NULL,
+	"state of draplugind or nrihookd",
 	REC_STR(struct front_state, state, "state", REC_REQUIRED, MAX_WORD, NULL, "one word"),
 	REC_STR(struct front_state, detail, "detail", REC_OPTIONAL, MAX_TEXT, NULL,
-		"the peer, or the problem"),
-};
-static REC_DESC(rec_front_state, struct front_state, "state", front_state_fields, NULL,
-	"state of draplugind or nrihookd");
+		"the peer, or the problem"));
 
-FIELDS_OF(claim_ref_fields){
+static RECORD(rec_claim_ref, struct claim_ref, "claim", NULL, "a ResourceClaim",
 	REC_STR(struct claim_ref, namespace, "namespace", REC_REQUIRED, MAX_LABEL,
 		check_dns_label, "of the ResourceClaim"),
 	REC_STR(struct claim_ref, name, "name", REC_REQUIRED, MAX_SUBDOMAIN,
 		check_dns_subdomain, "of the ResourceClaim"),
 	REC_STR(struct claim_ref, uid, "uid", REC_REQUIRED, MAX_UID, check_uid,
-		"of the ResourceClaim: decides when they differ"),
-};
-static REC_DESC(
-	rec_claim_ref, struct claim_ref, "claim", claim_ref_fields, NULL, "a ResourceClaim");
+		"of the ResourceClaim: decides when they differ"));
 
-FIELDS_OF(prepared_device_fields){
+static RECORD(rec_prepared_device, struct prepared_device, "prepared device", NULL,
+	"one result of a claim",
 	REC_STR(struct prepared_device, request, "request", REC_REQUIRED, MAX_REQUEST,
 		check_request_ref, "with its subrequest"),
 	REC_STR(struct prepared_device, pool, "pool", REC_REQUIRED, MAX_DRA_POOL, NULL,
@@ -375,56 +318,42 @@ FIELDS_OF(prepared_device_fields){
 	REC_BOOL(struct prepared_device, monitor, "monitor", REC_OPTIONAL,
 		"the claim only sees it, by adminAccess"),
 	REC_SUB(struct prepared_device, access, "access", REC_OPTIONAL, struct device_access,
-		&rec_device_access, "what its containers get of it"),
-};
-static REC_DESC(rec_prepared_device, struct prepared_device, "prepared device",
-	prepared_device_fields, NULL, "one result of a claim");
+		&rec_device_access, "what its containers get of it"));
 
-FIELDS_OF(claim_prepare_result_fields){
+static RECORD(rec_claim_prepare_result, struct claim_prepare_result, "prepared claim", NULL,
+	"the result for the kubelet and the workload",
 	REC_STR(struct claim_prepare_result, pod_claim_name, "podClaimName", REC_OPTIONAL,
 		MAX_SUBDOMAIN, check_dns_label, "set when a template made the claim"),
 	REC_RECS(struct claim_prepare_result, devices, "devices", REC_OPTIONAL, MAX_RESULTS,
-		struct prepared_device, &rec_prepared_device, "in the order of the allocation"),
-};
-static REC_DESC(rec_claim_prepare_result, struct claim_prepare_result, "prepared claim",
-	claim_prepare_result_fields, NULL, "the result for the kubelet and the workload");
+		struct prepared_device, &rec_prepared_device, "in the order of the allocation"));
 
-FIELDS_OF(claim_expected_fields){
+static RECORD(rec_claim_expected, struct claim_expected, "expected claim", NULL,
+	"a claim whose devices are being set up",
 	REC_STR(struct claim_expected, uid, "uid", REC_REQUIRED, MAX_UID, check_uid,
 		"of the ResourceClaim"),
 	REC_SUB(struct claim_expected, prepared, "prepared", REC_REQUIRED,
 		struct claim_prepare_result, &rec_claim_prepare_result,
-		"the answer, unless a device changes as it is set up"),
-};
-static REC_DESC(rec_claim_expected, struct claim_expected, "expected claim",
-	claim_expected_fields, NULL, "a claim whose devices are being set up");
+		"the answer, unless a device changes as it is set up"));
 
-FIELDS_OF(claim_changed_fields){
+static RECORD(rec_claim_changed, struct claim_changed, "changed claim", NULL,
+	"a prepared claim whose devices have changed",
 	REC_SUB(struct claim_changed, claim, "claim", REC_REQUIRED, struct claim_ref, &rec_claim_ref,
 		"the ResourceClaim"),
 	REC_SUB(struct claim_changed, prepared, "prepared", REC_REQUIRED, struct claim_prepare_result,
-		&rec_claim_prepare_result, "its devices as they are now"),
-};
-static REC_DESC(rec_claim_changed, struct claim_changed, "changed claim", claim_changed_fields, NULL,
-	"a prepared claim whose devices have changed");
+		&rec_claim_prepare_result, "its devices as they are now"));
 
-FIELDS_OF(device_health_fields){
+static RECORD(rec_device_health, struct device_health, "device", NULL, "the health of a device",
 	REC_STR(struct device_health, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"in the ResourceSlice"),
 	REC_STR(struct device_health, faults, "faults", REC_OPTIONAL, MAX_TEXT, NULL,
-		"what is wrong with it; unset: it is healthy"),
-};
-static REC_DESC(rec_device_health, struct device_health, "device", device_health_fields, NULL,
-	"the health of a device");
+		"what is wrong with it; unset: it is healthy"));
 
-FIELDS_OF(devices_health_fields){
+static RECORD(rec_devices_health, struct devices_health, "devices", NULL,
+	"the health of all devices",
 	REC_RECS(struct devices_health, devices, "devices", REC_OPTIONAL, MAX_DEVICES * 4,
-		struct device_health, &rec_device_health, "all of the node"),
-};
-static REC_DESC(rec_devices_health, struct devices_health, "devices", devices_health_fields, NULL,
-	"the health of all devices");
+		struct device_health, &rec_device_health, "all of the node"));
 
-FIELDS_OF(pod_attach_fields){
+static RECORD(rec_pod_attach, struct pod_attach, "pod", NULL, "a sandbox that starts",
 	REC_STR(struct pod_attach, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid,
 		"finds the allocations"),
 	REC_STR(struct pod_attach, sandbox_id, "sandboxID", REC_REQUIRED, 0, check_sandbox_id,
@@ -440,102 +369,75 @@ FIELDS_OF(pod_attach_fields){
 	REC_BOOL(struct pod_attach, sealed, "sealed", REC_OPTIONAL,
 		"its runtime takes no further interface: fail unless all devices are there"),
 	REC_STRLIST(struct pod_attach, ips, "ips", REC_OPTIONAL, MAX_POD_IPS, check_ip_address,
-		"its addresses, as the runtime has them"),
-};
-static REC_DESC(rec_pod_attach, struct pod_attach, "pod", pod_attach_fields, NULL,
-	"a sandbox that starts");
+		"its addresses, as the runtime has them"));
 
-FIELDS_OF(pod_attach_result_fields){
+static RECORD(rec_pod_attach_result, struct pod_attach_result, "attached pod", NULL,
+	"answer to an attach",
 	REC_INT(struct pod_attach_result, devices, "devices", REC_REQUIRED, 0, MAX_ALLOCATIONS,
 		"that are in the sandbox now"),
 	REC_STRLIST(struct pod_attach_result, claims, "claims", REC_OPTIONAL, MAX_POD_CLAIMS,
-		check_claim_dir, "claims of which all devices are in the sandbox"),
-};
-static REC_DESC(rec_pod_attach_result, struct pod_attach_result, "attached pod",
-	pod_attach_result_fields, NULL, "answer to an attach");
+		check_claim_dir, "claims of which all devices are in the sandbox"));
 
-FIELDS_OF(pod_detach_fields){
+static RECORD(rec_pod_detach, struct pod_detach, "pod", NULL, "a sandbox that ends",
 	REC_STR(struct pod_detach, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid,
 		"the pod"),
 	REC_STR(struct pod_detach, sandbox_id, "sandboxID", REC_REQUIRED, 0, check_sandbox_id,
-		"the sandbox that ends; another one's devices are left alone"),
-};
-static REC_DESC(rec_pod_detach, struct pod_detach, "pod", pod_detach_fields, NULL,
-	"a sandbox that ends");
+		"the sandbox that ends; another one's devices are left alone"));
 
-FIELDS_OF(pod_check_result_fields){
+static RECORD(rec_pod_check_result, struct pod_check_result, "pod's devices", NULL,
+	"answer to a check",
 	REC_INT(struct pod_check_result, wanted, "wanted", REC_REQUIRED, 0, MAX_ALLOCATIONS,
 		"devices that are to be in the sandbox"),
 	REC_INT(struct pod_check_result, there, "there", REC_REQUIRED, 0, MAX_ALLOCATIONS,
-		"those of them that are"),
-};
-static REC_DESC(rec_pod_check_result, struct pod_check_result, "pod's devices",
-	pod_check_result_fields, NULL, "answer to a check");
+		"those of them that are"));
 
 #define MAX_CLAIM_TEXT (64u << 10)
 #define MAX_RUN_UID    48 /* with the number of a claim it is a UID */
 
-FIELDS_OF(run_claim_fields){
+static RECORD(rec_run_claim, struct run_claim, "claim", NULL, "what devices a command wants",
 	REC_STR(struct run_claim, file, "file", REC_REQUIRED, MAX_TEXT, NULL, "for messages"),
 	REC_STR(struct run_claim, text, "text", REC_REQUIRED, MAX_CLAIM_TEXT, NULL,
-		"a ResourceClaim or ResourceClaimTemplate, YAML or JSON"),
-};
-static REC_DESC(rec_run_claim, struct run_claim, "claim", run_claim_fields, NULL,
-	"what devices a command wants");
+		"a ResourceClaim or ResourceClaimTemplate, YAML or JSON"));
 
-FIELDS_OF(run_start_fields){
+static RECORD(rec_run_start, struct run_start, "run", NULL, "a command that needs devices",
 	REC_STR(struct run_start, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"of the command, for messages"),
 	REC_STR(struct run_start, uid, "uid", REC_REQUIRED, MAX_RUN_UID, check_dns_label,
 		"identifies the run, also to the next statd"),
 	REC_RECS(struct run_start, claims, "claims", REC_REQUIRED, RUN_MAX_CLAIMS,
-		struct run_claim, &rec_run_claim, "in the order in which devices are chosen"),
-};
-static REC_DESC(rec_run_start, struct run_start, "run", run_start_fields, NULL,
-	"a command that needs devices");
+		struct run_claim, &rec_run_claim, "in the order in which devices are chosen"));
 
-FIELDS_OF(run_end_fields){
+static RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 	REC_STR(struct run_end, uid, "uid", REC_OPTIONAL, MAX_RUN_UID, check_dns_label,
-		"that of run.start; if unset, the connection's"),
-};
-static REC_DESC(rec_run_end, struct run_end, "run", run_end_fields, NULL, "a command that has ended");
+		"that of run.start; if unset, the connection's"));
 
-FIELDS_OF(run_result_fields){
+static RECORD(rec_run_result, struct run_result, "devices", NULL, "answer to run.start",
 	REC_RECS(struct run_result, devices, "devices", REC_OPTIONAL,
 		RUN_MAX_CLAIMS * MAX_RESULTS, struct prepared_device, &rec_prepared_device,
-		"in the namespace now"),
-};
-static REC_DESC(
-	rec_run_result, struct run_result, "devices", run_result_fields, NULL, "answer to run.start");
+		"in the namespace now"));
 
-FIELDS_OF(pod_ref_fields){
+static RECORD(rec_pod_ref, struct pod_ref, "pod", NULL, "a live sandbox",
 	REC_STR(struct pod_ref, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid, "the pod"),
 	REC_STR(struct pod_ref, sandbox_id, "sandboxID", REC_REQUIRED, 0, check_sandbox_id,
 		"its sandbox"),
 	REC_STRLIST(struct pod_ref, claims, "claims", REC_OPTIONAL, MAX_POD_CLAIMS,
 		check_claim_dir, "claims of the container that is being created"),
 	REC_BOOL(struct pod_ref, lacks_netns, "lacksNetns", REC_OPTIONAL,
-		"the runtime does not say which network namespace it has"),
-};
-static REC_DESC(rec_pod_ref, struct pod_ref, "pod", pod_ref_fields, NULL, "a live sandbox");
+		"the runtime does not say which network namespace it has"));
 
-FIELDS_OF(pod_sync_fields){
+static RECORD(rec_pod_sync, struct pod_sync, "pods", NULL,
+	"all running sandboxes of the runtime",
 	REC_RECS(struct pod_sync, pods, "pods", REC_OPTIONAL, MAX_PODS, struct pod_ref,
 		&rec_pod_ref, "every live sandbox with a network namespace of its own"),
 	REC_STRLIST(struct pod_sync, host_pods, "hostPods", REC_OPTIONAL, MAX_PODS, check_uid,
-		"UIDs of the live pods on the host's network"),
-};
-static REC_DESC(
-	rec_pod_sync, struct pod_sync, "pods", pod_sync_fields, NULL, "all running sandboxes of the runtime");
+		"UIDs of the live pods on the host's network"));
 
-FIELDS_OF(pod_sync_result_fields){
+static RECORD(rec_pod_sync_result, struct pod_sync_result, "pods wanted", NULL,
+	"those that have allocations",
 	REC_STRLIST(struct pod_sync_result, sandbox_ids, "sandboxIDs", REC_OPTIONAL, MAX_PODS,
 		check_sandbox_id, "to be attached now"),
 	REC_STRMAP(struct pod_sync_result, netns_paths, "netnsPaths", REC_OPTIONAL, MAX_PODS, NULL,
-		"stored paths of the sandboxes that lack one"),
-};
-static REC_DESC(rec_pod_sync_result, struct pod_sync_result, "pods wanted",
-	pod_sync_result_fields, NULL, "those that have allocations");
+		"stored paths of the sandboxes that lack one"));
 
 /* --- methods ------------------------------------------------------------------------------ */
 

@@ -12,7 +12,8 @@ static int check_ip_span(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "must be an address, or a span like 10.0.0.2-10.0.0.9");
 }
 
-FIELDS_OF(address_take_fields){
+RECORD(rec_address_take, struct address_take, "address request", NULL,
+	"who needs an address, and from where",
 	REC_STR(struct address_take, id, "id", REC_REQUIRED, 0, check_sandbox_id,
 		"of the device: <claim's UID>.<device or share>"),
 	REC_STR(struct address_take, pool, "pool", REC_REQUIRED, MAX_POOL, check_sandbox_id,
@@ -24,12 +25,9 @@ FIELDS_OF(address_take_fields){
 		"pod that the claim is reserved for"),
 	REC_STR(struct address_take, pod_uid, "podUID", REC_OPTIONAL, MAX_UID, check_uid, "its UID"),
 	REC_STR(struct address_take, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
-		"of the device in the pod; unset: net1"),
-};
-REC_DESC(rec_address_take, struct address_take, "address request", address_take_fields, NULL,
-	"who needs an address, and from where");
+		"of the device in the pod; unset: net1"));
 
-FIELDS_OF(address_result_fields){
+RECORD(rec_address_result, struct address_result, "addresses", NULL, "what the device got",
 	REC_STRLIST(struct address_result, addresses, "addresses", REC_REQUIRED, MAX_LINK_ADDRESSES,
 		check_ip_prefix, "with the length of their subnets"),
 	REC_RECS(struct address_result, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct route_option,
@@ -38,36 +36,27 @@ FIELDS_OF(address_result_fields){
 		"routers of their subnets"),
 	REC_INT(struct address_result, mtu, "mtu", REC_OPTIONAL, 68, 65535, "of a DHCP server's network"),
 	REC_STR(struct address_result, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
-		"in the client identifier, if the request has an IAID"),
-};
-REC_DESC(rec_address_result, struct address_result, "addresses", address_result_fields, NULL,
-	"what the device got");
+		"in the client identifier, if the request has an IAID"));
 
-FIELDS_OF(address_plugins_fields){
-	REC_STRLIST(struct address_plugins, types, "types", REC_OPTIONAL, 0, check_sandbox_id, "names of plugins"),
-};
-REC_DESC(rec_address_plugins, struct address_plugins, "plugins", address_plugins_fields, NULL,
-	"the plugins of a node's address pools");
+RECORD(rec_address_plugins, struct address_plugins, "plugins", NULL,
+	"the plugins of a node's address pools",
+	REC_STRLIST(struct address_plugins, types, "types", REC_OPTIONAL, 0, check_sandbox_id, "names of plugins"));
 
-FIELDS_OF(address_plugins_result_fields){
+RECORD(rec_address_plugins_result, struct address_plugins_result, "missing plugins", NULL,
+	"answer to address.plugins",
 	REC_STRLIST(struct address_plugins_result, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, NULL,
-		"a sentence for each plugin that cannot be called"),
-};
-REC_DESC(rec_address_plugins_result, struct address_plugins_result, "missing plugins",
-	address_plugins_result_fields, NULL, "answer to address.plugins");
+		"a sentence for each plugin that cannot be called"));
 
-FIELDS_OF(address_keep_fields){
+RECORD(rec_address_keep, struct address_keep, "addresses in use", NULL,
+	"the devices that have addresses",
 	REC_STRLIST(struct address_keep, ids, "ids", REC_OPTIONAL, MAX_ALLOCATIONS, check_sandbox_id,
 		"as in address.take"),
 	REC_STRLIST(struct address_keep, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_ALLOCATIONS, check_uid,
-		"claims whose devices are unknown: all of theirs are in use"),
-};
-REC_DESC(rec_address_keep, struct address_keep, "addresses in use", address_keep_fields, NULL,
-	"the devices that have addresses");
+		"claims whose devices are unknown: all of theirs are in use"));
 
 #define ID_FIELD(s) REC_STR(s, id, "id", REC_REQUIRED, 0, check_sandbox_id, "as in address.take")
 
-FIELDS_OF(address_device_fields){
+RECORD(rec_address_device, struct address_device, "device", NULL, "a device with an address",
 	ID_FIELD(struct address_device),
 	REC_INT(struct address_device, iaid, "iaid", REC_OPTIONAL, 0, UINT32_MAX,
 		"of a client identifier as in RFC 4361; unset: the identifier is id"),
@@ -75,36 +64,31 @@ FIELDS_OF(address_device_fields){
 	REC_STRLIST(struct address_device, taken, "taken", REC_OPTIONAL, 0, check_ip_prefix,
 		"addresses of other devices, which are declined"),
 	REC_STRLIST(struct address_device, of_node, "ofNode", REC_OPTIONAL, 0, check_ip_span,
-		"addresses and next hops of the node, which are not requested"),
-};
-REC_DESC(rec_address_device, struct address_device, "device", address_device_fields, NULL, "a device with an address");
+		"addresses and next hops of the node, which are not requested"));
 
-FIELDS_OF(address_leased_fields){
+RECORD(rec_address_leased, struct address_leased, "address", NULL,
+	"an address that a device has",
 	ID_FIELD(struct address_leased),
 	REC_STR(struct address_leased, address, "address", REC_REQUIRED, 0, check_ip_prefix, "from address.lease"),
 	REC_INT(struct address_leased, iaid, "iaid", REC_OPTIONAL, 0, UINT32_MAX, "as in address.lease"),
 	REC_STR(struct address_leased, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
-		"from address.lease; unset: the client identifier is id"),
-};
-REC_DESC(rec_address_leased, struct address_leased, "address", address_leased_fields, NULL, "an address that a device has");
+		"from address.lease; unset: the client identifier is id"));
 
-FIELDS_OF(address_lost_fields){
+RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that has ended",
 	ID_FIELD(struct address_lost),
 	REC_STR(struct address_lost, reason, "reason", REC_OPTIONAL, MAX_ERROR, NULL,
-		"why there is no lease; unset: there is one again"),
-};
-REC_DESC(rec_address_lost, struct address_lost, "lost lease", address_lost_fields, NULL, "a lease that has ended");
+		"why there is no lease; unset: there is one again"));
 
 /* --- addresses that others have ----------------------------------------------------------- */
 
-FIELDS_OF(device_survey_fields){
+RECORD(rec_device_survey, struct device_survey, "survey", NULL,
+	"a device that is to get addresses",
 	REC_SUB(struct device_survey, allocation, "allocation", REC_REQUIRED, struct device_alloc, &rec_device_alloc,
 		"with the addresses that it is to get"),
-	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the last answer"),
-};
-REC_DESC(rec_device_survey, struct device_survey, "survey", device_survey_fields, NULL, "a device that is to get addresses");
+	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the last answer"));
 
-FIELDS_OF(device_survey_result_fields){
+RECORD(rec_device_survey_result, struct device_survey_result, "node's network", NULL,
+	"answer to device.survey",
 	REC_INT(struct device_survey_result, hash, "hash", REC_REQUIRED, 0, MAX_ANY_INT,
 		"of addresses and nextHops, which are left out if the request has the same"),
 	REC_STRLIST(struct device_survey_result, addresses, "addresses", REC_OPTIONAL, 0, check_ip_span, "of the node"),
@@ -115,25 +99,19 @@ FIELDS_OF(device_survey_result_fields){
 	REC_STRMAP(struct device_survey_result, holders, "holders", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
 		"address of the device -> link of the node that has it"),
 	REC_STRLIST(struct device_survey_result, shared, "shared", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"the addresses whose holder is in the device's network"),
-};
-REC_DESC(rec_device_survey_result, struct device_survey_result, "node's network", device_survey_result_fields, NULL,
-	"answer to device.survey");
+		"the addresses whose holder is in the device's network"));
 
-FIELDS_OF(device_ask_fields){
+RECORD(rec_device_ask, struct device_ask, "question", NULL,
+	"one round of ARP and neighbor discovery",
 	REC_STRLIST(struct device_ask, addresses, "addresses", REC_REQUIRED, MAX_LINK_ADDRESSES, check_ip_prefix,
 		"that are asked for"),
 	REC_BOOL(struct device_ask, is_first, "first", REC_OPTIONAL, "what the kernel remembers does not count"),
 	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
 	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc, &rec_device_alloc,
 		"whose uplink asks for addresses outside the node's subnets"),
-	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"),
-};
-REC_DESC(rec_device_ask, struct device_ask, "question", device_ask_fields, NULL, "one round of ARP and neighbor discovery");
+	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"));
 
-FIELDS_OF(device_ask_result_fields){
+RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
+	"the hosts that have answered",
 	REC_STRMAP(struct device_ask_result, answers, "answers", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"address -> MAC address of the host that has it"),
-};
-REC_DESC(rec_device_ask_result, struct device_ask_result, "answers", device_ask_result_fields, NULL,
-	"the hosts that have answered");
+		"address -> MAC address of the host that has it"));

@@ -19,19 +19,17 @@ const char *const taint_effect_names[] = {
 	NULL,
 };
 
-FIELDS_OF(device_fault_fields){
+static RECORD(rec_device_fault, struct device_fault, "fault", NULL,
+	"what is wrong with a device",
 	REC_ENUM(struct device_fault, fault, "fault", REC_REQUIRED, enum fault, fault_names,
 		"what is wrong: the name of the taint"),
 	REC_STR(struct device_fault, message, "message", REC_REQUIRED, MAX_ERROR, NULL, "for people"),
 	REC_ENUM(struct device_fault, effect, "effect", REC_OPTIONAL, enum taint_effect,
 		taint_effect_names, "of the taint, in the devices table"),
 	REC_INT(struct device_fault, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"in milliseconds of 1970, in the devices table"),
-};
-static REC_DESC(rec_device_fault, struct device_fault, "fault", device_fault_fields, NULL,
-	"what is wrong with a device");
+		"in milliseconds of 1970, in the devices table"));
 
-FIELDS_OF(device_fields){
+RECORD(rec_device, struct device, "device", NULL, "a device of a manager",
 	REC_STR(struct device, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"name in the ResourceSlice"),
 	REC_STR(struct device, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, check_kernel_if_name,
@@ -61,25 +59,22 @@ FIELDS_OF(device_fields){
 		"device that it is a child of, which no claim gets meanwhile"),
 	REC_BOOL(struct device, shares_mac, "sharesMAC", REC_OPTIONAL, "other interfaces have the same MAC address"),
 	REC_SUB(struct device, needs, "needs", REC_OPTIONAL, struct device_needs, &rec_device_needs,
-		"what containers need of it when it is prepared"),
-};
-REC_DESC(rec_device, struct device, "device", device_fields, NULL, "a device of a manager");
+		"what containers need of it when it is prepared"));
 
 const char *const multus_contract_names[] = {
 	[MULTUS_ATTRIBUTES] = "attributes", [MULTUS_CDI] = "cdi", NULL};
 
-FIELDS_OF(multus_device_fields){
+RECORD(rec_multus_device, struct multus_device, "device of Multus", NULL,
+	"a device that Multus attaches",
 	REC_STR(struct multus_device, resource_name, "resourceName", REC_REQUIRED, 0, check_resource_name,
 		"the pool's resource"),
 	REC_STR(struct multus_device, device_id, "deviceID", REC_REQUIRED, 0, check_multus_id,
 		"PCI address, or name of its link"),
 	REC_ENUM(struct multus_device, contract, "contract", REC_OPTIONAL, enum multus_contract,
-		multus_contract_names, "where Multus reads the ID; unset: attributes"),
-};
-REC_DESC(rec_multus_device, struct multus_device, "device of Multus", multus_device_fields, NULL,
-	"a device that Multus attaches");
+		multus_contract_names, "where Multus reads the ID; unset: attributes"));
 
-FIELDS_OF(device_alloc_fields){
+RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
+	"one allocation as a manager sees it",
 	REC_SUB(struct device_alloc, device, "device", REC_REQUIRED, struct device, &rec_device,
 		"advertised (observe, setup), observed (setup) or prepared (all others)"),
 	REC_STR(struct device_alloc, claim_uid, "claimUID", REC_REQUIRED, MAX_UID, check_uid,
@@ -97,10 +92,7 @@ FIELDS_OF(device_alloc_fields){
 	REC_SUB(struct device_alloc, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"as device.attach has returned it (restore, verify, watch)"),
 	REC_BOOL(struct device_alloc, has_note, "hasNote", REC_OPTIONAL,
-		"it was attached with a note of its manager (restore, verify, watch)"),
-};
-REC_DESC(rec_device_alloc, struct device_alloc, "allocation", device_alloc_fields, NULL,
-	"one allocation as a manager sees it");
+		"it was attached with a note of its manager (restore, verify, watch)"));
 
 /* --- rows --------------------------------------------------------------------------------- */
 
@@ -223,7 +215,8 @@ REC_DESC(rec_alloc_row_statedb, struct alloc_row, "allocation row", alloc_row_st
 REC_DESC(rec_alloc_row, struct alloc_row, "allocation row", alloc_row_fields, NULL,
 	"networkdriver-dra-allocations");
 
-FIELDS_OF(monitor_row_fields){
+RECORD(rec_monitor_row, struct monitor_row, "monitor", NULL,
+	"a device that a claim sees without holding it",
 	REC_STR(struct monitor_row, device_name, "DeviceName", REC_REQUIRED, MAX_LABEL, check_dns_label, "device"),
 	REC_STR(struct monitor_row, share_id, "ShareID", REC_OPTIONAL, MAX_UID, check_uid,
 		"share, if the scheduler has named one"),
@@ -246,7 +239,4 @@ FIELDS_OF(monitor_row_fields){
 	REC_INT(struct monitor_row, generation, "ClaimGeneration", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"of the claim as it was prepared"),
 	REC_INT(struct monitor_row, since_ms, "Since", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"when it was prepared, in milliseconds of 1970"),
-};
-REC_DESC(rec_monitor_row, struct monitor_row, "monitor", monitor_row_fields, NULL,
-	"a device that a claim sees without holding it");
+		"when it was prepared, in milliseconds of 1970"));

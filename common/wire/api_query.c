@@ -2,14 +2,11 @@
 /* The records that clients of query.sock receive. */
 #include "common/wire/api_internal.h"
 
-FIELDS_OF(table_list_fields){
+RECORD(rec_table_list, struct table_list, "tables", NULL, "which tables",
 	REC_STR(struct table_list, table, "table", REC_OPTIONAL, MAX_LABEL, NULL,
-		"one table; unset: both"),
-};
-REC_DESC(
-	rec_table_list, struct table_list, "tables", table_list_fields, NULL, "which tables");
+		"one table; unset: both"));
 
-FIELDS_OF(table_list_result_fields){
+RECORD(rec_table_list_result, struct table_list_result, "rows", NULL, "rows of the tables",
 	REC_INT(struct table_list_result, revision, "revision", REC_REQUIRED, 0, MAX_ANY_INT,
 		"of the tables"),
 	REC_BOOL(struct table_list_result, initialized, "initialized", REC_REQUIRED,
@@ -17,10 +14,7 @@ FIELDS_OF(table_list_result_fields){
 	REC_RECS(struct table_list_result, devices, "devices", REC_ALWAYS, 0, struct device_row,
 		&rec_device_row, "rows in the order of their keys"),
 	REC_RECS(struct table_list_result, allocations, "allocations", REC_ALWAYS, 0,
-		struct alloc_row, &rec_alloc_row, "rows in the order of their keys"),
-};
-REC_DESC(rec_table_list_result, struct table_list_result, "rows",
-	table_list_result_fields, NULL, "rows of the tables");
+		struct alloc_row, &rec_alloc_row, "rows in the order of their keys"));
 
 const char *const table_op_names[] = {
 	[TABLE_INSERT] = "insert",
@@ -30,7 +24,7 @@ const char *const table_op_names[] = {
 	NULL,
 };
 
-FIELDS_OF(table_event_fields){
+RECORD(rec_table_event, struct table_event, "event", NULL, "one change of a table",
 	REC_STR(struct table_event, table, "table", REC_REQUIRED, MAX_LABEL, NULL,
 		"which table"),
 	REC_INT(struct table_event, revision, "revision", REC_REQUIRED, 0, MAX_ANY_INT,
@@ -40,12 +34,9 @@ FIELDS_OF(table_event_fields){
 	REC_SUB(struct table_event, device, "device", REC_OPTIONAL, struct device_row,
 		&rec_device_row, "the row; of a delete the one that was"),
 	REC_SUB(struct table_event, allocation, "allocation", REC_OPTIONAL, struct alloc_row,
-		&rec_alloc_row, "the row; of a delete the one that was"),
-};
-REC_DESC(rec_table_event, struct table_event, "event", table_event_fields, NULL,
-	"one change of a table");
+		&rec_alloc_row, "the row; of a delete the one that was"));
 
-FIELDS_OF(status_peer_fields){
+static RECORD(rec_status_peer, struct status_peer, "peer", NULL, "a process around statd",
 	REC_STR(struct status_peer, role, "role", REC_REQUIRED, MAX_LABEL, NULL,
 		"which process"),
 	REC_STR(struct status_peer, state, "state", REC_REQUIRED, MAX_WORD, NULL, "one word"),
@@ -56,19 +47,14 @@ FIELDS_OF(status_peer_fields){
 	REC_INT(struct status_peer, pid, "pid", REC_OPTIONAL, 0, MAX_ANY_INT, "process"),
 	REC_INT(struct status_peer, uid, "uid", REC_OPTIONAL, 0, MAX_ANY_INT, "its user"),
 	REC_INT(struct status_peer, pending, "pending", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"calls of statd that it has not answered"),
-};
-static REC_DESC(rec_status_peer, struct status_peer, "peer", status_peer_fields, NULL,
-	"a process around statd");
+		"calls of statd that it has not answered"));
 
-FIELDS_OF(status_calls_fields){
+static RECORD(rec_status_calls, struct status_calls, "calls", NULL,
+	"requests of one kind to the API server",
 	REC_STR(struct status_calls, request, "request", REC_REQUIRED, MAX_LABEL, NULL,
 		"verb and resource"),
 	REC_INT(struct status_calls, count, "count", REC_REQUIRED, 0, MAX_ANY_INT,
-		"how often it was sent"),
-};
-static REC_DESC(rec_status_calls, struct status_calls, "calls", status_calls_fields, NULL,
-	"requests of one kind to the API server");
+		"how often it was sent"));
 
 const char *const feature_state_names[] = {
 	[FEATURE_UNKNOWN] = "unknown",
@@ -77,15 +63,13 @@ const char *const feature_state_names[] = {
 	NULL,
 };
 
-FIELDS_OF(status_feature_fields){
+static RECORD(rec_status_feature, struct status_feature, "feature", NULL,
+	"a feature of the API server",
 	REC_STR(struct status_feature, name, "name", REC_REQUIRED, MAX_LABEL, NULL, "feature gate"),
 	REC_ENUM(struct status_feature, state, "state", REC_REQUIRED, enum feature_state,
 		feature_state_names, "whether the API server has it"),
 	REC_STR(struct status_feature, use, "use", REC_REQUIRED, MAX_TEXT, NULL,
-		"what needs it, or is off without it"),
-};
-static REC_DESC(rec_status_feature, struct status_feature, "feature", status_feature_fields, NULL,
-	"a feature of the API server");
+		"what needs it, or is off without it"));
 
 const char *const node_state_names[] = {
 	[NODE_NOT_READY] = "not ready",
@@ -95,7 +79,7 @@ const char *const node_state_names[] = {
 	NULL,
 };
 
-FIELDS_OF(status_result_fields){
+RECORD(rec_status_result, struct status_result, "status", NULL, "how the node's driver fares",
 	REC_STR(struct status_result, version, "version", REC_REQUIRED, MAX_WORD, NULL,
 		"of statd"),
 	REC_STR(struct status_result, node_name, "nodeName", REC_REQUIRED, MAX_SUBDOMAIN, NULL,
@@ -139,12 +123,9 @@ FIELDS_OF(status_result_fields){
 	REC_STR(struct status_result, server, "server", REC_OPTIONAL, 0, NULL,
 		"version of the API server"),
 	REC_RECS(struct status_result, features, "features", REC_OPTIONAL, 0, struct status_feature,
-		&rec_status_feature, "of the API server"),
-};
-REC_DESC(rec_status_result, struct status_result, "status", status_result_fields, NULL,
-	"how the node's driver fares");
+		&rec_status_feature, "of the API server"));
 
-FIELDS_OF(pool_status_fields){
+RECORD(rec_pool_status, struct pool_status, "pool", NULL, "one configured pool",
 	REC_STR(struct pool_status, name, "name", REC_REQUIRED, MAX_POOL, NULL, "of the pool"),
 	REC_PACKED(struct pool_status, filter, "filter", REC_OPTIONAL,
 		"as configured; unset: takes nothing"),
@@ -154,21 +135,16 @@ FIELDS_OF(pool_status_fields){
 		"those of them with an allocation"),
 	REC_STRLIST(struct pool_status, offer, "offer", REC_OPTIONAL, 0, NULL, "as configured"),
 	REC_STR(struct pool_status, why_empty, "whyEmpty", REC_OPTIONAL, 0, NULL,
-		"set if it takes no device of the node"),
-};
-REC_DESC(rec_pool_status, struct pool_status, "pool", pool_status_fields, NULL,
-	"one configured pool");
+		"set if it takes no device of the node"));
 
-FIELDS_OF(pools_result_fields){
+RECORD(rec_pools_result, struct pools_result, "pools", NULL, "the configured pools",
 	REC_RECS(struct pools_result, pools, "pools", REC_ALWAYS, 0, struct pool_status,
 		&rec_pool_status, "by name"),
 	REC_STRLIST(struct pools_result, unmatched, "unmatched", REC_ALWAYS, 0, NULL,
-		"devices that no pool takes"),
-};
-REC_DESC(rec_pools_result, struct pools_result, "pools", pools_result_fields, NULL,
-	"the configured pools");
+		"devices that no pool takes"));
 
-FIELDS_OF(history_entry_fields){
+RECORD(rec_history_entry, struct history_entry, "history entry", NULL,
+	"what happened last to a claim or pod",
 	REC_STR(struct history_entry, namespace, "namespace", REC_OPTIONAL, MAX_SUBDOMAIN, NULL,
 		"of claim and pod"),
 	REC_STR(struct history_entry, claim_name, "claimName", REC_OPTIONAL, MAX_SUBDOMAIN, NULL,
@@ -183,21 +159,14 @@ FIELDS_OF(history_entry_fields){
 	REC_STR(struct history_entry, error, "error", REC_OPTIONAL, MAX_ERROR, NULL,
 		"last failure of a prepare, attach or unprepare"),
 	REC_INT(struct history_entry, error_ms, "errorMs", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"wall clock of the failure"),
-};
-REC_DESC(rec_history_entry, struct history_entry, "history entry", history_entry_fields, NULL,
-	"what happened last to a claim or pod");
+		"wall clock of the failure"));
 
-FIELDS_OF(history_result_fields){
+RECORD(rec_history_result, struct history_result, "history", NULL,
+	"the last changes and errors",
 	REC_RECS(struct history_result, entries, "entries", REC_ALWAYS, 0, struct history_entry,
-		&rec_history_entry, "the claims and pods that were busy most recently"),
-};
-REC_DESC(rec_history_result, struct history_result, "history", history_result_fields, NULL,
-	"the last changes and errors");
+		&rec_history_entry, "the claims and pods that were busy most recently"));
 
-FIELDS_OF(monitors_result_fields){
+RECORD(rec_monitors_result, struct monitors_result, "monitors", NULL,
+	"devices that claims see without holding them",
 	REC_RECS(struct monitors_result, monitors, "monitors", REC_ALWAYS, 0, struct monitor_row,
-		&rec_monitor_row, "in the order of their claims' UIDs"),
-};
-REC_DESC(rec_monitors_result, struct monitors_result, "monitors", monitors_result_fields, NULL,
-	"devices that claims see without holding them");
+		&rec_monitor_row, "in the order of their claims' UIDs"));

@@ -2,21 +2,18 @@
 /* The records of counters: between statd and the managers, and for clients of query.sock. */
 #include "common/wire/api_internal.h"
 
-FIELDS_OF(link_place_fields){
+RECORD(rec_link_place, struct link_place, "place of a link", NULL, "a link in a pod",
 	REC_INT(struct link_place, netns_id, "netnsID", REC_REQUIRED, 0, INT32_MAX,
 		"of the pod's namespace, on the host"),
 	REC_INT(struct link_place, ifindex, "ifIndex", REC_REQUIRED, 1, INT32_MAX,
 		"in that namespace"),
 	REC_STR(struct link_place, identity, "identity", REC_OPTIONAL, MAX_LABEL, NULL,
-		"its device on a bus, or its kind"),
-};
-REC_DESC(rec_link_place, struct link_place, "place of a link", link_place_fields, NULL,
-	"a link in a pod");
+		"its device on a bus, or its kind"));
 
 #define COUNTER(which, name, doc)                                                              \
 	REC_INT(struct counters, v[which], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)
 
-FIELDS_OF(counters_fields){
+static RECORD(rec_counters, struct counters, "counters", NULL, "traffic, as the pod sees it",
 	COUNTER(COUNTER_RX_BYTES, "rxBytes", "received"),
 	COUNTER(COUNTER_RX_PACKETS, "rxPackets", "received"),
 	COUNTER(COUNTER_RX_DROPS, "rxDrops", "packets that were received and dropped"),
@@ -24,53 +21,41 @@ FIELDS_OF(counters_fields){
 	COUNTER(COUNTER_TX_BYTES, "txBytes", "sent"),
 	COUNTER(COUNTER_TX_PACKETS, "txPackets", "sent"),
 	COUNTER(COUNTER_TX_DROPS, "txDrops", "packets that were dropped instead of sent"),
-	COUNTER(COUNTER_TX_ERRORS, "txErrors", "packets that could not be sent"),
-};
-static REC_DESC(rec_counters, struct counters, "counters", counters_fields, NULL,
-	"traffic, as the pod sees it");
+	COUNTER(COUNTER_TX_ERRORS, "txErrors", "packets that could not be sent"));
 
 /* --- device.count ------------------------------------------------------------------------- */
 
-FIELDS_OF(counted_device_fields){
+static RECORD(rec_counted_device, struct counted_device, "device", NULL,
+	"a device whose counters are wanted",
 	REC_STR(struct counted_device, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"of the device"),
 	REC_SUB(struct counted_device, link, "link", REC_OPTIONAL, struct link_place,
-		&rec_link_place, "as device.attach has returned it; unset: its port counts"),
-};
-static REC_DESC(rec_counted_device, struct counted_device, "device", counted_device_fields,
-	NULL, "a device whose counters are wanted");
+		&rec_link_place, "as device.attach has returned it; unset: its port counts"));
 
-FIELDS_OF(device_count_fields){
+RECORD(rec_device_count, struct device_count, "devices", NULL, "which counters to read",
 	REC_RECS(struct device_count, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
-		struct counted_device, &rec_counted_device, "prepared devices"),
-};
-REC_DESC(rec_device_count, struct device_count, "devices", device_count_fields, NULL,
-	"which counters to read");
+		struct counted_device, &rec_counted_device, "prepared devices"));
 
-FIELDS_OF(device_traffic_fields){
+static RECORD(rec_device_traffic, struct device_traffic, "traffic", NULL,
+	"the counters of one device",
 	REC_SUB(struct device_traffic, counters, "counters", REC_OPTIONAL, struct counters,
 		&rec_counters, "unset: there are none"),
 	REC_STR(struct device_traffic, problem, "problem", REC_OPTIONAL, MAX_ERROR, NULL,
 		"why they could not be read"),
 	REC_BOOL(struct device_traffic, carrier, "carrier", REC_OPTIONAL,
-		"its link is up and has a carrier"),
-};
-static REC_DESC(rec_device_traffic, struct device_traffic, "traffic", device_traffic_fields,
-	NULL, "the counters of one device");
+		"its link is up and has a carrier"));
 
-FIELDS_OF(device_count_result_fields){
+RECORD(rec_device_count_result, struct device_count_result, "counters", NULL, "answer to count",
 	REC_RECS(struct device_count_result, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
-		struct device_traffic, &rec_device_traffic, "one each, in order"),
-};
-REC_DESC(rec_device_count_result, struct device_count_result, "counters",
-	device_count_result_fields, NULL, "answer to count");
+		struct device_traffic, &rec_device_traffic, "one each, in order"));
 
 /* --- traffic ------------------------------------------------------------------------------ */
 
 #define TEXT(member, name, max, doc)                                                           \
 	REC_STR(struct traffic_row, member, name, REC_OPTIONAL, max, NULL, doc)
 
-FIELDS_OF(traffic_row_fields){
+RECORD(rec_traffic_row, struct traffic_row, "traffic row", NULL,
+	"the traffic of one allocation",
 	REC_STR(struct traffic_row, device, "device", REC_REQUIRED, MAX_LABEL, NULL,
 		"of the allocation"),
 	TEXT(share_id, "shareID", MAX_UID, "unset: dedicated"),
@@ -93,14 +78,9 @@ FIELDS_OF(traffic_row_fields){
 	REC_INT(struct traffic_row, read_ms, "readMs", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when they were read, in milliseconds of 1970"),
 	REC_SUB(struct traffic_row, rates, "rates", REC_OPTIONAL, struct counters,
-		&rec_counters, "per second; only from statctl traffic --watch"),
-};
-REC_DESC(rec_traffic_row, struct traffic_row, "traffic row", traffic_row_fields, NULL,
-	"the traffic of one allocation");
+		&rec_counters, "per second; only from statctl traffic --watch"));
 
-FIELDS_OF(traffic_result_fields){
+RECORD(rec_traffic_result, struct traffic_result, "traffic", NULL,
+	"the traffic of all allocations",
 	REC_RECS(struct traffic_result, allocations, "allocations", REC_ALWAYS, 0,
-		struct traffic_row, &rec_traffic_row, "in the order of their keys"),
-};
-REC_DESC(rec_traffic_result, struct traffic_result, "traffic", traffic_result_fields, NULL,
-	"the traffic of all allocations");
+		struct traffic_row, &rec_traffic_row, "in the order of their keys"));

@@ -18,16 +18,13 @@ const char *const problem_names[] = {
 	NULL,
 };
 
-FIELDS_OF(problem_fields){
+RECORD(rec_problem, struct problem, "problem", NULL, "what is wrong with an allocation",
 	REC_ENUM(struct problem, kind, "kind", REC_REQUIRED, enum problem_kind, problem_names,
 		"what is wrong"),
 	REC_STR(struct problem, message, "message", REC_REQUIRED, MAX_ERROR, NULL,
 		"for people"),
 	REC_INT(struct problem, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"in milliseconds of 1970; unset: before statd started"),
-};
-REC_DESC(rec_problem, struct problem, "problem", problem_fields, NULL,
-	"what is wrong with an allocation");
+		"in milliseconds of 1970; unset: before statd started"));
 
 /* The index of the entry, or of its place. */
 static size_t index_of(const struct alloc_row *row, enum problem_kind kind)

@@ -76,26 +76,17 @@ static int check_metadata(const void *rec, struct err *err)
 
 #define UNREAD(n, name) REC_TREE(struct metadata, unread[n], name, REC_OPTIONAL, "")
 
-FIELDS_OF(metadata_fields){
+static RECORD(rec_metadata, struct metadata, "metadata", check_metadata, "ObjectMeta",
 	REC_STR(struct metadata, name, "name", REC_OPTIONAL, 0, check_dns_subdomain, ""),
 	REC_STR(struct metadata, generate_name, "generateName", REC_OPTIONAL, MAX_NAME, NULL,
 		""),
 	REC_STR(struct metadata, namespace, "namespace", REC_OPTIONAL, 0, check_namespace, ""),
 	REC_STRMAP(struct metadata, labels, "labels", REC_OPTIONAL, 0, NULL, ""),
 	REC_OBJECT(struct metadata, annotations, "annotations", REC_OPTIONAL, ""),
-	UNREAD(0, "uid"),
-	UNREAD(1, "resourceVersion"),
-	UNREAD(2, "generation"),
-	UNREAD(3, "creationTimestamp"),
-	UNREAD(4, "deletionTimestamp"),
-	UNREAD(5, "deletionGracePeriodSeconds"),
-	UNREAD(6, "ownerReferences"),
-	UNREAD(7, "finalizers"),
-	UNREAD(8, "managedFields"),
-	UNREAD(9, "selfLink"),
-};
-static REC_DESC(rec_metadata, struct metadata, "metadata", metadata_fields, check_metadata,
-	"ObjectMeta");
+	UNREAD(0, "uid"), UNREAD(1, "resourceVersion"), UNREAD(2, "generation"),
+	UNREAD(3, "creationTimestamp"), UNREAD(4, "deletionTimestamp"),
+	UNREAD(5, "deletionGracePeriodSeconds"), UNREAD(6, "ownerReferences"),
+	UNREAD(7, "finalizers"), UNREAD(8, "managedFields"), UNREAD(9, "selfLink"));
 
 /* --- requests ----------------------------------------------------------------------------- */
 
@@ -166,23 +157,16 @@ static int check_attribute(const char *text, struct err *err)
 		"resource.kubernetes.io/pcieRoot");
 }
 
-FIELDS_OF(cel_fields){
-	REC_STR(struct expression, text, "expression", REC_REQUIRED, MAX_TEXT, NULL, ""),
-};
-static REC_DESC(rec_cel, struct expression, "cel", cel_fields, NULL, "CELDeviceSelector");
+static RECORD(rec_cel, struct expression, "cel", NULL, "CELDeviceSelector",
+	REC_STR(struct expression, text, "expression", REC_REQUIRED, MAX_TEXT, NULL, ""));
 
-FIELDS_OF(selector_fields){
-	REC_SUB(struct selector, cel, "cel", REC_REQUIRED, struct expression, &rec_cel, ""),
-};
-static REC_DESC(
-	rec_selector, struct selector, "a selector", selector_fields, NULL, "DeviceSelector");
+static RECORD(rec_selector, struct selector, "a selector", NULL, "DeviceSelector",
+	REC_SUB(struct selector, cel, "cel", REC_REQUIRED, struct expression, &rec_cel, ""));
 
-FIELDS_OF(derived_fields){
+static RECORD(rec_derived, struct expression, "a derived attribute", NULL,
+	"DeviceDerivedAttribute",
 	REC_STR(struct expression, name, "name", REC_REQUIRED, 0, check_attribute, ""),
-	REC_STR(struct expression, text, "expression", REC_REQUIRED, MAX_TEXT, NULL, ""),
-};
-static REC_DESC(rec_derived, struct expression, "a derived attribute", derived_fields, NULL,
-	"DeviceDerivedAttribute");
+	REC_STR(struct expression, text, "expression", REC_REQUIRED, MAX_TEXT, NULL, ""));
 
 static int check_toleration(const void *rec, struct err *err)
 {
@@ -194,16 +178,13 @@ static int check_toleration(const void *rec, struct err *err)
 	return 0;
 }
 
-FIELDS_OF(toleration_fields){
-	REC_STR(struct toleration, key, "key", REC_OPTIONAL, 0, NULL, ""),
+static RECORD(rec_toleration, struct toleration, "a toleration", check_toleration,
+	"DeviceToleration", REC_STR(struct toleration, key, "key", REC_OPTIONAL, 0, NULL, ""),
 	REC_STR(struct toleration, operator, "operator", REC_OPTIONAL, 0, check_operator, ""),
 	REC_STR(struct toleration, value, "value", REC_OPTIONAL, 63, NULL, ""),
 	REC_STR(struct toleration, effect, "effect", REC_OPTIONAL, 0, check_effect, ""),
 	REC_INT(struct toleration, seconds, "tolerationSeconds", REC_OPTIONAL, INT64_MIN,
-		INT64_MAX, ""),
-};
-static REC_DESC(rec_toleration, struct toleration, "a toleration", toleration_fields,
-	check_toleration, "DeviceToleration");
+		INT64_MAX, ""));
 
 static int check_capacity(const void *rec, struct err *err)
 {
@@ -216,11 +197,8 @@ static int check_capacity(const void *rec, struct err *err)
 	return 0;
 }
 
-FIELDS_OF(capacity_fields){
-	REC_STRMAP(struct capacity, requests, "requests", REC_NUMERIC, 0, NULL, ""),
-};
-static REC_DESC(rec_capacity, struct capacity, "capacity", capacity_fields, check_capacity,
-	"CapacityRequirements");
+static RECORD(rec_capacity, struct capacity, "capacity", check_capacity, "CapacityRequirements",
+	REC_STRMAP(struct capacity, requests, "requests", REC_NUMERIC, 0, NULL, ""));
 
 static int check_count(const void *rec, struct err *err)
 {
@@ -256,9 +234,8 @@ FIELDS_OF(exactly_fields){DEVICE_FIELDS(REC_REQUIRED), ADMIN_FIELD};
 static REC_DESC(rec_exactly, struct request, "exactly", exactly_fields, check_count,
 	"ExactDeviceRequest");
 
-FIELDS_OF(alternative_fields){NAME_FIELD, DEVICE_FIELDS(REC_REQUIRED)};
-static REC_DESC(rec_alternative, struct request, "an alternative", alternative_fields,
-	check_count, "DeviceSubRequest");
+static RECORD(rec_alternative, struct request, "an alternative", check_count,
+	"DeviceSubRequest", NAME_FIELD, DEVICE_FIELDS(REC_REQUIRED));
 
 static int check_unique(const struct request *v, size_t n, const char *list, struct err *err)
 {
@@ -314,23 +291,18 @@ static int check_constraint(const void *rec, struct err *err)
 	return 0;
 }
 
-FIELDS_OF(constraint_fields){
+static RECORD(rec_constraint, struct constraint, "a constraint", check_constraint,
+	"DeviceConstraint",
 	REC_STRLIST(struct constraint, requests, "requests", REC_OPTIONAL, MAX_LIST,
 		check_request_ref, ""),
 	REC_STR(struct constraint, match, "matchAttribute", REC_OPTIONAL, 0, check_attribute,
 		""),
 	REC_STR(struct constraint, distinct, "distinctAttribute", REC_OPTIONAL, 0,
-		check_attribute, ""),
-};
-static REC_DESC(rec_constraint, struct constraint, "a constraint", constraint_fields,
-	check_constraint, "DeviceConstraint");
+		check_attribute, ""));
 
-FIELDS_OF(opaque_fields){
+static RECORD(rec_opaque, struct claim_opaque, "opaque", NULL, "OpaqueDeviceConfiguration",
 	REC_STR(struct claim_opaque, driver, "driver", REC_REQUIRED, 63, NULL, ""),
-	REC_OBJECT(struct claim_opaque, parameters, "parameters", REC_OPTIONAL, ""),
-};
-static REC_DESC(rec_opaque, struct claim_opaque, "opaque", opaque_fields, NULL,
-	"OpaqueDeviceConfiguration");
+	REC_OBJECT(struct claim_opaque, parameters, "parameters", REC_OPTIONAL, ""));
 
 #define OPAQUE_FIELD                                                                           \
 	REC_SUB(struct claim_config, opaque, "opaque", REC_REQUIRED, struct claim_opaque,      \
@@ -374,22 +346,17 @@ static int check_version(const char *text, struct err *err)
 	return check_one_of(text, (const char *const[]){CLAIM_API_VERSION}, 1, err);
 }
 
-FIELDS_OF(object_fields){
+static RECORD(rec_object, struct level, "an object", NULL, "",
 	REC_STR(struct level, api_version, "apiVersion", REC_OPTIONAL, 0, check_version, ""),
-	REC_STR(struct level, kind, "kind", REC_REQUIRED, 0, NULL, ""),
-	METADATA_FIELD,
-	SPEC_FIELD,
-	REC_OBJECT(struct level, status, "status", REC_OPTIONAL, ""),
-};
-static REC_DESC(rec_object, struct level, "an object", object_fields, NULL, "");
+	REC_STR(struct level, kind, "kind", REC_REQUIRED, 0, NULL, ""), METADATA_FIELD,
+	SPEC_FIELD, REC_OBJECT(struct level, status, "status", REC_OPTIONAL, ""));
 
 FIELDS_OF(template_fields){METADATA_FIELD, SPEC_FIELD};
 static REC_DESC(rec_template, struct level, "a template's spec", template_fields, NULL,
 	"ResourceClaimTemplateSpec");
 
-FIELDS_OF(claim_fields){REC_OBJECT(struct level, below, "devices", REC_OPTIONAL, "")};
-static REC_DESC(rec_claim_spec, struct level, "a claim's spec", claim_fields, NULL,
-	"ResourceClaimSpec");
+static RECORD(rec_claim_spec, struct level, "a claim's spec", NULL, "ResourceClaimSpec",
+	REC_OBJECT(struct level, below, "devices", REC_OPTIONAL, ""));
 
 #define DEVICES_FIELDS(request_desc)                                                           \
 	REC_RECS(struct level, requests, "requests", REC_OPTIONAL, MAX_LIST, struct request,   \
@@ -399,21 +366,18 @@ static REC_DESC(rec_claim_spec, struct level, "a claim's spec", claim_fields, NU
 		REC_RECS(struct level, config, "config", REC_OPTIONAL, MAX_LIST,               \
 			struct claim_config, &rec_config, "")
 
-FIELDS_OF(devices_fields){DEVICES_FIELDS(&rec_request)};
-static REC_DESC(rec_devices, struct level, "devices", devices_fields, NULL, "DeviceClaim");
-FIELDS_OF(old_devices_fields){DEVICES_FIELDS(&rec_old_request)};
-static REC_DESC(
-	rec_old_devices, struct level, "devices", old_devices_fields, NULL, "DeviceClaim");
+static RECORD(rec_devices, struct level, "devices", NULL, "DeviceClaim",
+	DEVICES_FIELDS(&rec_request));
+static RECORD(rec_old_devices, struct level, "devices", NULL, "DeviceClaim",
+	DEVICES_FIELDS(&rec_old_request));
 
-FIELDS_OF(class_fields){
+static RECORD(rec_class, struct level, "a class's spec", NULL, "DeviceClassSpec",
 	REC_RECS(struct level, selectors, "selectors", REC_OPTIONAL, MAX_LIST, struct selector,
 		&rec_selector, ""),
 	REC_RECS(struct level, config, "config", REC_OPTIONAL, MAX_LIST, struct claim_config,
 		&rec_class_config, ""),
-	REC_STR(struct level, resource_name, "extendedResourceName", REC_OPTIONAL, 0, NULL, ""),
-};
-static REC_DESC(
-	rec_class, struct level, "a class's spec", class_fields, NULL, "DeviceClassSpec");
+	REC_STR(struct level, resource_name, "extendedResourceName", REC_OPTIONAL, 0, NULL,
+		""));
 
 /* --- checking ----------------------------------------------------------------------------- */
 

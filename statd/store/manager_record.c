@@ -18,15 +18,12 @@ struct manager_file {
 	const struct packed *record;
 };
 
-FIELDS_OF(file_fields){
+static RECORD(rec_file, struct manager_file, "record", NULL, "the record of a manager",
 	REC_INT(struct manager_file, version, "version", REC_REQUIRED, VERSION, VERSION,
 		"of the format"),
 	REC_STR(struct manager_file, boot_id, "bootID", REC_REQUIRED, BOOT_ID_SIZE, NULL,
 		"of the kernel"),
-	REC_PACKED(struct manager_file, record, "record", REC_REQUIRED, "the manager's own"),
-};
-static REC_DESC(
-	rec_file, struct manager_file, "record", file_fields, NULL, "the record of a manager");
+	REC_PACKED(struct manager_file, record, "record", REC_REQUIRED, "the manager's own"));
 
 static int load(int fd, struct manager_file *ret, struct err *err)
 {
