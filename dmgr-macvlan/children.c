@@ -119,8 +119,7 @@ static int choose_mac(
 {
 	unsigned char b[ETH_ALEN];
 
-	free(s->mac);
-	s->mac = xstrdup_opt(config_mac(config));
+	str_replace(&s->mac, config_mac(config));
 	if (s->mac || s->type.v != CHILD_MACVLAN || s->mode.v == MODE_PASSTHRU)
 		return 0;
 	if (getrandom(b, sizeof(b), 0) != (ssize_t)sizeof(b))

@@ -13,10 +13,7 @@
 
 struct child *child_find(const struct macvlan *m, const char *mark)
 {
-	for (size_t i = 0; i < m->children.n; i++)
-		if (strcmp(m->children.v[i].mark, mark) == 0)
-			return &m->children.v[i];
-	return NULL;
+	return LIST_FIND(&m->children, mark, mark);
 }
 
 void child_suspect(struct macvlan *m, const struct child *child)

@@ -178,9 +178,8 @@ const struct parent *parent_find(struct macvlan *m, const char *name)
 	if (nl_link_get(&m->host.nl, name, &link, &none) < 0)
 		return NULL;
 	look(m, name, &link, &parent);
-	m->parents.v = xrealloc(m->parents.v, m->parents.n + 1, sizeof(parent));
-	m->parents.v[m->parents.n] = parent;
-	return &m->parents.v[m->parents.n++];
+	LIST_ADD(&m->parents, parent);
+	return &m->parents.v[m->parents.n - 1];
 }
 
 /* --- the inventory ------------------------------------------------------------------------ */

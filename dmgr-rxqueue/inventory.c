@@ -67,9 +67,8 @@ const struct nic *inventory_nic(struct rxqueue *r, const struct manager_device *
 	if (known)
 		return &known->nic;
 	look_at_port(r, &link, &port);
-	r->ports.v = xrealloc(r->ports.v, r->ports.n + 1, sizeof(*r->ports.v));
-	r->ports.v[r->ports.n] = port;
-	return &r->ports.v[r->ports.n++].nic;
+	LIST_ADD(&r->ports, port);
+	return &r->ports.v[r->ports.n - 1].nic;
 }
 
 /* Adds the last queues to reserved. One that a claim has stays in the capacity, because the scheduler subtracts it. */

@@ -153,9 +153,8 @@ struct reservation *reservation_add(
 	v.share_id = xstrdup(d->alloc->share_id);
 	v.if_name = xstrdup(s->if_name);
 	v.mac = xstrdup_opt(s->mac);
-	r->reservations.v = xrealloc(r->reservations.v, r->reservations.n + 1, sizeof(v));
-	r->reservations.v[r->reservations.n] = v;
-	return &r->reservations.v[r->reservations.n++];
+	LIST_ADD(&r->reservations, v);
+	return &r->reservations.v[r->reservations.n - 1];
 }
 
 void reservation_drop(struct rxqueue *r, struct reservation *v)

@@ -168,9 +168,8 @@ int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err
 		if (rc > 0)
 			continue;
 		/* its location may still be taken */
-		ret->v = xrealloc(ret->v, ret->n + 1, sizeof(*ret->v));
-		ret->v[ret->n++] =
-			(struct rule){.location = all->rule_locs[i], .queue = RULE_NO_QUEUE};
+		LIST_ADD(ret,
+			(struct rule){.location = all->rule_locs[i], .queue = RULE_NO_QUEUE});
 	}
 	return 0;
 }

@@ -13,10 +13,7 @@ bool driver_leases(const struct rxqueue *r, const char *driver)
 	static const char *const drivers[] = {
 		"bnxt_en", "fbnic", "gve", "mlx5_core", "netdevsim"};
 
-	for (size_t i = 0; r->queues.can_lease && i < ARRAY_SIZE(drivers); i++)
-		if (strcmp(drivers[i], driver) == 0)
-			return true;
-	return false;
+	return r->queues.can_lease && str_is_one_of(driver, drivers, ARRAY_SIZE(drivers));
 }
 
 static bool is_configured(const struct rxqueue *r, const struct link_info *link)

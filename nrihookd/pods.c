@@ -68,20 +68,14 @@ static void pod_free(struct pods *pods, struct pod *pod)
 
 void pods_fini(struct pods *pods)
 {
-	struct pod *pod, *tmp;
-
 	assert(pods->n_ops == 0);
-	HASH_ITER (hh, pods->by_id, pod, tmp) {
+	HASH_FOR_EACH (struct pod, pod, pods->by_id)
 		pod_free(pods, pod);
-	}
 }
 
 struct pod *pods_get(const struct pods *pods, const char *sandbox_id)
 {
-	struct pod *pod;
-
-	HASH_FIND_STR(pods->by_id, sandbox_id, pod);
-	return pod;
+	return HASH_GET(pods->by_id, sandbox_id);
 }
 
 static struct pod *pod_new(struct pods *pods, const char *sandbox_id, struct err *err)
@@ -176,9 +170,7 @@ void pods_listed(struct pods *pods, struct pod *pod, bool live)
 
 void pods_list_end(struct pods *pods)
 {
-	struct pod *pod, *tmp;
-
-	HASH_ITER (hh, pods->by_id, pod, tmp) {
+	HASH_FOR_EACH (struct pod, pod, pods->by_id) {
 		if (pod->list == pods->list || pod->ops)
 			continue;
 		pod->known = pod->live = false;

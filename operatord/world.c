@@ -70,9 +70,8 @@ static const json_t *find_condition(const json_t *status, const char *type)
 
 static struct row *row_get(struct world *w, const char *name)
 {
-	struct row *row;
+	struct row *row = HASH_GET(w->rows, name);
 
-	HASH_FIND_STR(w->rows, name, row);
 	if (row)
 		return row;
 	row = xcalloc(1, sizeof(*row));
@@ -196,8 +195,7 @@ static enum report read_report(const json_t *object, const json_t **ret_reason)
 
 static void set_message(struct row *row, const json_t *condition)
 {
-	free(row->message);
-	row->message = NULL;
+	free(take_ptr(row->message));
 	if (!condition || row->report == REPORT_APPLIED)
 		return;
 	row->message = xasprintf("%s: %.*s", text_at(condition, "reason"), MESSAGE_MAX,
@@ -328,10 +326,7 @@ static void config_free(struct world *w, struct config *c)
 
 static struct config *config_find(const struct world *w, const char *name)
 {
-	struct config *c;
-
-	HASH_FIND_STR(w->configs, name, c);
-	return c;
+	return HASH_GET(w->configs, name);
 }
 
 static void read_spec(struct config *c, const json_t *object)
@@ -486,18 +481,16 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 void world_synced(struct world *w, enum source source, const char *resource_version)
 {
 	const uint64_t version = strtoull(resource_version, NULL, 10);
-	struct config *c, *next_config;
-	struct row *row, *next_row;
 
 	w->synced[source] = true;
 	if (source == SOURCE_LEDGER) {
 		ledger_synced(w, version);
 		return;
 	}
-	HASH_ITER(hh, w->configs, c, next_config)
+	HASH_FOR_EACH (struct config, c, w->configs)
 		if (source == SOURCE_CONFIGS && !c->seen)
 			config_free(w, c);
-	HASH_ITER(hh, w->rows, row, next_row)
+	HASH_FOR_EACH (struct row, row, w->rows)
 		if (source != SOURCE_CONFIGS && !row->seen[source])
 			row_deleted(w, row, source, version);
 }
@@ -626,15 +619,12 @@ void world_cancel(struct world *w, struct write *write)
 
 void world_fini(struct world *w)
 {
-	struct config *c, *next_config;
-	struct row *row, *next_row;
-
 	world_cancel(w, &w->ledger.write);
 	free(w->ledger.invalid);
 	free(w->ledger.trouble);
-	HASH_ITER(hh, w->configs, c, next_config)
+	HASH_FOR_EACH (struct config, c, w->configs)
 		config_free(w, c);
-	HASH_ITER(hh, w->rows, row, next_row) {
+	HASH_FOR_EACH (struct row, row, w->rows) {
 		world_cancel(w, &row->write);
 		HASH_DELETE(hh, w->rows, row);
 		row_free(row);

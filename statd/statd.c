@@ -107,8 +107,7 @@ static void on_restored(struct statd *s)
 {
 	if (s->stopping)
 		return;
-	free(s->waiting);
-	s->waiting = NULL;
+	free(take_ptr(s->waiting));
 	serve(s, SOCKET_MANAGER);
 	serve(s, SOCKET_FRONT);
 	daemon_status("waiting for the managers");

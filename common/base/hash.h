@@ -20,3 +20,15 @@ uint64_t hash_bytes_64(const void *data, size_t len);
 #define uthash_malloc(size_)             xcalloc(1, size_)
 #define uthash_free(p_, size_)           free(p_)
 #include <uthash.h>
+
+/* For tables whose handle is named hh. The entry with this string as its key, or NULL. */
+#define HASH_GET(head, key)                                                                    \
+	__extension__({                                                                        \
+		__typeof__(&*(head)) found_;                                                   \
+		HASH_FIND_STR(head, key, found_);                                              \
+		found_;                                                                        \
+	})
+/* Declares `type *each`. The body may delete that entry, and no other. */
+#define HASH_FOR_EACH(type, each, head)                                                        \
+	for (type *each = (head), *each##_next; each && (each##_next = each->hh.next, true);   \
+		each = each##_next)

@@ -220,10 +220,7 @@ void strlist_remove(struct strlist *l, const char *s)
 
 bool strlist_has(const struct strlist *l, const char *s)
 {
-	for (size_t i = 0; i < l->n; i++)
-		if (strcmp(l->v[i], s) == 0)
-			return true;
-	return false;
+	return str_is_one_of(s, (const char *const *)l->v, l->n);
 }
 
 static uint64_t clock_ns(clockid_t clock)

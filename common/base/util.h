@@ -15,6 +15,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h> /* MIN, MAX */
 #include <unistd.h>
 
@@ -43,6 +44,15 @@ void *array_grown(void *v, size_t n, size_t *max, size_t size);
 #define ARRAY_FOR_EACH(type, each, v, n)                                                       \
 	for (type *each = (v), *each##_end = (n) ? each + (n) : each; each != each##_end; each++)
 #define LIST_FOR_EACH(type, each, list) ARRAY_FOR_EACH (type, each, (list)->v, (list)->n)
+/* The first element of such a list whose member equals text, or NULL. Both must be strings. */
+#define LIST_FIND(list, member, text)                                                          \
+	__extension__({                                                                        \
+		__typeof__(&*(list)->v) found_ = NULL;                                         \
+		for (size_t i_ = 0; !found_ && i_ < (list)->n; i_++)                           \
+			if (strcmp((list)->v[i_].member, text) == 0)                           \
+				found_ = &(list)->v[i_];                                       \
+		found_;                                                                        \
+	})
 char *xstrdup(const char *s) __attribute__((malloc, returns_nonnull));
 /* Returns NULL for NULL. */
 char *xstrdup_opt(const char *s);

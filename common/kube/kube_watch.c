@@ -146,8 +146,7 @@ static void stream_stop(struct kube_watch *w)
 
 static void forget_version(struct kube_watch *w)
 {
-	free(w->version);
-	w->version = NULL;
+	free(take_ptr(w->version));
 }
 
 /* The server does not remember what came after our version. If nothing was gained since the

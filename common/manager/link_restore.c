@@ -433,10 +433,7 @@ static void __attribute__((format(printf, 2, 3))) add(struct buf *to, const char
 
 static bool has_address(const struct link_origin *in, const struct origin_address *a)
 {
-	for (size_t i = 0; i < in->addresses.n; i++)
-		if (strcmp(in->addresses.v[i].local, a->local) == 0)
-			return true;
-	return false;
+	return LIST_FIND(&in->addresses, local, a->local) != NULL;
 }
 
 static bool has_route(const struct link_origin *in, const struct origin_route *r)

@@ -91,13 +91,11 @@ static void add_leftover(
 		free(device);
 		return;
 	}
-	to->leftovers.v =
-		xrealloc(to->leftovers.v, to->leftovers.n + 1, sizeof(*to->leftovers.v));
-	to->leftovers.v[to->leftovers.n++] = (struct device_alloc){
+	LIST_ADD(&to->leftovers, (struct device_alloc){
 		.device = device,
 		.claim_uid = xstrdup(mark->claim_uid),
 		.share_id = *mark->share_id ? xstrdup(mark->share_id) : NULL,
-	};
+	});
 }
 
 int manager_find_leftovers(const struct manager_ops *ops, void *ctx, struct manager_host *host,

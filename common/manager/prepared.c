@@ -33,9 +33,7 @@ static void entry_delete(struct prepared *p, struct entry *e)
 
 void prepared_clear(struct prepared *p)
 {
-	struct entry *e, *next;
-
-	HASH_ITER (hh, p->entries, e, next)
+	HASH_FOR_EACH (struct entry, e, p->entries)
 		entry_delete(p, e);
 }
 
@@ -49,10 +47,7 @@ void prepared_free(struct prepared *p)
 
 static struct entry *find(const struct prepared *p, const char *device)
 {
-	struct entry *e;
-
-	HASH_FIND_STR(p->entries, device, e);
-	return e;
+	return HASH_GET(p->entries, device);
 }
 
 static char *owner_of(const struct device_alloc *a)

@@ -51,10 +51,7 @@ static bool has_lower(const struct link_info *link)
 {
 	static const char *const kinds[] = {"vlan", "macvlan", "macvtap", "ipvlan", "ipvtap"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
-		if (strcmp(link->kind, kinds[i]) == 0)
-			return link->lower != 0;
-	return false;
+	return link->lower != 0 && str_is_one_of(link->kind, kinds, ARRAY_SIZE(kinds));
 }
 
 static bool has_ports(const struct link_info *link)

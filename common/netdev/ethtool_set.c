@@ -138,10 +138,7 @@ static void for_each_bit(const struct nlattr *set, struct ethtool_bits *bits,
 
 static struct ethtool_bit *find_bit(struct ethtool_bits *bits, const char *name)
 {
-	for (size_t i = 0; i < bits->n; i++)
-		if (strcmp(bits->v[i].name, name) == 0)
-			return &bits->v[i];
-	return NULL;
+	return LIST_FIND(bits, name, name);
 }
 
 static void add_bit(struct ethtool_bits *bits, const char *name, bool can_change, bool is_on)

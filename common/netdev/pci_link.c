@@ -65,10 +65,7 @@ static bool leads_to_links(int dir, const char *name)
 	(void)snprintf(path, sizeof(path), "%s/subsystem", name);
 	if (strstr(name, ".sf.") || sysfs_read_link(dir, path, bus, sizeof(bus), &none) < 0)
 		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(buses); i++)
-		if (strcmp(bus, buses[i]) == 0)
-			return true;
-	return false;
+	return str_is_one_of(bus, buses, ARRAY_SIZE(buses));
 }
 
 static bool search_below(void *ctx, int dir, const char *name);

@@ -21,8 +21,7 @@ REC_DESC(rec_pair, struct strmap_entry, NULL, pair_fields, NULL, NULL);
 
 void strmap_put(struct strmap *m, const char *key, const char *value)
 {
-	m->v = xrealloc(m->v, m->n + 1, sizeof(*m->v));
-	m->v[m->n++] = (struct strmap_entry){xstrdup(key), xstrdup(value)};
+	LIST_ADD(m, (struct strmap_entry){xstrdup(key), xstrdup(value)});
 }
 
 void strmap_set(struct strmap *m, const char *key, const char *value)

@@ -8,10 +8,7 @@
 
 static struct pci_error *find_pci_error(const struct sriov *s, const char *addr)
 {
-	for (size_t i = 0; i < s->pci_errors.n; i++)
-		if (strcmp(s->pci_errors.v[i].addr, addr) == 0)
-			return &s->pci_errors.v[i];
-	return NULL;
+	return LIST_FIND(&s->pci_errors, addr, addr);
 }
 
 const char *pci_errors_describe(const struct sriov *s, const char *addr)

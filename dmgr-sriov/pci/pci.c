@@ -421,10 +421,7 @@ static bool is_driver_of_guests(const char *driver)
 	static const char *const drivers[] = {"bnxt_en", "ena", "gve", "i40evf", "iavf", "idpf", "igbvf", "ixgbevf",
 		"mana", "mlx4_core", "mlx5_core"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(drivers); i++)
-		if (strcmp(driver, drivers[i]) == 0)
-			return true;
-	return false;
+	return str_is_one_of(driver, drivers, ARRAY_SIZE(drivers));
 }
 
 /* vf is what was read of a function that is no device. A user may expect some of these in a pool. */

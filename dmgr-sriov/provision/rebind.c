@@ -41,10 +41,7 @@ static bool is_running(struct rebind *r, unsigned wait_ms)
 
 static struct rebind *find(const struct rebinds *all, const char *addr)
 {
-	for (size_t i = 0; i < all->n; i++)
-		if (strcmp(all->v[i].request.addr, addr) == 0)
-			return &all->v[i];
-	return NULL;
+	return LIST_FIND(all, request.addr, addr);
 }
 
 bool rebind_is_running(struct rebinds *all, const char *addr)

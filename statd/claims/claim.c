@@ -493,9 +493,8 @@ void rows_result(const struct tables *tables, const char *claim_uid, struct clai
 			continue;
 		if (!ret->pod_claim_name)
 			ret->pod_claim_name = xstrdup_opt(row->pod_claim_name);
-		ret->devices.v = xrealloc(
-			ret->devices.v, ret->devices.n + 1, sizeof(*ret->devices.v));
-		ret->devices.v[ret->devices.n++] = prepared_device(tables, row, row->request, row->dra_pool);
+		LIST_ADD(&ret->devices,
+			prepared_device(tables, row, row->request, row->dra_pool));
 	}
 }
 

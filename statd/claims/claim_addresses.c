@@ -111,9 +111,8 @@ int config_learn(struct device_config *config, const struct address_result *resu
 	for (size_t n = 0; n < result->addresses.n; n++) {
 		const bool v6 = is_ipv6(result->addresses.v[n]);
 
-		i->addresses.v = xrealloc(i->addresses.v, i->addresses.n + 1, sizeof(*i->addresses.v));
-		i->addresses.v[i->addresses.n++] =
-			(struct address_option){.address = xstrdup(result->addresses.v[n]), .no_dad = {v6, v6}};
+		LIST_ADD(&i->addresses,
+			(struct address_option){.address = xstrdup(result->addresses.v[n]), .no_dad = {v6, v6}});
 	}
 	learn_routes(config, result);
 	if (result->mtu.set && !i->mtu.set && (result->mtu.v >= IPV6_MTU_MIN || !link_needs_ipv6(config)))

@@ -266,8 +266,7 @@ static void examine_request(struct examining *x, const char *name, const char *c
 		request.name = xstrdup_opt(name);
 		request.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL;
 		request.written = list_written(x, result.request);
-		x->ret->v = xrealloc(x->ret->v, x->ret->n + 1, sizeof(*x->ret->v));
-		x->ret->v[x->ret->n++] = request;
+		LIST_ADD(x->ret, request);
 	}
 	all.n = n_class;
 	own_configs_fini(&all);

@@ -38,9 +38,8 @@ static bool needs_dad(const struct device_config *c)
 static void add(struct netns_sysctl *to, enum sysctl_family family, const char *leaf,
 	const char *value, bool if_present)
 {
-	to->settings.v = xrealloc(to->settings.v, to->settings.n + 1, sizeof(*to->settings.v));
-	to->settings.v[to->settings.n++] =
-		(struct sysctl_setting){{family, true}, leaf, value, {if_present, if_present}};
+	LIST_ADD(&to->settings,
+		(struct sysctl_setting){{family, true}, leaf, value, {if_present, if_present}});
 }
 
 /* An older kernel lacks some, and a link without IPv6 all of that family. */

@@ -138,10 +138,7 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err)
 
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name)
 {
-	for (size_t i = 0; i < pools->pools.n; i++)
-		if (strcmp(pools->pools.v[i].name, name) == 0)
-			return &pools->pools.v[i];
-	return NULL;
+	return LIST_FIND(&pools->pools, name, name);
 }
 
 bool address_pools_have_plugin(const struct address_pool_list *pools)

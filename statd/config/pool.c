@@ -415,10 +415,7 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 
 const struct pool *pool_find(const struct pool_list *pools, const char *name)
 {
-	for (size_t i = 0; i < pools->pools.n; i++)
-		if (strcmp(pools->pools.v[i].name, name) == 0)
-			return &pools->pools.v[i];
-	return NULL;
+	return LIST_FIND(&pools->pools, name, name);
 }
 
 struct packed *pool_attributes(const struct pool_list *pools, const char *pool_name, const struct manager_type *manager,

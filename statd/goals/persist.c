@@ -22,11 +22,8 @@ static void collect_rows(const struct statd *s, const char *claim_uid, struct cl
 		ret->devices.v[ret->devices.n++].problems.n = 0;
 	}
 	at = table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid);
-	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM)) {
-		ret->monitors.v = xrealloc(
-			ret->monitors.v, ret->monitors.n + 1, sizeof(*ret->monitors.v));
-		ret->monitors.v[ret->monitors.n++] = *monitor_row_of(at);
-	}
+	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM))
+		LIST_ADD(&ret->monitors, *monitor_row_of(at));
 }
 
 static int write_or_remove(struct statd *s, struct claim_record *record, struct err *err)

@@ -54,10 +54,7 @@ void queue_close(struct statd *s)
 
 struct node_claim *node_claim_find(const struct statd *s, const char *uid)
 {
-	struct node_claim *claim;
-
-	HASH_FIND_STR(s->goals.claims, uid, claim);
-	return claim;
+	return HASH_GET(s->goals.claims, uid);
 }
 
 struct node_claim *queue_claim_of(const struct goal *g, const char *uid)

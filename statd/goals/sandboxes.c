@@ -139,9 +139,7 @@ static void add_path(const struct statd *s, const char *sandbox_id, struct strma
 
 static void forget_late(struct statd *s)
 {
-	struct sandbox *sandbox, *tmp;
-
-	HASH_ITER (hh, s->sandboxes.by_id, sandbox, tmp) {
+	HASH_FOR_EACH (struct sandbox, sandbox, s->sandboxes.by_id) {
 		sandbox->is_late = false;
 		sandbox_drop_unused(s, sandbox->id);
 	}

@@ -52,19 +52,13 @@ static void flaw_drop(struct flaws *flaws, struct flaw *flaw)
 
 void flaws_fini(struct flaws *flaws)
 {
-	struct flaw *flaw, *next;
-
-	HASH_ITER (hh, flaws->flaws, flaw, next) {
+	HASH_FOR_EACH (struct flaw, flaw, flaws->flaws)
 		flaw_drop(flaws, flaw);
-	}
 }
 
 static struct flaw *flaw_of(const struct flaws *flaws, const char *device)
 {
-	struct flaw *flaw;
-
-	HASH_FIND_STR(flaws->flaws, device, flaw);
-	return flaw;
+	return HASH_GET(flaws->flaws, device);
 }
 
 /* Takes note. */
@@ -166,12 +160,9 @@ static void flaws_check(struct flaws *flaws, const struct device_row *row)
 
 static void flaws_sweep(struct flaws *flaws, const struct tables *tables)
 {
-	struct flaw *flaw, *next;
-
-	HASH_ITER (hh, flaws->flaws, flaw, next) {
+	HASH_FOR_EACH (struct flaw, flaw, flaws->flaws)
 		if (!device_row_get(tables, flaw->device))
 			flaw_drop(flaws, flaw);
-	}
 }
 
 /* --- placement ---------------------------------------------------------------------------- */

@@ -50,11 +50,8 @@ static void forget(struct slice_mirror *mirror, struct slice_record *record)
 
 void slice_mirror_fini(struct slice_mirror *mirror)
 {
-	struct slice_record *record, *next;
-
-	HASH_ITER (hh, mirror->records, record, next) {
+	HASH_FOR_EACH (struct slice_record, record, mirror->records)
 		forget(mirror, record);
-	}
 	free(take_ptr(mirror->writing));
 }
 
@@ -201,10 +198,7 @@ static struct slice_record *put(struct slice_mirror *mirror, const struct head *
 
 static struct slice_record *find(const struct slice_mirror *mirror, const char *name)
 {
-	struct slice_record *record;
-
-	HASH_FIND_STR(mirror->records, name, record);
-	return record;
+	return HASH_GET(mirror->records, name);
 }
 
 /* --- the watch ---------------------------------------------------------------------------- */
@@ -275,9 +269,8 @@ enum slice_news slice_mirror_synced(struct slice_mirror *mirror, const char *res
 	const uint64_t version = parse_version(resource_version),
 		       reported = MAX(mirror->watched, version);
 	enum slice_news news = SLICE_NEWS_NONE;
-	struct slice_record *record, *next;
 
-	HASH_ITER (hh, mirror->records, record, next) {
+	HASH_FOR_EACH (struct slice_record, record, mirror->records) {
 		enum slice_news went;
 
 		if (record->listed || (version > 0 && record->version > reported))

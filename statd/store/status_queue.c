@@ -37,10 +37,7 @@ static void queue_run(struct status_queue *q);
 
 static struct status_entry *find(const struct status_queue *q, const char *uid)
 {
-	struct status_entry *e;
-
-	HASH_FIND_STR(q->by_uid, uid, e);
-	return e;
+	return HASH_GET(q->by_uid, uid);
 }
 
 /* --- entries ------------------------------------------------------------------------------ */
@@ -258,9 +255,7 @@ void status_queue_close(struct status_queue *q)
 
 void status_queue_fini(struct status_queue *q)
 {
-	struct status_entry *e, *tmp;
-
-	HASH_ITER (hh, q->by_uid, e, tmp) {
+	HASH_FOR_EACH (struct status_entry, e, q->by_uid) {
 		unlink_entry(q, e);
 		entry_free(e);
 	}

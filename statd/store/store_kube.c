@@ -233,9 +233,7 @@ struct listing {
 
 static void listing_free(struct listing *l)
 {
-	struct wanted *w, *tmp;
-
-	HASH_ITER (hh, l->all, w, tmp) {
+	HASH_FOR_EACH (struct wanted, w, l->all) {
 		HASH_DEL(l->all, w);
 		free(w->namespace);
 		free(w->name);

@@ -11,10 +11,7 @@
 
 struct sandbox *sandbox_find(const struct sandboxes *all, const char *id)
 {
-	struct sandbox *s;
-
-	HASH_FIND_STR(all->by_id, id, s);
-	return s;
+	return HASH_GET(all->by_id, id);
 }
 
 struct sandbox *sandbox_get(struct sandboxes *all, const char *id)
@@ -93,8 +90,6 @@ void sandbox_drop(struct sandboxes *all, struct sandbox *sandbox)
 
 void sandbox_drop_all(struct sandboxes *all)
 {
-	struct sandbox *s, *tmp;
-
-	HASH_ITER (hh, all->by_id, s, tmp)
+	HASH_FOR_EACH (struct sandbox, s, all->by_id)
 		sandbox_drop(all, s);
 }
