@@ -46,17 +46,15 @@ struct dummy_state {
 	struct rec_int ifindex; /* additional field: index of a prepared device's link */
 };
 
-static const struct rec_field state_fields[] = {
+static RECORD(rec_dummy_state, struct dummy_state, "dummy device", NULL,
+	"state of a dummy device",
 	REC_STR(struct dummy_state, name, "Name", REC_REQUIRED, IFNAMSIZ - 1, NULL, "link"),
 	REC_STR(struct dummy_state, hw_addr, "HWAddr", REC_ALWAYS, LINK_MAC_SIZE, NULL,
 		"unused"),
 	REC_INT(struct dummy_state, mtu, "MTU", REC_ALWAYS, 0, INT32_MAX, "unused"),
 	REC_INT(struct dummy_state, flags, "Flags", REC_ALWAYS, 0, UINT32_MAX, "unused"),
 	REC_INT(struct dummy_state, ifindex, "IfIndex", REC_OPTIONAL, 1, INT32_MAX,
-		"number of the link of a prepared device"),
-};
-static REC_DESC(rec_dummy_state, struct dummy_state, "dummy device", state_fields, NULL,
-	"state of a dummy device");
+		"number of the link of a prepared device"));
 
 static struct packed *encode_state(char *name, int ifindex)
 {

@@ -34,7 +34,8 @@ static int check_state_fields(const void *rec, struct err *err)
 	return 0;
 }
 
-static const struct rec_field state_fields[] = {
+RECORD(rec_rxqueue_state, struct rxqueue_state, "RX queue device", check_state_fields,
+	"state of an interface's receive queues",
 	REC_STR(struct rxqueue_state, if_name, "physicalIfName", REC_REQUIRED, IFNAMSIZ - 1, NULL,
 		"interface on the host"),
 	REC_STR(struct rxqueue_state, mac, "hardwareAddress", REC_OPTIONAL, LINK_MAC_SIZE, NULL,
@@ -51,10 +52,7 @@ static const struct rec_field state_fields[] = {
 	REC_INT(struct rxqueue_state, queue, "physicalQueueID", REC_OPTIONAL, 0, INT32_MAX,
 		"the queue on the host's interface; 0 if it is missing"),
 	REC_INT(struct rxqueue_state, virtual_queue, "virtualQueueID", REC_OPTIONAL, 0, INT32_MAX,
-		"the queue on the pod's interface"),
-};
-REC_DESC(rec_rxqueue_state, struct rxqueue_state, "RX queue device", state_fields,
-	check_state_fields, "state of an interface's receive queues");
+		"the queue on the pod's interface"));
 
 /* A DNS label for the interface. Most names are one; another gets a hash, so that no two are equal. */
 static char *device_name(const char *if_name)

@@ -48,13 +48,11 @@ struct kubeconfig {
 	char *kind, *current_context;
 };
 
-static const struct rec_field context_fields[] = {
+static RECORD(rec_context, struct context, "context", NULL, "which and who",
 	REC_STR(struct context, cluster, "cluster", REC_REQUIRED, 0, NULL, "its name"),
-	REC_STR(struct context, user, "user", REC_OPTIONAL, 0, NULL, "its name"),
-};
-static REC_DESC(rec_context, struct context, "context", context_fields, NULL, "which and who");
+	REC_STR(struct context, user, "user", REC_OPTIONAL, 0, NULL, "its name"));
 
-static const struct rec_field cluster_fields[] = {
+static RECORD(rec_cluster, struct cluster, "cluster", NULL, "a server",
 	REC_STR(struct cluster, server, "server", REC_REQUIRED, 0, NULL, "its URL"),
 	REC_STR(struct cluster, ca_file, "certificate-authority", REC_OPTIONAL, 0, NULL,
 		"file of PEM certificates"),
@@ -63,11 +61,9 @@ static const struct rec_field cluster_fields[] = {
 	REC_STR(struct cluster, tls_server_name, "tls-server-name", REC_OPTIONAL, 253, NULL,
 		"what the server's certificate has to name"),
 	REC_STR(struct cluster, proxy_url, "proxy-url", REC_OPTIONAL, 0, NULL, "refused"),
-	REC_BOOL(struct cluster, insecure, "insecure-skip-tls-verify", REC_OPTIONAL, "refused"),
-};
-static REC_DESC(rec_cluster, struct cluster, "cluster", cluster_fields, NULL, "a server");
+	REC_BOOL(struct cluster, insecure, "insecure-skip-tls-verify", REC_OPTIONAL, "refused"));
 
-static const struct rec_field user_fields[] = {
+static RECORD(rec_user, struct user, "user", NULL, "who we are",
 	REC_STR(struct user, token, "token", REC_OPTIONAL, MAX_TOKEN, NULL, "bearer token"),
 	REC_STR(struct user, token_file, "tokenFile", REC_OPTIONAL, 0, NULL, "file of one"),
 	REC_STR(struct user, cert_file, "client-certificate", REC_OPTIONAL, 0, NULL,
@@ -76,17 +72,13 @@ static const struct rec_field user_fields[] = {
 		NULL, "the same, in base64"),
 	REC_STR(struct user, key_file, "client-key", REC_OPTIONAL, 0, NULL, "its key, in PEM"),
 	REC_STR(struct user, key_data, "client-key-data", REC_OPTIONAL, MAX_BASE64, NULL,
-		"the same, in base64"),
-};
-static REC_DESC(rec_user, struct user, "user", user_fields, NULL, "who we are");
+		"the same, in base64"));
 
-static const struct rec_field kubeconfig_fields[] = {
+static RECORD(rec_kubeconfig, struct kubeconfig, "kubeconfig", NULL,
+	"clusters, users, and which go together",
 	REC_STR(struct kubeconfig, kind, "kind", REC_OPTIONAL, 0, NULL, "Config"),
 	REC_STR(struct kubeconfig, current_context, "current-context", REC_OPTIONAL, 0, NULL,
-		"the context's name"),
-};
-static REC_DESC(rec_kubeconfig, struct kubeconfig, "kubeconfig", kubeconfig_fields, NULL,
-	"clusters, users, and which go together");
+		"the context's name"));
 
 /* --- places in the file ------------------------------------------------------------------- */
 

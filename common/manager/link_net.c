@@ -5,7 +5,7 @@
 
 /* --- the records -------------------------------------------------------------------------- */
 
-static const struct rec_field origin_address_fields[] = {
+RECORD(rec_origin_address, struct origin_address, "address", NULL, "an address of a link",
 	REC_STR(struct origin_address, local, "Local", REC_REQUIRED, ADDRESS_SIZE - 1, NULL,
 		"address, with its prefix length if there is no peer"),
 	REC_STR(struct origin_address, peer, "Peer", REC_OPTIONAL, ADDRESS_SIZE - 1, NULL,
@@ -21,16 +21,13 @@ static const struct rec_field origin_address_fields[] = {
 	REC_INT(struct origin_address, scope, "Scope", REC_OPTIONAL, 0, UINT8_MAX,
 		"RT_SCOPE_* (linux/rtnetlink.h)"),
 	REC_INT(struct origin_address, proto, "Proto", REC_OPTIONAL, 0, UINT8_MAX,
-		"IFAPROT_* (linux/if_addr.h)"),
-};
-REC_DESC(rec_origin_address, struct origin_address, "address", origin_address_fields, NULL,
-	"an address of a link");
+		"IFAPROT_* (linux/if_addr.h)"));
 
 #define METRIC(which_, name_)                                                                  \
 	REC_INT(struct origin_route, metrics[which_], name_, REC_OPTIONAL, 0, UINT32_MAX,      \
 		"RTAX_* (linux/rtnetlink.h)")
 
-static const struct rec_field origin_route_fields[] = {
+RECORD(rec_origin_route, struct origin_route, "route", NULL, "a route by a link",
 	REC_STR(struct origin_route, destination, "Destination", REC_REQUIRED, ADDRESS_SIZE - 1,
 		NULL, "subnet"),
 	REC_STR(struct origin_route, gateway, "Gateway", REC_OPTIONAL, ADDRESS_SIZE - 1, NULL,
@@ -66,12 +63,10 @@ static const struct rec_field origin_route_fields[] = {
 	METRIC(RTAX_RTO_MIN, "RTOMin"),
 	METRIC(RTAX_INITRWND, "InitRWnd"),
 	METRIC(RTAX_QUICKACK, "QuickACK"),
-	METRIC(RTAX_FASTOPEN_NO_COOKIE, "FastOpenNoCookie"),
-};
-REC_DESC(rec_origin_route, struct origin_route, "route", origin_route_fields, NULL,
-	"a route by a link");
+	METRIC(RTAX_FASTOPEN_NO_COOKIE, "FastOpenNoCookie"));
 
-static const struct rec_field origin_neighbor_fields[] = {
+RECORD(rec_origin_neighbor, struct origin_neighbor, "neighbor", NULL,
+	"a permanent neighbor of a link",
 	REC_STR(struct origin_neighbor, address, "Address", REC_REQUIRED, ADDRESS_SIZE - 1, NULL,
 		"IP address"),
 	REC_STR(struct origin_neighbor, mac, "MAC", REC_OPTIONAL, LINK_MAC_SIZE - 1, NULL,
@@ -79,10 +74,7 @@ static const struct rec_field origin_neighbor_fields[] = {
 	REC_INT(struct origin_neighbor, flags, "Flags", REC_OPTIONAL, 0, UINT8_MAX,
 		"NTF_* (linux/neighbour.h)"),
 	REC_INT(struct origin_neighbor, proto, "Proto", REC_OPTIONAL, 0, UINT8_MAX,
-		"RTPROT_* (linux/rtnetlink.h)"),
-};
-REC_DESC(rec_origin_neighbor, struct origin_neighbor, "neighbor", origin_neighbor_fields, NULL,
-	"a permanent neighbor of a link");
+		"RTPROT_* (linux/rtnetlink.h)"));
 
 /* --- from and to the kernel's ------------------------------------------------------------- */
 

@@ -99,7 +99,7 @@ static int check_setting(const char *text, struct err *err)
 	REC_INT(struct link_origin, xdp[which_], name_, REC_OPTIONAL, 1, UINT32_MAX,           \
 		"number of its XDP program")
 
-static const struct rec_field link_origin_fields[] = {
+RECORD(rec_link_origin, struct link_origin, "link", NULL, "a link as it was on the host",
 	REC_STR(struct link_origin, name, "Name", REC_REQUIRED, 0, check_kernel_if_name,
 		"name on the host"),
 	NUMBER(LINK_MTU, "MTU"),
@@ -145,10 +145,7 @@ static const struct rec_field link_origin_fields[] = {
 	REC_STR(struct link_origin, parent, "Parent", REC_OPTIONAL, LINK_PARENT_SIZE - 1, NULL,
 		"its device on the bus"),
 	REC_STR(struct link_origin, boot, "Boot", REC_OPTIONAL, LINK_BOOT_SIZE - 1, NULL,
-		"boot of the node (/proc/sys/kernel/random/boot_id)"),
-};
-REC_DESC(rec_link_origin, struct link_origin, "link", link_origin_fields, NULL,
-	"a link as it was on the host");
+		"boot of the node (/proc/sys/kernel/random/boot_id)"));
 
 /* --- from the link ------------------------------------------------------------------------ */
 

@@ -58,7 +58,7 @@ static int check_range(const void *rec, struct err *err)
 	return 0;
 }
 
-static const struct rec_field range_fields[] = {
+RECORD(rec_address_range, struct address_range, "a range", check_range, "a part of a subnet",
 	REC_STR(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
 		check_ip_subnet, "the subnet, such as 10.20.0.0/24"),
 	REC_STR(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
@@ -66,10 +66,7 @@ static const struct rec_field range_fields[] = {
 	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "last address for pods; unset: the subnet's last"),
 	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
-		check_ip_address, "address of the router, which no pod gets"),
-};
-REC_DESC(rec_address_range, struct address_range, "a range", range_fields, check_range,
-	"a part of a subnet");
+		check_ip_address, "address of the router, which no pod gets"));
 
 struct ip_set address_range_set(const struct address_range *r)
 {

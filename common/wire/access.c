@@ -23,17 +23,15 @@ int check_rdma_name(const char *text, struct err *err)
 		RDMA_NAME_MAX);
 }
 
-static const struct rec_field needs_fields[] = {
+RECORD(rec_device_needs, struct device_needs, "needs", NULL,
+	"what containers need of a prepared device",
 	REC_BOOL(struct device_needs, vfio, "vfio", REC_OPTIONAL, "the files of VFIO"),
 	REC_STR(struct device_needs, rdma, "rdma", REC_OPTIONAL, 0, check_rdma_name,
 		"the files of this RDMA device"),
 	REC_BOOL(struct device_needs, rdma_first, "rdmaFirst", REC_OPTIONAL,
 		"device.rdma comes before device.attach"),
 	REC_INT(struct device_needs, rdma_index, "rdmaIndex", REC_OPTIONAL, 0, UINT32_MAX,
-		"of the RDMA device, if it may be in the pod's namespace"),
-};
-REC_DESC(rec_device_needs, struct device_needs, "needs", needs_fields, NULL,
-	"what containers need of a prepared device");
+		"of the RDMA device, if it may be in the pod's namespace"));
 
 static const struct rec_field access_fields[] = {
 	REC_STR(struct device_access, pci_addr, "pciAddress", REC_OPTIONAL, 0, check_pci_addr,

@@ -7,37 +7,32 @@
 #include "common/record/check.h"
 #include "dmgr-sriov/state/config.h"
 
-static const struct rec_field port_vlan_fields[] = {
+static RECORD(rec_port_vlan, struct port_vlan, "port", NULL,
+	"the VLAN of a virtual function's port",
 	REC_INT(struct port_vlan, id, "ID", REC_REQUIRED, 0, 4095, "0: none"),
 	REC_INT(struct port_vlan, qos, "QoS", REC_OPTIONAL, 0, 7, "priority"),
 	REC_INT(struct port_vlan, proto, "Proto", REC_OPTIONAL, 0, UINT16_MAX,
-		"ETH_P_* (linux/if_ether.h); unset: 802.1Q"),
-};
-static REC_DESC(rec_port_vlan, struct port_vlan, "port", port_vlan_fields, NULL,
-	"the VLAN of a virtual function's port");
+		"ETH_P_* (linux/if_ether.h); unset: 802.1Q"));
 
 #define NUMBER(which_, name_, max_, doc_)                                                      \
 	REC_INT(struct port_numbers, v[which_], name_, REC_OPTIONAL, 0, max_, doc_)
 
-static const struct rec_field port_number_fields[] = {
+static RECORD(rec_port_numbers, struct port_numbers, "port", NULL,
+	"what a claim changes of a virtual function's port",
 	NUMBER(VF_MIN_TX_RATE, "MinTxRate", UINT32_MAX, "Mbit/s; 0: none"),
 	NUMBER(VF_MAX_TX_RATE, "MaxTxRate", UINT32_MAX, "Mbit/s; 0: no limit"),
 	NUMBER(VF_SPOOF_CHECK, "SpoofCheck", UINT32_MAX, "1: on"),
 	NUMBER(VF_LINK_STATE, "LinkState", UINT32_MAX,
 		"IFLA_VF_LINK_STATE_* (linux/if_link.h)"),
-	NUMBER(VF_TRUST, "Trust", UINT32_MAX, "1: on"),
-};
-static REC_DESC(rec_port_numbers, struct port_numbers, "port", port_number_fields, NULL,
-	"what a claim changes of a virtual function's port");
+	NUMBER(VF_TRUST, "Trust", UINT32_MAX, "1: on"));
 
-static const struct rec_field rdma_fields[] = {
+static RECORD(rec_rdma_state, struct rdma_state, "RDMA device", NULL,
+	"the RDMA device of a function",
 	REC_STR(struct rdma_state, name, "Name", REC_REQUIRED, 0, check_rdma_name, "before the claim"),
 	REC_STR(struct rdma_state, kind, "Kind", REC_OPTIONAL, IFNAMSIZ - 1, NULL, "of a device in software"),
 	REC_BOOL(struct rdma_state, moves_first, "MovesFirst", REC_OPTIONAL, "it moves before the link"),
 	REC_INT(struct rdma_state, index, "Index", REC_OPTIONAL, 0, UINT32_MAX, "set before it first moves"),
-	REC_INT(struct rdma_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX, "of the pod's address"),
-};
-static REC_DESC(rec_rdma_state, struct rdma_state, "RDMA device", rdma_fields, NULL, "the RDMA device of a function");
+	REC_INT(struct rdma_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX, "of the pod's address"));
 
 static int check_addr(const char *text, struct err *err)
 {
@@ -46,7 +41,7 @@ static int check_addr(const char *text, struct err *err)
 	return 0;
 }
 
-static const struct rec_field state_fields[] = {
+RECORD(rec_vf_state, struct vf_state, "virtual function", NULL, "state of a virtual function",
 	REC_STR(struct vf_state, addr, "Addr", REC_REQUIRED, PCI_ADDR_SIZE - 1, check_addr,
 		"PCI address"),
 	REC_STR(struct vf_state, driver, "Driver", REC_ALWAYS, PCI_TEXT_SIZE - 1, NULL,
@@ -95,10 +90,7 @@ static const struct rec_field state_fields[] = {
 	REC_INT(struct vf_state, rx_queues, "RxQueues", REC_OPTIONAL, 1, UINT32_MAX,
 		"receive queues that its link can have"),
 	REC_INT(struct vf_state, tx_queues, "TxQueues", REC_OPTIONAL, 1, UINT32_MAX,
-		"transmit queues that its link can have"),
-};
-REC_DESC(rec_vf_state, struct vf_state, "virtual function", state_fields, NULL,
-	"state of a virtual function");
+		"transmit queues that its link can have"));
 
 int vf_state_check(const void *state, const char *device, struct err *err)
 {

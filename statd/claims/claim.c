@@ -22,7 +22,7 @@
 #define MAX_CONSUMERS 256 /* ResourceClaimReservedForMaxSize */
 #define MAX_NAME      253
 
-static const struct rec_field metadata_fields[] = {
+static RECORD(rec_metadata, struct claim_metadata, "metadata", NULL, "ObjectMeta",
 	REC_STR(struct claim_metadata, name, "name", REC_REQUIRED, MAX_NAME,
 		check_dns_subdomain, "name of the claim"),
 	REC_STR(struct claim_metadata, namespace, "namespace", REC_REQUIRED, MAX_NAME,
@@ -34,10 +34,7 @@ static const struct rec_field metadata_fields[] = {
 	REC_INT(struct claim_metadata, generation, "generation", REC_OPTIONAL, 0, INT64_MAX,
 		"generation of the claim's spec"),
 	REC_OBJECT(struct claim_metadata, annotations, "annotations", REC_OPTIONAL,
-		"annotations of the claim"),
-};
-static REC_DESC(
-	rec_metadata, struct claim_metadata, "metadata", metadata_fields, NULL, "ObjectMeta");
+		"annotations of the claim"));
 
 static const struct rec_field result_fields[] = {
 	REC_STR(struct claim_result, request, "request", REC_REQUIRED, MAX_NAME,
@@ -68,43 +65,33 @@ static const struct rec_field result_fields[] = {
 REC_DESC(rec_claim_result, struct claim_result, "a result as this driver understands it",
 	result_fields, NULL, "DeviceRequestAllocationResult");
 
-static const struct rec_field opaque_fields[] = {
+static RECORD(rec_opaque, struct claim_opaque, "opaque", NULL, "OpaqueDeviceConfiguration",
 	REC_STR(struct claim_opaque, driver, "driver", REC_REQUIRED, MAX_NAME, NULL,
 		"driver for which it is"),
 	REC_TREE(struct claim_opaque, parameters, "parameters", REC_OPTIONAL,
-		"in the form of the driver"),
-};
-static REC_DESC(rec_opaque, struct claim_opaque, "opaque", opaque_fields, NULL,
-	"OpaqueDeviceConfiguration");
+		"in the form of the driver"));
 
-static const struct rec_field config_fields[] = {
+RECORD(rec_claim_config, struct claim_config, "config", NULL, "DeviceAllocationConfiguration",
 	REC_STR(struct claim_config, source, "source", REC_OPTIONAL, MAX_NAME, NULL,
 		"FromClass or FromClaim"),
 	REC_STRLIST(struct claim_config, requests, "requests", REC_OPTIONAL, CLAIM_MAX_RESULTS, NULL,
 		"names of requests; empty: all"),
 	REC_SUB(struct claim_config, opaque, "opaque", REC_OPTIONAL, struct claim_opaque,
-		&rec_opaque, "parameters for a driver"),
-};
-REC_DESC(rec_claim_config, struct claim_config, "config", config_fields, NULL,
-	"DeviceAllocationConfiguration");
+		&rec_opaque, "parameters for a driver"));
 
-static const struct rec_field devices_fields[] = {
+static RECORD(rec_allocation_devices, struct claim_allocation_devices, "devices", NULL,
+	"DeviceAllocationResult",
 	REC_TREE(struct claim_allocation_devices, results, "results", REC_OPTIONAL,
 		"one for each device"),
 	REC_TREE(struct claim_allocation_devices, config, "config", REC_OPTIONAL,
-		"of the device classes, then of the claim"),
-};
-static REC_DESC(rec_allocation_devices, struct claim_allocation_devices, "devices",
-	devices_fields, NULL, "DeviceAllocationResult");
+		"of the device classes, then of the claim"));
 
-static const struct rec_field allocation_fields[] = {
+static RECORD(rec_allocation, struct claim_allocation, "allocation", NULL, "AllocationResult",
 	REC_SUB(struct claim_allocation, devices, "devices", REC_OPTIONAL,
-		struct claim_allocation_devices, &rec_allocation_devices, "what was allocated"),
-};
-static REC_DESC(rec_allocation, struct claim_allocation, "allocation", allocation_fields, NULL,
-	"AllocationResult");
+		struct claim_allocation_devices, &rec_allocation_devices, "what was allocated"));
 
-static const struct rec_field consumer_fields[] = {
+static RECORD(rec_consumer, struct claim_consumer, "consumer", NULL,
+	"ResourceClaimConsumerReference",
 	REC_STR(struct claim_consumer, api_group, "apiGroup", REC_OPTIONAL, MAX_NAME, NULL,
 		"empty for pods"),
 	REC_STR(struct claim_consumer, resource, "resource", REC_OPTIONAL, MAX_NAME, NULL,
@@ -112,12 +99,10 @@ static const struct rec_field consumer_fields[] = {
 	REC_STR(struct claim_consumer, name, "name", REC_REQUIRED, MAX_NAME, NULL,
 		"name of the pod"),
 	REC_STR(struct claim_consumer, uid, "uid", REC_REQUIRED, MAX_NAME, check_uid,
-		"UID of the pod"),
-};
-static REC_DESC(rec_consumer, struct claim_consumer, "consumer", consumer_fields, NULL,
-	"ResourceClaimConsumerReference");
+		"UID of the pod"));
 
-static const struct rec_field device_status_fields[] = {
+RECORD(rec_claim_device_status, struct claim_device_status, "device status", NULL,
+	"AllocatedDeviceStatus",
 	REC_STR(struct claim_device_status, driver, "driver", REC_REQUIRED, MAX_NAME, NULL,
 		"driver of the entry"),
 	REC_STR(struct claim_device_status, pool, "pool", REC_REQUIRED, MAX_NAME, NULL,
@@ -130,32 +115,24 @@ static const struct rec_field device_status_fields[] = {
 		"Ready and others"),
 	REC_TREE(struct claim_device_status, data, "data", REC_OPTIONAL, "in the form of the driver"),
 	REC_TREE(struct claim_device_status, network_data, "networkData", REC_OPTIONAL,
-		"interface in the pod"),
-};
-REC_DESC(rec_claim_device_status, struct claim_device_status, "device status",
-	device_status_fields, NULL, "AllocatedDeviceStatus");
+		"interface in the pod"));
 
-static const struct rec_field status_fields[] = {
+static RECORD(rec_claim_status, struct claim_status, "status", NULL, "ResourceClaimStatus",
 	REC_SUB(struct claim_status, allocation, "allocation", REC_OPTIONAL,
 		struct claim_allocation, &rec_allocation, "the scheduler's decision"),
 	REC_RECS(struct claim_status, reserved_for, "reservedFor", REC_OPTIONAL, MAX_CONSUMERS,
 		struct claim_consumer, &rec_consumer, "pods that use it"),
 	REC_RECS(struct claim_status, devices, "devices", REC_OPTIONAL, 0,
-		struct claim_device_status, &rec_claim_device_status, "prepared devices"),
-};
-static REC_DESC(rec_claim_status, struct claim_status, "status", status_fields, NULL,
-	"ResourceClaimStatus");
+		struct claim_device_status, &rec_claim_device_status, "prepared devices"));
 
-static const struct rec_field claim_fields[] = {
+RECORD(rec_claim, struct claim, "ResourceClaim", NULL, CLAIM_API_VERSION,
 	REC_STR(struct claim, api_version, "apiVersion", REC_OPTIONAL, MAX_NAME, NULL,
 		CLAIM_API_VERSION),
 	REC_SUB(struct claim, metadata, "metadata", REC_REQUIRED, struct claim_metadata,
 		&rec_metadata, "identifies the claim"),
 	REC_TREE(struct claim, spec, "spec", REC_OPTIONAL, "the user's requests"),
 	REC_SUB(struct claim, status, "status", REC_OPTIONAL, struct claim_status,
-		&rec_claim_status, "allocation, reservation and prepared devices"),
-};
-REC_DESC(rec_claim, struct claim, "ResourceClaim", claim_fields, NULL, CLAIM_API_VERSION);
+		&rec_claim_status, "allocation, reservation and prepared devices"));
 
 int claim_decode(const json_t *tree, struct claim *ret, struct err *err)
 {

@@ -49,46 +49,35 @@ static int check_mode(const char *text, struct err *err)
 		       : err_set(err, ERR_INVALID, "must be ExactCount without a scheduler");
 }
 
-static const struct rec_field capacity_fields[] = {
-	REC_STRMAP(struct capacity, requests, "requests", REC_NUMERIC, MAX_RESULTS, NULL, "name -> quantity"),
-};
-static REC_DESC(rec_capacity, struct capacity, "capacity", capacity_fields, NULL, "CapacityRequirements");
+static RECORD(rec_capacity, struct capacity, "capacity", NULL, "CapacityRequirements",
+	REC_STRMAP(struct capacity, requests, "requests", REC_NUMERIC, MAX_RESULTS, NULL, "name -> quantity"));
 
-static const struct rec_field exactly_fields[] = {
+static RECORD(rec_exactly, struct exactly, "a request that is served without a scheduler", NULL,
+	"ExactDeviceRequest",
 	REC_STR(struct exactly, class, "deviceClassName", REC_REQUIRED, MAX_NAME,
 		check_dns_subdomain, "pool, or pool.driver"),
 	REC_STR(struct exactly, mode, "allocationMode", REC_OPTIONAL, MAX_NAME, check_mode,
 		"ExactCount"),
 	REC_INT(struct exactly, count, "count", REC_OPTIONAL, 1, MAX_RESULTS, "1 if unset"),
-	REC_SUB(struct exactly, capacity, "capacity", REC_OPTIONAL, struct capacity, &rec_capacity, "of a shared device"),
-};
-static REC_DESC(rec_exactly, struct exactly, "a request that is served without a scheduler",
-	exactly_fields, NULL, "ExactDeviceRequest");
+	REC_SUB(struct exactly, capacity, "capacity", REC_OPTIONAL, struct capacity, &rec_capacity, "of a shared device"));
 
-static const struct rec_field request_fields[] = {
+static RECORD(rec_request, struct request, "a request that is served without a scheduler", NULL,
+	"DeviceRequest",
 	REC_STR(struct request, name, "name", REC_REQUIRED, 63, check_dns_label, "of the request"),
 	REC_SUB(struct request, exactly, "exactly", REC_REQUIRED, struct exactly, &rec_exactly,
-		"what is wanted"),
-};
-static REC_DESC(rec_request, struct request, "a request that is served without a scheduler",
-	request_fields, NULL, "DeviceRequest");
+		"what is wanted"));
 
-static const struct rec_field config_fields[] = {
+static RECORD(rec_config, struct config, "config", NULL, "DeviceClaimConfiguration",
 	REC_STRLIST(struct config, requests, "requests", REC_OPTIONAL, MAX_RESULTS, NULL,
 		"empty: all"),
-	REC_OBJECT(struct config, opaque, "opaque", REC_REQUIRED, "parameters for a driver"),
-};
-static REC_DESC(
-	rec_config, struct config, "config", config_fields, NULL, "DeviceClaimConfiguration");
+	REC_OBJECT(struct config, opaque, "opaque", REC_REQUIRED, "parameters for a driver"));
 
-static const struct rec_field devices_fields[] = {
+static RECORD(rec_devices, struct devices, "a claim that is served without a scheduler", NULL,
+	"DeviceClaim",
 	REC_RECS(struct devices, requests, "requests", REC_REQUIRED, MAX_RESULTS, struct request,
 		&rec_request, "each gets devices of one pool"),
 	REC_RECS(struct devices, config, "config", REC_OPTIONAL, MAX_RESULTS, struct config,
-		&rec_config, "how they are set up"),
-};
-static REC_DESC(rec_devices, struct devices, "a claim that is served without a scheduler",
-	devices_fields, NULL, "DeviceClaim");
+		&rec_config, "how they are set up"));
 
 /* What a file asks for. */
 struct wanted {

@@ -6,7 +6,7 @@
 
 #define MAX_NAME 253
 
-static const struct rec_field data_fields[] = {
+RECORD(rec_claim_data, struct claim_data, "device data", NULL, "status.devices[].data",
 	REC_STR(struct claim_data, manager, "Manager", REC_REQUIRED, MAX_NAME, NULL,
 		"type of the device's manager"),
 	REC_PACKED(struct claim_data, dev, "Dev", REC_REQUIRED, "the device's state, in the form of its manager"),
@@ -17,10 +17,7 @@ static const struct rec_field data_fields[] = {
 	REC_STR(struct claim_data, logical_pool, "LogicalPool", REC_OPTIONAL, MAX_NAME, NULL,
 		"logical pool when it was prepared"),
 	REC_SUB(struct claim_data, multus, "Multus", REC_OPTIONAL, struct multus_device, &rec_multus_device,
-		"how Multus finds it, if that attaches it"),
-};
-REC_DESC(rec_claim_data, struct claim_data, "device data", data_fields, NULL,
-	"status.devices[].data");
+		"how Multus finds it, if that attaches it"));
 
 static struct claim_data data_of(const struct alloc_row *row)
 {

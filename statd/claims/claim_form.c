@@ -230,9 +230,8 @@ static int check_count(const void *rec, struct err *err)
 		REC_RECS(struct request, derived, "derivedAttributes", REC_OPTIONAL, MAX_LIST, \
 			struct expression, &rec_derived, "")
 
-FIELDS_OF(exactly_fields){DEVICE_FIELDS(REC_REQUIRED), ADMIN_FIELD};
-static REC_DESC(rec_exactly, struct request, "exactly", exactly_fields, check_count,
-	"ExactDeviceRequest");
+static RECORD(rec_exactly, struct request, "exactly", check_count, "ExactDeviceRequest",
+	DEVICE_FIELDS(REC_REQUIRED), ADMIN_FIELD);
 
 static RECORD(rec_alternative, struct request, "an alternative", check_count,
 	"DeviceSubRequest", NAME_FIELD, DEVICE_FIELDS(REC_REQUIRED));
@@ -260,19 +259,15 @@ static int check_request(const void *rec, struct err *err)
 						 "firstAvailable", err);
 }
 
-FIELDS_OF(request_fields){
+static RECORD(rec_request, struct request, "a request", check_request, "DeviceRequest",
 	NAME_FIELD,
 	REC_SUB(struct request, exactly, "exactly", REC_OPTIONAL, struct request, &rec_exactly,
 		""),
-	ALTERNATIVES_FIELD,
-};
-static REC_DESC(rec_request, struct request, "a request", request_fields, check_request,
-	"DeviceRequest");
+	ALTERNATIVES_FIELD);
 
-FIELDS_OF(old_request_fields){
-	NAME_FIELD, DEVICE_FIELDS(REC_OPTIONAL), ADMIN_FIELD, ALTERNATIVES_FIELD};
-static REC_DESC(rec_old_request, struct request, "a request of v1beta1", old_request_fields,
-	check_request, "DeviceRequest");
+static RECORD(rec_old_request, struct request, "a request of v1beta1", check_request,
+	"DeviceRequest", NAME_FIELD, DEVICE_FIELDS(REC_OPTIONAL), ADMIN_FIELD,
+	ALTERNATIVES_FIELD);
 
 /* --- constraints and configurations ------------------------------------------------------- */
 
@@ -308,17 +303,14 @@ static RECORD(rec_opaque, struct claim_opaque, "opaque", NULL, "OpaqueDeviceConf
 	REC_SUB(struct claim_config, opaque, "opaque", REC_REQUIRED, struct claim_opaque,      \
 		&rec_opaque, "")
 
-FIELDS_OF(config_fields){
+static RECORD(rec_config, struct claim_config, "an entry of config", NULL,
+	"DeviceClaimConfiguration",
 	REC_STRLIST(struct claim_config, requests, "requests", REC_OPTIONAL, MAX_LIST,
 		check_request_ref, ""),
-	OPAQUE_FIELD,
-};
-static REC_DESC(rec_config, struct claim_config, "an entry of config", config_fields, NULL,
-	"DeviceClaimConfiguration");
+	OPAQUE_FIELD);
 
-FIELDS_OF(class_config_fields){OPAQUE_FIELD};
-static REC_DESC(rec_class_config, struct claim_config, "an entry of a class's config",
-	class_config_fields, NULL, "DeviceClassConfiguration");
+static RECORD(rec_class_config, struct claim_config, "an entry of a class's config", NULL,
+	"DeviceClassConfiguration", OPAQUE_FIELD);
 
 /* --- objects ------------------------------------------------------------------------------ */
 
@@ -351,9 +343,8 @@ static RECORD(rec_object, struct level, "an object", NULL, "",
 	REC_STR(struct level, kind, "kind", REC_REQUIRED, 0, NULL, ""), METADATA_FIELD,
 	SPEC_FIELD, REC_OBJECT(struct level, status, "status", REC_OPTIONAL, ""));
 
-FIELDS_OF(template_fields){METADATA_FIELD, SPEC_FIELD};
-static REC_DESC(rec_template, struct level, "a template's spec", template_fields, NULL,
-	"ResourceClaimTemplateSpec");
+static RECORD(rec_template, struct level, "a template's spec", NULL,
+	"ResourceClaimTemplateSpec", METADATA_FIELD, SPEC_FIELD);
 
 static RECORD(rec_claim_spec, struct level, "a claim's spec", NULL, "ResourceClaimSpec",
 	REC_OBJECT(struct level, below, "devices", REC_OPTIONAL, ""));

@@ -59,7 +59,8 @@ static int check_cluster_subnet(const char *text, struct err *err)
 	return 0;
 }
 
-static const struct rec_field spec_fields[] = {
+static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
+	"how the node's devices are managed and grouped",
 	REC_STR(struct node_config_spec, driver_name, "driverName", REC_OPTIONAL, 0,
 		check_driver_name,
 		"DNS name under which the driver registers, and to which classes and claims refer. "
@@ -88,10 +89,7 @@ static const struct rec_field spec_fields[] = {
 		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
 		&rec_device_taints,
-		"effects of the taints of devices with faults: None for no taint, NoSchedule for no further claims, NoExecute to evict pods too"),
-};
-static REC_DESC(rec_node_config_spec, struct node_config_spec, "spec", spec_fields, NULL,
-	"how the node's devices are managed and grouped");
+		"effects of the taints of devices with faults: None for no taint, NoSchedule for no further claims, NoExecute to evict pods too"));
 
 const struct rec_desc *config_spec_table(void)
 {
@@ -119,28 +117,22 @@ static int check_kind(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "must be %s", CONFIG_KIND);
 }
 
-static const struct rec_field object_fields[] = {
+static RECORD(rec_object, struct object, CONFIG_KIND, NULL, "configuration of one node",
 	REC_STR(struct object, api_version, "apiVersion", REC_REQUIRED, 0, check_api_version,
 		CONFIG_API_VERSION),
 	REC_STR(struct object, kind, "kind", REC_REQUIRED, 0, check_kind, CONFIG_KIND),
 	REC_OBJECT(struct object, metadata, "metadata", REC_REQUIRED, "with the node's name"),
 	REC_SUB(struct object, spec, "spec", REC_REQUIRED, struct node_config_spec,
 		&rec_node_config_spec, "the configuration"),
-	REC_OBJECT(struct object, status, "status", REC_OPTIONAL, "written by statd, not read"),
-};
-static REC_DESC(rec_object, struct object, CONFIG_KIND, object_fields, NULL,
-	"configuration of one node");
+	REC_OBJECT(struct object, status, "status", REC_OPTIONAL, "written by statd, not read"));
 
 struct metadata {
 	char *name;
 };
 
-static const struct rec_field metadata_fields[] = {
+static RECORD(rec_metadata, struct metadata, "metadata", NULL, "what Kubernetes keeps about it",
 	REC_STR(struct metadata, name, "name", REC_REQUIRED, 0, check_dns_subdomain,
-		"name of the node"),
-};
-static REC_DESC(rec_metadata, struct metadata, "metadata", metadata_fields, NULL,
-	"what Kubernetes keeps about it");
+		"name of the node"));
 
 /* --- places ------------------------------------------------------------------------------- */
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/config/taints.h"
 
-static const struct rec_field taint_fields[] = {
+RECORD(rec_device_taints, struct device_taints, "deviceTaints", NULL,
+	"the effects of the taints of devices: None, NoSchedule (the default) or NoExecute",
 	REC_ENUM(struct device_taints, effects[FAULT_NO_CARRIER], "noCarrier", REC_OPTIONAL,
 		enum taint_effect, taint_effect_names, "for a device whose port has no carrier"),
 	REC_ENUM(struct device_taints, effects[FAULT_NO_DRIVER], "noDriver", REC_OPTIONAL,
@@ -9,10 +10,7 @@ static const struct rec_field taint_fields[] = {
 	REC_ENUM(struct device_taints, effects[FAULT_PCI_ERROR], "pciError", REC_OPTIONAL,
 		enum taint_effect, taint_effect_names, "for a device that has had a PCI error"),
 	REC_ENUM(struct device_taints, effects[FAULT_NOT_CLEAN], "notClean", REC_OPTIONAL,
-		enum taint_effect, taint_effect_names, "for a device that could not be restored after its last use"),
-};
-REC_DESC(rec_device_taints, struct device_taints, "deviceTaints", taint_fields, NULL,
-	"the effects of the taints of devices: None, NoSchedule (the default) or NoExecute");
+		enum taint_effect, taint_effect_names, "for a device that could not be restored after its last use"));
 
 /* No pod is evicted unless an administrator has asked for it. */
 void device_taints_set_defaults(struct device_taints *taints)
