@@ -312,13 +312,12 @@ static int take_prepared(
 }
 
 static int drop_prepared(
-	struct dra *dra, struct work *work, const void *result, struct err *err)
+	struct dra *dra, struct work *work, const void *result UNUSED, struct err *err)
 {
-	(void)result;
 	return work->ahead ? 0 : files_remove(dra->files, &work->claim, err);
 }
 
-static void on_statd(void *ctx, const struct err *failure, const void *result, int *fds)
+static void on_statd(void *ctx, const struct err *failure, const void *result, int *fds UNUSED)
 {
 	struct work *work = ctx;
 	struct batch *batch = work->batch;
@@ -326,7 +325,6 @@ static void on_statd(void *ctx, const struct err *failure, const void *result, i
 	bool files_failed = false;
 	struct err err;
 
-	(void)fds;
 	if (failure) {
 		work_fail(work, failure);
 		if (batch->task->method == API_CLAIM_PREPARE && work->ahead)

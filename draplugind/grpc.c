@@ -81,35 +81,30 @@ static int on_begin_headers(nghttp2_session *session, const nghttp2_frame *frame
 }
 
 static int on_header(nghttp2_session *session, const nghttp2_frame *frame, const uint8_t *name,
-	size_t name_len, const uint8_t *value, size_t value_len, uint8_t flags, void *user)
+	size_t name_len UNUSED, const uint8_t *value, size_t value_len, uint8_t flags UNUSED,
+	void *user UNUSED)
 {
 	struct grpc_call *call = call_of(session, frame->hd.stream_id);
 
-	(void)name_len;
-	(void)flags;
-	(void)user;
 	if (call && is_request(frame))
 		grpc_call_header(call, (const char *)name, (const char *)value, value_len);
 	return 0;
 }
 
-static int on_data_chunk(nghttp2_session *session, uint8_t flags, int32_t stream_id,
-	const uint8_t *data, size_t len, void *user)
+static int on_data_chunk(nghttp2_session *session, uint8_t flags UNUSED, int32_t stream_id,
+	const uint8_t *data, size_t len, void *user UNUSED)
 {
 	struct grpc_call *call = call_of(session, stream_id);
 
-	(void)flags;
-	(void)user;
 	if (call)
 		grpc_call_data(call, data, len);
 	return 0;
 }
 
-static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *user)
+static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *user UNUSED)
 {
 	struct grpc_call *call;
 
-	(void)user;
 	if (frame->hd.type != NGHTTP2_HEADERS && frame->hd.type != NGHTTP2_DATA)
 		return 0;
 	call = call_of(session, frame->hd.stream_id);
@@ -123,11 +118,11 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
 }
 
 /* An answer that came before the end of its request also ends the request: RFC 9113, 8.1. */
-static int on_frame_sent(nghttp2_session *session, const nghttp2_frame *frame, void *user)
+static int on_frame_sent(nghttp2_session *session, const nghttp2_frame *frame,
+	void *user UNUSED)
 {
 	int32_t id = frame->hd.stream_id;
 
-	(void)user;
 	if (frame->hd.type != NGHTTP2_HEADERS || !(frame->hd.flags & NGHTTP2_FLAG_END_STREAM))
 		return 0;
 	if (nghttp2_session_get_stream_remote_close(session, id) == 0)
@@ -136,13 +131,11 @@ static int on_frame_sent(nghttp2_session *session, const nghttp2_frame *frame, v
 	return 0;
 }
 
-static int on_stream_close(
-	nghttp2_session *session, int32_t stream_id, uint32_t error_code, void *user)
+static int on_stream_close(nghttp2_session *session, int32_t stream_id,
+	uint32_t error_code UNUSED, void *user UNUSED)
 {
 	struct grpc_call *call = call_of(session, stream_id);
 
-	(void)error_code;
-	(void)user;
 	if (call)
 		grpc_call_detach(call);
 	return 0;
@@ -157,11 +150,10 @@ static bool is_goodbye(const nghttp2_frame *frame)
 }
 
 static int on_invalid_frame(
-	nghttp2_session *session, const nghttp2_frame *frame, int lib_error, void *user)
+	nghttp2_session *session UNUSED, const nghttp2_frame *frame, int lib_error, void *user)
 {
 	const struct grpc_conn *conn = user;
 
-	(void)session;
 	if (is_goodbye(frame))
 		return 0;
 	grpc_complain(conn->server, "invalid HTTP/2 frame of type %u on stream %d: %s",
@@ -170,13 +162,11 @@ static int on_invalid_frame(
 	return 0;
 }
 
-static int on_error(
-	nghttp2_session *session, int lib_error, const char *text, size_t len, void *user)
+static int on_error(nghttp2_session *session UNUSED, int lib_error UNUSED, const char *text,
+	size_t len, void *user)
 {
 	const struct grpc_conn *conn = user;
 
-	(void)session;
-	(void)lib_error;
 	grpc_complain(conn->server, "%.*s", (int)MIN(len, 400u), text);
 	return 0;
 }

@@ -136,12 +136,11 @@ static void call_refuse(struct grpc_call *call, const char *http_status,
 /* Hands out the reply. The trailers may be submitted only when its last byte is taken: before, they
  * would overtake it. */
 static ssize_t on_reply_wanted(nghttp2_session *session, int32_t stream_id, uint8_t *to,
-	size_t len, uint32_t *flags, nghttp2_data_source *source, void *user)
+	size_t len, uint32_t *flags, nghttp2_data_source *source, void *user UNUSED)
 {
 	struct grpc_call *call = source->ptr;
 	size_t n = MIN(len, call->reply.len - call->sent);
 
-	(void)user;
 	memcpy(to, call->reply.data + call->sent, n);
 	call->sent += n;
 	if (call->sent == call->reply.len) {

@@ -29,7 +29,7 @@
 
 static void become_registered(struct registration *r);
 
-static void handle_get_info(void *ctx, struct grpc_call *call, const void *request)
+static void handle_get_info(void *ctx, struct grpc_call *call, const void *request UNUSED)
 {
 	static char type[] = "DRAPlugin", v1[] = "v1.DRAPlugin",
 		    v1beta1[] = "v1beta1.DRAPlugin", health_v1[] = "v1.DRAResourceHealth",
@@ -45,7 +45,6 @@ static void handle_get_info(void *ctx, struct grpc_call *call, const void *reque
 		.supported_versions = versions,
 	};
 
-	(void)request;
 	grpc_reply(call, &info);
 }
 

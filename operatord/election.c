@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 #define GROUP_VERSION "coordination.k8s.io/v1"
 /* parts of the duration, as in client-go: 15 s, 10 s, 5 s, 2 s */
@@ -89,9 +90,7 @@ static const json_t *spec_of(const json_t *lease)
 
 static const char *holder_of(const json_t *lease)
 {
-	const char *holder = json_string_value(json_object_get(spec_of(lease), "holderIdentity"));
-
-	return holder ? holder : "";
+	return text_at(spec_of(lease), "holderIdentity");
 }
 
 static const char *version_in(const json_t *lease)

@@ -69,12 +69,10 @@ static enum tint state_tint(const char *state)
 	static const char *const bad[] = {"missing", "failed"};
 	static const char *const good[] = {"connected", "published", "registered"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
-		if (str_equal(state, bad[i]))
-			return TINT_BAD;
-	for (size_t i = 0; i < ARRAY_SIZE(good); i++)
-		if (str_equal(state, good[i]))
-			return TINT_GOOD;
+	if (state && str_is_one_of(state, bad, ARRAY_SIZE(bad)))
+		return TINT_BAD;
+	if (state && str_is_one_of(state, good, ARRAY_SIZE(good)))
+		return TINT_GOOD;
 	return TINT_NONE; /* still starting */
 }
 
@@ -96,45 +94,15 @@ static enum tint cell_since(const void *row, const void *ctx, struct buf *out)
 	return TINT_NONE;
 }
 
-static void put_number(const struct rec_int *number, struct buf *out)
-{
-	if (number->set)
-		buf_printf(out, "%" PRId64, number->v);
-}
-
-static enum tint cell_pid(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_peer *p = row;
-
-	put_number(&p->pid, out);
-	return TINT_NONE;
-}
-
-static enum tint cell_uid(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_peer *p = row;
-
-	put_number(&p->uid, out);
-	return TINT_NONE;
-}
-
-static enum tint cell_pending(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	const struct status_peer *p = row;
-
-	put_number(&p->pending, out);
-	return TINT_NONE;
-}
-
 static void show_peers(const struct status_result *r, int64_t now)
 {
 	static const struct output_column columns[] = {
 		{.heading = "PROCESS", COLUMN_TEXT(struct status_peer, role)},
 		{.heading = "STATE", .cell = cell_state},
 		{.heading = "SINCE", .cell = cell_since},
-		{.heading = "PID", .cell = cell_pid, .number = true},
-		{.heading = "UID", .cell = cell_uid, .number = true},
-		{.heading = "PENDING", .cell = cell_pending, .number = true},
+		{.heading = "PID", COLUMN_INT(struct status_peer, pid)},
+		{.heading = "UID", COLUMN_INT(struct status_peer, uid)},
+		{.heading = "PENDING", COLUMN_INT(struct status_peer, pending)},
 		{.heading = "DETAIL", COLUMN_TEXT(struct status_peer, detail)},
 	};
 	const struct output_table table = {

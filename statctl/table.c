@@ -3,6 +3,7 @@
 #include "statctl/table.h"
 
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 #include <wchar.h>
@@ -73,12 +74,16 @@ static void shorten_uid(struct cell *cell)
 static enum tint put_cell(
 	const struct output_column *column, const void *row, const void *ctx, struct buf *out)
 {
-	const char *text;
+	const void *member = (const char *)row + column->offset;
+	const struct rec_int *number = member;
+	const char *const *text = member;
 
 	if (column->cell)
 		return column->cell(row, ctx, out);
-	memcpy(&text, (const char *)row + column->text_offset, sizeof(text));
-	buf_puts(out, text ? text : "");
+	if (!column->number)
+		buf_puts(out, *text ? *text : "");
+	else if (number->set)
+		buf_printf(out, "%" PRId64, number->v);
 	return TINT_NONE;
 }
 

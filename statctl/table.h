@@ -20,9 +20,10 @@ struct output_column {
 	bool wide;    /* only with -o wide */
 	/* Appends the cell's text to out; without a text "-" is printed. */
 	enum tint (*cell)(const void *row, const void *ctx, struct buf *out);
-	size_t text_offset; /* without cell: where the row has a string, which may be NULL */
+	size_t offset; /* without cell: where the row has a string or a number, which may be unset */
 };
-#define COLUMN_TEXT(s, member) .text_offset = REC_POINTER_(s, member, char)
+#define COLUMN_TEXT(s, member) .offset = REC_POINTER_(s, member, char)
+#define COLUMN_INT(s, member)  .offset = REC_MEMBER_(s, member, struct rec_int), .number = true
 
 struct output_table {
 	const struct output_column *columns; /* the first one is the row's name */

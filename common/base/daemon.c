@@ -304,9 +304,8 @@ static void on_hangup(uv_signal_t *handle UNUSED, int signum)
 		strsignal(signum));
 }
 
-static void on_watchdog(uv_timer_t *handle)
+static void on_watchdog(uv_timer_t *handle UNUSED)
 {
-	(void)handle;
 	notify_with("WATCHDOG=1", MSG_DONTWAIT);
 }
 

@@ -317,6 +317,20 @@ bool str_equal(const char *a, const char *b)
 	return strcmp(a, b) == 0;
 }
 
+size_t parse_hex_pairs(const char *text, uint8_t *out, size_t max)
+{
+	for (size_t n = 0; n < max; text += 3) {
+		if (strspn(text, "0123456789abcdefABCDEF") != 2)
+			return 0;
+		out[n++] = (uint8_t)strtoul(text, NULL, 16);
+		if (text[2] == '\0')
+			return n;
+		if (text[2] != ':')
+			return 0;
+	}
+	return 0;
+}
+
 bool is_whole_number(double v)
 {
 	const double exact = (double)((int64_t)1 << 53);

@@ -149,6 +149,8 @@ char *rfc3339_format(int64_t wall_ms, bool millis, char out[static RFC3339_SIZE]
 /* Parses a decimal number within bounds, with no other characters around it. Returns 0 or
  * -1. */
 int parse_i64(const char *s, int64_t min, int64_t max, int64_t *ret);
+/* Parses up to max bytes such as "6d:5a:56". Returns their number, or 0 for any other text. */
+size_t parse_hex_pairs(const char *text, uint8_t *out, size_t max);
 
 /* Whether a number has no fraction, and is small enough for that to be certain. */
 bool is_whole_number(double v);

@@ -142,7 +142,7 @@ static int on_seek(void *ctx, curl_off_t offset, int origin)
 
 /* So that a network that is gone is noticed within a minute, and by the kernel alone: no
  * process is woken for it. */
-static int on_socket(void *ctx, curl_socket_t fd, curlsocktype purpose)
+static int on_socket(void *ctx UNUSED, curl_socket_t fd, curlsocktype purpose UNUSED)
 {
 	static const struct {
 		int level, name, value;
@@ -153,8 +153,6 @@ static int on_socket(void *ctx, curl_socket_t fd, curlsocktype purpose)
 		{IPPROTO_TCP, TCP_USER_TIMEOUT, UNACKNOWLEDGED_MS},
 	};
 
-	(void)ctx;
-	(void)purpose;
 	/* one that the kernel does not have makes no connection worse than it would be */
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		(void)setsockopt(fd, options[i].level, options[i].name, &options[i].value,

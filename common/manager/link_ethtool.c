@@ -105,21 +105,6 @@ static int set_pause(const struct setting *s, const struct pause_options *o, str
 
 /* --- the rest ----------------------------------------------------------------------------- */
 
-/* Returns how many bytes the text has, such as "6d:5a:56"; 0 if it is none. */
-static size_t parse_key(const char *text, uint8_t out[static MAX_RSS_KEY])
-{
-	for (size_t n = 0; n < MAX_RSS_KEY; text += 3) {
-		if (strspn(text, "0123456789abcdefABCDEF") != 2)
-			return 0;
-		out[n++] = (uint8_t)strtoul(text, NULL, 16);
-		if (text[2] == '\0')
-			return n;
-		if (text[2] != ':')
-			return 0;
-	}
-	return 0;
-}
-
 /* What no record can have could not be restored. text: how it begins in ethtool_rss_read(). */
 static int check_rss(
 	const struct setting *s, const char *option, const char *text, struct err *err)
@@ -155,7 +140,7 @@ static int set_channels_despite_rss(const struct setting *s, const struct channe
 static int set_rss(const struct setting *s, const struct rss_options *o, struct err *err)
 {
 	uint8_t key[MAX_RSS_KEY];
-	const size_t key_len = o->key ? parse_key(o->key, key) : 0;
+	const size_t key_len = o->key ? parse_hex_pairs(o->key, key, MAX_RSS_KEY) : 0;
 
 	if (o->key && key_len == 0)
 		return err_set(err, ERR_INVALID,

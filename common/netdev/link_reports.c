@@ -17,6 +17,7 @@
 #include <sys/socket.h>
 
 #include "common/base/log.h"
+#include "common/netdev/nl_internal.h"
 #include "common/netdev/nl_route.h"
 #include "common/netdev/reports.h"
 
@@ -145,21 +146,6 @@ void link_reports_watch(int fd, const int *ifindexes, size_t n)
 	attach_filter(fd, &filter);
 }
 
-static void read_altnames(struct strlist *to, struct nlattr *list)
-{
-	char altname[LINK_ALTNAME_SIZE];
-	struct nlattr *attr;
-	int left;
-
-	if (!list)
-		return;
-	nla_for_each_nested(attr, list, left) if (nla_type(attr) == IFLA_ALT_IFNAME)
-	{
-		(void)nla_strlcpy(altname, attr, sizeof(altname));
-		strlist_add(to, altname);
-	}
-}
-
 /* The kernel removes the IPv4 routes of an address with it, and does not report them. An address also decides whether
  * a rule is the link's own. */
 static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
@@ -205,7 +191,7 @@ bool link_report_read(const void *message, size_t len, struct link_report *ret)
 	ret->flags = body->ifi_flags;
 	if (attrs[IFLA_MTU] && nla_len(attrs[IFLA_MTU]) >= (int)sizeof(uint32_t))
 		ret->mtu = nla_get_u32(attrs[IFLA_MTU]);
-	read_altnames(&ret->altnames, attrs[IFLA_PROP_LIST]);
+	nl_read_altnames(&ret->altnames, attrs[IFLA_PROP_LIST]);
 	return true;
 }
 

@@ -47,6 +47,8 @@ void nl_put_netns(const struct nl *nl, struct nl_msg *msg, int attr);
 /* The value of an attribute, 0 if there is none. */
 uint32_t nl_u32_or_0(const struct nlattr *attr);
 uint8_t nl_u8_or_0(const struct nlattr *attr);
+/* Adds the alternative names in an IFLA_PROP_LIST, which may be NULL. */
+void nl_read_altnames(struct strlist *out, const struct nlattr *list);
 
 /* Sends the request and reads until the kernel has acknowledged or refused it, or has completed a
  * dump. Returns 0, or -1 with the errno in err->sys; ERR_BUSY: not complete at end_ms.

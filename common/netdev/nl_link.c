@@ -117,7 +117,7 @@ static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
 			&ret->lower);
 }
 
-static void read_altnames(struct strlist *out, const struct nlattr *list)
+void nl_read_altnames(struct strlist *out, const struct nlattr *list)
 {
 	char altname[LINK_ALTNAME_SIZE];
 	struct nlattr *attr;
@@ -228,7 +228,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	read_switch_id(ret->switch_id, attrs[IFLA_PHYS_SWITCH_ID]);
 	copy_text(ret->port_name, sizeof(ret->port_name), attrs[IFLA_PHYS_PORT_NAME]);
 	ret->addr_gen_mode = read_addr_gen_mode(attrs[IFLA_AF_SPEC]);
-	read_altnames(&ret->altnames, attrs[IFLA_PROP_LIST]);
+	nl_read_altnames(&ret->altnames, attrs[IFLA_PROP_LIST]);
 	return 0;
 }
 

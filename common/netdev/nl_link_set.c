@@ -164,16 +164,7 @@ int nl_link_set_addr_gen_mode(struct nl *nl, int ifindex, int mode, struct err *
 
 size_t nl_parse_mac(const char *mac, uint8_t out[static LINK_MAC_SIZE / 3])
 {
-	for (size_t n = 0; n < LINK_MAC_SIZE / 3; mac += 3) {
-		if (strspn(mac, "0123456789abcdefABCDEF") != 2)
-			return 0;
-		out[n++] = (uint8_t)strtoul(mac, NULL, 16);
-		if (mac[2] == '\0')
-			return n;
-		if (mac[2] != ':')
-			return 0;
-	}
-	return 0;
+	return parse_hex_pairs(mac, out, LINK_MAC_SIZE / 3);
 }
 
 static int set_address(

@@ -230,6 +230,7 @@ static void mentions_fini(struct mentions *m)
 		free(m->v[i].path);
 	free(m->v);
 }
+#define cleanup_mentions __attribute__((cleanup(mentions_fini)))
 
 static int compare_mentions(const void *a, const void *b)
 {
@@ -278,28 +279,22 @@ static int refuse_repeated(const struct source *src, struct mentions *m, const c
 static int check_pool_names(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
-	struct mentions m = {0};
-	int outcome;
+	cleanup_mentions struct mentions m = {0};
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		mentions_add(
 			&m, pools->pools.v[i].name, i, xasprintf("spec.pools[%zu].name", i));
-	outcome = refuse_repeated(src, &m, "duplicated pool name", NULL, err);
-	mentions_fini(&m);
-	return outcome;
+	return refuse_repeated(src, &m, "duplicated pool name", NULL, err);
 }
 
 static int check_address_pool_names(
 	const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
-	struct mentions m = {0};
-	int outcome;
+	cleanup_mentions struct mentions m = {0};
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		mentions_add(&m, pools->pools.v[i].name, i, xasprintf("spec.addressPools[%zu].name", i));
-	outcome = refuse_repeated(src, &m, "duplicated address pool name", NULL, err);
-	mentions_fini(&m);
-	return outcome;
+	return refuse_repeated(src, &m, "duplicated address pool name", NULL, err);
 }
 
 static void mention_texts(
@@ -315,8 +310,7 @@ static void mention_texts(
 static int check_pool_overlaps(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
-	struct mentions if_names = {0}, pci_addrs = {0};
-	int outcome;
+	cleanup_mentions struct mentions if_names = {0}, pci_addrs = {0};
 
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		const struct pool_filter *filter = pools->pools.v[i].filter;
@@ -326,14 +320,9 @@ static int check_pool_overlaps(
 		mention_texts(&if_names, &filter->if_names, i, "ifNames");
 		mention_texts(&pci_addrs, &filter->pci_addrs, i, "pciAddrs");
 	}
-	outcome = refuse_repeated(
-		src, &if_names, "ifname contained in multiple pools", pools, err);
-	if (outcome == 0)
-		outcome = refuse_repeated(
-			src, &pci_addrs, "pci addr contained in multiple pools", pools, err);
-	mentions_fini(&if_names);
-	mentions_fini(&pci_addrs);
-	return outcome;
+	if (refuse_repeated(src, &if_names, "ifname contained in multiple pools", pools, err) < 0)
+		return -1;
+	return refuse_repeated(src, &pci_addrs, "pci addr contained in multiple pools", pools, err);
 }
 
 static int check_limit_pools(const struct source *src, const struct node_config_spec *spec, size_t at, struct err *err)
@@ -382,16 +371,13 @@ static int check_ifaces(const struct source *src, const struct manager_type *man
 {
 	cleanup_free char *what = xasprintf("duplicate %s", manager->iface);
 	const char *key = manager->iface_key ? manager->iface_key : "ifName";
-	struct mentions m = {0};
-	int outcome;
+	cleanup_mentions struct mentions m = {0};
 
 	JSON_FOR_EACH_AT (i, iface, json_object_get(section, "ifaces"))
 		mentions_add(&m, json_string_value(json_object_get(iface, key)), i,
 			xasprintf("spec.deviceManagerConfigs.%s.ifaces[%zu].%s",
 				manager->section, i, key));
-	outcome = refuse_repeated(src, &m, what, NULL, err);
-	mentions_fini(&m);
-	return outcome;
+	return refuse_repeated(src, &m, what, NULL, err);
 }
 
 static int fill_sections(const struct source *src, struct node_config *config, struct err *err)

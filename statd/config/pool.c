@@ -387,13 +387,6 @@ bool pool_match_example(const struct pool *pool, const struct manager_type *mana
 	return pool->filter && is_offered(pool, example);
 }
 
-static int compare_names(const void *a, const void *b)
-{
-	const char *const *na = a, *const *nb = b;
-
-	return strcmp(*na, *nb);
-}
-
 const struct pool *pool_resolve(const struct pool_list *pools,
 	const struct manager_type *manager, const struct device *device,
 	struct strlist *ret_matches)
@@ -409,7 +402,7 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 			strlist_add(ret_matches, pool->name);
 	}
 	if (ret_matches && ret_matches->n > 1)
-		qsort(ret_matches->v, ret_matches->n, sizeof(*ret_matches->v), compare_names);
+		qsort(ret_matches->v, ret_matches->n, sizeof(*ret_matches->v), str_compare_p);
 	return first;
 }
 
