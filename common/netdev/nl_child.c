@@ -96,9 +96,7 @@ int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err)
 		return err_set(err, ERR_INTERNAL, "building the request: %s", nl_geterror(rc));
 	if (strcmp(child->kind, "ipvlan") == 0)
 		put_ipvlan(msg, child);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "adding %s link '%s'", child->kind, child->name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "adding %s link '%s'", child->kind, child->name);
 }
 
 /* The bucket must hold a whole frame, or tbf drops each. */
@@ -125,5 +123,5 @@ int nl_link_limit_rate(
 	nl_put(msg, TCA_TBF_RATE64, &rate, sizeof(rate));
 	nl_put_u32(msg, TCA_TBF_BURST, burst);
 	(void)nla_nest_end(msg, nest);
-	return nl_command(nl, msg, err) < 0 ? err_wrap(err, "limiting the rate") : 0;
+	return NL_APPLY(nl, msg, err, "limiting the rate");
 }

@@ -56,6 +56,9 @@ void nl_read_altnames(struct strlist *out, const struct nlattr *list);
 int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err);
 /* Like nl_talk(), for a request without an answer; frees msg. */
 int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
+/* The same, with the arguments of err_wrap() for a failure. */
+#define NL_APPLY(nl, msg, err, ...)                                                            \
+	(nl_command(nl, msg, err) < 0 ? err_wrap(err, __VA_ARGS__) : 0)
 
 /* How often a dump is repeated that changes made inconsistent. Root in a pod may make thousands of links, addresses
  * or rules and change them all the time, and one manager serves all pods: a call for one has 1.5 s in all

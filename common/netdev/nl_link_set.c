@@ -22,9 +22,7 @@ int nl_link_add(struct nl *nl, const char *name, const char *kind, const char *m
 		nl_put(msg, IFLA_ADDRESS, bytes, nl_parse_mac(mac, bytes));
 	if (group)
 		nl_put_u32(msg, IFLA_GROUP, group);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "adding %s link '%s'", kind, name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "adding %s link '%s'", kind, name);
 }
 
 int nl_link_add_vrf(struct nl *nl, const char *name, uint32_t table, uint32_t group, struct err *err)
@@ -41,18 +39,14 @@ int nl_link_add_vrf(struct nl *nl, const char *name, uint32_t table, uint32_t gr
 	nl_put_u32(msg, IFLA_VRF_TABLE, table);
 	(void)nla_nest_end(msg, data);
 	(void)nla_nest_end(msg, info);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "adding VRF '%s' with table %u", name, table);
-	return 0;
+	return NL_APPLY(nl, msg, err, "adding VRF '%s' with table %u", name, table);
 }
 
 int nl_link_del(struct nl *nl, int ifindex, struct err *err)
 {
 	struct nl_msg *msg = nl_link_request(RTM_DELLINK, 0, ifindex);
 
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "deleting link %d", ifindex);
-	return 0;
+	return NL_APPLY(nl, msg, err, "deleting link %d", ifindex);
 }
 
 int nl_link_del_group(struct nl *nl, uint32_t group, struct err *err)
@@ -61,9 +55,7 @@ int nl_link_del_group(struct nl *nl, uint32_t group, struct err *err)
 
 	assert(group != 0);
 	nl_put_u32(msg, IFLA_GROUP, group);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "deleting the links of group %u", group);
-	return 0;
+	return NL_APPLY(nl, msg, err, "deleting the links of group %u", group);
 }
 
 int nl_link_set_name(struct nl *nl, int ifindex, const char *name, struct err *err)
@@ -71,9 +63,7 @@ int nl_link_set_name(struct nl *nl, int ifindex, const char *name, struct err *e
 	struct nl_msg *msg = nl_change(ifindex);
 
 	nl_put_text(msg, IFLA_IFNAME, name, IFNAMSIZ);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "renaming link %d to '%s'", ifindex, name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "renaming link %d to '%s'", ifindex, name);
 }
 
 /* Without its NUL: an empty one removes the alias (net/core/dev.c). */
@@ -88,9 +78,7 @@ int nl_link_set_alias(struct nl *nl, int ifindex, const char *alias, struct err 
 	struct nl_msg *msg = nl_change(ifindex);
 
 	put_alias(msg, alias);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting the alias of link %d", ifindex);
-	return 0;
+	return NL_APPLY(nl, msg, err, "setting the alias of link %d", ifindex);
 }
 
 int nl_link_set_alias_and_group(
@@ -100,9 +88,7 @@ int nl_link_set_alias_and_group(
 
 	put_alias(msg, alias);
 	nl_put_u32(msg, IFLA_GROUP, group);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting alias and group of link %d", ifindex);
-	return 0;
+	return NL_APPLY(nl, msg, err, "setting alias and group of link %d", ifindex);
 }
 
 /* A link with reasons to be down cannot be set otherwise (do_set_proto_down(),
@@ -127,9 +113,8 @@ int nl_link_set_number(struct nl *nl, int ifindex, enum link_number which, uint3
 		nl_put_u32(msg, nl_numbers[which].attr, value);
 	if (which == LINK_PROTO_DOWN)
 		put_no_reasons(msg);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting %s of link %d to %u", nl_numbers[which].name, ifindex, value);
-	return 0;
+	return NL_APPLY(nl, msg, err,
+		"setting %s of link %d to %u", nl_numbers[which].name, ifindex, value);
 }
 
 static int set_flags(struct nl *nl, int ifindex, unsigned mask, unsigned flags, struct err *err)
@@ -157,9 +142,7 @@ int nl_link_set_addr_gen_mode(struct nl *nl, int ifindex, int mode, struct err *
 	nl_put(msg, IFLA_INET6_ADDR_GEN_MODE, &value, sizeof(value));
 	(void)nla_nest_end(msg, inet6);
 	(void)nla_nest_end(msg, spec);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting addrgenmode of link %d to %d", ifindex, mode);
-	return 0;
+	return NL_APPLY(nl, msg, err, "setting addrgenmode of link %d to %d", ifindex, mode);
 }
 
 size_t nl_parse_mac(const char *mac, uint8_t out[static LINK_MAC_SIZE / 3])
@@ -178,9 +161,7 @@ static int set_address(
 		return err_set(err, ERR_INVALID, "'%s' is not a link-layer address", mac);
 	msg = nl_change(ifindex);
 	nl_put(msg, attr, bytes, len);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting the %s of link %d to %s", what, ifindex, mac);
-	return 0;
+	return NL_APPLY(nl, msg, err, "setting the %s of link %d to %s", what, ifindex, mac);
 }
 
 int nl_link_set_mac(struct nl *nl, int ifindex, const char *mac, struct err *err)
@@ -202,10 +183,8 @@ int nl_link_detach_xdp(struct nl *nl, int ifindex, enum link_xdp which, struct e
 	nl_put(msg, IFLA_XDP_FD, &no_program, sizeof(no_program));
 	nl_put_u32(msg, IFLA_XDP_FLAGS, nl_xdp_modes[which].flag);
 	(void)nla_nest_end(msg, xdp);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(
-			err, "detaching the %s XDP program of link %d", nl_xdp_modes[which].name, ifindex);
-	return 0;
+	return NL_APPLY(nl, msg, err,
+		"detaching the %s XDP program of link %d", nl_xdp_modes[which].name, ifindex);
 }
 
 int nl_link_set_master(struct nl *nl, int ifindex, int master, struct err *err)
@@ -213,9 +192,7 @@ int nl_link_set_master(struct nl *nl, int ifindex, int master, struct err *err)
 	struct nl_msg *msg = nl_change(ifindex);
 
 	nl_put_u32(msg, IFLA_MASTER, (uint32_t)master);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "making link %d a port of link %d", ifindex, master);
-	return 0;
+	return NL_APPLY(nl, msg, err, "making link %d a port of link %d", ifindex, master);
 }
 
 int nl_link_set_up(struct nl *nl, int ifindex, bool up, struct err *err)
@@ -231,9 +208,7 @@ int nl_link_set_alias_and_up(struct nl *nl, int ifindex, const char *alias, stru
 	struct nl_msg *msg = nl_request(RTM_SETLINK, 0, &body, sizeof(body));
 
 	put_alias(msg, alias);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "setting link %d up", ifindex);
-	return 0;
+	return NL_APPLY(nl, msg, err, "setting link %d up", ifindex);
 }
 
 static int change_altname(struct nl *nl, int type, int ifindex, const char *altname, struct err *err)
@@ -275,9 +250,7 @@ int nl_link_move(
 	put_move(msg, netns_fd, name);
 	if (want_ifindex > 0)
 		nl_put_u32(msg, IFLA_NEW_IFINDEX, (uint32_t)want_ifindex);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "moving link %d as '%s'", ifindex, name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "moving link %d as '%s'", ifindex, name);
 }
 
 int nl_link_move_up(struct nl *nl, int ifindex, int netns_fd, const char *name, struct err *err)
@@ -286,7 +259,5 @@ int nl_link_move_up(struct nl *nl, int ifindex, int netns_fd, const char *name, 
 	struct nl_msg *msg = nl_request(RTM_SETLINK, 0, &body, sizeof(body));
 
 	put_move(msg, netns_fd, name);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "moving link %d as '%s'", ifindex, name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "moving link %d as '%s'", ifindex, name);
 }

@@ -166,7 +166,7 @@ int rdma_move(struct nl *nl, uint32_t index, int netns_fd, struct err *err)
 	struct nl_msg *msg = request_for(RDMA_NLDEV_CMD_SET, 0, index);
 
 	nl_put_u32(msg, RDMA_NLDEV_NET_NS_FD, (uint32_t)netns_fd);
-	return nl_command(nl, msg, err) < 0 ? err_wrap(err, "moving the RDMA device") : 0;
+	return NL_APPLY(nl, msg, err, "moving the RDMA device");
 }
 
 int rdma_rename(struct nl *nl, uint32_t index, const char *name, struct err *err)
@@ -174,9 +174,7 @@ int rdma_rename(struct nl *nl, uint32_t index, const char *name, struct err *err
 	struct nl_msg *msg = request_for(RDMA_NLDEV_CMD_SET, 0, index);
 
 	nl_put_text(msg, RDMA_NLDEV_ATTR_DEV_NAME, name, RDMA_NAME_SIZE);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "renaming the RDMA device to %s", name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "renaming the RDMA device to %s", name);
 }
 
 int rdma_add(
@@ -187,16 +185,13 @@ int rdma_add(
 	nl_put_text(msg, RDMA_NLDEV_ATTR_DEV_NAME, name, RDMA_NAME_SIZE);
 	nl_put_text(msg, RDMA_NLDEV_ATTR_LINK_TYPE, kind, IFNAMSIZ);
 	nl_put_text(msg, RDMA_NLDEV_ATTR_NDEV_NAME, if_name, IFNAMSIZ);
-	if (nl_command(nl, msg, err) < 0)
-		return err_wrap(err, "creating RDMA device %s on link '%s'", name, if_name);
-	return 0;
+	return NL_APPLY(nl, msg, err, "creating RDMA device %s on link '%s'", name, if_name);
 }
 
 int rdma_delete(struct nl *nl, uint32_t index, struct err *err)
 {
-	if (nl_command(nl, request_for(RDMA_NLDEV_CMD_DELLINK, 0, index), err) < 0)
-		return err_wrap(err, "deleting the RDMA device");
-	return 0;
+	return NL_APPLY(nl, request_for(RDMA_NLDEV_CMD_DELLINK, 0, index), err,
+		"deleting the RDMA device");
 }
 
 /* --- GIDs --------------------------------------------------------------------------------- */
