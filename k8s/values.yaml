@@ -1,6 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 # With these values the chart is the same as k8s/kustomization.yaml.
 
+# Networks for pods, see docs/networks.md. With any, the chart configures all nodes and makes a DeviceClass for each. It then
+# runs the operator, which replaces or deletes all NodeConfigs, and whatever else the networks need.
+networks: []
+#  - name: lan
+#    subnet: 192.168.1.0/24
+#    range: 192.168.1.200-192.168.1.250
+
+# Namespaces that get a ResourceClaimTemplate for each network, for clusters without extended resources.
+templateNamespaces: []
+
+# Further fields of the nodes' configuration beside networks, such as clusterSubnets.
+nodeConfig: {}
+
 image:
   repository: localhost/netclaim
   tag: "" # empty: the version of the chart

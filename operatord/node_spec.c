@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/base/hash.h"
+#include "common/kube/network_addresses.h"
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
@@ -63,7 +64,9 @@ static bool is_divided(const json_t *pool, struct ip_set *ret)
 
 void node_spec_init(struct node_spec *s, const json_t *spec)
 {
-	*s = (struct node_spec){.text = text_of(spec), .tree = json_deep_copy(spec)};
+	json_auto_t *with_pools = spec_with_address_pools(spec);
+
+	*s = (struct node_spec){.text = text_of(spec), .tree = json_deep_copy(with_pools)};
 	s->hash = text_hash(s->text);
 	JSON_FOR_EACH (pool, json_object_get(s->tree, "addressPools")) {
 		cleanup_ip_set struct ip_set ranges = {0};

@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "common/base/log.h"
+#include "common/kube/network_addresses.h"
 #include "common/record/address_range.h"
 #include "common/record/json_member.h"
 #include "operatord/ledger.h"
@@ -240,7 +241,7 @@ static void read_wants(struct row *row, const json_t *status)
 
 static void read_ranges(struct row *row, const json_t *spec)
 {
-	row->has_pools = json_object_get(spec, "pools") || json_object_get(spec, "addressPools");
+	row->has_pools = json_object_get(spec, "pools") || json_object_get(spec, "addressPools") || json_object_get(spec, "networks");
 	ip_set_fini(&row->ranges);
 	row->ranges = address_ranges_of_spec(spec);
 	row->compared = 0;

@@ -195,8 +195,8 @@ static void start_replace(struct writer *w, struct row *row)
 static void start_withdraw(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
-	json_auto_t *patch = json_pack("{s{so} s{sn sn}}", "metadata", "resourceVersion",
-		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools");
+	json_auto_t *patch = json_pack("{s{so} s{sn sn sn}}", "metadata", "resourceVersion",
+		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools", "networks");
 
 	start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,

@@ -45,6 +45,14 @@ fields:
   deviceManagerConfigs.macvlan.ifaces: {<<: *by-name, x-kubernetes-list-map-keys: [parentIfName], bounds: [maxItems]}
   deviceManagerConfigs.macvlan.ifaces.count: {bounds: [minimum, maximum], default: 0}
   deviceManagerConfigs.macvlan.ifaces.sourceMACs: {bounds: [maxItems]}
+  networks: {x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], bounds: [maxItems]}
+  networks.name: {bounds: [maxLength], pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}
+  networks.vlan: {bounds: [minimum, maximum]}
+  networks.count: {bounds: [minimum, maximum]}
+  networks.limits.vlans: {items: {description: A VLAN or a range., x-kubernetes-int-or-string: true}}
+  # Some parameters have several forms, which a definition cannot describe. The node checks them.
+  networks.parameters: {opaque: true}
+  pools.parameters: {opaque: true}
   pools: *atomic
   pools.name: {pattern: "^[^/]+$"}
   pools.resourceName: {maxLength: 64}

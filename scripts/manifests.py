@@ -72,6 +72,10 @@ def fields_at(table: Schema, form: Schema, path: list[str]) -> Iterator[tuple[Sc
 
 
 def spec_schema(table: Schema, additions: dict[str, Schema]) -> Schema:
+    for path in [path for path, addition in additions.items() if addition.pop("opaque", False)]:
+        outer, name = path.split(".")
+        field = table["properties"][outer]["items"]["properties"][name]
+        del field["properties"], field["additionalProperties"]
     spec = structural(table)
     for path, addition in additions.items():
         fields = list(fields_at(table, spec, path.split(".")))

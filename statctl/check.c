@@ -12,9 +12,11 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
+#include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
 #include "statctl/address_warnings.h"
 #include "statctl/commands.h"
+#include "statctl/expansion.h"
 #include "statctl/policy.h"
 #include "statctl/words.h"
 #include "statd/claims/claim_form.h"
@@ -32,6 +34,7 @@ struct checking {
 	struct manifest *files;
 	size_t n_files;
 	json_t *classes; /* all DeviceClasses, by name */
+	json_t *of_networks; /* the same for those that networks stand for */
 	struct known_pools pools;
 	json_t *others;  /* the names of other drivers, as keys */
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
@@ -39,6 +42,7 @@ struct checking {
 	struct strlist warnings; /* for standard error */
 	bool is_refused;         /* an object */
 	bool has_warned;
+	json_t *expanded; /* the result of --expand */
 	json_t *objects; /* the result for -o json and -o yaml */
 	size_t n_objects;
 	bool is_unreadable; /* a file */
@@ -83,6 +87,9 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 	of_node = strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
 	if (config_decode(of_node, NULL, NULL, &config, &later) == 0) {
 		known_pools_add(&c->pools, &config);
+		add_classes_of_networks(c->of_networks, of_node, config.spec.driver_name);
+		if (c->request->expand)
+			(void)json_array_append_new(c->expanded, expand_object(doc_root(doc), of_node));
 		address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
 	}
 	config_fini(&config);
@@ -169,6 +176,12 @@ static void describe(const struct examined_request *r, struct buf *out)
 		buf_printf(out, ", and what DeviceClass %s sets, which is in none of the files", r->unknown_class);
 }
 
+/* Whether objects are printed instead of a report. */
+static bool prints_objects(const struct checking *c)
+{
+	return c->request->policy || c->request->expand;
+}
+
 static json_t *encode_requests(const struct examined *e)
 {
 	json_t *list = json_array();
@@ -209,7 +222,7 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 	c->has_warned |= warnings->n > 0;
 	if (c->request->policy && !c->request->strict)
 		return;
-	if (c->request->format != OUTPUT_TABLE && !c->request->policy) {
+	if (c->request->format != OUTPUT_TABLE && !prints_objects(c)) {
 		(void)json_array_append_new(c->objects,
 			json_pack("{ss si ss ss sb so so so*}", "file", doc_name(doc), "line", (int)line, "kind", kind, "name",
 				name, "accepted", is_accepted, "mistakes", encode_mistakes(doc_name(doc), mistakes, false),
@@ -219,7 +232,7 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 	}
 	for (size_t i = 0; i < warnings->n; i++)
 		strlist_add(&c->warnings, warnings->v[i]);
-	if (c->request->policy)
+	if (prints_objects(c))
 		return;
 	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s %s: %s", doc_name(doc), line, kind, name,
 		is_accepted ? "accepted" : "refused");
@@ -263,6 +276,8 @@ static void warn_of_pool(const struct doc *doc, const json_t *object, const char
 /* What a node runs with is no mistake. */
 static void check_config(const struct doc *doc, const json_t *object, struct strlist *warnings)
 {
+	const json_t *spec = json_object_get(object, "spec");
+	const size_t n_pools = json_array_size(json_object_get(spec, "pools")); /* those of networks follow */
 	struct examples examples = {0};
 	struct node_config config;
 	struct err err;
@@ -272,11 +287,16 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 	for (size_t i = 0; i < config.doubts.n; i++)
 		strlist_add(warnings, config.doubts.v[i]);
 	examples_list(&config, &examples);
-	for (size_t i = 0; config.doubts.n == 0 && i < config.spec.pools.pools.n; i++)
+	for (size_t i = 0; config.doubts.n == 0 && i < n_pools; i++)
 		warn_of_pool(doc, object, "pools", i, ": takes no device", pool_why_empty(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
-	for (size_t i = 0; i < config.spec.address_pools.pools.n; i++)
-		if (address_pool_check_safe(&config.spec.address_pools.pools.v[i], &err) < 0)
-			warn_of_pool(doc, object, "addressPools", i, ".ipam", xstrdup(err.message), warnings);
+	for (size_t i = 0; i < config.spec.pools.pools.n; i++)
+		warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools,
+			": a claim without parameters is refused", pool_why_refusing(&examples, &config.spec.pools.pools.v[i]), warnings);
+	for (const char *const *list = (const char *const[]){"addressPools", "networks", NULL}; *list; list++)
+		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list))
+			if (json_is_object(json_object_get(entry, "ipam")) &&
+				address_pool_check_safe(address_pool_find(&config.spec.address_pools, text_at(entry, "name")), &err) < 0)
+				warn_of_pool(doc, object, *list, i, ".ipam", xstrdup(err.message), warnings);
 	examples_fini(&examples);
 	config_fini(&config);
 }
@@ -429,7 +449,7 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 		address_warnings_find(&c->addresses, doc, default_namespace(c), &examined, &warnings);
 	report(c, doc, o, &mistakes, &warnings, &examined);
 	c->is_refused |= mistakes.n > 0;
-	for (size_t i = 0; (c->request->format == OUTPUT_TABLE || c->request->policy) && i < mistakes.n; i++)
+	for (size_t i = 0; (c->request->format == OUTPUT_TABLE || prints_objects(c)) && i < mistakes.n; i++)
 		strlist_add(&c->mistakes, mistakes.v[i]);
 	strlist_fini(&mistakes);
 	strlist_fini(&warnings);
@@ -456,13 +476,18 @@ static void print_result(const struct checking *c)
 	json_decref(drivers);
 }
 
-/* A policy of files with mistakes might lack limits, and would replace one that has them. */
+static void print_expansion(const struct checking *c)
+{
+	JSON_FOR_EACH_MEMBER (name, class, c->of_networks)
+		(void)json_array_append_new(c->expanded, json_deep_copy(class));
+	output_tree(c->request->format == OUTPUT_JSON ? OUTPUT_JSON : OUTPUT_YAML,
+		json_pack("{ss ss sO}", "apiVersion", "v1", "kind", "List", "items", c->expanded));
+}
+
 static void print_policy(struct checking *c)
 {
 	json_t *list;
 
-	if (c->mistakes.n > 0 || c->is_unreadable || (c->request->strict && c->has_warned))
-		return;
 	if (!c->pools.has_limits) {
 		strlist_add(&c->mistakes, "statctl: no pool of a configuration in the files has limits");
 		return;
@@ -473,12 +498,17 @@ static void print_policy(struct checking *c)
 	output_tree(c->request->format == OUTPUT_JSON ? OUTPUT_JSON : OUTPUT_YAML, list);
 }
 
+/* Objects of files with mistakes might lack something, and would replace those that have it. */
 static void print(struct checking *c)
 {
-	if (c->request->policy)
-		print_policy(c);
-	else
+	const bool is_sound = c->mistakes.n == 0 && !c->is_unreadable && !(c->request->strict && c->has_warned);
+
+	if (!prints_objects(c))
 		print_result(c);
+	else if (is_sound && c->request->expand)
+		print_expansion(c);
+	else if (is_sound)
+		print_policy(c);
 	output_flush();
 	for (size_t i = 0; i < c->pools.unknown.n; i++)
 		cli_print_error("warning: DeviceClass %s selects no single pool, so only the node holds its claims against limits",
@@ -498,12 +528,19 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 		(void)err_set(err, ERR_INVALID, "check needs a file, or - for standard input");
 		return RUN_USAGE;
 	}
+	if (request->policy && request->expand) {
+		(void)err_set(err, ERR_INVALID, "--policy and --expand exclude each other");
+		return RUN_USAGE;
+	}
 	known_pools_init(&c.pools);
+	c.of_networks = json_object();
+	c.expanded = json_array();
 	c.classes = json_object();
 	c.others = json_object();
 	c.objects = json_array();
 	for (size_t i = 0; request->operands[i]; i++)
 		read_file(&c, request->operands[i]);
+	(void)json_object_update_missing(c.classes, c.of_networks);
 	known_pools_find_classes(&c.pools, c.classes, request->driver);
 	for (size_t i = 0; i < c.n_files; i++)
 		for (size_t k = 0; k < c.files[i].n_objects; k++)
@@ -524,6 +561,8 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	for (size_t i = 0; i < ARRAY_SIZE(c.ranges); i++)
 		ip_set_fini(&c.ranges[i]);
 	json_decref(c.classes);
+	json_decref(c.of_networks);
+	json_decref(c.expanded);
 	json_decref(c.objects);
 	strlist_fini(&c.mistakes);
 	strlist_fini(&c.warnings);

@@ -34,6 +34,7 @@ struct request {
 	const char *driver; /* whose parameters are meant */
 	bool watch, reconnect;
 	bool policy; /* check prints the limits as a policy */
+	bool expand; /* check prints configurations without their shorthand */
 	bool strict; /* check fails for a warning, too */
 	const struct multus_options *multus;
 };

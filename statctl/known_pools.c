@@ -128,6 +128,29 @@ char *pool_why_empty(const struct node_config *config, const struct examples *ex
 		       "the names, and see that enabled and count are set");
 }
 
+char *pool_why_refusing(const struct examples *examples, const struct pool *pool)
+{
+	struct device_config config = {0};
+	struct examples own = {0};
+	struct example_fit fit;
+	struct err err;
+	bool is_refused;
+
+	for (size_t i = 0; pool->parameters && i < examples->n; i++)
+		if (pool_match_example(pool, examples->v[i].manager, &examples->v[i].device)) {
+			own.v = xrealloc(own.v, own.n + 1, sizeof(*own.v));
+			own.v[own.n++] = examples->v[i]; /* borrowed */
+		}
+	is_refused =
+		own.n > 0 && (parameters_add_defaults(&config, pool->parameters, &err) < 0 ||
+				     parameters_settle(&config, &err) < 0 ||
+				     parameters_check(&config, &err) < 0 ||
+				     examples_fit(&own, pool, &config, &fit, &err) != 0);
+	rec_fini(&rec_device_config, &config);
+	free(own.v);
+	return is_refused ? xstrdup(err.message) : NULL;
+}
+
 /* --- their classes ------------------------------------------------------------------------ */
 
 /* The caller's; NULL: the expression does not say. */

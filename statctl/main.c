@@ -16,7 +16,7 @@ struct statctl_options {
 	const char *sort, *pod, *pool, *manager;
 	const char *driver; /* NULL: not specified */
 	int64_t wait_s;
-	bool or_unconfigured, watch, reconnect, methods, policy, strict;
+	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
 };
@@ -43,6 +43,7 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "driver", driver, CLI_TEXT, "NAME",
 		"the driver whose parameters are meant, by default " CONFIG_DEFAULT_DRIVER)},
 	{OPTION(0, "policy", policy, CLI_FLAG, NULL, "print the limits of the pools as a ValidatingAdmissionPolicy")},
+	{OPTION(0, "expand", expand, CLI_FLAG, NULL, "print the long form of networks, and their classes")},
 	{OPTION(0, "strict", strict, CLI_FLAG, NULL, "make check fail for a warning, too")},
 	{OPTION('w', "watch", watch, CLI_FLAG, NULL, "show the rows, then each change; of traffic the rates")},
 	{OPTION(0, "reconnect", reconnect, CLI_FLAG, NULL,
@@ -122,6 +123,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.manager = o->manager,
 		.driver = o->driver ? o->driver : CONFIG_DEFAULT_DRIVER,
 		.policy = o->policy,
+		.expand = o->expand,
 		.strict = o->strict,
 		.watch = o->watch,
 		.reconnect = o->reconnect,
@@ -156,6 +158,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"manager", o->manager != NULL, OPTION_FILTER},
 		{"driver", o->driver != NULL, OPTION_DRIVER},
 		{"policy", o->policy, OPTION_CHECK},
+		{"expand", o->expand, OPTION_CHECK},
 		{"strict", o->strict, OPTION_CHECK},
 		{"watch", o->watch, OPTION_WATCH},
 		{"reconnect", o->reconnect, OPTION_RECONNECT},

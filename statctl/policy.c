@@ -419,6 +419,16 @@ static void add_pool(struct writing *w)
 	strmap_fini(&named);
 }
 
+/* A pool's default addresses give way to a claim's in any spelling, so only the node judges them. */
+static struct rec_int default_vlan(const struct pool *pool)
+{
+	const struct device_config *c = pool->parameters;
+
+	if (!c)
+		return (struct rec_int){0};
+	return c->vf && c->vf->vlan.set ? c->vf->vlan : c->vlan;
+}
+
 json_t *policy_of_limits(
 	const struct known_pools *all, const json_t *classes, const char *driver)
 {
@@ -430,9 +440,11 @@ json_t *policy_of_limits(
 		if (w.of->pool.limits.n == 0)
 			continue;
 		w.of_classes = xcalloc(names->n + 1, sizeof(*w.of_classes));
-		for (size_t i = 0; i < names->n; i++)
+		for (size_t i = 0; i < names->n; i++) {
+			w.of_classes[i].vlan = default_vlan(&w.of->pool);
 			examine_class(json_object_get(classes, names->v[i]), driver,
 				&w.of_classes[i]);
+		}
 		add_pool(&w);
 		for (size_t i = 0; i < names->n; i++)
 			rec_fini(&rec_device_config, &w.of_classes[i]);

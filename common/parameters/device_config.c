@@ -10,6 +10,22 @@ const char *config_driver(const struct device_config *config)
 	return config && str_equal(config->driver, DRIVER_VFIO) ? config->driver : NULL;
 }
 
+/* The name must be valid with three digits. */
+int check_pod_if_name(const char *text, struct err *err)
+{
+	const char *mark = strstr(text, "%d");
+	cleanup_free char *example =
+		mark ? xasprintf("%.*s999%s", (int)(mark - text), text, mark + strlen("%d"))
+		     : NULL;
+
+	return check_if_name(example ? example : text, err);
+}
+
+bool config_is_numbered(const struct device_config *config)
+{
+	return config->pod_if_name && strchr(config->pod_if_name, '%');
+}
+
 /* The Cilium Network Driver writes an empty text for no address. */
 static int check_family(const char *text, bool v6, struct err *err)
 {
@@ -75,7 +91,9 @@ static bool wants_umad(const struct device_config *config)
 PARAMETERS_OF(device_config_fields){
 	PARAMETER(KINDS_ANY, SCOPE_MEMBER, LIMIT_NAME_ONLY, "in the pod as $",
 		REC_STR(struct device_config, pod_if_name, "podIfName", REC_OPTIONAL, 0,
-			check_if_name, "name of the interface in the pod")),
+			check_pod_if_name,
+			"name of the interface in the pod; %d in it stands for the lowest free "
+			"number from 1")),
 	PARAMETER(KINDS_MEMBER, SCOPE_BOND, LIMIT_NAME_ONLY, "a bond of its devices",
 		REC_SUB(struct device_config, bond, "bond", REC_OPTIONAL, struct bond_options,
 			&rec_bond_options,

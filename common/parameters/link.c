@@ -199,8 +199,8 @@ PARAMETERS_OF(interface_fields){
 			"packets from its addresses leave by this interface, through a routing "
 			"table of its own")),
 	OF_MEMBER(NULL,
-		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0, check_if_name,
-			"as podIfName"),
+		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0,
+			check_pod_if_name, "as podIfName"),
 		MOVED_TO("podIfName")),
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSING, NULL,
 		REC_BOOL(struct interface_options, dhcp, "dhcp", REC_OPTIONAL,

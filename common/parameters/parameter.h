@@ -88,6 +88,10 @@ struct parameter_part {
 #define PARTS_OF(name)               static const struct parameter_part name[] =
 #define PARAMETER_PART(phrase_, ...) {.phrase = phrase_, .part = __VA_ARGS__}
 
+/* A name in the pod, in which one %d may stand for a number. */
+int check_pod_if_name(const char *text, struct err *err);
+bool config_is_numbered(const struct device_config *config);
+
 /* Of a field in a table of parameters or parts. */
 const char *parameter_phrase(const struct rec_field *field);
 
@@ -138,6 +142,11 @@ int parameters_fit(const struct device_config *config, unsigned kinds, const cha
 
 /* Moves each setting to its main field, for example interface.name to podIfName. Fails if both fields are set and differ. */
 int device_config_normalize(struct device_config *c, struct err *err);
+
+/* Puts normalized parameters over defaults, which are as written and may be NULL. Parameters that say anything of their
+ * addresses take none of the defaults' addresses. */
+int parameters_add_defaults(
+	struct device_config *c, const struct device_config *defaults, struct err *err);
 
 /* The last step for the merged parameters of a device: an empty list has replaced another and is none from here on; of
  * routes it also keeps out those that would be learnt. ipv4Addr and ipv6Addr join the addresses only now, so that a class

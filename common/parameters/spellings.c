@@ -116,6 +116,49 @@ int device_config_normalize(struct device_config *c, struct err *err)
 	return 0;
 }
 
+static bool names_addresses(const struct device_config *c)
+{
+	const struct interface_options *i = config_interface(c);
+
+	return i->addresses.v || i->address_pool || i->addressing.set ||
+	       (c->ipv4_address && *c->ipv4_address) || (c->ipv6_address && *c->ipv6_address);
+}
+
+static void drop_addresses(struct device_config *c)
+{
+	struct interface_options *i = c->interface, dropped = {0};
+
+	free(take_ptr(c->ipv4_address));
+	free(take_ptr(c->ipv6_address));
+	if (!i)
+		return;
+	dropped.address_pool = take_ptr(i->address_pool);
+	dropped.addresses = i->addresses;
+	rec_fini(&rec_interface_options, &dropped);
+	i->addresses = dropped.addresses;
+	i->addressing = dropped.addressing;
+}
+
+int parameters_add_defaults(
+	struct device_config *c, const struct device_config *defaults, struct err *err)
+{
+	struct device_config merged = {0};
+
+	if (!defaults)
+		return 0;
+	rec_merge(&rec_parameters, &merged, defaults);
+	if (device_config_normalize(&merged, err) < 0) {
+		rec_fini(&rec_device_config, &merged);
+		return -1;
+	}
+	if (names_addresses(c))
+		drop_addresses(&merged);
+	rec_merge(&rec_device_config, &merged, c);
+	rec_fini(&rec_device_config, c);
+	*c = merged;
+	return 0;
+}
+
 static void move_address(struct device_config *c, char **from)
 {
 	cleanup_free char *address = take_ptr(*from);

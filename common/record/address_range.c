@@ -2,7 +2,6 @@
 #include "common/record/address_range.h"
 
 #include "common/record/check.h"
-#include "common/record/json_member.h"
 
 #define MAX_ADDRESS 43
 
@@ -106,13 +105,4 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 			return false;
 	ip_set_add(to, &all);
 	return true;
-}
-
-struct ip_set address_ranges_of_spec(const json_t *spec)
-{
-	struct ip_set all = {0};
-
-	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
-		(void)address_ranges_of_pool(pool, &all);
-	return all;
 }

@@ -22,5 +22,3 @@ struct ip_set address_range_set(const struct address_range *r);
  * and adds nothing, if they need not be unique in the cluster (no ranges, or nodeLocal), or if a
  * range is invalid, for which every node refuses the whole spec. */
 bool address_ranges_of_pool(const json_t *pool, struct ip_set *to);
-/* The same for all pools of a node's spec. */
-struct ip_set address_ranges_of_spec(const json_t *spec);

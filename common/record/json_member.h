@@ -12,6 +12,15 @@ static inline const char *text_at(const json_t *object, const char *name)
 	return text ? text : "";
 }
 
+/* Shares a member with another object, unless it is missing or null. */
+static inline void json_copy_member(json_t *to, const json_t *from, const char *name)
+{
+	json_t *value = json_object_get(from, name);
+
+	if (value && !json_is_null(value))
+		(void)json_object_set(to, name, value);
+}
+
 /* jansson's loops, with variables that they declare themselves: an outer `for` runs once, and only holds
  * a variable. A value of another type, or NULL, has no elements. */
 #define JSON_FOR_EACH_AT(index, element, array)                                                \

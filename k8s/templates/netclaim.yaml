@@ -4,6 +4,13 @@ The manifests beside this directory with the values put in, so nothing is writte
 places, such as the namespace, replaces its text in all of them. The DaemonSet and the Deployment are changed as objects.
 */}}
 {{- $namespace := .Values.namespace.name | default .Release.Namespace }}
+{{- $needs := dict "operator" (or .Values.operator.enabled (not (empty .Values.networks))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
+{{- $values := deepCopy .Values }}
+{{- range .Values.networks }}
+{{- $_ := set $needs "cni" (or $needs.cni (not (empty .ipam))) }}
+{{- $_ := set $needs "dhcp" (or $needs.dhcp (not (empty .dhcp))) }}
+{{- $_ := set $values.managers (ternary "sriov" "macvlan" (has .type (list "sriov" "nic"))) true }}
+{{- end }}
 {{- if .Values.namespace.create }}
 apiVersion: v1
 kind: Namespace
@@ -13,7 +20,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" .Values.operator.enabled) "daemonset" | compact }}
+{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
 {{- $text = regexReplaceAll "localhost/netclaim:[0-9.]+" $text $image | replace "imagePullPolicy: IfNotPresent" (printf "imagePullPolicy: %s" $.Values.image.pullPolicy) }}
@@ -33,6 +40,6 @@ metadata:
 {{- else if ne $name "daemonset" }}
 {{ $text }}
 {{- else }}
-{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $.Values "version" $.Chart.Version "more" (list (ternary ($.Files.Get "ipam-cni.yaml") "" $.Values.ipamCni.enabled) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $.Values.ipamDhcp.enabled) | compact)) }}
+{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $values "version" $.Chart.Version "more" (list (ternary ($.Files.Get "ipam-cni.yaml") "" $needs.cni) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $needs.dhcp) | compact)) }}
 {{- end }}
 {{- end }}

@@ -325,12 +325,13 @@ static int check_merged(const struct device_config *config, struct err *err)
 	return r < 0 ? -1 : parameters_check(config, err);
 }
 
-int own_configs_merge(const struct own_configs *configs, struct plan_item *item, struct err *err)
+int own_configs_merge(const struct own_configs *configs, const struct pool *pool, struct plan_item *item, struct err *err)
 {
 	const char *request = item->result->request;
 
 	if (merge_source(configs, true, request, &item->config, err) < 0 ||
 		merge_source(configs, false, request, &item->config, err) < 0 ||
+		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;
 	return check_merged(&item->config, err);

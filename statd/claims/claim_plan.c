@@ -18,6 +18,7 @@
 #include "statd/claims/claim_fit.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/claims/claim_limits.h"
+#include "statd/claims/claim_names.h"
 #include "statd/tables/overlap.h"
 
 struct making {
@@ -420,7 +421,10 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 			"device %s is no longer in a pool, so it is unknown which limits apply: delete the pod to get another device",
 			device->name);
 	item->logical_pool = xstrdup(pool ? pool->name : "");
-	if (own_configs_merge(&m->configs, item, err) < 0 || plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
+	if (own_configs_merge(&m->configs, pool, item, err) < 0)
+		return -1;
+	plan_number_name(m->tables, m->plan, item);
+	if (plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
 		plan_fit(pool, item, &candidate, err) != 0)
 		return -1;
 	limits_bind_port(pool, namespace, &candidate, &item->config);
@@ -528,6 +532,7 @@ void plan_fini(struct plan *plan)
 		multus_free(item->multus);
 		free(item->logical_pool);
 		free(item->own_parameters);
+		free(item->name_pattern);
 	}
 	for (size_t i = 0; i < plan->n_monitors; i++)
 		rec_fini(&rec_monitor_row, &plan->monitors[i]);

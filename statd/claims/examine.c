@@ -171,6 +171,7 @@ struct asking {
 	bool lacks_part;     /* the class or the claim is not known */
 	bool has_own;        /* the object has parameters for it */
 	struct examined_request *request;
+	const struct own_configs *all; /* of its class, too */
 };
 
 static const struct known_pool *pool_at(const struct examining *x, const struct asking *a, size_t i)
@@ -178,35 +179,61 @@ static const struct known_pool *pool_at(const struct examining *x, const struct 
 	return &x->context.pools[json_integer_value(json_array_get(a->pools, i))];
 }
 
-static void examine_limits(const struct examining *x, const struct asking *a, const struct own_configs *all)
+/* *ret must be zeroed, and freed also after a failure. pool may be NULL. */
+static int merge_in(const struct asking *a, const struct pool *pool, struct device_config *ret, struct err *err)
 {
-	struct strlist own = {0};
-	const struct limits_use use = {x->context.namespace, &a->request->config, &own, a->lacks_part};
+	const struct claim_result result = {.request = (char *)(uintptr_t)(a->name ? a->name : "")};
+	struct plan_item item = {.result = &result};
+	const int rc = own_configs_merge(a->all, pool, &item, err);
+
+	*ret = item.config;
+	return rc;
+}
+
+static void examine_limits(const struct examining *x, const struct asking *a)
+{
+	cleanup_strlist struct strlist own = {0};
+	struct device_config config = {0};
+	const struct limits_use use = {x->context.namespace, &config, &own, a->lacks_part};
 	struct err err;
 
-	own_configs_list(all, a->name, &own);
-	for (size_t i = 0; i < json_array_size(a->pools); i++)
-		if (limits_check(&pool_at(x, a, i)->pool, &use, &err) < 0)
+	own_configs_list(a->all, a->name, &own);
+	for (size_t i = 0; i < json_array_size(a->pools); i++) {
+		const struct pool *pool = &pool_at(x, a, i)->pool;
+
+		if (merge_in(a, pool, &config, &err) == 0 && limits_check(pool, &use, &err) < 0)
 			add_request_mistake(x, a->name, err.message);
-	strlist_fini(&own);
+		rec_fini(&rec_device_config, &config);
+	}
+}
+
+static int fit_pool(const struct asking *a, const struct known_pool *known, struct example_fit *ret, struct err *err)
+{
+	struct device_config config = {0};
+	int rc = merge_in(a, &known->pool, &config, err);
+	const char *address_pool = config_interface(&config)->address_pool;
+
+	if (rc == 0 && known->examples.n > 0)
+		rc = examples_fit(&known->examples, &known->pool, &config, ret, err);
+	if (rc == 0 && address_pool && !json_object_get(known->address_pools, address_pool))
+		rc = err_set(err, ERR_INVALID,
+			"parameters.interface.addressPool: no configuration with pool %s has an address pool \"%s\"",
+			known->pool.name, address_pool);
+	rec_fini(&rec_device_config, &config);
+	return rc;
 }
 
 /* It is enough that one of the nodes can prepare it. A pool without devices is the mistake of its configuration. */
 static void examine_devices(const struct examining *x, const struct asking *a)
 {
-	const char *address_pool = config_interface(&a->request->config)->address_pool;
 	struct examining reporting = *x;
 	struct err err = ERR_INIT;
 
 	for (size_t i = 0; i < json_array_size(a->pools); i++) {
 		const struct known_pool *known = pool_at(x, a, i);
 		struct example_fit fit = {0};
-		int rc = known->examples.n ? examples_fit(&known->examples, &known->pool, &a->request->config, &fit, &err) : 0;
+		const int rc = fit_pool(a, known, &fit, &err);
 
-		if (rc == 0 && address_pool && !json_object_get(known->address_pools, address_pool))
-			rc = err_set(&err, ERR_INVALID,
-				"parameters.interface.addressPool: no configuration with pool %s has an address pool \"%s\"",
-				known->pool.name, address_pool);
 		if (rc == 0 || (rc == FIT_INCOMPLETE && a->lacks_part)) {
 			a->request->kind = fit.kind;
 			a->request->is_by_multus = known->pool.attach.v == POOL_ATTACH_MULTUS;
@@ -235,11 +262,12 @@ static json_t *list_written(const struct examining *x, const char *request)
 static void examine_request(struct examining *x, const char *name, const char *class_name)
 {
 	const json_t *class = json_object_get(x->context.classes, class_name);
-	const struct claim_result result = {.request = (char *)(uintptr_t)(name ? name : "")};
-	struct plan_item item = {.result = &result};
+	const char *key = name ? name : "";
 	struct examined_request request = {0};
-	struct asking asking = {name, json_object_get(x->context.pools_of_class, name ? class_name : x->name), !class, false, &request};
 	struct own_configs all = {.place = x->place};
+	struct asking asking = {name, json_object_get(x->context.pools_of_class, name ? class_name : x->name), !class, false, &request, &all};
+	const struct pool *pool = asking.pools ? &pool_at(x, &asking, 0)->pool : NULL;
+	const bool has_defaults = pool && pool->parameters;
 	const size_t n_mistakes = x->found->n;
 	size_t n_class;
 	struct err err;
@@ -250,22 +278,21 @@ static void examine_request(struct examining *x, const char *name, const char *c
 	n_class = all.n;
 	all.v = xrealloc(all.v, all.n + x->configs.n + 1, sizeof(*all.v));
 	for (size_t i = 0; i < x->configs.n; i++) {
-		asking.has_own |= config_applies(&x->configs.v[i].config, result.request);
+		asking.has_own |= config_applies(&x->configs.v[i].config, key);
 		all.v[all.n++] = x->configs.v[i]; /* borrowed */
 	}
-	is_valid = (n_class == 0 && !asking.has_own) ||
-		   (own_configs_merge(&all, &item, &err) == 0 && parameters_check_any_device(&item.config, &err) == 0);
-	request.config = item.config;
+	is_valid = (n_class == 0 && !asking.has_own && !has_defaults) ||
+		   (merge_in(&asking, pool, &request.config, &err) == 0 && parameters_check_any_device(&request.config, &err) == 0);
 	if (!is_valid && asking.has_own && !x->is_wrong)
-		add_merge_mistake(x, result.request, err.message);
+		add_merge_mistake(x, key, err.message);
 	if (asking.pools && name && x->found->n == n_mistakes && !x->is_wrong)
-		examine_limits(x, &asking, &all);
+		examine_limits(x, &asking);
 	if (asking.pools && is_valid && x->found->n == n_mistakes && !x->is_wrong)
 		examine_devices(x, &asking);
-	if (n_class > 0 || asking.has_own) {
+	if (n_class > 0 || asking.has_own || has_defaults) {
 		request.name = xstrdup_opt(name);
 		request.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL;
-		request.written = list_written(x, result.request);
+		request.written = list_written(x, key);
 		LIST_ADD(x->ret, request);
 	}
 	all.n = n_class;
@@ -282,10 +309,11 @@ static void check_count(const struct examining *x, const char *name, json_int_t 
 	if (!request || !str_equal(request->name, name))
 		return;
 	request->has_several = count > 1 || takes_all;
-	if (count < 2 || x->is_wrong || x->configs.n == 0 || !request->config.pod_if_name || request->config.bond)
+	if (count < 2 || x->is_wrong || x->configs.n == 0 || !request->config.pod_if_name || request->config.bond ||
+		config_is_numbered(&request->config))
 		return;
 	(void)err_set(&err, ERR_INVALID,
-		"parameters.podIfName: the %" JSON_INTEGER_FORMAT " devices of request %s would all be %s in the pod: use a request for each",
+		"parameters.podIfName: the %" JSON_INTEGER_FORMAT " devices of request %s would all be %s in the pod: use a request for each, or %%d in the name",
 		count, name, request->config.pod_if_name);
 	add_merge_mistake(x, name, err.message);
 }
@@ -410,7 +438,7 @@ static void examine_pair(
 		return;
 	if (bond_is_same(&a->config, &b->config))
 		rc = bond_check_pair(&a->config, &b->config, other, &err);
-	else if (a->config.pod_if_name && str_equal(a->config.pod_if_name, b->config.pod_if_name))
+	else if (a->config.pod_if_name && !config_is_numbered(&a->config) && str_equal(a->config.pod_if_name, b->config.pod_if_name))
 		rc = err_set(&err, ERR_INVALID, "parameters.podIfName: requests %s and %s would both be %s in the pod",
 			b->name, a->name, a->config.pod_if_name);
 	else

@@ -12,6 +12,7 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
+#include "common/kube/network_addresses.h"
 #include "common/kube/node_config.h"
 
 #define SAVED_FILE      "config.json"
@@ -69,11 +70,15 @@ static bool disable_managers(const json_t *saved)
 static int load_saved(const struct config_object *o, bool without_managers, struct node_config *ret,
 	struct err *err)
 {
-	json_t *saved;
+	json_t *saved, *long_form;
 	int r = read_saved(o, &saved, err);
 
 	if (r < 0)
 		return -1;
+	if (without_managers && (long_form = config_long_form(saved))) {
+		json_decref(saved);
+		saved = long_form;
+	}
 	if (without_managers && disable_managers(saved))
 		write_saved(o, saved);
 	r = config_decode(saved, NULL, o->node_name, ret, err);

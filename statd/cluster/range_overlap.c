@@ -2,6 +2,7 @@
 #include "statd/cluster/range_overlap.h"
 
 #include "common/base/log.h"
+#include "common/kube/network_addresses.h"
 #include "common/record/address_range.h"
 #include "statd/cluster/config_object.h"
 
@@ -10,8 +11,10 @@
 
 static const struct json_mask_member metadata_members[] = {{"name", NULL}};
 static const struct json_mask metadata_mask = {.members = metadata_members, .n_members = 1};
-static const struct json_mask_member spec_members[] = {{"addressPools", NULL}};
-static const struct json_mask spec_mask = {.members = spec_members, .n_members = 1};
+static const struct json_mask_member spec_members[] = {
+	{"addressPools", NULL}, {"networks", NULL}};
+static const struct json_mask spec_mask = {
+	.members = spec_members, .n_members = ARRAY_SIZE(spec_members)};
 static const struct json_mask_member members[] = {
 	{"metadata", &metadata_mask}, {"spec", &spec_mask}};
 static const struct json_mask mask = {.members = members, .n_members = ARRAY_SIZE(members)};

@@ -6,8 +6,6 @@
 
 #include "common/record/check.h"
 
-#define MAX_PER_NODE 65536
-
 /* --- the next address --------------------------------------------------------------------- */
 
 char *address_range_next(const struct address_range *r, const struct ip_set *in_use, const char *last)

@@ -9,6 +9,8 @@
 #include "common/parameters/link_options.h"
 #include "common/record/rec.h"
 
+#define MAX_PER_NODE 65536
+
 struct address_pool {
 	char *name;
 	/* one of these */

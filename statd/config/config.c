@@ -2,7 +2,7 @@
 /*
  * The configuration goes through three steps. Decoding checks each field by itself and refuses
  * what it does not know, so that a misspelt field is not a setting silently lost; only
- * metadata, which is Kubernetes' own, may hold anything. Then what is unset gets its default.
+ * metadata, which is Kubernetes' own, may hold anything. Networks are expanded. Then what is unset gets its default.
  * Then come the relations between fields, most of which are that some text must not occur
  * twice.
  *
@@ -72,12 +72,14 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 	REC_INT(struct node_config_spec, max_attempts, "draRegistrationMaxAttempts",
 		REC_OPTIONAL, 1, MAX_TRIES,
 		"attempts after which the registration is reported as failed, though it goes on; default 10"),
+	REC_RECS(struct node_config_spec, networks, "networks", REC_OPTIONAL, MAX_NETWORKS, struct network, &rec_network,
+		"networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an address pool"),
 	REC_SUB(struct node_config_spec, managers, "deviceManagerConfigs", REC_OPTIONAL,
 		struct manager_configs, &rec_manager_configs,
 		"a section for each kind of device, which is managed if its section is enabled"),
 	REC_RECS(struct node_config_spec, pools.pools, "pools", REC_OPTIONAL, MAX_POOLS,
 		struct pool, &rec_pool,
-		"the pools in which devices are offered. A device is in the first one, in alphabetical order, whose filter matches it, "
+		"the pools in which devices are offered. A device is in the first one whose filter matches it, preferred ones first and then alphabetically, "
 		"or else not offered. No name, interface or PCI address may be in two pools"),
 	REC_RECS(struct node_config_spec, pools.attributes, "deviceAttributes", REC_OPTIONAL, MAX_POOLS,
 		struct device_attributes, &rec_device_attributes,
@@ -137,7 +139,7 @@ static RECORD(rec_metadata, struct metadata, "metadata", NULL, "what Kubernetes 
 /* --- places ------------------------------------------------------------------------------- */
 
 struct source {
-	const json_t *root;
+	json_t *root;
 	const struct doc *doc; /* or NULL */
 };
 
@@ -483,13 +485,30 @@ static int decode_object(const struct source *src, struct node_config *ret, stru
 	return 0;
 }
 
-static int decode_and_check(const struct source *src, const char *node_name,
+/* Decodes the long form, with which it replaces src->root. */
+static int decode_expanded(struct source *src, struct node_config *ret, struct err *err)
+{
+	json_t *spec, *root;
+
+	if (decode_object(src, ret, err) < 0)
+		return -1;
+	if (ret->spec.networks.n == 0)
+		return 0;
+	if (networks_expand(json_object_get(src->root, "spec"), &ret->spec.networks, doc_source(src->doc), &spec, err) < 0)
+		return -1;
+	root = json_copy(src->root);
+	(void)json_object_set_new(root, "spec", spec);
+	json_decref(src->root);
+	src->root = root;
+	config_fini(ret);
+	return decode_object(src, ret, err);
+}
+
+static int check_relations(const struct source *src, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
 	int r = 0;
 
-	if (decode_object(src, ret, err) < 0)
-		return -1;
 	if (node_name && strcmp(ret->node_name, node_name) != 0)
 		r = refuse(src, "metadata.name", err,
 			"this is the configuration of node %s, and here is node %s",
@@ -513,14 +532,29 @@ static int decode_and_check(const struct source *src, const char *node_name,
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
-	const struct source src = {.root = root, .doc = doc};
+	struct source src = {.root = json_incref((json_t *)(uintptr_t)root), .doc = doc};
+	int rc;
 
 	*ret = (struct node_config){0};
 	define_sections();
-	if (decode_and_check(&src, node_name, ret, err) == 0)
-		return 0;
-	config_fini(ret);
-	return -1;
+	rc = decode_expanded(&src, ret, err) < 0 ? -1 : check_relations(&src, node_name, ret, err);
+	json_decref(src.root);
+	if (rc < 0)
+		config_fini(ret);
+	return rc;
+}
+
+json_t *config_long_form(const json_t *root)
+{
+	struct source src = {.root = json_incref((json_t *)(uintptr_t)root)};
+	struct node_config config = {0};
+	struct err err;
+
+	define_sections();
+	if (decode_expanded(&src, &config, &err) < 0)
+		json_decref(take_ptr(src.root));
+	config_fini(&config);
+	return src.root;
 }
 
 /* The configuration with this name, if it is the only one; NULL otherwise. */

@@ -14,6 +14,7 @@
 #include "common/wire/api.h"
 #include "common/record/rec.h"
 #include "statd/config/address_pool.h"
+#include "statd/config/networks.h"
 #include "statd/config/pool.h"
 #include "statd/config/taints.h"
 
@@ -32,6 +33,7 @@ struct node_config_spec {
 	struct rec_int retry_interval_s; /* between attempts to register with the kubelet */
 	struct rec_int registration_timeout_s; /* of each */
 	struct rec_int max_attempts;
+	struct network_list networks; /* empty once it is loaded */
 	struct manager_configs *managers;
 	struct pool_list pools;
 	struct address_pool_list address_pools;
@@ -58,6 +60,8 @@ struct node_config {
  * before, and after a failure. */
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err);
+/* The same object without the shorthand spec.networks, the caller's; NULL: it is invalid. */
+json_t *config_long_form(const json_t *root);
 /* Parses the configuration in a file, which may have other objects, too. Of several configurations
  * it takes that of node_name, which may be NULL. ERR_NOT_FOUND when there is no such file. */
 int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err);

@@ -10,6 +10,8 @@
 
 #include "common/record/rec.h"
 
+#define POOL_MAX_LIMITS 1024
+
 struct limit {
 	struct strlist namespaces; /* absent: those that no other entry names */
 	struct strlist vlans;      /* "100", "200-299" */

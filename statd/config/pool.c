@@ -21,7 +21,6 @@
 #include "statd/config/pool_attributes.h"
 
 #define POOL_MAX_TEXTS 4096 /* of one list: as many as a manager may have devices */
-#define POOL_MAX_LIMITS 1024
 #define MEMLOCK_DEFAULT (8 << 20) /* MLOCK_LIMIT, linux/resource.h */
 
 static int check_not_empty(const char *text, struct err *err)
@@ -120,6 +119,10 @@ static const struct rec_field pool_fields[] = {
 		"whether pods get the RDMA device of their function, unless their claim says otherwise"),
 	REC_STR(struct pool, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, check_memlock,
 		"RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited, or a quantity like 2Gi"),
+	REC_BOOL(struct pool, is_preferred, "preferred", REC_OPTIONAL,
+		"it takes its devices before the pools without this; default false"),
+	REC_SUB(struct pool, parameters, "parameters", REC_OPTIONAL, struct device_config, &rec_parameters,
+		"parameters as a claim has them, for the claims and classes that do not set them"),
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit,
 		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; "
 		"without either the claim gets no device. In an entry an absent list allows everything"),
@@ -127,10 +130,22 @@ static const struct rec_field pool_fields[] = {
 		"further attributes of the devices: at most 16 names, each with a text, a whole number or a boolean"),
 };
 
+/* A claim may add what they lack, so only their spellings are checked here. */
+static int check_parameters(const struct pool *pool, struct err *err)
+{
+	struct device_config alone = {0};
+	const int rc = parameters_add_defaults(&alone, pool->parameters, err);
+
+	rec_fini(&rec_device_config, &alone);
+	return rc;
+}
+
 static int check_pool(const void *rec, struct err *err)
 {
 	const struct pool *pool = rec;
 
+	if (check_parameters(pool, err) < 0)
+		return -1;
 	if (pool->attach.v == POOL_ATTACH_MULTUS && !pool->resource_name)
 		return err_set(err, ERR_INVALID, "resourceName: is missing; Multus finds devices by it");
 	if (pool->attach.v != POOL_ATTACH_MULTUS && pool->multus_contract.set)
@@ -394,8 +409,13 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 	const struct pool *first = NULL;
 
 	LIST_FOR_EACH (const struct pool, pool, &pools->pools) {
-		if (!pool_match(pool, manager, device))
+		if ((first && first->is_preferred.v > pool->is_preferred.v) || !pool_match(pool, manager, device))
 			continue;
+		if (first && first->is_preferred.v < pool->is_preferred.v) {
+			first = NULL;
+			if (ret_matches)
+				strlist_fini(ret_matches);
+		}
 		if (!first || strcmp(pool->name, first->name) < 0)
 			first = pool;
 		if (ret_matches)

@@ -43,6 +43,8 @@ struct pool {
 	char *memlock_limit;
 	struct limits limits;      /* empty: any claim may do anything */
 	struct packed *attributes; /* pool_attributes.h */
+	struct rec_bool is_preferred;
+	struct device_config *parameters; /* as written; NULL: none */
 };
 #define POOL_VIRTUAL  "virtualFunctions"
 #define POOL_PHYSICAL "physicalFunctions"
@@ -73,8 +75,8 @@ bool pool_match(const struct pool *pool, const struct manager_type *manager,
 /* The same of an example of a manager: a list counts only if the example has its attribute. */
 bool pool_match_example(const struct pool *pool, const struct manager_type *manager, const struct device *example);
 
-/* The pool that takes the device: the first by byte order of the names. NULL if none does.
- * Borrowed from pools. If ret_matches is not NULL, the names of all that do are added to it,
+/* The pool that takes the device: the first by byte order of the names, of the preferred ones if there are any.
+ * NULL if none does. Borrowed from pools. If ret_matches is not NULL, the names of all these are added to it,
  * sorted. */
 const struct pool *pool_resolve(const struct pool_list *pools,
 	const struct manager_type *manager, const struct device *device,

@@ -19,6 +19,9 @@
  * After a refusal the kubelet tries again only after 60 to 90 s. So for a cause that passes, such as
  * a device that an earlier claim still holds or a daemon that restarts, the call waits and the whole
  * goal is tried again. A later call for the same claim ends that.
+ *
+ * The kubelet asks for all claims of a pod at once, in the pod's order. Interfaces are numbered in that
+ * order, so a claim with a numbered name is planned after the earlier ones of its pod.
  */
 #include "statd/goals/requests.h"
 
@@ -45,6 +48,8 @@ struct prepare {
 	uint64_t since_ms;    /* when the call arrived */
 	struct retry alarm;
 	char *waits_for; /* why the last try failed; NULL: this is the first */
+	char *pod_uid;   /* NULL: its claim was not read yet */
+	bool is_behind;  /* it waits for an earlier claim */
 	/* of one try */
 	struct prepare_try {
 		struct claim claim;
@@ -54,7 +59,8 @@ struct prepare {
 		struct strlist holders; /* keys of rows that are in its way */
 		size_t n_new;
 		bool has_stale; /* it has freed or detached devices that it may no longer have */
-		bool is_planned;   /* nothing is stale any more */
+		bool is_planned; /* nothing is stale any more */
+		bool has_rows;
 		bool is_announced; /* to draplugind */
 		bool is_marked;    /* the claim's pods */
 		bool owes_status;  /* the claim's status is in the queue, but not its content */
@@ -75,12 +81,61 @@ static void try_fini(struct prepare_try *try)
 	*try = (struct prepare_try){0};
 }
 
+/* --- the order of a pod's claims ---------------------------------------------------------- */
+
+/* Of the next claim, in the order of their arrival: the prepare that runs, or waits for another try. */
+static struct prepare *next_prepare(const struct prepare *p, const struct node_claim **at)
+{
+	for (*at = *at ? (*at)->hh.next : p->goal.s->goals.claims; *at; *at = (*at)->hh.next) {
+		struct goal *g = (*at)->queue ? (*at)->queue->goal : (*at)->request;
+
+		if (g && g->type == p->goal.type)
+			return prepare_of(g);
+	}
+	return NULL;
+}
+
+static bool may_be_of_pod(const struct prepare *other, const struct prepare *p)
+{
+	if (other->pod_uid)
+		return str_equal(other->pod_uid, p->pod_uid);
+	return other->try.read_ms && str_equal(other->ref.namespace, p->ref.namespace);
+}
+
+static bool must_wait(const struct prepare *p)
+{
+	const struct node_claim *at = NULL;
+	const struct prepare *other;
+	bool is_numbered = false;
+
+	ARRAY_FOR_EACH (const struct plan_item, item, p->try.plan.items, p->try.plan.n_items)
+		is_numbered |= item->name_pattern != NULL;
+	while (is_numbered && (other = next_prepare(p, &at)) && other != p)
+		if (!other->try.has_rows && may_be_of_pod(other, p))
+			return true;
+	return false;
+}
+
+static void wake_later_ones(const struct prepare *p)
+{
+	const struct node_claim *at = NULL;
+	struct prepare *other;
+
+	while ((other = next_prepare(p, &at)))
+		if (other != p && other->is_behind) {
+			other->is_behind = false;
+			goal_pause(&other->goal, 0);
+		}
+}
+
 static void prepare_free(struct prepare *p)
 {
+	wake_later_ones(p);
 	(void)retry_cancel(&p->goal.s->goals.retries, &p->alarm);
 	goal_fini(&p->goal);
 	try_fini(&p->try);
 	free(p->waits_for);
+	free(p->pod_uid);
 	free(p->ref.namespace);
 	free(p->ref.name);
 	free(p->ref.uid);
@@ -191,6 +246,13 @@ static bool choose_stale(struct prepare *p)
 	return g->allocations.n > 0;
 }
 
+static const char *first_pod(const struct claim *claim)
+{
+	return claim->status && claim->status->reserved_for.n > 0
+		       ? claim->status->reserved_for.v[0].uid
+		       : "";
+}
+
 static void choose(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
@@ -198,6 +260,10 @@ static void choose(struct goal *g)
 	struct err err;
 	const int rc = make_plan(p, &err);
 
+	if (!p->pod_uid) {
+		p->pod_uid = xstrdup(first_pod(&try->claim));
+		wake_later_ones(p);
+	}
 	goal_drop_allocations(g);
 	if (choose_stale(p)) {
 		try->has_stale = true;
@@ -205,6 +271,12 @@ static void choose(struct goal *g)
 		return;
 	}
 	try->is_planned = true;
+	if (rc == 0 && must_wait(p)) {
+		p->is_behind = true;
+		g->due |= DUE(STEP_CHOOSE);
+		goal_wait(g);
+		return;
+	}
 	if (rc == 0 && !try->pod && plan_names_ports(&try->plan)) {
 		g->due |= DUE(STEP_CHOOSE);
 		goal_wait(g);
@@ -223,6 +295,8 @@ static void choose(struct goal *g)
 		return;
 	}
 	try->n_new = prepare_rows_put(g, &try->plan);
+	try->has_rows = true;
+	wake_later_ones(p);
 	g->due |= DUE(STEP_COMMIT);
 }
 
@@ -484,6 +558,7 @@ static void try_later(struct prepare *p, const struct err *why, uint64_t left_ms
 	}
 	str_replace(&p->waits_for, why->message);
 	try_fini(&p->try);
+	wake_later_ones(p);
 	goal_reset(g, FIRST_STEPS);
 	retry_later(&g->s->goals.retries, &g->retry, PEER_NONE, left_ms);
 }
@@ -536,7 +611,10 @@ static void on_alarm(struct retry *alarm)
 	struct prepare *p = container_of(alarm, struct prepare, alarm);
 	cleanup_free char *what = goal_describe(&p->goal), *note = NULL;
 
-	if (p->waits_for)
+	if (p->is_behind)
+		note = xstrdup("the claim waits for an earlier one of its pod, whose "
+			       "interfaces get the lower numbers");
+	else if (p->waits_for)
 		note = xasprintf("the claim cannot be prepared yet: %s", p->waits_for);
 	else
 		note = xasprintf("the claim is being prepared; waiting for %s", what);

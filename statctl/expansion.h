@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The objects that the networks of a valid configuration stand for. */
+
+#include <jansson.h>
+
+/* Adds a DeviceClass for each network, by its name; k8s/templates/networks.yaml makes the same. */
+void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver);
+/* A NodeConfig or ClusterConfig in the long form, the caller's. node_config: what a node gets of it. */
+json_t *expand_object(const json_t *object, const json_t *node_config);

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The fields of a network, and what one network cannot have together. */
+#include <string.h>
+
+#include "common/record/check.h"
+#include "statd/config/networks.h"
+#include "statd/config/pool.h"
+
+#define MAX_NAME                                                                               \
+	40 /* with a number it is the name of a device, and with the driver's of a class */
+#define MAX_PARENT 127
+#define MAX_COUNT  4096
+
+static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
+	[NETWORK_IPVLAN] = "ipvlan",
+	[NETWORK_SRIOV] = "sriov",
+	[NETWORK_NIC] = "nic",
+	NULL};
+
+static bool parse_range(const char *text, char **ret_first, char **ret_last)
+{
+	const char *dash = strchr(text, '-');
+	struct err why;
+
+	*ret_first = xmemdup0(text, strcspn(text, " -"));
+	*ret_last = xstrdup(dash ? dash + 1 + strspn(dash + 1, " ") : "");
+	return dash &&
+	       strspn(text + strlen(*ret_first), " ") + strlen(*ret_first) ==
+		       (size_t)(dash - text) &&
+	       check_ip_address(*ret_first, &why) == 0 &&
+	       check_ip_address(*ret_last, &why) == 0;
+}
+
+static int check_range(const struct network *n, struct err *err)
+{
+	cleanup_free char *first = NULL, *last = NULL;
+	struct err why;
+
+	if (!n->subnet && (n->range || n->gateway))
+		return err_set(err, ERR_INVALID, "%s: needs subnet, like 192.168.1.0/24",
+			n->range ? "range" : "gateway");
+	if (n->range && !parse_range(n->range, &first, &last))
+		return err_set(err, ERR_INVALID,
+			"range: must be a first and a last address, like "
+			"192.168.1.200-192.168.1.250");
+	if (!n->subnet || rec_address_range.check(&(struct address_range){.subnet = n->subnet,
+							  .first = first,
+							  .last = last,
+							  .gateway = n->gateway},
+				  &why) == 0)
+		return 0;
+	if (!str_has_prefix(why.message, "range"))
+		return err_set(err, ERR_INVALID, "%s", why.message);
+	return err_set(err, ERR_INVALID, "range%s",
+		strstr(why.message, "is before") ? ": its last address is before its first"
+						 : strchr(why.message, ':'));
+}
+
+static int check_addresses(const struct network *n, struct err *err)
+{
+	const struct address_pool *a = &n->addresses;
+	const char *ranges = n->subnet     ? "subnet"
+			     : a->ranges.n ? "ranges"
+					   : NULL,
+		   *source = NULL;
+	const char *const sources[] = {ranges, n->dhcp.v ? "dhcp" : NULL,
+		a->ipam ? "ipam" : NULL, n->address_pool ? "addressPool" : NULL};
+	const char *const settings[] = {a->routes.n ? "routes" : NULL,
+		a->conflict_detection.set ? "conflictDetection" : NULL,
+		a->node_local.set ? "nodeLocal" : NULL,
+		a->per_node.set ? "addressesPerNode" : NULL,
+		a->reconciler_disabled.set ? "reconcilerDisabled" : NULL};
+
+	for (size_t i = 0; i < ARRAY_SIZE(sources); i++) {
+		if (source && sources[i])
+			return err_set(err, ERR_INVALID,
+				"%s: the network has its addresses from %s already: remove one "
+				"of them",
+				sources[i], source);
+		source = source ? source : sources[i];
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(settings) && (!source || n->address_pool); i++)
+		if (settings[i])
+			return err_set(err, ERR_INVALID,
+				"%s: needs subnet, ranges, dhcp or ipam%s", settings[i],
+				i == 0 ? "; other routes belong into parameters" : "");
+	return check_range(n, err);
+}
+
+static int check_parameters(const struct network *n, struct err *err)
+{
+	static const unsigned kinds[] = {[NETWORK_MACVLAN] = KIND_CHILD,
+		[NETWORK_IPVLAN] = KIND_CHILD,
+		[NETWORK_SRIOV] = KIND_VF | KIND_VFIO_VF,
+		[NETWORK_NIC] = KIND_NIC | KIND_VFIO_NIC};
+	const struct device_config *c = n->parameters;
+	cleanup_free char *subject =
+		xasprintf("a device of the type %s", type_names[n->type.v]);
+
+	if (!c)
+		return 0;
+	if (c->vlan.set || (c->vf && c->vf->vlan.set))
+		return err_set(err, ERR_INVALID,
+			"parameters.vlan: write it beside the network's name");
+	if (config_driver(c) && (n->subnet || n->addresses.ranges.n || n->dhcp.v ||
+					n->addresses.ipam || n->address_pool))
+		return err_set(err, ERR_INVALID,
+			"parameters.driver: a device on %s has no interface for the network's "
+			"addresses: remove them",
+			c->driver);
+	return parameters_fit(c, kinds[n->type.v], subject, err);
+}
+
+static int check_network(const void *rec, struct err *err)
+{
+	const struct network *n = rec;
+	const char *type = type_names[n->type.v];
+
+	if (n->type.v >= NETWORK_SRIOV && !n->parent)
+		return err_set(err, ERR_INVALID,
+			"parent: is missing: the type %s needs the name of an adapter, a "
+			"pattern like ens2f*, or a MAC address",
+			type);
+	if (n->type.v >= NETWORK_SRIOV && (n->mode || n->host_access.set))
+		return err_set(err, ERR_INVALID, "%s: is for macvlan%s, and the type is %s",
+			n->mode ? "mode" : "hostAccess", n->mode ? " and ipvlan" : "", type);
+	if (n->type.v == NETWORK_NIC && (n->vlan.set || n->count.set))
+		return err_set(err, ERR_INVALID,
+			"%s: is not for the type nic, of which a pod gets a whole adapter",
+			n->vlan.set ? "vlan" : "count");
+	return check_addresses(n, err) < 0 ? -1 : check_parameters(n, err);
+}
+
+static int check_parent(const char *text, struct err *err)
+{
+	if (*text && !strpbrk(text, " \t\n/#"))
+		return 0;
+	return err_set(
+		err, ERR_INVALID, "must be one name, a pattern like ens2f*, or a MAC address");
+}
+
+RECORD(rec_network, struct network, "a network", check_network,
+	"devices, addresses and settings that pods get by one name",
+	REC_STR(struct network, name, "name", REC_REQUIRED, MAX_NAME, check_dns_label,
+		"unique name, also of its pool and its address pool"),
+	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type, type_names,
+		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a "
+		"whole adapter"),
+	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
+		"the node's interface: a name, a pattern or a MAC address. Default for macvlan "
+		"and ipvlan: that of the default route"),
+	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
+		"VLAN of all its pods; unset: none"),
+	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
+		"devices on a node, by default 64; with sriov the VFs of each adapter, by "
+		"default those that it has, or 8"),
+	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
+		"subnet of the pods' addresses, such as 192.168.1.0/24"),
+	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,
+		"first and last address for pods, such as 192.168.1.200-192.168.1.250; unset: "
+		"the whole subnet"),
+	REC_STR(struct network, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
+		"address of the router, for routes that name none"),
+	REC_RECS(struct network, addresses.ranges, "ranges", REC_OPTIONAL, MAX_RANGES - 1,
+		struct address_range, &rec_address_range,
+		"further ranges, such as one of IPv6 or one for a StatefulSet"),
+	REC_BOOL(struct network, dhcp, "dhcp", REC_OPTIONAL,
+		"addresses come from the network's DHCP server, which learns the pod's name"),
+	REC_PACKED(struct network, addresses.ipam, "ipam", REC_OPTIONAL,
+		"addresses come from an IPAM plugin of CNI: its type and settings"),
+	REC_STR(struct network, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
+		"addresses come from this entry of addressPools, or from this other network"),
+	REC_RECS(struct network, addresses.routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,
+		struct route_option, &rec_route_option,
+		"routes for pods whose claims ask for no routes"),
+	REC_BOOL(struct network, addresses.conflict_detection, "conflictDetection",
+		REC_OPTIONAL,
+		"whether other hosts are asked for an address before a pod gets it; unset: if "
+		"it is in a subnet of the node"),
+	REC_BOOL(struct network, addresses.node_local, "nodeLocal", REC_OPTIONAL,
+		"each node has a network of its own, so all nodes get the same ranges"),
+	REC_INT(struct network, addresses.per_node, "addressesPerNode", REC_OPTIONAL, 1,
+		MAX_PER_NODE,
+		"addresses of each family for a node; unset: as many as it needs"),
+	REC_BOOL(struct network, addresses.reconciler_disabled, "reconcilerDisabled",
+		REC_OPTIONAL,
+		"required for the plugin whereabouts: its reconciler does not run"),
+	REC_STR(struct network, mode, "mode", REC_OPTIONAL, 0, NULL,
+		"mode of macvlan or ipvlan; default bridge or l2"),
+	REC_BOOL(struct network, host_access, "hostAccess", REC_OPTIONAL,
+		"the node reaches its macvlan pods by their addresses; default false"),
+	REC_SUB(struct network, parameters, "parameters", REC_OPTIONAL, struct device_config,
+		&rec_parameters,
+		"parameters as a claim has them, for the claims and classes that do not set "
+		"them"),
+	REC_RECS(struct network, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit,
+		&rec_limit, "what claims may do with the devices, as in a pool"),
+	REC_STR(struct network, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, NULL,
+		"RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi"),
+	REC_STR(struct network, resource_name, "resourceName", REC_OPTIONAL, 0,
+		check_resource_name,
+		"a resource like vendor.com/name, for the PCIDEVICE variables of containers"));

@@ -1,0 +1,364 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each part that a network becomes is decoded once by the table of the long form, under the network's
+ * path. So the long form's checks need no copy here, and their messages name what the user wrote.
+ *
+ * This is the one file of statd that knows managers by their sections, since it writes them.
+ */
+#include "statd/config/networks.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "common/kube/network_addresses.h"
+#include "common/record/json_member.h"
+#include "statd/config/pool.h"
+
+#define DEFAULT_CHILDREN 64
+#define NODE_CHILDREN    4096 /* the most that a node offers */
+#define DEFAULT_VFS      8
+#define DEFAULT_ROUTE    "@default"
+#define NUMBERED         "net%d"
+
+struct expansion {
+	struct rec_source source; /* with the network's line for what is made of it */
+	const struct rec_source *of_file;
+	json_t *spec;
+	json_t *pools, *address_pools; /* name -> the path of what has it */
+	json_t *parents;   /* of adapters -> the entry of the network that was first */
+	json_t *n_sharing; /* the same -> the number of networks of VFs */
+	json_t *n_taken;   /* the same -> the VFs of earlier networks */
+	int64_t default_children;
+	/* the network that is being expanded */
+	const struct network *network;
+	const json_t *written;
+	char path[sizeof("spec.networks[18446744073709551615]")];
+	struct err *err;
+};
+
+/* --- mistakes ----------------------------------------------------------------------------- */
+
+static unsigned line_of(const struct rec_source *source, const json_t *node)
+{
+	const struct expansion *x = (const void *)source;
+	const unsigned line = x->of_file->line(x->of_file, node);
+
+	return line ? line : x->of_file->line(x->of_file, x->written);
+}
+
+__attribute__((format(printf, 3, 4))) static int refuse(
+	const struct expansion *x, const char *field, const char *fmt, ...)
+{
+	const unsigned line =
+		x->of_file ? line_of(&x->source, json_object_get(x->written, field)) : 0;
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)err_vset(x->err, ERR_INVALID, fmt, ap);
+	va_end(ap);
+	(void)err_wrap(x->err, "%s.%s", x->path, field);
+	if (x->of_file)
+		(void)(line ? err_wrap(x->err, "%s:%u", x->source.name, line)
+			    : err_wrap(x->err, "%s", x->source.name));
+	if (x->source.mistakes)
+		strlist_add(x->source.mistakes, x->err->message);
+	return -1;
+}
+
+/* Appends a part to the list with this name, which may be the user's and is not changed. Takes part. */
+static int add_part(const struct expansion *x, json_t *to, const char *list,
+	const struct rec_desc *desc, json_t *part)
+{
+	cleanup_free void *decoded = xcalloc(1, desc->size);
+	const int rc = rec_decode(desc, part, REC_STRICT, x->path,
+		x->of_file ? &x->source : NULL, decoded, x->err);
+
+	rec_fini(desc, decoded);
+	(void)json_array_append_new(json_object_get(to, list), part);
+	return rc;
+}
+
+/* Replaces a member by a copy that may be changed, and returns that. Takes empty. */
+static json_t *own_member(json_t *object, const char *name, json_t *empty)
+{
+	json_t *given = json_object_get(object, name);
+	const bool is_given = given && !json_is_null(given);
+
+	(void)json_object_set_new(
+		object, name, is_given ? json_copy(given) : json_incref(empty));
+	json_decref(empty);
+	return json_object_get(object, name);
+}
+
+/* --- devices ------------------------------------------------------------------------------ */
+
+static const char *manager_of(const struct network *n)
+{
+	return n->type.v >= NETWORK_SRIOV ? "sr-iov" : "macvlan";
+}
+
+static const struct rec_desc *iface_table(const struct manager_type *manager)
+{
+	size_t i = 0;
+
+	while (strcmp(rec_field_at(manager->config, i)->name, "ifaces") != 0)
+		i++;
+	return rec_field_at(manager->config, i)->sub;
+}
+
+static int add_children(const struct expansion *x, json_t *section,
+	const struct rec_desc *table, json_t *filter)
+{
+	const struct network *n = x->network;
+	json_t *iface = json_pack("{ss ss ss sI}", "group", n->name, "parentIfName",
+		n->parent ? n->parent : DEFAULT_ROUTE, "type",
+		n->type.v == NETWORK_IPVLAN ? "ipvlan" : "macvlan", "count",
+		(json_int_t)(n->count.set                     ? n->count.v
+			     : str_equal(n->mode, "passthru") ? 1
+							      : x->default_children));
+
+	json_copy_member(iface, x->written, "vlan");
+	json_copy_member(iface, x->written, "mode");
+	json_copy_member(iface, x->written, "hostAccess");
+	(void)json_object_set_new(filter, "groups", json_pack("[s]", n->name));
+	return add_part(x, section, "ifaces", table, iface);
+}
+
+/* Several networks on one adapter get its VFs one after the other. An entry of the long form for the
+ * same adapter decides how many there are. */
+static int add_functions(const struct expansion *x, json_t *section,
+	const struct rec_desc *table, json_t *filter)
+{
+	const struct network *n = x->network;
+	const json_int_t first = json_integer_value(json_object_get(x->n_taken, n->parent));
+	const json_int_t end = first + (n->count.set ? n->count.v : DEFAULT_VFS);
+	json_t *iface = json_object_get(x->parents, n->parent);
+
+	(void)json_object_set_new(x->n_taken, n->parent, json_integer(end));
+	if (n->count.set || json_integer_value(json_object_get(x->n_sharing, n->parent)) > 1)
+		(void)json_object_set_new(filter, "pfNames",
+			json_pack("[o]", json_sprintf("%s#%" JSON_INTEGER_FORMAT
+						      "-%" JSON_INTEGER_FORMAT,
+						 n->parent, first, end - 1)));
+	else
+		(void)json_object_set_new(filter, "pfNames", json_pack("[s]", n->parent));
+	if (iface) {
+		(void)json_object_set_new(iface, "vfCount", json_integer(end));
+		return 0;
+	}
+	iface = json_pack("{ss sI sb}", "ifName", n->parent, "vfCount", end, "bringUp", true);
+	(void)json_object_set(x->parents, n->parent, iface);
+	return add_part(x, section, "ifaces", table, iface);
+}
+
+static int add_adapters(const struct expansion *x, json_t *section, json_t *filter)
+{
+	const char *parent = x->network->parent;
+	const bool is_pci = strchr(parent, ':') && strcspn(parent, ":") == strlen("0000");
+	cleanup_free char *key = xasprintf("nic %s", parent);
+
+	if (json_object_get(x->parents, key))
+		return refuse(x, "parent", "network %s has these adapters already",
+			text_at(x->parents, key));
+	(void)json_object_set_new(x->parents, key, json_string(x->network->name));
+	(void)json_array_append_new(
+		own_member(section, "nics", json_array()), json_string(parent));
+	(void)json_object_set_new(
+		filter, is_pci ? "pciAddrs" : "ifNames", json_pack("[s]", parent));
+	return 0;
+}
+
+static int add_devices(const struct expansion *x, json_t *filter)
+{
+	const struct manager_type *manager = manager_type_parse(manager_of(x->network));
+	json_t *section = json_object_get(
+		json_object_get(x->spec, "deviceManagerConfigs"), manager->section);
+
+	if (!json_is_true(json_object_get(section, "enabled")))
+		return refuse(x, "type",
+			"needs the manager that deviceManagerConfigs.%s turns off: set "
+			"\"enabled: true\" there, or remove that section",
+			manager->section);
+	(void)json_object_set_new(filter, "deviceManagers", json_pack("[s]", manager->name));
+	if (x->network->type.v == NETWORK_NIC)
+		return add_adapters(x, section, filter);
+	return (x->network->type.v == NETWORK_SRIOV ? add_functions : add_children)(
+		x, section, iface_table(manager), filter);
+}
+
+/* --- pools -------------------------------------------------------------------------------- */
+
+/* A whole adapter keeps its MAC address, which may be the only one that a cloud lets through. */
+static json_t *parameters_of(const struct expansion *x, const char *address_pool)
+{
+	const struct network *n = x->network;
+	const struct interface_options *given = config_interface(n->parameters);
+	json_auto_t *holder = json_object();
+	json_t *parameters, *interface;
+
+	json_copy_member(holder, x->written, "parameters");
+	parameters = own_member(holder, "parameters", json_object());
+	interface = own_member(parameters, "interface", json_object());
+	if (!n->parameters ||
+		(!n->parameters->pod_if_name && !given->name && !config_driver(n->parameters)))
+		(void)json_object_set_new(parameters, "podIfName", json_string(NUMBERED));
+	if ((n->type.v == NETWORK_MACVLAN || n->type.v == NETWORK_SRIOV) &&
+		!config_mac(n->parameters) && !json_object_get(interface, "stableMAC"))
+		(void)json_object_set_new(interface, "stableMAC", json_true());
+	if (address_pool && !given->address_pool)
+		(void)json_object_set_new(interface, "addressPool", json_string(address_pool));
+	if (n->type.v == NETWORK_SRIOV)
+		json_copy_member(parameters, x->written, "vlan");
+	if (json_object_size(interface) == 0)
+		(void)json_object_del(parameters, "interface");
+	return json_incref(parameters);
+}
+
+static int add_pool(const struct expansion *x, json_t *filter, const char *address_pool)
+{
+	static const char *const as_written[] = {"limits", "memlockLimit", "resourceName"};
+	const struct network *n = x->network;
+	json_t *pool = json_pack("{ss sO sb so}", "name", n->name, "filter", filter,
+		"preferred", true, "parameters", parameters_of(x, address_pool));
+
+	for (size_t i = 0; i < ARRAY_SIZE(as_written); i++)
+		json_copy_member(pool, x->written, as_written[i]);
+	if (n->type.v == NETWORK_NIC)
+		(void)json_object_set_new(pool, "offer", json_pack("[s]", "nics"));
+	if (config_driver(n->parameters))
+		(void)json_object_set_new(
+			pool, "allowedDrivers", json_pack("[s]", DRIVER_VFIO));
+	return add_part(x, x->spec, "pools", &rec_pool, pool);
+}
+
+/* --- networks ----------------------------------------------------------------------------- */
+
+static int take_name(const struct expansion *x, json_t *names)
+{
+	const char *name = x->network->name;
+
+	if (json_object_get(names, name))
+		return refuse(x, "name", "%s is also the name of %s: rename one of them", name,
+			text_at(names, name));
+	(void)json_object_set_new(names, name, json_string(x->path));
+	return 0;
+}
+
+static int expand(const struct expansion *x)
+{
+	json_auto_t *addresses = network_address_pool(x->written), *filter = json_object();
+
+	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0)
+		return -1;
+	if (addresses && (take_name(x, x->address_pools) < 0 ||
+				 add_part(x, x->spec, "addressPools", &rec_address_pool,
+					 json_incref(addresses)) < 0))
+		return -1;
+	return add_pool(x, filter, addresses ? x->network->name : x->network->address_pool);
+}
+
+static int check_references(const struct expansion *x)
+{
+	const struct network *n = x->network;
+	const char *name = n->address_pool ? n->address_pool
+					   : config_interface(n->parameters)->address_pool;
+
+	if (name && !json_object_get(x->address_pools, name))
+		return refuse(x, n->address_pool ? "addressPool" : "parameters",
+			"no address pool, and no network with addresses, has the name \"%s\"",
+			name);
+	LIST_FOR_EACH (const struct limit, limit, &n->limits)
+		for (size_t i = 0; i < limit->address_pools.n; i++)
+			if (!json_object_get(x->address_pools, limit->address_pools.v[i]))
+				return refuse(x, "limits",
+					"no address pool, and no network with addresses, has "
+					"the name \"%s\"",
+					limit->address_pools.v[i]);
+	return 0;
+}
+
+static json_t *names_in(json_t *spec, const char *list)
+{
+	json_t *names = json_object(), *entries = own_member(spec, list, json_array());
+
+	JSON_FOR_EACH_AT (i, entry, entries)
+		(void)json_object_set_new(
+			names, text_at(entry, "name"), json_sprintf("spec.%s[%zu]", list, i));
+	return names;
+}
+
+/* Gives the spec sections of its own for the networks' managers, and shares out the node's children. */
+static void prepare(struct expansion *x, const struct network_list *networks)
+{
+	json_t *sections = own_member(x->spec, "deviceManagerConfigs", json_object());
+	json_auto_t *owned = json_object();
+	int64_t left = NODE_CHILDREN, n_default = 0;
+
+	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "macvlan"), "ifaces"))
+		left -= json_integer_value(json_object_get(iface, "count"));
+	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "sriov"), "ifaces"))
+		(void)json_object_set_new(x->parents, text_at(iface, "ifName"), json_object());
+	LIST_FOR_EACH (const struct network, n, networks) {
+		const char *section = manager_type_parse(manager_of(n))->section;
+
+		if (!json_object_get(owned, section))
+			(void)json_object_set(owned, section,
+				own_member(own_member(sections, section,
+						   json_pack("{sb}", "enabled", true)),
+					"ifaces", json_array()));
+		if (n->type.v == NETWORK_SRIOV)
+			(void)json_object_set_new(x->n_sharing, n->parent,
+				json_integer(json_integer_value(
+						     json_object_get(x->n_sharing, n->parent)) +
+					     1));
+		if (n->type.v < NETWORK_SRIOV) {
+			left -= n->count.v;
+			n_default += !n->count.set;
+		}
+	}
+	x->default_children = MAX(MIN(left / MAX(n_default, 1), DEFAULT_CHILDREN), 1);
+}
+
+static int for_each(struct expansion *x, const json_t *spec,
+	const struct network_list *networks, int (*step)(const struct expansion *x))
+{
+	int rc = 0;
+
+	for (size_t i = 0; i < networks->n && (rc == 0 || x->source.mistakes); i++) {
+		x->network = &networks->v[i];
+		x->written = json_array_get(json_object_get(spec, "networks"), i);
+		(void)snprintf(x->path, sizeof(x->path), "spec.networks[%zu]", i);
+		rc |= step(x);
+	}
+	return rc;
+}
+
+int networks_expand(const json_t *spec, const struct network_list *networks,
+	const struct rec_source *source, json_t **ret, struct err *err)
+{
+	json_auto_t *result = json_copy((json_t *)(uintptr_t)spec);
+	json_auto_t *pools = names_in(result, "pools"),
+		    *address_pools = names_in(result, "addressPools");
+	json_auto_t *parents = json_object(), *n_sharing = json_object(),
+		    *n_taken = json_object();
+	struct expansion x = {.of_file = source,
+		.spec = result,
+		.pools = pools,
+		.address_pools = address_pools,
+		.parents = parents,
+		.n_sharing = n_sharing,
+		.n_taken = n_taken,
+		.err = err};
+
+	if (source)
+		x.source = (struct rec_source){source->name, line_of, source->mistakes};
+	prepare(&x, networks);
+	if (for_each(&x, spec, networks, expand) < 0 ||
+		for_each(&x, spec, networks, check_references) < 0)
+		return -1;
+	(void)json_object_del(result, "networks");
+	if (json_object_size(address_pools) == 0)
+		(void)json_object_del(result, "addressPools");
+	*ret = json_incref(result);
+	return 0;
+}

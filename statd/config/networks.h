@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The shorthand spec.networks. A network stands for an entry of a manager's section, a pool and an
+ * address pool, with the defaults that most users want. Nothing after networks_expand() knows it.
+ */
+
+#include "statd/config/address_pool.h"
+#include "statd/config/limits.h"
+
+#define MAX_NETWORKS 256
+
+enum network_type { NETWORK_MACVLAN, NETWORK_IPVLAN, NETWORK_SRIOV, NETWORK_NIC };
+
+struct network {
+	char *name;
+	struct REC_ENUM_OF(enum network_type) type;
+	char *parent;
+	struct rec_int vlan, count;
+	char *subnet, *range, *gateway;
+	struct rec_bool dhcp;
+	char *address_pool;
+	struct device_config *parameters;
+	/* Only their form is checked here; the long form gets them as they were written. */
+	char *mode;
+	struct rec_bool host_access;
+	struct address_pool addresses;
+	struct limits limits;
+	char *memlock_limit, *resource_name;
+};
+extern const struct rec_desc rec_network;
+
+struct network_list {
+	struct network *v;
+	size_t n;
+};
+
+/* The long form of a spec from which these networks were decoded; the caller's. It shares nodes with
+ * spec, so their lines remain known. Mistakes are reported as rec_decode() does, at their network.
+ * source may be NULL. */
+int networks_expand(const json_t *spec, const struct network_list *networks,
+	const struct rec_source *source, json_t **ret, struct err *err);
