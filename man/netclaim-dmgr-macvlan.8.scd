@@ -164,7 +164,7 @@ not run. If netclaim is uninstalled while pods have children, it stays until the
 :  the default name of the interface
 |  _interfaceType_
 :  string
-:  macvlan, ipvlan or vlan; in a ResourceSlice what a claim gets that does not choose
+:  macvlan, ipvlan or vlan; in a ResourceSlice the default type
 |  _macvlanMode_, _ipvlanMode_
 :  string
 :  the mode, likewise

@@ -10,31 +10,7 @@ netclaim - configuration of a node, and the directory of claims
 into which it also writes. On a node of a cluster both come from the API server instead. The
 form is the same.
 
-All programs read files as kubectl does: UTF-8 or UTF-16; YAML with anchors, aliases, merge keys,
-tags, and _yes_ or _off_ as booleans; JSON, also several values in a row; several documents, empty
-ones, and lists. Objects of other kinds are passed over. In the objects that netclaim reads, three
-things are refused that kubectl takes, because they do not mean what they seem to: a key that occurs
-twice; a number like _010_, which is octal; a key _<<_ behind a key that it would replace.
-
-A file that exceeds one of these limits is refused:
-
-[[ *What*
-:[ *Limit*
-|  a file
-:  64 MiB for statctl, 4 MiB for the daemons, 64 KiB for netclaim-run
-|  objects in a file
-:  100,000
-|  an object that netclaim reads
-:  4 MiB and 64 levels
-|  any YAML
-:  256 levels
-|  what anchors and aliases stand for
-:  4 MiB more than the file's size
-
-A MAC address can be written as _02:00:00:00:00:01_, _02-00-00-00-00-01_ or _0200.0000.0001_, a PCI
-address with capitals and without the domain 0000, a PCI ID with capitals and without _0x_, and a
-driver's name with dashes or underscores. Put a PCI ID in quotes: YAML reads _0x15b3_ and _8086_ as
-numbers.
+Most configurations need only *Networks*. *FILE FORMATS* at the end has encodings, spellings and size limits.
 
 # CONFIGURATION
 
@@ -45,7 +21,7 @@ nodes, statd takes the one that *--node-name* names.
 
 Some things are valid but cannot be meant: the settings of a manager without _enabled_, a _filter_
 with nothing below it, an entry of a filter that no device can have. A node runs with them and
-reports them in its log and in *statctl status*; *statctl check* refuses them.
+reports them in its log and in *statctl status*; *statctl check* warns of them.
 
 ```
 apiVersion: cilium.io/v2alpha1
@@ -53,15 +29,10 @@ kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-node-1
 spec:
-  deviceManagerConfigs:
-    dummy:
-      enabled: true
-      count: 3
-  pools:
-    - name: fast-net
-      filter:
-        deviceManagers:
-          - dummy
+  networks:
+    - name: lan
+      subnet: 192.168.1.0/24
+      range: 192.168.1.200-192.168.1.250
 ```
 
 *netclaim-statd*(8) describes under *CHANGES OF THE CONFIGURATION* how a change takes effect.
@@ -84,6 +55,9 @@ _spec.draRegistrationMaxAttempts_
 	Attempts after which *netclaim-draplugind*(8) reports the registration as failed; it
 	continues to try. The default is 10.
 
+_spec.networks_
+	Up to 256 networks for pods, a shorthand for the next three fields.
+
 _spec.deviceManagerConfigs_
 	One section per device manager. A manager is used if its section has _enabled:
 	true_; the driver is ready when all of these managers have sent their inventory.
@@ -100,6 +74,54 @@ _spec.clusterSubnets_
 
 _spec.deviceTaints_
 	The taints of devices with faults.
+
+## Networks
+
+A network stands for an entry of a manager's section, a preferred pool and an address pool, which
+all have its name. *statctl check --expand* prints them, and _docs/networks.md_ has examples.
+
+_name_
+	Up to 40 small letters, digits and dashes. No other network or pool may have it, nor an address
+	pool if the network has addresses of its own.
+
+_type_
+	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
+
+_parent_
+	An interface of the node by its name, a pattern or its MAC address; for _nic_ also a PCI
+	address or a pattern of one. For _macvlan_ and _ipvlan_ exactly one must match, and the default
+	is the interface of the default route. The other types need it, and take all that match.
+
+_vlan_
+	The VLAN of its pods, from 1 to 4094. Not for _nic_.
+
+_count_
+	The number of devices on a node. The default is 64, or an equal share of what a node has left of
+	4096. For _sriov_ it is the number of VFs of each adapter; networks with the same _parent_ get
+	them in their order, by default 8 each, and one that is alone gets all. An adapter without VFs
+	gets so many, and is brought up. Not for _nic_.
+
+_mode_, _hostAccess_
+	As for the manager _macvlan_.
+
+_subnet_, _range_, _gateway_
+	Addresses from this subnet; _range_ is a first and a last one, with a dash between them. Without
+	_range_ pods get any address of the subnet but the gateway's.
+
+_ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _reconcilerDisabled_
+	As in an address pool. _ranges_ can stand beside _subnet_, and are used first.
+
+_dhcp_
+	With _true_, addresses come from a DHCP server, which learns the pod's name.
+
+_addressPool_
+	Addresses come from this address pool, or from this other network. The operator writes it
+	instead of ranges, which it moves to _addressPools_ to divide them.
+
+_parameters_, _limits_, _memlockLimit_, _resourceName_
+	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
+	addresses and VLAN, and for _macvlan_ and _sriov_ _interface.stableMAC_. _driver: vfio-pci_ there
+	also allows that driver.
 
 ## Device managers
 
@@ -128,8 +150,8 @@ _rxQueue_
 ## Pools
 
 A pool has a _name_ of at most 64 characters, without a slash, and a _filter_. A device
-belongs to the first pool, in alphabetical order, whose filter matches it; a device that
-several filters match is logged. A device in no pool is not offered. While a device has an
+belongs to the first pool whose filter matches it: first come those with _preferred: true_, then
+the others, each in alphabetical order. A device that several of one rank match is logged. A device in no pool is not offered. While a device has an
 allocation it stays in the pool from which it was prepared, whatever the filters say.
 
 A filter has any of these lists. A device matches if each list that is not empty contains
@@ -213,6 +235,11 @@ _memlockLimit_
 	RLIMIT\_MEMLOCK of the containers that have a device of the pool: _unlimited_, or a quantity
 	from _8Mi_ on. Of several limits, also the container's own, the highest applies.
 	*netclaim-nrihookd*(8) sets it.
+
+_parameters_
+	Defaults for the *Parameters* of its devices, below those of class and claim. Their names are
+	case-sensitive here. A class or claim that sets addresses, an address pool or _addressing_ gets
+	none of these three from the pool.
 
 _limits_
 	What claims may do with the pool's devices, see *Limits*.
@@ -533,7 +560,9 @@ _apiVersion_, _kind_
 _podIfName_
 	The name of the interface in the pod: 1 to 15 letters, digits, dots, dashes and
 	underscores; not _lo_, _all_ or _default_, and not beginning with _cilium\__. The
-	default is the device's own name.
+	default is the device's own name. One _%d_ in it stands for the lowest number from 1 with which
+	no other device of the pod's claims has the name, so _net%d_ gives _net1_ and _net2_. Devices are
+	numbered in the order of the pod's claims and of their requests; a bond gets one number.
 
 _ipv4Addr_, _ipv6Addr_
 	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.
@@ -1020,6 +1049,34 @@ _networkData_
 	link-local addresses.
 	Each member of a bond has those of the bond, without _hardwareAddress_ if
 	_failOverMac_ is 1.
+
+# FILE FORMATS
+
+All programs read files as kubectl does: UTF-8 or UTF-16; YAML with anchors, aliases, merge keys,
+tags, and _yes_ or _off_ as booleans; JSON, also several values in a row; several documents, empty
+ones, and lists. Objects of other kinds are passed over. In the objects that netclaim reads, three
+things are refused that kubectl takes, because they do not mean what they seem to: a key that occurs
+twice; a number like _010_, which is octal; a merge key that would override an earlier key.
+
+A file that exceeds one of these limits is refused:
+
+[[ *What*
+:[ *Limit*
+|  a file
+:  64 MiB for statctl, 4 MiB for the daemons, 64 KiB for netclaim-run
+|  objects in a file
+:  100,000
+|  an object that netclaim reads
+:  4 MiB and 64 levels
+|  any YAML
+:  256 levels
+|  what anchors and aliases stand for
+:  4 MiB more than the file's size
+
+A MAC address can be written as _02:00:00:00:00:01_, _02-00-00-00-00-01_ or _0200.0000.0001_, a PCI
+address with capitals and without the domain 0000, a PCI ID with capitals and without _0x_, and a
+driver's name with dashes or underscores. Put a PCI ID in quotes: YAML reads _0x15b3_ and _8086_ as
+numbers.
 
 # SEE ALSO
 

@@ -173,7 +173,7 @@ Control characters in names do not reach the terminal.
 	names the file, the line and the remedy. They go to standard error, or with *-o json* and
 	*-o yaml* into the object's list _warnings_; *--policy* alone leaves them out. The command warns of:
 
-	- a setting of a configuration that has no effect, and a pool that can take no device
+	- a setting of a configuration that has no effect, and a pool that can take no device or whose own parameters fit none
 	- address ranges that two NodeConfigs in the files share
 	- a DeviceClass that selects a pool which no configuration in the files has
 	- parameters that only a device bound to vfio-pci beforehand takes, if the pool does not ask for one
@@ -272,6 +272,10 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *--policy*
 	With *check*: print the limits of the pools as a ValidatingAdmissionPolicy and its binding, in
 	YAML or JSON; many limits make several. Nothing is printed if the files have a mistake.
+
+*--expand*
+	With *check*: print the configurations with their _networks_ in the long form, and a DeviceClass
+	for each network, in YAML or JSON. Nothing is printed if the files have a mistake.
 
 *--strict*
 	With *check*: a warning makes the exit status 1, too.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # deploy.sh REGISTRY LAYOUT 'ARCH...' [OPTION of skopeo copy]... -- [OPTION of helm upgrade]...
 #	pushes the image index in LAYOUT as REGISTRY/netclaim:VERSION, and installs or updates the chart with it
+#	and with the file that the variable VALUES names
 # deploy.sh --check REGISTRY
 #	reports what is missing for that, before minutes are spent on the build
 set -euo pipefail
@@ -17,6 +18,7 @@ if [ "$1" = --check ]; then
 	[[ $2 =~ ^[][[:alnum:].:-]+(/[a-z0-9._-]+)*/?$ ]] ||
 		fail "name a registry that the nodes can read, without a scheme: make deploy REGISTRY=registry.example.com/team"
 	command -v helm >/dev/null || fail "helm is not in PATH; version 3.14 or later is needed"
+	[ -z "${VALUES:-}" ] || helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" >/dev/null || fail "see $VALUES"
 	exit
 fi
 
@@ -35,5 +37,5 @@ trap 'rm -f "$digest"' EXIT
 
 skopeo copy --all --digestfile "$digest" "${skopeo_options[@]}" "oci:$layout:$version" "docker://$repository:$version"
 # With the digest, another build of the same version replaces the pods, and no node uses an older image that it has kept.
-helm upgrade --install netclaim "$top/k8s" --reset-then-reuse-values --set-string "image.repository=$repository" \
+helm upgrade --install netclaim "$top/k8s" --reset-then-reuse-values ${VALUES:+--values "$VALUES"} --set-string "image.repository=$repository" \
 	--set-string "image.tag=$version@$(cat "$digest")" --set "image.architectures={$(IFS=,; echo "${architectures[*]}")}" "$@"

@@ -220,10 +220,11 @@ def search_index(pages: dict[pathlib.Path, list[Section]]) -> str:
 
 
 def navigation(mans):
-    """Groups of (title, path): the table in README.md, and the manual pages."""
+    """Groups of (title, path): the tables in README.md, and the manual pages."""
     table = (ROOT / "README.md").read_text().split("\n## Documentation\n")[1].split("\n## ")[0]
-    pages = [(title, pathlib.Path(target)) for title, target in re.findall(r"^\| " + MARKDOWN_LINK, table, re.MULTILINE)]
-    return {"": pages, "Manual pages": [(man_title(man), pathlib.Path(f"man/{man.name}.scd")) for man in mans]}
+    groups = {heading: [(title, pathlib.Path(target)) for title, target in re.findall(r"^\| " + MARKDOWN_LINK, rows, re.MULTILINE)]
+              for heading, rows in re.findall(r"^\| (.+) \| \|\n((?:\|.*\n)+)", table, re.MULTILINE)}
+    return {**groups, "Manual pages": [(man_title(man), pathlib.Path(f"man/{man.name}.scd")) for man in mans]}
 
 
 def render_navigation(groups, path):

@@ -77,6 +77,7 @@ def seconds_to_run(cluster, case, count):
 
 def main(many, bursts):
     import demo
+    import lan_pods
     from local_cluster import LocalCluster
 
     with contextlib.redirect_stdout(sys.stderr):
@@ -84,6 +85,7 @@ def main(many, bursts):
     measured = {count: {case: [] for case in CASES} for count in (1, many)}
     with LocalCluster(lambda _: None) as cluster:
         demo.show(cluster, lambda _: None)
+        lan_pods.create_template(cluster)
         for _ in range(bursts):
             for case in CASES:
                 with plugin_chained(cluster) if case == PLUGIN else contextlib.nullcontext():

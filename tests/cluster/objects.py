@@ -96,6 +96,8 @@ class Objects(Client):
         namespace = pod["metadata"]["namespace"]
         entries = [*pod["spec"].get("resourceClaims", ()), *(pod["status"].get("resourceClaimStatuses") or ())]
         names = {entry["name"]: entry["resourceClaimName"] for entry in entries if entry.get("resourceClaimName")}
+        if extended := pod["status"].get("extendedResourceClaimStatus"):
+            names[""] = extended["resourceClaimName"]
         return {entry: self.claim(namespace, name) for entry, name in names.items()}
 
     def claim(self, namespace, name):

@@ -130,6 +130,25 @@ def test_values():
     assert pod["tolerations"] == [] and pod["nodeSelector"] == {"network": "fast"}
 
 
+def test_networks(cluster, tmp_path):
+    """The chart turns on what they need, and its classes are those that statctl prints."""
+    networks = [{"name": "lan", "dhcp": True}, {"name": "1", "type": "sriov", "parent": "ens2f*", "vlan": 20, "parameters": {"interface": {"mtu": 9000}}}]
+    values = {"networks": networks, "templateNamespaces": ["default"], "managers": {"sriov": False}, "nodeConfig": {"clusterSubnets": ["10.244.0.0/16"]}}
+    (tmp_path / "values.json").write_text(json.dumps(values))
+    objects = rendered("--values", tmp_path / "values.json")
+    of_kind = {kind: [o for o in objects.values() if o["kind"] == kind] for kind in {o["kind"] for o in objects.values()}}
+    assert {"dmgr-sriov", "ipam-dhcp"} <= set(containers(objects)) and "ipam-cni" not in containers(objects) and of_kind["Deployment"]
+    [config] = of_kind["CiliumNetworkDriverClusterConfig"]
+    assert config["spec"]["spec"]["networks"] == networks and config["spec"]["spec"]["clusterSubnets"]
+    text = "\n".join(map(json.dumps, [config, *of_kind["ResourceClaimTemplate"]]))
+    printed = subprocess.check_output([BUILD / "statctl", "check", "--strict", "--expand", "-o", "json", "-"], input=text, text=True)
+    assert json.loads(printed)["items"][1:] == of_kind["DeviceClass"]
+    install_operator(cluster)
+    for found in config, json.loads(printed)["items"][0]:
+        stored = cluster.ok("POST", "/apis/cilium.io/v2alpha1/ciliumnetworkdriverclusterconfigs?dryRun=All&fieldValidation=Strict", found)
+        assert stored["spec"]["spec"] | found["spec"]["spec"] == stored["spec"]["spec"]
+
+
 def pods(*options):
     """Name -> spec, of all that the chart can start."""
     objects = rendered("--skip-tests=false", "--set", "operator.enabled=true", *options)

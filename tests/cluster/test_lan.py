@@ -4,7 +4,8 @@
 import pytest
 
 from cluster_netclaim import ClusterNetclaim
-from operator_netclaim import OperatorNetclaim
+from operator_netclaim import CLUSTER_CONFIGS, OperatorNetclaim
+from procs import wait_for
 from world import HOST, LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
 
 ONE_VERSION = True
@@ -72,3 +73,38 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     world.node.ip(f"link set {UPLINK} up")
     assert node.wait_event("DeviceRepaired")["regarding"]["name"] == "web"
     assert "inet 192.0.2.3/24" in pod.ip("address show net1")
+
+
+def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
+    """The operator divides its range. Without its configuration the node still frees the device."""
+    (rundir / "node").mkdir()
+    node = ClusterNetclaim(procs, rundir / "node", cluster)
+    network = {
+        "name": "lan",
+        "count": 1,
+        "subnet": LAN_SUBNETS[0],
+        "range": "192.0.2.200-192.0.2.250",
+    }
+    operator.make_config("all", spec={"networks": [network]})
+    operator.start()
+    node.start_statd("--prepare-wait", "30")
+    node.start_netnsd(via=world.node.inside())
+    node.start_macvlan(via=world.node.inside())
+    node.wait_published("lan-0")
+    node.wait_peer("netnsd", "connected", 30)
+    node.template("lan", "lan")
+    claim = node.pod_with_claim("web", "lan")
+    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    assert node.rows()[0]["Config"]["interface"]["addresses"] == [{"address": "192.0.2.200/24"}]
+
+    wrong = network | {"range": "192.0.3.1-192.0.3.9"}
+    operator.patch(f"{CLUSTER_CONFIGS}/all", {"spec": {"spec": {"networks": [wrong]}}})
+    wait_for(
+        lambda: "spec.networks[0].range: 192.0.3.1 is no" in str(node.conditions()),
+        30,
+        node.conditions,
+    )
+    cluster.ok("DELETE", f"{CLUSTER_CONFIGS}/all")
+    node.wait_published()
+    node.hook.call("claim.unprepare", node.ref(claim), timeout=60)
+    assert node.rows() == []

@@ -50,6 +50,7 @@ def chart(cluster):
     is what that prints."""
     printed = []
     demo.show(cluster, printed.append)
+    lan_pods.create_template(cluster)
     yield "\n".join(printed)
     cluster.uninstall()
 

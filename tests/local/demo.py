@@ -5,7 +5,6 @@
 import argparse
 import os
 import pathlib
-import shlex
 import signal
 import subprocess
 import sys
@@ -20,10 +19,9 @@ import local_cluster  # noqa: E402
 from local_cluster import LocalCluster  # noqa: E402
 from real_cluster import VERSION  # noqa: E402
 
-INSTALL = "helm install netclaim k8s --namespace kube-system --set operator.enabled=true"
+INSTALL = "helm install netclaim k8s --namespace kube-system --values k8s/examples/lan/values.yaml"
 ROLLOUT = "kubectl --namespace kube-system rollout status daemonset/netclaim --timeout=5m"
-EXAMPLE = "k8s/examples/cluster-lan.yaml"
-ADDRESSES = "CLAIM:.metadata.name,ADDRESS:.status.devices[0].networkData.ips[0]"
+EXAMPLE = "k8s/examples/lan/peers.yaml"
 
 
 def say(text: str) -> None:
@@ -38,6 +36,7 @@ def show(cluster: LocalCluster, tell: Callable[[str], None]) -> None:
         tell(cluster.shell(command).rstrip())
 
     run("kubectl get nodes")
+    run("grep -v ^# k8s/examples/lan/values.yaml")
     run(INSTALL)
     run(f"kubectl apply -f {EXAMPLE}")
     run(ROLLOUT)
@@ -46,7 +45,7 @@ def show(cluster: LocalCluster, tell: Callable[[str], None]) -> None:
     run("kubectl get pods -o wide")
     left, right = cluster.pods_of("peer")
     addresses = {name: cluster.address_of(name) for name in (left, right)}
-    run(f"kubectl get resourceclaims -o {shlex.quote(f'custom-columns={ADDRESSES}')}")
+    run("k8s/kubectl-netclaim pods")
     for name, other in (left, right), (right, left):
         run(f"kubectl exec {name} -- ping -I net1 -c 1 {addresses[other]}")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Workloads with the claim template of k8s/examples/cluster-lan.yaml, and what must be seen in
+"""Workloads on the network of k8s/examples/lan, and what must be seen in
 their pods."""
 
 import json
@@ -8,12 +8,12 @@ from local_cluster import NODES, ROUTER
 from procs import wait_for
 from real_cluster import DRIVER, NODE
 
-TEMPLATE = "cluster-lan"
+TEMPLATE = "lan"
 CLASS = f"{TEMPLATE}.{DRIVER}"
 LABEL = {"test": "local"}
 SECONDS = 40  # for a pod; a kubelet that could not prepare a claim repeats that after up to 90 s
 PING = ["ping", "-I", "net1", "-c", "1", "-W", "10", ROUTER]
-METADATA = "/var/run/kubernetes.io/dra-device-attributes/resourceclaimtemplates/link/link"
+METADATA = "/var/run/kubernetes.io/dra-device-attributes/*/*/*"
 
 
 def container(name="main", **changes):
@@ -37,6 +37,14 @@ def create(cluster, version, kind, name, spec):
     metadata = {"name": name, "labels": LABEL}
     metadata |= {} if kind == "DeviceClass" else {"namespace": "default"}
     return cluster.create({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec})
+
+
+def create_template(cluster):
+    """It stays: it has no label."""
+    request = {"name": "link", "exactly": {"deviceClassName": CLASS}}
+    template = {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaimTemplate"}
+    template["metadata"] = {"name": TEMPLATE, "namespace": "default"}
+    cluster.create(template | {"spec": {"spec": {"devices": {"requests": [request]}}}})
 
 
 def create_pod(cluster, name, node=NODE, **changes):
@@ -81,7 +89,7 @@ def check(cluster, *names):
     assert len(set(addresses)) == len(names)
     for name, own in zip(names, addresses, strict=True):
         assert f" {own}/24 " in cluster.in_pod(name, "ip -o address show net1")
-        text = cluster.in_pod(name, f"cat {METADATA}/{DRIVER}-metadata.json")
+        text = cluster.in_pod(name, f"sh -c 'cat {METADATA}/{DRIVER}-metadata.json'")
         [request] = json.JSONDecoder().raw_decode(text)[0]["requests"]
         assert request["devices"][0]["networkData"]["ips"] == [f"{own}/24"]
         for address in {ROUTER, *addresses} - {own}:

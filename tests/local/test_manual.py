@@ -1,18 +1,33 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/cluster.md, and those that remove netclaim."""
+"""The commands of docs/cluster.md and docs/manifests.md, and those that remove netclaim."""
 
 import doc_commands
+from local_cluster import NODES
 from real_cluster import NODE, REGISTRY
 
 
 def test_getting_started(cluster):
+    """The shell is on the LAN, as its router."""
+    sections = "Install with a network", "Give pods the network", "Ping"
+    changes = {
+        "registry.example.com": f"{REGISTRY} SKOPEO_ARGS=--dest-tls-verify=false",
+        "/usr/local/bin": str(cluster.desk),
+        "values.yaml": str(cluster.desk / "values.yaml"),
+    }
+    doc_commands.run(doc_commands.read("docs/cluster.md", *sections), cluster.shell, changes)
+    pods = [cluster.pod("default", name) for name in cluster.pods_of("peer")]
+    assert {pod["spec"]["nodeName"] for pod in pods} == set(NODES)
+    cluster.uninstall()
+
+
+def test_with_kubectl(cluster):
     sections = "Make the image available", "Install", "Configure a node", "Ping from pod to pod"
     changes = {
         "registry.example.com": REGISTRY,
         "/usr/local/bin": str(cluster.desk),
         "node=worker-1": f"node={NODE}",
     }
-    doc_commands.run(doc_commands.read("docs/cluster.md", *sections), cluster.shell, changes)
+    doc_commands.run(doc_commands.read("docs/manifests.md", *sections), cluster.shell, changes)
     doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell)
     cluster.kubectl("delete", "-f", "k8s/crds")
     cluster.check_removed()

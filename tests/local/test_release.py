@@ -22,7 +22,7 @@ def test_update_under_a_ping(cluster, tmp_path):
     last = releases.released(releases.LAST)
     cluster.registry.add(releases.LAST, make_image(tmp_path, last.build))
     cluster.run(*HELM, "install", "netclaim", last.source / "k8s", "--set=operator.enabled=true")
-    cluster.kubectl("apply", "-f", demo.EXAMPLE)
+    cluster.kubectl("apply", "-f", "k8s/examples/cluster-lan.yaml")
     cluster.kubectl("rollout", "status", "deployment/peer", "--timeout=5m")
     left, right = cluster.pods_of("peer")
     assert runs(cluster, last.build)

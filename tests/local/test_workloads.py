@@ -19,6 +19,16 @@ def node_of(cluster, name):
     return cluster.pod("default", name)["spec"].get("nodeName")
 
 
+def has_applied(cluster, text):
+    configs = json.loads(cluster.kubectl("get", "ndnc", "-o", "json"))["items"]
+    return all(
+        text in json.dumps(config["spec"])
+        and condition["observedGeneration"] == config["metadata"]["generation"]
+        for config in configs
+        for condition in config["status"]["conditions"]
+    )
+
+
 def test_demo(cluster, chart):
     assert len(re.findall(r"^64 bytes from 192\.168\.1\.1\d\d", chart, re.MULTILINE)) == 2
     assert {node_of(cluster, name) for name in cluster.pods_of("peer")} == set(NODES)
@@ -51,8 +61,14 @@ def test_job_with_init_containers(cluster):
 
 
 def test_drain(cluster):
-    """The pods of a Deployment and of a StatefulSet move to the other node."""
-    other = NODES[1]
+    """The pods of a Deployment and of a StatefulSet move to the other node. db-0 stays the same
+    host of the LAN."""
+    other, own = NODES[1], "192.168.1.240"
+    reserved = [{"subnet": "192.168.1.0/24", "rangeStart": own, "statefulSet": "default/db"}]
+    change_networks(
+        cluster, {"op": "add", "path": "/spec/spec/networks/0/ranges", "value": reserved}
+    )
+    wait_for(lambda: has_applied(cluster, own), SECONDS, "the new range")
     term = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [other]}]}
     preferred = [{"weight": 100, "preference": term}]
     affinity = {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": preferred}}
@@ -64,6 +80,8 @@ def test_drain(cluster):
     lan_pods.wait_running(cluster, "db-0")
     assert node_of(cluster, "db-0") == other
     lan_pods.check(cluster, "db-0", *cluster.pods_of("peer"))
+    mac = cluster.in_pod("db-0", "cat /sys/class/net/net1/address")
+    assert cluster.address_of("db-0") == own
 
     # without the operator's pods, whose budget would make it wait
     cluster.kubectl("drain", other, "--pod-selector=app in (db,peer)", "--timeout=2m")
@@ -72,6 +90,8 @@ def test_drain(cluster):
     lan_pods.wait_running(cluster, *names)
     cluster.kubectl("uncordon", other)
     assert [node_of(cluster, name) for name in names] == [NODE] * 3
+    cluster.run("ping", "-c", "1", "-W", "1", own)
+    assert cluster.in_pod("db-0", "cat /sys/class/net/net1/address") == mac
     lan_pods.check(cluster, *names)
     wait_for(lambda: cluster.allocations(other) == [], SECONDS, "free devices")
 
@@ -79,42 +99,37 @@ def test_drain(cluster):
     cluster.kubectl("rollout", "status", "deployment/peer", "--timeout=2m")
 
 
-def test_extended_resource(cluster):
-    """The pod has no claim: it asks by resources.limits."""
-    resource = "example.com/lan"
-    parameters = {"podIfName": "net1", "interface": {"addressPool": lan_pods.TEMPLATE}}
-    spec = {
-        "extendedResourceName": resource,
-        "selectors": [{"cel": {"expression": f'device.driver == "{DRIVER}"'}}],
-        "config": [{"opaque": {"driver": DRIVER, "parameters": parameters}}],
-    }
-    create(cluster, "resource.k8s.io/v1", "DeviceClass", "by-limit", spec)
-    containers = [container(command=PING, resources={"limits": {resource: "1"}})]
-    create_pod(cluster, "by-limit", resourceClaims=[], containers=containers, restartPolicy="Never")
-    assert lan_pods.wait_ended(cluster, "by-limit") == "Succeeded"
+def change_networks(cluster, operation):
+    cluster.kubectl("patch", "ndcc/netclaim", "--type=json", "-p", json.dumps([operation]))
 
 
 @pytest.fixture
 def second_parent(cluster):
-    """The first node has the link lan1, with one child on offer. Its other end is wire."""
-
-    def patch(operation):
-        cluster.kubectl("patch", "ndcc/cluster-lan", "--type=json", "-p", json.dumps([operation]))
-
-    path = "/spec/spec/deviceManagerConfigs/macvlan/ifaces/1"
+    """The nodes have the link lan1, with one child on offer. Its other end is wire."""
+    path, name = "/spec/spec/networks/1", f"second.{DRIVER}"
+    network = {"name": "second", "parent": "lan[1-9]", "count": 1}
     for node in NODES:
         cluster.on_node("ip link add lan1 up type veth peer name wire; ip link set wire up", node)
-    patch({"op": "add", "path": path, "value": {"parentIfName": "lan1", "count": 1}})
-    yield {
-        "selectors": [
-            {"cel": {"expression": f'device.attributes["{DRIVER}"].parentIfName == "lan1"'}}
-        ]
-    }
+    change_networks(cluster, {"op": "add", "path": path, "value": network})
+    selector = {"cel": {"expression": f'device.attributes["{DRIVER}"].pool == "second"'}}
+    spec = {"extendedResourceName": f"{DRIVER}/second", "selectors": [selector]}
+    create(cluster, "resource.k8s.io/v1", "DeviceClass", name, spec)
+    yield {"deviceClassName": name}
     lan_pods.delete_all(cluster)
-    patch({"op": "remove", "path": path})
+    change_networks(cluster, {"op": "remove", "path": path})
     wait_for(lambda: "lan1" not in json.dumps(cluster.slices()), SECONDS, "slices without lan1")
     for node in NODES:
         cluster.on_node("ip link delete lan1", node)
+
+
+@pytest.mark.usefixtures("second_parent")
+def test_extended_resources(cluster):
+    """The pod has no claim: it asks for two networks by resources.limits."""
+    limits = {f"{DRIVER}/second": "1", f"{DRIVER}/lan": "1"}
+    command = ["sh", "-c", f"ip link show net2 && {' '.join(PING)}"]
+    containers = [container(command=command, resources={"limits": limits})]
+    create_pod(cluster, "by-limit", resourceClaims=[], containers=containers, restartPolicy="Never")
+    assert lan_pods.wait_ended(cluster, "by-limit") == "Succeeded"
 
 
 def test_health_in_the_status_of_the_pod(cluster, second_parent):
@@ -135,7 +150,7 @@ def test_health_in_the_status_of_the_pod(cluster, second_parent):
 def test_successor(cluster, second_parent, how):
     """It gets the device of the pod before it, which is the only one. The kubelet may ask for it
     before it has given it back: a refusal would cost the pod more than a minute."""
-    request = {"name": "link", "exactly": {"deviceClassName": lan_pods.CLASS, **second_parent}}
+    request = {"name": "link", "exactly": second_parent}
     spec = {"spec": {"devices": {"requests": [request]}}}
     create(cluster, "resource.k8s.io/v1", "ResourceClaimTemplate", "only", spec)
     claims = [{"name": "link", "resourceClaimTemplateName": "only"}]
