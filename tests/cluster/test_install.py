@@ -10,7 +10,8 @@ import yaml
 import clients
 from controlplane import APPLY_PATCH
 from manifest_cases import DRIVER, documents
-from procs import ROOT
+from operator_netclaim import install_operator
+from procs import BUILD, ROOT
 
 K8S = ROOT / "k8s"
 NAMESPACE = "kube-system"

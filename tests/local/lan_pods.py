@@ -89,7 +89,7 @@ def check(cluster, *names):
     assert len(set(addresses)) == len(names)
     for name, own in zip(names, addresses, strict=True):
         assert f" {own}/24 " in cluster.in_pod(name, "ip -o address show net1")
-        text = cluster.in_pod(name, f"sh -c 'cat {METADATA}/{DRIVER}-metadata.json'")
+        text = cluster.in_pod(name, f"cat {METADATA}/{DRIVER}-metadata.json")
         [request] = json.JSONDecoder().raw_decode(text)[0]["requests"]
         assert request["devices"][0]["networkData"]["ips"] == [f"{own}/24"]
         for address in {ROUTER, *addresses} - {own}:
