@@ -4,7 +4,7 @@
 import pytest
 
 from cluster_netclaim import ClusterNetclaim
-from operator_netclaim import CLUSTER_CONFIGS, OperatorNetclaim
+from operator_netclaim import CONFIGS, OperatorNetclaim
 from procs import wait_for
 from world import HOST, LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
 
@@ -98,13 +98,13 @@ def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
     assert node.rows()[0]["Config"]["interface"]["addresses"] == [{"address": "192.0.2.200/24"}]
 
     wrong = network | {"range": "192.0.3.1-192.0.3.9"}
-    operator.patch(f"{CLUSTER_CONFIGS}/all", {"spec": {"spec": {"networks": [wrong]}}})
+    operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"networks": [wrong]}}})
     wait_for(
         lambda: "spec.networks[0].range: 192.0.3.1 is no" in str(node.conditions()),
         30,
         node.conditions,
     )
-    cluster.ok("DELETE", f"{CLUSTER_CONFIGS}/all")
+    cluster.ok("DELETE", f"{CONFIGS}/all")
     node.wait_published()
     node.hook.call("claim.unprepare", node.ref(claim), timeout=60)
     assert node.rows() == []
