@@ -6,8 +6,9 @@ netclaim-run - run a command with network devices of its own
 
 # SYNOPSIS
 
+*netclaim-run* *--network* _NETWORK_ [_OPTION_]... *--* _COMMAND_ [_ARGUMENT_]...++
 *netclaim-run* *--claim* _FILE_ [_OPTION_]... *--* _COMMAND_ [_ARGUMENT_]...++
-*netclaim-run* *--claim* _FILE_ *--netns* _NAME_ [_OPTION_]...
+*netclaim-run* {*--network* _NETWORK_ | *--claim* _FILE_} *--netns* _NAME_ [_OPTION_]...
 
 # DESCRIPTION
 
@@ -16,6 +17,9 @@ command in a new network namespace, in which it finds the devices that the claim
 the names and settings of the claims, and a loopback interface. When the command ends, however
 it ends, the devices return to the host as they were. As long as it runs, no other command gets
 them.
+
+*--network* asks for one device of a network of the configuration, with that network's settings.
+For other settings write a claim.
 
 A claim is a file with a ResourceClaim or a ResourceClaimTemplate, as in a cluster. Its structure is
 checked as the API server would, but _apiVersion_ and _metadata_ may be missing. Parameters
@@ -28,7 +32,8 @@ scheduler can serve, such as those with selectors, are refused. A device with a 
 chosen, unless _spec.deviceTaints_ has the effect _None_ for this fault, see *netclaim*(5).
 
 *netclaim-statd*(8) must run with *--claims-dir*, together with *netclaim-netnsd*(8) and the device
-managers. On a host without a kubelet give it *--standalone* too.
+managers. On a host without a kubelet give it *--standalone* too. The systemd units do that by
+themselves, see *netclaim*(7).
 
 As under *ip netns exec*, the command has a mount namespace of its own, in which _/sys_ shows its
 own interfaces. With *--netns* _NAME_ the files in _/etc/netns/NAME_ replace those in _/etc_. What
@@ -39,6 +44,11 @@ SIGTERM. A service or container that uses this namespace has them meanwhile.
 
 # OPTIONS
 
+*--network*=_NETWORK_
+	Get one device of this network, or of any pool that a claim can name. It stands for a
+	claim without parameters, with a request for each such option, in their order; that claim
+	follows those of *--claim*. For an unknown name the error lists the networks.
+
 *-c*, *--claim*=_FILE_
 	A ResourceClaim or ResourceClaimTemplate, YAML or JSON. Give the option once for each
 	claim, at most 16 times.
@@ -48,7 +58,10 @@ SIGTERM. A service or container that uses this namespace has them meanwhile.
 	*ip-netns*(8), or a path if it has a slash. The command runs in it.
 
 *--name*=_NAME_
-	Name for messages and for *statctl*(1), by default _run-_ and the name of the command.
+	Name for messages and for *statctl*(1): lower-case letters, digits and dashes. A network
+	derives the MAC address and the host name for DHCP from it. By default it is the base name of
+	the command, or without one that of *--netns*; without *--network* it is _run-_ and the name
+	of the command.
 
 *-q*, *--quiet*
 	Do not print the devices to standard error.
@@ -91,6 +104,10 @@ SIGTERM and SIGHUP are passed on to the command.
 
 # EXAMPLES
 
+A shell with the interfaces _net1_ and _net2_ in two networks:
+
+	netclaim-run --network lan --network storage --name test -- bash
+
 A claim for one device of the pool _fast-net_, _nic.yaml_:
 
 ```
@@ -125,7 +142,7 @@ podman run --network ns:/run/netns/web IMAGE
 
 # NOTES
 
-A device has an IP address only if its claim asks for one, see *netclaim*(5).
+A device has an IP address only if its network or its claim asks for one, see *netclaim*(5).
 
 If netclaim-run is killed, the command is killed too, and statd frees the devices. If statd ends, the
 command keeps them; the next statd waits 20 seconds for netclaim-run to connect again, and then frees

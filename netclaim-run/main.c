@@ -9,12 +9,21 @@
 #include "common/base/daemon.h"
 #include "common/base/log.h"
 #include "common/base/text_file.h"
+#include "common/record/check.h"
 #include "netclaim-run/child.h"
+#include "netclaim-run/networks.h"
 #include "netclaim-run/run.h"
 
 #define MAX_CLAIM_BYTES (64u << 10) /* of run.start, as UTF-8; UTF-16 takes twice as many */
 
 static const struct cli_option options_table[] = {
+	{
+		.name = "network",
+		.type = CLI_PATHS,
+		.offset = offsetof(struct run_options, networks),
+		.arg = "NETWORK",
+		.doc = "get a device of this network or pool; may be given several times",
+	},
 	{
 		.name = "claim",
 		.letter = 'c',
@@ -37,7 +46,7 @@ static const struct cli_option options_table[] = {
 		.type = CLI_TEXT,
 		.offset = offsetof(struct run_options, name),
 		.arg = "NAME",
-		.doc = "name for messages and for statctl, by default the command's",
+		.doc = "name for statctl and for the identity in a network, by default the command's",
 	},
 	{
 		.name = "quiet",
@@ -64,9 +73,9 @@ static const struct cli cli = {
 	.operands = "-- COMMAND [ARGUMENT]...",
 	.options = options_table,
 	.n_options = ARRAY_SIZE(options_table),
-	.help_tail = "\nWithout a command it holds the devices in the namespace of --netns until it gets SIGTERM.\n"
-		     "Example:\n"
-		     "  netclaim-run --claim nic.yaml -- ip address\n",
+	.help_tail = "Without a command it holds the devices in the namespace of --netns until it gets\n"
+		     "SIGTERM. Example:\n"
+		     "  netclaim-run --network lan -- ip address",
 };
 
 static int read_claim(const char *path, struct run_claim *ret, struct err *err)
@@ -86,17 +95,42 @@ static int read_claim(const char *path, struct run_claim *ret, struct err *err)
 	return 0;
 }
 
-static int read_claims(const struct strlist *paths, struct run_start *ret, struct err *err)
+/* A name is a DNS label: what else a command's name has becomes a dash. */
+static char *default_name(const struct run_options *options, const char *command)
 {
-	if (paths->n > RUN_MAX_CLAIMS)
-		return err_set(err, ERR_INVALID, "%zu claims, at most %d are possible", paths->n,
-			RUN_MAX_CLAIMS);
-	ret->claims.v = xcalloc(paths->n, sizeof(*ret->claims.v));
+	const char *base = command && strrchr(command, '/') ? strrchr(command, '/') + 1 : command;
+	char *name;
+
+	if (options->networks.n > 0)
+		return networks_label(command ? command : options->netns);
+	name = xasprintf("run-%.50s", base ? base : "netns");
+	for (char *c = name; *c; c++)
+		if (!(*c >= 'a' && *c <= 'z') && !(*c >= '0' && *c <= '9'))
+			*c = '-';
+	for (size_t len = strlen(name); name[len - 1] == '-'; len--)
+		name[len - 1] = '\0';
+	return name;
+}
+
+static int make_request(
+	const struct run_options *options, const char *command, struct run_start *ret, struct err *err)
+{
+	const struct strlist *paths = &options->claims;
+	const size_t n = paths->n + (options->networks.n > 0);
+
+	ret->name = options->name ? xstrdup(options->name) : default_name(options, command);
+	if (check_dns_label(ret->name, err) < 0)
+		return err_wrap(err, "--name %.64s", ret->name);
+	if (n > RUN_MAX_CLAIMS)
+		return err_set(err, ERR_INVALID, "%zu claims, at most %d are possible", n, RUN_MAX_CLAIMS);
+	ret->claims.v = xcalloc(n, sizeof(*ret->claims.v));
 	for (size_t i = 0; i < paths->n; i++) {
 		ret->claims.n++;
 		if (read_claim(paths->v[i], &ret->claims.v[i], err) < 0)
 			return -1;
 	}
+	if (options->networks.n > 0)
+		ret->claims.v[ret->claims.n++] = networks_claim(ret->name, &options->networks);
 	return 0;
 }
 
@@ -115,8 +149,8 @@ static int failure(const struct err *err)
 /* What is wrong with the command line, or NULL. */
 static const char *mistake(const struct run_options *options, char *const *command)
 {
-	if (options->claims.n == 0)
-		return "no claim is given: --claim FILE says which devices are wanted";
+	if (options->claims.n == 0 && options->networks.n == 0)
+		return "no claim is given: --network NETWORK or --claim FILE says which devices are wanted";
 	if (!*command && !options->netns)
 		return "no command is given, nor a namespace to hold devices in (--netns)";
 	if (geteuid() != 0)
@@ -135,7 +169,7 @@ int main(int argc, char **argv)
 	cli_parse(&cli, argc, argv, &options, &first);
 	if (mistake(&options, argv + first)) {
 		status = usage(mistake(&options, argv + first));
-	} else if (read_claims(&options.claims, &request, &err) < 0) {
+	} else if (make_request(&options, argv[first], &request, &err) < 0) {
 		status = failure(&err);
 	} else {
 		daemon_find_systemd();

@@ -18,18 +18,20 @@
 #include "common/wire/rpc.h"
 #include "netclaim-run/child.h"
 #include "netclaim-run/environment.h"
+#include "netclaim-run/networks.h"
 
 #define RETRY_MS      250   /* while statd is not ready yet */
 #define MOST_PAUSE_MS 30000 /* while a device of the running command is lost */
+#define EXPLAIN_MS    5000  /* for the list of networks */
 
 struct runner {
 	uv_loop_t loop;
 	const struct run_options *options;
 	struct run_start *request;
 	struct child child;
-	struct rpc_listen listen;
+	struct rpc_listen listen, query_listen;
 	struct identity statd;
-	struct rpc_client *client;
+	struct rpc_client *client, *query;
 	uv_signal_t signals[5];
 	uv_timer_t retry, patience;
 	struct err last; /* why there are no devices yet */
@@ -49,6 +51,7 @@ static void close_handle(uv_handle_t *handle, void *ctx UNUSED)
 static void finish(struct runner *r)
 {
 	rpc_client_free(take_ptr(r->client));
+	rpc_client_free(take_ptr(r->query));
 	close_fd(&r->child.go_fd); /* a command that still waits ends */
 	for (size_t i = 0; i < ARRAY_SIZE(r->signals); i++)
 		close_handle((uv_handle_t *)&r->signals[i], NULL);
@@ -85,6 +88,42 @@ static void give_back(struct runner *r)
 	else
 		(void)rpc_start(&r->loop, rpc_client_conn(r->client), API_RUN_END, &end, NULL, 0,
 			on_returned, r);
+}
+
+/* --- a network that does not exist -------------------------------------------------------- */
+
+static void on_pools(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	struct runner *r = ctx;
+
+	if (!r->query)
+		return; /* the time is over */
+	if (!err)
+		networks_explain(&r->options->networks, result, &r->last);
+	fail(r, &r->last);
+}
+
+static void on_query_open(void *ctx, struct rpc_conn *conn)
+{
+	struct runner *r = ctx;
+	const struct empty none = {0};
+
+	(void)rpc_start(&r->loop, conn, API_POOLS, &none, NULL, 0, on_pools, r);
+}
+
+static void on_patience(uv_timer_t *timer);
+
+/* statd's error is about a claim, which the user has not written. Its pools give a better one. */
+static void fail_with_networks(struct runner *r, const struct err *err)
+{
+	cleanup_free char *path = xasprintf("%s/query.sock", r->options->statd.runtime_dir);
+
+	r->last = *err;
+	r->ending = true;
+	r->query_listen = r->listen;
+	r->query_listen.events.on_open = on_query_open;
+	r->query = rpc_client_new(&r->loop, path, &r->query_listen, r);
+	(void)uv_timer_start(&r->patience, on_patience, EXPLAIN_MS, 0);
 }
 
 /* --- the devices -------------------------------------------------------------------------- */
@@ -146,6 +185,10 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		r->last = *err;
 		r->pause_ms = err->kind == ERR_UNAVAILABLE ? RETRY_MS : MIN(MAX(2 * r->pause_ms, RETRY_MS), MOST_PAUSE_MS);
 		(void)uv_timer_start(&r->retry, on_retry, r->pause_ms, 0);
+		return;
+	}
+	if (err && r->options->networks.n > 0 && (err->kind == ERR_NOT_FOUND || err->kind == ERR_INVALID)) {
+		fail_with_networks(r, err);
 		return;
 	}
 	if (err) {
@@ -239,20 +282,6 @@ static char *random_uid(void)
 		b[13], b[14], b[15]);
 }
 
-/* A name is a DNS label: what else a command's name has becomes a dash. */
-static char *default_name(const char *command)
-{
-	const char *base = command && strrchr(command, '/') ? strrchr(command, '/') + 1 : command;
-	char *name = xasprintf("run-%.50s", base ? base : "netns");
-
-	for (char *c = name; *c; c++)
-		if (!(*c >= 'a' && *c <= 'z') && !(*c >= '0' && *c <= '9'))
-			*c = '-';
-	for (size_t len = strlen(name); name[len - 1] == '-'; len--)
-		name[len - 1] = '\0';
-	return name;
-}
-
 static void serve(struct runner *r)
 {
 	cleanup_free char *path = xasprintf("%s/front.sock", r->options->statd.runtime_dir);
@@ -279,7 +308,6 @@ int run(const struct run_options *options, struct run_start *request, char **com
 	struct err err;
 
 	request->uid = random_uid();
-	request->name = options->name ? xstrdup(options->name) : default_name(*command);
 	if (identity_parse(options->statd.statd_user, &r.statd, &err) < 0 ||
 		child_prepare(&r.child, options->netns, command, &err) < 0) {
 		cli_print_error("netclaim-run: %s", err.message);

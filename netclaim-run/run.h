@@ -10,7 +10,7 @@
 #include "common/wire/statd_client.h"
 
 struct run_options {
-	struct strlist claims;
+	struct strlist networks, claims;
 	const char *netns; /* NULL: a new one */
 	const char *name;  /* NULL: the command's */
 	bool quiet;
@@ -18,6 +18,6 @@ struct run_options {
 	struct statd_client_options statd;
 };
 
-/* Gets the devices of request, whose name and UID it fills in, runs the command with them, and gives them
+/* Gets the devices of request, whose UID it fills in, runs the command with them, and gives them
  * back. *command is NULL: holds them until a signal. Returns the exit status. */
 int run(const struct run_options *options, struct run_start *request, char **command);

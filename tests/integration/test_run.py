@@ -103,6 +103,34 @@ def test_a_command_has_its_device(host):
     host.wait_clean()
 
 
+def test_networks_need_no_claim(host):
+    ran = host.run("--network", "try-out", "--network=try-out", "--", "sh", "-c", 'echo "$NETCLAIM_INTERFACES"')
+    assert (ran.returncode, ran.stdout) == (0, "dummy0 dummy1\n"), ran.stderr
+    host.wait_clean()
+    process, shown = host.begin("--network", "try-out", "--claim", host.claim())
+    assert sorted(shown) == ["dummy1", "lo", "net1"]
+    process.communicate("", 20)
+    host.wait_clean()
+
+
+@pytest.mark.parametrize("program, options, name", [
+    ("_My..Server_2.", [], "my-server-2"), ("[", [], "command"), ("x", ["--name=web"], "web")])
+def test_name_in_a_network(host, program, options, name):
+    (host.directory / program).symlink_to(procs_module.BUILD / "statctl")
+    ran = host.run("--network=try-out", *options, "--", host.directory / program, "--runtime-dir", host.runtime_dir, "-ojson", "allocations")
+    assert [row["PodName"] for row in json.loads(ran.stdout)["allocations"]] == [name]
+    host.wait_clean()
+
+
+def test_unknown_network(host):
+    for name in "lan", 'L"AN':
+        ran = host.run("--network=try-out", "--network", name, "--", "true")
+        assert (ran.returncode, ran.stderr) == (125, f'netclaim-run: there is no network "{name}"; the networks are: try-out\n')
+    ran = host.run("--network=try-out", "--name=Web", "--", "true")
+    assert ran.returncode == 125 and ran.stderr.startswith("netclaim-run: --name Web: ")
+    host.wait_clean()
+
+
 def test_commands_get_devices_of_their_own(host):
     """And none is left for a third: a free one is never promised twice."""
     claim = host.claim()
