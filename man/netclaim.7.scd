@@ -233,6 +233,12 @@ _netclaim-netnsd.service_ and so on. _/etc/default/netclaim_ has their options. 
 only if there is a file in _/etc/netclaim_: _kubeconfig_ in a cluster, or the configuration of
 a host without one.
 
+A host is standalone if _/etc/netclaim_ has _config.yaml_ and no _kubeconfig_, and _STATD\_OPTIONS_
+is not set. statd then runs with *--config*, *--claims-dir* and *--standalone*; draplugind and
+nrihookd do not start, and ipam-dhcp and ipam-cni start if the configuration uses them. With both
+files the node takes its configuration from the cluster. For a node whose configuration is a file
+and whose claims are those of a cluster, set *--config* and *--kubeconfig* in _STATD\_OPTIONS_.
+
 [[ *To*
 :[ *Run*
 |  set up after make install, without the package
@@ -241,9 +247,9 @@ a host without one.
 :  systemctl enable --now netclaim.target
 |  apply a changed file or option
 :  systemctl restart netclaim.target
-|  use IPAM plugins
+|  use IPAM plugins, if not standalone
 :  systemctl enable --now netclaim-ipam-cni
-|  use DHCP; starts the second netnsd, too
+|  use DHCP, if not standalone or only in claims; starts the second netnsd, too
 :  systemctl enable --now netclaim-ipam-dhcp
 |  do without a daemon
 :  systemctl mask --now netclaim-dmgr-sriov
@@ -269,7 +275,10 @@ files that it names must belong to root, and must not be in a home directory.
 
 _netclaim@NAME.service_ holds the devices of the claim _/etc/netclaim/run/NAME.yaml_ in the network
 namespace _NAME_, for a service with _NetworkNamespacePath=/run/netns/NAME_. Root must own that file,
-or all users must be able to read it.
+or all users must be able to read it. Without that file _netclaim@NETWORK_ holds a device of this
+network, and _netclaim@NAME:NETWORK_ does so under the name _NAME_, see *--name* in
+*netclaim-run*(1). Further networks follow after colons. The namespace is named by all that follows
+the _@_.
 
 # LOGS
 

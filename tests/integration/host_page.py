@@ -2,6 +2,7 @@
 """Follows docs/host.md on a SystemdNode where netclaim is installed."""
 
 import json
+import re
 
 import doc_commands
 from procs import ROOT
@@ -25,16 +26,19 @@ def follow(node, page=PAGE, bindir="/usr/bin"):
     """Runs the commands after the section Install, up to the ping, with the checkout hidden."""
 
     def shell(script):
-        return node.run("bash", "-c", f"cd /\nPATH={bindir}:$PATH\n{script}")
+        return node.run("bash", "-c", f"cd /\nPATH={bindir}:$PATH\nexec 2>&1\n{script}")
 
     node.run("mount", "-t", "tmpfs", "tmpfs", ROOT)
     shell(LAN)
     blocks = [block for block in doc_commands.read(page) if not block.where.endswith(", Install")]
     assert any(" ping " in block.script and "bytes from" in block.output for block in blocks)
+    to_ping = [re.sub(r"(?s)<<'END'.*?\nEND", "", block.script) for block in blocks[:2]]
+    assert " ping " in to_ping[-1] and len("".join(to_ping).splitlines()) <= 4, "and one to install"
     doc_commands.run(blocks, shell)
-    shell(f"ip netns exec web busybox ping -c 1 {OUTSIDE}")
+    shell("! busybox ping -c 1 -W 1 $(statctl allocations | grep -o '192[0-9.]*')")
+    shell(f"ip netns exec web:lan busybox ping -c 1 {OUTSIDE}")
     shell(f"ip netns exec router busybox ping -c 1 192.168.1.10 && busybox ping -c 1 {OUTSIDE}")
 
-    node.run("systemctl", "stop", "netclaim@web")
+    node.run("systemctl", "stop", "netclaim@web:lan")
     assert node.show("web", "ActiveState") == "inactive"
     assert json.loads(shell("statctl -o json allocations"))["allocations"] == []

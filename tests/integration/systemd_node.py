@@ -60,7 +60,7 @@ exec env -i container=netclaim PATH=/usr/sbin:/usr/bin:/sbin:/bin \
 
 
 def configure(etc):
-    """Without a cluster, as docs/host.md has it."""
+    """Without a cluster, by the options in /etc/default/netclaim, so that all daemons start."""
     # draplugind does not exit while there is no kubelet
     spec = {**nc.DUMMY_CONFIG["spec"], "draRegistrationMaxAttempts": 1000}
     (etc / "netclaim/config.yaml").write_text(json.dumps({**nc.DUMMY_CONFIG, "spec": spec}))

@@ -75,6 +75,6 @@ def test_install_update_purge(node, package):
     node.run("dpkg", "--remove", "netclaim")
     assert node.show("netclaim-statd", "ActiveState") == "inactive"
     assert {"/etc/netclaim", "/etc/default/netclaim"} <= files(node)
-    node.run("systemctl", "mask", "netclaim-draplugind", "netclaim-nrihookd")  # as in docs/host.md
+    node.run("systemctl", "mask", "netclaim-draplugind", "netclaim-nrihookd")
     node.run("dpkg", "--purge", "netclaim")
     assert files(node) == set()

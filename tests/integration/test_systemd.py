@@ -215,6 +215,48 @@ def test_in_a_cluster(started):
         started.run("systemctl", "restart", "netclaim.target")
 
 
+FRONTS = ("netclaim-draplugind", "netclaim-nrihookd")
+OPTIONAL = ("netclaim-ipam-dhcp", "netclaim-ipam-cni")
+
+
+def test_a_configuration_file_is_enough(started):
+    """Without a kubeconfig and options the host is standalone. The daemons that it needs start, and no others."""
+    etc = Path(f"/proc/{started.pid}/root/etc")
+    options, file = etc / "default/netclaim", etc / "netclaim/config.yaml"
+    before = {path: path.read_text() for path in (options, file)}
+    config = json.loads(before[file])
+
+    def restart():
+        started.run("systemctl", "restart", "netclaim.target")
+        started.run("statctl", "status", "--wait=30")
+        return [unit for unit in (*FRONTS, *OPTIONAL) if started.show(unit, "ActiveState") == "active"]
+
+    try:
+        (etc / "netclaim/kubeconfig").unlink(missing_ok=True)
+        options.write_text((ROOT / "systemd/default").read_text())
+        started.run("systemctl", "stop", *OPTIONAL)
+        assert restart() == []
+        config["spec"]["addressPools"] = [{"name": "lan", "dhcp": {}}]
+        file.write_text(json.dumps(config))
+        assert restart() == ["netclaim-ipam-dhcp"]
+
+        for instance, name, count in ("fast-net", "fast-net", 1), ("db:fast-net:fast-net", "db", 2):
+            started.run("systemctl", "start", f"netclaim@{instance}")
+            held = json.loads(started.run("statctl", "-o", "json", "allocations"))["allocations"]
+            assert [row["PodName"] for row in held] == [name] * count
+            assert len(json.loads(started.run("ip", "-n", instance, "-j", "link"))) == 1 + count
+            started.run("systemctl", "stop", f"netclaim@{instance}")
+
+        (etc / "netclaim/kubeconfig").write_text(json.dumps(KUBECONFIG))
+        started.run("systemctl", "restart", "netclaim.target")
+        assert not started.status().get("standalone") and "config.yaml" not in started.status()["config"]
+        assert [started.show(unit, "ActiveState") for unit in FRONTS] == ["active"] * 2
+    finally:
+        for path, text in before.items():
+            path.write_text(text)
+        started.run("systemctl", "restart", "netclaim.target")
+
+
 def test_ipam_dhcp_brings_its_netnsd(started):
     """And that ends with it."""
     peers = {peer["role"]: peer["state"] for peer in started.status()["peers"]}
