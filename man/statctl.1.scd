@@ -50,8 +50,9 @@ Control characters in names do not reach the terminal.
 
 *allocations* [_DEVICE_]...
 	The devices that claims hold: device (and share, after a slash), pool, claim, pod,
-	state, the name of the interface in the pod, and since when it has that state. *-o wide*
-	adds the UIDs and what the claim asks for. A device is _preparing_ from when it is
+	state, the name of the interface in the pod, its addresses (before the attach those that
+	it will get), and for how long it has had that state. *-o wide* adds that time as a date, the
+	UIDs and what the claim asks for. A device is _preparing_ from when it is
 	reserved for the claim until all devices of the claim are set up and _prepared_. It is
 	_attaching_ while it moves into the pod, then _attached_, and _detaching_ while it
 	returns to the host. _detached_: it is prepared, and the pod's sandbox has ended.
@@ -80,12 +81,12 @@ Control characters in names do not reach the terminal.
 	ones, and the filter. Below the table it says why a pool is empty, and lists the devices in no pool.
 
 *topology* [_DEVICE_]...
-	The devices as a tree: NUMA node, physical function (or the manager, for devices
-	without one), device with its interface on the host, and the claims and pods that use
+	The devices as a tree: NUMA node, physical function or parent interface (or the manager, for
+	devices without one), device with its interface on the host, and the claims and pods that use
 	it.
 
 *explain* [_NAME_]
-	Where a device, claim or pod stands: its state, as for *allocations*;
+	Where a device, claim or pod stands: its state, as for *allocations*; its addresses;
 	since when, what it waits for, the last error, and the
 	command that shows more; of a device also what is wrong with it, and why each pool refuses one that is in
 	none; of a pool why it is empty. A pod's claims are explained with it. Claims and pods are
@@ -299,9 +300,12 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	Print tables without headings, and nothing for an empty table.
 
 *--no-trunc*
-	Shorten nothing. Otherwise, if the terminal is too narrow, UIDs are shortened to 8
-	characters, then names in the middle. If that does not suffice lines run over. In a
-	pipe or file nothing is ever shortened.
+	Shorten nothing. Otherwise a table that is too wide for the terminal is fitted: UIDs have 8
+	characters, a claim has no namespace, and of several addresses one is shown with the number of
+	the others, as in _10.0.0.2+1_. Then less important columns are left out, first those with only
+	dashes and zeros; *-o wide* keeps them. Then names lose their middle, and a last column of
+	text is folded. If that does not suffice lines run over. In a pipe or file nothing is ever
+	shortened.
 
 *--color*=_WHEN_
 	*always*, *never*, or *auto* (the default): only on a terminal.

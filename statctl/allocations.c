@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command "allocations": a row for each device or share that a claim holds. */
 
+#include <inttypes.h>
+#include <string.h>
+
 #include "common/record/json_member.h"
 #include "statctl/commands.h"
 
@@ -80,6 +83,16 @@ void alloc_pod(const struct alloc_row *a, struct buf *out)
 	put_object(a->claim_namespace, a->pod_name, a->pod_uid, out);
 }
 
+void alloc_addresses(const struct alloc_row *a, struct strlist *ret)
+{
+	const struct interface_options *planned = a->config ? config_interface(a->config) : NULL;
+
+	for (size_t i = 0; i < a->addresses.n; i++)
+		strlist_add_once(ret, a->addresses.v[i]);
+	for (size_t i = 0; planned && !a->attached_ms.set && i < planned->addresses.n; i++)
+		strlist_add_once(ret, planned->addresses.v[i].address);
+}
+
 /* --- columns ---------------------------------------------------------------------------------- */
 
 static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf *out)
@@ -91,6 +104,73 @@ static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf
 static enum tint cell_claim(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	alloc_claim(row, out);
+	return TINT_NONE;
+}
+
+/* The pod's cell has the namespace. */
+static enum tint cell_claim_brief(const void *row, const void *ctx UNUSED, struct buf *out)
+{
+	const struct alloc_row *a = row;
+	cleanup_buf struct buf whole = BUF_INIT;
+
+	alloc_claim(a, &whole);
+	buf_puts(out, a->claim_namespace && a->claim_name && a->pod_name ? strchr(whole.data, '/') + 1 : whole.len ? whole.data : "");
+	return TINT_NONE;
+}
+
+static enum tint cell_addresses(const void *row, const void *ctx UNUSED, struct buf *out)
+{
+	cleanup_strlist struct strlist all = {0};
+
+	alloc_addresses(row, &all);
+	for (size_t i = 0; i < all.n; i++)
+		buf_printf(out, "%s%s", i ? "," : "", all.v[i]);
+	return TINT_NONE;
+}
+
+/* The first address, of IPv4 if there is one, and the number of others: "10.0.0.2+1". */
+static enum tint cell_addresses_brief(const void *row, const void *ctx UNUSED, struct buf *out)
+{
+	cleanup_strlist struct strlist all = {0};
+	const char *first = NULL;
+
+	alloc_addresses(row, &all);
+	for (size_t i = 0; i < all.n; i++)
+		if (!first || (strchr(first, ':') && !strchr(all.v[i], ':')))
+			first = all.v[i];
+	if (first)
+		buf_put(out, first, strcspn(first, "/"));
+	if (all.n > 1)
+		buf_printf(out, "+%zu", all.n - 1);
+	return TINT_NONE;
+}
+
+/* ctx: the time, in milliseconds of the wall clock. */
+static int64_t age_ms(const struct alloc_row *a, const void *ctx)
+{
+	return MAX(*(const int64_t *)ctx - a->state_ms.v, 0);
+}
+
+static enum tint cell_age(const void *row, const void *ctx, struct buf *out)
+{
+	static const struct {
+		int64_t ms;
+		char letter;
+	} units[] = {{86400000, 'd'}, {3600000, 'h'}, {60000, 'm'}, {1000, 's'}};
+	const struct alloc_row *a = row;
+	size_t i = 0;
+
+	if (!a->state_ms.set)
+		return TINT_NONE;
+	while (i + 1 < ARRAY_SIZE(units) && age_ms(a, ctx) < 2 * units[i].ms)
+		i++;
+	buf_printf(out, "%" PRId64 "%c", age_ms(a, ctx) / units[i].ms, units[i].letter);
+	return TINT_NONE;
+}
+
+static enum tint key_age(const void *row, const void *ctx, struct buf *out)
+{
+	buf_printf(out, "%" PRId64, age_ms(row, ctx));
 	return TINT_NONE;
 }
 
@@ -144,12 +224,14 @@ static enum tint cell_parameters(const void *row, const void *ctx UNUSED, struct
 
 static const struct output_column columns[] = {
 	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
-	{.heading = "POOL", COLUMN_TEXT(struct alloc_row, logical_pool), .is_name = true},
-	{.heading = "CLAIM", .cell = cell_claim, .is_name = true},
+	{.heading = "POOL", COLUMN_TEXT(struct alloc_row, logical_pool), .is_name = true, .spare = 3},
+	{.heading = "CLAIM", .cell = cell_claim, .brief = cell_claim_brief, .is_name = true, .spare = 2},
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
-	{.heading = "STATE", .cell = cell_state},
-	{.heading = "IN-POD", COLUMN_TEXT(struct alloc_row, pod_if_name)},
-	{.heading = "SINCE", .cell = cell_since},
+	{.heading = "STATE", .cell = cell_state, .spare = 1},
+	{.heading = "IN-POD", COLUMN_TEXT(struct alloc_row, pod_if_name), .spare = 4},
+	{.heading = "ADDRESS", .cell = cell_addresses, .brief = cell_addresses_brief},
+	{.heading = "AGE", .cell = cell_age, .sort_key = key_age},
+	{.heading = "SINCE", .cell = cell_since, .wide = true},
 	{.heading = "MANAGER", COLUMN_TEXT(struct alloc_row, manager), .wide = true},
 	{.heading = "CLAIM-UID", COLUMN_TEXT(struct alloc_row, claim_uid), .is_name = true, .wide = true},
 	{.heading = "POD-UID", COLUMN_TEXT(struct alloc_row, pod_uid), .is_name = true, .wide = true},
@@ -174,8 +256,9 @@ static void show_problems(const struct table_list_result *rows)
 int run_allocations(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_TABLE_LIST)->result;
+	int64_t now = 0;
 	const struct output_table table = {
-		columns, ARRAY_SIZE(columns), sizeof(struct alloc_row), NULL};
+		columns, ARRAY_SIZE(columns), sizeof(struct alloc_row), &now};
 	const struct table_list list = {.table = TABLE_ALLOCATIONS};
 	struct table_list_result rows = {0};
 
@@ -185,6 +268,7 @@ int run_allocations(struct statctl *s, const struct request *request, struct err
 		return watch_table(s, request, TABLE_ALLOCATIONS, err);
 	if (statctl_call(s, API_TABLE_LIST, &list, &rows, err) < 0)
 		return -1;
+	now = wall_ms();
 	filter_rows(request, &rows);
 	(void)output_table_sort(
 		&table, rows.allocations.v, rows.allocations.n, request->sort, err);

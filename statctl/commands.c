@@ -9,6 +9,9 @@
 #define TABLES  (1u << OUTPUT_TABLE | 1u << OUTPUT_WIDE | 1u << OUTPUT_NAME)
 #define TREES   (1u << OUTPUT_JSON | 1u << OUTPUT_YAML)
 
+#define HELP_WIDTH  80
+#define HELP_INDENT 28
+
 static const struct command commands[] = {
 	{"status", NULL, false, OPTION_WAIT | OPTION_STATUS, 1u << OUTPUT_TABLE | TREES,
 		"whether pods can start, and what is missing", run_status},
@@ -73,6 +76,20 @@ const struct command *command_find(const char *name, struct err *err)
 	return NULL;
 }
 
+/* Appends the text at HELP_INDENT, in lines of at most HELP_WIDTH. */
+static void put_help(const char *text, struct buf *out)
+{
+	while (strlen(text) > HELP_WIDTH - HELP_INDENT) {
+		const char *space = memrchr(text, ' ', HELP_WIDTH - HELP_INDENT + 1);
+
+		if (!space)
+			break;
+		buf_printf(out, "%.*s\n%*s", (int)(space - text), text, HELP_INDENT, "");
+		text = space + 1;
+	}
+	buf_puts(out, text);
+}
+
 void commands_help(struct buf *out)
 {
 	buf_puts(out, "Commands:");
@@ -80,7 +97,8 @@ void commands_help(struct buf *out)
 		cleanup_free char *usage = xasprintf(
 			"%s%s%s", c->name, c->operands ? " " : "", c->operands ? c->operands : "");
 
-		buf_printf(out, "\n  %-24s  %s", usage, c->help);
+		buf_printf(out, "\n  %-*s  ", HELP_INDENT - 4, usage);
+		put_help(c->help, out);
 	}
 }
 

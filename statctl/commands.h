@@ -132,5 +132,7 @@ enum tint alloc_tint(const struct alloc_row *a);
 void alloc_device(const struct alloc_row *a, struct buf *out);
 void alloc_claim(const struct alloc_row *a, struct buf *out);
 void alloc_pod(const struct alloc_row *a, struct buf *out);
+/* Adds the addresses of its interface in the pod, or before the attach those that it will get. */
+void alloc_addresses(const struct alloc_row *a, struct strlist *ret);
 /* Appends the value of an attribute that is a text or number, if the device has it. */
 void device_attribute(const struct device_row *d, const char *name, struct buf *out);

@@ -131,9 +131,9 @@ static enum tint cell_pod(const void *row, const void *ctx, struct buf *out)
 
 static const struct output_column columns[] = {
 	{.heading = "DEVICE", COLUMN_TEXT(struct device_row, name), .is_name = true},
-	{.heading = "MANAGER", COLUMN_TEXT(struct device_row, manager)},
+	{.heading = "MANAGER", COLUMN_TEXT(struct device_row, manager), .spare = 2},
 	{.heading = "POOL", COLUMN_TEXT(struct device_row, pool), .is_name = true},
-	{.heading = "INTERFACE", .cell = cell_interface},
+	{.heading = "INTERFACE", .cell = cell_interface, .spare = 1},
 	{.heading = "STATE", .cell = cell_state},
 	{.heading = "PF", .cell = cell_pf, .wide = true},
 	{.heading = "PCI", .cell = cell_pci, .wide = true},

@@ -79,10 +79,16 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 	cleanup_free char *problems = alloc_problems(a);
 	const struct history_entry *e = find_history(f, a->claim_uid);
 	cleanup_buf struct buf device = BUF_INIT;
+	cleanup_strlist struct strlist addresses = {0};
 
 	alloc_device(a, &device);
 	output_field("device", TINT_NONE, "%s%s%s", device.data, a->pod_if_name ? ", in the pod " : "",
 		a->pod_if_name ? a->pod_if_name : "");
+	alloc_addresses(a, &addresses);
+	for (size_t i = 0; i < addresses.n; i++)
+		output_field(i ? "" : "address", TINT_NONE, "%s", addresses.v[i]);
+	if (a->mac)
+		output_field("MAC address", TINT_NONE, "%s", a->mac);
 	output_field("step", alloc_tint(a), "%s", steps[alloc_state(a)].step);
 	if (a->state_ms.set || (e && e->changed_ms.set))
 		show_time("since", a->state_ms.set ? a->state_ms.v : e->changed_ms.v, f);
@@ -345,7 +351,7 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 		return 1;
 	output_field("step", TINT_NONE, "free");
 	if (d->pool)
-		output_field("waits for", TINT_NONE, f->status.standalone.v ? "a command: netclaim-run --claim FILE" : "the scheduler to allocate it to a claim");
+		output_field("waits for", TINT_NONE, f->status.standalone.v ? "a command: netclaim-run --network POOL" : "the scheduler to allocate it to a claim");
 	show_node(f);
 	output_field("see also", TINT_NONE, d->pool && !f->status.standalone.v ? "kubectl get resourceslices" : "statctl pools");
 	return 1;

@@ -34,9 +34,9 @@ static void show(void)
 		{.heading = "FROM", COLUMN_TEXT(struct api_method_info, from)},
 		{.heading = "TO", COLUMN_TEXT(struct api_method_info, to)},
 		{.heading = "DEADLINE-MS", .cell = cell_deadline, .number = true},
-		{.heading = "FDS-IN", .cell = cell_fds_in, .number = true},
-		{.heading = "FDS-OUT", .cell = cell_fds_out, .number = true},
-		{.heading = "WHAT", COLUMN_TEXT(struct api_method_info, doc)},
+		{.heading = "FDS-IN", .cell = cell_fds_in, .number = true, .spare = 1},
+		{.heading = "FDS-OUT", .cell = cell_fds_out, .number = true, .spare = 1},
+		{.heading = "WHAT", COLUMN_TEXT(struct api_method_info, doc), .is_prose = true},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct api_method_info), NULL};

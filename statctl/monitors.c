@@ -25,7 +25,7 @@ static const struct output_column columns[] = {
 	{.heading = "DEVICE", COLUMN_TEXT(struct monitor_row, device_name), .is_name = true},
 	{.heading = "CLAIM", .cell = cell_claim, .is_name = true},
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
-	{.heading = "REQUEST", COLUMN_TEXT(struct monitor_row, request)},
+	{.heading = "REQUEST", COLUMN_TEXT(struct monitor_row, request), .is_name = true, .spare = 1},
 	{.heading = "CLAIM-UID", COLUMN_TEXT(struct monitor_row, claim_uid), .is_name = true, .wide = true},
 };
 static const struct output_table table = {

@@ -55,7 +55,7 @@ static const struct output_column columns[] = {
 	{.heading = "INTERFACE", COLUMN_TEXT(struct assigned, interface)},
 	{.heading = "RESOURCE", COLUMN_TEXT(struct assigned, resource), .is_name = true},
 	{.heading = "DEVICE", .cell = cell_device},
-	{.heading = "FROM", .cell = cell_from},
+	{.heading = "FROM", .cell = cell_from, .is_prose = true},
 };
 
 /* --- text ------------------------------------------------------------------------------------- */

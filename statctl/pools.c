@@ -92,7 +92,7 @@ static const struct output_column columns[] = {
 	{.heading = "DEVICES", .cell = cell_devices, .number = true},
 	{.heading = "TAKEN", .cell = cell_taken, .number = true},
 	{.heading = "FREE", .cell = cell_free, .number = true},
-	{.heading = "FILTER", .cell = cell_filter},
+	{.heading = "FILTER", .cell = cell_filter, .is_prose = true},
 };
 static const struct output_table table = {
 	columns, ARRAY_SIZE(columns), sizeof(struct pool_status), NULL};

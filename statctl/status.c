@@ -103,7 +103,7 @@ static void show_peers(const struct status_result *r, int64_t now)
 		{.heading = "PID", COLUMN_INT(struct status_peer, pid)},
 		{.heading = "UID", COLUMN_INT(struct status_peer, uid)},
 		{.heading = "PENDING", COLUMN_INT(struct status_peer, pending)},
-		{.heading = "DETAIL", COLUMN_TEXT(struct status_peer, detail)},
+		{.heading = "DETAIL", COLUMN_TEXT(struct status_peer, detail), .is_prose = true},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct status_peer), &now};
@@ -129,7 +129,7 @@ static void show_features(const struct status_result *r)
 	static const struct output_column columns[] = {
 		{.heading = "FEATURE GATE", COLUMN_TEXT(struct status_feature, name)},
 		{.heading = "SERVER", .cell = cell_available},
-		{.heading = "NEEDED FOR", COLUMN_TEXT(struct status_feature, use)},
+		{.heading = "NEEDED FOR", COLUMN_TEXT(struct status_feature, use), .is_prose = true},
 	};
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct status_feature), NULL};

@@ -4,8 +4,8 @@
 /*
  * Tables of records: the columns say how to make a cell's text from a row, for printing and sorting.
  *
- * A cell is never folded. If the terminal is too narrow UIDs and names are shortened; if that does
- * not suffice the lines run over.
+ * A table that is too wide for the terminal is fitted in steps: brief cells and short UIDs, fewer
+ * columns, shorter names. If that does not suffice the lines run over. Only prose is folded.
  */
 
 #include "common/base/err.h"
@@ -13,13 +13,21 @@
 #include "common/record/rec.h"
 #include "statctl/output.h"
 
+/* Appends the cell's text to out; without a text "-" is printed. */
+typedef enum tint output_cell(const void *row, const void *ctx, struct buf *out);
+
 struct output_column {
 	const char *heading;
-	bool is_name; /* may be shortened */
-	bool number;  /* aligned to the right */
-	bool wide;    /* only with -o wide */
-	/* Appends the cell's text to out; without a text "-" is printed. */
-	enum tint (*cell)(const void *row, const void *ctx, struct buf *out);
+	bool is_name;  /* may be shortened */
+	bool is_prose; /* may be folded; only the last column */
+	bool number;   /* aligned to the right */
+	bool wide;     /* only with -o wide */
+	/* Not 0: left out if it does not fit, except with -o wide. Columns get the space in the order
+	 * of this number, and those with the same number together. */
+	unsigned char spare;
+	output_cell *cell;
+	output_cell *brief;    /* replaces cell on a narrow terminal; may be NULL */
+	output_cell *sort_key; /* replaces cell for sorting; may be NULL */
 	size_t offset; /* without cell: where the row has a string or a number, which may be unset */
 };
 #define COLUMN_TEXT(s, member) .offset = REC_POINTER_(s, member, char)

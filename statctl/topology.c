@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The command "topology": NUMA nodes, their physical functions, the devices of these, and the claims and
- * pods that use them, as a tree of text or as an SVG image. Devices without a physical function are below
- * their manager.
+ * pods that use them, as a tree of text or as an SVG image. Macvlan and similar children are below their
+ * parent interface, other devices below their manager.
  */
 #include <string.h>
 
@@ -26,11 +26,13 @@ static char *node_name(const struct device_row *d)
 
 static char *parent_name(const struct device_row *d)
 {
-	cleanup_buf struct buf pf = BUF_INIT;
+	cleanup_buf struct buf pf = BUF_INIT, parent = BUF_INIT;
 
 	device_attribute(d, "pfName", &pf);
-	return pf.len ? xasprintf("physical function %s", pf.data)
-		      : xasprintf("manager %s", d->manager);
+	device_attribute(d, "parentIfName", &parent);
+	if (pf.len)
+		return xasprintf("physical function %s", pf.data);
+	return parent.len ? xasprintf("parent %s", parent.data) : xasprintf("manager %s", d->manager);
 }
 
 static int compare_leaves(const void *a, const void *b)

@@ -445,10 +445,12 @@ def test_allocations(setting):
     with pytest.raises(mprpc.Error):
         setting.front.call("claim.unprepare", claim.ref)
     header, dummy, share, problem = setting.statctl.ok("allocations").splitlines()
-    assert header.split() == ["DEVICE", "POOL", "CLAIM", "POD", "STATE", "IN-POD", "SINCE"]
+    assert header.split() == ["DEVICE", "POOL", "CLAIM", "POD", "STATE", "IN-POD", "ADDRESS", "AGE"]
     since = [time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(r["StateSince"] // 1000)) for r in setting.netclaim.rows()]
-    assert dummy.split() == ["dummy0", "fast-net", "default/c1", POD_NAME, "prepared", "-", since[0]]
-    assert share.split() == [f"eth0/{SHARE}", "rx-queue-pool", "default/c2", POD_NAME, "prepared", "-", since[1]]
+    assert dummy.split()[:-1] == ["dummy0", "fast-net", "default/c1", POD_NAME, "prepared", "-", "-"]
+    assert share.split()[:-1] == [f"eth0/{SHARE}", "rx-queue-pool", "default/c2", POD_NAME, "prepared", "-", "-"]
+    assert re.fullmatch(r"\d+s", dummy.split()[-1])
+    assert [line.split()[8] for line in setting.statctl.ok("-o", "wide", "allocations").splitlines()[:3]] == ["SINCE", *since]
     assert problem.startswith("dummy0: ") and problem.endswith("no way to free it")
     setting.prints_as_json("allocations", "table.list", {"table": nc.ALLOCATIONS})
 
@@ -471,7 +473,7 @@ def test_state(fake, statctl, more, state, problem):
     fake.methods["table.watch"] = fake.methods["table.list"]
     assert statctl.ok("devices").splitlines()[1].split() == ["dummy0", "dummy", "-", "-", state]
     _, shown, *below = statctl.ok("allocations").splitlines()
-    assert shown.split()[-3:] == [state, more.get("PodIfName", "-"), "-"]
+    assert shown.split()[-4:] == [state, more.get("PodIfName", "-"), "-", "-"]
     assert below == ([f"dummy0: {problem}"] if problem else [])
     with Lines(statctl, "watch") as lines:
         told = lines.next(2)[1]
@@ -984,14 +986,66 @@ def test_narrow_terminal(fake, statctl):
     assert shown(200) == whole
     assert shown(80, "--no-trunc") == whole
     assert shown(80, env={"COLUMNS": "200"}) == whole
-    narrow = shown(110)
-    assert len(narrow) == 3 and max(map(len, narrow)) <= 110
+    narrow = shown(120)
+    assert len(narrow) == 3 and max(map(len, narrow)) <= 120
     assert narrow[1].split() == [
-        "dummy0", "fast-net", "default/claim-of-a-pod-5xk7p", UID[:8], "attached", "net1", "-"]
+        "dummy0", "fast-net", "default/claim-of-a-pod-5xk7p", UID[:8], "attached", "net1", "-", "-"]
     assert re.search(" storage-\\S*\N{HORIZONTAL ELLIPSIS}\\S*-name ", narrow[2])
-    assert shown(200, env={"COLUMNS": "110"}) == narrow
+    assert shown(200, env={"COLUMNS": "120"}) == narrow
     tiny = shown(20)  # runs over
-    assert len(tiny) == 3 and tiny[2].split()[0] == "dummy1" and len(tiny[2].split()[1]) == 12
+    assert len(tiny) == 3 and tiny[2].split() == ["dummy1", "de\N{HORIZONTAL ELLIPSIS}lt/ap\N{HORIZONTAL ELLIPSIS}2kp", "-", "-"]
+
+
+def at_80_columns(statctl, *args):
+    lines = on_terminal(statctl, 80, *args, env={"NO_COLOR": "1", "COLUMNS": ""}).splitlines()
+    assert max(map(len, lines)) <= 80, "\n".join(lines)
+    return [line.split() for line in lines]
+
+
+def attached(device, pod, claim, addresses, minutes=5, namespace="default"):
+    since = int(time.time() - 60 * minutes) * 1000
+    return row(device, State="attached", SandboxID="box-1", PodIfName="net1", PodName=pod, ClaimName=claim, LogicalPool="lan",
+               ClaimNamespace=namespace, IPs=addresses, StateSince=since)
+
+
+@pytest.mark.parametrize("allocation, shown", [
+    (attached("eth0-0", "pihole", "pihole", ["192.168.1.200/24"], namespace="netclaim-run"),
+     "eth0-0 lan pihole netclaim-run/pihole attached net1 192.168.1.200 5m"),
+    (attached("0000-03-01-0", "web-7d9f8b6c5-x2x7q", "web-7d9f8b6c5-x2x7q-extended-resources-abcde",
+              ["2001:db8::5/64", "192.168.100.200/24"], 200, "team-of-the-shop"),
+     "0000-03-01-0 lan tea\N{HORIZONTAL ELLIPSIS}op/web-7d9f8b6c5-x2x7q attached 192.168.100.200+1 3h"),
+    (attached("eth0-0", "db-0", "db-0-lan", ["2001:db8:1234:5678:1234:56ff:fe78:9abc/64"], 5000),
+     "eth0-0 default/db-0 attached 2001:db8:1234:5678:1234:56ff:fe78:9abc 3d"),
+], ids=["host", "deployment", "slaac"])
+def test_allocations_at_80_columns(fake, statctl, allocation, shown):
+    fake.methods["table.list"] = rows(allocations=[allocation])
+    assert at_80_columns(statctl, "allocations")[1] == shown.split()
+    assert ",".join(allocation["IPs"]) in statctl.ok("allocations").split()
+
+
+def test_sorted_by_age(fake, statctl):
+    fake.methods["table.list"] = rows(allocations=[attached(f"d{n}", "p", "c", [], age) for n, age in enumerate((200, 5000, 50))])
+    assert statctl.ok("-o", "name", "--sort=age", "allocations").split() == ["d2", "d0", "d1"]
+
+
+def test_traffic_at_80_columns(fake, statctl):
+    """Errors are shown before the counters that are zero."""
+    counters = {"rxBytes": 123456789012, "txBytes": 9876543210, "rxPackets": 123456789, "txPackets": 98765432,
+                "rxDrops": 0, "txDrops": 0, "rxErrors": 7, "txErrors": 0}
+    fake.methods["traffic"] = lambda *_: {"allocations": [{
+        "device": "0000-03-01-0", "namespace": "default", "podName": "web-7d9f8b6c5-x2x7q", "ifName": "net1", "carrier": True,
+        "counters": counters}]}
+    shown = dict(zip(*at_80_columns(statctl, "traffic")))
+    assert shown["POD"] == "def\N{HORIZONTAL ELLIPSIS}lt/web-7d9f8b6c5-x2x7q"
+    assert [shown[name] for name in ("RX-BYTES", "TX-BYTES", "RX-ERR")] == ["123456789012", "9876543210", "7"]
+
+
+def test_text_is_folded_at_80_columns(setting):
+    setting.complete().prepare_both()
+    for args in ("pools",), ("--help",), ("devices", "dummy0", "eth0"):
+        folded = "".join(word for line in at_80_columns(setting.statctl, *args) for word in line)
+        assert folded == "".join(setting.statctl.ok(*args).split())
+    assert at_80_columns(setting.statctl, "--methods")[-1] == "one change of a table".split()
 
 
 def test_colour_on_request(fake, statctl):
