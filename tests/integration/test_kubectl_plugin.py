@@ -67,6 +67,12 @@ def test_option_without_value(plugin):
     assert plugin({"a": 0}, "--context") == (2, [], "kubectl-netclaim: --context needs a value\n")
 
 
+def test_options_of_pods(plugin):
+    assert plugin({}, "pods", "web") == (2, [], "kubectl-netclaim: pods does not take web\n")
+    plugin({"a": 0}, "-n", "shop", "multus", "pods")
+    assert plugin.calls[-1][-5:] == ["statctl", "-n", "shop", "multus", "pods"]
+
+
 def test_environment_sets_no_option(plugin):
     plugin({"a": 0}, "explain", "two words", context="other", terminal="xterm")
     assert plugin.calls[-1] == ["exec", "-n", "ns", "pod-a", "-c", "statd", "--", "statctl", "explain", "two words"]

@@ -1,0 +1,143 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`kubectl netclaim pods` with the real kubectl, on what statd and the scheduler have written."""
+
+import os
+import shlex
+import subprocess
+
+import pytest
+
+import netclaim as nc
+import servers
+from cluster_netclaim import RESOURCE, ClusterNetclaim
+from controlplane import MERGE_PATCH
+from procs import ROOT
+
+ONE_VERSION = True
+USER = "viewer"
+BINDINGS = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings"
+LIMIT = "example.com/fast"
+HEADINGS = ["POD", "NODE", "NETWORK", "INTERFACE", "ADDRESS", "PROBLEM"]
+
+
+@pytest.fixture
+def node(cluster, procs, rundir):
+    made = ClusterNetclaim(procs, rundir, cluster)
+    made.create_config()
+    made.start_statd()
+    manager = nc.MockManager(made, "dummy", [nc.dedicated(f"dummy{i}") for i in range(3)])
+    made.wait_published("dummy0", "dummy1", "dummy2")
+    made.template("good", "fast-net", {"podIfName": "net1"})
+    yield made
+    manager.close()
+
+
+@pytest.fixture
+def plugin(cluster, tmp_path):
+    """Runs it as a user that may read all; the audit log leaves the administrator out."""
+    kubectl = tmp_path / "kubectl"
+    kubectl.write_text(
+        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
+    )
+    kubectl.chmod(0o755)
+    binding = {
+        "metadata": {"name": USER},
+        "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},
+        "subjects": [{"kind": "User", "name": USER}],
+    }
+    cluster.ok("POST", BINDINGS, binding)
+
+    def run(*words, user=USER):
+        path = tmp_path / "viewer.kubeconfig"
+        cluster.kubeconfig(path, certificate=cluster.authority.client(user))
+        command = [ROOT / "k8s/kubectl-netclaim", f"--kubeconfig={path}", "pods", *words]
+        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+        return subprocess.run(command, capture_output=True, text=True, check=False, env=environment)
+
+    yield run
+    cluster.ok("DELETE", f"{BINDINGS}/{USER}")
+
+
+def table(done, columns=6):
+    assert done.returncode == 0, done.stderr
+    return [line.split(None, columns - 1) for line in done.stdout.splitlines()]
+
+
+def ask_by_limit(node, name):
+    resources = {"limits": {LIMIT: "1"}}
+    spec = {"containers": [{"name": "main", "image": "localhost/none", "resources": resources}]}
+    node.cluster.make_pod(node.namespace, name, spec=spec)
+
+
+def test_pods(cluster, node, plugin):
+    space = node.namespace
+    path = f"{RESOURCE}/deviceclasses/{node.device_class('fast-net')}"
+    cluster.ok("PATCH", path, {"spec": {"extendedResourceName": LIMIT}}, content_type=MERGE_PATCH)
+    node.template("bad", "fast-net", {"vlann": 1})
+    cluster.make_pod(space, "plain")
+    cluster.make_pod(space, "typo", {"net": {"template": "god"}})
+    node.hook.call("claim.prepare", node.ref(node.pod_with_claim("prepared", "good")))
+    with pytest.raises(Exception, match="vlann"):
+        node.hook.call("claim.prepare", node.ref(node.pod_with_claim("refused", "bad")))
+    node.wait_event("PrepareFailed")
+    ask_by_limit(node, "limit")
+    cluster.wait_bound(space, "limit")
+    ask_by_limit(node, "limit-waits")
+    node.make_pod("waits", "good")
+    reasons = [cluster.wait_pending(space, name) for name in ("limit-waits", "waits")]
+    node.wait_status_written()
+
+    since = cluster.mark()
+    headings, *rows = table(plugin("-n", space))
+    assert len([call for call in cluster.calls(USER, since) if call.verb == "list"]) == 6
+    assert headings == HEADINGS
+    assert [row[:5] for row in rows] == [
+        ["limit", node.node, "fast-net", "-", "-"],
+        ["limit-waits", "-", "fast-net", "-", "-"],
+        ["prepared", node.node, "fast-net", "net1", "-"],
+        ["refused", node.node, "fast-net", "-", "-"],
+        ["typo", "-", "-", "-", "-"],
+        ["waits", "-", "fast-net", "-", "-"],
+    ]
+    problems = {row[0]: row[5] for row in rows}
+    assert problems["limit"] == "not prepared yet"
+    assert problems["prepared"] == "NotAttached: The pod's sandbox has not been made yet"
+    assert problems["refused"].startswith("PrepareFailed: ") and "vlann" in problems["refused"]
+    assert problems["typo"] == "no claim is made from the template god yet"
+    for name, reason in zip(("limit-waits", "waits"), reasons):
+        assert problems[name].startswith(f"not scheduled: {reason[:20]}")
+
+    assert [row[:2] for row in table(plugin("-A", "--node", node.node), 7)] == [
+        ["NAMESPACE", "POD"],
+        *([space, name] for name in ("limit", "prepared", "refused")),
+    ]
+    for words in (), ("-n", space, "--node", node.node, "--driver", "gpu.example.com"):
+        done = plugin(*words)
+        assert table(done) == [] and done.stderr.startswith("No pod has or waits for a device")
+    done = plugin("-n", space, user="stranger")
+    assert (done.returncode, done.stdout) == (1, "") and "forbidden" in done.stderr
+
+
+def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
+    """The test writes the status, with text that statd would not write."""
+    claim = node.pod_with_claim("db-0", "good")
+    (result,) = claim["status"]["allocation"]["devices"]["results"]
+    path = f"{RESOURCE}/namespaces/{node.namespace}/resourceclaims/{claim['metadata']['name']}"
+
+    def shown(status, message):
+        condition = {"type": "Ready", "status": status, "reason": "DeviceLost", "message": message}
+        entry = {key: result[key] for key in ("driver", "pool", "device")} | {
+            "data": {"LogicalPool": "lan"},
+            "networkData": {"interfaceName": "net1", "ips": ["10.0.0.2/24", "2001:db8::2/64"]},
+            "conditions": [condition | {"lastTransitionTime": "2026-01-01T00:00:00Z"}],
+        }
+        patch = {"status": {"devices": [entry]}}
+        cluster.ok("PATCH", f"{path}/status", patch, content_type=MERGE_PATCH)
+        return table(plugin(f"--namespace={node.namespace}"))[1:]
+
+    row = ["db-0", node.node, "lan", "net1", "10.0.0.2/24,2001:db8::2/64"]
+    assert shown("True", "") == [[*row, "-"]]
+    odd = f'"a"\x1b[31m\x9b\t%s\npod\t$(touch {rundir}/ran)'
+    escaped = rf'DeviceLost: "a"\x1b[31m\u009b\t%s\npod\t$(touch {rundir}/ran)'
+    assert shown("False", odd) == [[*row, escaped]]
+    assert not (rundir / "ran").exists()
