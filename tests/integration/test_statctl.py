@@ -544,7 +544,7 @@ def test_wide(fake, statctl):
     assert statctl.ok("--no-headers", "-o", "wide", "devices").split() == [
         "vf", "dummy", "fast-net", "ens1f0v0", "prepared", "ens1f0", "0000:03:00.1", "iavf", "1", "ok", *users]
     assert statctl.ok("--no-headers", "-o", "wide", "allocations").split() == [
-        "vf", "fast-net", *users, "prepared", "-", "-", "dummy", "uid-1", UID, "podIfName=net1", "interface.mtu=9000",
+        "vf", "fast-net", *users, "prepared", "-", "10.0.0.2/24", "-", "-", "dummy", "uid-1", UID, "podIfName=net1", "interface.mtu=9000",
         "interface.addresses=[{\"address\":\"10.0.0.2/24\"}]", "interfaceSysctlIPv4.arp_filter=1", "vlan=7"]
 
 
@@ -724,7 +724,7 @@ def test_attached_in_every_view(setting):
             f"update  allocation dummy0 state={state} claim=default/c1 pod={POD_NAME} interface=net1 sandbox=box-1"
             for state in ("attaching", "attaching", "attached")]  # the second has what the manager has answered
         assert "dummy0  dummy    fast-net       dummy0     attached\n" in setting.statctl.ok("devices")
-        assert setting.statctl.ok("allocations").splitlines()[1].split()[-3:-1] == ["attached", "net1"]
+        assert setting.statctl.ok("allocations").splitlines()[1].split()[-4:-2] == ["attached", "net1"]
         setting.front.call("pod.detach", {"podUID": POD, "sandboxID": "box-1"})
         assert f"update  allocation dummy0 state=detached claim=default/c1 pod={POD_NAME}" in lines.next(4)
 
