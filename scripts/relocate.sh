@@ -36,7 +36,7 @@ sed -i -E -e 's,/usr/libexec/netclaim,\x01L,g; s,/usr/bin/(netclaim|statctl),\x0
 for file; do
 	case $file in
 	*/10-common.conf) expose "$file" "$libexecdir" ;;
-	*/netclaim-statd.service) expose "$file" "$sysconfdir/netclaim" ;;
+	*/netclaim-statd.service) expose "$file" "$sysconfdir/netclaim" "$bindir/statctl" ;;
 	*/netclaim@.service) expose "$file" "$bindir/netclaim-run" "$sysconfdir/netclaim/run" ;;
 	esac
 done

@@ -247,6 +247,13 @@ def test_a_configuration_file_is_enough(started):
             assert len(json.loads(started.run("ip", "-n", instance, "-j", "link"))) == 1 + count
             started.run("systemctl", "stop", f"netclaim@{instance}")
 
+        (etc / "systemd/system/shop.service").write_text(
+            "[Unit]\nBindsTo=netclaim@%N:fast-net.service\nAfter=netclaim@%N:fast-net.service\n[Service]\nType=oneshot\n"
+            "NetworkNamespacePath=/run/netns/%N:fast-net\nExecStart=/usr/sbin/ip link show dummy0\n")
+        started.run("systemctl", "start", "shop")
+        assert "netclaim-run/shop" in started.run("statctl", "allocations")
+        started.run("systemctl", "stop", "netclaim@shop:fast-net")
+
         (etc / "netclaim/kubeconfig").write_text(json.dumps(KUBECONFIG))
         started.run("systemctl", "restart", "netclaim.target")
         assert not started.status().get("standalone") and "config.yaml" not in started.status()["config"]
