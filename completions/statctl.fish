@@ -12,14 +12,14 @@ function __statctl_users --argument-names column
     __statctl_run --no-headers allocations | string replace -ra ' +' ' ' | cut -d ' ' -f $column
 end
 
-set -l commands status devices allocations traffic monitors pools topology explain watch settle statedb multus check schema version help
+set -l commands status devices allocations traffic monitors pools topology explain watch settle statedb multus check convert schema version help
 complete -c statctl -f
 complete -c statctl -n "not __fish_seen_subcommand_from $commands" -a "$commands"
 complete -c statctl -n '__fish_seen_subcommand_from devices allocations traffic monitors topology explain' -a '(__statctl_run -o name devices)'
 complete -c statctl -n '__fish_seen_subcommand_from pools' -a '(__statctl_run -o name pools)'
 complete -c statctl -n '__fish_seen_subcommand_from explain' -a '(__statctl_users 3; __statctl_users 4)'
 complete -c statctl -n '__fish_seen_subcommand_from watch statedb' -a 'devices allocations'
-complete -c statctl -n '__fish_seen_subcommand_from check' -F
+complete -c statctl -n '__fish_seen_subcommand_from check convert' -F
 complete -c statctl -n '__fish_seen_subcommand_from schema' -a config
 
 complete -c statctl -s o -l output -x -a 'table wide json yaml name svg' -d 'output format'
@@ -31,6 +31,7 @@ complete -c statctl -n '__fish_seen_subcommand_from multus' -l claim -r -F -d 'f
 complete -c statctl -l nad -r -F -d 'file with NetworkAttachmentDefinitions'
 complete -c statctl -l slice -r -F -d 'file with ResourceSlices'
 complete -c statctl -l pod-resources -r -F -d 'answer of the pod-resources API, or its socket'
+complete -c statctl -l namespace-isolation -d 'make convert limit each network to its namespace'
 complete -c statctl -l checkpoint -r -F -d 'checkpoint of the device manager'
 complete -c statctl -s n -l namespace -x -d 'namespace of the pod'
 complete -c statctl -l kubeconfig -r -F -d 'how to reach the API server'

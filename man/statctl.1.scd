@@ -14,7 +14,7 @@ statctl - show the devices, allocations and state of a netclaim node
 *statctl* queries *netclaim-statd*(8) on this node and prints the answer. It is read only.
 *netclaim*(7) describes netclaim and its processes.
 
-All commands but *multus*, *check* and *schema* need access to statd's query socket, which root and the members of the group of statd's
+All commands but *multus*, *check*, *convert* and *schema* need access to statd's query socket, which root and the members of the group of statd's
 option *--query-group* have. statctl tries to connect once, except with *--wait* or *--reconnect*.
 Control characters in names do not reach the terminal.
 
@@ -185,6 +185,12 @@ Control characters in names do not reach the terminal.
 	- _defaultRoute: Preferred_ for a request with static addresses, without an address pool and
 	  without a default route
 
+*convert* [_FILE_]...
+	The NetworkAttachmentDefinitions in these files as _networks_, see *netclaim*(5): for the
+	values of the chart, or the _spec_ of a configuration. It prints YAML, or JSON with *-o json*,
+	and needs neither statd nor a cluster. _-_ is the standard input. Each field that is not
+	carried over is named on standard error; see *CONVERSION*.
+
 *schema* [*config*]
 	What the parameters of a claim may have, *netclaim*(5), as JSON Schema. With it an editor
 	completes and checks them in ResourceClaims, ResourceClaimTemplates and
@@ -247,7 +253,12 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	With *multus*: _/var/lib/kubelet/device-plugins/kubelet_internal_checkpoint_, or a copy of it.
 
 *-n*, *--namespace*=_NAME_
-	With *multus*: the namespace of the pod. With *check*: that of claims which name none. The default is _default_.
+	With *multus*: the namespace of the pod. With *check* and *convert*: that of objects which name none. The default is _default_.
+
+*--namespace-isolation*
+	With *convert*: give each network _limits_ that admit only the namespaces of its definitions, as
+	_namespaceIsolation_ of Multus does. A definition in _default_ stays open to all; remove the
+	limits of those in other _globalNamespaces_. Without the option all namespaces may use a network.
 
 *--kubeconfig*=_FILE_
 	With *multus*: how to reach the API server. By default the command uses the files that the
@@ -320,6 +331,93 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *--version*
 	Show the version and exit.
 
+# CONVERSION
+
+*convert* reads _spec.config_ as the plugins do: one plugin or a list, with names in any case.
+_docs/multus.md_ is the guide. A remark has the form _FILE:LINE: LEVEL: NAMESPACE/NAME: FIELD: TEXT_;
+for a field in _spec.config_ the line is that of _spec.config_. The levels are
+
+_note_
+	The field does nothing for the pod, or there is a difference to know.
+
+_incomplete_
+	The network lacks something that the definition has. This includes every unknown field, and
+	every other chained plugin than tuning and sbr.
+
+_error_
+	The definition is invalid or has another main plugin, and gives no network.
+
+There is no remark for a field that is null, for a known one that is empty or switched off, for
+_cniVersion_ and _cniVersions_, for a _name_ that equals _metadata.name_, or for the records of the
+API server and kubectl in _metadata_. Each definition is checked by itself: *check* finds the conflicts
+between networks once they are in a configuration.
+
+## What is carried over
+
+_macvlan_, _ipvlan_, _vlan_
+	_master_, _mode_, _mtu_, _vlanId_, and _mac_ of macvlan. _linkInContainer_ is an error.
+
+_host-device_
+	The first of _device_, _hwaddr_ and _pciBusID_, as the parent of the type _nic_.
+
+_sriov_
+	_vlan_, _vlanQoS_, _vlanProto_, _mac_, _spoofchk_, _trust_, _link\_state_, _min\_tx\_rate_ and
+	_max\_tx\_rate_. The definition does not name the physical function, so _parent_ is an object
+	with _fillIn_, for which the configuration is refused until you replace it. So it is for
+	host-device with _kernelpath_ or a resource.
+
+_host-local_
+	_subnet_, _rangeStart_, _rangeEnd_, _gateway_ (by default the subnet's first host), and the
+	first set of each family in _ranges_.
+
+_whereabouts_
+	_range_, _range\_start_, _range\_end_, _exclude_, _gateway_, _addresses_, and the first of each
+	family in _ipRanges_. The network has ranges, and does not use whereabouts. Settings in
+	_whereabouts.conf_ on the nodes are not read.
+
+_static_, _dhcp_
+	_addresses_; the pod's name as host name. Any other IPAM plugin is kept as _ipam_.
+
+_routes_
+	_dst_, _gw_ (by default the gateway of the address), _priority_, _table_, _scope_, _mtu_ and
+	_advmss_. The last five take effect even where the plugin's version ignored them.
+
+_tuning_
+	_mac_, _mtu_, _promisc_, _allmulti_, _txQLen_, and each _sysctl_ of _conf_ or _neigh_ with
+	_IFNAME_; also from _args.cni_.
+
+_sbr_
+	As _interface.sourceRouting_, unless it has a _table_.
+
+A network with a fixed IP or MAC address, or in mode _passthru_, gets _count: 1_. Nothing stops a
+second pod on another node from using the same address.
+
+## Names
+
+A network is named after _metadata.name_. Definitions of one name with the same result become one
+network; with different results each becomes _NAMESPACE-NAME_. Dots become dashes. A name that is
+longer than 40 characters or taken ends in a hash. A note has each changed name.
+
+## What differs in the pod
+
+- A macvlan or virtual function has a MAC address that is derived from the pod's name, unless the
+  definition has _mac_. Set _interface.stableMAC: false_ to turn that off.
+- The interface is _netN_ with the lowest free number, not with its place in an annotation.
+- The plugin vlan gives a VLAN interface with the parent's MAC address, to one pod on a node. The
+  network gives each pod a macvlan in that VLAN.
+- The range of host-local is divided among the nodes, unless you add _nodeLocal: true_. No pod gets the
+  gateway's or the node's address, or one for which another host answers. Addresses are not always
+  given in the same order, and those of Multus's pods are not known.
+- An IPv4 address has no broadcast address; the kernel still knows that of the subnet.
+- A route to a destination that the pod has already, such as the default route, gets a higher metric.
+  With the plugins it has the same one, and in IPv6 shares the traffic. A static route that is not a
+  default route refuses the pod instead.
+- Rules keep the node and the cluster on _eth0_, and some sysctls have other defaults: see _Routing_ and
+  _interfaceSysctlIPv4_ in *netclaim*(5).
+- With sbr the table has another number, and the main table keeps the interface's routes.
+- A DHCP server sees another client identifier and the pod's name, and its MTU is used.
+- A whole NIC has another alias, and one that the node uses is not offered.
+
 # EXIT STATUS
 
 *0*
@@ -328,14 +426,16 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *1*
 	Failure: statd cannot be reached, refuses the request, or exits. From *check*: an object has
 	a mistake, or with *--strict* a warning. From *multus*: a network has no device or the wrong one, or the pod does not start.
-	From *settle*: the daemons cannot stop yet.
+	From *settle*: the daemons cannot stop yet. From *convert*: a file cannot be read, a definition
+	gives no network, or there is no definition; the other networks are printed.
 
 *2*
 	The command line is invalid. From *check* also: a file cannot be read, or no file has an
 	object that netclaim reads.
 
 *3*
-	*status* only: the node is not ready, or has no configuration and *--wait* was given without *--or-unconfigured*.
+	From *status*: the node is not ready, or has no configuration and *--wait* was given without *--or-unconfigured*.
+	From *convert*: all definitions give networks, but one is incomplete.
 
 *4*
 	*status* only: the node is degraded.
@@ -387,6 +487,12 @@ Check claims before they are applied, also those that a tool generates:
 ```
 statctl check claims.yaml classes.yaml
 kustomize build . | statctl check -
+```
+
+Convert the definitions of a cluster, for the chart:
+
+```
+kubectl get net-attach-def -A -o yaml | statctl convert - > networks.yaml
 ```
 
 Show which device each network of a pod gets, on its node and from files:

@@ -36,6 +36,7 @@ struct request {
 	bool policy; /* check prints the limits as a policy */
 	bool strict; /* check fails for a warning, too */
 	const struct multus_options *multus;
+	bool isolates_namespaces; /* convert limits a network to the namespaces of its definitions */
 };
 
 /* Queries statd and prints the answer. Returns an exit status, or -1 with err; RUN_USAGE with err if
@@ -54,6 +55,7 @@ enum command_option {
 	OPTION_MULTUS = 1 << 6,
 	OPTION_CHECK = 1 << 7,
 	OPTION_STATUS = 1 << 8,
+	OPTION_CONVERT = 1 << 9,
 };
 
 /* Bits of enum output_format for what prints a line for each change. */
@@ -76,7 +78,7 @@ void commands_with(unsigned options, struct buf *out);
 /* Appends the part of --help that lists the commands. */
 void commands_help(struct buf *out);
 
-command_run run_traffic;
+command_run run_traffic, run_convert;
 command_run run_status, run_devices, run_allocations, run_monitors, run_pools, run_watch, run_statedb,
 	run_settle, run_explain, run_topology, run_multus, run_check, run_schema, run_version;
 

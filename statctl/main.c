@@ -19,6 +19,7 @@ struct statctl_options {
 	bool or_unconfigured, watch, reconnect, methods, policy, strict;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
+	bool isolates_namespaces;
 };
 
 #define DEFAULTS                                                                               \
@@ -57,7 +58,9 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "pod-resources", multus.pod_resources, CLI_PATH, "FILE",
 		"the answer of the kubelet's pod-resources API, or its socket")},
 	{OPTION(0, "checkpoint", multus.checkpoint, CLI_PATH, "FILE", "the checkpoint of the kubelet's device manager")},
-	{OPTION('n', "namespace", multus.namespace, CLI_TEXT, "NAME", "of the pod, or of claims that name none; by default default")},
+	{OPTION('n', "namespace", multus.namespace, CLI_TEXT, "NAME", "of the pod, or of objects that name none; by default default")},
+	{OPTION(0, "namespace-isolation", isolates_namespaces, CLI_FLAG, NULL,
+		"make convert limit each network to its definition's namespace")},
 	{OPTION(0, "kubeconfig", multus.kubeconfig, CLI_PATH, "FILE", "how to reach the API server, by default as kubectl")},
 	{OPTION(0, "kubelet-dir", multus.kubelet_dir, CLI_PATH, "DIR", "the kubelet's directory")},
 	{OPTION(0, "generation", multus.release, CLI_TEXT, "VERSION", "which releases of Multus are meant, by default now"),
@@ -104,6 +107,8 @@ static enum output_format format_of(const struct statctl_options *o, const struc
 	for (size_t i = 0; o->output && i < ARRAY_SIZE(names); i++)
 		if (strcmp(names[i], o->output) == 0)
 			return (enum output_format)i;
+	if (command && command->formats == (1u << OUTPUT_JSON | 1u << OUTPUT_YAML))
+		return OUTPUT_YAML;
 	return command && command->formats == 1u << OUTPUT_JSON ? OUTPUT_JSON : OUTPUT_TABLE;
 }
 
@@ -126,6 +131,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.watch = o->watch,
 		.reconnect = o->reconnect,
 		.multus = &o->multus,
+		.isolates_namespaces = o->isolates_namespaces,
 	};
 	struct err err = ERR_INIT;
 	struct statctl s;
@@ -163,7 +169,8 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"slice", o->multus.slices.n > 0, OPTION_MULTUS},
 		{"pod-resources", o->multus.pod_resources != NULL, OPTION_MULTUS},
 		{"checkpoint", o->multus.checkpoint != NULL, OPTION_MULTUS},
-		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK},
+		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK | OPTION_CONVERT},
+		{"namespace-isolation", o->isolates_namespaces, OPTION_CONVERT},
 		{"kubeconfig", o->multus.kubeconfig != NULL, OPTION_MULTUS},
 		{"generation", o->multus.release != NULL, OPTION_MULTUS},
 	};

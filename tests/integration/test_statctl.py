@@ -1178,13 +1178,13 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 32 and len(commands) == 16
+    assert len(options) == 33 and len(commands) == 17
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:
         takes_table = f"{command} [TABLE]" in text
         found = complete(command, "")
-        if command == "check":  # and the files of this directory
+        if command in ("check", "convert"):  # and the files of this directory
             assert found > options
         else:
             assert found == options | (tables if takes_table else {"config"} if command == "schema" else set())

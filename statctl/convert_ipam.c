@@ -1,0 +1,570 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * host-local and whereabouts become ranges, dhcp becomes netclaim's own client, and static becomes
+ * parameters. Any other plugin is kept, for ipam-cni.
+ *
+ * The defaults are those of containernetworking/plugins 1.1 to 1.9 (plugins/ipam, and pkg/ipam for
+ * routes) and of whereabouts (pkg/config, pkg/iphelpers). They are written out where netclaim's
+ * differ: the gateway of host-local, and the next hop of a route without one.
+ */
+#include "statctl/convert_ipam.h"
+
+#include "common/parameters/link_options.h"
+#include "common/record/address_range.h"
+#include "common/record/check.h"
+#include "common/record/json_member.h"
+
+#define SCOPE_OF_LINK 253
+#define DNS_REMARK                                                                             \
+	"is left out, since Multus does not give it to the pod either: use the pod's "         \
+	"dnsConfig"
+
+/* A range as a plugin has it. The texts are borrowed, and all but the subnet may be NULL. */
+struct plugin_range {
+	const char *subnet, *first, *last, *gateway;
+	const char *first_field, *last_field;
+	struct ip_set excluded;
+};
+
+/* The ranges so far. The arrays are indexed by is_ipv6(). */
+struct ranges {
+	json_t *list;
+	bool has_family[2];
+	bool has_many_gateways[2];
+};
+
+/* --- routes ------------------------------------------------------------------------------- */
+
+static void copy_number(struct section *s, const char *from, json_t *route, const char *to)
+{
+	const struct rec_int number = section_int(s, from, 0, UINT32_MAX);
+
+	if (number.v)
+		(void)json_object_set_new(route, to, json_integer(number.v));
+}
+
+/* NULL after an error. */
+static json_t *route_of(struct section *s)
+{
+	const enum remark_level before = s->c->worst;
+	const char *destination = section_checked(s, "dst", check_ip_subnet);
+	const char *gateway = section_checked(s, "gw", check_ip_address);
+	json_auto_t *route = json_pack("{ss*}", "destination", destination);
+	struct route_option decoded = {0};
+	struct err err;
+
+	copy_number(s, "priority", route, "metric");
+	copy_number(s, "table", route, "table");
+	copy_number(s, "scope", route, "scope");
+	copy_number(s, "mtu", route, "mtu");
+	copy_number(s, "advmss", route, "advMSS");
+	if (!destination) {
+		if (before == s->c->worst)
+			section_remark(s, "dst", REMARK_ERROR, "must be a subnet");
+		return NULL;
+	}
+	if (!gateway && !json_object_get(route, "scope"))
+		gateway = s->c->gateways[is_ipv6(destination)];
+	if (str_equal(gateway, "0.0.0.0"))
+		(void)json_object_set_new(route, "scope", json_integer(SCOPE_OF_LINK));
+	else if (gateway)
+		(void)json_object_set_new(route, "gateway", json_string(gateway));
+	if (rec_decode(&rec_route_option, route, REC_STRICT, "", NULL, &decoded, &err) < 0) {
+		section_remark(s, NULL, REMARK_ERROR, "%s", err.message);
+		return NULL;
+	}
+	rec_fini(&rec_route_option, &decoded);
+	return json_incref(route);
+}
+
+/* NULL if there are none. */
+static json_t *routes_of(struct section *ipam)
+{
+	const struct section list = section_list(ipam, "routes");
+	const size_t n = json_array_size(list.value);
+	json_t *routes = n ? json_array() : NULL;
+
+	if (n > MAX_LINK_ROUTES)
+		section_remark(&list, NULL, REMARK_ERROR,
+			"has %zu routes, and a network at most %d: combine them", n,
+			MAX_LINK_ROUTES);
+	for (size_t i = 0; i < n; i++) {
+		cleanup_section struct section route = section_element(&list, i, JSON_OBJECT);
+
+		if (route.value)
+			(void)json_array_append_new(routes, route_of(&route));
+	}
+	return routes;
+}
+
+/* --- ranges ------------------------------------------------------------------------------- */
+
+static bool span_has(struct ip_span span, struct ip ip)
+{
+	return ip_compare(span.first, ip) <= 0 && ip_compare(ip, span.last) <= 0;
+}
+
+static struct ip_span hosts_of(const char *subnet)
+{
+	cleanup_free char *text = xstrdup(subnet);
+	cleanup_ip_set struct ip_set set =
+		address_range_set(&(struct address_range){.subnet = text});
+
+	return set.v[0];
+}
+
+/* Moves one end of a span to an address inside it. */
+static void narrow(const struct section *s, const char *field, const char *address,
+	const struct ip_span *span, struct ip *end)
+{
+	char text[IP_TEXT_SIZE];
+	struct ip ip;
+
+	if (!ip_parse(address, &ip))
+		return;
+	if (span_has(*span, ip))
+		*end = ip;
+	else
+		section_remark(s, field, REMARK_NOTE,
+			"%s is not an address for a pod in this range: %s is used instead",
+			address, ip_format(*end, text));
+}
+
+static void add_span(
+	struct ranges *to, const char *subnet, struct ip_span span, const char *gateway)
+{
+	const struct ip_span hosts = hosts_of(subnet);
+	const bool is_whole = ip_compare(span.first, hosts.first) == 0 &&
+			      ip_compare(span.last, hosts.last) == 0;
+	char first[IP_TEXT_SIZE], last[IP_TEXT_SIZE];
+
+	(void)json_array_append_new(to->list,
+		json_pack("{ss ss* ss* ss*}", "subnet", subnet, "rangeStart",
+			is_whole ? NULL : ip_format(span.first, first), "rangeEnd",
+			is_whole ? NULL : ip_format(span.last, last), "gateway", gateway));
+}
+
+/* Returns the gateway for the range, or NULL: netclaim takes only one inside the subnet. */
+static const char *use_gateway(
+	const struct section *s, const struct plugin_range *r, struct ranges *to)
+{
+	const bool v6 = is_ipv6(r->subnet);
+	char **common = &s->c->gateways[v6];
+	struct ip ip;
+
+	if (!ip_parse(r->gateway, &ip) || is_ipv6(r->gateway) != v6)
+		return NULL;
+	if (*common && !str_equal(*common, r->gateway))
+		to->has_many_gateways[v6] = true;
+	str_replace(common, to->has_many_gateways[v6] ? NULL : r->gateway);
+	if (span_has(hosts_of(r->subnet), ip))
+		return r->gateway;
+	section_remark(s, "gateway", REMARK_INCOMPLETE,
+		"%s is not a host of %s, so the range has no gateway: correct it, or give the "
+		"routes by it onLink",
+		r->gateway, r->subnet);
+	return NULL;
+}
+
+static void add_range(const struct section *s, const struct plugin_range *r, struct ranges *to)
+{
+	const char *gateway = use_gateway(s, r, to);
+	cleanup_ip_set struct ip_set set = {0};
+	struct ip_span span = hosts_of(r->subnet);
+
+	narrow(s, r->first_field, r->first, &span, &span.first);
+	narrow(s, r->last_field, r->last, &span, &span.last);
+	ip_set_append(&set, span);
+	ip_set_remove(&set, &r->excluded);
+	if (set.n == 0)
+		section_remark(
+			s, "exclude", REMARK_ERROR, "leaves no address of %s", r->subnet);
+	LIST_FOR_EACH (const struct ip_span, part, &set)
+		add_span(to, r->subnet, *part, gateway);
+	to->has_family[is_ipv6(r->subnet)] = true;
+}
+
+/* For a subnet from which the plugin gives a pod one more address. */
+static bool is_first_of_family(
+	const struct section *s, const char *subnet, const struct ranges *ranges)
+{
+	if (!ranges->has_family[is_ipv6(subnet)])
+		return true;
+	section_remark(s, NULL, REMARK_INCOMPLETE,
+		"%s is left out, since a pod gets one address of each family from a network: "
+		"make a second network for it",
+		subnet);
+	return false;
+}
+
+/* Takes the list. One range has the short form. */
+static void set_ranges(struct section *ipam, struct ranges *ranges)
+{
+	json_auto_t *list = take_ptr(ranges->list);
+	const json_t *only = json_array_get(list, 0);
+	const size_t n = json_array_size(list);
+	struct conversion *c = ipam->c;
+
+	if (n == 0 && c->worst != REMARK_ERROR)
+		section_remark(ipam, NULL, REMARK_ERROR, "has no range: add one");
+	if (n > MAX_RANGES)
+		section_remark(ipam, NULL, REMARK_ERROR,
+			"makes %zu ranges, and a network has at most %d: combine them", n,
+			MAX_RANGES);
+	if (n == 1) {
+		conversion_set(c, "subnet", json_string(text_at(only, "subnet")));
+		if (*text_at(only, "rangeStart"))
+			conversion_set(c, "range",
+				json_sprintf("%s-%s", text_at(only, "rangeStart"),
+					text_at(only, "rangeEnd")));
+		conversion_set(c, "gateway", json_incref(json_object_get(only, "gateway")));
+	} else {
+		conversion_set(c, "ranges", json_incref(list));
+	}
+}
+
+/* --- host-local --------------------------------------------------------------------------- */
+
+/* host-local refuses what whereabouts corrects. */
+static bool is_in_subnet(
+	const struct section *s, const char *field, const char *address, struct ip_span subnet)
+{
+	char text[IP_SPAN_TEXT_SIZE];
+	struct ip ip;
+
+	if (!ip_parse(address, &ip) || span_has(subnet, ip))
+		return true;
+	section_remark(s, field, REMARK_ERROR, "%s is not in %s", address,
+		ip_span_format(&subnet, text));
+	return false;
+}
+
+/* is_first: of its set, from which a pod gets one address. False if the range is left out. */
+static bool read_local_range(struct section *s, bool is_first, struct ranges *to)
+{
+	struct plugin_range r = {
+		.subnet = section_checked(s, "subnet", check_ip_subnet),
+		.first = section_checked(s, "rangeStart", check_ip_address),
+		.last = section_checked(s, "rangeEnd", check_ip_address),
+		.gateway = section_checked(s, "gateway", check_ip_address),
+		.first_field = "rangeStart",
+		.last_field = "rangeEnd",
+	};
+	char gateway[IP_TEXT_SIZE];
+	struct ip_span subnet;
+
+	if (!r.subnet || !ip_span_of_subnet(r.subnet, &subnet)) {
+		if (s->c->worst != REMARK_ERROR)
+			section_remark(s, "subnet", REMARK_ERROR, "is missing");
+		return false;
+	}
+	if (!r.gateway)
+		r.gateway = ip_format(ip_after(subnet.first, 1), gateway);
+	if (!is_in_subnet(s, "rangeStart", r.first, subnet))
+		return false;
+	(void)ip_parse(r.first, &subnet.first);
+	if (!is_in_subnet(s, "rangeEnd", r.last, subnet) ||
+		(is_first && !is_first_of_family(s, r.subnet, to)))
+		return false;
+	add_range(s, &r, to);
+	return true;
+}
+
+static void read_range_set(const struct section *set, struct ranges *to)
+{
+	bool is_first = true;
+
+	for (size_t i = 0; i < json_array_size(set->value); i++) {
+		cleanup_section struct section range = section_element(set, i, JSON_OBJECT);
+
+		if (range.value && read_local_range(&range, is_first, to))
+			is_first = false;
+	}
+}
+
+static void read_host_local(struct section *ipam)
+{
+	const struct section sets = section_list(ipam, "ranges");
+	struct ranges ranges = {.list = json_array()};
+
+	if (section_any(ipam, "subnet"))
+		(void)read_local_range(ipam, true, &ranges);
+	else
+		section_drop(ipam, "rangeStart|rangeEnd|gateway", REMARK_NOTE,
+			"is left out, since host-local ignores it without a subnet beside it: "
+			"move it into its range if it is meant");
+	for (size_t i = 0; i < json_array_size(sets.value); i++) {
+		const struct section set = section_element(&sets, i, JSON_ARRAY);
+
+		read_range_set(&set, &ranges);
+	}
+	set_ranges(ipam, &ranges);
+	conversion_set(ipam->c, "routes", routes_of(ipam));
+	section_drop(ipam, "dataDir", REMARK_NOTE,
+		"is not needed: netclaim keeps its own record of addresses");
+	section_drop(ipam, "resolvConf", REMARK_NOTE, DNS_REMARK);
+	section_remark(ipam, "type", REMARK_NOTE,
+		"host-local gives every node the whole range, netclaim divides it among the "
+		"nodes: add nodeLocal: true if the network ends at the node");
+}
+
+/* --- static ------------------------------------------------------------------------------- */
+
+/* Returns whether there are any. A route's default next hop is the first gateway of its family. */
+static bool read_addresses(struct section *ipam)
+{
+	const struct section list = section_list(ipam, "addresses");
+	json_auto_t *addresses = json_array();
+	struct conversion *c = ipam->c;
+
+	for (size_t i = 0; i < json_array_size(list.value); i++) {
+		cleanup_section struct section s = section_element(&list, i, JSON_OBJECT);
+		const char *address = section_checked(&s, "address", check_ip_prefix);
+		const char *gateway = section_checked(&s, "gateway", check_ip_address);
+
+		if (address)
+			(void)json_array_append_new(addresses, json_string(address));
+		else if (c->worst != REMARK_ERROR)
+			section_remark(&s, "address", REMARK_ERROR, "is missing");
+		if (gateway && !c->gateways[is_ipv6(gateway)])
+			c->gateways[is_ipv6(gateway)] = xstrdup(gateway);
+		if (gateway && !section_any(ipam, "routes"))
+			section_remark(&s, "gateway", REMARK_NOTE,
+				"is only the next hop of routes and of sbr, and there are no "
+				"routes: add one if the pod needs it");
+	}
+	if (json_array_size(addresses) == 0)
+		return false;
+	conversion_set_parameter(c, "interface", "addresses", json_incref(addresses));
+	section_remark(&list, NULL, REMARK_NOTE,
+		"every pod of the network gets these addresses: use it for one pod, or move "
+		"interface.addresses into each pod's claim");
+	return true;
+}
+
+static void read_static(struct section *ipam)
+{
+	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR)
+		section_remark(ipam, "addresses", REMARK_INCOMPLETE,
+			"there are none, so they come from the pods' annotations: give each "
+			"pod a claim with interface.addresses, or the network a subnet");
+	conversion_set_parameter(ipam->c, NULL, "routes", routes_of(ipam));
+}
+
+/* --- whereabouts -------------------------------------------------------------------------- */
+
+static void read_excluded(struct section *s, struct ip_set *ret)
+{
+	const struct section list = section_list(s, "exclude");
+
+	JSON_FOR_EACH_AT (i, element, list.value) {
+		cleanup_free char *name = xasprintf("[%zu]", i);
+		const char *text = json_string_value(element);
+		struct ip_span span;
+
+		if (text && strchr(text, '/') && ip_span_of_subnet(text, &span))
+			ip_set_append(ret, span);
+		else if (text && !strchr(text, '/') && ip_parse(text, &span.first))
+			ip_set_append(ret, (struct ip_span){span.first, span.first});
+		else
+			section_remark(&list, name, REMARK_ERROR,
+				"must be a subnet, like 10.0.0.8/30");
+	}
+	ip_set_sort(ret);
+}
+
+/* `range` is ADDRESS/LENGTH with any address of the subnet, or FIRST-LAST/LENGTH. */
+static void read_whereabouts_range(struct section *s, const char *gateway, struct ranges *to)
+{
+	const char *text = section_text(s, "range"), *dash = text ? strchr(text, '-') : NULL;
+	const char *prefix = dash ? dash + 1 : text;
+	cleanup_free char *first = dash ? xmemdup0(text, (size_t)(dash - text)) : NULL;
+	cleanup_free char *last = dash ? xmemdup0(prefix, strcspn(prefix, "/")) : NULL;
+	cleanup_free char *subnet = NULL;
+	struct plugin_range r = {
+		.first = first,
+		.last = last,
+		.gateway = gateway,
+		.first_field = dash ? "range" : "range_start",
+		.last_field = dash ? "range" : "range_end",
+	};
+	char address[IP_TEXT_SIZE];
+	struct ip_span span;
+	struct err err;
+
+	if (dash) {
+		section_drop(s, "range_start|range_end", REMARK_NOTE,
+			"is left out, since whereabouts takes both ends from range: remove it");
+	} else {
+		r.first = section_checked(s, "range_start", check_ip_address);
+		r.last = section_checked(s, "range_end", check_ip_address);
+	}
+	read_excluded(s, &r.excluded);
+	if (!prefix || check_ip_prefix(prefix, &err) < 0 || !ip_span_of_subnet(prefix, &span) ||
+		ip_is_v6(span.first) != is_ipv6(prefix) ||
+		(first && check_ip_address(first, &err) < 0)) {
+		section_remark(s, "range", REMARK_ERROR,
+			"must be like 10.0.0.0/24 or 10.0.0.10-10.0.0.99/24");
+	} else if (is_in_subnet(s, "range", first, span)) {
+		subnet = xasprintf("%s%s", ip_format(span.first, address), strchr(prefix, '/'));
+		r.subnet = subnet;
+		if (is_first_of_family(s, subnet, to))
+			add_range(s, &r, to);
+	}
+	ip_set_fini(&r.excluded);
+}
+
+static void read_whereabouts(struct section *ipam)
+{
+	const char *gateway = section_checked(ipam, "gateway", check_ip_address);
+	const struct section list = section_list(ipam, "ipRanges");
+	struct ranges ranges = {.list = json_array()};
+
+	if (section_text(ipam, "range"))
+		read_whereabouts_range(ipam, gateway, &ranges);
+	else
+		section_drop(ipam, "range_start|range_end|exclude", REMARK_NOTE,
+			"is left out, since whereabouts ignores it without a range beside it: "
+			"move it into its range if it is meant");
+	for (size_t i = 0; i < json_array_size(list.value); i++) {
+		cleanup_section struct section range = section_element(&list, i, JSON_OBJECT);
+
+		if (range.value)
+			read_whereabouts_range(&range, gateway, &ranges);
+	}
+	if (gateway && !ranges.has_family[is_ipv6(gateway)])
+		section_remark(ipam, "gateway", REMARK_INCOMPLETE,
+			"is left out, since no range has its family: correct it");
+	set_ranges(ipam, &ranges);
+	(void)read_addresses(ipam);
+	conversion_set(ipam->c, "routes", routes_of(ipam));
+	section_drop(ipam,
+		"datastore|kubernetes|etcd_host|etcd_username|etcd_password|etcd_key_file|etcd_"
+		"cert_file|etcd_ca_cert_file|"
+		"leader_lease_duration|leader_renew_deadline|leader_retry_period|log_file|log_"
+		"level|"
+		"reconciler_cron_expression|sleep_for_race|node_slice_size",
+		REMARK_NOTE,
+		"is not needed: netclaim's operator divides the range, without whereabouts");
+	if (section_text(ipam, "network_name"))
+		section_remark(ipam, "network_name", REMARK_NOTE,
+			"is left out: networks with the same range share its addresses, so "
+			"make it large enough for all");
+	if (section_bool(ipam, "enable_overlapping_ranges").set)
+		section_remark(ipam, "enable_overlapping_ranges", REMARK_NOTE,
+			"is not needed: networks with overlapping ranges always share their "
+			"addresses");
+	section_drop(ipam, "configuration_path", REMARK_INCOMPLETE,
+		"names a file on the nodes, which is not read: copy its ranges, routes and "
+		"gateway into the definition");
+}
+
+/* --- dhcp --------------------------------------------------------------------------------- */
+
+static void read_provided_options(struct section *ipam)
+{
+	const struct section list = section_list(ipam, "provide");
+
+	for (size_t i = 0; i < json_array_size(list.value); i++) {
+		cleanup_section struct section s = section_element(&list, i, JSON_OBJECT);
+		const char *option = section_text(&s, "option");
+
+		if (str_equal(section_text(&s, "fromArg"), "K8S_POD_NAME") &&
+			(str_equal(option, "host-name") || str_equal(option, "12")))
+			continue;
+		section_remark(&s, NULL, REMARK_INCOMPLETE,
+			"is left out: netclaim sends the pod's name as the host name, and no "
+			"options of your own; let the server go by name or MAC address");
+		section_skip_rest(&s);
+	}
+}
+
+static void read_dhcp(struct section *ipam)
+{
+	conversion_set(ipam->c, "dhcp", json_true());
+	read_provided_options(ipam);
+	section_drop(ipam, "daemonSocketPath", REMARK_NOTE,
+		"is not needed: netclaim has its own DHCP client");
+	section_drop(ipam, "request", REMARK_INCOMPLETE,
+		"is left out: netclaim uses the server's address, routes and MTU; add routes: "
+		"[] to refuse the routes");
+	section_drop(ipam, "priority", REMARK_INCOMPLETE,
+		"is left out: the server's routes come after those of the pod; write routes "
+		"with a metric if you need another order");
+}
+
+/* --- all plugins -------------------------------------------------------------------------- */
+
+void convert_ipam(struct section *plugin)
+{
+	cleanup_section struct section ipam = section_object(plugin, "ipam");
+	const char *type = section_checked(&ipam, "type", check_sandbox_id);
+
+	if (!type) {
+		section_report_rest(&ipam, REMARK_INCOMPLETE,
+			"is left out, since ipam has no type and so gives no address: add the "
+			"type, or remove the field");
+	} else if (str_equal(type, "host-local")) {
+		read_host_local(&ipam);
+	} else if (str_equal(type, "whereabouts")) {
+		read_whereabouts(&ipam);
+	} else if (str_equal(type, "static")) {
+		read_static(&ipam);
+	} else if (str_equal(type, "dhcp")) {
+		read_dhcp(&ipam);
+	} else {
+		conversion_set(plugin->c, "ipam", json_deep_copy(ipam.value));
+		section_remark(&ipam, "type", REMARK_INCOMPLETE,
+			"%s is kept with its settings, unchecked: make sure that it works as "
+			"netclaim-ipam-cni(8) calls it, or use a subnet",
+			type);
+		section_skip_rest(&ipam);
+		return;
+	}
+	if (type)
+		section_drop(&ipam, "dns", REMARK_NOTE, DNS_REMARK);
+}
+
+/* sbr adds a default route by each gateway. netclaim does that for ranges, but a static address
+ * has no gateway. */
+static void add_default_routes(struct conversion *c)
+{
+	static const char *const everything[] = {"0.0.0.0/0", "::/0"};
+
+	for (size_t v6 = 0; v6 < ARRAY_SIZE(everything); v6++) {
+		bool is_needed = c->gateways[v6] != NULL;
+
+		JSON_FOR_EACH (route, conversion_parameter(c, NULL, "routes"))
+			if (str_equal(text_at(route, "destination"), everything[v6]))
+				is_needed = false;
+		if (!is_needed)
+			continue;
+		if (!conversion_parameter(c, NULL, "routes"))
+			conversion_set_parameter(c, NULL, "routes", json_array());
+		(void)json_array_append_new(conversion_parameter(c, NULL, "routes"),
+			json_pack("{ss ss}", "destination", everything[v6], "gateway",
+				c->gateways[v6]));
+	}
+}
+
+void convert_source_routing(const struct section *sbr)
+{
+	struct conversion *c = sbr->c;
+	const bool has_pool = json_object_get(c->network, "subnet") ||
+			      json_object_get(c->network, "ranges") ||
+			      json_object_get(c->network, "dhcp") ||
+			      json_object_get(c->network, "ipam");
+
+	if (!has_pool && !conversion_parameter(c, "interface", "addresses")) {
+		section_remark(sbr, NULL, REMARK_INCOMPLETE,
+			"is left out, since the network has no addresses: set "
+			"interface.sourceRouting in the claims that have them");
+		return;
+	}
+	if (!has_pool)
+		add_default_routes(c);
+	conversion_set_parameter(c, "interface", "sourceRouting", json_true());
+	section_remark(sbr, NULL, REMARK_NOTE,
+		"sourceRouting keeps the interface's routes in the main table too, and sbr "
+		"does not: remove routes that only bound sockets may use");
+}

@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A pod of a converted network, compared with one for which Debian's CNI plugins have run.
+
+Each difference that the comparison allows is in the section CONVERSION of statctl(1).
+"""
+
+import contextlib
+import json
+import subprocess
+
+import pytest
+
+import netclaim as nc
+from adapters import Simulation
+from definitions import COMPLETE, Converted, definition
+from dhcpd import Dhcpd
+from node_builder import Node
+from procs import wait_for
+from sysfs_tree import SysfsTree
+from world import PEER, WIRE, configure, reaches
+
+pytestmark = pytest.mark.needs_root
+
+PLUGINS = "/usr/lib/cni"
+PARENT = "lan0"
+MACVLAN = {"type": "macvlan", "master": PARENT}
+SUBNETS = ("10.8.0.0/24", "fd00:8::/64")
+ROUTES = [{"dst": "0.0.0.0/0"}, {"dst": "10.9.0.0/16", "gw": "10.8.0.9"}]
+RANGE = {"type": "host-local", "subnet": SUBNETS[0], "rangeStart": "10.8.0.50", "routes": ROUTES}
+DUAL = {
+    "type": "host-local",
+    "ranges": [[{"subnet": subnet}] for subnet in SUBNETS],
+    "routes": [{"dst": "10.9.0.0/16"}, {"dst": "fd00:9::/64"}, {"dst": "239.0.0.0/8"}],
+}
+STATIC = {
+    "type": "static",
+    "addresses": [{"address": "10.8.0.7/24", "gateway": PEER[0]}, {"address": "fd00:8::7/64"}],
+    "routes": [{"dst": "10.9.0.0/16"}, {"dst": "fd00:9::/64"}],
+}
+SYSCTLS = {"net.ipv4.conf.IFNAME.arp_filter": "1", "net.ipv6.neigh.IFNAME.mcast_solicit": "7"}
+TUNING = {"type": "tuning", "mtu": 1300, "promisc": True, "allmulti": True, "sysctl": SYSCTLS}
+SBR = {"type": "sbr"}
+MAC = {"mac": "02:00:00:00:00:0a"}
+
+CHAINS = {
+    "host-local": [MACVLAN | {"mtu": 1400, "ipam": RANGE}],
+    "two-families": [MACVLAN | {"mode": "private", "ipam": DUAL}],
+    "static": [MACVLAN | MAC | {"ipam": STATIC}],
+    "no-ipam": [MACVLAN | {"mode": "vepa"}],
+    "default-parent": [{"type": "macvlan"}],
+    "passthru": [MACVLAN | {"mode": "passthru", "ipam": RANGE}],
+    "dhcp": [MACVLAN | {"ipam": {"type": "dhcp"}}],
+    "tuning": [MACVLAN | {"ipam": RANGE}, TUNING | MAC],
+    "sbr": [MACVLAN | {"ipam": RANGE | {"routes": ROUTES[1:]}}, SBR],
+    "static-sbr": [
+        MACVLAN | {"ipam": {"type": "static", "addresses": STATIC["addresses"][:1]}},
+        SBR,
+    ],
+    "host-device": [{"type": "host-device", "device": PARENT, "ipam": RANGE}],
+    "ipvlan": [{"type": "ipvlan", "master": PARENT, "ipam": RANGE}],
+    "ipvlan-l3": [{"type": "ipvlan", "master": PARENT, "mode": "l3", "ipam": STATIC}],
+    "vlan": [{"type": "vlan", "master": PARENT, "vlanId": 20, "ipam": RANGE}],
+}
+NEED_VM = ("ipvlan", "ipvlan-l3", "vlan")
+
+
+def call_plugin(world, pod, command, config):
+    variables = {"COMMAND": command, "CONTAINERID": "pod", "NETNS": pod.path, "IFNAME": "net1"}
+    environment = {f"CNI_{k}": v for k, v in (variables | {"PATH": PLUGINS}).items()}
+    done = subprocess.run(
+        world.node.inside(f"{PLUGINS}/{config['type']}"),
+        input=json.dumps(config),
+        env=environment,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return json.loads(done.stdout or "null")
+
+
+@contextlib.contextmanager
+def pod_of_plugins(world, plugins):
+    pod, result = world.pod(), None
+    configs = [{"cniVersion": "1.0.0", "name": "lan"} | plugin for plugin in plugins]
+    for config in configs:
+        result = call_plugin(world, pod, "ADD", config | {"prevResult": result})
+    yield pod
+    for config in reversed(configs):
+        call_plugin(world, pod, "DEL", config | {"prevResult": result})
+
+
+def serve_dhcp(world, rundir):
+    """Starts a server with one address, and the plugin's daemon. Returns the daemon's socket."""
+    server = Dhcpd(rundir, world.peer, WIRE)
+    world.callback(server.stop)
+    server.start(addresses="10.8.0.77,10.8.0.77")
+    path = rundir / "cni-dhcp.sock"
+    daemon = subprocess.Popen(world.node.inside(f"{PLUGINS}/dhcp", "daemon", "-socketpath", path))
+    world.callback(daemon.wait)
+    world.callback(daemon.terminate)
+    wait_for(path.exists, 10, "the socket of the plugin's daemon")
+    return str(path)
+
+
+def with_own_files(plugins, world, rundir):
+    """The plugins keep their state in the test's directory."""
+    state = {"dataDir": str(rundir / "cni")}
+    main, *others = plugins
+    ipam = main.get("ipam", {})
+    if ipam.get("type") == "host-local":
+        main = main | {"ipam": ipam | state}
+    elif ipam.get("type") == "dhcp":
+        main = main | {"ipam": ipam | {"daemonSocketPath": serve_dhcp(world, rundir)}}
+    return [main, *(each | state if each["type"] == "tuning" else each for each in others)]
+
+
+def routes_of(pod, table):
+    """Without metrics. The kernel adds the routes of link-local addresses in its own time."""
+    listed = [pod.ip(f"-j -{family} route show table all dev net1") for family in (4, 6)]
+    return sorted(
+        (route["dst"], route.get("gateway", ""))
+        for text in listed
+        for route in json.loads(text)
+        if route.get("table", "main") == table and route["dst"] != "fe80::/64"
+    )
+
+
+def state_of(pod, has_fixed_mac):
+    links = pod.links()
+    link, (listed,) = links["net1"], json.loads(pod.ip("-j address show net1"))
+    addresses = [each for each in listed["addr_info"] if each["scope"] == "global"]
+    rules = json.loads(pod.ip("-j rule"))
+    own_rules = [rule for rule in rules if rule["src"] in [each["local"] for each in addresses]]
+    return {
+        "links": sorted(links),
+        "kind": link["linkinfo"]["info_kind"],
+        "mode": link["linkinfo"].get("info_data", {}).get("mode"),
+        "parent": link.get("link_index"),
+        "flags": set(link["flags"]) & {"UP", "PROMISC", "ALLMULTI", "NOARP"},
+        "mtu": link["mtu"],
+        "mac": has_fixed_mac and link["address"],
+        "sysctls": [
+            pod.sysctl(key.replace("IFNAME", "net1").replace(".", "/")[4:]) for key in SYSCTLS
+        ],
+        "addresses": sorted((each["local"], each["prefixlen"]) for each in addresses),
+        "routes": routes_of(pod, "main"),
+        "source routes": {rule["src"]: routes_of(pod, rule["table"]) for rule in own_rules},
+        "way out": json.loads(pod.ip("-j route get 198.51.100.7"))[0]["dev"],
+    }
+
+
+def add_parent(node, world, rundir, is_adapter):
+    if not is_adapter:
+        node.tree = SysfsTree(rundir / "sys")
+        world.cable(PARENT)
+        world.node.ip(f"link set {PARENT} up")
+        world.node.links()  # has the kernel update the carrier now
+        return
+    (rundir / "adapters").mkdir()
+    node.simulation = world.enter_context(Simulation(rundir / "adapters", world.node, world.peer))
+    node.tree = node.simulation.tree
+    nic = node.simulation.add("ice", PARENT)
+    node.tree.set(nic.address, sriov_totalvfs=None, sriov_numvfs=None)
+    nic.wanted_bridge = lambda: WIRE
+    nic.connect()
+    world.node.ip(f"link set {PARENT} down")
+
+
+@pytest.mark.parametrize(
+    "case", [pytest.param(c, marks=pytest.mark.in_vm) if c in NEED_VM else c for c in CHAINS]
+)
+def test_pod_is_as_with_the_plugins(procs, rundir, world, case):
+    node = Node(procs, rundir, world)
+    add_parent(node, world, rundir, case == "host-device")
+    plugins = with_own_files(CHAINS[case], world, rundir)
+    has_fixed_mac = case in ("static", "tuning", "passthru", "host-device", "ipvlan", "ipvlan-l3")
+    if case == "vlan":
+        configure(
+            world.peer,
+            f"address del {PEER[0]}/24 dev {WIRE}",
+            f"link add link {WIRE} name tagged up type vlan id 20",
+            f"address add {PEER[0]}/24 dev tagged",
+        )
+    with pod_of_plugins(world, plugins) as pod:
+        expected = state_of(pod, has_fixed_mac)
+    if SBR in plugins:
+        assert expected["routes"] == []
+        (expected["routes"],) = expected["source routes"].values()
+
+    done = Converted(definition({"cniVersion": "1.0.0", "name": "lan", "plugins": plugins}))
+    assert done.status == COMPLETE, done.errors
+    node.configure(nc.config({}, []) | {"spec": {"networks": done.networks}})
+    manager = "dmgr-sriov" if case == "host-device" else "dmgr-macvlan"
+    node.start_daemons("netnsd", manager, *(("netnsd-dhcp", "ipam-dhcp") if case == "dhcp" else ()))
+    with node.use(min(wait_for(node.offered, 10, "a device"))) as use:
+        found = state_of(use.pod, has_fixed_mac)
+        if case == "vlan":
+            expected |= {"kind": "macvlan", "mode": "bridge", "parent": found["parent"]}
+        assert found == expected
+        if expected["addresses"] and case != "ipvlan-l3":  # that one needs a route on the peer
+            wait_for(lambda: reaches(use.pod, PEER[0]), 10, "an answer of the peer")
