@@ -90,7 +90,7 @@ static void read_metadata(
 	static const char *const records[] = {"uid", "resourceVersion", "generation",
 		"creationTimestamp", "managedFields", "selfLink"};
 	struct section s = section_object(top, "metadata");
-	const char *name = section_text(&s, "name");
+	const char *name = section_checked(&s, "name", check_dns_subdomain);
 
 	if (!name && s.c->worst != REMARK_ERROR)
 		section_remark(&s, "name", REMARK_ERROR, "is missing");
@@ -310,7 +310,8 @@ static int summarize(const struct converter *all)
 	const size_t *counts = all->counts;
 
 	if (all->n + counts[REMARK_ERROR] == 0) {
-		cli_print_error("statctl: found no " DEFINITION_KIND);
+		if (!all->has_bad_file)
+			cli_print_error("statctl: found no " DEFINITION_KIND);
 		return EXIT_FAILURE;
 	}
 	cli_print_error("statctl: definitions: %zu complete, %zu incomplete, %zu failed. "

@@ -284,6 +284,11 @@ def test_names():
     assert {n["name"] for n in Converted(*reversed(definitions)).networks} == set(names)
 
 
+def test_a_name_that_kubernetes_refuses():
+    done = Converted(definition(MACVLAN, "My LAN"))
+    assert (done.status, done.networks, done.fields("error")) == (FAILED, [], ["metadata.name"])
+
+
 def test_one_object_with_two_contents():
     done = Converted(definition(MACVLAN), definition(MACVLAN), definition({"type": "ipvlan"}))
     assert (done.status, done.networks, done.fields("error")) == (FAILED, [LAN], ["metadata.name"])
