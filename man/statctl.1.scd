@@ -389,7 +389,7 @@ _tuning_
 _sbr_
 	As _interface.sourceRouting_, unless it has a _table_.
 
-A network with a fixed IP or MAC address, or in mode _passthru_, gets _count: 1_. Nothing stops a
+A macvlan or ipvlan network with a fixed IP or MAC address gets _count: 1_. Nothing stops a
 second pod on another node from using the same address.
 
 ## Names
@@ -401,7 +401,7 @@ longer than 40 characters or taken ends in a hash. A note has each changed name.
 ## What differs in the pod
 
 - A macvlan or virtual function has a MAC address that is derived from the pod's name, unless the
-  definition has _mac_. Set _interface.stableMAC: false_ to turn that off.
+  definition has _mac_ or the mode _passthru_. Set _interface.stableMAC: false_ to turn that off.
 - The interface is _netN_ with the lowest free number, not with its place in an annotation.
 - The plugin vlan gives a VLAN interface with the parent's MAC address, to one pod on a node. The
   network gives each pod a macvlan in that VLAN.
@@ -416,6 +416,8 @@ longer than 40 characters or taken ends in a hash. A note has each changed name.
   _interfaceSysctlIPv4_ in *netclaim*(5).
 - With sbr the table has another number, and the main table keeps the interface's routes.
 - A DHCP server sees another client identifier and the pod's name, and its MTU is used.
+- Networks of the type _sriov_ on one adapter get separate functions, _count_ each; definitions with one
+  resource shared all of them. The adapter is brought up, and gets functions if it has none.
 - A whole NIC has another alias, and one that the node uses is not offered.
 
 # EXIT STATUS

@@ -207,10 +207,10 @@ static void set_ranges(struct section *ipam, struct ranges *ranges)
 
 	if (n == 0 && c->worst != REMARK_ERROR)
 		section_remark(ipam, NULL, REMARK_ERROR, "has no range: add one");
-	if (n > MAX_RANGES)
+	if (n >= MAX_RANGES)
 		section_remark(ipam, NULL, REMARK_ERROR,
 			"makes %zu ranges, and a network has at most %d: combine them", n,
-			MAX_RANGES);
+			MAX_RANGES - 1);
 	if (n == 1) {
 		conversion_set(c, "subnet", json_string(text_at(only, "subnet")));
 		if (*text_at(only, "rangeStart"))

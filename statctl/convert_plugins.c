@@ -13,6 +13,7 @@
 #include "common/record/spelling.h"
 #include "statctl/convert_ipam.h"
 #include "statd/claims/parameters.h"
+#include "statd/config/networks.h"
 
 #define MAX_VLAN 4094
 
@@ -65,7 +66,7 @@ static void read_mac(struct section *s)
 	conversion_set_parameter(s->c, "interface", "hardwareAddr", json_string(mac));
 	section_remark(s, "mac", REMARK_NOTE,
 		"every pod of the network gets this address: use it for one pod, or remove "
-		"hardwareAddr and stableMAC for a lasting address of each pod");
+		"hardwareAddr for a lasting address of each pod");
 }
 
 static void read_mtu(struct section *s)
@@ -258,7 +259,9 @@ static void read_sriov(struct section *s)
 	if (vlan.v)
 		conversion_set(s->c, "vlan", json_integer(vlan.v));
 	else if (vlan.set)
-		conversion_set_parameter(s->c, NULL, "vlan", json_integer(0));
+		section_remark(s, "vlan", REMARK_NOTE,
+			"0 is left out, so a function keeps a VLAN that was set by hand: add "
+			"limits with vlans: [0] to clear it");
 	read_number(s, "vlanQoS", 7, "vf", "qos");
 	if (protocol)
 		conversion_set_parameter(s->c, "vf", "vlanProto",
@@ -463,19 +466,35 @@ static void check_parameters(const struct section *config)
 	rec_fini(&rec_device_config, &decoded);
 }
 
-/* A network's defaults are for many pods with a MAC address each. The child in mode passthru has
- * that of its parent. */
-static void replace_defaults(struct conversion *c)
+/* Checks the rest as a node does, with a name and a parent in place of those that come later. */
+static void check_network(const struct section *config)
 {
-	const bool is_passthru = str_equal(text_at(c->network, "mode"), "passthru");
+	json_auto_t *tree = json_copy(config->c->network);
+	struct network network = {0};
+	struct err err;
+
+	(void)json_object_set_new(tree, "name", json_string("name"));
+	if (json_is_object(json_object_get(tree, "parent")))
+		(void)json_object_set_new(tree, "parent", json_string("parent"));
+	if (rec_decode(&rec_network, tree, REC_STRICT, "", NULL, &network, &err) < 0)
+		section_remark(
+			config, NULL, REMARK_ERROR, "netclaim would refuse %s", err.message);
+	rec_fini(&rec_network, &network);
+}
+
+/* A network's defaults are for many pods with a MAC address each. A child in mode passthru shares
+ * that of its parent. */
+static void complete_network(struct conversion *c)
+{
 	const bool has_mac = conversion_parameter(c, "interface", "hardwareAddr");
 	const bool has_addresses = conversion_parameter(c, "interface", "addresses");
 
-	if ((has_mac || is_passthru) && !has_type(c, "nic"))
+	if (str_equal(text_at(c->network, "mode"), "passthru"))
 		conversion_set_parameter(c, "interface", "stableMAC", json_false());
-	if ((has_mac || has_addresses || is_passthru) &&
-		(has_type(c, "macvlan") || has_type(c, "ipvlan")))
+	if ((has_mac || has_addresses) && (has_type(c, "macvlan") || has_type(c, "ipvlan")))
 		conversion_set(c, "count", json_integer(1));
+	if (json_object_size(c->parameters) > 0)
+		conversion_set(c, "parameters", json_incref(c->parameters));
 }
 
 void convert_plugins(struct conversion *c, const char *name, const char *config)
@@ -495,9 +514,9 @@ void convert_plugins(struct conversion *c, const char *name, const char *config)
 	else
 		read_plugin(&s, name, true);
 	section_close(&s);
+	complete_network(c);
 	if (c->worst != REMARK_ERROR)
 		check_parameters(&s);
-	replace_defaults(c);
-	if (json_object_size(c->parameters) > 0)
-		conversion_set(c, "parameters", json_incref(c->parameters));
+	if (c->worst != REMARK_ERROR)
+		check_network(&s);
 }

@@ -49,11 +49,11 @@ COMPLETE_CASES = {
     "vlan": (MACVLAN | {"type": "vlan", "vlanId": 20}, {"vlan": 20}),
     "passthru": (
         MACVLAN | {"mode": "passthru"},
-        {"mode": "passthru", "count": 1, "parameters": {"interface": {"stableMAC": False}}},
+        {"mode": "passthru", "parameters": {"interface": {"stableMAC": False}}},
     ),
     "mac": (
         MACVLAN | {"mac": "02:00:00:00:00:01", "runtimeConfig": {"mac": "02-00-00-00-00-0A"}},
-        {"count": 1, "parameters": {"interface": {"hardwareAddr": MAC, "stableMAC": False}}},
+        {"count": 1, "parameters": {"interface": {"hardwareAddr": MAC}}},
     ),
     "device by name": (
         {"type": "host-device", "device": "eth0", "pciBusID": "0000:03:00.1"},
@@ -179,6 +179,7 @@ FAILED_CASES = [
     ({"type": "vlan", "vlanId": 5}, "master"),
     (MACVLAN | {"type": "vlan"}, "vlanId"),
     (MACVLAN | {"master": "eth*"}, "master"),
+    (MACVLAN | {"master": "a#1"}, "spec.config"),
     (MACVLAN | {"mode": "l2"}, "mode"),
     (MACVLAN | {"mtu": "1400"}, "mtu"),
     (MACVLAN | {"mtu": 5}, "spec.config"),
