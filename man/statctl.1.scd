@@ -413,9 +413,10 @@ longer than 40 characters or taken ends in a hash. A note has each changed name.
   gateway's or the node's address, or one for which another host answers. Addresses are not always
   given in the same order, and those of Multus's pods are not known.
 - An IPv4 address has no broadcast address; the kernel still knows that of the subnet.
-- A route to a destination that the pod has already, such as the default route, gets a higher metric.
-  With the plugins it has the same one, and in IPv6 shares the traffic. A static route that is not a
-  default route refuses the pod instead.
+- The plugins put a default route, also one from DHCP, in front of the pod's own; in IPv6 both share the
+  traffic. The network gets _interface.defaultRoute: Preferred_, which adds the route as two halves, too.
+- Another route to a destination that the pod has already gets a higher metric; with static addresses
+  it refuses the pod. With the plugins it has the same metric.
 - Rules keep the node and the cluster on _eth0_, and some sysctls have other defaults: see _Routing_ and
   _interfaceSysctlIPv4_ in *netclaim*(5).
 - With sbr the table has another number, and the main table keeps the interface's routes.

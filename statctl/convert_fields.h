@@ -24,8 +24,9 @@ struct conversion {
 	const char *resource;  /* borrowed: the annotation resourceName; NULL: none */
 	json_t *network;       /* an element of `networks`, without name and parameters */
 	json_t *parameters;
-	char *gateways[2];      /* of IPv4 and IPv6, if all pods have the same one; else NULL */
-	struct strlist remarks; /* lines for standard error */
+	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
+	bool has_default_route[2]; /* in the main table, and without a metric */
+	struct strlist remarks;    /* lines for standard error */
 	enum remark_level worst;
 };
 

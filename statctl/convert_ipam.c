@@ -15,6 +15,7 @@
 #include "common/record/json_member.h"
 
 #define SCOPE_OF_LINK 253
+#define MAIN_TABLE    254
 #define DNS_REMARK                                                                             \
 	"is left out, since Multus does not give it to the pod either: use the pod's "         \
 	"dnsConfig"
@@ -73,6 +74,9 @@ static json_t *route_of(struct section *s)
 		section_remark(s, NULL, REMARK_ERROR, "%s", err.message);
 		return NULL;
 	}
+	if (route_is_default(&decoded) && !decoded.metric.v &&
+		(!decoded.table.v || decoded.table.v == MAIN_TABLE))
+		s->c->has_default_route[is_ipv6(destination)] = true;
 	rec_fini(&rec_route_option, &decoded);
 	return json_incref(route);
 }
@@ -482,6 +486,8 @@ static void read_provided_options(struct section *ipam)
 static void read_dhcp(struct section *ipam)
 {
 	conversion_set(ipam->c, "dhcp", json_true());
+	ipam->c->has_default_route[0] = json_array_size(section_any(ipam, "request")) == 0 &&
+					json_integer_value(section_any(ipam, "priority")) == 0;
 	read_provided_options(ipam);
 	section_drop(ipam, "daemonSocketPath", REMARK_NOTE,
 		"is not needed: netclaim has its own DHCP client");
@@ -567,4 +573,28 @@ void convert_source_routing(const struct section *sbr)
 	section_remark(sbr, NULL, REMARK_NOTE,
 		"sourceRouting keeps the interface's routes in the main table too, and sbr "
 		"does not: remove routes that only bound sockets may use");
+}
+
+/* The plugins add their default route in front of the pod's own, with the same metric, and sbr takes
+ * it away again. Preferred also makes a default route of every other gateway of a range. */
+void convert_default_route(const struct section *config)
+{
+	struct conversion *c = config->c;
+	const bool *has_route = c->has_default_route;
+
+	if (!(has_route[0] || has_route[1]) ||
+		conversion_parameter(c, "interface", "sourceRouting"))
+		return;
+	conversion_set_parameter(c, "interface", "defaultRoute", json_string("Preferred"));
+	section_remark(config, NULL, REMARK_NOTE,
+		"a default route of this network replaces the pod's own, as with the plugins: "
+		"remove defaultRoute if that was not meant");
+	JSON_FOR_EACH (range, json_object_get(c->network, "ranges"))
+		if (*text_at(range, "gateway") &&
+			!has_route[is_ipv6(text_at(range, "gateway"))])
+			section_remark(config, NULL, REMARK_INCOMPLETE,
+				"the gateway %s becomes a default route too, which the "
+				"definition does not have: remove it from its range, or keep "
+				"it if it is a router",
+				text_at(range, "gateway"));
 }

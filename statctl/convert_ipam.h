@@ -9,3 +9,5 @@
 void convert_ipam(struct section *plugin);
 /* Sets up source routing for the addresses that convert_ipam() has found. */
 void convert_source_routing(const struct section *sbr);
+/* Call after all plugins: lets a default route of the network replace the pod's own. */
+void convert_default_route(const struct section *config);

@@ -514,6 +514,7 @@ void convert_plugins(struct conversion *c, const char *name, const char *config)
 	else
 		read_plugin(&s, name, true);
 	section_close(&s);
+	convert_default_route(&s);
 	complete_network(c);
 	if (c->worst != REMARK_ERROR)
 		check_parameters(&s);

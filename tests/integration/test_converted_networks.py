@@ -40,6 +40,7 @@ STATIC = {
 SYSCTLS = {"net.ipv4.conf.IFNAME.arp_filter": "1", "net.ipv6.neigh.IFNAME.mcast_solicit": "7"}
 TUNING = {"type": "tuning", "mtu": 1300, "promisc": True, "allmulti": True, "sysctl": SYSCTLS}
 SBR = {"type": "sbr"}
+HALVES = ("0.0.0.0/1", "128.0.0.0/1")  # of a preferred default route
 MAC = {"mac": "02:00:00:00:00:0a"}
 
 CHAINS = {
@@ -51,7 +52,7 @@ CHAINS = {
     "passthru": [MACVLAN | {"mode": "passthru", "ipam": RANGE}],
     "dhcp": [MACVLAN | {"ipam": {"type": "dhcp"}}],
     "tuning": [MACVLAN | {"ipam": RANGE}, TUNING | MAC],
-    "sbr": [MACVLAN | {"ipam": RANGE | {"routes": ROUTES[1:]}}, SBR],
+    "sbr": [MACVLAN | {"ipam": RANGE}, SBR],
     "static-sbr": [
         MACVLAN | {"ipam": {"type": "static", "addresses": STATIC["addresses"][:1]}},
         SBR,
@@ -122,7 +123,7 @@ def routes_of(pod, table):
         (route["dst"], route.get("gateway", ""))
         for text in listed
         for route in json.loads(text)
-        if route.get("table", "main") == table and route["dst"] != "fe80::/64"
+        if route.get("table", "main") == table and route["dst"] not in ("fe80::/64", *HALVES)
     )
 
 
@@ -170,7 +171,8 @@ def add_parent(node, world, rundir, is_adapter):
 @pytest.mark.parametrize(
     "case", [pytest.param(c, marks=pytest.mark.in_vm) if c in NEED_VM else c for c in CHAINS]
 )
-def test_pod_is_as_with_the_plugins(procs, rundir, world, case):
+def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
+    """procs comes last, so that the daemons end before the simulated adapter."""
     node = Node(procs, rundir, world)
     add_parent(node, world, rundir, case == "host-device")
     plugins = with_own_files(CHAINS[case], world, rundir)

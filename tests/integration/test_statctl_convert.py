@@ -20,6 +20,7 @@ MACVLAN = {"type": "macvlan", "master": "eth0"}
 LAN = {"name": "lan", "type": "macvlan", "parent": "eth0"}
 SUBNET = "10.0.0.0/24"
 MAC = "02:00:00:00:00:0a"
+PREFERRED = {"interface": {"defaultRoute": "Preferred"}}
 RESOURCE = {"k8s.v1.cni.cncf.io/resourceName": "intel.com/sriov"}
 
 
@@ -80,6 +81,7 @@ COMPLETE_CASES = {
                 {"destination": "0.0.0.0/0", "gateway": "10.0.0.1"},
                 {"destination": "10.9.0.0/16", "gateway": "10.0.0.9", "metric": 7},
             ],
+            "parameters": PREFERRED,
         },
     ),
     "a gateway for each range": (
@@ -94,6 +96,7 @@ COMPLETE_CASES = {
                 {"subnet": "10.0.1.0/24", "gateway": "10.0.1.1"},
             ],
             "routes": [{"destination": "0.0.0.0/0"}],
+            "parameters": PREFERRED,
         },
     ),
     "whereabouts has no default gateway": (
@@ -118,7 +121,7 @@ COMPLETE_CASES = {
     ),
     "dhcp": (
         with_ipam("dhcp", provide=[{"option": "host-name", "fromArg": "K8S_POD_NAME"}]),
-        {"dhcp": True},
+        {"dhcp": True, "parameters": PREFERRED},
     ),
     "tuning": (
         chain(
@@ -160,6 +163,15 @@ INCOMPLETE_CASES = [
     (with_ipam("whereabouts", range=SUBNET, configuration_path="/a"), ["ipam.configuration_path"]),
     (chain({"type": "bandwidth", "egressRate": 1}), ["plugins[1].type"]),
     (chain({"type": "sbr"}), ["plugins[1]"]),
+    (
+        with_ipam(
+            "host-local",
+            subnet=SUBNET,
+            ranges=[[{"subnet": "fd00::/64"}]],
+            routes=[{"dst": "::/0"}],
+        ),
+        ["spec.config"],
+    ),
     (
         chain({"type": "tuning", "sysctl": {"net.core.somaxconn": "500"}}),
         ["plugins[1].sysctl.net.core.somaxconn"],
