@@ -6,6 +6,8 @@
  * one network, and the networks get their names, which depend on each other. JSON objects serve as
  * hash tables.
  */
+#include <assert.h>
+
 #include "common/base/cli.h"
 #include "common/kube/manifest.h"
 #include "common/record/check.h"
@@ -154,6 +156,7 @@ static struct converted *find_equal(
 
 	if (!same && !equal)
 		return NULL;
+	assert(all->v);
 	other = &all->v[json_integer_value(same ? same : equal)];
 	if (same && !json_equal(same, equal)) {
 		section_remark(&metadata, "name", REMARK_ERROR,

@@ -11,9 +11,11 @@ import subprocess
 import pytest
 
 import netclaim as nc
+from adapter_node import PEER as PEER_IN_VLAN
 from adapters import Simulation
 from definitions import COMPLETE, Converted, definition
 from dhcpd import Dhcpd
+from lan_node import addresses_of
 from node_builder import Node
 from procs import wait_for
 from sysfs_tree import SysfsTree
@@ -202,3 +204,20 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
         assert found == expected
         if expected["addresses"] and case != "ipvlan-l3":  # that one needs a route on the peer
             wait_for(lambda: reaches(use.pod, PEER[0]), 10, "an answer of the peer")
+
+
+def test_function_has_the_settings_of_sriov(adapter_node):
+    """Debian has neither sriov-cni nor whereabouts, so the expected values are the definition's."""
+    node = adapter_node
+    (function,) = node.simulation.add("ice", PARENT, 1).functions
+    node.put_peer(20)
+    ipam = {"type": "whereabouts", "range": "10.9.0.0/24", "exclude": ["10.9.0.0/29"]}
+    config = {"type": "sriov", "vlan": 20, "spoofchk": "off", "trust": "on", "ipam": ipam}
+    (network,) = Converted(definition(config)).networks
+    node.configure(nc.config({}, []) | {"spec": {"networks": [network | {"parent": PARENT}]}})
+    node.start_daemons("netnsd", "dmgr-sriov")
+    with node.use(function) as use:
+        port = function.port
+        assert (port.vlan[0], port.spoof_check, port.trust) == (20, 0, 1)
+        assert addresses_of(use.pod) == ["10.9.0.8"]
+        wait_for(lambda: reaches(use.pod, PEER_IN_VLAN), 10, "an answer of the peer")
