@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is written about the programs, held against the programs: manual pages against --help and the
 tables of fields, the rooms' signs against the sources."""
+import json
 import re
 import subprocess
 
@@ -86,25 +87,24 @@ def test_seeds_are_written():
     assert len(methods) > 20 and {method for method in methods if method not in written} <= {"run.end"}
 
 
-def fields_in(path, *arrays):
+def fields_in(path, *tables):
     source = (ROOT / path).read_text()
-    for array in arrays:
-        start = source.index(f"{array}")
-        yield from re.findall(r'"(\w+)", REC_|\w+, "(\w+)", check_', source[start:source.index("\n};", start)])
+    for table in tables:
+        text = re.search(rf"{re.escape(table)}.*?;\n", source, re.DOTALL)[0]
+        yield from re.findall(r'"(\w+)",\s+REC_', text)
 
 
-def test_fields():
+def fields_of(schema):
+    for name, field in schema.get("items", schema).get("properties", {}).items():
+        yield name
+        yield from fields_of(field) if name not in ("parameters", "routes") else ()  # see test_schema.py
+
+
+def test_fields(builddir):
     text = page("netclaim.5").replace("_", " ")
-    fields = list(fields_in("statd/config/config.c", "spec_fields[]", "metadata_fields[]"))
-    fields += fields_in("dmgr-dummy/type.c", "dummy_config_fields[]")
-    fields += fields_in("dmgr-sriov/type.c", "sriov_iface_fields[]", "sriov_config_fields[]")
-    fields += fields_in("dmgr-macvlan/type.c", "macvlan_iface_fields[]", "macvlan_config_fields[]")
-    fields += fields_in("dmgr-rxqueue/type.c", "rxqueue_iface_fields[]", "rxqueue_config_fields[]")
-    fields += [(re.search(r'\.section = "(\w+)"', path.read_text())[1], "") for path in ROOT.glob("dmgr-*/type.c")]
-    fields += fields_in("statd/config/pool.c", "pool_filter_fields[FILTER_MAX]", "pool_fields[]")
-    fields += fields_in("statd/claims/claim.c", "metadata_fields[]", "result_fields[]", "opaque_fields[]", "config_fields[]",
-                        "device_status_fields[]", "data_fields[]")
-    names = {first or second for first, second in fields}
+    names = set(fields_of(json.loads(subprocess.check_output([builddir / "statctl", "schema", "config"]))))
+    names |= set(fields_in("statd/claims/claim.c", "RECORD(rec_metadata", "result_fields[]", "RECORD(rec_opaque",
+                           "RECORD(rec_claim_config", "RECORD(rec_claim_device_status"))
     assert len(names) > 40
     assert {name for name in names if not re.search(rf"\b{name}\b", text)} == set()
 

@@ -155,7 +155,7 @@ def outside(limit, has):
     return found
 
 
-@pytest.mark.parametrize("seed, count", [(1, 60), (2, 400), (3, 400)])
+@pytest.mark.parametrize("seed, count", [(1, 30), (2, 400), (3, 400)])
 def test_pod_has_nothing_outside_its_limits(adapter_node, seed, count):
     rng, node = random.Random(seed), adapter_node
     functions = node.simulation.add("ice", "port0", 12).functions

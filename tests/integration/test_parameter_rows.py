@@ -204,7 +204,12 @@ def test_check_statd_and_manager_agree(adapter_node, kind):
     for name in "front.sock", "manager.sock":
         (node.runtime_dir / name).unlink(missing_ok=True)
     statd = FakeStatd(node.runtime_dir, fields)
-    statd.more = {"offersPhysicalFunctions": True, "bindsFunctions": True}
+    offer = pool.get("offer", ())
+    wanted = {  # as before, or the manager starts anew
+        "offersPhysicalFunctions": "physicalFunctions" in offer,
+        "bindsFunctions": "allowedDrivers" in pool or "infiniBandFunctions" in offer,
+    }
+    statd.more = {name: True for name in wanted if wanted[name]}
     statd.start()
     statd.next_hello()
     statd.restore()
