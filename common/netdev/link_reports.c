@@ -146,6 +146,23 @@ void link_reports_watch(int fd, const int *ifindexes, size_t n)
 	attach_filter(fd, &filter);
 }
 
+void link_reports_watch_routes(int fd, bool is_on)
+{
+	static const int groups[] = {RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_IFADDR};
+	const int option = is_on ? NETLINK_ADD_MEMBERSHIP : NETLINK_DROP_MEMBERSHIP;
+
+	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
+		if (setsockopt(fd, SOL_NETLINK, option, &groups[i], sizeof(groups[i])) < 0)
+			LOG(WARN, FIELDS(F("err", strerror(errno))), "cannot choose the reports of default routes");
+}
+
+static bool is_of_vlan(const struct nlattr *info)
+{
+	const struct nlattr *kind = info ? nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) : NULL;
+
+	return kind && nla_strcmp(kind, "vlan") == 0;
+}
+
 /* The kernel removes the IPv4 routes of an address with it, and does not report them. An address also decides whether
  * a rule is the link's own. */
 static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
@@ -187,6 +204,8 @@ bool link_report_read(const void *message, size_t len, struct link_report *ret)
 	if (attrs[IFLA_IFNAME])
 		(void)nla_strlcpy(ret->name, attrs[IFLA_IFNAME], sizeof(ret->name));
 	ret->has_master = attrs[IFLA_MASTER];
+	ret->is_vlan = is_of_vlan(attrs[IFLA_LINKINFO]);
+	nl_format_mac(ret->mac, attrs[IFLA_ADDRESS]);
 	ret->ifindex = body->ifi_index;
 	ret->flags = body->ifi_flags;
 	if (attrs[IFLA_MTU] && nla_len(attrs[IFLA_MTU]) >= (int)sizeof(uint32_t))

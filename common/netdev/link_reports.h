@@ -11,14 +11,15 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
+#include "common/netdev/nl.h"
 
 struct link_report {
 	int ifindex;
 	bool is_of_routes; /* default routes may have changed: of this link, or with ifindex 0 of any; the rest is unset */
 	bool lost_address; /* only with is_of_routes */
 	bool is_gone; /* it was deleted or has left the namespace */
-	bool has_master;
-	char name[IFNAMSIZ];
+	bool has_master, is_vlan;
+	char name[IFNAMSIZ], mac[LINK_MAC_SIZE];
 	unsigned flags; /* IFF_* */
 	int64_t mtu; /* -1: unknown */
 	struct strlist altnames;
@@ -31,6 +32,9 @@ int link_reports_open(bool with_routes, struct err *err);
 void link_reports_watch(int fd, const int *ifindexes, size_t n);
 /* Reports changes of all links. */
 void link_reports_watch_all(int fd);
+/* For a socket that was opened without routes: begins or ends the reports of default routes, and of the IPv4 addresses of
+ * the watched links. */
+void link_reports_watch_routes(int fd, bool is_on);
 /* Parses one message, aligned as a struct nlmsghdr. Returns false if it is no such report; otherwise
  * the caller frees altnames with strlist_fini(). */
 bool link_report_read(const void *message, size_t len, struct link_report *ret);

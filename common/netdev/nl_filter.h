@@ -12,3 +12,9 @@
  * The kernel needs sch_ingress and cls_bpf. */
 int nl_filter_set(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
 	struct err *err);
+/* Makes the received frames for which the program returns -1 frames for another host: the node's own
+ * protocols drop them. For others it returns 0. Can be repeated. The kernel also needs act_skbedit. */
+int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
+	struct err *err);
+/* Turns on the reverse path filter of IPv4, with which a link without an address receives nothing. */
+int nl_filter_reverse_path(struct nl *nl, int ifindex, struct err *err);

@@ -210,6 +210,50 @@ int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *tabl
 	return s.lowest != 0;
 }
 
+struct default_search {
+	int family, ifindex;
+	uint32_t metric;
+};
+
+static int on_main_default(struct nl_msg *msg, void *ctx)
+{
+	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	struct default_search *s = ctx;
+	struct link_route route;
+	int link;
+
+	if (!nlmsg_valid_hdr(nlmsg_hdr(msg), sizeof(*body)) || body->rtm_dst_len ||
+		!read_route(msg, s->family, &route, &link) || route.table != RT_TABLE_MAIN ||
+		route.type != RTN_UNICAST || route.tos || !route.ifindex || (s->ifindex && route.metric >= s->metric))
+		return NL_OK;
+	s->ifindex = route.ifindex;
+	s->metric = route.metric;
+	return NL_OK;
+}
+
+static void forget_main_default(void *ctx)
+{
+	((struct default_search *)ctx)->ifindex = 0;
+}
+
+int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
+{
+	static const int families[] = {AF_INET, AF_INET6};
+	struct default_search s = {0};
+
+	for (size_t i = 0; !s.ifindex && i < ARRAY_SIZE(families); i++) {
+		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
+		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+
+		s.family = families[i];
+		nl_put_u32(msg, RTA_TABLE, RT_TABLE_MAIN);
+		if (nl_collect(nl, msg, on_main_default, forget_main_default, &s, err) < 0 && err->sys != ENOENT)
+			return err_wrap(err, "looking for the default route");
+	}
+	*ret_ifindex = s.ifindex;
+	return 0;
+}
+
 static int on_any(struct nl_msg *msg, void *ctx)
 {
 	*(bool *)ctx = nlmsg_hdr(msg)->nlmsg_type != RTM_NEWROUTE;

@@ -45,6 +45,9 @@ int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err
 /* Advances *table, at first 0, to the next table with a default route that uses the link: directly, as one of several next
  * hops, or by a nexthop object. Returns 1, or 0 if there is no further one. */
 int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err);
+/* The link of the main table's default route with the lowest metric, of IPv4 or else of IPv6; of several next hops the
+ * first. *ret_ifindex is 0 if there is none. */
+int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err);
 /* Whether the table has no route at all. */
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
 
