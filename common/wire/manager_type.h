@@ -20,6 +20,7 @@ enum filter_list {
 	FILTER_VENDOR_IDS,
 	FILTER_DEVICE_IDS,
 	FILTER_DRIVERS,
+	FILTER_GROUPS,
 	FILTER_MAX
 };
 
@@ -44,6 +45,9 @@ struct candidate {
 	enum device_kind kind;       /* with these parameters; manager_fit() sets it */
 };
 
+/* The attribute of a device whose VLAN the configuration sets, an int. */
+#define ATTRIBUTE_VLAN "vlan"
+
 #define FIT_INCOMPLETE 1 /* a parameter is missing, and err names it */
 
 struct manager_type {
@@ -56,6 +60,7 @@ struct manager_type {
 	 * another. NULL: it has no such list. */
 	const char *iface;
 	const char *iface_key; /* in place of `ifName`, or NULL */
+	const char *iface_group; /* NULL, or a field with which an element may repeat the key of another */
 	enum pod_socket socket;
 	bool moves_link; /* into the pod; but for a device that has no link on the host */
 	bool keeps_record; /* its configuration changes the node, and it undoes that: manager.record */

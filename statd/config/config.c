@@ -374,9 +374,10 @@ static int check_ifaces(const struct source *src, const struct manager_type *man
 	cleanup_mentions struct mentions m = {0};
 
 	JSON_FOR_EACH_AT (i, iface, json_object_get(section, "ifaces"))
-		mentions_add(&m, json_string_value(json_object_get(iface, key)), i,
-			xasprintf("spec.deviceManagerConfigs.%s.ifaces[%zu].%s",
-				manager->section, i, key));
+		if (!manager->iface_group || !json_object_get(iface, manager->iface_group))
+			mentions_add(&m, json_string_value(json_object_get(iface, key)), i,
+				xasprintf("spec.deviceManagerConfigs.%s.ifaces[%zu].%s",
+					manager->section, i, key));
 	return refuse_repeated(src, &m, what, NULL, err);
 }
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A pool's filter consists of eight lists of texts. The meaning of each depends on the kind of
+ * A pool's filter consists of nine lists of texts. The meaning of each depends on the kind of
  * device: the list is compared with an attribute, it is ignored, or it names something that such
  * devices do not have, and then never matches. The manager's type declares which
  * (common/wire/manager_type.h), as in the Cilium Network Driver ("Pool filters").
  *
  * The compared values are attributes of the device, so users can see in a ResourceSlice what a
- * filter compares. The exception is alternative names of interfaces, for which there is no
- * attribute. A missing or empty value matches no list.
+ * filter compares. The exceptions are alternative names and MAC addresses of interfaces, for which
+ * there is no attribute. A missing or empty value matches no list.
  */
 #include "statd/config/pool.h"
 
@@ -16,6 +16,7 @@
 
 #include "common/record/check.h"
 #include "common/record/mp.h"
+#include "common/record/pattern.h"
 #include "common/record/spelling.h"
 #include "common/base/quantity.h"
 #include "statd/config/pool_attributes.h"
@@ -29,6 +30,14 @@ static int check_not_empty(const char *text, struct err *err)
 	return *text ? 0 : err_set(err, ERR_INVALID, "must not be empty");
 }
 
+/* A name may have a '#', and an address cannot. */
+static int check_pf_pattern(const char *text, struct err *err)
+{
+	cleanup_free char *port = xmemdup0(text, strchr(text, ':') ? strcspn(text, "#") : strlen(text));
+
+	return check_link_pattern(port, err);
+}
+
 #define FILTER_FIELD(member_, name_, flags_, check_, doc_)                                     \
 	REC_STRLIST(struct pool_filter, member_, name_, flags_, POOL_MAX_TEXTS, check_, doc_)
 
@@ -36,21 +45,23 @@ static const struct rec_field pool_filter_fields[FILTER_MAX] = {
 	[FILTER_DEVICE_MANAGERS] = FILTER_FIELD(
 		device_managers, "deviceManagers", 0, check_manager_type, "kinds of devices: dummy, sr-iov, rxQueue, macvlan"),
 	[FILTER_IF_NAMES] = FILTER_FIELD(
-		if_names, "ifNames", 0, check_any_if_name,
-		"names of interfaces on the host; of virtual functions also alternative names"),
+		if_names, "ifNames", 0, check_link_pattern,
+		"names of interfaces on the host, or patterns; of functions also alternative names, of whole adapters MAC addresses"),
 	[FILTER_PF_NAMES] = FILTER_FIELD(
-		pf_names, "pfNames", 0, check_any_if_name,
-		"names or alternative names of physical functions, for all their VFs, or as pf0#0-3,7 for some. Ignored for dummies"),
+		pf_names, "pfNames", 0, check_pf_pattern,
+		"names, MAC addresses or patterns of physical functions, for all their VFs, or as pf0#0-3,7 for some. Ignored for dummies"),
 	[FILTER_PARENT_IF_NAMES] = FILTER_FIELD(parent_if_names, "parentIfNames", 0,
 		check_kernel_if_name,
 		"names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored for VFs; other devices never match"),
 	[FILTER_PCI_ADDRS] =
-		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_addr, "PCI addresses, like 0000:03:00.1"),
+		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_pattern, "PCI addresses, like 0000:03:00.1, or patterns"),
 	[FILTER_VENDOR_IDS] = FILTER_FIELD(
 		vendor_ids, "vendorIDs", REC_PCI_ID, check_not_empty, "PCI vendor IDs, like 0x15b3"),
 	[FILTER_DEVICE_IDS] = FILTER_FIELD(
 		device_ids, "deviceIDs", REC_PCI_ID, check_not_empty, "PCI device IDs, like 0x1018"),
 	[FILTER_DRIVERS] = FILTER_FIELD(drivers, "drivers", 0, check_not_empty, "kernel drivers, like mlx5_core or vfio-pci"),
+	[FILTER_GROUPS] = FILTER_FIELD(groups, "groups", 0, check_dns_label,
+		"groups of macvlan, ipvlan and VLAN interfaces; other devices never match"),
 };
 REC_DESC(rec_pool_filter, struct pool_filter, "a filter", pool_filter_fields, NULL,
 	"which devices are in a pool: those that every list takes");
@@ -60,9 +71,10 @@ static const char *const pool_attach_names[] = {
 
 static int check_offer(const char *text, struct err *err)
 {
-	if (strcmp(text, POOL_VIRTUAL) == 0 || strcmp(text, POOL_PHYSICAL) == 0 || strcmp(text, POOL_INFINIBAND) == 0)
+	if (strcmp(text, POOL_VIRTUAL) == 0 || strcmp(text, POOL_PHYSICAL) == 0 || strcmp(text, POOL_INFINIBAND) == 0 ||
+		strcmp(text, POOL_NICS) == 0)
 		return 0;
-	return err_set(err, ERR_INVALID, "must be " POOL_VIRTUAL " or " POOL_PHYSICAL " or " POOL_INFINIBAND);
+	return err_set(err, ERR_INVALID, "must be " POOL_VIRTUAL " or " POOL_PHYSICAL " or " POOL_INFINIBAND " or " POOL_NICS);
 }
 
 static int check_driver(const char *text, struct err *err)
@@ -102,9 +114,9 @@ static const struct rec_field pool_fields[] = {
 	REC_ENUM(struct pool, multus_contract, "multusContract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names,
 		"where Multus reads a device's ID: by default in attributes; with cdi, for 4.1 to 4.3, in CDI names"),
-	REC_STRLIST(struct pool, offer, "offer", REC_OPTIONAL, 3, check_offer,
+	REC_STRLIST(struct pool, offer, "offer", REC_OPTIONAL, 4, check_offer,
 		"what the pool offers of SR-IOV adapters; default " POOL_VIRTUAL ". With " POOL_PHYSICAL " a claim can get a whole "
-		"port while none has a VF of it; that needs the feature gate DRAPartitionableDevices"),
+		"port while none has a VF of it; that needs the feature gate DRAPartitionableDevices. With " POOL_NICS " alone it has only whole NICs"),
 	REC_STR(struct pool, driver, "driver", REC_DRIVER, 0, check_driver,
 		"the driver that each function is bound to while a claim has it"),
 	REC_STRLIST(struct pool, allowed_drivers, "allowedDrivers", REC_DRIVER, 1, check_driver,
@@ -172,6 +184,7 @@ static const char *const attributes[FILTER_MAX] = {
 	[FILTER_VENDOR_IDS] = "vendor",
 	[FILTER_DEVICE_IDS] = "deviceID",
 	[FILTER_DRIVERS] = "driver",
+	[FILTER_GROUPS] = "group",
 };
 
 /* The list of a filter that a field is; the record's table says where. */
@@ -229,15 +242,20 @@ static int64_t function_number(const struct device *device)
 static bool names_function(const char *entry, const char *pf_name, const struct device *device)
 {
 	const char *ranges = strrchr(entry, '#');
+	cleanup_free char *port = ranges ? xmemdup0(entry, (size_t)(ranges - entry)) : NULL;
 
-	return ranges && (size_t)(ranges - entry) == strlen(pf_name) && str_has_prefix(entry, pf_name) &&
-	       ranges_have(ranges + 1, function_number(device)) > 0;
+	return port && pattern_matches(port, pf_name) && ranges_have(ranges + 1, function_number(device)) > 0;
+}
+
+static bool takes_patterns(int field)
+{
+	return field == FILTER_IF_NAMES || field == FILTER_PF_NAMES || field == FILTER_PCI_ADDRS;
 }
 
 static bool list_has(const struct strlist *list, int field, const char *value, const struct device *device)
 {
 	for (size_t i = 0; *value && i < list->n; i++)
-		if (strcmp(list->v[i], value) == 0 ||
+		if ((takes_patterns(field) ? pattern_matches(list->v[i], value) : strcmp(list->v[i], value) == 0) ||
 			(field == FILTER_DRIVERS && spelling_is_same_driver(list->v[i], value)) ||
 			(field == FILTER_PF_NAMES && names_function(list->v[i], value, device)))
 			return true;
@@ -381,7 +399,7 @@ bool pool_match_example(const struct pool *pool, const struct manager_type *mana
 	for (int field = 0; pool->filter && field < FILTER_MAX; field++) {
 		cleanup_free char *text = manager->filter[field] == FILTER_COMPARED ? attribute_text(example, attributes[field]) : NULL;
 
-		if ((!text || *text) && !field_takes(pool->filter, field, manager, example))
+		if ((!text || *text || field == FILTER_GROUPS) && !field_takes(pool->filter, field, manager, example))
 			return false;
 	}
 	return pool->filter && is_offered(pool, example);
@@ -484,9 +502,13 @@ static const char *why_never(int field, const char *entry)
 	}
 	if (field == FILTER_PF_NAMES && strchr(entry, '#') && ranges_have(strrchr(entry, '#') + 1, 0) < 0)
 		return "has no numbers of functions behind the #: write them like pf0#0-3,7";
-	if (field != FILTER_PF_NAMES && (strpbrk(entry, "*?,") || (field == FILTER_DRIVERS && strchr(entry, ' '))))
+	if (takes_patterns(field))
+		return field != FILTER_PF_NAMES && strchr(entry, ',') && !strchr(entry, '[')
+			       ? "is compared as one name or pattern, not as a list: write each name as an entry"
+			       : NULL;
+	if (strpbrk(entry, "*?,") || (field == FILTER_DRIVERS && strchr(entry, ' ')))
 		return "is compared as one name, not as a pattern or a list: write each name as an entry";
-	return field == FILTER_PF_NAMES && strpbrk(entry, "*?") ? "is compared as one name, not as a pattern" : NULL;
+	return NULL;
 }
 
 void pool_doubts(const struct pool *pool, struct strlist *to)

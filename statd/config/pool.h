@@ -12,7 +12,7 @@
 #include "statd/config/manager_types.h"
 
 /* A device matches if every non-empty list matches it. The manager's type declares the meaning of
- * each list for its devices. Names of interfaces may be alternative ones. */
+ * each list for its devices. Names of interfaces may be alternative ones, and patterns. */
 struct pool_filter {
 	struct strlist device_managers; /* types; the case does not matter */
 	struct strlist if_names;        /* on the host */
@@ -22,6 +22,7 @@ struct pool_filter {
 	struct strlist vendor_ids;
 	struct strlist device_ids;
 	struct strlist drivers;
+	struct strlist groups;
 };
 extern const struct rec_desc rec_pool_filter;
 
@@ -47,6 +48,7 @@ struct pool {
 #define POOL_VIRTUAL  "virtualFunctions"
 #define POOL_PHYSICAL "physicalFunctions"
 #define POOL_INFINIBAND "infiniBandFunctions"
+#define POOL_NICS "nics" /* every pool takes them, so alone it excludes the others */
 extern const struct rec_desc rec_pool;
 
 /* Attributes for the devices that a filter matches, in whatever pool. */
@@ -70,7 +72,7 @@ struct packed *pool_attributes(const struct pool_list *pools, const char *pool_n
 bool pool_match(const struct pool *pool, const struct manager_type *manager,
 	const struct device *device);
 
-/* The same of an example of a manager: a list counts only if the example has its attribute. */
+/* The same of an example of a manager: a list but groups counts only if the example has its attribute. */
 bool pool_match_example(const struct pool *pool, const struct manager_type *manager, const struct device *example);
 
 /* The pool that takes the device: the first by byte order of the names. NULL if none does.

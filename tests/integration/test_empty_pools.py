@@ -76,7 +76,8 @@ def test_reasons(procs, rundir):
         (None, None, "filter: has nothing below it"),
         (None, {"vendorIDs": ["15b3:101e"]}, 'vendorIDs[0]: "15b3:101e" is not a PCI ID'),
         (None, {"pfNames": ["pf0#3-"]}, "write them like pf0#0-3,7"),
-        (None, {"ifNames": ["ens*"]}, "not as a pattern"),
+        (None, {"parentIfNames": ["ens*"]}, "not as a pattern"),
+        (None, {"ifNames": ["ens1,ens2"]}, "not as a list"),
     ],
 )
 def test_what_cannot_be_meant(procs, rundir, managers, given, words):

@@ -26,6 +26,9 @@
 	"{'name': '0000-03-00-1', 'state': {}, 'attributes': {'pfName': {'string': 'ens1f0'},"  \
 	" 'kernelIfName': {'string': 'ens1f0v0'}}, 'alternatives': {'pfName': ['eth0',"         \
 	" 'enp3s0f0np0'], 'kernelIfName': ['v0']}}"
+#define VF_WITH_MAC                                                                            \
+	"{'name': 'x', 'state': {}, 'attributes': {'pfName': {'string': 'p0'}, 'vfID': {'int': 5}}," \
+	" 'alternatives': {'pfName': ['e4:1d:2d:00:00:01']}}"
 #define RX                                                                                     \
 	"{'name': 'eth0', 'ifName': 'eth0', 'kernelIfName': 'eth0', 'state': {},"              \
 	" 'attributes': {'ifName': {'string': 'eth0'}, 'kernelIfName': {'string': 'eth0'}},"   \
@@ -81,6 +84,20 @@ static const struct row {
 	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f#0-7']}", false},
 	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f0#5,']}", false},
 	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f0#']}", false},
+	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f*']}", true},
+	{MANAGER_SRIOV, VF, "{'pfNames': ['ens2f*']}", false},
+	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f[01]#4-5']}", true},
+	{MANAGER_SRIOV, VF, "{'pfNames': ['ens1f*#0-3']}", false},
+	{MANAGER_SRIOV, VF, "{'ifNames': ['ens1f0v?']}", true},
+	{MANAGER_SRIOV, VFIO, "{'ifNames': ['*']}", false},
+	{MANAGER_SRIOV, VF, "{'pciAddrs': ['0000:03:00.*']}", true},
+	{MANAGER_SRIOV, VF, "{'pciAddrs': ['0000:04:*']}", false},
+	{MANAGER_SRIOV, VF_ATTRIBUTES("ice", "v[0]"), "{'ifNames': ['v[0]']}", true},
+	{MANAGER_SRIOV, VF_WITH_MAC, "{'pfNames': ['E4:1D:2D:00:00:01#5']}", true},
+	{MANAGER_SRIOV, VF_WITH_MAC, "{'pfNames': ['e4:1d:2d:00:00:01#6']}", false},
+	{MANAGER_SRIOV, VF_WITH_MAC, "{'pfNames': ['e4:1d:*']}", true},
+	{MANAGER_SRIOV, VF_WITH_MAC, "{'pfNames': ['e*']}", false},
+	{MANAGER_SRIOV, VF, "{'groups': ['lan']}", false},
 	{MANAGER_SRIOV, VF, "{'deviceIDs': ['0x1018']}", true},
 	{MANAGER_SRIOV, VF, "{'deviceIDs': ['0x1019']}", false},
 	{MANAGER_SRIOV, VF, "{'drivers': ['mlx5_core']}", true},
@@ -285,6 +302,9 @@ static const struct {
 	{"{'ifNames': ['an interface']}", "ifNames[0]: "},
 	{"{'pfNames': ['only-an-alternative-name-is-so-long']}", NULL},
 	{"{'pfNames': ['a/b']}", "pfNames[0]: "},
+	{"{'pfNames': ['e4:1d:2d:00:00#1']}", "pfNames[0]: \"e4:1d:2d:00:00\" is no MAC address"},
+	{"{'pciAddrs': ['3b*']}", "is not a PCI address"},
+	{"{'groups': ['Lan']}", "groups[0]: "},
 	{"{'parentIfNames': ['sixteencharacter']}", "parentIfNames[0]: "},
 	{"{'parentIfNames': ['a/b']}", "parentIfNames[0]: "},
 	{"{'deviceManagers': ['DUMMY', 'Sr-Iov', 'rxqueue']}", NULL},
