@@ -5,6 +5,7 @@
 
 #include "common/record/check.h"
 #include "common/record/mp.h"
+#include "common/record/pattern.h"
 #include "dmgr-sriov/pci/pci.h"
 
 #define MAX_IFACES 1024
@@ -24,8 +25,8 @@ static int check_nic(const char *text, struct err *err)
 }
 
 static const struct rec_field sriov_iface_fields[] = {
-	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_any_if_name,
-		"name or alternative name of the physical function's interface"),
+	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_link_pattern,
+		"name, alternative name or MAC address of the physical function's interface, or a pattern for all that match"),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
 		"virtual functions to create if it has none; existing ones are kept. Default 0; in a cluster it cannot be changed"),
 	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,

@@ -77,6 +77,11 @@ _ifaces_
 	alternative name of the interface, and _vfCount_, the number, by default 0. With
 	_bringUp: true_ the interface is brought up whenever it is down, unless a claim has it.
 
+	_ifName_ can also be a MAC address, or a pattern as in _nics_. The entry then applies to each
+	physical function with SR-IOV that matches, also to one that is plugged in later. An entry that matches
+	none has a note. So have two entries with different numbers for one function, of which the first
+	applies. In both cases the configuration does not count as applied.
+
 _resetFunctions_
 	Whether a virtual function is unbound from its driver and bound again when its claim
 	is unprepared. The default is false. See *RESTORED SETTINGS*.
@@ -346,7 +351,7 @@ SR-IOV, virtio, a function that was passed into a virtual machine. One that has 
 a physical function, and needs a pool that offers those.
 
 A whole NIC is treated as a physical function is, but needs neither _offer_ nor counters, and can be
-bound to vfio-pci for a claim. It is not offered while the node uses it, while it is a parent for
+bound to vfio-pci for a claim. A pool with _offer: [nics]_ takes whole NICs and no virtual functions. It is not offered while the node uses it, while it is a parent for
 *netclaim-dmgr-macvlan*(8), or while *netclaim-dmgr-rxqueue*(8) offers its queues. An entry that matches nothing has a note; unless it is a pattern, the
 configuration does not count as applied.
 

@@ -22,6 +22,7 @@
 #include "dmgr-sriov/inventory/nics.h"
 #include "dmgr-sriov/inventory/pci_errors.h"
 #include "dmgr-sriov/inventory/physical.h"
+#include "dmgr-sriov/inventory/ports.h"
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/seen.h"
 #include "dmgr-sriov/inventory/uplinks.h"
@@ -164,12 +165,14 @@ static void open_function(const struct offering *o, const struct pci_vf *vf, str
 	scan_complete(s, ret->link, &ret->vf);
 }
 
-static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names)
+static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names, const char *mac)
 {
 	cleanup_strlist struct strlist readable = {0};
 	json_t *list;
 
 	link_names_copy(&readable, names);
+	if (mac && *mac)
+		strlist_add(&readable, mac);
 	if (readable.n) {
 		list = json_array();
 		for (size_t i = 0; i < readable.n; i++)
@@ -178,17 +181,18 @@ static void put_names(json_t *alternatives, const char *attribute, const struct 
 	}
 }
 
-/* NULL: its links have no alternative names. */
+/* NULL: it has none. The MAC address of a virtual function changes with its claims, so no filter finds it by that. */
 static struct packed *alternatives_of(const struct function *f)
 {
+	const bool is_adapter = pci_is_physical(&f->vf);
 	json_t *alternatives = json_object();
 
 	if (f->pf)
-		put_names(alternatives, "pfName", &f->pf->altnames);
+		put_names(alternatives, "pfName", &f->pf->altnames, f->pf->mac);
 	if (f->was.link)
-		put_names(alternatives, "kernelIfName", &f->was.link->altnames);
+		put_names(alternatives, "kernelIfName", &f->was.link->altnames, is_adapter ? f->was.link->mac : NULL);
 	else if (f->link)
-		put_names(alternatives, "kernelIfName", &f->link->altnames);
+		put_names(alternatives, "kernelIfName", &f->link->altnames, is_adapter ? f->link->mac : NULL);
 	if (json_object_size(alternatives) > 0)
 		return packed_take(alternatives);
 	json_decref(alternatives);
@@ -306,74 +310,18 @@ static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 	return 0;
 }
 
-static bool has_altname(const void *altname, const struct link_info *link)
-{
-	return strlist_has(&link->altnames, altname);
-}
-
-/* The kernel finds a link by any of its names, but for those that only an alternative one can
- * be, as long as they are. */
-static int find_link(struct sriov *s, const char *name, struct link_info *ret, struct err *err)
-{
-	if (strlen(name) < IFNAMSIZ)
-		return nl_link_get(&s->host.nl, name, ret, err);
-	return nl_link_find(&s->host.nl, has_altname, name, ret, err);
-}
-
-/* A physical function is down while a claim has it. */
-static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
-{
-	struct err err;
-
-	if (link->up || link_is_marked(link))
-		return;
-	if (nl_link_set_up(&s->host.nl, link->ifindex, true, &err) == 0) {
-		LOG(INFO, FIELDS(F("port", link->name)), "the port was down, and was brought up");
-		return;
-	}
-	strlist_printf(notes, "interface %s: cannot be brought up: %s", link->name,
-		err.message);
-}
-
-/* A configured name may be an alternative one, which sysfs does not show. */
-static void open_iface(
-	struct sriov *s, const struct sriov_iface *configured, struct provision_iface *ret, struct strlist *notes)
-{
-	cleanup_link_info struct link_info link = {0};
-	struct err none;
-
-	ret->if_name = configured->if_name;
-	ret->count = (unsigned)configured->vf_count.v;
-	if (find_link(s, configured->if_name, &link, &none) < 0)
-		return;
-	memcpy(ret->link, link.name, sizeof(ret->link));
-	if (configured->bring_up.v)
-		bring_up(s, &link, notes);
-}
-
-/* Whether it is the link of a physical function that a pod has. */
-static bool is_in_pod(const struct sriov *s, const char *if_name)
-{
-	ARRAY_FOR_EACH (const struct seen_pf, pf, s->pfs, s->n_pfs)
-		if (!pf->ifindex && held_by_claim(s, pf->addr) &&
-			(strcmp(pf->name, if_name) == 0 || strlist_has(&pf->altnames, if_name)))
-			return true;
-	return false;
-}
-
 static int make_functions(struct sriov *s, struct strlist *notes)
 {
 	const unsigned wait_ms = s->has_waited ? 0 : s->scan.n_vfs ? BRIEF_WAIT_MS : PROVISION_WAIT_MS;
-	cleanup_free struct provision_iface *ifaces =
-		xcalloc(s->config.ifaces.n, sizeof(*ifaces));
-	size_t n = 0;
+	struct ports ports = {0};
+	int rc;
 
-	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
-		if (!is_in_pod(s, iface->if_name))
-			open_iface(s, iface, &ifaces[n++], notes);
+	ports_open(s, &ports, notes);
 	s->has_waited = true;
-	return provision(s->provisioner, s->sys_fd, ifaces, n, wait_ms,
-		s->config.reset_functions.v || s->keeps_child, notes);
+	rc = provision(s->provisioner, s->sys_fd, ports.v, ports.n, wait_ms,
+		s->config.reset_functions.v || s->keeps_child || ports.may_grow, notes);
+	free(ports.v);
+	return ports.is_incomplete ? 1 : rc;
 }
 
 int sriov_discover(void *ctx, struct device_list *ret, struct err *err)

@@ -82,7 +82,7 @@ static void on_link(void *ctx, const struct link_report *report)
 	w->matters = w->matters || use_changes(w->s, report);
 	if (!pf || held_by_claim(w->s, pf->addr))
 		return;
-	w->matters |= pf->mtu != report->mtu ||
+	w->matters |= pf->mtu != report->mtu || strcmp(pf->mac, report->mac) != 0 ||
 		      !link_names_are_copy(&pf->altnames, &report->altnames);
 	w->matters |= damper_event(&pf->admin, report->flags & IFF_UP, now_ms());
 	w->matters |= damper_event(&pf->carrier, link_has_carrier(report->flags), now_ms());

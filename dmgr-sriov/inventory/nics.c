@@ -1,24 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/inventory/nics.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
+#include "common/record/pattern.h"
 #include "dmgr-sriov/state/held.h"
-
-static bool has_name(const char *pattern, const char *name, const struct strlist *altnames)
-{
-	for (size_t i = 0; i < altnames->n; i++)
-		if (fnmatch(pattern, altnames->v[i], 0) == 0)
-			return true;
-	return name && *name && fnmatch(pattern, name, 0) == 0;
-}
-
-/* A name has no colon, so "e*" means no MAC address. */
-static bool is_address(const char *pattern, const char *address)
-{
-	return address && strchr(pattern, ':') && fnmatch(pattern, address, FNM_CASEFOLD) == 0;
-}
 
 /* What a function is known by. One that a claim has is known as it was before. */
 struct names {
@@ -46,13 +32,12 @@ static bool matches(const char *pattern, const struct pci_vf *vf, const struct n
 {
 	const struct link_origin *was = names->was.link;
 
-	if (is_address(pattern, vf->addr))
+	if (pattern_matches(pattern, vf->addr))
 		return true;
 	if (was)
-		return has_name(pattern, was->name, &was->altnames) ||
-		       is_address(pattern, was->mac);
-	return has_name(pattern, names->link.name, &names->link.altnames) ||
-	       is_address(pattern, names->link.mac);
+		return pattern_matches_link(pattern, was->name, &was->altnames, was->mac);
+	return pattern_matches_link(
+		pattern, names->link.name, &names->link.altnames, names->link.mac);
 }
 
 enum pci_scope nics_scope(const struct sriov *s)
@@ -104,7 +89,7 @@ static void note_missing(struct sriov *s, const char *pattern, struct device_lis
 	else
 		text = xasprintf("nics: no adapter matches %s", pattern);
 	str_sanitize(text);
-	(link.ifindex || !strpbrk(pattern, "*?[") ? manager_lack : manager_note)(
+	(link.ifindex || !pattern_has_wildcard(pattern) ? manager_lack : manager_note)(
 		&s->host, to, LOG_WARN, text);
 }
 

@@ -48,6 +48,11 @@ static void see_claimed_pf(const struct sriov *s, struct seen_pf *pf)
 
 	if (held_state(s, pf->addr, &was) && was.kernel_if_name)
 		(void)snprintf(pf->name, sizeof(pf->name), "%s", was.kernel_if_name);
+	if (was.link) {
+		(void)snprintf(
+			pf->mac, sizeof(pf->mac), "%s", was.link->mac ? was.link->mac : "");
+		link_names_copy(&pf->altnames, &was.link->altnames);
+	}
 	rec_fini(&rec_vf_state, &was);
 }
 
@@ -107,12 +112,14 @@ static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret
 			ret->uplink.has_carrier = uplinks_has_carrier(ret, link.flags);
 			see_presence(s, ret, !before);
 			link_names_copy(&ret->altnames, &link.altnames);
+			memcpy(ret->mac, link.mac, sizeof(ret->mac));
 		}
 	} else if (before && *before->name) {
 		memcpy(ret->name, before->name, sizeof(ret->name));
 		ret->link_speed = before->link_speed;
 		ret->mtu = before->mtu;
 		ret->uplink = before->uplink;
+		memcpy(ret->mac, before->mac, sizeof(ret->mac));
 		link_names_copy(&ret->altnames, &before->altnames);
 	} else {
 		see_claimed_pf(s, ret);

@@ -14,7 +14,7 @@
 #include "common/base/util.h"
 
 struct provision_iface {
-	const char *if_name; /* as configured */
+	const char *if_name; /* as configured; of a pattern or an address, link */
 	unsigned count;
 	char link[IFNAMSIZ]; /* the link's own name if if_name is an alternative one; "": the same */
 };

@@ -23,7 +23,7 @@ struct seen_vf {
 
 /* A physical function when its link was last on the host. */
 struct seen_pf {
-	char addr[PCI_ADDR_SIZE], name[IFNAMSIZ];
+	char addr[PCI_ADDR_SIZE], name[IFNAMSIZ], mac[LINK_MAC_SIZE];
 	int ifindex; /* 0: not on the host now */
 	int64_t link_speed, mtu;
 	struct uplink uplink;

@@ -417,7 +417,7 @@ def test_alternative_names(statd, start, tree, host, configured):
     start()
     devices, _ = statd.serve()
     assert tree.num_vfs("0000:02:00.0") == 4 and statd.notes == []
-    of_pf = ["eth0", "a-name-of-more-than-fifteen"]
+    of_pf = ["eth0", "a-name-of-more-than-fifteen", host.links()["pf0"]["address"]]
     assert devices[DEV0]["alternatives"] == {"pfName": of_pf, "kernelIfName": ["v0"]}
     assert devices[DEV1]["alternatives"] == {"pfName": of_pf}
 
@@ -438,7 +438,7 @@ def test_what_the_port_says(statd, start, tree, host):
     host.ip("link property add dev pf0 altname last")
     found = {}
     inventories = 0
-    while "alternatives" not in found:
+    while "last" not in found.get("alternatives", {}).get("pfName", ()):
         found = next(d for d in statd.next_inventory() if d["name"] == DEV0)
         inventories += 1
     assert found["attributes"]["carrier"] == {"bool": False}  # for some time: it may go again
@@ -450,12 +450,13 @@ def test_changes_of_a_physical_function_are_seen(statd, start, tree, host):
     host.add("pf0")
     host.ip("link set pf0 up")  # of one that is down the kernel does not report another name
     process = start()
-    assert "alternatives" not in statd.serve()[0][DEV1]
+    mac = host.links()["pf0"]["address"]
+    assert statd.serve()[0][DEV1]["alternatives"] == {"pfName": [mac]}
     host.ip("link set vf1 mtu 1400")
     host.ip("link property add dev vf1 altname of-no-physical-function")
     host.ip("link property add dev pf0 altname eth0")
     found = {d["name"]: d for d in statd.next_inventory()}
-    assert found[DEV0]["alternatives"] == {"pfName": ["eth0"]}
+    assert found[DEV0]["alternatives"] == {"pfName": ["eth0", mac]}
     tree.set_netdev(PF, "pf0", mtu=1300)
     host.ip("link add vf8 type veth peer name vf8-peer")
     tree.vf(PF, 3, "0000:01:10.6", "vf8")
@@ -464,7 +465,7 @@ def test_changes_of_a_physical_function_are_seen(statd, start, tree, host):
     assert found["0000-01-10-6"]["attributes"]["maxMTU"] == {"int": 1300}
     host.ip("link property del dev pf0 altname eth0")
     found = {d["name"]: d for d in statd.next_inventory()}
-    assert "alternatives" not in found[DEV0]
+    assert found[DEV0]["alternatives"] == {"pfName": [mac]}
     assert process.running()
 
 

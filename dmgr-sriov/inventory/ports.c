@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "dmgr-sriov/inventory/ports.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "common/record/pattern.h"
+#include "dmgr-sriov/pci/pci_pf.h"
+#include "dmgr-sriov/state/held.h"
+
+static bool has_altname(const void *altname, const struct link_info *link)
+{
+	return strlist_has(&link->altnames, altname);
+}
+
+/* The kernel finds a link by any of its names, but for those that only an alternative one can
+ * be, as long as they are. */
+static int find_link(struct sriov *s, const char *name, struct link_info *ret, struct err *err)
+{
+	if (strlen(name) < IFNAMSIZ)
+		return nl_link_get(&s->host.nl, name, ret, err);
+	return nl_link_find(&s->host.nl, has_altname, name, ret, err);
+}
+
+/* A physical function is down while a claim has it. */
+static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
+{
+	struct err err;
+
+	if (link->up || link_is_marked(link))
+		return;
+	if (nl_link_set_up(&s->host.nl, link->ifindex, true, &err) == 0) {
+		LOG(INFO, FIELDS(F("port", link->name)),
+			"the port was down, and was brought up");
+		return;
+	}
+	strlist_printf(
+		notes, "interface %s: cannot be brought up: %s", link->name, err.message);
+}
+
+/* Whether it names a physical function that a pod has. */
+static bool is_in_pod(const struct sriov *s, const char *pattern)
+{
+	ARRAY_FOR_EACH (const struct seen_pf, pf, s->pfs, s->n_pfs)
+		if (!pf->ifindex && held_by_claim(s, pf->addr) &&
+			pattern_matches_link(pattern, pf->name, &pf->altnames, pf->mac))
+			return true;
+	return false;
+}
+
+/* link is zeroed if it is missing. Of several entries for a port, the first with a vfCount decides. */
+static void add_port(struct sriov *s, const struct sriov_iface *iface,
+	const struct link_info *link, struct ports *to, struct strlist *notes)
+{
+	struct provision_iface port = {
+		.if_name = iface->if_name, .count = (unsigned)iface->vf_count.v};
+	struct provision_iface *earlier =
+		link->ifindex ? LIST_FIND(to, link, link->name) : NULL;
+
+	memcpy(port.link, link->name, sizeof(port.link));
+	if (link->ifindex && iface->bring_up.v)
+		bring_up(s, link, notes);
+	if (!earlier)
+		LIST_ADD(to, port);
+	else if (!earlier->count)
+		*earlier = port;
+	else if (port.count && port.count != earlier->count)
+		strlist_printf(notes,
+			"interface %s: matches %s with vfCount %u, which applies, and %s with "
+			"vfCount %u: give them the same",
+			link->name, earlier->if_name, earlier->count, port.if_name, port.count);
+}
+
+static void add_named(struct sriov *s, const struct sriov_iface *iface, struct ports *to,
+	struct strlist *notes)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err none;
+
+	if (!is_in_pod(s, iface->if_name))
+		add_port(s, iface,
+			find_link(s, iface->if_name, &link, &none) == 0
+				? &link
+				: &(const struct link_info){0},
+			to, notes);
+}
+
+static bool is_selected(const void *config, const struct link_info *link)
+{
+	LIST_FOR_EACH (
+		const struct sriov_iface, iface, &((const struct sriov_config *)config)->ifaces)
+		if (!pattern_is_name(iface->if_name) &&
+			pattern_matches_link(
+				iface->if_name, link->name, &link->altnames, link->mac))
+			return true;
+	return false;
+}
+
+/* The pattern of a port often matches its virtual functions, too, and a representor has the PCI device of its port. */
+static bool is_port(const struct sriov *s, const struct link_info *link)
+{
+	struct pci_pf pf;
+	struct err none;
+
+	return pci_pf_by_name(s->sys_fd, link->name, &pf, &none) == 0 && pf.total_vfs > 0 &&
+	       strcmp(pf.name, link->name) == 0;
+}
+
+static void add_matching(struct sriov *s, const struct sriov_iface *iface,
+	const struct link_list *links, struct ports *to, struct strlist *notes)
+{
+	bool is_found = is_in_pod(s, iface->if_name);
+
+	LIST_FOR_EACH (const struct link_info, link, links) {
+		if (!pattern_matches_link(
+			    iface->if_name, link->name, &link->altnames, link->mac) ||
+			!is_port(s, link))
+			continue;
+		add_port(s, iface, link, to, notes);
+		is_found = true;
+	}
+	if (!is_found)
+		strlist_printf(notes, "interface %s: no physical function with SR-IOV matches",
+			iface->if_name);
+	to->is_incomplete |= !is_found;
+	to->may_grow |=
+		iface->vf_count.v > 0 && (!is_found || pattern_has_wildcard(iface->if_name));
+}
+
+void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes)
+{
+	cleanup_link_list struct link_list links = {0};
+	bool has_patterns = false;
+	struct err err;
+
+	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
+		has_patterns |= !pattern_is_name(iface->if_name);
+	if (has_patterns &&
+		nl_link_find_all(&s->host.nl, is_selected, &s->config, &links, &err) < 0)
+		strlist_printf(notes, "ifaces: %s", err.message);
+	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
+		if (pattern_is_name(iface->if_name))
+			add_named(s, iface, ret, notes);
+		else
+			add_matching(s, iface, &links, ret, notes);
+	LIST_FOR_EACH (struct provision_iface, port, ret)
+		if (!pattern_is_name(port->if_name))
+			port->if_name = port->link;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The physical functions that the entries of `ifaces` name. */
+
+#include "dmgr-sriov/provision/provision.h"
+#include "dmgr-sriov/state/context.h"
+
+struct ports {
+	struct provision_iface *v; /* each link once; the caller frees it */
+	size_t n;
+	bool is_incomplete; /* an address or a pattern matches nothing */
+	bool may_grow;      /* an adapter that appears later may need virtual functions */
+};
+
+/* Finds the ports that are on the host, and brings up those with bringUp. Adds a note for what is not as configured. *ret is
+ * zeroed. */
+void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes);
