@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Preparing a child changes nothing in the kernel. It decides what the link will be, and refuses what the kernel would refuse in
+ * Preparing a child changes nothing in the kernel, but for the VLAN interface that it may need (vlan_link.h). It decides what the link will be, and refuses what the kernel would refuse in
  * the pod, or would accept at the cost of other children: the mode of ipvlan is one for all children of a parent
- * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c). node_links.h does the same for the node's own links.
+ * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c). siblings.h checks that, and node_links.h the node's own links.
  *
  * The list of prepared children is made anew from statd's records after each connection.
  */
@@ -16,6 +16,8 @@
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/siblings.h"
+#include "dmgr-macvlan/vlan_link.h"
 
 /* A child has an index of its own in the pod, by which it is found whatever the pod has changed. The pod's other links count from 1. */
 #define FIRST_INDEX 1000
@@ -36,10 +38,14 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	c->mode = s->mode.v;
 	c->flag = s->flag.v;
 	c->vlan = (int)s->vlan.v;
+	c->is_on_vlan = child_is_on_vlan(s);
+	c->on_node_vlan = s->on_node_vlan.v;
 	c->ifindex = (int)s->ifindex.v;
 	host_access_take_addresses(c, d->alloc->config);
 	(void)snprintf(c->parent, sizeof(c->parent), "%s", s->parent);
 	(void)snprintf(c->mac, sizeof(c->mac), "%s", s->mac ? s->mac : "");
+	(void)snprintf(c->group, sizeof(c->group), "%s", s->group ? s->group : "");
+	host_access_choose(m, c);
 }
 
 static void drop(struct macvlan *m, struct child *c)
@@ -55,6 +61,7 @@ void macvlan_forget(void *ctx)
 
 	while (m->children.n > 0)
 		drop(m, &m->children.v[m->children.n - 1]);
+	m->is_restored = true; /* statd's list follows in the same call */
 }
 
 static int free_index(const struct macvlan *m)
@@ -79,12 +86,16 @@ static int free_index(const struct macvlan *m)
 static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
 	bool has_flag, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {0}, vlan = {0};
 	struct child_state *s = d->state;
 	struct node_ipvlan other;
 
-	if (parent_open(m, s, &parent, err) < 0 ||
-		node_ipvlan_find(&m->host, &parent, s, &other, err) < 0)
+	if (parent_open(m, s, &parent, err) < 0)
+		return -1;
+	if (s->vlan.set &&
+		vlan_link_get(&m->host.nl, parent.ifindex, (int)s->vlan.v, &vlan, err) < 0)
+		return err->kind == ERR_NOT_FOUND ? 0 : -1;
+	if (node_ipvlan_find(&m->host, s->vlan.set ? &vlan : &parent, s, &other, err) < 0)
 		return -1;
 	if (!*other.name)
 		return 0;
@@ -105,9 +116,14 @@ static int choose_type_and_mode(struct macvlan *m, struct manager_device *d, str
 	struct child_state *s = d->state;
 	const bool has_mode = s->mode.set || (ipvlan && ipvlan->mode.set),
 		   has_flag = ipvlan && ipvlan->flag.set;
+	const bool has_type = s->type.set;
 
 	if (child_choose(s, d->alloc->config, err) != 0)
 		return -1;
+	/* the claim's choice may exclude the devices of another entry */
+	m->host.is_changed |=
+		m->config.ifaces.n > 1 &&
+		(s->type.v == CHILD_VLAN || (!has_type && s->type.v == CHILD_IPVLAN));
 	return s->flag.set && !(has_mode && has_flag)
 		       ? follow_node(m, d, has_mode, has_flag, err)
 		       : 0;
@@ -159,7 +175,7 @@ static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 	if (d->alloc->share_id) {
 		(void)snprintf(number, sizeof(number), "%" PRId64, s->ifindex.v - FIRST_INDEX);
 		free(s->if_name);
-		s->if_name = child_if_name(s->parent, number);
+		s->if_name = child_if_name(s, number);
 	}
 	return 0;
 }
@@ -175,51 +191,14 @@ static int check_options(const struct device_config *config, const struct child_
 		return err_set(err, ERR_INVALID,
 			"interface.mtu: %" PRId64 " is more than the %u of parent %s",
 			options->mtu.v, parent->numbers[LINK_MTU], s->parent);
+	if (s->type.v == CHILD_MACVLAN && s->mode.v != MODE_PASSTHRU && s->mac &&
+		strcasecmp(s->mac, parent->mac) == 0)
+		return err_set(err, ERR_INVALID,
+			"interface.hardwareAddr: %s is the address of parent %s, and a macvlan "
+			"needs its own",
+			s->mac, s->parent);
 	return child_check_options(
 		s, config, err); /* the mode may be that of the node's links */
-}
-
-static int check_sibling(
-	const struct child_state *s, const struct child *other, struct err *err)
-{
-	if (s->type.v == CHILD_VLAN || other->type == CHILD_VLAN)
-		return s->vlan.v == other->vlan ? err_set(err, ERR_CONFLICT,
-							  "VLAN %d exists already", other->vlan)
-						: 0;
-	if (s->type.v != other->type)
-		return err_set(err, ERR_CONFLICT,
-			"it cannot have children of %s beside those of %s",
-			child_type_names[s->type.v], child_type_names[other->type]);
-	if (s->mode.v == MODE_PASSTHRU || other->mode == MODE_PASSTHRU)
-		return err_set(
-			err, ERR_CONFLICT, "a child in mode passthru must be the only one");
-	if (s->type.v == CHILD_IPVLAN && (s->mode.v != other->mode || s->flag.v != other->flag))
-		return err_set(err, ERR_CONFLICT,
-			"all its children of ipvlan must have the mode %s and the flag %s",
-			child_mode_names[other->mode], ipvlan_flag_names[other->flag]);
-	if (s->mac && strcasecmp(s->mac, other->mac) == 0)
-		return err_set(
-			err, ERR_CONFLICT, "a child has the address %s already", other->mac);
-	return 0;
-}
-
-static int check_siblings(
-	const struct macvlan *m, const struct manager_device *d, struct err *err)
-{
-	const struct child_state *s = d->state;
-	struct link_mark mark;
-	struct err why;
-
-	LIST_FOR_EACH (const struct child, other, &m->children) {
-		if (strcmp(other->parent, s->parent) != 0 ||
-			check_sibling(s, other, &why) == 0 ||
-			strcmp(other->mark, d->mark) == 0 ||
-			!link_mark_parse(other->mark, &mark))
-			continue;
-		return err_set(err, why.kind, "parent %s: %s (device %s of claim %s)",
-			s->parent, why.message, mark.device, mark.claim_uid);
-	}
-	return 0;
 }
 
 /* --- the operations ----------------------------------------------------------------------- */
@@ -239,13 +218,16 @@ int macvlan_restore(
 int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {0};
-	const struct child_state *s = d->state;
+	struct child_state *s = d->state;
+	const bool is_new = !s->ifindex.set;
 
-	if ((!s->ifindex.set && choose(ctx, d, err) < 0) || check_siblings(ctx, d, err) < 0 ||
-		parent_open(ctx, s, &parent, err) < 0 ||
+	if ((is_new && choose(ctx, d, err) < 0) || siblings_check(ctx, s, d->mark, err) < 0 ||
+		lower_open(ctx, s, &parent, err) < 0 ||
 		check_options(d->alloc->config, s, &parent, err) < 0 ||
 		node_links_check(d->host, &parent, s, err) < 0)
 		return -1;
+	if (is_new && child_is_on_vlan(s) && !vlan_link_is_own(&parent))
+		s->on_node_vlan = (struct rec_bool){true, true};
 	return macvlan_restore(ctx, d, ret, err);
 }
 
@@ -254,12 +236,15 @@ int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
 	struct macvlan *m = ctx;
 	struct child *c = child_find(m, d->mark);
 	const struct child_state *s = d->state;
+	bool had_access;
 
 	if (!c)
 		return 0;
+	had_access = c->has_access;
 	host_access_detach(m, c);
 	/* the inventory may have a note on it */
-	m->host.is_changed |= m->lacks_parent && c->type == CHILD_VLAN;
+	m->host.is_changed |= m->lacks_parent;
 	drop(m, c);
-	return host_access_is_on(m, s->parent) && !host_access_is_needed(m, s->parent) ? 1 : 0;
+	return child_is_on_vlan(s) || (had_access && !host_access_is_needed(m, s->parent)) ? 1
+											   : 0;
 }

@@ -23,30 +23,38 @@
 #include "common/netdev/nl_neighbor.h"
 #include "dmgr-macvlan/host_link.h"
 #include "dmgr-macvlan/host_routes.h"
+#include "dmgr-macvlan/siblings.h"
 
-bool host_access_is_on(const struct macvlan *m, const char *parent)
+/* A child may be older than the configuration of its entry. */
+void host_access_choose(const struct macvlan *m, struct child *c)
 {
-	for (size_t i = 0; i < m->config.ifaces.n; i++)
-		if (strcmp(m->config.ifaces.v[i].parent, parent) == 0)
-			return m->config.ifaces.v[i].host_access.v;
-	return false;
+	c->has_access = false;
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces)
+		if (iface->group ? strcmp(iface->group, c->group) == 0
+				 : !*c->group && strcmp(iface->parent, c->parent) == 0)
+			c->has_access = iface->host_access.v && c->type == CHILD_MACVLAN &&
+					c->mode == MODE_BRIDGE && *c->mac && !c->vlan;
 }
 
-/* A child may be older than the configuration of its parent. */
-static bool is_bridged_on(const struct child *c, const char *parent)
+static bool has_access_on(const struct macvlan *m, const struct child *c, const char *parent)
 {
-	return c->type == CHILD_MACVLAN && c->mode == MODE_BRIDGE && *c->mac &&
-	       strcmp(c->parent, parent) == 0;
+	return c->has_access && is_same_parent(m, c->parent, parent);
 }
 
 bool host_access_is_needed(const struct macvlan *m, const char *parent)
 {
-	if (!host_access_is_on(m, parent))
-		return false;
 	for (size_t i = 0; i < m->children.n; i++)
-		if (is_bridged_on(&m->children.v[i], parent))
+		if (has_access_on(m, &m->children.v[i], parent))
 			return true;
 	return false;
+}
+
+/* A child stays on its parent when that of its entry changes. */
+static void list_needed_parents(const struct macvlan *m, struct strlist *to)
+{
+	LIST_FOR_EACH (const struct child, c, &m->children)
+		if (c->has_access)
+			strlist_add_once(to, c->parent);
 }
 
 /* The addresses of a member are those of its bond, which has another MAC address. */
@@ -110,7 +118,7 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 					      : "its parent has no address in that subnet, or "
 						"another pod has the route";
 
-		if (!is_bridged_on(c, parent))
+		if (!has_access_on(m, c, parent))
 			continue;
 		c->had_route = c->place == PLACE_POD && (c->had_route || !*why);
 		if (!c->had_route || !*why)
@@ -132,7 +140,7 @@ static int update_routes(
 		return -1;
 	for (size_t i = 0; i < m->children.n; i++)
 		if (m->children.v[i].place == PLACE_POD &&
-			is_bridged_on(&m->children.v[i], parent))
+			has_access_on(m, &m->children.v[i], parent))
 			host_routes_add(&a->routes, &m->children.v[i], &own);
 	if (host_routes_apply(
 		    &m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err) < 0)
@@ -211,8 +219,7 @@ struct ip_set host_access_sources(
 	struct ip_set sources = {0};
 	struct err err; /* host_access_attach() reports it */
 
-	if (!host_access_is_on(m, child->parent) || !is_bridged_on(child, child->parent) ||
-		nl_address_list_all(&m->host.nl, parent, &own, &err) < 0)
+	if (!child->has_access || nl_address_list_all(&m->host.nl, parent, &own, &err) < 0)
 		return sources;
 	host_access_take_addresses(child, config);
 	host_routes_add(&routes, child, &own);
@@ -234,8 +241,7 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 		child->attach_number = ++m->n_attaches;
 	child->place = PLACE_POD;
 	host_access_take_addresses(child, config);
-	if (!host_access_is_on(m, child->parent) || !is_bridged_on(child, child->parent) ||
-		(!child->addresses.n && !child->has_eui64))
+	if (!child->has_access || (!child->addresses.n && !child->has_eui64))
 		return NULL;
 	rc = open_access(m, child->parent, &a, &err) < 0
 		     ? -1
@@ -251,13 +257,12 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 
 void host_access_detach(struct macvlan *m, struct child *child)
 {
-	const bool had_routes =
-		child->place == PLACE_POD && is_bridged_on(child, child->parent);
+	const bool had_routes = child->place == PLACE_POD && child->has_access;
 	cleanup_access struct access a = {0};
 	struct err err;
 
 	child->place = PLACE_NONE;
-	if (!had_routes || !host_access_is_on(m, child->parent))
+	if (!had_routes)
 		return;
 	if ((nl_link_get(&m->host.nl, child->parent, &a.parent, &err) == 0 &&
 		    host_link_get(&m->host.nl, a.parent.ifindex, &a.link, &err) == 0 &&
@@ -274,17 +279,15 @@ void host_access_detach(struct macvlan *m, struct child *child)
 int host_access_tidy(void *ctx, struct err *err)
 {
 	struct macvlan *m = ctx;
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist parents = {0}, names = {0};
 	char name[IFNAMSIZ];
 	int rc = 0;
 
-	for (size_t i = 0; rc == 0 && i < m->config.ifaces.n; i++) {
-		const char *parent = m->config.ifaces.v[i].parent;
+	list_needed_parents(m, &parents);
+	for (size_t i = 0; rc == 0 && i < parents.n; i++) {
 		cleanup_link_info struct link_info link = {0};
 
-		if (!host_access_is_needed(m, parent))
-			continue;
-		if (read_parent(m, parent, &link, err) == 0) {
+		if (read_parent(m, parents.v[i], &link, err) == 0) {
 			host_link_name(link.ifindex, name);
 			strlist_add(&names, name);
 		} else if (err->kind != ERR_NOT_FOUND && !link.master) {
@@ -317,7 +320,7 @@ static int find_children(struct macvlan *m, const char *parent, struct err *err)
 
 	for (size_t i = 0; i < m->children.n; i++)
 		is_unknown |= m->children.v[i].place == PLACE_UNKNOWN &&
-			      is_bridged_on(&m->children.v[i], parent);
+			      has_access_on(m, &m->children.v[i], parent);
 	if (!is_unknown)
 		return 0;
 	if (nl_far_child_search(&m->host.nl, m->host.netns_fd, &search, err) < 0)
@@ -339,7 +342,7 @@ static void doubt_children(struct macvlan *m, const char *parent)
 		return;
 	for (size_t i = 0; i < m->children.n; i++)
 		if (m->children.v[i].place == PLACE_POD &&
-			is_bridged_on(&m->children.v[i], parent))
+			has_access_on(m, &m->children.v[i], parent))
 			m->children.v[i].place = PLACE_UNKNOWN;
 }
 
@@ -357,6 +360,7 @@ static int converge_parent(struct macvlan *m, const char *parent, struct err *er
 
 bool host_access_converge(struct macvlan *m, struct device_list *inventory)
 {
+	cleanup_strlist struct strlist parents = {0};
 	bool again = false;
 	struct err err;
 
@@ -366,14 +370,17 @@ bool host_access_converge(struct macvlan *m, struct device_list *inventory)
 		manager_note(&m->host, inventory, LOG_WARN, err.message);
 		again = true;
 	}
-	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
+	list_needed_parents(m, &parents);
+	LIST_FOR_EACH (const struct parent_choice, choice, &m->choices)
+		if (choice->iface->host_access.v && *choice->name)
+			strlist_add_once(&parents, choice->name);
+	for (size_t i = 0; i < parents.n; i++) {
 		/* a missing parent has a note already, and the kernel reports its return */
-		if (!iface->host_access.v || converge_parent(m, iface->parent, &err) == 0 ||
-			err.sys == ENODEV)
+		if (converge_parent(m, parents.v[i], &err) == 0 || err.sys == ENODEV)
 			continue;
-		(void)err_wrap(&err, "parent %s: hostAccess", iface->parent);
+		(void)err_wrap(&err, "parent %s: hostAccess", parents.v[i]);
 		manager_lack(&m->host, inventory, LOG_WARN, err.message);
-		again |= host_access_is_needed(m, iface->parent);
+		again |= host_access_is_needed(m, parents.v[i]);
 	}
 	return again;
 }

@@ -5,8 +5,8 @@
 
 #include "dmgr-macvlan/macvlan.h"
 
-/* Whether the configuration asks for it. */
-bool host_access_is_on(const struct macvlan *m, const char *parent);
+/* Sets has_access of the child, by its entry in the present configuration. */
+void host_access_choose(const struct macvlan *m, struct child *child);
 /* Gives the child the addresses of its allocation. Those of its link are the pod's to change. */
 void host_access_take_addresses(struct child *child, const struct device_config *config);
 

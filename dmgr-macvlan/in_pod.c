@@ -86,11 +86,13 @@ static int explain(const struct child_state *s, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"the node's kernel has no %s: run 'modprobe %s'", type,
 			s->type.v == CHILD_VLAN ? "8021q" : type);
-	if (err->sys == EEXIST && s->type.v == CHILD_VLAN)
-		return err_set(err, ERR_CONFLICT,
+	if (err->sys == EEXIST && s->type.v == CHILD_VLAN) {
+		(void)err_set(err, ERR_CONFLICT,
 			"parent %s: VLAN %" PRId64
 			" exists already, on the node or in another namespace",
 			s->parent, s->vlan.v);
+		return vlan_name_ways(err);
+	}
 	if (err->sys == EBUSY)
 		return err_set(err, ERR_CONFLICT,
 			"parent %s: it cannot have children of %s beside those of %s, which "
@@ -170,7 +172,7 @@ static int create(struct macvlan *m, const struct manager_device *d, const char 
 		.sources = &s->sources,
 	};
 
-	if (parent_open(m, s, &parent, err) < 0 ||
+	if (lower_open(m, s, &parent, err) < 0 ||
 		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;

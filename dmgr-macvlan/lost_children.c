@@ -10,6 +10,7 @@
 
 #include "common/manager/link_count.h"
 #include "dmgr-macvlan/macvlan.h"
+#include "dmgr-macvlan/vlan_link.h"
 
 struct child *child_find(const struct macvlan *m, const char *mark)
 {
@@ -36,7 +37,7 @@ static bool is_configured_parent(const struct macvlan *m, int ifindex)
 void parents_watch(const struct macvlan *m)
 {
 	cleanup_free int *indexes = xcalloc(m->parents.n + m->children.n + 1, sizeof(*indexes));
-	bool is_missing = m->lacks_parent;
+	bool is_missing = m->lacks_parent || m->watches_all;
 	size_t n = 0;
 
 	for (size_t i = 0; i < m->parents.n; i++)
@@ -55,7 +56,7 @@ void parents_watch(const struct macvlan *m)
 static bool is_parent_of(const struct child *c, const struct link_report *report)
 {
 	return strcmp(c->parent, report->name) == 0 ||
-	       strlist_has(&report->altnames, c->parent);
+	       strlist_has(&report->altnames, c->parent) || (c->is_on_vlan && report->is_vlan);
 }
 
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
@@ -93,7 +94,10 @@ static int explain_loss(const struct child_state *s, const struct link_info *par
 	const char *what = !parent->ifindex ? "does not exist" : !parent->up ? "is down" : NULL;
 
 	ret->is_back = (struct rec_bool){!what, true};
-	if (what)
+	if (what && child_is_on_vlan(s))
+		ret->lost = xasprintf("its parent %s, or the interface of VLAN %d on it, %s",
+			s->parent, (int)s->vlan.v, what);
+	else if (what)
 		ret->lost = xasprintf("its parent %s %s", s->parent, what);
 	else if (is_there)
 		ret->lost = xasprintf("its parent %s has been down", s->parent);
@@ -103,17 +107,37 @@ static int explain_loss(const struct child_state *s, const struct link_info *par
 	return 0;
 }
 
+/* Reads the link that the child is made on. The parent stands for a VLAN interface that the next attach creates. */
+static int read_lower(
+	struct macvlan *m, const struct child *c, struct link_info *ret, struct err *err)
+{
+	cleanup_link_info struct link_info vlan = {0};
+	int rc;
+
+	if (nl_link_get(&m->host.nl, c->parent, ret, err) < 0)
+		return -1;
+	if (!c->is_on_vlan || !ret->up)
+		return 0;
+	rc = vlan_link_get(&m->host.nl, ret->ifindex, c->vlan, &vlan, err);
+	if (rc < 0 && err->kind == ERR_NOT_FOUND && !c->on_node_vlan)
+		return 0;
+	link_info_fini(ret);
+	*ret = vlan;
+	vlan = (struct link_info){0};
+	return rc;
+}
+
 /* The reports begin before a second read, so that its return is not missed. */
 static int read_parent(
 	struct macvlan *m, struct child *c, struct link_info *ret, struct err *err)
 {
 	c->waits_for_parent = false;
-	if (nl_link_get(&m->host.nl, c->parent, ret, err) == 0 && ret->up)
+	if (read_lower(m, c, ret, err) == 0 && ret->up)
 		return 0;
 	link_info_fini(ret);
 	*ret = (struct link_info){0};
 	link_reports_watch_all(m->links_fd);
-	if (nl_link_get(&m->host.nl, c->parent, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
+	if (read_lower(m, c, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
 		return -1;
 	c->waits_for_parent = !ret->up;
 	return 0;

@@ -7,6 +7,8 @@
 
 #include "common/netdev/link_reports.h"
 #include "dmgr-macvlan/host_access.h"
+#include "dmgr-macvlan/parent_choice.h"
+#include "dmgr-macvlan/vlan_link.h"
 
 static int open_wake(struct macvlan *m, struct err *err)
 {
@@ -38,8 +40,11 @@ static int configure(void *ctx, const void *config, struct err *err)
 
 	if (macvlan_tidy(m, err) < 0)
 		return -1;
+	m->choices.n = 0;
 	rec_fini(manager_macvlan.config, &m->config);
 	rec_copy(manager_macvlan.config, &m->config, config);
+	LIST_FOR_EACH (struct child, c, &m->children)
+		host_access_choose(m, c);
 	return 0;
 }
 
@@ -58,12 +63,31 @@ static bool woken(void *ctx)
 	return macvlan_woken(m) || is_changed;
 }
 
-/* A macvlan of the host that is no longer needed is deleted first: it would count as a use of the parent. */
+static int tidy(void *ctx, struct err *err)
+{
+	return host_access_tidy(ctx, err) < 0 ? -1 : vlan_links_tidy(ctx, err);
+}
+
+/* All links are watched while it looks, so that none can change unseen before its index is known. Links of the manager that
+ * are no longer needed are deleted first: they would count as a use of the parent. */
 static int discover(void *ctx, struct device_list *ret, struct err *err)
 {
-	const bool again = host_access_converge(ctx, ret);
-	const int rc = macvlan_discover(ctx, ret, err);
+	struct macvlan *m = ctx;
+	struct err later;
+	bool again;
+	int rc;
 
+	if (m->config.ifaces.n)
+		link_reports_watch_all(m->links_fd);
+	rc = parent_choices_update(m, ret, err);
+	if (rc < 0)
+		return -1;
+	again = host_access_converge(m, ret) || rc > 0;
+	if (vlan_links_tidy(m, &later) < 0) {
+		manager_note(&m->host, ret, LOG_WARN, later.message);
+		again = true;
+	}
+	rc = macvlan_discover(m, ret, err);
 	return rc == 0 && again ? 1 : rc;
 }
 
@@ -81,6 +105,7 @@ void macvlan_fini(struct macvlan *m)
 	macvlan_forget(m);
 	free(m->children.v);
 	free(m->parents.v);
+	free(m->choices.v);
 	close_fd(&m->wake_fd);
 	host_reports_fini(&m->host_reports);
 	close_fd(&m->links_fd);
@@ -102,7 +127,7 @@ const struct manager_ops macvlan_ops = {
 	.setup = macvlan_setup,
 	.recover = macvlan_setup,
 	.free = macvlan_free,
-	.tidy = host_access_tidy,
+	.tidy = tidy,
 	.attach = macvlan_attach,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,

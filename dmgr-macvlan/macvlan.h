@@ -13,7 +13,7 @@
 
 /* An interface of the configuration when it was last read. */
 struct parent {
-	char name[IFNAMSIZ];      /* as it is configured */
+	char name[IFNAMSIZ];      /* as it is configured, or was chosen */
 	char link_name[IFNAMSIZ]; /* as the kernel has it */
 	int ifindex;
 	uint32_t mtu;
@@ -25,6 +25,22 @@ struct parent {
 		[PCI_ADDR_SIZE]; /* under which it could be offered itself; "": it is no PCI function */
 };
 
+/* The parent of an entry of the configuration (parent_choice.h). */
+struct parent_choice {
+	const struct macvlan_iface *iface;
+	char name[IFNAMSIZ]; /* "": there is none */
+	int ifindex;         /* of a pattern or an address: the link that was chosen */
+	bool is_ambiguous;
+};
+
+/* What PARENT_DEFAULT stands for. */
+struct default_parent {
+	bool is_watched;
+	char name[IFNAMSIZ]; /* "": there has been none */
+	int route_ifindex; /* of the default route, which may be elsewhere; 0: there is none */
+	uint64_t route_since_ms;
+};
+
 /* Whether a child has a link. statd does not report that when it restores the child. */
 enum child_place { PLACE_UNKNOWN, PLACE_NONE, PLACE_POD };
 
@@ -32,10 +48,12 @@ enum child_place { PLACE_UNKNOWN, PLACE_NONE, PLACE_POD };
 struct child {
 	char *mark;
 	char parent[IFNAMSIZ], mac[VF_MAC_SIZE];
+	char group[CHILD_LABEL_SIZE]; /* "": none */
 	enum child_type type;
 	enum child_mode mode;
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
+	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	bool waits_for_parent; /* to exist and be up */
@@ -43,6 +61,7 @@ struct child {
 	/* for host_access.h */
 	uint64_t sources,
 		pod_neighbors; /* hashes of the node's addresses for it: now, and at its attach */
+	bool has_access; /* its entry has hostAccess, and it is a child that can have that */
 	bool had_route, has_note;
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
@@ -53,8 +72,10 @@ struct child {
 
 struct macvlan {
 	struct manager_host host;
-	struct macvlan_config config; /* own copy */
-	struct REC_LIST(struct parent) parents;
+	struct macvlan_config config;                  /* own copy */
+	struct REC_LIST(struct parent_choice) choices; /* they borrow from config */
+	struct default_parent default_parent;
+	struct REC_LIST(struct parent) parents; /* and their VLAN interfaces that entries use */
 	struct REC_LIST(struct child) children;
 	int links_fd; /* common/netdev/link_reports.h */
 	struct host_reports host_reports;
@@ -62,6 +83,8 @@ struct macvlan {
 	int sys_fd;
 	uint64_t n_attaches;
 	bool lacks_parent; /* so any link may become one */
+	bool watches_all;  /* any link may match an entry, or have its VLAN */
+	bool is_restored;  /* children has all that are prepared */
 };
 
 extern const struct manager_ops macvlan_ops;
@@ -75,6 +98,9 @@ bool macvlan_woken(void *ctx);
 const struct parent *parent_find(struct macvlan *m, const char *name);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
 int parent_open(
+	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
+/* The same, but returns the link that the child is made on: for a child in a VLAN that interface, which it creates if necessary. */
+int lower_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
 
 /* children.c */

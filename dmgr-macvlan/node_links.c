@@ -116,26 +116,51 @@ static bool adds_tags(const void *ctx UNUSED, const struct link_info *link)
 	return link->vlan || link->filters_vlans;
 }
 
-static int check_vlan(
-	struct nl *host, const struct link_info *parent, uint16_t vlan, struct err *err)
+int node_vlans_read(struct nl *host, struct link_list *ret, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	return nl_link_find_all(host, adds_tags, NULL, ret, err);
+}
+
+int node_vlan_check(struct nl *host, const struct link_list *links,
+	const struct link_info *parent, uint16_t vlan, struct err *err)
+{
 	bool is_above = false;
 
-	if (nl_link_find_all(host, adds_tags, NULL, &links, err) < 0)
-		return -1;
-	LIST_FOR_EACH (struct link_info, link, &links) {
+	LIST_FOR_EACH (const struct link_info, link, links) {
 		if (link->vlan && link->vlan != vlan)
 			continue;
 		if (segment_is_above(host, link, parent->ifindex, vlan, &is_above, err) < 0)
 			return -1;
 		if (!is_above)
 			continue;
-		str_sanitize(link->name);
-		return err_set(err, ERR_CONFLICT,
+		(void)err_set(err, ERR_CONFLICT,
 			"VLAN %u exists already (interface '%s' of the node)", vlan,
 			link->name);
+		str_sanitize(err->message);
+		return -1;
 	}
+	return 0;
+}
+
+int vlan_name_ways(struct err *err)
+{
+	const struct err what = *err;
+
+	return err_set(err, what.kind,
+		"%s; with vlan in the parent's entry many pods share a VLAN, and with \"type: "
+		"vlan\" beside it a node gets only one",
+		what.message);
+}
+
+static int check_vlan(
+	struct nl *host, const struct link_info *parent, uint16_t vlan, struct err *err)
+{
+	cleanup_link_list struct link_list links = {0};
+
+	if (node_vlans_read(host, &links, err) < 0)
+		return -1;
+	if (node_vlan_check(host, &links, parent, vlan, err) < 0)
+		return err->kind == ERR_CONFLICT ? vlan_name_ways(err) : -1;
 	return 0;
 }
 

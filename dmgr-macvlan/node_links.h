@@ -22,3 +22,11 @@ int node_ipvlan_find(struct manager_host *host, const struct link_info *parent,
 /* ERR_CONFLICT if the child would change an ipvlan interface, or take a VLAN from the node. */
 int node_links_check(struct manager_host *host, const struct link_info *parent,
 	const struct child_state *child, struct err *err);
+
+/* Lists the node's links that add VLAN tags, for node_vlan_check(). *ret is zeroed. */
+int node_vlans_read(struct nl *host, struct link_list *ret, struct err *err);
+/* ERR_CONFLICT if one of these links has this VLAN of the parent. */
+int node_vlan_check(struct nl *host, const struct link_list *links,
+	const struct link_info *parent, uint16_t vlan, struct err *err);
+/* Adds to the refusal of a VLAN interface what the configuration can do about it. Returns -1. */
+int vlan_name_ways(struct err *err);

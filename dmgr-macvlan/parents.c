@@ -13,6 +13,10 @@
 #include "common/manager/node_use.h"
 #include "common/netdev/link_reports.h"
 #include "dmgr-macvlan/macvlan.h"
+#include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/parent_choice.h"
+#include "dmgr-macvlan/siblings.h"
+#include "dmgr-macvlan/vlan_link.h"
 
 #define MAX_DEPTH 8 /* of links on top of each other: MAX_NEST_DEV, linux/netdevice.h */
 
@@ -33,20 +37,19 @@ static int check_master(struct nl *host, const struct link_info *link, struct er
 	return -1;
 }
 
-static int check_link(struct nl *host, const struct child_state *s,
-	const struct link_info *link, struct err *err)
+static int check_link(
+	struct nl *host, bool is_passthru, const struct link_info *link, struct err *err)
 {
 	cleanup_uppers struct uppers uppers = {0};
 
-	if (link->flags & IFF_LOOPBACK || strlen(link->mac) != VF_MAC_SIZE - 1)
+	if (!link_is_ethernet(link))
 		return err_set(err, ERR_INVALID, "is no Ethernet interface");
 	if (link_is_marked(link))
 		return err_set(err, ERR_CONFLICT, "a claim has the interface itself");
 	if (check_master(host, link, err) < 0)
 		return -1;
-	if (s->mode.v == MODE_PASSTHRU &&
-		(uppers_read(host, &uppers, err) < 0 ||
-			node_use_check(host, &uppers, link, "it", err) < 0))
+	if (is_passthru && (uppers_read(host, &uppers, err) < 0 ||
+				   node_use_check(host, &uppers, link, "it", err) < 0))
 		return err_wrap(err, "a child in mode passthru would get all its traffic");
 	return 0;
 }
@@ -60,8 +63,36 @@ int parent_open(
 	if (rc < 0 && err->kind == ERR_NOT_FOUND)
 		(void)err_set(err, ERR_CONFLICT, "the node has no interface of this name");
 	if (rc == 0)
-		rc = check_link(&m->host.nl, s, ret, err);
+		rc = check_link(
+			&m->host.nl, s->mode.v == MODE_PASSTHRU && !s->vlan.set, ret, err);
 	return rc < 0 ? err_wrap(err, "parent %s", s->parent) : 0;
+}
+
+static int check_node_vlan(struct nl *host, const struct child_state *s,
+	const struct link_info *link, struct err *err)
+{
+	if (check_link(host, s->mode.v == MODE_PASSTHRU, link, err) == 0)
+		return 0;
+	(void)err_wrap(err, "its VLAN interface '%s'", link->name);
+	str_sanitize(err->message);
+	return -1;
+}
+
+int lower_open(
+	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err)
+{
+	cleanup_link_info struct link_info parent = {0};
+
+	if (!child_is_on_vlan(s))
+		return parent_open(m, s, ret, err);
+	if (parent_open(m, s, &parent, err) < 0)
+		return -1;
+	if (vlan_link_open(m, &parent, s, ret, err) == 0 &&
+		check_node_vlan(&m->host.nl, s, ret, err) == 0)
+		return 0;
+	if (err->kind == ERR_NOT_FOUND)
+		err->kind = ERR_CONFLICT;
+	return err_wrap(err, "parent %s", s->parent);
 }
 
 /* --- the adapters below a parent ---------------------------------------------------------- */
@@ -205,10 +236,10 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 	const struct parent *p, struct device_list *to)
 {
 	struct device *device = &to->devices.v[to->devices.n++];
-	cleanup_free char *name = NULL, *if_name = child_if_name(s->parent, suffix);
+	cleanup_free char *name = NULL, *if_name = child_if_name(s, suffix);
 	char label[CHILD_LABEL_SIZE];
 
-	child_label(s->parent, label);
+	child_label(child_family(s), label);
 	name = xasprintf("%s-%s", label, suffix);
 	s->if_name = if_name;
 	child_make_device(name, s, p, device);
@@ -227,8 +258,7 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 static void add_devices(const struct macvlan_iface *iface, struct child_state *s,
 	const struct parent *p, struct device_list *to)
 {
-	const int64_t count =
-		iface->mode.v == MODE_PASSTHRU ? MIN(iface->count.v, 1) : iface->count.v;
+	const int64_t count = iface_count(iface);
 	struct device *shared;
 	char number[24];
 
@@ -249,15 +279,19 @@ static void note_limits(
 	const char *what = NULL;
 	cleanup_free char *text = NULL;
 
-	if (iface->count.v == 0)
+	if (iface_count(iface) == 0)
 		what = "has no devices: set its count";
+	else if (iface->type.v == CHILD_VLAN && iface->vlan.set && iface->count.v > 1)
+		what = "has one device, because a parent has each VLAN once: for many pods in "
+		       "the VLAN, remove the type";
 	else if (iface->mode.v == MODE_PASSTHRU && iface->count.v > 1)
 		what = "has one device: in mode passthru the kernel allows no more";
 	else if (iface->mode.v == MODE_SOURCE && iface->sources.n == 0)
 		what = "has mode source and no sourceMACs: its children receive nothing until "
 		       "their pods add senders";
 	if (what) {
-		text = xasprintf("parent %s %s", iface->parent, what);
+		text = xasprintf("%s %s %s", iface->group ? "group" : "parent",
+			iface->group ? iface->group : iface->parent, what);
 		manager_note(&m->host, to, LOG_WARN, text);
 	}
 }
@@ -280,53 +314,117 @@ static void note_taken_vlans(struct macvlan *m, const char *parent, struct devic
 	}
 }
 
-/* ret->ifindex stays 0 if it is missing. */
-static void offer(struct macvlan *m, const struct macvlan_iface *iface, struct parent *ret,
-	struct device_list *to)
-{
-	cleanup_link_info struct link_info link = {0};
-	struct child_state s = child_state_of(iface);
-	struct err why;
-	const int rc = parent_open(m, &s, &link, &why);
+/* One inventory. */
+struct offering {
+	struct macvlan *m;
+	struct REC_LIST(struct parent) parents; /* with room for two of each entry */
+	struct REC_LIST(
+		struct child_state) offered; /* of each entry that has devices; borrowed */
+	struct link_list vlans;
+	struct device_list *to;
+};
 
-	if (link.ifindex)
-		look(m, iface->parent, &link, ret);
-	if (rc < 0) {
-		m->lacks_parent = true;
-		manager_lack(&m->host, to, LOG_WARN, why.message);
-		if (check_master(&m->host.nl, &link, &why) < 0)
-			note_taken_vlans(m, iface->parent, to);
-		return;
+static struct parent *see_link(
+	struct offering *o, const char *name, const struct link_info *link)
+{
+	struct parent *p = LIST_FIND(&o->parents, name, name);
+
+	if (!p) {
+		p = &o->parents.v[o->parents.n++];
+		look(o->m, name, link, p);
 	}
-	s.parent_device = *ret->device ? ret->device : NULL;
-	note_limits(m, iface, to);
-	add_devices(iface, &s, ret, to);
+	return p;
 }
 
-/* All links are watched while it looks, so that none can change unseen before its index is known. */
-int macvlan_discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
+/* If the node has the VLAN interface, that becomes *shown: the children have its MTU and its faults. */
+static int check_vlan_offer(struct offering *o, const struct child_state *s,
+	const struct link_info *parent, const struct parent **shown, struct err *err)
+{
+	const struct link_info *link =
+		vlan_link_find(&o->vlans, parent->ifindex, (int)s->vlan.v);
+	const struct parent *seen = link ? see_link(o, link->name, link) : NULL;
+	struct nl *host = &o->m->host.nl;
+	int rc;
+
+	if (s->type.v == CHILD_VLAN) {
+		rc = node_vlan_check(host, &o->vlans, parent, (uint16_t)s->vlan.v, err);
+	} else if (!link || vlan_link_is_own(link)) {
+		rc = vlan_link_check(host, &o->vlans, parent, s, err);
+	} else {
+		rc = check_node_vlan(host, s, link, err);
+		*shown = seen;
+	}
+	return rc < 0 ? err_wrap(err, "parent %s", s->parent) : 0;
+}
+
+/* Of two entries that exclude each other, the one with prepared children has the devices, or else the first. */
+static int check_other_entries(
+	const struct offering *o, const struct child_state *s, struct err *err)
+{
+	LIST_FOR_EACH (const struct child_state, other, &o->offered)
+		if (siblings_check_entry(o->m, s, other, err) < 0)
+			return -1;
+	return siblings_check_prepared(o->m, s, err);
+}
+
+static void offer(struct offering *o, struct parent_choice *choice)
+{
+	cleanup_link_info struct link_info link = {0};
+	const struct macvlan_iface *iface = choice->iface;
+	struct child_state s = child_state_of(iface);
+	const struct parent *shown;
+	struct macvlan *m = o->m;
+	struct parent *parent;
+	struct err why;
+	int rc;
+
+	s.parent = choice->name;
+	rc = parent_open(m, &s, &link, &why);
+	shown = parent = link.ifindex ? see_link(o, s.parent, &link) : NULL;
+	if (rc < 0 || !parent ||
+		(s.vlan.set && check_vlan_offer(o, &s, &link, &shown, &why) < 0) ||
+		check_other_entries(o, &s, &why) < 0) {
+		m->lacks_parent = true;
+		if (s.group)
+			(void)err_wrap(&why, "group %s", s.group);
+		manager_lack(&m->host, o->to, LOG_WARN, why.message);
+		if (check_master(&m->host.nl, &link, &why) < 0)
+			note_taken_vlans(m, s.parent, o->to);
+		return;
+	}
+	s.parent_device = *parent->device ? parent->device : NULL;
+	note_limits(m, iface, o->to);
+	add_devices(iface, &s, shown, o->to);
+	if (iface_count(iface) > 0)
+		LIST_ADD(&o->offered, s);
+}
+
+int macvlan_discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct macvlan *m = ctx;
-	struct parent *parents = xcalloc(m->config.ifaces.n + 1, sizeof(*parents));
-	size_t n = 0, n_devices = 0;
-	bool again = false;
+	struct offering o = {.m = m, .to = ret};
+	bool again = false, has_vlans = false;
+	size_t n_devices = 0;
 
-	for (size_t i = 0; i < m->config.ifaces.n; i++)
-		n_devices += (size_t)m->config.ifaces.v[i].count.v;
-	ret->devices.v = xcalloc(n_devices + 1, sizeof(*ret->devices.v));
-	if (m->config.ifaces.n)
-		link_reports_watch_all(m->links_fd);
-	m->lacks_parent = false;
-	for (size_t i = 0; i < m->config.ifaces.n; i++) {
-		struct parent *p = &parents[n];
-
-		offer(m, &m->config.ifaces.v[i], p, ret);
-		n += p->ifindex > 0;
-		again |= p->carrier.is_watched || p->presence.is_watched || p->presence.is_bad;
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
+		n_devices += (size_t)iface_count(iface);
+		has_vlans |= iface->vlan.set;
 	}
+	if (has_vlans && node_vlans_read(&m->host.nl, &o.vlans, err) < 0)
+		return -1;
+	o.parents.v = xcalloc(2 * m->choices.n + 1, sizeof(*o.parents.v));
+	ret->devices.v = xcalloc(n_devices + 1, sizeof(*ret->devices.v));
+	m->lacks_parent = false;
+	LIST_FOR_EACH (struct parent_choice, choice, &m->choices)
+		if (*choice->name)
+			offer(&o, choice);
+	LIST_FOR_EACH (const struct parent, p, &o.parents)
+		again |= p->carrier.is_watched || p->presence.is_watched || p->presence.is_bad;
 	free(m->parents.v);
-	m->parents.v = parents;
-	m->parents.n = n;
+	m->parents.v = o.parents.v;
+	m->parents.n = o.parents.n;
+	free(o.offered.v);
+	link_list_fini(&o.vlans);
 	parents_watch(m);
 	return again ? 1 : 0;
 }
@@ -340,12 +438,11 @@ struct waking {
 
 static bool is_configured(const struct macvlan *m, const struct link_report *report)
 {
-	for (size_t i = 0; i < m->config.ifaces.n; i++) {
-		const char *parent = m->config.ifaces.v[i].parent;
-
-		if (strcmp(parent, report->name) == 0 || strlist_has(&report->altnames, parent))
+	LIST_FOR_EACH (const struct parent_choice, choice, &m->choices)
+		if (strcmp(choice->name, report->name) == 0 ||
+			strlist_has(&report->altnames, choice->name) ||
+			(report->is_vlan && choice->iface->vlan.set))
 			return true;
-	}
 	return false;
 }
 
@@ -355,6 +452,9 @@ static void on_report(void *ctx, const struct link_report *report)
 	struct parent *p = find_by_index(w->m, report->ifindex);
 	const bool has_carrier = (report->flags & LINK_CARRIER) != 0;
 
+	w->matters |= parent_choices_see(w->m, report);
+	if (report->is_of_routes)
+		return;
 	lost_children_see(w->m, report);
 	if (!p) {
 		w->matters |= is_configured(w->m, report);

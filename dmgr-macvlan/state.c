@@ -11,10 +11,10 @@ int child_state_check(const void *state, const char *device, struct err *err)
 	const struct child_state *s = state;
 	char label[CHILD_LABEL_SIZE];
 
-	child_label(s->parent, label);
+	child_label(child_family(s), label);
 	if (!str_has_prefix(device, label) || device[strlen(label)] != '-')
 		return err_set(err, ERR_INVALID, "state.ParentName: '%s' is no device of %s",
-			device, s->parent);
+			device, child_family(s));
 	if (s->mode.set && (!s->type.set || child_type_of_mode(s->mode.v) != s->type.v))
 		return err_set(err, ERR_INVALID, "state.Mode: is none of its Type");
 	if (s->ifindex.set && !(s->type.v == CHILD_VLAN ? s->vlan.set : s->mode.set))
@@ -23,11 +23,12 @@ int child_state_check(const void *state, const char *device, struct err *err)
 	return 0;
 }
 
-char *child_if_name(const char *parent, const char *suffix)
+char *child_if_name(const struct child_state *s, const char *suffix)
 {
-	const size_t room = IFNAMSIZ - 2 - strlen(suffix), len = strlen(parent);
+	const char *family = child_family(s);
+	const size_t room = IFNAMSIZ - 2 - strlen(suffix), len = strlen(family);
 
-	return xasprintf("%s.%s", parent + len - MIN(len, room), suffix);
+	return xasprintf("%s.%s", family + len - MIN(len, room), suffix);
 }
 
 static struct packed *attributes_of(const struct child_state *s, const struct parent *parent)
@@ -37,6 +38,9 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 
 	attribute_put_text(&a, "kernelIfName", s->if_name);
 	attribute_put_text(&a, "parentIfName", s->parent);
+	attribute_put_text(&a, "group", s->group);
+	if (s->vlan.set)
+		attribute_put_int(&a, ATTRIBUTE_VLAN, s->vlan.v);
 	attribute_put_text(&a, "interfaceType", child_type_names[s->type.v]);
 	if (s->type.v != CHILD_VLAN)
 		attribute_put_text(&a, s->type.v == CHILD_IPVLAN ? "ipvlanMode" : "macvlanMode",

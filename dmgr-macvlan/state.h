@@ -11,8 +11,8 @@
 
 int child_state_check(const void *state, const char *device, struct err *err);
 
-/* "eth0.3". A long name of the parent loses its beginning. The caller frees it. */
-char *child_if_name(const char *parent, const char *suffix);
+/* "eth0.3". A long name of the family loses its beginning. The caller frees it. */
+char *child_if_name(const struct child_state *s, const char *suffix);
 
 struct parent;
 /* parent: NULL if it is missing. */

@@ -7,6 +7,7 @@
 #include "common/base/quantity.h"
 #include "common/record/check.h"
 #include "common/record/mp.h"
+#include "common/record/pattern.h"
 
 #define MAX_IFACES 256
 
@@ -29,13 +30,43 @@ enum child_type child_type_of_mode(enum child_mode mode)
 	return mode >= MODE_L2 ? CHILD_IPVLAN : CHILD_MACVLAN;
 }
 
-void child_label(const char *parent, char out[static CHILD_LABEL_SIZE])
+void child_label(const char *family, char out[static CHILD_LABEL_SIZE])
 {
-	(void)snprintf(out, CHILD_LABEL_SIZE, "%s", parent);
+	(void)snprintf(out, CHILD_LABEL_SIZE, "%s", family);
 	for (char *c = out; *c; c++)
 		*c = isalnum((unsigned char)*c) ? (char)tolower((unsigned char)*c)
 		     : c == out                 ? 'x'
 						: '-';
+}
+
+bool iface_names_parent(const struct macvlan_iface *iface)
+{
+	return *iface->parent != '@' && pattern_is_name(iface->parent);
+}
+
+int64_t iface_count(const struct macvlan_iface *iface)
+{
+	if (iface->type.v == CHILD_VLAN && iface->vlan.set)
+		return 1;
+	return iface->mode.v == MODE_PASSTHRU ? MIN(iface->count.v, 1) : iface->count.v;
+}
+
+static int check_parent(const char *text, struct err *err)
+{
+	if (*text == '@')
+		return strcmp(text, PARENT_DEFAULT) == 0
+			       ? 0
+			       : err_set(err, ERR_INVALID,
+					 "only " PARENT_DEFAULT " may begin with @");
+	return pattern_is_name(text) ? check_if_name(text, err) : check_link_pattern(text, err);
+}
+
+static int check_group(const char *text, struct err *err)
+{
+	if (strlen(text) >= CHILD_LABEL_SIZE)
+		return err_set(
+			err, ERR_INVALID, "has more than %d characters", CHILD_LABEL_SIZE - 1);
+	return check_dns_label(text, err);
 }
 
 static int check_bandwidth(const char *text, struct err *err)
@@ -49,8 +80,15 @@ static int check_bandwidth(const char *text, struct err *err)
 }
 
 static const struct rec_field macvlan_iface_fields[] = {
-	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_if_name,
-		"name of the parent on the host"),
+	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_parent,
+		"name of the parent on the host; with group also a pattern, a MAC address, "
+		"or " PARENT_DEFAULT " for the interface of the default route"),
+	REC_STR(struct macvlan_iface, group, "group", REC_OPTIONAL, 0, check_group,
+		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at "
+		"most 40 characters"),
+	REC_INT(struct macvlan_iface, vlan, "vlan", REC_OPTIONAL, 1, 4094,
+		"VLAN of the parent that the children are in; with the type vlan there is one "
+		"child"),
 	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
 		"number of children that pods can have at a time; default 0"),
 	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
@@ -72,6 +110,14 @@ static int check_iface(const void *rec, struct err *err)
 {
 	const struct macvlan_iface *i = rec;
 
+	if (!i->group && !iface_names_parent(i))
+		return err_set(err, ERR_INVALID,
+			"group: is missing; the devices need a name that stays, and "
+			"parentIfName is not the name of an interface");
+	if (i->host_access.v && i->vlan.set)
+		return err_set(err, ERR_INVALID,
+			"hostAccess: the node needs an address in the VLAN: give it a VLAN "
+			"interface, and make that the parent in place of vlan");
 	if (i->mode.set && i->type.set && child_type_of_mode(i->mode.v) != i->type.v)
 		return err_set(err, ERR_INVALID, "mode: %s is a mode of %s, and the type is %s",
 			child_mode_names[i->mode.v],
@@ -91,7 +137,7 @@ static int check_iface(const void *rec, struct err *err)
 	if (i->bandwidth && !i->shared.v)
 		return err_set(
 			err, ERR_INVALID, "bandwidth: has no effect without \"shared: true\"");
-	if (i->shared.v && i->count.v == 0)
+	if (i->shared.v && iface_count(i) == 0)
 		return err_set(
 			err, ERR_INVALID, "count: is 0, so no claim could share the device");
 	return 0;
@@ -99,20 +145,29 @@ static int check_iface(const void *rec, struct err *err)
 static REC_DESC(rec_macvlan_iface, struct macvlan_iface, "an interface", macvlan_iface_fields,
 	check_iface, "an interface whose children are offered");
 
-/* A parent that occurs twice is refused with its line by statd. */
+/* A parent that occurs twice without a group is refused with its line by statd. */
 static int check_labels(const struct macvlan_config *c, size_t at, struct err *err)
 {
-	char label[CHILD_LABEL_SIZE], other[CHILD_LABEL_SIZE];
+	const struct child_state own = child_state_of(&c->ifaces.v[at]);
+	char label[CHILD_LABEL_SIZE], other_label[CHILD_LABEL_SIZE];
 
-	child_label(c->ifaces.v[at].parent, label);
+	child_label(child_family(&own), label);
 	for (size_t i = 0; i < at; i++) {
-		child_label(c->ifaces.v[i].parent, other);
-		if (strcmp(label, other) == 0 &&
-			strcmp(c->ifaces.v[i].parent, c->ifaces.v[at].parent) != 0)
+		const struct child_state other = child_state_of(&c->ifaces.v[i]);
+
+		child_label(child_family(&other), other_label);
+		if (strcmp(label, other_label) != 0)
+			continue;
+		if (own.group || other.group)
+			return err_set(err, ERR_INVALID,
+				"ifaces[%zu].group: the devices of ifaces[%zu] are named %s-N, "
+				"too: choose another group",
+				own.group ? at : i, own.group ? i : at, label);
+		if (strcmp(other.parent, own.parent) != 0)
 			return err_set(err, ERR_INVALID,
 				"ifaces: the devices of %s and %s would have the same names: "
 				"use an alternative name of one",
-				c->ifaces.v[i].parent, c->ifaces.v[at].parent);
+				other.parent, own.parent);
 	}
 	return 0;
 }
@@ -125,7 +180,7 @@ static int check_config(const void *rec, struct err *err)
 	for (size_t i = 0; i < c->ifaces.n; i++) {
 		if (check_labels(c, i, err) < 0)
 			return -1;
-		total += c->ifaces.v[i].count.v;
+		total += MAX(c->ifaces.v[i].count.v, iface_count(&c->ifaces.v[i]));
 	}
 	if (total > CHILD_MAX_COUNT)
 		return err_set(err, ERR_INVALID,
@@ -172,7 +227,12 @@ static const struct rec_field state_fields[] = {
 		"unset: the parent's"),
 	REC_ENUM(struct child_state, flag, "Flag", REC_OPTIONAL, enum ipvlan_flag,
 		ipvlan_flag_names, "of ipvlan"),
-	REC_INT(struct child_state, vlan, "VLAN", REC_OPTIONAL, 1, 4094, "of a VLAN interface"),
+	REC_INT(struct child_state, vlan, "VLAN", REC_OPTIONAL, 1, 4094,
+		"that it has or is in"),
+	REC_BOOL(struct child_state, on_node_vlan, "OnNodeVLAN", REC_OPTIONAL,
+		"the node makes the VLAN interface below it"),
+	REC_STR(struct child_state, group, "Group", REC_OPTIONAL, 0, check_group,
+		"of its entry"),
 	REC_INT(struct child_state, rate, "Rate", REC_OPTIONAL, 1, INT64_MAX,
 		"booked bits per second"),
 	REC_BOOL(struct child_state, host_access, "HostAccess", REC_OPTIONAL,
@@ -185,6 +245,8 @@ struct child_state child_state_of(const struct macvlan_iface *iface)
 {
 	return (struct child_state){
 		.parent = iface->parent,
+		.group = iface->group,
+		.vlan = iface->vlan,
 		.type = {iface->mode.set ? child_type_of_mode(iface->mode.v) : iface->type.v,
 			iface->mode.set || iface->type.set},
 		.mode = {iface->mode.v, iface->mode.set},
@@ -193,12 +255,38 @@ struct child_state child_state_of(const struct macvlan_iface *iface)
 	};
 }
 
+bool child_is_on_vlan(const struct child_state *s)
+{
+	return s->vlan.set && s->type.v != CHILD_VLAN;
+}
+
+const char *child_family(const struct child_state *s)
+{
+	return s->group ? s->group : s->parent;
+}
+
 static int refuse_choice(const struct child_state *s, const char *parameter, const char *what,
 	const char *configured, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
 		"parameters.%s: the node's configuration gives the children of %s %s %s",
-		parameter, s->parent, what, configured);
+		parameter, child_family(s), what, configured);
+}
+
+/* On a device whose VLAN is configured, the parameter vlan only repeats that. */
+static int check_configured_vlan(
+	const struct child_state *s, const struct device_config *config, struct err *err)
+{
+	const struct interface_options *options = config_interface(config);
+	char number[24];
+
+	(void)snprintf(number, sizeof(number), "%d", (int)s->vlan.v);
+	if (config && config->vlan.set && config->vlan.v != s->vlan.v)
+		return refuse_choice(s, "vlan", "the VLAN", number, err);
+	if (options->type.set && options->type.v == INTERFACE_VLAN && s->type.v != CHILD_VLAN)
+		return refuse_choice(s, "interface.type",
+			"one VLAN interface to share, of VLAN", number, err);
+	return 0;
 }
 
 static int choose_type(
@@ -213,7 +301,9 @@ static int choose_type(
 				: options->ipvlan ? "interface.ipvlan"
 						  : "vlan";
 
-	if (wanted != INTERFACE_PASSTHROUGH) {
+	if (s->vlan.set && check_configured_vlan(s, config, err) < 0)
+		return -1;
+	if (wanted != INTERFACE_PASSTHROUGH && !(wanted == INTERFACE_VLAN && s->vlan.set)) {
 		if (s->type.set && s->type.v != types[wanted])
 			return refuse_choice(
 				s, parameter, "the type", child_type_names[s->type.v], err);
@@ -224,7 +314,7 @@ static int choose_type(
 	}
 	s->type.set = true;
 	s->host_access = (struct rec_bool){0};
-	if (s->type.v != CHILD_VLAN)
+	if (s->type.v != CHILD_VLAN || s->vlan.set)
 		return 0;
 	if (config && config->vlan.v) {
 		s->vlan = config->vlan;
@@ -232,7 +322,7 @@ static int choose_type(
 	}
 	(void)err_set(err, ERR_INVALID,
 		"parameters.vlan: is missing, and the children of %s are VLAN interfaces",
-		s->parent);
+		child_family(s));
 	return FIT_INCOMPLETE;
 }
 
@@ -310,11 +400,23 @@ static void add_example(const struct macvlan_iface *iface, struct device_list *t
 {
 	struct device *device = manager_add_example(to);
 	struct child_state s = child_state_of(iface);
+	json_t *attributes = json_object();
+	char unknown[] = "parent";
 
+	if (iface_names_parent(iface))
+		(void)json_object_set_new(
+			attributes, "parentIfName", json_pack("{ss}", "string", s.parent));
+	else
+		s.parent = unknown;
+	if (s.group)
+		(void)json_object_set_new(
+			attributes, "group", json_pack("{ss}", "string", s.group));
+	if (s.vlan.set)
+		(void)json_object_set_new(
+			attributes, ATTRIBUTE_VLAN, json_pack("{si}", "int", (int)s.vlan.v));
 	s.if_name = s.parent;
 	device->state = rec_packed(&rec_child_state, &s);
-	device->attributes =
-		packed_take(json_pack("{s{ss}}", "parentIfName", "string", iface->parent));
+	device->attributes = packed_take(attributes);
 }
 
 static void list_examples(const void *config, struct device_list *to)
@@ -325,7 +427,7 @@ static void list_examples(const void *config, struct device_list *to)
 	if (!c)
 		add_example(&(const struct macvlan_iface){.parent = any}, to);
 	for (size_t i = 0; c && i < c->ifaces.n; i++)
-		if (c->ifaces.v[i].count.v > 0)
+		if (iface_count(&c->ifaces.v[i]) > 0)
 			add_example(&c->ifaces.v[i], to);
 }
 
@@ -337,6 +439,7 @@ const struct manager_type manager_macvlan = {
 	.set_defaults = set_defaults,
 	.iface = "parent interface",
 	.iface_key = "parentIfName",
+	.iface_group = "group",
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
 	.kinds = KIND_CHILD,
@@ -346,5 +449,6 @@ const struct manager_type manager_macvlan = {
 		{
 			[FILTER_IF_NAMES] = FILTER_COMPARED,
 			[FILTER_PARENT_IF_NAMES] = FILTER_COMPARED,
+			[FILTER_GROUPS] = FILTER_COMPARED,
 		},
 };

@@ -3,8 +3,9 @@
 
 #include "common/wire/manager_type.h"
 
-#define CHILD_MAX_COUNT  4096 /* of a node: DEVICE_LIST_MAX_DEVICES */
-#define CHILD_LABEL_SIZE 16   /* IFNAMSIZ */
+#define CHILD_MAX_COUNT  4096       /* of a node: DEVICE_LIST_MAX_DEVICES */
+#define CHILD_LABEL_SIZE 41         /* of a group; a parent's is shorter */
+#define PARENT_DEFAULT   "@default" /* the interface of the default route */
 
 enum child_type { CHILD_MACVLAN, CHILD_IPVLAN, CHILD_VLAN };
 extern const char *const child_type_names[]; /* also the kernel's kinds of links */
@@ -25,7 +26,9 @@ extern const char *const child_mode_names[];
 #define CHILD_MAX_SOURCES 64
 
 struct macvlan_iface {
-	char *parent;
+	char *parent; /* with a group also a pattern, a MAC address or PARENT_DEFAULT */
+	char *group;  /* NULL: the devices are named after the parent */
+	struct rec_int vlan;
 	struct rec_int count;
 	struct REC_ENUM_OF(
 		enum child_type) type; /* unset: that of the mode, or else the claim's choice */
@@ -42,8 +45,10 @@ struct macvlan_config {
 };
 
 struct child_state {
-	char *parent;
-	char *if_name; /* in the pod, unless the claim has another */
+	char *parent; /* a name, whatever the configuration has */
+	char *group;
+	struct rec_int vlan; /* that a VLAN interface has, or that another child is in */
+	char *if_name;       /* in the pod, unless the claim has another */
 	/* as in struct macvlan_iface; of a prepared child both are set, but a VLAN has no mode */
 	struct REC_ENUM_OF(enum child_type) type;
 	struct REC_ENUM_OF(enum child_mode) mode;
@@ -54,13 +59,21 @@ struct child_state {
 	struct rec_int ifindex; /* in a pod, if it is free there */
 	char *mac;              /* NULL: the parent's */
 	struct REC_ENUM_OF(enum ipvlan_flag) flag;
-	struct rec_int vlan;
-	struct rec_int rate; /* bits per second that it may send */
+	struct rec_bool on_node_vlan; /* the node makes the VLAN interface below it */
+	struct rec_int rate;          /* bits per second that it may send */
 };
 extern const struct rec_desc rec_child_state;
 
 /* As the inventory has it, without its name. It borrows from iface. */
 struct child_state child_state_of(const struct macvlan_iface *iface);
+/* Whether it is a macvlan or ipvlan on top of a VLAN interface of its parent. */
+bool child_is_on_vlan(const struct child_state *s);
+/* What its device is named after: the group, or else the parent. */
+const char *child_family(const struct child_state *s);
+/* The number of children that pods can have at a time. */
+int64_t iface_count(const struct macvlan_iface *iface);
+/* Whether the parent is given by its name. */
+bool iface_names_parent(const struct macvlan_iface *iface);
 /* Sets type, mode, flag and VLAN as the claim has them, or else to their defaults. Returns as manager_fit() does. */
 int child_choose(struct child_state *s, const struct device_config *config, struct err *err);
 /* Refuses parameters that a child of this type and mode cannot have. */
@@ -70,5 +83,5 @@ int child_check_options(
 extern const struct manager_type manager_macvlan;
 
 enum child_type child_type_of_mode(enum child_mode mode);
-/* What the names of a parent's devices begin with: "eth0.100" -> "eth0-100". */
-void child_label(const char *parent, char out[static CHILD_LABEL_SIZE]);
+/* What the names of a family's devices begin with: "eth0.100" -> "eth0-100". */
+void child_label(const char *family, char out[static CHILD_LABEL_SIZE]);

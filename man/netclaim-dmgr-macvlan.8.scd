@@ -11,7 +11,8 @@ netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN 
 # DESCRIPTION
 
 *dmgr-macvlan* offers children of interfaces of the host. For the parent _eth0_ the devices are
-_eth0-0_, _eth0-1_ and so on, and their interfaces _eth0.0_, _eth0.1_, unless a claim names them.
+_eth0-0_, _eth0-1_ and so on, and their interfaces _eth0.0_, _eth0.1_, unless a claim names them. Those of an
+entry with the group _lan_ are _lan-0_ and _lan.0_, whatever the parent is.
 
 A child is created inside its pod when the sandbox starts, and deleted there when it ends; the
 container runtime does not wait for that. It keeps its MAC address as long as its claim is
@@ -54,10 +55,19 @@ While an older claim has one of these, the children are not offered.
 # CONFIGURATION
 
 _deviceManagerConfigs.macvlan_ of *netclaim*(5) has _enabled_ and _ifaces_, a list of up to 256
-parents with at most 4096 children together. Each has
+entries with at most 4096 children together. Each has
 
 _parentIfName_
-	The name of the interface. Required.
+	The name or an alternative name of the interface. With _group_ it can also be a pattern, a MAC
+	address or _@default_; see *CHOOSING THE PARENT*. Required.
+
+_group_
+	A DNS label of at most 40 characters, after which the devices are named, and by which the list
+	_groups_ of a pool's filter selects them. No two entries have the same group. Several entries can
+	have one parent if at most one of them has no group.
+
+_vlan_
+	The VLAN of the parent that the children are in, 1 to 4094; see *VLANS*.
 
 _count_
 	How many children pods can have at a time. The default is 0.
@@ -85,19 +95,62 @@ _bandwidth_
 
 _hostAccess_
 	Whether the node reaches the macvlan children by their addresses; see *HOST ACCESS*. The default
-	is _false_. It is refused with another type than _macvlan_ or another mode than _bridge_.
+	is _false_. It is refused with another type than _macvlan_ or another mode than _bridge_, and
+	with _vlan_.
+
+Entries with one parent and one VLAN exclude each other if one is of macvlan and one of ipvlan, if they have
+two modes of ipvlan, or if one has the mode _passthru_ or the type _vlan_. An entry without a type counts
+as macvlan. The entry with prepared children has devices, or else the first. The other has a note, and the
+configuration does not count as applied.
+
+# CHOOSING THE PARENT
+
+A pattern is one of *glob*(7), for names and alternative names, or with a colon for MAC addresses. A
+pattern or address must match exactly one Ethernet interface. Otherwise the entry has no devices, a note names
+the candidates, and the configuration does not count as applied. Of several matches these do not count:
+
+- a port of another match: the address that a bond or bridge has from its port means the bond or bridge;
+- an interface on top of another match, such as a VLAN interface, and a bridge over that;
+- a veth or netkit to another namespace, if another kind of interface matches.
+
+_@default_ is the interface of the main table's default route with the lowest metric, of IPv4 or else of
+IPv6. It stays the parent while there is no default route, or only one by a tunnel. When the route has been on
+another Ethernet interface for three seconds, that is the parent of new children.
+
+A prepared child keeps its parent, by name, whatever its entry matches later.
+
+# VLANS
+
+With _vlan_ the macvlan or ipvlan children are made on an interface for that VLAN on the parent. If
+the node has one, it is used and not changed; if it is deleted, running pods wait until the node creates it again.
+
+Otherwise dmgr-macvlan creates one, named like _ncv2.42_ after the parent's index in hexadecimal and the VLAN. It
+exists while a child in the VLAN is prepared, and is created again if it or the parent was deleted.
+Meanwhile the node cannot create its own. If netclaim is uninstalled while pods have such children, it
+stays until the next boot, or until *ip link delete group 1852009590*.
+
+That interface has no address, answers no ARP request and takes no router advertisement from the VLAN. A
+filter, for which the kernel needs _sch_ingress_, _cls_bpf_ and _act_skbedit_, keeps its frames from the node.
+With ipvlan a host of the VLAN can still send IPv6 unicast to the node's addresses, by the children's MAC address.
+The modes _source_, _passthru_, _l3_ and _l3s_ need an interface of the node.
+
+With _type: vlan_ and _vlan_ the entry has one device, whatever its _count_ is: the VLAN interface itself. So
+the scheduler sends no second pod. It is not offered while the node uses that VLAN.
+
+The _vlans_ of a pool's limits apply to the configured VLAN. Before an ipvlan child in a VLAN gets an address,
+other hosts are asked for it only if the node has an address in that subnet.
 
 # CLAIM PARAMETERS
 
 _interface.type_ and _interface.ipvlan_ choose what the configuration leaves open. _vlan_ makes the
-child a VLAN interface. All other parameters of an interface apply as *netclaim*(5) describes
+child a VLAN interface; if the entry has a _vlan_, a claim can only repeat that, without _interface.type_. All other parameters of an interface apply as *netclaim*(5) describes
 them. With _ethtool_ the child is created on the host and moved, which takes some 20 ms longer.
 
 Refused are
 
 - an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdma_;
 - a VLAN that the parent has already, or that the node uses on top of a macvlan or ipvlan of the parent;
-- a MAC address that another child of the parent has;
+- a MAC address that another child of the parent has, or for macvlan the parent itself;
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
   has one setting for all children;
 - ipvlan on a parent with _hostAccess_;
@@ -158,7 +211,13 @@ not run. If netclaim is uninstalled while pods have children, it stays until the
 :[ *What it is*
 |  _parentIfName_
 :  string
-:  the parent, as it is configured
+:  the parent, as it is configured or was chosen
+|  _group_
+:  string
+:  that of the entry, if it has one
+|  _vlan_
+:  int
+:  that of the entry, if it has one; of a prepared VLAN interface its ID
 |  _kernelIfName_
 :  string
 :  the default name of the interface

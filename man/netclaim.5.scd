@@ -109,7 +109,7 @@ _dummy_
 
 _sriov_
 	SR-IOV virtual functions, *netclaim-dmgr-sriov*(8). _enabled_; _ifaces_, a list of
-	_ifName_, the interface of a physical function or an alternative name of it,
+	_ifName_, the interface of a physical function by a name, its MAC address or a pattern,
 	_vfCount_, the number of virtual functions to create if it has none, by default 0, and
 	_bringUp_, whether the interface is brought up whenever it is down, by default false;
 	_sysBusPCIDevPath_, the path of sysfs, which must be the one that the manager was
@@ -118,7 +118,7 @@ _sriov_
 
 _macvlan_
 	Children of interfaces of the host, *netclaim-dmgr-macvlan*(8). _enabled_; _ifaces_, a list of
-	_parentIfName_, _count_, _type_, _mode_, _sourceMACs_, _shared_, _bandwidth_ and _hostAccess_.
+	_parentIfName_, _group_, _vlan_, _count_, _type_, _mode_, _sourceMACs_, _shared_, _bandwidth_ and _hostAccess_.
 
 _rxQueue_
 	Receive queues, *netclaim-dmgr-rxqueue*(8). _enabled_; _ifaces_, a list of _ifName_, an
@@ -146,11 +146,11 @@ which list refuses which value.
 :  compared
 :  compared
 |  _ifNames_
-:  interface names on the host; of virtual functions, alternative ones included
+:  interface names on the host; of functions, alternative ones included; MAC addresses of whole adapters
 :  compared
 :  compared
 |  _pfNames_
-:  names of physical functions, alternative ones included; pf0#0-3,7 for some of the virtual functions of pf0
+:  names of physical functions, alternative ones included, or MAC addresses; pf0#0-3,7 for some of the virtual functions of pf0
 :  ignored
 :  compared
 |  _parentIfNames_
@@ -173,9 +173,16 @@ which list refuses which value.
 :  kernel drivers, like mlx5_core
 :  never matches
 :  compared
+|  _groups_
+:  groups of children
+:  never matches
+:  never matches
+
+An entry of _ifNames_, _pfNames_ or _pciAddrs_ can be a pattern as in *glob*(7), like _ens2f\*_,
+_ens2f\*#0-3_ or _0000:3b:\*_. A pattern of addresses must contain a colon.
 
 Whole NICs are compared as SR-IOV functions are. Children are compared with _deviceManagers_,
-_ifNames_ and _parentIfNames_, and match no other list.
+_ifNames_, _parentIfNames_ and _groups_, and match no other list.
 
 A CNI plugin that Multus calls attaches the devices of a pool with _attach: multus_; the
 default is _attach: netclaim_. netclaim then sets up port and driver, publishes the attributes
@@ -223,7 +230,8 @@ _attributes_
 A pool offers of SR-IOV adapters what its list _offer_ has: _virtualFunctions_, the default,
 _physicalFunctions_ and _infiniBandFunctions_. A claim for a physical function gets the whole port, and none while
 another claim has a virtual function of it: see *PHYSICAL FUNCTIONS* in
-*netclaim-dmgr-sriov*(8).
+*netclaim-dmgr-sriov*(8). Every pool can take whole NICs; one that offers only _nics_ takes no other
+function.
 
 Two pools cannot have the same name, nor the same interface name or PCI address in their
 filters.
@@ -236,6 +244,7 @@ everything, and an empty one nothing. _docs/limits.md_ has an example and the de
 
 _vlans_
 	VLANs and ranges, like _100_ and _200-299_, in which a device may be. 0 allows one without a VLAN.
+	A child whose entry has a _vlan_ is in that one.
 
 _addressPools_, _subnets_
 	The address pools that a device may use, and the subnets of its static addresses. If only one of
@@ -541,7 +550,7 @@ _ipv4Addr_, _ipv6Addr_
 _vlan_
 	The 802.1Q VLAN of an SR-IOV virtual function, 0 to 4094; 0 means none. Without it
 	the function's VLAN is not changed. A child of an interface becomes a VLAN interface with this
-	ID. Refused for any other device.
+	ID, unless the configuration gives it a VLAN: then it must be that one. Refused for any other device.
 
 _interfaceSysctlIPv4_, _interfaceSysctlIPv6_
 	Maps from a sysctl below _net.ipv4.conf.INTERFACE_, or _net.ipv6.conf.INTERFACE_, to

@@ -42,13 +42,13 @@ fields:
   deviceManagerConfigs.rxQueue.ifaces: {<<: *by-name, minItems: 1}
   deviceManagerConfigs.rxQueue.ifaces.count: {bounds: [minimum], default: 1}
   deviceManagerConfigs.rxQueue.ifaces.headerSplitThreshold: {bounds: [minimum, maximum]}
-  deviceManagerConfigs.macvlan.ifaces: {<<: *by-name, x-kubernetes-list-map-keys: [parentIfName], bounds: [maxItems]}
+  deviceManagerConfigs.macvlan.ifaces: {<<: *atomic, bounds: [maxItems]}
   deviceManagerConfigs.macvlan.ifaces.count: {bounds: [minimum, maximum], default: 0}
   deviceManagerConfigs.macvlan.ifaces.sourceMACs: {bounds: [maxItems]}
   pools: *atomic
   pools.name: {pattern: "^[^/]+$"}
   pools.resourceName: {maxLength: 64}
-  pools.offer: {items: {type: string, enum: [virtualFunctions, physicalFunctions, infiniBandFunctions]}}
+  pools.offer: {items: {type: string, enum: [virtualFunctions, physicalFunctions, infiniBandFunctions, nics]}}
   pools.driver: {enum: [vfio-pci]}
   pools.allowedDrivers: {bounds: [maxItems], items: {type: string, enum: [vfio-pci]}}
   pools.limits: *atomic

@@ -278,6 +278,7 @@ static void put_outside_classes(
 
 		if (!json_object_get(w->classes, classes->v[i]))
 			continue;
+		limits_bind_example(limit, &w->of->examples, &config);
 		config.vlan.set = true; /* none is VLAN 0 */
 		FOR_EACH_PARAMETER (at, &config)
 			if (!limit_allows(limit, &at))

@@ -244,7 +244,8 @@ static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, vo
 	if (update_node_net(m, err) < 0 ||
 		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
 		return -1;
-	has_uplink = ask->allocation && m->ops->uplink && m->ops->uplink(m->ctx, &d, uplink);
+	/* the uplink is not in the device's VLAN */
+	has_uplink = ask->allocation && !(d.alloc->config && d.alloc->config->vlan.v) && m->ops->uplink && m->ops->uplink(m->ctx, &d, uplink);
 	return link_ask_on_host(&m->host->nl, &m->host->net, has_uplink ? uplink : NULL, ask, result, err);
 }
 

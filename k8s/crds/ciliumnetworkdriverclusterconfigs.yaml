@@ -354,9 +354,14 @@ spec:
                               type: array
                               items:
                                 type: string
+                            groups:
+                              description: Groups of macvlan, ipvlan and VLAN interfaces; other devices never match.
+                              type: array
+                              items:
+                                type: string
                             ifNames:
-                              description: Names of interfaces on the host; of virtual functions also alternative
-                                names.
+                              description: Names of interfaces on the host, or patterns; of functions also alternative
+                                names, of whole adapters MAC addresses.
                               type: array
                               items:
                                 type: string
@@ -367,13 +372,13 @@ spec:
                               items:
                                 type: string
                             pciAddrs:
-                              description: PCI addresses, like 0000:03:00.1.
+                              description: PCI addresses, like 0000:03:00.1, or patterns.
                               type: array
                               items:
                                 type: string
                             pfNames:
-                              description: Names or alternative names of physical functions, for all their VFs,
-                                or as pf0#0-3,7 for some. Ignored for dummies.
+                              description: Names, MAC addresses or patterns of physical functions, for all their
+                                VFs, or as pf0#0-3,7 for some. Ignored for dummies.
                               type: array
                               items:
                                 type: string
@@ -427,6 +432,10 @@ spec:
                                   minimum: 0
                                   maximum: 4096
                                   default: 0
+                                group:
+                                  description: Names the devices GROUP-N, and a pool selects them by it; a DNS label
+                                    of at most 40 characters.
+                                  type: string
                                 hostAccess:
                                   description: The node reaches its macvlan children by their addresses; default
                                     false.
@@ -444,7 +453,8 @@ spec:
                                   - l3
                                   - l3s
                                 parentIfName:
-                                  description: Name of the parent on the host.
+                                  description: Name of the parent on the host; with group also a pattern, a MAC
+                                    address, or @default for the interface of the default route.
                                   type: string
                                 shared:
                                   description: Offer one device that count claims can share; default false.
@@ -462,9 +472,11 @@ spec:
                                   - macvlan
                                   - ipvlan
                                   - vlan
-                            x-kubernetes-list-type: map
-                            x-kubernetes-list-map-keys:
-                            - parentIfName
+                                vlan:
+                                  description: VLAN of the parent that the children are in; with the type vlan there
+                                    is one child.
+                                  type: integer
+                            x-kubernetes-list-type: atomic
                             maxItems: 256
                       rxQueue:
                         description: Receive queues of network adapters, each of which is leased to one pod.
@@ -527,7 +539,8 @@ spec:
                                     functions then have the fault no-carrier.'
                                   type: boolean
                                 ifName:
-                                  description: Name or alternative name of the physical function's interface.
+                                  description: Name, alternative name or MAC address of the physical function's
+                                    interface, or a pattern for all that match.
                                   type: string
                                 vfCount:
                                   description: Virtual functions to create if it has none; existing ones are kept.
@@ -680,9 +693,14 @@ spec:
                               type: array
                               items:
                                 type: string
+                            groups:
+                              description: Groups of macvlan, ipvlan and VLAN interfaces; other devices never match.
+                              type: array
+                              items:
+                                type: string
                             ifNames:
-                              description: Names of interfaces on the host; of virtual functions also alternative
-                                names.
+                              description: Names of interfaces on the host, or patterns; of functions also alternative
+                                names, of whole adapters MAC addresses.
                               type: array
                               items:
                                 type: string
@@ -693,13 +711,13 @@ spec:
                               items:
                                 type: string
                             pciAddrs:
-                              description: PCI addresses, like 0000:03:00.1.
+                              description: PCI addresses, like 0000:03:00.1, or patterns.
                               type: array
                               items:
                                 type: string
                             pfNames:
-                              description: Names or alternative names of physical functions, for all their VFs,
-                                or as pf0#0-3,7 for some. Ignored for dummies.
+                              description: Names, MAC addresses or patterns of physical functions, for all their
+                                VFs, or as pf0#0-3,7 for some. Ignored for dummies.
                               type: array
                               items:
                                 type: string
@@ -770,7 +788,7 @@ spec:
                         offer:
                           description: What the pool offers of SR-IOV adapters; default virtualFunctions. With physicalFunctions
                             a claim can get a whole port while none has a VF of it; that needs the feature gate
-                            DRAPartitionableDevices.
+                            DRAPartitionableDevices. With nics alone it has only whole NICs.
                           type: array
                           items:
                             type: string
@@ -778,6 +796,7 @@ spec:
                             - virtualFunctions
                             - physicalFunctions
                             - infiniBandFunctions
+                            - nics
                         rdma:
                           description: Whether pods get the RDMA device of their function, unless their claim says
                             otherwise.

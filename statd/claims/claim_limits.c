@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/mp.h"
 #include "statd/claims/claim_internal.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
@@ -279,6 +280,33 @@ void limits_bind_port(const struct pool *pool, const char *namespace,
 
 	if (limit && limit->vlans.v && device->kind & KINDS_VF && !device->device->infiniband.v)
 		config->vlan.set = true;
+}
+
+void limits_bind_vlan(const struct device *device, struct device_config *config)
+{
+	struct mp_cursor c = mp_cursor(device->attributes ? device->attributes->bytes : NULL);
+	struct mp_value vlan;
+
+	if (config->vlan.set || !device->attributes || !mp_find(&c, ATTRIBUTE_VLAN) ||
+		!mp_find(&c, "int"))
+		return;
+	vlan = mp_next(&c);
+	if (vlan.type == MP_INT && vlan.number > 0 && vlan.number <= 4094)
+		config->vlan = (struct rec_int){vlan.number, true};
+}
+
+void limits_bind_example(const struct limit *limit, const struct examples *examples,
+	struct device_config *config)
+{
+	const struct rec_int given = config->vlan;
+	struct err outside;
+
+	LIST_FOR_EACH (const struct example, example, examples) {
+		config->vlan = given;
+		limits_bind_vlan(&example->device, config);
+		if (!limit || check_vlan(limit, &config->vlan, &outside) == 0)
+			return;
+	}
 }
 
 /* A claim with SLAAC was prepared before the limit. */

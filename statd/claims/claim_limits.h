@@ -8,7 +8,7 @@
  * the class, too. `parameters` and `final` limit only the claim.
  */
 
-#include "statd/claims/claim.h"
+#include "statd/claims/claim_fit.h"
 
 /* How a value of one form is limited. */
 struct value_limit {
@@ -51,5 +51,11 @@ int limits_check_row(
  * was in. pool may be NULL. */
 void limits_bind_port(const struct pool *pool, const char *namespace,
 	const struct candidate *device, struct device_config *config);
+/* Gives parameters without a VLAN the one that the configuration gives the device, so that limits and conflicts of
+ * addresses are judged by the VLAN that it is in. */
+void limits_bind_vlan(const struct device *device, struct device_config *config);
+/* The same without a node: by an example whose VLAN the limit allows, if there is one. limit may be NULL. */
+void limits_bind_example(const struct limit *limit, const struct examples *examples,
+	struct device_config *config);
 /* Whether the interface of the row must take no address from a router. */
 bool limits_refuse_routers(const struct pool_list *pools, const struct alloc_row *row);

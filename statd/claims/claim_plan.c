@@ -420,8 +420,10 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 			"device %s is no longer in a pool, so it is unknown which limits apply: delete the pod to get another device",
 			device->name);
 	item->logical_pool = xstrdup(pool ? pool->name : "");
-	if (own_configs_merge(&m->configs, item, err) < 0 || plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
-		plan_fit(pool, item, &candidate, err) != 0)
+	if (own_configs_merge(&m->configs, item, err) < 0)
+		return -1;
+	limits_bind_vlan(device, &item->config);
+	if (plan_check_limits(pool, namespace, &m->configs, item, err) < 0 || plan_fit(pool, item, &candidate, err) != 0)
 		return -1;
 	limits_bind_port(pool, namespace, &candidate, &item->config);
 	return plan_check_size(item, device, err);

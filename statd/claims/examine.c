@@ -181,13 +181,18 @@ static const struct known_pool *pool_at(const struct examining *x, const struct 
 static void examine_limits(const struct examining *x, const struct asking *a, const struct own_configs *all)
 {
 	struct strlist own = {0};
-	const struct limits_use use = {x->context.namespace, &a->request->config, &own, a->lacks_part};
 	struct err err;
 
 	own_configs_list(all, a->name, &own);
-	for (size_t i = 0; i < json_array_size(a->pools); i++)
-		if (limits_check(&pool_at(x, a, i)->pool, &use, &err) < 0)
+	for (size_t i = 0; i < json_array_size(a->pools); i++) {
+		const struct known_pool *known = pool_at(x, a, i);
+		struct device_config config = a->request->config; /* borrowed */
+		const struct limits_use use = {x->context.namespace, &config, &own, a->lacks_part};
+
+		limits_bind_example(limits_find(&known->pool.limits, use.namespace), &known->examples, &config);
+		if (limits_check(&known->pool, &use, &err) < 0)
 			add_request_mistake(x, a->name, err.message);
+	}
 	strlist_fini(&own);
 }
 

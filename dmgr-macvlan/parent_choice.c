@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Links that belong together often match together: a bond or bridge has the MAC address of a port, a
+ * VLAN interface that of its parent, and "eth0*" matches eth0.100. Of those, only the one that can
+ * have the children counts. Any other doubt is left to the administrator.
+ *
+ * A default route goes and comes with a lease or a VPN. The parent therefore changes only when the
+ * route has been on another Ethernet interface for some time.
+ */
+#include "dmgr-macvlan/parent_choice.h"
+
+#include <string.h>
+
+#include "common/manager/node_use.h"
+#include "common/netdev/nl_route.h"
+#include "common/record/check.h"
+#include "common/record/pattern.h"
+
+#define MOVE_AFTER_MS 3000
+#define MAX_SHOWN     8 /* candidates in a note */
+
+bool link_is_ethernet(const struct link_info *link)
+{
+	return !(link->flags & IFF_LOOPBACK) && strlen(link->mac) == VF_MAC_SIZE - 1;
+}
+
+static bool is_default(const struct macvlan_iface *iface)
+{
+	return strcmp(iface->parent, PARENT_DEFAULT) == 0;
+}
+
+static bool has_pattern(const struct macvlan_iface *iface)
+{
+	return !iface_names_parent(iface) && !is_default(iface);
+}
+
+/* --- patterns and addresses --------------------------------------------------------------- */
+
+struct matches {
+	const struct link_info **v;
+	size_t n;
+};
+
+static bool can_match(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link_is_ethernet(link) && !link->vrf_table && !link_is_marked(link);
+}
+
+static bool has_index(const struct matches *all, uint32_t ifindex)
+{
+	for (size_t i = 0; ifindex && i < all->n; i++)
+		if ((uint32_t)all->v[i]->ifindex == ifindex)
+			return true;
+	return false;
+}
+
+static bool is_on_match(const struct matches *all, const struct link_info *link)
+{
+	return link_is_upper(link) && has_index(all, link->lower);
+}
+
+/* It is on top of another match, a port of one, or the bridge of a match's VLAN. */
+static bool is_secondary(const struct matches *all, const struct link_info *link)
+{
+	for (size_t i = 0; i < all->n; i++)
+		if (all->v[i]->master == (uint32_t)link->ifindex && is_on_match(all, all->v[i]))
+			return true;
+	return is_on_match(all, link) || has_index(all, link->master);
+}
+
+/* That of a pod, unless the node is a container itself. */
+static bool leads_to_namespace(const struct link_info *link)
+{
+	return link->far_lower &&
+	       (str_equal(link->kind, "veth") || str_equal(link->kind, "netkit"));
+}
+
+static void find_matches(
+	const struct link_list *links, const char *pattern, struct matches *ret)
+{
+	struct matches all = {0};
+	bool has_own = false;
+
+	LIST_FOR_EACH (const struct link_info, link, links)
+		if (pattern_matches_link(pattern, link->name, &link->altnames, link->mac))
+			LIST_ADD(&all, link);
+	for (size_t i = 0; i < all.n; i++)
+		has_own |= !leads_to_namespace(all.v[i]) && !is_secondary(&all, all.v[i]);
+	for (size_t i = 0; i < all.n; i++)
+		if (!(has_own && leads_to_namespace(all.v[i])) && !is_secondary(&all, all.v[i]))
+			LIST_ADD(ret, all.v[i]);
+	free((void *)all.v);
+}
+
+static int choose_match(
+	const struct link_list *links, struct parent_choice *choice, struct err *err)
+{
+	cleanup_buf struct buf names = BUF_INIT;
+	struct matches found = {0};
+
+	find_matches(links, choice->iface->parent, &found);
+	for (size_t i = 0; i < MIN(found.n, (size_t)MAX_SHOWN); i++)
+		buf_printf(&names, "%s%s", i ? ", " : "", found.v[i]->name);
+	if (found.n == 1) {
+		memcpy(choice->name, found.v[0]->name, sizeof(choice->name));
+		choice->ifindex = found.v[0]->ifindex;
+	}
+	free((void *)found.v);
+	choice->is_ambiguous = found.n > 1;
+	if (choice->is_ambiguous)
+		return err_set(err, ERR_CONFLICT,
+			"several interfaces match, and only one may: %s%s", names.data,
+			found.n > MAX_SHOWN ? ", ..." : "");
+	return found.n ? 0
+		       : err_set(err, ERR_CONFLICT,
+				 "no Ethernet interface of the node matches");
+}
+
+/* --- the default route -------------------------------------------------------------------- */
+
+/* For a process that starts while the route is away. */
+static void recall_default(struct macvlan *m)
+{
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
+		const struct child *c =
+			is_default(iface) ? LIST_FIND(&m->children, group, iface->group) : NULL;
+
+		if (c)
+			memcpy(m->default_parent.name, c->parent, sizeof(c->parent));
+	}
+}
+
+/* Returns 1 if the route has moved a moment ago. */
+static int follow_default(struct macvlan *m, struct device_list *inventory, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0}, former = {0};
+	struct default_parent *p = &m->default_parent;
+	cleanup_free char *note = NULL;
+	bool can_stay;
+	struct err none;
+	int ifindex;
+
+	if (nl_route_find_default(&m->host.nl, &ifindex, err) < 0 ||
+		(ifindex && nl_link_get_by_index(&m->host.nl, ifindex, &link, err) < 0))
+		return -1;
+	if (ifindex != p->route_ifindex)
+		p->route_since_ms = now_ms();
+	p->route_ifindex = ifindex;
+	if (!*p->name && !link_is_ethernet(&link))
+		recall_default(m);
+	can_stay = *p->name && nl_link_get(&m->host.nl, p->name, &former, &none) == 0 &&
+		   link_is_ethernet(&former);
+	if (can_stay && former.ifindex == ifindex && strcmp(former.name, p->name) == 0)
+		return 0;
+	if (can_stay && !link_is_ethernet(&link)) {
+		note = xasprintf("parent " PARENT_DEFAULT
+				 ": stays %s while the node has no default route by Ethernet",
+			p->name);
+		manager_note(&m->host, inventory, LOG_INFO, note);
+	} else if (can_stay && now_ms() - p->route_since_ms < MOVE_AFTER_MS) {
+		return 1;
+	} else if (ifindex) {
+		memcpy(p->name, link.name, sizeof(p->name));
+	}
+	m->watches_all |= can_stay && ifindex &&
+			  !link_is_ethernet(&link); /* its routes go with it, unreported */
+	return 0;
+}
+
+/* --- all entries -------------------------------------------------------------------------- */
+
+static int choose_parent(const struct macvlan *m, const struct link_list *links,
+	struct parent_choice *choice, struct err *err)
+{
+	const struct macvlan_iface *iface = choice->iface;
+
+	if (has_pattern(iface) && choose_match(links, choice, err) < 0)
+		return -1;
+	if (!has_pattern(iface))
+		(void)snprintf(choice->name, sizeof(choice->name), "%s",
+			is_default(iface) ? m->default_parent.name : iface->parent);
+	if (!*choice->name)
+		return err_set(err, ERR_CONFLICT, "the node has no default route");
+	if (check_if_name(choice->name, err) == 0)
+		return 0;
+	*choice->name = '\0';
+	return -1;
+}
+
+/* Returns 1 as follow_default() does. */
+static int read_node(struct macvlan *m, struct link_list *links, struct device_list *inventory,
+	struct err *err)
+{
+	bool has_default = false, has_patterns = false;
+
+	m->watches_all = false;
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
+		has_default |= is_default(iface);
+		has_patterns |= has_pattern(iface);
+		m->watches_all |= has_pattern(iface) || iface->vlan.set;
+	}
+	if (has_default != m->default_parent.is_watched) {
+		link_reports_watch_routes(m->links_fd, has_default);
+		m->default_parent = (struct default_parent){.is_watched = has_default};
+	}
+	if (has_patterns && nl_link_find_all(&m->host.nl, can_match, NULL, links, err) < 0)
+		return -1;
+	return has_default ? follow_default(m, inventory, err) : 0;
+}
+
+int parent_choices_update(struct macvlan *m, struct device_list *inventory, struct err *err)
+{
+	cleanup_link_list struct link_list links = {0};
+	const int rc = read_node(m, &links, inventory, err);
+	struct err why;
+
+	if (rc < 0)
+		return -1;
+	m->choices.n = 0;
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
+		struct parent_choice choice = {.iface = iface};
+
+		if (choose_parent(m, &links, &choice, &why) < 0) {
+			(void)err_wrap(
+				&why, "group %s: parent %s", iface->group, iface->parent);
+			str_sanitize(why.message);
+			manager_lack(&m->host, inventory, LOG_WARN, why.message);
+		}
+		LIST_ADD(&m->choices, choice);
+	}
+	return rc;
+}
+
+static bool changes_default(const struct default_parent *p, const struct link_report *report)
+{
+	if (report->is_of_routes)
+		return !report->ifindex ||
+		       (report->lost_address && report->ifindex == p->route_ifindex);
+	return report->ifindex == p->route_ifindex &&
+	       (report->is_gone || !(report->flags & IFF_UP));
+}
+
+bool parent_choices_see(const struct macvlan *m, const struct link_report *report)
+{
+	if (changes_default(&m->default_parent, report))
+		return true;
+	LIST_FOR_EACH (const struct parent_choice, choice, &m->choices) {
+		if (report->is_of_routes || !has_pattern(choice->iface))
+			continue;
+		if (choice->is_ambiguous ||
+			(report->ifindex == choice->ifindex) !=
+				pattern_matches_link(choice->iface->parent, report->name,
+					&report->altnames, report->mac))
+			return true;
+	}
+	return false;
+}
