@@ -33,6 +33,7 @@ def check(node, *objects):
 # --- the default route
 
 
+@pytest.mark.slow
 def test_default_route_goes_and_moves(node, world):
     node.start_groups(DEFAULT | {"hostAccess": True})
     assert sorted(node.offered()) == ["net-0", "net-1"]

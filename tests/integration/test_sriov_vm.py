@@ -1140,13 +1140,14 @@ def test_changes_of_a_physical_function(led, functions):
     link, addr = link_of(pf), functions()[pf, 0]
     led.run()
     assert max_mtu(led.devices, addr) == 1500
+    (mac,) = led.devices[device_name(addr)]["alternatives"]["pfName"]
     ip("link", "property", "add", "dev", link, "altname", "an-older-name-of-this-adapter")
     try:
-        led.wait(lambda devices: "alternatives" in devices[device_name(addr)], "the alternative name")
-        assert led.devices[device_name(addr)]["alternatives"] == {"pfName": ["an-older-name-of-this-adapter"]}
+        led.wait(lambda devices: devices[device_name(addr)]["alternatives"] != {"pfName": [mac]}, "the alternative name")
+        assert led.devices[device_name(addr)]["alternatives"] == {"pfName": ["an-older-name-of-this-adapter", mac]}
     finally:
         ip("link", "property", "del", "dev", link, "altname", "an-older-name-of-this-adapter")
-    led.wait(lambda devices: "alternatives" not in devices[device_name(addr)], "its end")
+    led.wait(lambda devices: devices[device_name(addr)]["alternatives"] == {"pfName": [mac]}, "its end")
     sriovlib.set_count(pf, 0)  # the adapter is reset
     ip("link", "set", link, "mtu", 9000)
     sriovlib.set_count(pf, VFS)
