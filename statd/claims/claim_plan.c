@@ -424,6 +424,7 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 	if (own_configs_merge(&m->configs, pool, item, err) < 0)
 		return -1;
 	plan_number_name(m->tables, m->plan, item);
+	limits_bind_vlan(device, &item->config);
 	if (plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
 		plan_fit(pool, item, &candidate, err) != 0)
 		return -1;

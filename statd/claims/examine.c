@@ -199,9 +199,11 @@ static void examine_limits(const struct examining *x, const struct asking *a)
 
 	own_configs_list(a->all, a->name, &own);
 	for (size_t i = 0; i < json_array_size(a->pools); i++) {
-		const struct pool *pool = &pool_at(x, a, i)->pool;
+		const struct known_pool *known = pool_at(x, a, i);
+		const int rc = merge_in(a, &known->pool, &config, &err);
 
-		if (merge_in(a, pool, &config, &err) == 0 && limits_check(pool, &use, &err) < 0)
+		limits_bind_example(limits_find(&known->pool.limits, use.namespace), &known->examples, &config);
+		if (rc == 0 && limits_check(&known->pool, &use, &err) < 0)
 			add_request_mistake(x, a->name, err.message);
 		rec_fini(&rec_device_config, &config);
 	}

@@ -202,7 +202,7 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 	if (!n->parameters ||
 		(!n->parameters->pod_if_name && !given->name && !config_driver(n->parameters)))
 		(void)json_object_set_new(parameters, "podIfName", json_string(NUMBERED));
-	if ((n->type.v == NETWORK_MACVLAN || n->type.v == NETWORK_SRIOV) &&
+	if ((n->type.v == NETWORK_MACVLAN || n->type.v == NETWORK_SRIOV) && !str_equal(n->mode, "passthru") &&
 		!config_mac(n->parameters) && !json_object_get(interface, "stableMAC"))
 		(void)json_object_set_new(interface, "stableMAC", json_true());
 	if (address_pool && !given->address_pool)
