@@ -270,6 +270,11 @@ int child_check_options(
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.hardwareAddr: an ipvlan interface has the "
 			"address of its parent");
+	if (config_interface(config)->stable_mac.v && addressing != ADDRESSING_DHCP &&
+		!config_interface(config)->address_pool)
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.stableMAC: an ipvlan interface has the address "
+			"of its parent, so this has an effect only with DHCP: remove it");
 	if (s->mode.v != MODE_L2 &&
 		(addressing == ADDRESSING_DHCP || addressing == ADDRESSING_SLAAC))
 		return err_set(err, ERR_INVALID,

@@ -105,7 +105,7 @@ static int check_bond(const struct device_config *c, const char *subject, struct
 			"others, which the spoof check of a port drops; use active-backup, or "
 			"whole adapters",
 			bond_mode_names[mode], subject);
-	if (bond_keeps_own_macs(c) || config_interface(c)->mac || (c->vf && c->vf->trust.v))
+	if (bond_keeps_own_macs(c) || config_sets_link_mac(c) || (c->vf && c->vf->trust.v))
 		return 0;
 	return err_set(err, ERR_INVALID,
 		"parameters.bond.%s: the bond would change the MAC address of %s, "

@@ -36,6 +36,7 @@ enum option {
 	PAD = 0,
 	SUBNET_MASK = 1,
 	ROUTERS = 3,
+	HOST_NAME = 12,
 	INTERFACE_MTU = 26,
 	WANTED_ADDRESS = 50,
 	LEASE_TIME = 51,
@@ -127,6 +128,8 @@ void request_put(const struct request *request, const struct client_id *id, stru
 	put_address(to, WANTED_ADDRESS, request->wanted);
 	put_address(to, SERVER, request->server);
 	if (request->type != DHCP_RELEASE && request->type != DHCP_DECLINE) {
+		if (*id->host_name)
+			put_option(to, HOST_NAME, id->host_name, strlen(id->host_name));
 		put_option(to, MAX_SIZE, max_size, sizeof(max_size));
 		put_option(to, VENDOR_CLASS, vendor, sizeof(vendor) - 1);
 		put_option(to, WANTED_OPTIONS, wanted, sizeof(wanted));

@@ -26,6 +26,7 @@ struct client_id {
 	uint32_t iaid;
 	uint8_t duid_mac[MAC_SIZE]; /* that the link had when it got its lease */
 	bool needs_broadcast;       /* it receives nothing else before it has an address */
+	char host_name[64];         /* a DNS label; "": none is sent */
 };
 #define MAX_CLIENT_ID 254
 

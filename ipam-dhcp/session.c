@@ -86,7 +86,7 @@ const struct lease *session_lease(const struct session *s)
 
 bool session_has_substitute(const struct session *s)
 {
-	return s->client.id.is_substitute;
+	return s->client.substitutes > 0;
 }
 
 void session_result(const struct session *s, struct address_result *ret)
@@ -320,6 +320,11 @@ static void use_node_id(struct client_id *id, const struct rec_int *iaid, const 
 	memcpy(id->duid_mac, mac, MAC_SIZE);
 }
 
+static void set_host_name(struct client_id *id, const char *name)
+{
+	(void)snprintf(id->host_name, sizeof(id->host_name), "%s", name ? name : "");
+}
+
 static void set_taken(struct session *s, const struct strlist *addresses)
 {
 	struct ip ip;
@@ -333,12 +338,16 @@ static void set_taken(struct session *s, const struct strlist *addresses)
 
 int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err)
 {
+	struct ether_addr mac;
 	struct client_id id;
 
 	if (take_socket(s, fd, &id, err) < 0)
 		return -1;
 	if (request->iaid.set)
 		use_node_id(&id, &request->iaid, id.mac);
+	if (request->client_mac && ether_aton_r(request->client_mac, &mac))
+		substitute_set(&id, mac.ether_addr_octet);
+	set_host_name(&id, request->host_name);
 	id.needs_broadcast = request->broadcast.v;
 	set_taken(s, &request->taken);
 	ip_set_fini(&s->of_node);
@@ -363,7 +372,8 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		return -1;
 	if (request->client_mac && ether_aton_r(request->client_mac, &mac)) {
 		use_node_id(&id, &request->iaid, mac.ether_addr_octet);
-		substitute_restore(&id, mac.ether_addr_octet);
+		/* a link that shares its MAC address never has that one in its identifier */
+		(request->iaid.set ? substitute_restore : substitute_set)(&id, mac.ether_addr_octet);
 	}
 	/* A link without an IAID shares its MAC address, and gets a unicast only for an address that it has. It has none
 	 * during a release. */
@@ -372,6 +382,7 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 	ip_set_fini(&s->of_node);
 	if (!lease || lease->address.s_addr != address.s_addr)
 		client_start(&s->client, &id, address, true, now_ms());
+	set_host_name(&s->client.id, request->host_name);
 	s->client.is_in_use = true;
 	return watch(s, err);
 }

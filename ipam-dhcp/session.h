@@ -37,7 +37,7 @@ void session_close(struct session *s);
 
 /* NULL: there is none. */
 const struct lease *session_lease(const struct session *s);
-/* Whether the session asks with a substitute MAC address. */
+/* Whether the session was offered an address of the node, and asks with a substitute MAC address. */
 bool session_has_substitute(const struct session *s);
 /* Fills *ret with the lease, which must exist, as statd gets it. */
 void session_result(const struct session *s, struct address_result *ret);

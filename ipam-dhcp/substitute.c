@@ -29,12 +29,20 @@ static void derive_mac(const char *device, unsigned index, uint8_t ret[static MA
 	ret[0] = (uint8_t)((ret[0] & ~MAC_MULTICAST) | MAC_LOCAL);
 }
 
-void substitute_use(struct client_id *id, unsigned index)
+void substitute_set(struct client_id *id, const uint8_t mac[static MAC_SIZE])
 {
-	derive_mac(id->device, index, id->mac);
-	memcpy(id->duid_mac, id->mac, MAC_SIZE);
+	memcpy(id->mac, mac, MAC_SIZE);
+	memcpy(id->duid_mac, mac, MAC_SIZE);
 	id->text = NULL;
 	id->is_substitute = true;
+}
+
+void substitute_use(struct client_id *id, unsigned index)
+{
+	uint8_t mac[MAC_SIZE];
+
+	derive_mac(id->device, index, mac);
+	substitute_set(id, mac);
 }
 
 void substitute_restore(struct client_id *id, const uint8_t mac[static MAC_SIZE])

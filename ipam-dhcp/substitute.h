@@ -14,5 +14,7 @@
 
 /* Makes *id the client of a substitute address. index: below MAX_SUBSTITUTES. */
 void substitute_use(struct client_id *id, unsigned index);
+/* The same for an address that statd has chosen for a link that shares its own. */
+void substitute_set(struct client_id *id, const uint8_t mac[static MAC_SIZE]);
 /* Does the same if mac is a substitute address of the device. */
 void substitute_restore(struct client_id *id, const uint8_t mac[static MAC_SIZE]);

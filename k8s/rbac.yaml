@@ -85,6 +85,16 @@ rules:
       - nodes
     verbs:
       - get
+  # prepare: the UID of the system namespace, from which interface.stableMAC derives addresses. Its name has an
+  # escape, because the chart and docs/installation.md replace the plain text by the namespace of netclaim
+  - apiGroups:
+      - ""
+    resources:
+      - namespaces
+    resourceNames:
+      - "kube\x2dsystem"
+    verbs:
+      - get
   # restore: the pods of the node (fieldSelector=spec.nodeName=NODE) and their claims; ports that a claim names
   - apiGroups:
       - ""

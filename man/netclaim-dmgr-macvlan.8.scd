@@ -101,7 +101,7 @@ Refused are
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
   has one setting for all children;
 - ipvlan on a parent with _hostAccess_;
-- for ipvlan _hardwareAddr_, and except in mode _l2_ DHCP and SLAAC.
+- for ipvlan _hardwareAddr_, _stableMAC_ without DHCP, and except in mode _l2_ DHCP and SLAAC.
 
 A conflict with another claim is reported when the claim is prepared. The node's VLANs and ipvlan
 interfaces are checked then, and again when the pod starts. Other conflicts with an interface of

@@ -30,7 +30,14 @@ asked to confirm them. Only IPv4 on Ethernet is supported.
 A server sees the MAC address of the device, the vendor class _netclaim_, and a client
 identifier as in RFC 4361: its IAID is the VLAN, its DUID the MAC address. A lease from release
 0.2.0 keeps its identifier, which has the claim's UID and the device. An ipvlan interface shares
-its MAC address, so it has that identifier too, and asks for answers by broadcast.
+its MAC address, so it has that identifier too, and asks for answers by broadcast. With
+_interface.stableMAC_ it has the derived address as a substitute instead, see below.
+
+If the pool has _dhcp.sendHostName_, each request for a lease or its renewal has the pod's name as
+option 12, with hyphens for dots and cut to 63 characters. A command has the name that
+*netclaim-run*(1) describes. In such a pool a lease is not released if the interface has its MAC
+address by _stableMAC_, _hardwareAddr_ or _vf.mac_, and belongs to a command or to a pod whose name
+ends with an ordinal from _-0_ to _-9999_. The next pod of that name then gets the same lease.
 
 An offer of one of the node's addresses or next hops is neither requested nor declined, so the
 node's own lease or reservation stays as it is. An ipvlan interface gets such an offer if the

@@ -57,6 +57,7 @@ two pods get the same address. A node begins with up to 64 addresses of each fam
 doubles when three quarters of it are in use. A changed part is written at once, outside the
 rollout. An address goes to another node only when its node has reported that no pod has it, or
 some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
+A range with _statefulSet_ goes to all nodes as it is, and its addresses are in no node's part.
 
 When no address is free, the nodes with most unused addresses give up half of them. A node gives up
 its last unused address only for a pod that waits on another node, which that node reports in its

@@ -27,6 +27,11 @@ what the claim books of a shared device. Requests that only a
 scheduler can serve, such as those with selectors, are refused. A device with a fault is not
 chosen, unless _spec.deviceTaints_ has the effect _None_ for this fault, see *netclaim*(5).
 
+A command is known by the name of *--name*, which _netclaim@.service_ sets to its instance, or else
+by _metadata.name_ of its claim. With the same name it gets the same MAC address by
+_interface.stableMAC_, the same DHCP host name, and its last address of a range; see *netclaim*(5).
+While another command has the name, it is followed by _-2_, _-3_ and so on.
+
 *netclaim-statd*(8) must run with *--claims-dir*, together with *netclaim-netnsd*(8) and the device
 managers. On a host without a kubelet give it *--standalone* too.
 

@@ -98,6 +98,12 @@ _spec.clusterSubnets_
 	Up to 32 subnets of the cluster's pods and Services. A pod keeps reaching them by its own
 	interface, although a route of a claim covers them; see *Routing*.
 
+_spec.clusterID_
+	A DNS name from which _interface.stableMAC_ derives addresses. It must be the same on all
+	nodes, and differ between clusters in one network. The default is the UID of the namespace
+	_kube-system_, which is read when the first claim needs it; where claims are files, it is the
+	node's name.
+
 _spec.deviceTaints_
 	The taints of devices with faults.
 
@@ -281,7 +287,8 @@ _ranges_ is a list of up to 64. A range
 has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
 all of the subnet), and a _gateway_, which no pod gets. Of each family that the ranges have,
 a pod gets one address, from the first range with a free one. Addresses that claims name
-themselves are not given to others.
+themselves are not given to others. A pod that is created again under its name, or uses the same
+claim, gets its last address on that node if that is free and statd has not restarted since.
 
 ```
   addressPools:
@@ -293,6 +300,13 @@ themselves are not given to others.
       routes:
         - destination: 10.0.0.0/8
 ```
+
+A range with _statefulSet: NAMESPACE/NAME_ is reserved for that StatefulSet. On any node, pod
+_NAME-N_ gets the first address plus _N_, not counting the range's gateway; beyond _rangeEnd_ it is
+refused. No other pod gets one of these addresses from any range. A pool has at most one such
+range for each StatefulSet and family, and no two may overlap. Without a _gateway_ it has that of a
+range around it. It is not divided, and all nodes may have it. If the address is taken, the pod
+waits.
 
 _conflictDetection_ says whether other hosts are asked for an address, by ARP or neighbor
 solicitation, before a pod gets it. If one answers within 32 ms, the pod gets another address.
@@ -335,9 +349,11 @@ A pool with the plugin whereabouts gives no address unless it has _reconcilerDis
 that only if the reconciler of whereabouts does not run in the cluster: it frees all addresses
 that Multus has not reported, and so gives those of running pods to other pods.
 
-Or a pool has _dhcp_, an empty object. Then a pod gets its address from a DHCP server in the
+Or a pool has _dhcp_, an object that may be empty. Then a pod gets its address from a DHCP server in the
 network of its device, and the routes that the server sends if neither its claim nor the pool
-has routes. The node must run *netclaim-ipam-dhcp*(8), which also renews the lease.
+has routes. The node must run *netclaim-ipam-dhcp*(8), which also renews the lease. With
+_dhcp.sendHostName: true_ servers are told the pod's name, and the lease of a pod that is expected
+back is not released.
 
 ```
   addressPools:
@@ -626,6 +642,18 @@ _ipvlan_
 _hardwareAddr_
 	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address. A virtual
 	function gets it at its port, too, also one that has no interface.
+
+_stableMAC_
+	If _true_, and neither _hardwareAddr_ nor _vf.mac_ is set, _hardwareAddr_ is derived from
+	names, and so is the same on any node and in every release. It is a locally administered
+	address that depends on _spec.clusterID_, the namespace, the owner, the name of the pool, and
+	the position among the claim's devices of that pool. The owner of a claim from a template is
+	the pod's name with its name for the claim; that of a claim for extended resources is the
+	pod's name; any other claim has its own name. For commands see *netclaim-run*(1).
+
+	The members of a bond have the address of the first. A claim waits while another one on the
+	node has its address. An ipvlan interface has the address only in its DHCP messages, and is
+	refused without DHCP. Limits count this parameter as _hardwareAddr_.
 
 _mtu_
 	The MTU in bytes, 68 to 65535. The adapter may allow less. IPv6 needs at least 1280.

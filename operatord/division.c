@@ -13,6 +13,7 @@
  * It moves again only after another pod has begun to wait.
  *
  * The addresses of Nodes are in no part. They are not in the ledger either: each decision reads them anew.
+ * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
  */
 #include "operatord/division.h"
 
@@ -34,11 +35,12 @@
 struct division {
 	struct world *w;
 	int64_t hold_s, now_s, next_s;
-	struct ip_set divided;  /* the ranges of all ClusterConfigs */
-	struct ip_set of_nodes; /* the addresses of Nodes in these ranges */
-	struct ip_set taken;    /* by any node: in its part, retired, or as its own address */
-	struct ip_set shared;   /* retired by several nodes */
-	struct ip_set awaited;  /* the ranges in which a pod waits, and gets no address yet */
+	struct ip_set divided; /* the ranges of all ClusterConfigs */
+	struct ip_set
+		of_nodes;      /* the addresses of Nodes in these ranges, and of StatefulSets */
+	struct ip_set taken;   /* by any node: in its part, retired, or as its own address */
+	struct ip_set shared;  /* retired by several nodes */
+	struct ip_set awaited; /* the ranges in which a pod waits, and gets no address yet */
 };
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
@@ -184,6 +186,8 @@ static void retire_node_addresses(struct division *d)
 
 		append_all(&d->of_nodes, &own);
 	}
+	for (const struct config *c = d->w->configs; c; c = c->hh.next)
+		append_all(&d->of_nodes, &c->spec.reserved);
 	ip_set_sort(&d->of_nodes);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set found =

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A node's part is written as rangeStart and rangeEnd, so every release of statd understands it. A range
- * is repeated for each span that the node has in it, and left out if it has none.
+ * is repeated for each span that the node has in it, and left out if it has none. A range of a
+ * StatefulSet goes to all nodes as it is.
  */
 #include "operatord/node_spec.h"
 
@@ -56,19 +57,23 @@ static void add_supply(
 	s->supplies[s->n_supplies++] = supply;
 }
 
-static bool is_divided(const json_t *pool, struct ip_set *ret)
+static bool is_divided(const struct node_spec *s, const json_t *pool, struct ip_set *ret)
 {
-	return text_in(pool, "name") && address_ranges_of_pool(pool, ret) && ret->n > 0;
+	if (!text_in(pool, "name") || !address_ranges_of_pool(pool, ret))
+		return false;
+	ip_set_remove(ret, &s->reserved);
+	return ret->n > 0;
 }
 
 void node_spec_init(struct node_spec *s, const json_t *spec)
 {
 	*s = (struct node_spec){.text = text_of(spec), .tree = json_deep_copy(spec)};
 	s->hash = text_hash(s->text);
+	s->reserved = address_ranges_reserved(s->tree);
 	JSON_FOR_EACH (pool, json_object_get(s->tree, "addressPools")) {
 		cleanup_ip_set struct ip_set ranges = {0};
 
-		if (!is_divided(pool, &ranges))
+		if (!is_divided(s, pool, &ranges))
 			continue;
 		add_supply(s, pool, &ranges, false);
 		add_supply(s, pool, &ranges, true);
@@ -84,6 +89,7 @@ void node_spec_fini(struct node_spec *s)
 		ip_set_fini(&s->supplies[i].ranges);
 	free(s->supplies);
 	ip_set_fini(&s->ranges);
+	ip_set_fini(&s->reserved);
 	json_decref(s->tree);
 	free(s->text);
 	*s = (struct node_spec){0};
@@ -95,7 +101,7 @@ void node_spec_fini(struct node_spec *s)
 static void add_pieces(json_t *to, json_t *range, struct ip_set *rest)
 {
 	const struct address_range r = {text_in(range, "subnet"), text_in(range, "rangeStart"),
-		text_in(range, "rangeEnd"), text_in(range, "gateway")};
+		text_in(range, "rangeEnd"), text_in(range, "gateway"), NULL};
 	cleanup_ip_set struct ip_set all = address_range_set(&r);
 	cleanup_ip_set struct ip_set own = ip_set_common(rest, &all);
 	char text[IP_TEXT_SIZE];
@@ -121,15 +127,20 @@ static json_t *pool_of_node(json_t *pool, const struct ip_set *part)
 	size_t i;
 
 	ip_set_add(&rest, part);
+	json_array_foreach (ranges, i, range)
+		if (text_in(range, "statefulSet"))
+			(void)json_array_append(pieces, range);
 	json_array_foreach (ranges, i, range) {
 		const size_t before = json_array_size(pieces);
 
-		add_pieces(pieces, range, &rest);
+		if (!text_in(range, "statefulSet"))
+			add_pieces(pieces, range, &rest);
 		has_family[is_ipv6(text_in(range, "subnet"))] |=
 			json_array_size(pieces) > before;
 	}
 	json_array_foreach (ranges, i, range)
-		if (!has_family[is_ipv6(text_in(range, "subnet"))])
+		if (!has_family[is_ipv6(text_in(range, "subnet"))] &&
+			!text_in(range, "statefulSet"))
 			(void)json_array_append(without, json_object_get(range, "subnet"));
 	(void)json_object_set_new(own, "ranges", pieces);
 	if (json_array_size(without) > 0)

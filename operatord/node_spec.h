@@ -21,8 +21,9 @@ struct supply {
 };
 
 struct node_spec {
-	char *text;    /* JSON */
-	uint64_t hash; /* of that */
+	char *text;             /* JSON */
+	uint64_t hash;          /* of that */
+	struct ip_set reserved; /* for StatefulSets: in no node's part */
 	/* the rest is zero if there is nothing to divide */
 	json_t *tree;
 	struct supply *supplies;

@@ -111,7 +111,7 @@ bool bond_keeps_own_macs(const struct device_config *c)
 
 	if (fail_over->set)
 		return fail_over->v == BOND_MAC_OF_ACTIVE;
-	return bond_mode(c->bond) == BOND_ACTIVE_BACKUP && !config_interface(c)->mac;
+	return bond_mode(c->bond) == BOND_ACTIVE_BACKUP && !config_sets_link_mac(c);
 }
 
 /* --- fields together ---------------------------------------------------------------------- */
@@ -183,10 +183,11 @@ int bond_check(const struct device_config *c, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.addressing: a bond is created in the pod, and "
 			"has no addresses to inherit");
-	if (config_interface(c)->mac && o->fail_over_mac.v == BOND_MAC_FOLLOWS)
+	if (config_sets_link_mac(c) && o->fail_over_mac.v == BOND_MAC_FOLLOWS)
 		return err_set(err, ERR_INVALID,
 			"parameters.bond.failOverMac: 2 needs members with different MAC "
-			"addresses, and interface.hardwareAddr gives all the same");
+			"addresses, and interface.%s gives all the same",
+			config_interface(c)->mac ? "hardwareAddr" : "stableMAC");
 	if (check_mode(o, err) < 0 || check_delay(o, "updelay", o->up_delay_ms.v, err) < 0 ||
 		check_delay(o, "downdelay", o->down_delay_ms.v, err) < 0)
 		return -1;

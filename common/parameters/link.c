@@ -126,6 +126,12 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KINDS_WITH_MAC, SCOPE_MEMBER, LIMIT_HARDWARE_ADDRESS, "MAC address $",
 		REC_STR(struct interface_options, mac, "hardwareAddr", REC_MAC, 0, check_mac,
 			"MAC address")),
+	PARAMETER(KINDS_WITH_MAC, SCOPE_MEMBER, LIMIT_HARDWARE_ADDRESS,
+		"a MAC address that outlasts the pod",
+		REC_BOOL(struct interface_options, stable_mac, "stableMAC", REC_OPTIONAL,
+			"derive the MAC address from the names of pod and claim, so that it is "
+			"the same on any node"),
+		COUNTS_AS("interface.hardwareAddr")),
 	OF_MEMBER("MTU $", REC_INT(struct interface_options, mtu, "mtu", REC_OPTIONAL, MTU_MIN,
 				   MTU_MAX, "bytes")),
 	OF_MEMBER("transmit queue of $ packets",
@@ -259,6 +265,11 @@ const char *config_mac(const struct device_config *config)
 {
 	return config && config->vf && config->vf->mac ? config->vf->mac
 						       : config_interface(config)->mac;
+}
+
+bool config_sets_link_mac(const struct device_config *config)
+{
+	return config_interface(config)->mac || config_interface(config)->stable_mac.v;
 }
 
 enum interface_type config_interface_type(const struct device_config *config)

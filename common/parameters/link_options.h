@@ -64,6 +64,7 @@ struct interface_options {
 	struct REC_ENUM_OF(enum interface_type) type;
 	struct ipvlan_options *ipvlan;
 	char *mac;
+	struct rec_bool stable_mac; /* statd replaces it by mac: statd/claims/claim_identity.h */
 	struct rec_int mtu, tx_queue_len;
 	struct rec_int gso_max_size, gro_max_size, gso_ipv4_max_size, gro_ipv4_max_size;
 	struct rec_bool promiscuous, all_multicast;
@@ -227,6 +228,8 @@ bool config_steers(const struct device_config *config);
 enum interface_type config_interface_type(const struct device_config *config);
 /* The MAC address that is asked for, by either of the two parameters; NULL: none. */
 const char *config_mac(const struct device_config *config);
+/* Whether the interface gets its MAC address by hardwareAddr or stableMAC. */
+bool config_sets_link_mac(const struct device_config *config);
 /* The driver that the function is to be bound to; NULL: it keeps its own. */
 const char *config_driver(const struct device_config *config);
 /* Whether netclaim gives the link addresses, in whatever way. */

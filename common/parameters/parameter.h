@@ -141,7 +141,7 @@ int device_config_normalize(struct device_config *c, struct err *err);
 
 /* The last step for the merged parameters of a device: an empty list has replaced another and is none from here on; of
  * routes it also keeps out those that would be learnt. ipv4Addr and ipv6Addr join the addresses only now, so that a class
- * can have one and the claim the other.
+ * can have one and the claim the other. stableMAC remains only if it is true and no MAC address is given.
  * The mode stable-privacy needs the sysctl stable_secret, and to write that sets the mode
  * (addrconf_sysctl_stable_secret(), net/ipv6/addrconf.c): with a secret, the mode is a sysctl, too, which is written
  * after it. */

@@ -142,6 +142,8 @@ int parameters_settle(struct device_config *c, struct err *err)
 	i = c->interface;
 	if (!i)
 		return 0;
+	if (!i->stable_mac.v || config_mac(c))
+		i->stable_mac = (struct rec_bool){0};
 	if (c->routes.v && c->routes.n == 0 && config_has_addresses(c))
 		config_learnt(c)->routes = (struct rec_bool){.v = false, .set = true};
 	if (i->addr_gen_mode.set && strmap_get(&c->sysctl_ipv6, "stable_secret")) {

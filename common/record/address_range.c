@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/record/address_range.h"
 
+#include <string.h>
+
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 
@@ -44,6 +46,18 @@ static int check_in_subnet(
 		r->subnet);
 }
 
+static int check_stateful_set(const char *text, struct err *err)
+{
+	cleanup_free char *namespace = xmemdup0(text, strcspn(text, "/"));
+	const char *slash = strchr(text, '/');
+
+	if (slash && check_dns_label(namespace, err) == 0 &&
+		check_dns_subdomain(slash + 1, err) == 0)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"must be the namespace and the name of a StatefulSet, like default/db");
+}
+
 static int check_range(const void *rec, struct err *err)
 {
 	const struct address_range *r = rec;
@@ -66,7 +80,11 @@ RECORD(rec_address_range, struct address_range, "a range", check_range, "a part 
 	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "last address for pods; unset: the subnet's last"),
 	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
-		check_ip_address, "address of the router, which no pod gets"));
+		check_ip_address, "address of the router, which no pod gets"),
+	REC_STR(struct address_range, stateful_set, "statefulSet", REC_OPTIONAL, 0,
+		check_stateful_set,
+		"NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node, and no "
+		"other pod gets one"));
 
 struct ip_set address_range_set(const struct address_range *r)
 {
@@ -79,7 +97,8 @@ struct ip_set address_range_set(const struct address_range *r)
 	return set;
 }
 
-static bool add_range(const json_t *object, struct ip_set *to)
+/* Adds nothing if the range is not of the wanted sort. Returns whether it is valid. */
+static bool add_range(const json_t *object, bool is_reserved, struct ip_set *to)
 {
 	cleanup_ip_set struct ip_set set = {0};
 	struct address_range range = {0};
@@ -88,7 +107,8 @@ static bool add_range(const json_t *object, struct ip_set *to)
 	if (rec_decode(&rec_address_range, object, REC_LENIENT, "", NULL, &range, &err) < 0)
 		return false;
 	set = address_range_set(&range);
-	ip_set_add(to, &set);
+	if ((range.stateful_set != NULL) == is_reserved)
+		ip_set_add(to, &set);
 	rec_fini(&rec_address_range, &range);
 	return true;
 }
@@ -102,7 +122,7 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 	if (n == 0 || n > MAX_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
 		return false;
 	for (size_t i = 0; i < n; i++)
-		if (!add_range(json_array_get(ranges, i), &all))
+		if (!add_range(json_array_get(ranges, i), false, &all))
 			return false;
 	ip_set_add(to, &all);
 	return true;
@@ -110,9 +130,22 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 
 struct ip_set address_ranges_of_spec(const json_t *spec)
 {
+	cleanup_ip_set struct ip_set reserved = address_ranges_reserved(spec);
 	struct ip_set all = {0};
 
 	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
 		(void)address_ranges_of_pool(pool, &all);
+	ip_set_remove(&all, &reserved);
+	return all;
+}
+
+struct ip_set address_ranges_reserved(const json_t *spec)
+{
+	struct ip_set all = {0};
+
+	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
+		JSON_FOR_EACH (range, json_object_get(pool, "ranges"))
+			if (json_object_get(range, "statefulSet"))
+				(void)add_range(range, true, &all);
 	return all;
 }

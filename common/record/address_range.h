@@ -12,15 +12,19 @@ struct address_range {
 	char *subnet;       /* "10.20.0.0/24" */
 	char *first, *last; /* NULL: all addresses that hosts can have */
 	char *gateway;      /* never given to a pod; NULL: none */
+	char *stateful_set; /* "namespace/name", for whose pods it is reserved; NULL: none */
 };
 extern const struct rec_desc rec_address_range;
 
 /* The addresses that pods can get. The range was decoded by its record. */
 struct ip_set address_range_set(const struct address_range *r);
 
-/* The same for an element of spec.addressPools: adds the addresses of all its ranges. Returns false,
- * and adds nothing, if they need not be unique in the cluster (no ranges, or nodeLocal), or if a
+/* The same for an element of spec.addressPools: adds the addresses of all its ranges, but for those
+ * of StatefulSets. Returns false, and adds nothing,
+ * if they need not be unique in the cluster (no ranges, or nodeLocal), or if a
  * range is invalid, for which every node refuses the whole spec. */
 bool address_ranges_of_pool(const json_t *pool, struct ip_set *to);
-/* The same for all pools of a node's spec. */
+/* The same for all pools of a node's spec, less what is reserved. */
 struct ip_set address_ranges_of_spec(const json_t *spec);
+/* The addresses that the pools of a spec reserve for StatefulSets. All nodes may have them. */
+struct ip_set address_ranges_reserved(const json_t *spec);

@@ -490,3 +490,17 @@ int check_multus_id(const char *text, struct err *err)
 {
 	return check_word(&multus_id, text, err);
 }
+
+char *dns_label_of(const char *name, size_t max_len)
+{
+	char *label = xmemdup0(name, strnlen(name, max_len));
+	struct err ignored;
+
+	for (char *dot = label; (dot = strchr(dot, '.'));)
+		*dot = '-';
+	for (size_t len = strlen(label); len > 0 && label[len - 1] == '-'; len--)
+		label[len - 1] = '\0';
+	if (check_dns_label(label, &ignored) < 0)
+		free(take_ptr(label));
+	return label;
+}

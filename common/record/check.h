@@ -6,6 +6,7 @@
  * ERR_INVALID and a message that says what is wrong with the text, quoting it.
  */
 
+#include <stddef.h>
 #include <stdint.h>
 
 #include "common/base/err.h"
@@ -76,3 +77,7 @@ int check_resource_name(const char *text, struct err *err);
 int check_multus_id(const char *text, struct err *err);
 /* A logical pool's name: 1 to 64 bytes (it becomes an attribute's value), no slash. */
 int check_pool_name(const char *text, struct err *err);
+
+/* Makes a DNS label of at most max_len characters from a DNS subdomain: dots become hyphens, and the end
+ * is cut. The caller frees it. NULL if the result is no label. */
+char *dns_label_of(const char *name, size_t max_len);

@@ -472,11 +472,14 @@ struct address_device {
 	struct rec_bool broadcast; /* the link receives nothing else before it has an address */
 	struct strlist taken; /* addresses that other devices have, and that are declined */
 	struct strlist of_node; /* the node's addresses and next hops, in spans; none of them is requested */
+	char *client_mac; /* stands for the link's address in all messages; NULL: none does */
+	char *host_name;  /* NULL: none is sent */
 };
 struct address_leased {
 	char *id, *address;
 	struct rec_int iaid; /* both as of address.lease; without client_mac the client identifier is id */
 	char *client_mac;
+	char *host_name;
 };
 struct address_lost {
 	char *id, *reason; /* NULL: there is a lease again */

@@ -64,7 +64,11 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 	REC_STRLIST(struct address_device, taken, "taken", REC_OPTIONAL, 0, check_ip_prefix,
 		"addresses of other devices, which are declined"),
 	REC_STRLIST(struct address_device, of_node, "ofNode", REC_OPTIONAL, 0, check_ip_span,
-		"addresses and next hops of the node, which are not requested"));
+		"addresses and next hops of the node, which are not requested"),
+	REC_STR(struct address_device, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
+		"by which servers are to know a link that shares its own MAC address"),
+	REC_STR(struct address_device, host_name, "hostName", REC_OPTIONAL, MAX_LABEL, check_dns_label,
+		"that is sent to servers"));
 
 RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	"an address that a device has",
@@ -72,7 +76,9 @@ RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	REC_STR(struct address_leased, address, "address", REC_REQUIRED, 0, check_ip_prefix, "from address.lease"),
 	REC_INT(struct address_leased, iaid, "iaid", REC_OPTIONAL, 0, UINT32_MAX, "as in address.lease"),
 	REC_STR(struct address_leased, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
-		"from address.lease; unset: the client identifier is id"));
+		"from address.lease; unset: the client identifier is id"),
+	REC_STR(struct address_leased, host_name, "hostName", REC_OPTIONAL, MAX_LABEL, check_dns_label,
+		"as in address.lease"));
 
 RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that has ended",
 	ID_FIELD(struct address_lost),

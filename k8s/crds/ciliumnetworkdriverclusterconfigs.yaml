@@ -227,6 +227,11 @@ spec:
                           description: 'Instead of ranges: {}, for a DHCP server in the device''s network. The node
                             must run ipam-dhcp.'
                           type: object
+                          properties:
+                            sendHostName:
+                              description: Send the pod's name as its host name, and keep the lease of a StatefulSet's
+                                pod with a fixed MAC address for its successor.
+                              type: boolean
                         ipam:
                           description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
                             of CNI. The node must run ipam-cni.'
@@ -264,6 +269,10 @@ spec:
                                 type: string
                               rangeStart:
                                 description: 'First address for pods; unset: the subnet''s first.'
+                                type: string
+                              statefulSet:
+                                description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
+                                  and no other pod gets one.'
                                 type: string
                               subnet:
                                 description: The subnet, such as 10.20.0.0/24.
@@ -313,6 +322,10 @@ spec:
                           items:
                             type: string
                     x-kubernetes-list-type: atomic
+                  clusterID:
+                    description: 'Name from which interface.stableMAC derives addresses; default: the UID of the
+                      cluster''s system namespace, or on a host its name.'
+                    type: string
                   clusterSubnets:
                     description: Subnets of the cluster's pods and Services, which pods keep reaching by their own
                       interface.

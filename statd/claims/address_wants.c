@@ -44,7 +44,11 @@ void address_wants_remove(struct address_wants *wants, const char *subnet)
 
 static bool is_divided(const struct address_pool *pool)
 {
-	return pool->ranges.n + pool->without_part.n > 0 && !pool->node_local.v;
+	size_t n = pool->without_part.n;
+
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		n += !range->stateful_set;
+	return n > 0 && !pool->node_local.v;
 }
 
 bool address_pools_are_divided(const struct address_pool_list *pools)

@@ -118,6 +118,7 @@ struct plan {
 	 * claims that swapped devices would wait for each other for ever. */
 	struct strlist stale;
 	struct strlist warnings; /* problems that were tolerated, one sentence each */
+	bool lacks_cluster_id;   /* that is why it could not be made */
 };
 
 /* The settings for making plans. */
@@ -127,6 +128,8 @@ struct plan_rules {
 	const char *node_name; /* also the name of the DRA pool; examine(): or NULL, any */
 	/* Warn about an unknown parameter and ignore it, instead of refusing the claim. */
 	bool warn_unknown;
+	const char *cluster_id; /* for interface.stableMAC; NULL: it is not known yet */
+	bool is_command;        /* the claim is of netclaim-run */
 };
 
 /* Checks the claim and determines what to do. It must have the requested UID, be allocated, and
@@ -134,7 +137,7 @@ struct plan_rules {
  * Each result of this driver must be for this node and have no unknown
  * fields. The parameters, devices and shares must be valid, unless they are already prepared,
  * and no other claim may hold the devices. Changes nothing. On failure err names request,
- * device and field, and *ret contains only stale, if the claim's results could be read. The
+ * device and field, and *ret contains only lacks_cluster_id, and stale if the claim's results could be read. The
  * plan borrows from claim. */
 int plan_make(const struct tables *tables, const struct plan_rules *rules,
 	const struct claim *claim, const char *uid, struct plan *ret, struct err *err);

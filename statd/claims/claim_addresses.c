@@ -179,15 +179,41 @@ static void set_wanted(const struct address_pool *pool, bool v6, bool is_wanted,
 			(is_wanted ? address_wants_add : address_wants_remove)(wants, pool->ranges.v[i].subnet);
 }
 
-/* The next address of the first range that has one, which the caller frees; NULL: there is none. */
+static bool is_for_any_pod(const struct address_range *range, bool v6)
+{
+	return !range->stateful_set && is_ipv6(range->subnet) == v6;
+}
+
+/* The owner's last address, or with NULL the one that was freed first. The caller frees it; NULL: there is none. */
+static char *freed_address(const struct address_range *range, const struct ip_set *excluded,
+	const struct address_owner *owner, const struct freed_addresses *freed)
+{
+	cleanup_ip_set struct ip_set unused = address_range_set(range);
+	char text[IP_TEXT_SIZE];
+	struct ip ip = {0};
+
+	ip_set_remove(&unused, excluded);
+	if (owner ? !freed_find_own(freed, owner, &unused, &ip) : !freed_find_oldest(freed, &unused, &ip))
+		return NULL;
+	return xasprintf("%s%s", ip_format(ip, text), strchr(range->subnet, '/'));
+}
+
+/* The next address of the first range that has one, which the caller frees; NULL: there is none. Those
+ * that were freed come last, because their owners may return. */
 static char *next_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded, struct address_turns *turns)
 {
+	cleanup_ip_set struct ip_set not_new = {0};
+
+	freed_list(&turns->freed, &not_new);
+	ip_set_add(&not_new, excluded);
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
 		char *address;
 
-		if (is_ipv6(range->subnet) != v6)
+		if (!is_for_any_pod(range, v6))
 			continue;
-		address = address_range_next(range, excluded, strmap_get(&turns->last, range->subnet));
+		address = address_range_next(range, &not_new, strmap_get(&turns->last, range->subnet));
+		if (!address)
+			address = freed_address(range, excluded, NULL, &turns->freed);
 		if (!address)
 			continue;
 		strmap_set(&turns->last, range->subnet, address);
@@ -196,16 +222,21 @@ static char *next_address(const struct address_pool *pool, bool v6, const struct
 	return NULL;
 }
 
-/* Addresses that were taken earlier come last: they may be free by now. */
-static char *choose_address(const struct address_pool *pool, bool v6, const struct ip_set *in_use, struct address_turns *turns)
+/* Addresses that were taken earlier come last: they may be free by now. owner: NULL if its last address is no choice. */
+static char *choose_address(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
+	const struct address_owner *owner, struct address_turns *turns)
 {
 	cleanup_ip_set struct ip_set avoided = {0};
-	char *address;
+	char *address = NULL;
 
 	ip_set_add(&avoided, in_use);
 	taken_add_node(&turns->taken, &avoided);
 	taken_add_answers(&turns->taken, TAKEN_SKIP_MS, &avoided);
-	address = next_address(pool, v6, &avoided, turns);
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		if (owner && !address && is_for_any_pod(range, v6))
+			address = freed_address(range, &avoided, owner, &turns->freed);
+	if (!address)
+		address = next_address(pool, v6, &avoided, turns);
 	if (!address)
 		address = next_address(pool, v6, in_use, turns);
 	set_wanted(pool, v6, !address, &turns->wants);
@@ -217,37 +248,83 @@ static int refuse_full(const struct address_pool *pool, bool v6, struct err *err
 	return err_set(err, ERR_BUSY, "address pool %s has no free %s address", pool->name, v6 ? "IPv6" : "IPv4");
 }
 
-/* Adds an address of this family, if the pool has the family. */
-static int take_of_family(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
-	struct address_turns *turns, struct address_result *to, struct err *err)
-{
-	cleanup_free char *address = NULL;
-	bool has_family = false;
+/* One device that gets the addresses of a pool. */
+struct pool_request {
+	const struct address_pool *pool;
+	const struct address_use *use;
+	struct ip_set in_use;   /* by rows, by the claim, and as gateways */
+	struct ip_set excluded; /* these, and the ranges of StatefulSets */
+	struct address_turns *turns;
+};
 
-	for (size_t i = 0; i < pool->ranges.n; i++)
-		has_family |= is_ipv6(pool->ranges.v[i].subnet) == v6;
-	if (!has_family)
-		return 0;
-	address = choose_address(pool, v6, in_use, turns);
+static const struct address_range *range_of_ordinal(const struct pool_request *r, bool v6)
+{
+	return address_pool_range_of_pod(r->pool, r->use->owner.namespace, r->use->owner.pod_name, v6);
+}
+
+static int take_by_ordinal(
+	const struct pool_request *r, const struct address_range *range, struct address_result *to, struct err *err)
+{
+	const char *pod_name = r->use->owner.pod_name;
+	cleanup_ip_set struct ip_set all = address_range_set(range);
+	cleanup_free char *address = NULL;
+	int64_t ordinal = 0;
+	struct ip ip = {0};
+
+	(void)pod_name_ordinal(pod_name, &ordinal);
+	address = address_range_at(range, (uint64_t)ordinal);
 	if (!address)
-		return refuse_full(pool, v6, err);
+		return err_set(err, ERR_INVALID,
+			"address pool %s: the range of StatefulSet %s in %s has %" PRIu64 " addresses, and pod %s needs %" PRId64 ": raise its rangeEnd",
+			r->pool->name, range->stateful_set, range->subnet, ip_set_count(&all), pod_name, ordinal + 1);
+	if (strlist_has(r->use->given, address))
+		return err_set(err, ERR_INVALID,
+			"address pool %s has one address for pod %s, %s, and two of its devices ask for it: give each its own address pool",
+			r->pool->name, pod_name, address);
+	(void)ip_parse(address, &ip);
+	if (ip_set_has(&r->in_use, ip))
+		return err_set(err, ERR_BUSY,
+			"address pool %s: pod %s waits for its address %s, which another device of this node or a gateway has",
+			r->pool->name, pod_name, address);
 	strlist_add(&to->addresses, address);
 	return 0;
 }
 
-/* That of the range which has given the address; NULL: it has none. */
+/* Adds an address of this family, if the pool has the family for this pod. */
+static int take_of_family(const struct pool_request *r, bool v6, struct address_result *to, struct err *err)
+{
+	const struct address_range *reserved = range_of_ordinal(r, v6);
+	cleanup_free char *address = NULL;
+	bool has_family = false;
+
+	if (reserved)
+		return take_by_ordinal(r, reserved, to, err);
+	LIST_FOR_EACH (const struct address_range, range, &r->pool->ranges)
+		has_family |= is_for_any_pod(range, v6);
+	if (!has_family)
+		return 0;
+	address = choose_address(r->pool, v6, &r->excluded, &r->use->owner, r->turns);
+	if (!address)
+		return refuse_full(r->pool, v6, err);
+	strlist_add(&to->addresses, address);
+	return 0;
+}
+
+/* That of the range which has given the address; NULL: it has none. A StatefulSet's range without one has
+ * that of a range around it. */
 static char *gateway_of(const struct address_pool *pool, const char *address)
 {
+	const struct address_range *found = NULL;
 	struct ip ip = {0};
 
 	(void)ip_parse(address, &ip);
-	for (size_t i = 0; i < pool->ranges.n; i++) {
-		cleanup_ip_set struct ip_set range = address_range_set(&pool->ranges.v[i]);
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+		cleanup_ip_set struct ip_set set = address_range_set(range);
 
-		if (ip_set_has(&range, ip))
-			return pool->ranges.v[i].gateway;
+		if (ip_set_has(&set, ip) && (range->stateful_set ? range->gateway != NULL : !found))
+			found = range;
 	}
-	return NULL;
+	return found ? found->gateway : NULL;
 }
 
 /* Replaces the routes that have come with the device's addresses. The pool's are the last ones, from first on. */
@@ -284,17 +361,35 @@ static int check_count(const struct interface_options *to, size_t n, struct err 
 		MAX_LINK_ADDRESSES, to->address_pool);
 }
 
-static int take_from_pool(const struct address_pool *pool, const struct ip_set *in_use, struct address_turns *turns,
-	struct device_config *config, struct address_result *ret, struct err *err)
+/* An address by ordinal needs no part from the operator. */
+static int check_part(const struct pool_request *r, struct err *err)
 {
+	const struct strlist *subnets = &r->pool->without_part;
+	bool needs_part = false;
+
+	for (size_t i = 0; i < subnets->n; i++) {
+		if (range_of_ordinal(r, is_ipv6(subnets->v[i])))
+			continue;
+		address_wants_add(&r->turns->wants, subnets->v[i]);
+		needs_part = true;
+	}
+	return needs_part ? address_pool_check_part(r->pool, err) : 0;
+}
+
+static int take_from_pool(
+	const struct pool_request *r, struct device_config *config, struct address_result *ret, struct err *err)
+{
+	const struct address_pool *pool = r->pool;
 	const size_t n_static = config->interface->addresses.n;
 
-	for (size_t i = 0; i < pool->without_part.n; i++)
-		address_wants_add(&turns->wants, pool->without_part.v[i]);
-	if (address_pool_check_safe(pool, err) < 0 || address_pool_check_part(pool, err) < 0 ||
-		take_of_family(pool, false, in_use, turns, ret, err) < 0 ||
-		take_of_family(pool, true, in_use, turns, ret, err) < 0 ||
-		check_count(config->interface, MAX(ret->addresses.n, 1u), err) < 0 || config_learn(config, ret, err) < 0)
+	if (check_part(r, err) < 0 || address_pool_check_safe(pool, err) < 0 ||
+		take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
+		return -1;
+	if (pool->ranges.n > 0 && ret->addresses.n == 0)
+		return err_set(err, ERR_INVALID,
+			"address pool %s has only ranges of StatefulSets, such as %s, and this pod is of none of them: add a range without statefulSet",
+			pool->name, pool->ranges.v[0].stateful_set);
+	if (check_count(config->interface, MAX(ret->addresses.n, 1u), err) < 0 || config_learn(config, ret, err) < 0)
 		return -1;
 	take_routes(pool, n_static, config);
 	return 0;
@@ -305,7 +400,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 {
 	const char *name = config_interface(config)->address_pool;
 	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
-	cleanup_ip_set struct ip_set in_use = {0};
+	struct pool_request request = {.pool = pool, .use = use, .turns = turns};
 	struct address_result result = {0};
 	int rc;
 
@@ -314,14 +409,22 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	if (!pool)
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);
+	if (!pool->dhcp && config->learnt && config->learnt->client_mac)
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which address pool %s does not have: remove it",
+			name);
 	if (pool->ranges.n > 0)
-		list_in_use(tables, use, config, &in_use);
-	add_gateways(&in_use, pool, config);
-	rc = take_from_pool(pool, &in_use, turns, config, &result, err);
+		list_in_use(tables, use, config, &request.in_use);
+	add_gateways(&request.in_use, pool, config);
+	ip_set_add(&request.excluded, &request.in_use);
+	address_pools_add_reserved(pools, &request.excluded);
+	rc = take_from_pool(&request, config, &result, err);
 	if (rc < 0)
 		keep_gateways(turns, pool, config);
 	strlist_add_all(use->given, &result.addresses);
 	rec_fini(&rec_address_result, &result);
+	ip_set_fini(&request.in_use);
+	ip_set_fini(&request.excluded);
 	return rc;
 }
 
@@ -357,9 +460,10 @@ static int refuse_taken(const struct address_pool *pool, const char *tried, cons
 		answers ? answers : "");
 }
 
-int claim_replace_address(const struct address_pool *pool, const struct tables *tables, struct address_turns *turns,
+int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
 	const struct address_swap *swap, struct device_config *config, struct err *err)
 {
+	const struct address_pool *pool = address_pool_find(pools, config->interface->address_pool);
 	char **address = &config->interface->addresses.v[swap->at].address;
 	cleanup_ip_set struct ip_set of_rows = {0}, in_use = {0};
 	struct strlist none = {0};
@@ -368,9 +472,10 @@ int claim_replace_address(const struct address_pool *pool, const struct tables *
 	list_in_use(tables, &(struct address_use){.given = &none}, config, &of_rows);
 	ip_set_add(&in_use, &of_rows);
 	add_gateways(&in_use, pool, config);
+	address_pools_add_reserved(pools, &in_use);
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
-	other = choose_address(pool, is_ipv6(*address), &in_use, turns);
+	other = choose_address(pool, is_ipv6(*address), &in_use, NULL, turns);
 	if (!other) {
 		keep_gateways(turns, pool, config);
 		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);

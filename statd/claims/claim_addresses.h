@@ -9,6 +9,7 @@
  */
 
 #include "statd/claims/address_wants.h"
+#include "statd/claims/freed_addresses.h"
 #include "statd/claims/taken_addresses.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
@@ -18,18 +19,20 @@ struct address_turns {
 	struct strmap last; /* subnet -> address */
 	struct address_wants wants;
 	struct taken_addresses taken;
+	struct freed_addresses freed;
 };
 
-/* What is in use beside the rows. */
+/* Who needs addresses, and what is in use beside the rows. */
 struct address_use {
+	struct address_owner owner;
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
 };
 
-/* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, from
- * its first range with a free one. Does nothing if they name none. Of a pool with a plugin it gives only the routes,
- * because the plugin is asked later (goals/step_address.c). ERR_INVALID: there is no such pool, or the
- * interface has as many addresses as it can have. ERR_BUSY: no address is free. */
+/* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, which is
+ * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. Does nothing if they name none. Of a pool with a plugin it gives only the routes,
+ * because the plugin is asked later (goals/step_address.c). ERR_INVALID: there is no such pool, it has
+ * no address for this pod, or the interface has as many addresses as it can have. ERR_BUSY: no address is free. */
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);
 
@@ -38,9 +41,9 @@ struct address_swap {
 	size_t at, n_static; /* its index in the parameters, where the claim's own come first */
 	uint64_t search_ms;  /* for how long addresses have been tried for this device */
 };
-/* Gives the device another address of the same family, and the routes for it. The node's addresses in turns must be up to
+/* Gives the device another address of the same family from its pool, and the routes for it. The node's addresses in turns must be up to
  * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */
-int claim_replace_address(const struct address_pool *pool, const struct tables *tables, struct address_turns *turns,
+int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
 	const struct address_swap *swap, struct device_config *config, struct err *err);
 
 /* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or

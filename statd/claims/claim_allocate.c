@@ -17,6 +17,9 @@
 
 #define MAX_RESULTS 32 /* AllocationResultsMaxSize of resource.k8s.io/v1 */
 #define MAX_NAME    253
+#define MAX_STEM    59 /* a DNS label, less "-256" for the last of as many commands */
+
+#define DEFAULT_COMMAND_PREFIX "run-" /* netclaim-run was started without --name */
 
 /* --- what is wanted ----------------------------------------------------------------------- */
 
@@ -82,6 +85,7 @@ static RECORD(rec_devices, struct devices, "a claim that is served without a sch
 /* What a file asks for. */
 struct wanted {
 	struct devices devices;
+	char *name;      /* of the claim or template; "": it has none */
 	json_t *tree;    /* of these */
 	json_t *classes; /* name -> config, of the file's DeviceClasses that a request names */
 };
@@ -123,6 +127,7 @@ static int read_devices(const struct allocate_rules *rules, const struct doc *do
 			doc_name(doc), *object->kind ? ", not " : "", object->kind);
 	if (check_form(rules, doc, object->path, err) < 0)
 		return -1;
+	ret->name = xstrdup(text_at(json_object_get(doc_root(doc), "metadata"), "name"));
 	ret->tree = json_incref(json_object_get(is_template ? json_object_get(spec, "spec") : spec, "devices"));
 	if (!ret->tree)
 		return err_set(err, ERR_INVALID, "%s: %s: is required", doc_name(doc), path);
@@ -323,6 +328,28 @@ static json_t *config_of(const struct devices *wanted, const json_t *classes)
 	return list;
 }
 
+static char *lasting_name(const struct allocate_owner *owner, const char *in_file)
+{
+	cleanup_free char *stem = dns_label_of(in_file, MAX_STEM);
+	char *name;
+
+	if (!stem || !str_has_prefix(owner->pod_name, DEFAULT_COMMAND_PREFIX)) {
+		free(stem);
+		stem = dns_label_of(owner->pod_name, MAX_STEM);
+	}
+	name = xstrdup(stem);
+	for (unsigned n = 2; strlist_has(owner->names_in_use, name); n++) {
+		free(name);
+		name = xasprintf("%s-%u", stem, n);
+	}
+	return name;
+}
+
+const char *claim_allocated_name(const json_t *claim)
+{
+	return text_at(json_object_get(json_object_get(claim, "metadata"), "annotations"), CLAIM_POD_CLAIM_NAME);
+}
+
 int claim_allocate(const struct allocate_rules *rules, const struct allocate_owner *owner,
 	const struct run_claim *file, json_t **ret, struct strlist *chosen, struct err *err)
 {
@@ -333,9 +360,12 @@ int claim_allocate(const struct allocate_rules *rules, const struct allocate_own
 	if (r == 0 && choose_all(&choice, &wanted.devices, err) < 0)
 		r = err_wrap(err, "%s", file->file);
 	if (r == 0) {
-		*ret = json_pack("{ss ss s{ss ss ss} s{sO} s{s{s{sO so}} s[{ss ss ss}]}}", "apiVersion",
+		cleanup_free char *name = lasting_name(owner, wanted.name);
+
+		*ret = json_pack("{ss ss s{ss ss ss s{ss}} s{sO} s{s{s{sO so}} s[{ss ss ss}]}}", "apiVersion",
 			"resource.k8s.io/v1", "kind", "ResourceClaim", "metadata", "namespace",
 			owner->namespace, "name", owner->claim_name, "uid", owner->claim_name,
+			"annotations", CLAIM_POD_CLAIM_NAME, name,
 			"spec", "devices", wanted.tree, "status", "allocation", "devices", "results", choice.results, "config",
 			config_of(&wanted.devices, wanted.classes), "reservedFor", "resource", "pods", "name",
 			owner->pod_name, "uid", owner->pod_uid);
@@ -344,6 +374,7 @@ int claim_allocate(const struct allocate_rules *rules, const struct allocate_own
 	json_decref(choice.results);
 	strlist_fini(&choice.devices);
 	rec_fini(&rec_devices, &wanted.devices);
+	free(wanted.name);
 	json_decref(wanted.tree);
 	json_decref(wanted.classes);
 	return r;

@@ -23,8 +23,13 @@ struct allocate_rules {
 struct allocate_owner {
 	const char *namespace, *pod_name, *pod_uid;
 	const char *claim_name; /* also its UID */
+	const struct strlist *names_in_use; /* by the claims of other commands */
 };
 
-/* *ret: the ResourceClaim as a scheduler leaves it, the caller's. Adds its devices to chosen. */
+/* *ret: the ResourceClaim as a scheduler leaves it, the caller's. Adds its devices to chosen.
+ * Its name for the pod is what outlasts the command: the name that the user gave the command, or else
+ * that in the file. If another command has that name, it is followed by -2, -3 and so on. */
 int claim_allocate(const struct allocate_rules *rules, const struct allocate_owner *owner,
 	const struct run_claim *file, json_t **ret, struct strlist *chosen, struct err *err);
+/* That name, borrowed from the claim. */
+const char *claim_allocated_name(const json_t *claim);

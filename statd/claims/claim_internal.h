@@ -18,6 +18,8 @@
 
 /* set by the claim controller on claims that it creates from a template */
 #define CLAIM_POD_CLAIM_NAME "resource.kubernetes.io/pod-claim-name"
+/* set by the scheduler on the claim that it creates for the extended resources of a pod */
+#define CLAIM_EXTENDED "resource.kubernetes.io/extended-resource-claim"
 
 extern const struct rec_desc rec_claim_result, rec_claim_config;
 

@@ -13,6 +13,7 @@
 
 static const struct json_mask_member annotations_members[] = {
 	{"resource.kubernetes.io/pod-claim-name", NULL},
+	{"resource.kubernetes.io/extended-resource-claim", NULL},
 };
 MASK(annotations_mask, annotations_members);
 

@@ -16,6 +16,7 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_capacity.h"
 #include "statd/claims/claim_fit.h"
+#include "statd/claims/claim_identity.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/claims/claim_limits.h"
 #include "statd/tables/overlap.h"
@@ -424,6 +425,8 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 		plan_fit(pool, item, &candidate, err) != 0)
 		return -1;
 	limits_bind_port(pool, namespace, &candidate, &item->config);
+	if (plan_settle_identity(m->plan, m->rules, m->tables, item, err) < 0)
+		return -1;
 	return plan_check_size(item, device, err);
 }
 
@@ -486,11 +489,13 @@ static int make(struct making *m, struct err *err)
 /* Reduces a plan that could not be made to its stale allocations. */
 static void keep_stale(struct plan *plan)
 {
+	const bool lacks_cluster_id = plan->lacks_cluster_id;
 	struct strlist stale = plan->stale;
 
 	plan->stale = (struct strlist){0};
 	plan_fini(plan);
 	plan->stale = stale;
+	plan->lacks_cluster_id = lacks_cluster_id;
 }
 
 int plan_make(const struct tables *tables, const struct plan_rules *rules,

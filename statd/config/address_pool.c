@@ -28,17 +28,87 @@ char *address_range_next(const struct address_range *r, const struct ip_set *in_
 
 struct ip_set address_pool_set(const struct address_pool *pool)
 {
+	cleanup_ip_set struct ip_set reserved = {0};
 	struct ip_set all = {0};
 
 	for (size_t i = 0; i < pool->ranges.n; i++) {
 		cleanup_ip_set struct ip_set range = address_range_set(&pool->ranges.v[i]);
 
-		ip_set_add(&all, &range);
+		ip_set_add(pool->ranges.v[i].stateful_set ? &reserved : &all, &range);
 	}
+	ip_set_remove(&all, &reserved);
 	return all;
 }
 
+/* --- StatefulSets ------------------------------------------------------------------------- */
+
+void address_pools_add_reserved(const struct address_pool_list *pools, struct ip_set *to)
+{
+	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools)
+		LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+			cleanup_ip_set struct ip_set set = {0};
+
+			if (!range->stateful_set)
+				continue;
+			set = address_range_set(range);
+			ip_set_add(to, &set);
+		}
+}
+
+/* "db-01" is another pod than "db-1", and must not get its address. */
+bool pod_name_ordinal(const char *name, int64_t *ret)
+{
+	const char *dash = name ? strrchr(name, '-') : NULL;
+
+	return dash && isdigit((unsigned char)dash[1]) && (dash[1] != '0' || !dash[2]) &&
+	       parse_i64(dash + 1, 0, INT32_MAX, ret) == 0;
+}
+
+static const struct address_range *find_reserved(const struct address_pool *pool, const char *stateful_set, bool v6)
+{
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		if (str_equal(range->stateful_set, stateful_set) && is_ipv6(range->subnet) == v6)
+			return range;
+	return NULL;
+}
+
+const struct address_range *address_pool_range_of_pod(
+	const struct address_pool *pool, const char *namespace, const char *pod_name, bool v6)
+{
+	cleanup_free char *stateful_set = NULL;
+	int64_t ordinal;
+
+	if (!namespace || !pod_name_ordinal(pod_name, &ordinal))
+		return NULL;
+	stateful_set = xasprintf("%s/%.*s", namespace, (int)(strrchr(pod_name, '-') - pod_name), pod_name);
+	return find_reserved(pool, stateful_set, v6);
+}
+
+char *address_range_at(const struct address_range *r, uint64_t n)
+{
+	cleanup_ip_set struct ip_set rest = address_range_set(r);
+	struct ip_set before = ip_set_take(&rest, n, SIZE_MAX);
+	char text[IP_TEXT_SIZE];
+
+	ip_set_fini(&before);
+	return rest.n ? xasprintf("%s%s", ip_format(rest.v[0].first, text), strchr(r->subnet, '/')) : NULL;
+}
+
+static int check_one_range_each(const struct address_pool *pool, struct err *err)
+{
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		if (range->stateful_set && find_reserved(pool, range->stateful_set, is_ipv6(range->subnet)) != range)
+			return err_set(err, ERR_INVALID,
+				"ranges[%zu].statefulSet: %s has a range of this family already: join them",
+				(size_t)(range - pool->ranges.v), range->stateful_set);
+	return 0;
+}
+
 /* --- records ------------------------------------------------------------------------------ */
+
+static RECORD(rec_pool_dhcp, struct pool_dhcp, "dhcp", NULL, "how DHCP servers are asked",
+	REC_BOOL(struct pool_dhcp, send_host_name, "sendHostName", REC_OPTIONAL,
+		"send the pod's name as its host name, and keep the lease of a StatefulSet's pod with a fixed MAC address for its successor"));
 
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name,
@@ -47,7 +117,7 @@ static const struct rec_field pool_fields[] = {
 		"parts of subnets. A pod gets one address of each family, from the first range with a free one"),
 	REC_PACKED(struct address_pool, ipam, "ipam", REC_OPTIONAL,
 		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),
-	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct empty, &rec_empty,
+	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct pool_dhcp, &rec_pool_dhcp,
 		"instead of ranges: {}, for a DHCP server in the device's network. The node must run ipam-dhcp"),
 	REC_RECS(struct address_pool, routes, "routes", REC_CLEARS, MAX_LINK_ROUTES, struct route_option,
 		&rec_route_option, "routes for pods whose claims ask for no routes"),
@@ -106,7 +176,7 @@ static int check_pool(const void *rec, struct err *err)
 		return err_set(err, ERR_INVALID, "conflictDetection: is for a pool with ranges or ipam, since a DHCP server checks its addresses itself: remove it");
 	if (pool->reconciler_disabled.set && !pool->ipam)
 		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
-	return pool->ipam ? check_plugin(pool, err) : 0;
+	return pool->ipam ? check_plugin(pool, err) : check_one_range_each(pool, err);
 }
 REC_DESC(rec_address_pool, struct address_pool, "an address pool", pool_fields, check_pool, "IP addresses for pods");
 

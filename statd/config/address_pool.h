@@ -9,12 +9,16 @@
 #include "common/parameters/link_options.h"
 #include "common/record/rec.h"
 
+struct pool_dhcp {
+	struct rec_bool send_host_name;
+};
+
 struct address_pool {
 	char *name;
 	/* one of these */
 	struct REC_LIST(struct address_range) ranges;
 	struct packed *ipam; /* the "ipam" of a network configuration of CNI */
-	struct empty *dhcp;  /* a server in the device's network */
+	struct pool_dhcp *dhcp; /* a server in the device's network */
 	struct REC_LIST(struct route_option) routes; /* of pods whose claims ask for no routes */
 	struct rec_bool conflict_detection; /* unset: for ranges in a subnet of the node */
 	/* of ranges, for operatord and from it */
@@ -41,8 +45,18 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err);
 /* The name of its plugin, the caller's; NULL: it has none. */
 char *address_pool_plugin(const struct address_pool *pool);
 
-/* The addresses of all its ranges. */
+/* The addresses of all its ranges that are for any pod. */
 struct ip_set address_pool_set(const struct address_pool *pool);
+/* Adds the addresses of the ranges of StatefulSets. */
+void address_pools_add_reserved(const struct address_pool_list *pools, struct ip_set *to);
+
+/* Whether the name ends as that of a StatefulSet's pod does, like "db-0". name may be NULL. */
+bool pod_name_ordinal(const char *name, int64_t *ret);
+/* The range of this family that is reserved for the pod's StatefulSet; NULL: none. The names may be NULL. */
+const struct address_range *address_pool_range_of_pod(
+	const struct address_pool *pool, const char *namespace, const char *pod_name, bool v6);
+/* Address n of a range, from 0, with the length of its subnet. The caller frees it. NULL: it has fewer. */
+char *address_range_at(const struct address_range *r, uint64_t n);
 
 /* A free address with the length of its subnet, the caller's to free: the first behind `last`, which was given last,
  * so that an address is given again as late as possible. in_use: addresses of any subnets. last may be NULL. NULL: all

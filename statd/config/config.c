@@ -87,6 +87,8 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 		"IP addresses for pods. A claim names a pool in interface.addressPool, and gets an address of each of its families"),
 	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
 		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
+	REC_STR(struct node_config_spec, cluster_id, "clusterID", REC_OPTIONAL, 0, check_dns_subdomain,
+		"name from which interface.stableMAC derives addresses; default: the UID of the cluster's system namespace, or on a host its name"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
 		&rec_device_taints,
 		"effects of the taints of devices with faults: None for no taint, NoSchedule for no further claims, NoExecute to evict pods too"));
@@ -297,6 +299,33 @@ static int check_address_pool_names(
 	return refuse_repeated(src, &m, "duplicated address pool name", NULL, err);
 }
 
+/* The pods of each StatefulSet take their addresses without looking at other nodes. */
+static int check_reserved_ranges(const struct source *src, const struct address_pool_list *pools, struct err *err)
+{
+	cleanup_ip_set struct ip_set seen = {0};
+
+	for (size_t i = 0; i < pools->pools.n; i++)
+		for (size_t k = 0; k < pools->pools.v[i].ranges.n; k++) {
+			const struct address_range *range = &pools->pools.v[i].ranges.v[k];
+			cleanup_ip_set struct ip_set own = {0}, both = {0};
+			cleanup_free char *path = NULL;
+			char span[IP_SPAN_TEXT_SIZE];
+
+			if (!range->stateful_set)
+				continue;
+			own = address_range_set(range);
+			both = ip_set_common(&own, &seen);
+			ip_set_add(&seen, &own);
+			if (both.n == 0)
+				continue;
+			path = xasprintf("spec.addressPools[%zu].ranges[%zu]", i, k);
+			return refuse(src, path, err,
+				"overlaps with an earlier range of a StatefulSet at %s: give each its own rangeStart and rangeEnd",
+				ip_span_format(&both.v[0], span));
+		}
+	return 0;
+}
+
 static void mention_texts(
 	struct mentions *m, const struct strlist *texts, size_t owner, const char *field)
 {
@@ -503,6 +532,8 @@ static int decode_and_check(const struct source *src, const char *node_name,
 		r |= check_pool_overlaps(src, &ret->spec.pools, err);
 	if (r == 0 || collects(src))
 		r |= check_address_pool_names(src, &ret->spec.address_pools, err);
+	if (r == 0 || collects(src))
+		r |= check_reserved_ranges(src, &ret->spec.address_pools, err);
 	for (size_t i = 0; i < ret->spec.pools.pools.n && (r == 0 || collects(src)); i++)
 		r |= check_limit_pools(src, &ret->spec, i, err);
 	doubt_sections(src, &ret->doubts);

@@ -36,6 +36,7 @@ struct node_config_spec {
 	struct pool_list pools;
 	struct address_pool_list address_pools;
 	struct strlist cluster_subnets;
+	char *cluster_id; /* NULL: see cluster/cluster_id.h */
 	struct device_taints *taints;
 };
 /* Its table, with a section for each manager. */

@@ -8,8 +8,14 @@
 #include "statd/goals/addresses.h"
 
 #include <string.h>
+#include <strings.h>
 
+#include "common/record/check.h"
 #include "statd/goals/rows.h"
+
+#define MAX_HOST_NAME      63
+/* The name of a Deployment's or Job's pod ends with five random characters, which may be digits. */
+#define MAX_LIKELY_ORDINAL 9999
 
 /* The ID of a share is unique. */
 char *row_address_id(const struct alloc_row *row)
@@ -28,7 +34,7 @@ static bool has_source(const struct alloc_row *row)
 
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row)
 {
-	static struct empty server;
+	static struct pool_dhcp server;
 	static const struct address_pool dhcp = {.dhcp = &server};
 	const char *name = config_interface(row->config)->address_pool;
 
@@ -42,6 +48,59 @@ char *row_address_source(const struct alloc_row *row)
 	const char *name = config_interface(row->config)->address_pool;
 
 	return name ? xasprintf("address pool %s", name) : xstrdup("addressing DHCP");
+}
+
+char *row_host_name(const struct statd *s, const struct alloc_row *row)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+	const char *name = row_is_of_command(s, row) ? row->pod_claim_name : row->pod_name;
+
+	if (!pool || !pool->dhcp || !pool->dhcp->send_host_name.v || !name)
+		return NULL;
+	return dns_label_of(name, MAX_HOST_NAME);
+}
+
+/* A server may give a released address to any client, and after a forced deletion the release would
+ * end the lease of the next pod. But a lease for each pod of a Deployment or Job would soon fill
+ * the server's range, so it is kept only for names that return. */
+bool row_keeps_lease(const struct statd *s, const struct alloc_row *row)
+{
+	cleanup_free char *host_name = row_host_name(s, row);
+	const char *mac = config_mac(row->config);
+	int64_t ordinal;
+
+	if (!host_name || !mac || !row->config->learnt || !row->config->learnt->client_mac ||
+		strcasecmp(mac, row->config->learnt->client_mac) != 0)
+		return false;
+	return row_is_of_command(s, row) ||
+	       (pod_name_ordinal(row->pod_name, &ordinal) && ordinal <= MAX_LIKELY_ORDINAL);
+}
+
+bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+
+	return pool &&
+	       (address_pool_range_of_pod(pool, row->claim_namespace, row->pod_name, false) ||
+		       address_pool_range_of_pod(
+			       pool, row->claim_namespace, row->pod_name, true));
+}
+
+void row_remember_addresses(struct statd *s, const struct alloc_row *row)
+{
+	const struct interface_options *options = config_interface(row->config);
+	const struct address_pool *pool = row_address_pool(s, row);
+	const struct address_owner owner = {
+		.namespace = row->claim_namespace,
+		.pod_name = row_is_of_command(s, row) ? "" : row->pod_name,
+		.pod_uid = row->pod_uid,
+		.claim_name = row->claim_name,
+		.pod_claim_name = row->pod_claim_name,
+		.request = row->request,
+	};
+
+	for (size_t i = 0; pool && pool->ranges.n > 0 && i < options->addresses.n; i++)
+		freed_add(&s->address_turns.freed, &owner, options->addresses.v[i].address);
 }
 
 void addresses_keep(struct statd *s)

@@ -12,6 +12,14 @@ char *row_address_id(const struct alloc_row *row);
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row);
 /* The same for messages. The caller frees it. */
 char *row_address_source(const struct alloc_row *row);
+/* The name that DHCP servers are told, which the caller frees; NULL: none. */
+char *row_host_name(const struct statd *s, const struct alloc_row *row);
+/* Whether its lease is not released, because the same client is expected back. */
+bool row_keeps_lease(const struct statd *s, const struct alloc_row *row);
+/* Whether the row has an address of a StatefulSet's range. */
+bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row);
+/* Remembers the addresses that a row had from ranges, when it is deleted. */
+void row_remember_addresses(struct statd *s, const struct alloc_row *row);
 
 /* Has the addresses of devices without a row given back. */
 void addresses_keep(struct statd *s);

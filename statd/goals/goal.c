@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "common/base/log.h"
+#include "statd/goals/addresses.h"
 
 static void on_retry(struct retry *retry)
 {
@@ -80,7 +81,8 @@ struct allocation *goal_add(struct goal *g, const char *key, enum aim aim)
 	if (aim == AIM_FREE)
 		a->due = DUE(STEP_FREE);
 	/* a held device lacks its VLAN, so no server would hear of the release */
-	if (aim == AIM_FREE && row->leased && row->state.v != STATE_HELD)
+	if (aim == AIM_FREE && row->leased && row->state.v != STATE_HELD &&
+		!row_keeps_lease(g->s, row))
 		a->due |= DUE(STEP_VISIT);
 	return a;
 }

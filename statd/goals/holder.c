@@ -33,6 +33,20 @@ static void consider(struct search *search, const struct alloc_row *row)
 	strlist_add(search->keys, row_key(row, &key));
 }
 
+/* An earlier pod of the same name has the same stable MAC address, and that of its ordinal. */
+static void consider_namesakes(struct search *search, const struct claim *claim)
+{
+	const struct claim_consumer *pod = claim->status->reserved_for.v;
+
+	TABLE_FOR_EACH (at, search->s->tables.allocations) {
+		const struct alloc_row *row = alloc_row_of(at);
+
+		if (str_equal(row->pod_name, pod->name) && !str_equal(row->pod_uid, pod->uid) &&
+			str_equal(row->claim_namespace, claim->metadata->namespace))
+			consider(search, row);
+	}
+}
+
 void holders_find(const struct statd *s, const struct claim *claim, struct strlist *ret)
 {
 	struct search search = {.s = s, .keys = ret};
@@ -48,6 +62,8 @@ void holders_find(const struct statd *s, const struct claim *claim, struct strli
 		if (known)
 			consider(&search, overlap_find(&s->tables, known->device));
 	}
+	if (claim->status && claim->status->reserved_for.n > 0)
+		consider_namesakes(&search, claim);
 	strlist_fini(&search.claims);
 }
 

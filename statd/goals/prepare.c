@@ -27,6 +27,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_ports.h"
+#include "statd/cluster/cluster_id.h"
 #include "statd/goals/goal.h"
 #include "statd/goals/holder.h"
 #include "statd/goals/monitor.h"
@@ -118,6 +119,13 @@ static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 	goal_resume(&p->goal);
 }
 
+static void on_cluster_id_read(void *ctx, const struct err *err)
+{
+	if (err)
+		goal_fail(ctx, err);
+	goal_resume(ctx);
+}
+
 static bool is_replaced(const struct prepare *p)
 {
 	return goal_claim(&p->goal)->request != &p->goal;
@@ -149,6 +157,8 @@ static int make_plan(struct prepare *p, struct err *err)
 		.pools = &s->config.spec.pools,
 		.node_name = s->config.node_name,
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
+		.cluster_id = cluster_id(&s->cluster),
+		.is_command = rpc_call_is_local(p->goal.call),
 	};
 	int rc;
 
@@ -205,6 +215,12 @@ static void choose(struct goal *g)
 		return;
 	}
 	try->is_planned = true;
+	if (try->plan.lacks_cluster_id) {
+		g->due |= DUE(STEP_CHOOSE);
+		goal_wait(g);
+		cluster_id_read(&g->s->cluster, on_cluster_id_read, g);
+		return;
+	}
 	if (rc == 0 && !try->pod && plan_names_ports(&try->plan)) {
 		g->due |= DUE(STEP_CHOOSE);
 		goal_wait(g);

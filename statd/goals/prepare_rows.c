@@ -4,13 +4,20 @@
 #include <assert.h>
 #include <string.h>
 
+#include "statd/claims/claim_identity.h"
 #include "statd/goals/addresses.h"
 
 /* given: addresses that this call has given to other devices. */
-static int resolve_item(struct statd *s, const char *claim_uid, struct plan_item *item,
+static int resolve_item(const struct goal *g, const struct plan *plan, struct plan_item *item,
 	struct strlist *given, struct err *err)
 {
-	const struct address_use use = {.replaced = item->unfinished, .given = given};
+	struct statd *s = g->s;
+	const char *claim_uid = plan->claim->metadata->uid;
+	const struct address_use use = {
+		.owner = plan_address_owner(plan, item, rpc_call_is_local(g->call)),
+		.replaced = item->unfinished,
+		.given = given,
+	};
 	const struct device_row *row = device_row_get(&s->tables, item->result->device);
 	const char *holder = strmap_get(&s->broken_devices, item->result->device);
 
@@ -78,8 +85,7 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
 		if (!plan->items[i].reuse)
-			rc = resolve_item(
-				g->s, plan->claim->metadata->uid, &plan->items[i], &given, err);
+			rc = resolve_item(g, plan, &plan->items[i], &given, err);
 	strlist_fini(&given);
 	if (g->s->address_turns.wants.has_changed)
 		config_status_changed(&g->s->cluster.status);

@@ -31,6 +31,7 @@ struct run {
 	char *name, *uid;
 	struct strlist claims;  /* names, which are also their UIDs */
 	struct strlist devices; /* that were chosen */
+	struct strlist names;   /* claim_allocated_name() of its claims */
 	struct run_result result;
 	int netns_fd;
 	size_t at; /* claim that is being prepared or unprepared */
@@ -78,6 +79,7 @@ static void run_free(struct run *run)
 	(void)retry_cancel(&run->s->goals.retries, &run->retry);
 	rec_fini(api_method_info(API_RUN_START)->result, &run->result);
 	strlist_fini(&run->claims);
+	strlist_fini(&run->names);
 	strlist_fini(&run->devices);
 	close_fd(&run->netns_fd);
 	free(run->name);
@@ -328,6 +330,13 @@ static void collect_chosen(const struct statd *s, struct strlist *ret)
 	}
 }
 
+static void collect_other_names(const struct run *run, struct strlist *ret)
+{
+	for (const struct run *other = run->s->runs; other; other = other->next)
+		if (other != run)
+			strlist_add_all(ret, &other->names);
+}
+
 /* Devices of claims whose records cannot be read. */
 static void collect_broken(const struct statd *s, struct strlist *ret)
 {
@@ -340,7 +349,7 @@ static void collect_broken(const struct statd *s, struct strlist *ret)
 static int allocate(struct run *run, const struct run_start *request, struct err *err)
 {
 	struct statd *s = run->s;
-	cleanup_strlist struct strlist taken = {0};
+	cleanup_strlist struct strlist taken = {0}, names = {0};
 	const struct allocate_rules rules = {
 		.driver_name = s->config.spec.driver_name,
 		.node_name = s->config.node_name,
@@ -352,9 +361,11 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 
 	collect_chosen(s, &taken);
 	collect_broken(s, &taken);
+	collect_other_names(run, &names);
 	for (size_t i = 0; r == 0 && i < request->claims.n; i++) {
 		cleanup_free char *name = xasprintf("%s-%zu", run->uid, i);
-		const struct allocate_owner owner = {RUN_NAMESPACE, run->name, run->uid, name};
+		const struct allocate_owner owner = {
+			RUN_NAMESPACE, run->name, run->uid, name, &names};
 		json_t *claim;
 
 		strlist_add_once(&run->claims, name);
@@ -364,6 +375,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 			&rules, &owner, &request->claims.v[i], &claim, &run->devices, err);
 		if (r < 0)
 			break;
+		strlist_add_once(&run->names, claim_allocated_name(claim));
 		r = s->store->ops->add_claim(s->store, claim, err);
 		json_decref(claim);
 		strlist_add_all(&taken, &run->devices);
@@ -468,6 +480,8 @@ void run_adopt(struct statd *s)
 		}
 		run->is_running |= row_is_in_a_sandbox(row);
 		strlist_add_once(&run->claims, row->claim_uid);
+		if (row->pod_claim_name)
+			strlist_add_once(&run->names, row->pod_claim_name);
 		retry_in(&s->goals.retries, &run->retry, RETURN_MS);
 	}
 	/* chosen, but not prepared: netclaim-run asks again */

@@ -67,6 +67,8 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 		a->search.asked &= ~(1u << i);
 		return 0;
 	}
+	if (address_wait_if_ordinal(g, a, i, why) < 0)
+		return -1;
 	taken_set_answer(&g->s->address_turns.taken, address_at(g, a, i), mac);
 	report_skipped(g, a, i, why);
 	if (a->search.n_skipped < MAX_SKIPPED)

@@ -162,6 +162,22 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	probe_begin(g, a);
 }
 
+/* The earlier pod of a StatefulSet may still have this MAC address, and would neither see the
+ * question nor send its answer. So a child asks with another one; a function may be unable to. */
+static char *mac_for_asking(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	char *mac;
+
+	if (!(a->due & DUE(STEP_ASK_ALONE)) || !config_mac(row->config) ||
+		manager_type_parse(row->manager)->kinds != KIND_CHILD ||
+		!row_has_ordinal_address(g->s, row))
+		return NULL;
+	mac = xstrdup(config_mac(row->config));
+	mac[1] = mac[1] == '2' ? '6' : '2'; /* locally administered, unicast */
+	return mac;
+}
+
 void step_visit_attach(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -169,10 +185,13 @@ void step_visit_attach(struct goal *g, struct allocation *a)
 	const struct device_attach request = {.allocation = &alloc,
 		.if_name = row->pod_if_name,
 		.sandbox_id = row->sandbox_id};
+	cleanup_free char *mac = mac_for_asking(g, a);
 	struct bare_config bare;
 	int fds[2];
 
 	alloc.config = config_without_addresses(row->config, &bare);
+	if (mac)
+		bare.interface.mac = mac;
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_attached);
 }
@@ -214,7 +233,7 @@ static void take_lease(
 	/* also of a lease that is refused, so that the undo gives it back */
 	row.leased = xstrdup(result->addresses.v[0]);
 	config_learnt(row.config)->lease = xstrdup(row.leased);
-	row.config->learnt->client_mac = xstrdup_opt(result->client_mac);
+	str_replace(&row.config->learnt->client_mac, result->client_mac);
 	(void)allocation_put(g, a, &row);
 }
 
@@ -245,12 +264,13 @@ static struct rec_int iaid_of(const struct alloc_row *row)
 static void ask(struct goal *g, const struct allocation *a, enum api_method method)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *id = row_address_id(row);
+	cleanup_free char *id = row_address_id(row), *host_name = row_host_name(g->s, row);
 	const struct address_leased request = {
 		.id = id,
 		.address = row->leased,
 		.iaid = iaid_of(row),
 		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.host_name = host_name,
 	};
 
 	goal_call(g, PEER_IPAM_DHCP, method, &request, &g->sockets.packet_fd, on_asked);
@@ -260,9 +280,14 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 void step_lease(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *id = row_address_id(row);
+	cleanup_free char *id = row_address_id(row), *host_name = row_host_name(g->s, row);
 	struct address_device request = {
-		.id = id, .iaid = iaid_of(row), .broadcast = row->prepared->shares_mac};
+		.id = id,
+		.iaid = iaid_of(row),
+		.broadcast = row->prepared->shares_mac,
+		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.host_name = host_name,
+	};
 	cleanup_ip_set struct ip_set of_node = {0};
 
 	row_rival_addresses(g->s, row, &request.taken);

@@ -218,6 +218,7 @@ void step_delete(struct goal *g, struct allocation *first)
 	FOR_EACH_ALLOCATION (a, g) {
 		if (a->aim != AIM_FREE)
 			continue;
+		row_remember_addresses(s, allocation_row(g, a));
 		allocation_take(g, a, &rows[n++]);
 		(void)table_delete(s->tables.allocations, a->key);
 		a->aim = AIM_NONE;

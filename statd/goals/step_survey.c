@@ -4,6 +4,7 @@
  *
  *	an address     that the node has or uses as a next hop
  *	of a range     is replaced
+ *	of an ordinal  fails this try: the pod waits for it
  *	of a plugin    fails this try: the plugin is asked again
  *	of the claim   is refused if the node has it in the device's network, and else reported
  *
@@ -13,6 +14,7 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "common/record/check.h"
 #include "statd/goals/address_rivals.h"
 #include "statd/goals/addresses.h"
 
@@ -57,7 +59,8 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	int rc;
 
 	allocation_take(g, a, &row);
-	rc = claim_replace_address(pool, &s->tables, &s->address_turns, &swap, row.config, err);
+	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
+		&swap, row.config, err);
 	(void)allocation_put(g, a, &row);
 	/* the operator enlarges a part whose addresses are taken */
 	if (rc < 0 && s->cluster.object.is_operators && !pool->node_local.v)
@@ -66,11 +69,29 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	return rc;
 }
 
+int address_wait_if_ordinal(struct goal *g, struct allocation *a, size_t i, const char *why)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+	struct err err;
+
+	if (!pool || !address_pool_range_of_pod(pool, row->claim_namespace, row->pod_name,
+			     is_ipv6(address_at(g, a, i))))
+		return 0;
+	(void)err_set(&err, ERR_BUSY,
+		"address pool %s: pod %s waits for its address %s, because %s", pool->name,
+		row->pod_name, address_at(g, a, i), why);
+	goal_fail(g, &err);
+	return -1;
+}
+
 int address_skip(struct goal *g, struct allocation *a, size_t i, const char *why)
 {
 	const struct address_pool *pool = row_address_pool(g->s, allocation_row(g, a));
 	struct err err;
 
+	if (address_wait_if_ordinal(g, a, i, why) < 0)
+		return -1;
 	if (pool && pool->ranges.n > 0) {
 		if (replace(g, a, pool, i, &err) == 0)
 			return 0;

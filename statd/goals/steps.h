@@ -62,7 +62,9 @@ void address_check_failed(struct goal *g, const struct allocation *a, const stru
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
 /* For an address of a pool that is taken; why: "the node has it". Replaces it, or fails the goal and returns -1. */
 int address_skip(struct goal *g, struct allocation *a, size_t i, const char *why);
-/* The same for a static address, which stays. */
+/* If the address is that of the pod's ordinal, which has no replacement, fails the goal and returns -1. */
+int address_wait_if_ordinal(struct goal *g, struct allocation *a, size_t i, const char *why);
+/* For a static address that is taken, which stays. */
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
 
 /* step_ask.c: addresses that other hosts have */

@@ -111,6 +111,8 @@ def test_values():
                        "extraArgs.statd={--log-level=debug},extraArgs.netnsd={--log-level=warn}",
                        "--set-json", 'resources.netnsd={"limits":{"memory":"99Mi"}}', "--set-json", "tolerations=[]",
                        "--set-json", 'nodeSelector={"network":"fast"}')
+    [of_cluster_id] = [rule for rule in objects["ClusterRole", "netclaim"]["rules"] if rule["resources"] == ["namespaces"]]
+    assert of_cluster_id.pop("resourceNames") == ["kube-system"]
     text = json.dumps([found for key, found in objects.items() if key[0] != "CustomResourceDefinition"])
     assert DRIVER not in text and "kube-system" not in text and "/var/lib/kubelet" not in text
     assert ("Namespace", "devices") in objects and ("ValidatingAdmissionPolicy", "netclaim-one-pod") in objects

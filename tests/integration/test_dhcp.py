@@ -244,3 +244,17 @@ def test_namespace_ends_with_its_link(statd, server, pod):
 
 def fds(pid):
     return pathlib.Path(f"/proc/{pid}/fd").iterdir()
+
+
+def test_link_that_shares_its_address_is_known_by_another(statd, shared, pod):
+    """As statd asks for an ipvlan interface with stableMAC. The server reserves an address for each of the two."""
+    stable = "06:00:00:00:00:07"
+    shared.start(f"--dhcp-host={OWN_MAC},{OWN}", f"--dhcp-host={stable},10.8.0.7")
+    got = statd.call("address.lease", pod, broadcast=True, ofNode=[OWN], clientMAC=stable)
+    assert (got["addresses"], got["clientMAC"]) == (["10.8.0.7/24"], stable)
+    statd.restart()
+    statd.call("address.renew", pod, **stored(got))
+    wait_for(lambda: shared.count("DHCPACK") == 2, what="the confirmation")
+    statd.call("address.release", pod, **stored(got))
+    wait_for(lambda: shared.given() == {}, what="the release")
+    assert OWN_MAC not in shared.log() and statd.lost.empty()

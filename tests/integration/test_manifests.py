@@ -182,6 +182,7 @@ def test_rights():
         ("resource.k8s.io", "resourceslices"): {"list", "watch", "create", "update", "delete"},
         ("networking.k8s.io", "servicecidrs"): {"list"},
         ("", "nodes"): {"get"},
+        ("", "namespaces", "kube-system"): {"get"},
         ("", "pods"): {"list"},
         ("events.k8s.io", "events"): {"create"},
     }

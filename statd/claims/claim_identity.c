@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An ipvlan interface cannot have a MAC address of its own. It has the derived one only in its DHCP
+ * messages, as learnt.clientMAC.
+ */
+#include "statd/claims/claim_identity.h"
+
+#include "common/base/siphash.h"
+#include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_internal.h"
+
+#define MAC_MULTICAST 0x01u
+#define MAC_LOCAL     0x02u
+
+/* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
+char *device_identity_mac(const struct device_identity *identity)
+{
+	static const uint8_t key[SIPHASH_KEY_SIZE] = {0};
+	cleanup_free char *position = xasprintf("%zu", identity->position);
+	const char *const parts[] = {identity->cluster_id, identity->namespace,
+		identity->pod_name, identity->pod_claim_name, identity->claim_name,
+		identity->pool, position};
+	cleanup_buf struct buf text = BUF_INIT;
+	uint64_t hash;
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
+		buf_put(&text, parts[i], strlen(parts[i]) + 1);
+	hash = siphash24(key, text.data, text.len);
+	return xasprintf("%02x:%02x:%02x:%02x:%02x:%02x",
+		((uint8_t)hash & ~MAC_MULTICAST) | MAC_LOCAL, (uint8_t)(hash >> 8),
+		(uint8_t)(hash >> 16), (uint8_t)(hash >> 24), (uint8_t)(hash >> 32),
+		(uint8_t)(hash >> 40));
+}
+
+static const struct plan_item *first_member(
+	const struct plan *plan, const struct plan_item *item)
+{
+	for (const struct plan_item *other = plan->items; other < item; other++)
+		if (bond_is_same(&other->config, &item->config))
+			return other;
+	return item;
+}
+
+/* The claims of a command may have one name. They are prepared in order, and count as one claim. */
+static size_t position_of(
+	const struct plan *plan, const struct tables *tables, const struct plan_item *item)
+{
+	const struct table_row *at =
+		table_index_first(tables->allocations, ALLOC_BY_POD, plan->pod_uid);
+	const char *name = claim_pod_claim_name(plan->claim);
+	size_t n = 0;
+
+	for (const struct plan_item *other = plan->items; other < item; other++)
+		n += str_equal(other->reuse ? other->reuse->logical_pool : other->logical_pool,
+			item->logical_pool);
+	for (; at && name; at = table_index_next(at, ALLOC_BY_POD)) {
+		const struct alloc_row *row = alloc_row_of(at);
+
+		n += strcmp(row->claim_uid, plan->claim->metadata->uid) != 0 &&
+		     str_equal(row->pod_claim_name, name) &&
+		     str_equal(row->logical_pool, item->logical_pool);
+	}
+	return n;
+}
+
+static char *derive_mac(const struct plan *plan, const struct plan_rules *rules,
+	const struct tables *tables, const struct plan_item *item)
+{
+	const struct claim_metadata *meta = plan->claim->metadata;
+	const char *pod_claim_name = text_at(meta->annotations, CLAIM_POD_CLAIM_NAME);
+	const bool is_generated =
+		*pod_claim_name || *text_at(meta->annotations, CLAIM_EXTENDED);
+
+	return device_identity_mac(&(const struct device_identity){
+		.cluster_id = rules->cluster_id,
+		.namespace = meta->namespace,
+		.pod_name = is_generated && !rules->is_command ? plan->pod_name : "",
+		.pod_claim_name = pod_claim_name,
+		.claim_name = is_generated ? "" : meta->name,
+		.pool = item->logical_pool,
+		.position = position_of(plan, tables, item),
+	});
+}
+
+/* After a forced deletion the earlier pod may still be ending. */
+static int check_mac_is_free(
+	const struct plan *plan, const struct tables *tables, const char *mac, struct err *err)
+{
+	TABLE_FOR_EACH (at, tables->allocations) {
+		const struct alloc_row *row = alloc_row_of(at);
+		const struct learnt *learnt = row->config ? row->config->learnt : NULL;
+
+		if ((str_equal(config_mac(row->config), mac) ||
+			    (learnt && str_equal(learnt->client_mac, mac))) &&
+			strcmp(row->claim_uid, plan->claim->metadata->uid) != 0)
+			return err_set(err, ERR_BUSY,
+				"parameters.interface.stableMAC: device %s still has the "
+				"address %s, for claim %s",
+				row->device_name, mac, row->claim_uid);
+	}
+	return 0;
+}
+
+int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
+	const struct tables *tables, struct plan_item *item, struct err *err)
+{
+	struct device_config *config = &item->config;
+	char *mac;
+
+	if (!config_interface(config)->stable_mac.v)
+		return 0;
+	if (!rules->cluster_id) {
+		plan->lacks_cluster_id = true;
+		return err_set(err, ERR_UNAVAILABLE,
+			"parameters.interface.stableMAC: the ID of the cluster is not known "
+			"yet");
+	}
+	mac = derive_mac(plan, rules, tables, first_member(plan, item));
+	config->interface->stable_mac = (struct rec_bool){0};
+	if (config_interface_type(config) == INTERFACE_IPVLAN ||
+		device_row_get(tables, item->result->device)->device->shares_mac.v)
+		config_learnt(config)->client_mac = mac;
+	else
+		config->interface->mac = mac;
+	return check_mac_is_free(plan, tables, mac, err);
+}
+
+struct address_owner plan_address_owner(
+	const struct plan *plan, const struct plan_item *item, bool is_command)
+{
+	return (struct address_owner){
+		.namespace = plan->claim->metadata->namespace,
+		.request = item->result->request,
+		.claim_name = plan->claim->metadata->name,
+		.pod_name = is_command ? "" : plan->pod_name,
+		.pod_claim_name = claim_pod_claim_name(plan->claim),
+		.pod_uid = plan->pod_uid,
+	};
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/cluster/cluster_id.h"
+
+struct id_reading {
+	struct cluster *cluster;
+	void (*done)(void *ctx, const struct err *err);
+	void *ctx;
+};
+
+const char *cluster_id(const struct cluster *c)
+{
+	if (c->config->spec.cluster_id)
+		return c->config->spec.cluster_id;
+	return c->options->claims_dir ? c->config->node_name : c->system_uid;
+}
+
+static void on_system_namespace(void *ctx, const struct kube_error *error, const json_t *object)
+{
+	const json_t *meta = json_object_get(object, "metadata");
+	const char *uid = json_string_value(json_object_get(meta, "uid"));
+	cleanup_free struct id_reading *r = ctx;
+	struct err err;
+
+	if (!error && uid) {
+		str_replace(&r->cluster->system_uid, uid);
+		r->done(r->ctx, NULL);
+		return;
+	}
+	(void)err_set(&err, ERR_UNAVAILABLE,
+		"parameters.interface.stableMAC: needs the UID of the namespace kube-system as "
+		"the ID of the cluster (%s, or set spec.clusterID): %s",
+		error && error->status == 403 ? "apply k8s/rbac.yaml again"
+					      : "wait for the API server",
+		error ? error->err.message : "it has none");
+	r->done(r->ctx, &err);
+}
+
+void cluster_id_read(
+	struct cluster *c, void (*done)(void *ctx, const struct err *err), void *ctx)
+{
+	static const struct json_mask_member uid = {"uid", NULL};
+	static const struct json_mask metadata = {.members = &uid, .n_members = 1};
+	static const struct json_mask_member member = {"metadata", &metadata};
+	static const struct json_mask mask = {.members = &member, .n_members = 1};
+	const struct kube_request request = {
+		.method = "GET", .path = "/api/v1/namespaces/kube-system", .mask = &mask};
+
+	(void)kube_start(
+		c->kube, &request, on_system_namespace, NEW(struct id_reading, c, done, ctx));
+}
