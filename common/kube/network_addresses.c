@@ -98,9 +98,11 @@ json_t *spec_with_address_pools(const json_t *spec)
 struct ip_set address_ranges_of_spec(const json_t *spec)
 {
 	json_auto_t *with_pools = spec_with_address_pools(spec);
+	cleanup_ip_set struct ip_set reserved = address_ranges_reserved(with_pools);
 	struct ip_set all = {0};
 
 	JSON_FOR_EACH (pool, json_object_get(with_pools, "addressPools"))
 		(void)address_ranges_of_pool(pool, &all);
+	ip_set_remove(&all, &reserved);
 	return all;
 }

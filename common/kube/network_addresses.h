@@ -18,5 +18,5 @@ json_t *network_address_pool(const json_t *network);
  * unique in the cluster names an address pool instead. It shares what is unchanged with spec. */
 json_t *spec_with_address_pools(const json_t *spec);
 
-/* The addresses of all such ranges of a spec, in either form. */
+/* The addresses of all such ranges of a spec, in either form, less those of StatefulSets. */
 struct ip_set address_ranges_of_spec(const json_t *spec);
