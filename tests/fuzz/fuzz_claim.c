@@ -136,7 +136,7 @@ static void set_up(const struct tables *tables, struct plan *plan)
 		item->prepared = xcalloc(1, sizeof(*item->prepared));
 		rec_copy(&rec_device, item->prepared,
 			device_row_get(tables, item->result->device)->device);
-		item->logical_pool = xstrdup("net");
+		str_replace(&item->logical_pool, "net");
 	}
 }
 
