@@ -16,7 +16,7 @@ import textwrap
 from collections.abc import Iterator
 from typing import Any
 
-import yaml  # type: ignore[import-untyped, unused-ignore]
+import yaml  # type: ignore
 
 Schema = dict[str, Any]
 

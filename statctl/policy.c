@@ -294,7 +294,7 @@ static char *format_entry(const struct writing *w, const struct limit *limit)
 	unsigned first, last;
 
 	buf_printf(&text, "%td;%s", limit - w->of->pool.limits.v, limit->vlans.v ? "" : "*");
-	for (size_t i = 0; i < limit->vlans.n; i++)
+	for (size_t i = 0; limit->vlans.v && i < limit->vlans.n; i++)
 		if (limit_parse_vlans(limit->vlans.v[i], &first, &last))
 			buf_printf(&text, "%s%u-%u", i ? " " : "", first, last);
 	buf_puts(&text, ";");

@@ -568,10 +568,198 @@ spec:
                   you change the default, change the driver's RBAC rules and admission policies too.
                 type: string
                 default: networkdriver.cilium.io
+              networks:
+                description: Networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an
+                  address pool.
+                type: array
+                items:
+                  type: object
+                  required:
+                  - name
+                  properties:
+                    addressPool:
+                      description: Addresses come from this entry of addressPools, or from this other network.
+                      type: string
+                    addressesPerNode:
+                      description: 'Addresses of each family for a node; unset: as many as it needs.'
+                      type: integer
+                    conflictDetection:
+                      description: 'Whether other hosts are asked for an address before a pod gets it; unset: if
+                        it is in a subnet of the node.'
+                      type: boolean
+                    count:
+                      description: Devices on a node, by default 64; with sriov the VFs of each adapter, by default
+                        those that it has, or 8.
+                      type: integer
+                      minimum: 1
+                      maximum: 4096
+                    dhcp:
+                      description: Addresses come from the network's DHCP server, which learns the pod's name.
+                      type: boolean
+                    gateway:
+                      description: Address of the router, for routes that name none.
+                      type: string
+                    hostAccess:
+                      description: The node reaches its macvlan pods by their addresses; default false.
+                      type: boolean
+                    ipam:
+                      description: 'Addresses come from an IPAM plugin of CNI: its type and settings.'
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    limits:
+                      description: What claims may do with the devices, as in a pool.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          addressPools:
+                            description: Pools that a device may use; none if only subnets is set.
+                            type: array
+                            items:
+                              type: string
+                          final:
+                            description: Parameters that a claim must omit, so that the value of its class or of
+                              the pool applies.
+                            type: array
+                            items:
+                              type: string
+                          namespaces:
+                            description: 'Namespaces that the entry is for; absent: those that no other entry names.'
+                            type: array
+                            items:
+                              type: string
+                          parameters:
+                            description: Parameters that a claim may set, like interface.mtu.
+                            type: array
+                            items:
+                              type: string
+                          subnets:
+                            description: Subnets that static addresses may be in; none if only addressPools is set.
+                            type: array
+                            items:
+                              type: string
+                          vlans:
+                            description: 'VLANs that a device may be in, like 100 or 200-299; 0: none.'
+                            type: array
+                            items:
+                              description: A VLAN or a range.
+                              x-kubernetes-int-or-string: true
+                    memlockLimit:
+                      description: 'RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi.'
+                      type: string
+                    mode:
+                      description: Mode of macvlan or ipvlan; default bridge or l2.
+                      type: string
+                    name:
+                      description: Unique name, also of its pool and its address pool.
+                      type: string
+                      maxLength: 40
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    nodeLocal:
+                      description: Each node has a network of its own, so all nodes get the same ranges.
+                      type: boolean
+                    parameters:
+                      description: Parameters as a claim has them, for the claims and classes that do not set them.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    parent:
+                      description: 'The node''s interface: a name, a pattern or a MAC address. Default for macvlan
+                        and ipvlan: that of the default route.'
+                      type: string
+                    range:
+                      description: 'First and last address for pods, such as 192.168.1.200-192.168.1.250; unset:
+                        the whole subnet.'
+                      type: string
+                    ranges:
+                      description: Further ranges, such as one of IPv6 or one for a StatefulSet.
+                      type: array
+                      items:
+                        type: object
+                        required:
+                        - subnet
+                        properties:
+                          gateway:
+                            description: Address of the router, which no pod gets.
+                            type: string
+                          rangeEnd:
+                            description: 'Last address for pods; unset: the subnet''s last.'
+                            type: string
+                          rangeStart:
+                            description: 'First address for pods; unset: the subnet''s first.'
+                            type: string
+                          statefulSet:
+                            description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
+                              and no other pod gets one.'
+                            type: string
+                          subnet:
+                            description: The subnet, such as 10.20.0.0/24.
+                            type: string
+                    reconcilerDisabled:
+                      description: 'Required for the plugin whereabouts: its reconciler does not run.'
+                      type: boolean
+                    resourceName:
+                      description: A resource like vendor.com/name, for the PCIDEVICE variables of containers.
+                      type: string
+                    routes:
+                      description: Routes for pods whose claims ask for no routes.
+                      type: array
+                      items:
+                        type: object
+                        required:
+                        - destination
+                        properties:
+                          advMSS:
+                            description: TCP segment size to announce.
+                            type: integer
+                          destination:
+                            description: Subnet, or "default", whose family is that of the gateway.
+                            type: string
+                          gateway:
+                            description: Next hop.
+                            type: string
+                          metric:
+                            description: The lowest one is used.
+                            type: integer
+                          mtu:
+                            description: Of the path.
+                            type: integer
+                          onLink:
+                            description: The gateway is on the link even if no subnet has it.
+                            type: boolean
+                          scope:
+                            description: 'Of IPv4, by its number: 0 global, 253 link, 254 host.'
+                            type: integer
+                          source:
+                            description: Preferred source address.
+                            type: string
+                          table:
+                            description: '0: the main table, or that of the interface''s VRF.'
+                            type: integer
+                    subnet:
+                      description: Subnet of the pods' addresses, such as 192.168.1.0/24.
+                      type: string
+                    type:
+                      description: 'What a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic
+                        a whole adapter.'
+                      type: string
+                      enum:
+                      - macvlan
+                      - ipvlan
+                      - sriov
+                      - nic
+                    vlan:
+                      description: 'VLAN of all its pods; unset: none.'
+                      type: integer
+                      minimum: 1
+                      maximum: 4094
+                x-kubernetes-list-type: map
+                x-kubernetes-list-map-keys:
+                - name
+                maxItems: 256
               pools:
-                description: The pools in which devices are offered. A device is in the first one, in alphabetical
-                  order, whose filter matches it, or else not offered. No name, interface or PCI address may be
-                  in two pools.
+                description: The pools in which devices are offered. A device is in the first one whose filter matches
+                  it, preferred ones first and then alphabetically, or else not offered. No name, interface or PCI
+                  address may be in two pools.
                 type: array
                 items:
                   type: object
@@ -732,6 +920,13 @@ spec:
                         - physicalFunctions
                         - infiniBandFunctions
                         - nics
+                    parameters:
+                      description: Parameters as a claim has them, for the claims and classes that do not set them.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    preferred:
+                      description: It takes its devices before the pools without this; default false.
+                      type: boolean
                     rdma:
                       description: Whether pods get the RDMA device of their function, unless their claim says otherwise.
                       type: boolean

@@ -104,7 +104,7 @@ def test_pods(cluster, node, plugin):
     assert problems["prepared"] == "NotAttached: The pod's sandbox has not been made yet"
     assert problems["refused"].startswith("PrepareFailed: ") and "vlann" in problems["refused"]
     assert problems["typo"] == "no claim is made from the template god yet"
-    for name, reason in zip(("limit-waits", "waits"), reasons):
+    for name, reason in zip(("limit-waits", "waits"), reasons, strict=False):
         assert problems[name].startswith(f"not scheduled: {reason[:20]}")
 
     assert [row[:2] for row in table(plugin("-A", "--node", node.node), 7)] == [

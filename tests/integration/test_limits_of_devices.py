@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Limits bind the device that a pod gets, however its claim is spelt and whatever the device was."""
+"""Limits bind the device that a pod gets, however its claim is spelt and whatever it was."""
 
 import ipaddress
 import json

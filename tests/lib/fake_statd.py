@@ -116,7 +116,7 @@ class FakeStatd:
         return e.value.message
 
     def call_in_pod(self, method, params, pod, refused=None):
-        """With the pod's namespace and a socket in it. refused: the code with which it must fail."""
+        """With the pod's namespace and a socket in it. refused: the code that it must get."""
         with socket.socket(fileno=pod.open_socket()) as sock:
             fds = [pod.fd, sock.fileno()]
             return (
