@@ -718,22 +718,22 @@ spec:
                             description: Next hop.
                             type: string
                           metric:
-                            description: The lowest one is used.
+                            description: The route with the lowest metric is used.
                             type: integer
                           mtu:
-                            description: Of the path.
+                            description: MTU of the path.
                             type: integer
                           onLink:
                             description: The gateway is on the link even if no subnet has it.
                             type: boolean
                           scope:
-                            description: 'Of IPv4, by its number: 0 global, 253 link, 254 host.'
+                            description: 'Scope of an IPv4 route by its number: 0 global, 253 link, 254 host.'
                             type: integer
                           source:
                             description: Preferred source address.
                             type: string
                           table:
-                            description: '0: the main table, or that of the interface''s VRF.'
+                            description: Routing table; 0 is the main table, or that of the interface's VRF.
                             type: integer
                     subnet:
                       description: Subnet of the pods' addresses, such as 192.168.1.0/24.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""db-0 with the real API server: the cluster's ID, and a range that the operator does not divide."""
+"""db-0 with the real API server: the cluster's ID, and a range that is not divided."""
 
 import pytest
 

@@ -6,6 +6,7 @@ import re
 import subprocess
 
 import pytest
+import yaml
 
 from procs import ROOT
 
@@ -213,11 +214,11 @@ def test_top_lists_every_page():
     assert [page.name for page in ROOT.glob("docs/*.md") if f"](docs/{page.name}) |" not in table] == []
 
 
-def test_claim_of_the_top_is_accepted(builddir):
-    claim = re.search(r"```yaml\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[1]
-    done = subprocess.run([builddir / "statctl", "check", "-"], input=claim, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stderr
-    assert all(value in done.stdout for value in ("net1", "100", "10.0.0.2/24"))
+def test_network_of_the_top_is_accepted(builddir):
+    values, container = map(yaml.safe_load, re.findall(r"```yaml\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)[:2])
+    config = {"apiVersion": "cilium.io/v2alpha1", "kind": "CiliumNetworkDriverNodeConfig", "metadata": {"name": "a"}, "spec": values}
+    printed = subprocess.check_output([builddir / "statctl", "check", "--strict", "--expand", "-"], input=json.dumps(config), text=True)
+    assert [yaml.safe_load(printed)["items"][1]["spec"]["extendedResourceName"]] == list(container["resources"]["limits"])
 
 
 def test_news_is_of_this_version():

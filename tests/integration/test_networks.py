@@ -19,7 +19,7 @@ from procs import BUILD, ROOT
 from world import LAN_SUBNETS, ROUTER, UPLINK, reaches
 
 LAN = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.250"}
-HEAD = "apiVersion: cilium.io/v2alpha1\nkind: CiliumNetworkDriverNodeConfig\nmetadata: {name: n}\n"
+HEAD = "apiVersion: cilium.io/v2alpha1\nkind: CiliumNetworkDriverNodeConfig\nmetadata: {name: a}\n"
 needs_root = pytest.mark.needs_root
 
 
@@ -156,26 +156,26 @@ SUBNET = "      subnet: 10.0.0.0/24\n"
 MISTAKES = [
     (
         NET + SUBNET + "      range: 10.0.1.5-10.0.1.9\n",
-        "8: spec.networks[0].range: 10.0.1.5 is no address of a host in 10.0.0.0/24",
+        "6: spec.networks[0]: range: 10.0.1.5 is no address of a host in 10.0.0.0/24",
     ),
     (
         NET + SUBNET + "      range: 10.0.0.9-10.0.0.5\n",
-        "8: spec.networks[0].range: its last address is before",
+        "6: spec.networks[0]: range: its last address is before",
     ),
     (
         NET + SUBNET + "      range: 10.0.0.5-9\n",
-        "8: spec.networks[0].range: must be a first and a last",
+        "6: spec.networks[0]: range: must be a first and a last",
     ),
-    (NET + "      range: 10.0.0.5-10.0.0.9\n", "7: spec.networks[0].range: needs subnet"),
+    (NET + "      range: 10.0.0.5-10.0.0.9\n", "6: spec.networks[0]: range: needs subnet"),
     (
         NET + SUBNET + "      gateway: 10.0.1.1\n",
-        "8: spec.networks[0].gateway: 10.0.1.1 is no address",
+        "6: spec.networks[0]: gateway: 10.0.1.1 is no address",
     ),
     (
         NET + SUBNET + "      dhcp: true\n",
-        "6: spec.networks[0].dhcp: the network has its addresses from subnet",
+        "6: spec.networks[0]: dhcp: the network has its addresses from subnet",
     ),
-    (NET + "      routes: [{destination: default}]\n", "7: spec.networks[0].routes: needs subnet"),
+    (NET + "      routes: [{destination: default}]\n", "6: spec.networks[0]: routes: needs subnet"),
     (
         NET + "    - name: lan\n",
         "7: spec.networks[1].name: lan is also the name of spec.networks[0]",
@@ -193,19 +193,19 @@ MISTAKES = [
         NET + "      limits: [{addressPools: [lam]}]\n",
         "7: spec.networks[0].limits: no address pool",
     ),
-    (NET + "      type: sriov\n", "6: spec.networks[0].parent: is missing"),
+    (NET + "      type: sriov\n", "6: spec.networks[0]: parent: is missing"),
     (
         NET + "      type: nic\n      parent: a\n      vlan: 3\n",
-        "9: spec.networks[0].vlan: is not for the type nic",
+        "6: spec.networks[0]: vlan: is not for the type nic",
     ),
-    (NET + "      mode: l3\n", "7: spec.networks[0].mode: l3 is a mode of ipvlan"),
+    (NET + "      mode: l3\n", "6: spec.networks[0]: mode: l3 is a mode of ipvlan"),
     (NET + "      mode: bridged\n", "7: spec.networks[0].mode: "),
     (NET + "      memlockLimit: 64m\n", "7: spec.networks[0].memlockLimit: must be unlimited"),
     (NET + "      mtu: 9000\n", "7: spec.networks[0].mtu: "),
-    (NET + "      parameters: {vf: {trust: true}}\n", "spec.networks[0].parameters.vf: is for VFs"),
+    (NET + "      parameters: {vf: {trust: true}}\n", "6: spec.networks[0]: parameters.vf: is for VFs"),
     (
         NET + "      parameters: {podIfName: a, interface: {name: b}}\n",
-        "spec.networks[0].parameters.interface.name: is b",
+        "6: spec.networks[0]: parameters.interface.name: is b",
     ),
     (
         NET + "  deviceManagerConfigs: {macvlan: {enabled: false}}\n",
@@ -215,7 +215,7 @@ MISTAKES = [
 
 
 @pytest.mark.parametrize(
-    "text, mistake", MISTAKES, ids=[m.split(".", 2)[2][:30] for _, m in MISTAKES]
+    "text, mistake", MISTAKES, ids=[m.partition("]")[2][1:30].strip() for _, m in MISTAKES]
 )
 def test_mistake_has_its_place(text, mistake):
     done = check(HEAD + text)
@@ -255,4 +255,4 @@ def test_many_networks_share_what_a_node_can_offer():
     networks = [{"name": f"n{n}", "vlan": n + 1, "subnet": f"10.{n}.0.0/24"} for n in range(200)]
     ifaces = expanded(config_of(*networks))[0]["spec"]["deviceManagerConfigs"]["macvlan"]["ifaces"]
     assert {iface["count"] for iface in ifaces} == {4096 // 200}
-    assert "has more than 256" in check(json.dumps(config_of(*networks, *networks))).stderr
+    assert "at most 256" in check(json.dumps(config_of(*networks, *networks))).stderr
