@@ -21,6 +21,7 @@
 #include "common/manager/link_routes.h"
 #include "common/manager/link_rules.h"
 #include "common/manager/link_vrf.h"
+#include "common/netdev/patience.h"
 #include "common/netdev/tcx.h"
 #include "common/record/check.h"
 
@@ -316,6 +317,7 @@ static bool has_routing(const struct link_setup *s)
 static int set_up(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	char unfinished[LINK_ALIAS_SIZE];
+	struct patience patience = {0};
 
 	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, s->mark);
 	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
@@ -323,8 +325,13 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 	/* also if it needs no rule now: the pod may have some from before the link was lost */
 	if (s->cluster.node && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
 		return -1;
-	return has_routing(s) ? nl_link_set_alias_and_up(s->pod, link->ifindex, unfinished, err)
-			      : nl_link_set_up(s->pod, link->ifindex, true, err);
+	/* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan
+	 * has its MAC address, which may be this one's. */
+	while ((has_routing(s) ? nl_link_set_alias_and_up(s->pod, link->ifindex, unfinished, err)
+			       : nl_link_set_up(s->pod, link->ifindex, true, err)) < 0)
+		if (err->sys != EADDRINUSE || !patience_waits(&patience, &(const struct err){.sys = EBUSY}))
+			return -1;
+	return 0;
 }
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
