@@ -76,7 +76,7 @@ _spec.clusterID_
 	A DNS name from which _interface.stableMAC_ derives addresses. It must be the same on all
 	nodes, and differ between clusters in one network. The default is the UID of the namespace
 	_kube-system_, which is read when the first claim needs it; where claims are files, it is the
-	node's name.
+	node's name, on a standalone host together with _/etc/machine-id_.
 
 _spec.deviceTaints_
 	The taints of devices with faults.
@@ -126,7 +126,7 @@ _addressPool_
 
 _parameters_, _limits_, _memlockLimit_, _resourceName_
 	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
-	addresses and VLAN, and for _macvlan_ and _sriov_ _interface.stableMAC_. _driver: vfio-pci_ there
+	addresses and VLAN, and _interface.stableMAC_ for _sriov_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
 	also allows that driver.
 
 ## Device managers

@@ -4,6 +4,7 @@
 #include "common/base/privileges.h"
 #include "common/base/util.h"
 #include "statd/check.h"
+#include "statd/cluster/cluster_id.h"
 #include "statd/statd.h"
 
 static const struct cli_option options_table[] = {
@@ -111,6 +112,8 @@ int main(int argc, char **argv)
 		return daemon_cannot_start(&err);
 	if (statd_open(&statd, &loop, &options, &who, &err) < 0)
 		return daemon_cannot_start(&err);
+	if (options.standalone && statd.config.node_name)
+		cluster_id_of_host(&statd.cluster, statd.config.node_name);
 	privileges =
 		statd.cluster.access.server ? &statd_cluster_privileges : &statd_privileges;
 	if (privileges_drop(privileges, &who, &err) < 0)

@@ -332,6 +332,7 @@ void cluster_fini(struct cluster *c)
 	free(c->waits_for);
 	free(c->version);
 	free(c->node_uid);
+	free(c->host_id);
 	free(c->system_uid);
 	kube_access_fini(&c->access);
 	*c = (struct cluster){0};

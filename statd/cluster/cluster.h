@@ -47,6 +47,7 @@ struct cluster {
 	unsigned attempts; /* number of consecutive failures */
 	char *version;     /* of the server: "v1.34.3" */
 	char *node_uid;
+	char *host_id;     /* of a host without a cluster: cluster_id.h */
 	char *system_uid;  /* of the namespace kube-system: cluster_id.h */
 	int state_fd;      /* the state directory, borrowed */
 	struct config_object object; /* unless the configuration is a file */

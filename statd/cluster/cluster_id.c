@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/cluster/cluster_id.h"
 
+#include <stdio.h>
+
 struct id_reading {
 	struct cluster *cluster;
 	void (*done)(void *ctx, const struct err *err);
@@ -11,7 +13,21 @@ const char *cluster_id(const struct cluster *c)
 {
 	if (c->config->spec.cluster_id)
 		return c->config->spec.cluster_id;
+	if (c->host_id)
+		return c->host_id;
 	return c->options->claims_dir ? c->config->node_name : c->system_uid;
+}
+
+/* Hosts may have copies of one configuration, with the same name in it. */
+void cluster_id_of_host(struct cluster *c, const char *node_name)
+{
+	FILE *file = fopen("/etc/machine-id", "re");
+	char id[sizeof("0123456789abcdef0123456789abcdef")];
+
+	if (file && fgets(id, sizeof(id), file))
+		c->host_id = xasprintf("%s/%s", node_name, id);
+	if (file)
+		(void)fclose(file);
 }
 
 static void on_system_namespace(void *ctx, const struct kube_error *error, const json_t *object)

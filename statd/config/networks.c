@@ -188,7 +188,15 @@ static int add_devices(const struct expansion *x, json_t *filter)
 
 /* --- pools -------------------------------------------------------------------------------- */
 
-/* A whole adapter keeps its MAC address, which may be the only one that a cloud lets through. */
+/* A whole adapter keeps its MAC address, which may be the only one that a cloud lets through. An
+ * ipvlan has the derived one only in its DHCP messages. */
+static bool has_stable_mac(const struct network *n)
+{
+	if (n->type.v == NETWORK_IPVLAN)
+		return n->dhcp.v;
+	return n->type.v != NETWORK_NIC && !str_equal(n->mode, "passthru");
+}
+
 static json_t *parameters_of(const struct expansion *x, const char *address_pool)
 {
 	const struct network *n = x->network;
@@ -202,8 +210,8 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 	if (!n->parameters ||
 		(!n->parameters->pod_if_name && !given->name && !config_driver(n->parameters)))
 		(void)json_object_set_new(parameters, "podIfName", json_string(NUMBERED));
-	if ((n->type.v == NETWORK_MACVLAN || n->type.v == NETWORK_SRIOV) && !str_equal(n->mode, "passthru") &&
-		!config_mac(n->parameters) && !json_object_get(interface, "stableMAC"))
+	if (has_stable_mac(n) && !config_mac(n->parameters) &&
+		!json_object_get(interface, "stableMAC"))
 		(void)json_object_set_new(interface, "stableMAC", json_true());
 	if (address_pool && !given->address_pool)
 		(void)json_object_set_new(interface, "addressPool", json_string(address_pool));

@@ -202,7 +202,10 @@ MISTAKES = [
     (NET + "      mode: bridged\n", "7: spec.networks[0].mode: "),
     (NET + "      memlockLimit: 64m\n", "7: spec.networks[0].memlockLimit: must be unlimited"),
     (NET + "      mtu: 9000\n", "7: spec.networks[0].mtu: "),
-    (NET + "      parameters: {vf: {trust: true}}\n", "6: spec.networks[0]: parameters.vf: is for VFs"),
+    (
+        NET + "      parameters: {vf: {trust: true}}\n",
+        "6: spec.networks[0]: parameters.vf: is for VFs",
+    ),
     (
         NET + "      parameters: {podIfName: a, interface: {name: b}}\n",
         "6: spec.networks[0]: parameters.interface.name: is b",
