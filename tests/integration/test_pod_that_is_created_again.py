@@ -454,3 +454,17 @@ def test_commands(start, server, pool):
         assert service == first
     with command(node, claims=["web", "web"]) as both:
         assert both[0] == first[0] and not set(both[0]) & set(both[1])
+
+
+def test_hosts_with_copies_of_one_configuration(start, tmp_path):
+    node = start({"ranges": [span(50, 99)]}, "--standalone", clusterID=None)
+    mount = ["unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/machine-id && exec "$@"']
+    macs = []
+    for machine in "aba":
+        (tmp_path / "machine-id").write_text(f"{machine * 32}\n")
+        node.statd.stop()
+        node.start_statd("--standalone", via=[*mount, tmp_path / "machine-id"], hook=False)
+        node.wait_working()
+        with command(node) as links:
+            macs.append(links[0][0])
+    assert macs[0] == macs[2] != macs[1]
