@@ -37,6 +37,7 @@ struct parent_choice {
 struct default_parent {
 	bool is_watched;
 	char name[IFNAMSIZ]; /* "": there has been none */
+	int ifindex;         /* of that name at the last look */
 	int route_ifindex; /* of the default route, which may be elsewhere; 0: there is none */
 	uint64_t route_since_ms;
 };

@@ -4,8 +4,9 @@
  * VLAN interface that of its parent, and "eth0*" matches eth0.100. Of those, only the one that can
  * have the children counts. Any other doubt is left to the administrator.
  *
- * A default route goes and comes with a lease or a VPN. The parent therefore changes only when the
- * route has been on another Ethernet interface for some time.
+ * A default route goes and comes with a lease or a VPN, and a backup uplink is another network. The
+ * parent therefore changes only when the node has left it, and the route has been on another
+ * Ethernet interface for some time.
  */
 #include "dmgr-macvlan/parent_choice.h"
 
@@ -130,6 +131,20 @@ static void recall_default(struct macvlan *m)
 	}
 }
 
+static bool node_is_on(struct macvlan *m, const struct link_info *link)
+{
+	cleanup_address_list struct address_list addresses = {0};
+	struct err none;
+
+	if (link->master ||
+		nl_address_list_all(&m->host.nl, link->ifindex, &addresses, &none) < 0)
+		return false;
+	LIST_FOR_EACH (const struct link_address, address, &addresses)
+		if (!address_is_link_local(address->local))
+			return true;
+	return false;
+}
+
 /* Returns 1 if the route has moved a moment ago. */
 static int follow_default(struct macvlan *m, struct device_list *inventory, struct err *err)
 {
@@ -146,10 +161,11 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 	if (ifindex != p->route_ifindex)
 		p->route_since_ms = now_ms();
 	p->route_ifindex = ifindex;
-	if (!*p->name && !link_is_ethernet(&link))
+	if (!*p->name)
 		recall_default(m);
 	can_stay = *p->name && nl_link_get(&m->host.nl, p->name, &former, &none) == 0 &&
 		   link_is_ethernet(&former);
+	p->ifindex = former.ifindex;
 	if (can_stay && former.ifindex == ifindex && strcmp(former.name, p->name) == 0)
 		return 0;
 	if (can_stay && !link_is_ethernet(&link)) {
@@ -157,6 +173,13 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 				 ": stays %s while the node has no default route by Ethernet",
 			p->name);
 		manager_note(&m->host, inventory, LOG_INFO, note);
+	} else if (can_stay && former.ifindex != ifindex && node_is_on(m, &former)) {
+		note = xasprintf("parent " PARENT_DEFAULT
+				 ": stays %s, which has addresses, although the default route "
+				 "is on %s: to change that, name the parent",
+			p->name, link.name);
+		str_sanitize(note);
+		manager_note(&m->host, inventory, LOG_WARN, note);
 	} else if (can_stay && now_ms() - p->route_since_ms < MOVE_AFTER_MS) {
 		return 1;
 	} else if (ifindex) {
@@ -235,7 +258,8 @@ static bool changes_default(const struct default_parent *p, const struct link_re
 {
 	if (report->is_of_routes)
 		return !report->ifindex ||
-		       (report->lost_address && report->ifindex == p->route_ifindex);
+		       (report->lost_address && (report->ifindex == p->route_ifindex ||
+							report->ifindex == p->ifindex));
 	return report->ifindex == p->route_ifindex &&
 	       (report->is_gone || !(report->flags & IFF_UP));
 }

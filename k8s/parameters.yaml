@@ -52,7 +52,7 @@ spec:
     # The fields by type, in lower case: their names are not case-sensitive. "make manifests" writes these five lists.
     - name: texts
       expression: >-
-        ["apiversion", "driver", "ipv4addr", "ipv6addr", "kind", "podifname"]
+        ["apiversion", "driver", "ipv4addr", "ipv6addr", "kind", "podifname", "pool"]
     - name: integers
       expression: >-
         ["vlan"]

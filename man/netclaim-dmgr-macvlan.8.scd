@@ -114,8 +114,10 @@ the candidates, and the configuration does not count as applied. Of several matc
 - a veth or netkit to another namespace, if another kind of interface matches.
 
 _@default_ is the interface of the main table's default route with the lowest metric, of IPv4 or else of
-IPv6. It stays the parent while there is no default route, or only one by a tunnel. When the route has been on
-another Ethernet interface for three seconds, that is the parent of new children.
+IPv6. It stays the parent while there is no default route, or only one by a tunnel, and while it has addresses
+and no master, as after a failover to a backup uplink; a note says so. Otherwise, when the route has been on another
+Ethernet interface for three seconds, that is the parent of new children. A manager that starts without children
+takes the present route.
 
 A prepared child keeps its parent, by name, whatever its entry matches later.
 

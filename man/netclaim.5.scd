@@ -251,8 +251,8 @@ _memlockLimit_
 
 _parameters_
 	Defaults for the *Parameters* of its devices, below those of class and claim. Their names are
-	case-sensitive here. A class or claim that sets addresses, an address pool or _addressing_ gets
-	none of these three from the pool.
+	case-sensitive here. A class or claim that sets addresses, an address pool or another _addressing_ than
+	_Static_ gets none of these three from the pool; _final: [interface.addressPool]_ forbids that.
 
 _limits_
 	What claims may do with the pool's devices, see *Limits*.
@@ -588,6 +588,10 @@ _podIfName_
 	default is the device's own name. One _%d_ in it stands for the lowest number from 1 with which
 	no other device of the pod's claims has the name, so _net%d_ gives _net1_ and _net2_. Devices are
 	numbered in the order of the pod's claims and of their requests; a bond gets one number.
+
+_pool_
+	The device is refused unless it is in this pool when the claim is prepared. The DeviceClass of a
+	network has it, because a changed configuration can move a device that the scheduler has chosen.
 
 _ipv4Addr_, _ipv6Addr_
 	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.

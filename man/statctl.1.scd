@@ -150,8 +150,8 @@ Control characters in names do not reach the terminal.
 	without statd and without a cluster. _-_ is the standard input. Files are read as kubectl
 	reads them, see *netclaim*(5). The command checks ResourceClaims,
 	ResourceClaimTemplates, DeviceClasses, CiliumNetworkDriverNodeConfigs and
-	CiliumNetworkDriverClusterConfigs (but not their node selectors), and passes over all
-	others.
+	CiliumNetworkDriverClusterConfigs (but not their node selectors), and values of the chart
+	with _networks_. It passes over all others.
 
 	The structure of claims, templates and classes is checked as the API server does, but
 	expressions in CEL are not compiled, and of labels and annotations only the types are checked.

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
+#include "common/kube/json_mask.h"
 #include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
 #include "statctl/address_warnings.h"
@@ -75,21 +76,48 @@ static json_t *node_of_group(const json_t *group)
 		"metadata", "name", "any", "spec", json_object_get(json_object_get(group, "spec"), "spec"));
 }
 
+/* The same of a file with values of the chart; NULL: it has no networks. */
+static json_t *node_of_values(const json_t *values)
+{
+	json_t *spec;
+
+	if (!json_is_array(json_object_get(values, "networks")))
+		return NULL;
+	spec = json_object();
+	(void)json_object_update(spec, json_object_get(values, "nodeConfig"));
+	json_copy_member(spec, values, "driverName");
+	json_copy_member(spec, values, "networks");
+	return json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", "any", "spec", spec);
+}
+
+static bool may_be_values(const struct manifest_object *o)
+{
+	return !*o->kind && !*o->api_version;
+}
+
+/* What a node gets of an object that may be a configuration. The caller's; NULL: it is none. */
+static json_t *node_of(const struct manifest_object *o, const struct doc *doc)
+{
+	if (may_be_values(o))
+		return node_of_values(doc_root(doc));
+	return strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
+}
+
 static void add_config(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	struct err later; /* it is reported when the configuration is checked */
-	struct node_config config;
+	struct node_config config = {0};
 	struct doc *doc;
 	json_t *of_node;
 
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
-	of_node = strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
-	if (config_decode(of_node, NULL, NULL, &config, &later) == 0) {
+	of_node = node_of(o, doc);
+	if (of_node && config_decode(of_node, NULL, NULL, &config, &later) == 0) {
 		known_pools_add(&c->pools, &config);
 		add_classes_of_networks(c->of_networks, of_node, config.spec.driver_name);
 		if (c->request->expand)
-			(void)json_array_append_new(c->expanded, expand_object(doc_root(doc), of_node));
+			(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) ? of_node : doc_root(doc), of_node));
 		address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
 	}
 	config_fini(&config);
@@ -113,7 +141,7 @@ static void read_file(struct checking *c, const char *path)
 	for (const struct manifest_object *o = m.objects; o < m.objects + m.n_objects; o++) {
 		if (claim_form_applies(o) && strcmp(o->kind, "DeviceClass") == 0)
 			add_class(c, &m, o);
-		else if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0)
+		else if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0 || may_be_values(o))
 			add_config(c, &m, o);
 	}
 	c->files = xrealloc(c->files, c->n_files + 1, sizeof(m));
@@ -215,7 +243,7 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 	const struct strlist *mistakes, const struct strlist *warnings, const struct examined *e)
 {
 	const bool is_accepted = mistakes->n == 0;
-	const char *kind = object->kind, *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
+	const char *kind = *object->kind ? object->kind : "values", *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
 	const unsigned line = object->line;
 
 	c->n_objects++;
@@ -234,7 +262,7 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 		strlist_add(&c->warnings, warnings->v[i]);
 	if (prints_objects(c))
 		return;
-	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s %s: %s", doc_name(doc), line, kind, name,
+	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s%s%s: %s", doc_name(doc), line, kind, *object->kind ? " " : "", name,
 		is_accepted ? "accepted" : "refused");
 	if (is_accepted)
 		print_requests(e);
@@ -346,10 +374,10 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 static void check_node_or_group(struct checking *c, const struct doc *doc, const struct manifest_object *o, struct strlist *warnings)
 {
 	const bool is_group = strcmp(o->kind, GROUP_KIND) == 0;
-	json_t *of_node = is_group ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
+	json_t *of_node = node_of(o, doc);
 
 	check_config(doc, of_node, warnings);
-	if (!is_group)
+	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
@@ -420,6 +448,19 @@ static void check_kind(struct checking *c, const struct manifest *m, const struc
 		strlist_add(&c->mistakes, text);
 }
 
+static bool has_networks(const struct manifest *m, const struct manifest_object *o)
+{
+	static const struct json_mask_member networks = {"networks", NULL};
+	struct doc *doc = NULL;
+	struct err err;
+	const bool has = may_be_values(o) &&
+		(manifest_open(m, o, &(struct json_mask){.members = &networks, .n_members = 1}, NULL, &doc, &err) < 0 ||
+			json_is_array(json_object_get(doc_root(doc), "networks")));
+
+	doc_free(doc);
+	return has;
+}
+
 static void check_object(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	const bool is_claim = claim_form_applies(o), is_node = strcmp(o->kind, CONFIG_KIND) == 0;
@@ -428,7 +469,7 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 	struct doc *doc;
 	struct err err;
 
-	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0) {
+	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !has_networks(m, o)) {
 		check_kind(c, m, o);
 		return;
 	}

@@ -10,16 +10,19 @@ void add_classes_of_networks(json_t *classes, const json_t *node_config, const c
 		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
 		const char *pool = text_at(network, "name");
 		cleanup_free char *name = xasprintf("%s.%s", pool, driver);
+		json_t *selector = json_pack("{s{so}}", "cel", "expression",
+			json_sprintf("device.driver == \"%s\" && "
+				     "device.attributes[\"%s\"].pool == \"%s\"",
+				driver, driver, pool));
+		json_t *config = json_pack("{s{ss s{ss}}}", "opaque", "driver", driver,
+			"parameters", "pool", pool);
+		json_t *spec = json_pack("{so s[o] s[o]}", "extendedResourceName",
+			json_sprintf("%s/%s", driver, pool), "selectors", selector, "config",
+			config);
 
 		(void)json_object_set_new(classes, name,
-			json_pack("{ss ss s{ss} s{so s[{s{so}}]}}", "apiVersion",
-				"resource.k8s.io/v1", "kind", "DeviceClass", "metadata", "name",
-				name, "spec", "extendedResourceName",
-				json_sprintf("%s/%s", driver, pool), "selectors", "cel",
-				"expression",
-				json_sprintf("device.driver == \"%s\" && "
-					     "device.attributes[\"%s\"].pool == \"%s\"",
-					driver, driver, pool)));
+			json_pack("{ss ss s{ss} so}", "apiVersion", "resource.k8s.io/v1",
+				"kind", "DeviceClass", "metadata", "name", name, "spec", spec));
 	}
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/record/spelling.h"
+#include "statd/claims/claim_limits.h"
 
 #define SPACE " \t\r\n"
 
@@ -128,6 +129,23 @@ char *pool_why_empty(const struct node_config *config, const struct examples *ex
 		       "the names, and see that enabled and count are set");
 }
 
+/* Some tenants may be meant to set their own VLAN or addresses, but not all. */
+static int check_some_limit(const struct pool *pool, const struct examples *own,
+	const struct device_config *config, struct err *err)
+{
+	LIST_FOR_EACH (const struct limit, limit, &pool->limits) {
+		struct device_config bound = *config;
+		const struct limits_use use = {
+			limit->namespaces.n ? limit->namespaces.v[0] : "*", &bound,
+			&(struct strlist){0}, false};
+
+		limits_bind_example(limit, own, &bound);
+		if (limits_check(pool, &use, err) == 0)
+			return 0;
+	}
+	return pool->limits.n > 0 ? -1 : 0;
+}
+
 char *pool_why_refusing(const struct examples *examples, const struct pool *pool)
 {
 	struct device_config config = {0};
@@ -145,6 +163,7 @@ char *pool_why_refusing(const struct examples *examples, const struct pool *pool
 		own.n > 0 && (parameters_add_defaults(&config, pool->parameters, &err) < 0 ||
 				     parameters_settle(&config, &err) < 0 ||
 				     parameters_check(&config, &err) < 0 ||
+				     check_some_limit(pool, &own, &config, &err) < 0 ||
 				     examples_fit(&own, pool, &config, &fit, &err) != 0);
 	rec_fini(&rec_device_config, &config);
 	free(own.v);

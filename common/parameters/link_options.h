@@ -208,6 +208,7 @@ struct device_config {
 	struct queue_options *queue;
 	struct bond_options *bond; /* pod_if_name and what the interface gets are the bond's */
 	char *driver; /* config_driver() */
+	char *pool;   /* of which the device must be; unset once that is checked */
 	struct rec_bool add_vhost_mount;
 	struct rec_bool rdma, umad;
 	struct learnt *learnt;

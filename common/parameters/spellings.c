@@ -120,7 +120,7 @@ static bool names_addresses(const struct device_config *c)
 {
 	const struct interface_options *i = config_interface(c);
 
-	return i->addresses.v || i->address_pool || i->addressing.set ||
+	return i->addresses.v || i->address_pool || i->addressing.v != ADDRESSING_STATIC ||
 	       (c->ipv4_address && *c->ipv4_address) || (c->ipv6_address && *c->ipv6_address);
 }
 

@@ -31,6 +31,11 @@ spec:
   selectors:
     - cel:
         expression: device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool == "{{ $network.name }}"
+  config:
+    - opaque:
+        driver: {{ $driver }}
+        parameters:
+          pool: {{ quote $network.name }}
 {{- range $.Values.templateNamespaces }}
 ---
 apiVersion: resource.k8s.io/v1

@@ -11,12 +11,27 @@
 /* What a manager saves of a virtual function, with the other fields of the status, is less. */
 #define STATE_BYTES 1024
 
+/* The configuration may have changed since the scheduler chose the device. A pool without a name stands for any. */
+static int check_pool(const struct pool *pool, struct device_config *config,
+	const char *subject, struct err *err)
+{
+	cleanup_free char *wanted = take_ptr(config->pool);
+
+	if (!wanted || (pool && (!*pool->name || strcmp(pool->name, wanted) == 0)))
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"parameters.pool: is %s, and %s is in %s%s: if the configuration has changed, "
+		"delete the pod to get another device",
+		wanted, subject, pool ? "pool " : "no pool", pool ? pool->name : "");
+}
+
 int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *candidate,
 	struct err *err)
 {
 	const char *if_name = plan_if_name(&item->config, candidate->device);
-	int rc = plan_settle_access(pool, item, candidate->device, err);
+	int rc = check_pool(pool, &item->config, candidate->subject, err);
 
+	rc = rc != 0 ? rc : plan_settle_access(pool, item, candidate->device, err);
 	rc = rc != 0 ? rc : manager_fit(item->manager, candidate, &item->config, err);
 	if (rc != 0)
 		return rc;
@@ -84,7 +99,7 @@ static int try_example(const struct device_config *config, const struct pool *po
 	return rc;
 }
 
-/* Of several refusals the best is that of a device whose kind takes the parameters. */
+/* Of several refusals the best is that of a device whose kind takes the parameters, and then one whose manager does. */
 int examples_fit(const struct examples *examples, const struct pool *pool,
 	const struct device_config *config, struct example_fit *ret, struct err *err)
 {
@@ -107,8 +122,11 @@ int examples_fit(const struct examples *examples, const struct pool *pool,
 		ret->is_possible |= rc == 0;
 		if (e->is_unlikely)
 			continue;
-		rank = rc > 0 ? 2
-			      : parameters_fit(config, candidate.kind, subject, &unused) == 0;
+		rank = rc > 0 ? 3
+			      : (parameters_fit(config, candidate.kind, subject, &unused) ==
+					0) +
+					(parameters_fit(config, e->manager->kinds, subject,
+						 &unused) == 0);
 		if (rank > best) {
 			best = rank;
 			outcome = rc;

@@ -203,6 +203,23 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 	return 0;
 }
 
+/* Addresses of its own would take the place of the pool's. */
+static int check_default_pool(const struct pool *pool, const struct limit *limit,
+	const struct limits_use *use, struct err *err)
+{
+	const char *name = config_interface(pool->parameters)->address_pool;
+	cleanup_strlist struct strlist final = {0};
+
+	if (!name || config_interface(use->config)->address_pool)
+		return 0;
+	limit_final(limit, &final);
+	if (!parameter_is_in(&final, "interface.addressPool"))
+		return 0;
+	(void)err_set(err, ERR_INVALID,
+		"parameters.interface.addressPool: replacing %s by other addresses", name);
+	return name_limit(pool, limit, use->namespace, "final", err);
+}
+
 int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
@@ -216,6 +233,7 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 			"its claims get no device of the pool",
 			pool->name, use->namespace);
 	if (check_own(pool, limit, use, err) < 0 ||
+		check_default_pool(pool, limit, use, err) < 0 ||
 		check_hardware_address(pool, limit, use, err) < 0)
 		return -1;
 	whole.vlan.set |= !use->lacks_class; /* none is VLAN 0 */

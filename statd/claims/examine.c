@@ -138,6 +138,14 @@ void examine_class(const json_t *class, const char *driver_name, struct device_c
 	own_configs_fini(&all);
 }
 
+/* The claim may have no parameters at all, so the mistake is the request's. */
+static void add_request_mistake(const struct examining *x, const char *name, const char *message)
+{
+	cleanup_free char *found = xasprintf(".requests: request %s: %s", name, message);
+
+	add_mistake(x, json_object_get(x->claim.spec, "devices"), x->place, found);
+}
+
 /* Reports what is wrong with merged parameters at the last entry for the request that has the field. */
 static void add_merge_mistake(const struct examining *x, const char *request, const char *found)
 {
@@ -145,6 +153,8 @@ static void add_merge_mistake(const struct examining *x, const char *request, co
 	const size_t name = strcspn(path + 1, ".[:");
 	size_t i = x->configs.n;
 
+	if (i == 0)
+		add_request_mistake(x, request, found);
 	while (i-- > 0) {
 		const struct claim_config *config = &x->configs.v[i].config;
 		const json_t *object = config->opaque->parameters;
@@ -154,14 +164,6 @@ static void add_merge_mistake(const struct examining *x, const char *request, co
 			return;
 		}
 	}
-}
-
-/* The claim may have no parameters at all, so the mistake is the request's. */
-static void add_request_mistake(const struct examining *x, const char *name, const char *message)
-{
-	cleanup_free char *found = xasprintf(".requests: request %s: %s", name, message);
-
-	add_mistake(x, json_object_get(x->claim.spec, "devices"), x->place, found);
 }
 
 /* A request, and what it has of the parameters. */
@@ -311,7 +313,7 @@ static void check_count(const struct examining *x, const char *name, json_int_t 
 	if (!request || !str_equal(request->name, name))
 		return;
 	request->has_several = count > 1 || takes_all;
-	if (count < 2 || x->is_wrong || x->configs.n == 0 || !request->config.pod_if_name || request->config.bond ||
+	if (count < 2 || x->is_wrong || !request->config.pod_if_name || request->config.bond ||
 		config_is_numbered(&request->config))
 		return;
 	(void)err_set(&err, ERR_INVALID,
@@ -467,7 +469,7 @@ static void examine_pairs(const struct examining *x)
 {
 	const struct examined *all = x->ret;
 
-	if (x->configs.n == 0 || doc_source(x->doc)->mistakes->n > x->n_mistakes)
+	if (doc_source(x->doc)->mistakes->n > x->n_mistakes)
 		return;
 	for (size_t i = 0; i < all->n; i++) {
 		examine_bond(x, &all->v[i]);

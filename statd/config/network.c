@@ -133,7 +133,7 @@ static int check_network(const void *rec, struct err *err)
 
 static int check_parent(const char *text, struct err *err)
 {
-	if (*text && !strpbrk(text, " \t\n/#"))
+	if (*text && *text != '@' && !strpbrk(text, " \t\n/#"))
 		return 0;
 	return err_set(
 		err, ERR_INVALID, "must be one name, a pattern like ens2f*, or a MAC address");

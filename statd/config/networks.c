@@ -25,7 +25,7 @@ struct expansion {
 	const struct rec_source *of_file;
 	json_t *spec;
 	json_t *pools, *address_pools; /* name -> the path of what has it */
-	json_t *parents;   /* of adapters -> the entry of the network that was first */
+	json_t *parents;   /* a parent -> the entry or name of the network that has it first */
 	json_t *n_sharing; /* the same -> the number of networks of VFs */
 	json_t *n_taken;   /* the same -> the VFs of earlier networks */
 	int64_t default_children;
@@ -106,6 +106,24 @@ static const struct rec_desc *iface_table(const struct manager_type *manager)
 	return rec_field_at(manager->config, i)->sub;
 }
 
+/* The kernel has macvlans or ipvlans on a link, not both. */
+static int check_siblings(const struct expansion *x)
+{
+	const struct network *n = x->network;
+	cleanup_free char *link =
+		xasprintf("%s %" PRId64, n->parent ? n->parent : DEFAULT_ROUTE, n->vlan.v);
+	cleanup_free char *own = xasprintf("%s %d", link, n->type.v == NETWORK_IPVLAN);
+	cleanup_free char *other = xasprintf("%s %d", link, n->type.v != NETWORK_IPVLAN);
+
+	(void)json_object_set_new(x->parents, own, json_string(n->name));
+	if (!json_object_get(x->parents, other))
+		return 0;
+	return refuse(x, "type",
+		"network %s has the same parent, which cannot have both macvlan and ipvlan: "
+		"use one type, or another vlan",
+		text_at(x->parents, other));
+}
+
 static int add_children(const struct expansion *x, json_t *section,
 	const struct rec_desc *table, json_t *filter)
 {
@@ -182,6 +200,8 @@ static int add_devices(const struct expansion *x, json_t *filter)
 	(void)json_object_set_new(filter, "deviceManagers", json_pack("[s]", manager->name));
 	if (x->network->type.v == NETWORK_NIC)
 		return add_adapters(x, section, filter);
+	if (x->network->type.v != NETWORK_SRIOV && check_siblings(x) < 0)
+		return -1;
 	return (x->network->type.v == NETWORK_SRIOV ? add_functions : add_children)(
 		x, section, iface_table(manager), filter);
 }

@@ -17,8 +17,24 @@ static char *explain_nearest(
 
 	if (why)
 		return xasprintf("it refuses device %s because %s", row->name, why);
-	return xasprintf("device %s also matches pool %s, whose name comes first", row->name,
+	return xasprintf("device %s also matches pool %s, which comes first", row->name,
 		pool_resolve(&s->config.spec.pools, manager, row->device, NULL)->name);
+}
+
+/* The pool of a network names its devices, so those that it refuses are of other networks. */
+static char *explain_unmatched(const struct pool *pool)
+{
+	const struct pool_filter *f = pool->filter;
+	const struct strlist *names = f->pf_names.n   ? &f->pf_names
+				      : f->if_names.n ? &f->if_names
+						      : &f->pci_addrs;
+	cleanup_free char *listed = strlist_join(names, ", ");
+
+	if (names->n == 0)
+		return xstrdup("its manager offers no device for it; the notes of 'statctl "
+			       "status' say why");
+	return xasprintf("the node offers no %s %s; see the notes of 'statctl status'",
+		f->pf_names.n ? "VF of" : "whole adapter, without VFs, that matches", listed);
 }
 
 static void add_disabled_managers(const struct statd *s, struct buf *to)
@@ -59,8 +75,11 @@ char *empty_pool_reason(const struct statd *s, const struct pool *pool)
 			nearest = row;
 		}
 	}
-	why = nearest ? explain_nearest(s, pool, nearest)
-		      : xstrdup("no manager reports a device");
+	if (!pool->is_preferred.v || least == 0)
+		why = nearest ? explain_nearest(s, pool, nearest)
+			      : xstrdup("no manager reports a device");
+	else
+		why = explain_unmatched(pool);
 	buf_puts(&text, why);
 	add_disabled_managers(s, &text);
 	return buf_take(&text);

@@ -105,8 +105,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
             wanted = self.server.tags.get(wanted, self.server.netclaim) if name.endswith("netclaim") else other
         content = self.server.blobs.get(wanted, b"")
         self.send_response(200 if content or not wanted else 404)
+        kind = "index" if "/manifests/" in self.path and b'"manifests"' in content else "manifest"
         self.send_header("Content-Type",
-                         f"{MEDIA}.manifest.v1+json" if "/manifests/" in self.path else "application/octet-stream")
+                         f"{MEDIA}.{kind}.v1+json" if "/manifests/" in self.path else "application/octet-stream")
         self.send_header("Content-Length", str(len(content)))
         self.send_header("Docker-Content-Digest", wanted or "")
         self.end_headers()

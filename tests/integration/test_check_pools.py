@@ -85,12 +85,7 @@ def test_words_for_a_vfio_pool():
     ],
 )
 def test_parameters_that_fit_no_device_together(other):
-    request = {"name": "net", "exactly": {"deviceClassName": "any"}}
-    config = [limit_cases.opaque({"requireQueueLease": True} | other)]
-    claim = {"apiVersion": limit_cases.V1, "kind": "ResourceClaim", "metadata": {"name": "c1"}}
-    done = check(
-        json.dumps(claim | {"spec": {"devices": {"requests": [request], "config": config}}})
-    )
+    done = check(claim_of({"requireQueueLease": True} | other))
     assert done.returncode == 1 and "requireQueueLease: is for receive queues" in done.stderr
 
 
@@ -100,3 +95,23 @@ def test_configuration_that_a_node_runs():
     done = check(text)
     assert done.returncode == 0 and done.stderr.startswith("warning: ")
     assert check(text, "--strict").returncode == 1
+
+
+def claim_of(parameters, count=1):
+    request = {"name": "net", "exactly": {"deviceClassName": "lan", "count": count}}
+    config = [limit_cases.opaque(parameters)] if parameters else []
+    claim = {"apiVersion": limit_cases.V1, "kind": "ResourceClaim", "metadata": {"name": "c1"}}
+    return json.dumps(claim | {"spec": {"devices": {"requests": [request], "config": config}}})
+
+
+def test_name_of_the_pool_for_two_devices():
+    pool = {"name": "lan", "filter": {}, "parameters": {"podIfName": "net1"}}
+    config = json.dumps(nc.config({"dummy": {"enabled": True, "count": 2}}, [pool]))
+    assert "would all be net1" in check(config + claim_of(None, 2)).stderr
+    assert check(config + claim_of(None)).returncode == 0
+
+
+def test_refusal_is_that_of_the_nearest_kind():
+    assert (
+        "a VF of" in check(claim_of({"vf": {"guid": "02:00:00:00:00:00:0f:01"}, "vlan": 1})).stderr
+    )

@@ -105,6 +105,32 @@ def test_two_networks_of_vfs_on_one_adapter(adapter_node):
 
 
 @needs_root
+def test_vf_that_moves_to_another_network_before_its_pod_starts(adapter_node):
+    node = adapter_node
+    function, _ = node.simulation.add("ice", "port0", 2).functions
+    vfs = {"type": "sriov", "parent": "port0", "count": 1}
+    a, b = vfs | {"name": "a", "vlan": 20}, vfs | {"name": "b", "vlan": 30}
+    start(node, a, b, more=["dmgr-sriov"])
+    (of_class,) = expanded(config_of(a))[1]["spec"]["config"]
+    with Use(node, function.device, of_class["opaque"]["parameters"]):
+        assert function.port.vlan[0] == 20 and "pool" not in node.rows()[0]["Config"]
+    node.change_spec(networks=[b, a])
+    with pytest.raises(mprpc.Error, match=f"is a, and device {function.device} is in pool b"):
+        Use(node, function.device, of_class["opaque"]["parameters"]).prepare()
+
+
+@needs_root
+def test_network_without_devices_blames_no_other(adapter_node):
+    node = adapter_node
+    node.simulation.add("ice", "port0", 1)
+    gone = [{"name": "a", "parent": "eth9"}, {"name": "b", "type": "sriov", "parent": "ens9*"}]
+    start(node, LAN, *gone, more=["dmgr-macvlan", "dmgr-sriov"])
+    assert "group a: parent eth9: the node has no interface" in node.notes()
+    said = node.statctl("pools")
+    assert "the node offers no VF of ens9*" in said and "refuses device" not in said
+
+
+@needs_root
 def test_whole_nic(adapter_node):
     node = adapter_node
     node.simulation.add("ice", "lan0", 1)
@@ -145,6 +171,16 @@ def test_limits_hold_for_the_defaults_and_the_claim(node):
     Use(node, "lan-0", None).prepare()
     for parameters in {"ipv4Addr": "192.0.2.1/24"}, {"interface": {"mtu": 1400}}:
         with pytest.raises(mprpc.Error, match="is not allowed"):
+            Use(node, "lan-1", parameters).prepare()
+
+
+@needs_root
+def test_final_address_pool(node):
+    start(node, LAN | {"limits": [{"final": ["interface.addressPool"]}]})
+    with Use(node, "lan-0", {"interface": {"dhcp": False}}) as use:
+        assert addresses_of(use.pod) == ["192.0.2.200"]
+    for parameters in {"ipv4Addr": "192.0.2.7/24"}, {"interface": {"addresses": []}}:
+        with pytest.raises(mprpc.Error, match="replacing lan by other addresses is not allowed"):
             Use(node, "lan-1", parameters).prepare()
 
 
@@ -198,6 +234,8 @@ MISTAKES = [
         NET + "      type: nic\n      parent: a\n      vlan: 3\n",
         "6: spec.networks[0]: vlan: is not for the type nic",
     ),
+    (NET + "      parent: '@default'\n", "7: spec.networks[0].parent: must be one name"),
+    (NET + "    - {name: b, type: ipvlan}\n", "7: spec.networks[1].type: network lan has the same"),
     (NET + "      mode: l3\n", "6: spec.networks[0]: mode: l3 is a mode of ipvlan"),
     (NET + "      mode: bridged\n", "7: spec.networks[0].mode: "),
     (NET + "      memlockLimit: 64m\n", "7: spec.networks[0].memlockLimit: must be unlimited"),
@@ -240,6 +278,22 @@ def test_recipes_of_the_manual_and_their_expansions_are_the_same():
         assert device_class["spec"]["extendedResourceName"].startswith(f"{nc.DRIVER}/")
 
 
+def test_values_of_the_chart():
+    values = (ROOT / "k8s/examples/lan/values.yaml").read_text()
+    assert check(values, "--strict").stdout == "standard input:3: values: accepted\n"
+    done = check(values.replace("1.199", "2.199"))
+    assert done.returncode == 1 and "input:4: spec.networks[0]: range: 192.168.2.199" in done.stderr
+    assert check("image: {tag: a}\n").returncode == 2
+
+
+@pytest.mark.parametrize("limit", [{"subnets": [LAN_SUBNETS[0]]}, {"vlans": [6]}])
+def test_limits_that_exclude_the_network_itself(limit):
+    done = check(json.dumps(config_of(LAN | {"vlan": 5, "limits": [limit]})))
+    assert "networks[0]: a claim without parameters is refused" in done.stderr
+    allowing = {"namespaces": ["a"], "vlans": [5], "addressPools": ["lan"]}
+    assert check(json.dumps(config_of(LAN | {"vlan": 5, "limits": [limit, allowing]}))).stderr == ""
+
+
 def test_check_holds_a_claim_against_its_network():
     def said(parameters):
         request = {"name": "a", "exactly": {"deviceClassName": f"lan.{nc.DRIVER}", "count": 2}}
@@ -250,7 +304,7 @@ def test_check_holds_a_claim_against_its_network():
         )
         return done.stderr or done.stdout
 
-    assert re.search("request a: in the pod as net%d.*an address of pool lan$", said({}), re.M)
+    assert re.search("request a: in the pod as net%d.*an address of pool lan", said({}), re.M)
     assert "the type macvlan" in said({"interface": {"type": "IPVLAN"}})
 
 

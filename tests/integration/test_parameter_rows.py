@@ -51,6 +51,7 @@ VALUES = {
     "ethtool.rss": {"equal": 1},
     "rxQueue.podEndpoint": {"port": 80},
     "driver": "vfio-pci",
+    "pool": "lan",
     "ipv4Addr": ADDRESS,
     "ipv6Addr": "fd00:8::200/64",
 }

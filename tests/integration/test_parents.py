@@ -50,6 +50,11 @@ def test_default_route_goes_and_moves(node, world):
             f"route add default via {ROUTER[0]} metric 200",
             f"route add default via {PEER[0]} metric 100",
         )
+        node.wait_note(f"stays {UPLINK}, which has addresses, although the default route is on")
+        node.restart("dmgr-macvlan")
+        node.wait_note(f"stays {UPLINK}, which has addresses")
+        assert node.parents() == {"net": UPLINK}
+        world.node.ip(f"address flush dev {UPLINK} scope global")
         wait_for(
             lambda: node.offered()["net-1"]["attributes"]["parentIfName"]["string"] == PARENT,
             15,
@@ -58,7 +63,12 @@ def test_default_route_goes_and_moves(node, world):
         with node.use("net-1", ON_WIRE) as second:
             assert reaches(second.pod, PEER[0]) and reaches(world.node, "10.8.0.5")
             assert link_in(first.pod)["ifindex"] == index
-            assert reaches(first.pod, ROUTER[0]) and reaches(world.node, "192.0.2.77")
+            assert reaches(first.pod, ROUTER[0])
+        configure(
+            world.node,
+            f"address add 192.0.2.10/24 dev {UPLINK}",
+            f"route add default via {ROUTER[0]} metric 200",
+        )
         # the kernel does not report the route that goes with an address
         world.node.ip(f"address delete 10.8.0.2/24 dev {PARENT}")
         node.wait_parents(net=UPLINK)
