@@ -53,7 +53,7 @@ def test_reasons(procs, rundir):
         "d": {"pfNames": ["pf0#4-7"]},
     }
     reasons = {
-        "b": "device vf0 also matches pool a, whose name comes first",
+        "b": "device vf0 also matches pool a, which comes first",
         "c": "it refuses device vf2 because vendorIDs does not contain 0x15b3",
         "d": "it refuses device vf0 because pfNames does not contain pf0#0",
     }

@@ -1,15 +1,16 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# node.sh DIRECTORY CGROUP...: a node of local_cluster.py. It enters these cgroups, becomes the first process of network, mount,
-# PID, UTS, IPC and cgroup namespaces of its own, and keeps the container runtime and the kubelet running.
+# node.sh DIRECTORY CGROUP...: a node of local_cluster.py. It becomes the first process of network, mount, PID, UTS and IPC
+# namespaces of its own, enters these cgroups and a cgroup namespace, and keeps the container runtime and the kubelet running.
 # DIRECTORY/disk outlives a power failure; /run and the links do not.
 # shellcheck disable=SC1091,SC2154 # local_cluster.py writes the settings
 set -eu
 directory=$1 disk=$1/disk
 if [ $$ != 1 ]; then
+	exec unshare --net --mount --pid --uts --ipc --fork --kill-child --mount-proc --propagation private env -i "$0" "$@"
+elif [ $# -gt 1 ]; then # without the unshare that waits: with version 2 a cgroup that delegates has no processes
 	for cgroup in "${@:2}"; do echo $$ >"$cgroup/cgroup.procs"; done
-	exec unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc --propagation private \
-		env -i "$0" "$directory"
+	exec unshare --cgroup "$0" "$directory"
 fi
 . "$directory/settings"
 export GOGC=400 # less processor time for more memory
@@ -71,7 +72,7 @@ while read -r path type options; do
 	mkdir -p "$path"
 	mount -t "$type" -o "$options" "$type" "$path"
 done <<<"$hierarchies"
-if [ -e /sys/fs/cgroup/cgroup.controllers ]; then # version 2: a cgroup that delegates has no processes
+if [ -e /sys/fs/cgroup/cgroup.controllers ]; then # version 2
 	mkdir /sys/fs/cgroup/init
 	echo 1 >/sys/fs/cgroup/init/cgroup.procs
 	sed 's/[^ ]\+/+&/g' /sys/fs/cgroup/cgroup.controllers >/sys/fs/cgroup/cgroup.subtree_control
