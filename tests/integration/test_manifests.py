@@ -16,7 +16,7 @@ from statd_reads import refusal, understood
 
 MANIFESTS = sorted(str(path.relative_to(ROOT / "k8s")) for path in (ROOT / "k8s").rglob("*.yaml")
                    if path.parent.name != "templates" and path.name not in ("kustomization.yaml", "Chart.yaml", "values.yaml"))
-EXAMPLES = [path for path in MANIFESTS if re.fullmatch("examples/[^/]+", path)]
+EXAMPLES = [path for path in MANIFESTS if path.startswith("examples/")]
 # of Cilium's form alone; see the definitions
 NOT_OURS = {"eswitchSriov"}
 

@@ -279,7 +279,7 @@ def test_recipes_of_the_manual_and_their_expansions_are_the_same():
 
 
 def test_values_of_the_chart():
-    values = (ROOT / "k8s/examples/lan/values.yaml").read_text()
+    values = (ROOT / "k8s/lan/values.yaml").read_text()
     assert check(values, "--strict").stdout == "standard input:3: values: accepted\n"
     done = check(values.replace("1.199", "2.199"))
     assert done.returncode == 1 and "input:4: spec.networks[0]: range: 192.168.2.199" in done.stderr

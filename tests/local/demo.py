@@ -19,9 +19,9 @@ import local_cluster  # noqa: E402
 from local_cluster import LocalCluster  # noqa: E402
 from real_cluster import VERSION  # noqa: E402
 
-INSTALL = "helm install netclaim k8s --namespace kube-system --values k8s/examples/lan/values.yaml"
+INSTALL = "helm install netclaim k8s --namespace kube-system --values k8s/lan/values.yaml"
 ROLLOUT = "kubectl --namespace kube-system rollout status daemonset/netclaim --timeout=5m"
-EXAMPLE = "k8s/examples/lan/peers.yaml"
+EXAMPLE = "k8s/lan/peers.yaml"
 
 
 def say(text: str) -> None:
@@ -36,7 +36,7 @@ def show(cluster: LocalCluster, tell: Callable[[str], None]) -> None:
         tell(cluster.shell(command).rstrip())
 
     run("kubectl get nodes")
-    run("grep -v ^# k8s/examples/lan/values.yaml")
+    run("grep -v ^# k8s/lan/values.yaml")
     run(INSTALL)
     run(f"kubectl apply -f {EXAMPLE}")
     run(ROLLOUT)

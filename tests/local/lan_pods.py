@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Workloads on the network of k8s/examples/lan, and what must be seen in
+"""Workloads on the network of k8s/lan, and what must be seen in
 their pods."""
 
 import json
