@@ -399,6 +399,11 @@ network namespace cannot be unprepared.
 InfiniBand functions are offered by pools with _offer: [infiniBandFunctions]_. _vf.guid_ sets node and
 port GUID at the port; the driver is then bound anew, because it reads them only when it starts.
 
+A virtual function without a valid GUID gets one and is bound anew: for InfiniBand with any claim, for
+RoCE with a claim that has _rdma_. The GUID follows from the address of the physical function and the
+function's PCI address, and stays after the claim; an invalid one is never written back. For RoCE the port has
+a MAC address during the bind, from which the adapter makes the GUID.
+
 InfiniBand, RDMA devices of adapters, _vfioInterface: cdev_ and _allowNoIOMMU_ are tested only on a
 made-up sysfs and simulated adapters.
 

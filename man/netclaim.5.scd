@@ -931,7 +931,7 @@ _mac_
 
 _guid_
 	The node and port GUID of an InfiniBand function, like _02:00:00:00:00:00:00:01_. Such a
-	function has no _vlan_ and no _mac_.
+	function has no _vlan_ and no _mac_. Without _guid_ it keeps its own, or gets one if that is 0.
 
 _spoofChk_
 	Whether frames are dropped whose source is not the function's own address.

@@ -3,11 +3,13 @@
 #include "common/netdev/rdma.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <netlink/attr.h>
 #include <rdma/rdma_netlink.h>
 #include <string.h>
 
 #include "common/netdev/nl_internal.h"
+#include "common/netdev/patience.h"
 #include "common/netdev/sysfs.h"
 
 static struct nl_msg *request(int command, int flags)
@@ -225,4 +227,24 @@ int rdma_gid_index(int dir, const char *address)
 			strcmp(text, "RoCE v2") == 0)
 			return i;
 	}
+}
+
+int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses)
+{
+	struct err missing;
+	cleanup_close int dir = sysfs_open_dir(sys_fd, path, &missing);
+	struct patience patience = {0};
+
+	if (dir < 0 || addresses->n == 0)
+		return -1;
+	missing.sys = EAGAIN;
+	do {
+		for (size_t i = 0; i < addresses->n; i++) {
+			const int index = rdma_gid_index(dir, addresses->v[i]);
+
+			if (index >= 0)
+				return index;
+		}
+	} while (patience_waits(&patience, &missing));
+	return -1;
 }

@@ -10,6 +10,10 @@
 
 #define RDMA_NAME_SIZE 64 /* IB_DEVICE_NAME_MAX, include/rdma/ib_verbs.h */
 
+#define RDMA_SOFT_DEVICES "devices/virtual/infiniband" /* in sysfs */
+
+struct strlist;
+
 struct rdma_device {
 	uint32_t index; /* stays the same when it is renamed or moved */
 	char name[RDMA_NAME_SIZE];
@@ -41,3 +45,6 @@ int rdma_delete(struct nl *nl, uint32_t index, struct err *err);
 /* The index of the RoCE v2 GID of an IP address, which may have a prefix length; -1: there is none. dir is the device's
  * directory in sysfs. */
 int rdma_gid_index(int dir, const char *address);
+/* The same for the first of the addresses that has one; path is below sys_fd. Blocks for a moment if none has, because the
+ * kernel adds GIDs in the background. */
+int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses);

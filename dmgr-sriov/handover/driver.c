@@ -23,12 +23,20 @@ static const struct learnt *pool_of(const struct target *t)
 	return config && config->learnt ? config->learnt : &none;
 }
 
+static int waits_for_driver(const struct target *t, struct err *err)
+{
+	const bool is_for_guid = t->state->node_guid && !t->state->bound;
+
+	return target_waits_for(
+		t, is_for_guid ? "the new bind that sets the GUID" : "the driver", err);
+}
+
 int driver_check_settled(struct sriov *s, struct manager_device *d, struct err *err)
 {
 	const struct target t = {.state = d->state};
 
 	if (vf_state_rebinds(t.state) && rebind_is_running(&s->rebinds, t.state->addr))
-		return target_waits_for(&t, "the driver", err);
+		return waits_for_driver(&t, err);
 	return 0;
 }
 
@@ -39,7 +47,7 @@ static int change(struct target *t, const char *driver, unsigned wait_ms, struct
 		rebind(&t->s->rebinds, t->s->provisioner, t->state->addr, driver, wait_ms, err);
 
 	if (rc != 0)
-		return rc < 0 ? -1 : target_waits_for(t, "the driver", err);
+		return rc < 0 ? -1 : waits_for_driver(t, err);
 	if (target_refresh(t, err) < 0)
 		return -1;
 	if (*driver ? strcmp(t->vf.driver, driver) == 0 : *t->vf.driver)

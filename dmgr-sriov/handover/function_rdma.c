@@ -14,8 +14,6 @@
 #include "common/netdev/rdma.h"
 #include "common/netdev/sysfs.h"
 
-#define SOFT_DEVICES "devices/virtual/infiniband"
-
 static bool is_soft(const struct target *t)
 {
 	return t->state->rdma && t->state->rdma->kind;
@@ -31,7 +29,7 @@ static int find_soft(
 
 	if (rc != 0)
 		return rc;
-	path = xasprintf(SOFT_DEVICES "/%s", ret->name);
+	path = xasprintf(RDMA_SOFT_DEVICES "/%s", ret->name);
 	return sysfs_has(t->s->sys_fd, path) ? 0 : 1;
 }
 
@@ -70,6 +68,17 @@ int function_rdma_record(struct target *t, struct err *err)
 			       : xstrdup(str_equal(device.protocol, "iw") ? "siw" : "rxe"),
 		.moves_first = {is_first, is_first},
 	};
+	return 0;
+}
+
+int function_rdma_keep_name(struct target *t, struct err *err)
+{
+	if (!t->state->rdma || is_soft(t) || !*t->vf.around.rdma)
+		return 0;
+	if (function_rdma_restore(t, err) < 0 || target_refresh(t, err) < 0 ||
+		check_rdma_name(t->vf.around.rdma, err) < 0)
+		return -1;
+	str_replace(&t->state->rdma->name, t->vf.around.rdma);
 	return 0;
 }
 
@@ -119,27 +128,15 @@ int function_rdma_after_move(struct target *t, struct err *err)
 
 /* --- into the pod ------------------------------------------------------------------------- */
 
-/* The kernel adds the GIDs of an address in the background. */
 static struct rec_int find_gid(
 	const struct target *t, const char *name, const struct strlist *addresses)
 {
 	cleanup_free char *path =
-		is_soft(t) ? xasprintf(SOFT_DEVICES "/%s", name)
+		is_soft(t) ? xasprintf(RDMA_SOFT_DEVICES "/%s", name)
 			   : xasprintf(PCI_DEVICES "/%s/infiniband/%s", t->state->addr, name);
-	struct err missing;
-	cleanup_close int dir = sysfs_open_dir(t->s->sys_fd, path, &missing);
-	struct patience patience = {0};
+	const int index = rdma_await_gid(t->s->sys_fd, path, addresses);
 
-	missing.sys = EAGAIN;
-	do {
-		for (size_t i = 0; dir >= 0 && i < addresses->n; i++) {
-			const int index = rdma_gid_index(dir, addresses->v[i]);
-
-			if (index >= 0)
-				return (struct rec_int){index, true};
-		}
-	} while (dir >= 0 && addresses->n > 0 && patience_waits(&patience, &missing));
-	return (struct rec_int){0};
+	return (struct rec_int){MAX(index, 0), index >= 0};
 }
 
 /* 1: it is not on the host. */

@@ -11,6 +11,9 @@
 /* Finds it, and saves its name. Changes nothing in the kernel. */
 int function_rdma_record(struct target *t, struct err *err);
 
+/* After a new bind: gives the new device the name of the old one, or else saves the name that it has. */
+int function_rdma_keep_name(struct target *t, struct err *err);
+
 /* A device in software ends with each move of its link. Call this before a move. */
 int function_rdma_before_move(const struct target *t, struct err *err);
 /* Creates a device in software again if the link is on the host. */

@@ -3,7 +3,8 @@
  * The operations that change a virtual function for a claim.
  *
  *	observe: check that the node does not use it  ->  read the settings of port and link
- *	setup:   mark the link  ->  set it down, if the claim sets its port  ->  set the MAC address, the
+ *	setup:   mark the link  ->  give the function a GUID, if it needs one (port_guid.h)
+ *	         ->  set the link down, if the claim sets its port  ->  set the MAC address, the
  *	         port's VLAN and what else the claim asks of the port  ->  set what it asks of the link's
  *	         driver (common/manager/link_ethtool.h)  ->  bind it to vfio-pci
  *	attach:  set port and driver again, if they differ  ->  move the link into the pod
@@ -43,7 +44,18 @@
 
 /* --- setup -------------------------------------------------------------------------------- */
 
-/* The address of an IPoIB link has the number of its queue pair, which differs each time that the kernel creates the link. */
+/* Leaves out what differs each time that the kernel creates the link: its index, and the address of an IPoIB link, which has
+ * the number of its queue pair. */
+static void expect_new_link(struct target *t)
+{
+	const struct vf_state *state = t->state;
+
+	if (state->node_guid)
+		state->link->ifindex.set = false;
+	if (t->vf.is_infiniband && (vf_state_rebinds(state) || (state->rdma && state->rdma->moves_first.v)))
+		free(take_ptr(state->link->mac));
+}
+
 static int record_link(struct target *t, struct err *err)
 {
 	const struct vf_state *state = t->state;
@@ -57,8 +69,6 @@ static int record_link(struct target *t, struct err *err)
 	}
 	if (*link_boot())
 		state->link->boot = xstrdup(link_boot());
-	if (t->vf.is_infiniband && (vf_state_rebinds(state) || (state->rdma && state->rdma->moves_first.v)))
-		free(take_ptr(state->link->mac));
 	return 0;
 }
 
@@ -71,6 +81,8 @@ static int record(struct target *t, struct err *err)
 	if (driver_record(t, err) < 0 || port_guid_record(t, err) < 0 ||
 		function_rdma_record(t, err) < 0 || (is_new && record_link(t, err) < 0))
 		return -1;
+	if (t->state->link)
+		expect_new_link(t);
 	if (vf_state_is_physical(t->state))
 		return is_new ? physical_record(t->s, t->link.name, t->state, err) : 0;
 	if (port_record(&t->s->host.nl, t->d->alloc, &t->vf, &t->link, t->state, err) < 0)
@@ -104,7 +116,9 @@ static bool changes_port(const struct manager_device *d)
 /* A physical port needs up to some seconds to go down, so that is done before a pod waits for it. */
 static bool stays_down(const struct manager_device *d)
 {
-	return vf_state_is_physical(d->state) || changes_port(d);
+	const struct device_config *config = d->alloc->config;
+
+	return vf_state_is_physical(d->state) || changes_port(d) || (config && config->vf && config->vf->guid);
 }
 
 static int set_down(struct target *t, struct err *err)
@@ -146,19 +160,60 @@ static int apply(struct target *t, bool is_setup, struct err *err)
 	return set_port(t, is_setup, err) < 0 || set_ethtool(t, err) < 0 ? target_failed(err) : 0;
 }
 
+static int reclaim_link(struct target *t, const struct link_origin *origin, struct err *err)
+{
+	struct patience patience = {0};
+
+	while (link_reclaim(&t->s->host.nl, &t->link, t->d->mark, origin, err) < 0)
+		if (!patience_waits(&patience, err) || target_refresh(t, err) < 0)
+			return -1;
+	return 0;
+}
+
+/* The link on the host between two sandboxes of its pod. One that stays down is without what only a link that is up can have;
+ * device.free restores all of it. */
+static struct link_origin between_sandboxes(const struct manager_device *d)
+{
+	const struct vf_state *state = d->state;
+	const char *mac = port_mac_wanted(d->alloc, state);
+	struct link_origin o = *state->link;
+
+	if (mac)
+		o.mac = (char *)(uintptr_t)mac;
+	if (stays_down(d)) {
+		o.up = (struct rec_bool){false, true};
+		o.addresses.n = o.routes.n = o.neighbors.n = 0;
+	}
+	return o;
+}
+
+/* The link and the RDMA device that the bind has made get the settings and the name of the old ones. */
+static int set_guid(struct target *t, struct err *err)
+{
+	const int rc = port_guid_set(t, err);
+	struct link_origin origin;
+
+	if (rc != 0 || !t->state->node_guid || !t->state->link || t->state->bound)
+		return rc;
+	origin = between_sandboxes(t->d);
+	if (reclaim_link(t, &origin, err) < 0 || function_rdma_keep_name(t, err) < 0)
+		return -1;
+	return target_refresh(t, err);
+}
+
 /* All that a setup changes. Whether the port is locked must be in the record before the port is written. */
 static int set_up(struct target *t, struct err *err)
 {
-	int rc;
+	const int rc = set_guid(t, err);
 
+	if (rc != 0)
+		return rc;
 	if (t->state->mac_untried.v) {
 		if (port_mac_try(&t->s->host.nl, t->d->alloc, &t->link, t->state, err) < 0)
 			return target_failed(err);
 		if (t->s->host.repeats)
 			return target_waits_for(t, "the record of the port", err);
 	}
-	if ((rc = port_guid_set(t, err)) != 0)
-		return rc;
 	return apply(t, true, err) < 0 ? -1 : driver_set(t, err);
 }
 
@@ -234,7 +289,7 @@ static int unchanged(const struct manager_device *d, int rc, struct device *ret)
 /* A driver that was bound anew for the claim's GUID may not have made its link yet. */
 static int check_for_setup(const struct target *t, struct err *err)
 {
-	return t->state->port_guid && !target_has_link(t) ? 0 : target_check(t, err);
+	return t->state->node_guid && !target_has_link(t) ? 0 : target_check(t, err);
 }
 
 /* Once the driver changes, only device.free can undo the setup; a first call that has started that is unfinished. */
@@ -252,7 +307,7 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 	is_first = target_has_link(&t) ? !link_mark_is(t.link.alias, d->mark) : !vf_state_rebinds(t.state);
 	if (!vf_state_rebinds(t.state))
 		driver_forget(&t);
-	if (t.state->port_guid && !d->is_prepared) {
+	if (t.state->node_guid && !d->is_prepared) {
 		rc = target_waits_for(&t, "the record of the port", err);
 	} else if ((rc = set_up(&t, err)) < 0 || (rc == 0 && stays_down(d) && set_down(&t, err) < 0)) {
 		undo(&t, is_first);
@@ -284,15 +339,25 @@ int sriov_recover(void *ctx, struct manager_device *d, struct device *ret, struc
 
 	if (rc != 0)
 		return unchanged(d, rc, ret);
-	if (open_for_pod(ctx, d, &t, err) < 0 || (!state->port_guid && target_check_link(&t, err) < 0) ||
+	if (open_for_pod(ctx, d, &t, err) < 0 || (!state->node_guid && target_check_link(&t, err) < 0) ||
 		target_check_owner(&t, err) < 0)
 		return -1;
 	if (state->bound && target_has_link(&t) && target_check(&t, err) < 0)
 		return -1;
 	if (target_mark(&t, err) < 0 || function_rdma_after_move(&t, err) < 0)
 		return -1;
+	/* a function that was created again has no GUID */
+	if (!state->node_guid && state->link && !state->bound && target_has_link(&t)) {
+		if (port_guid_record(&t, err) < 0)
+			return -1;
+		if (state->node_guid) {
+			expect_new_link(&t);
+			make_prepared(&t, ret);
+			return target_waits_for(&t, "the record of the port", err);
+		}
+	}
 	rc = set_up(&t, err);
-	if (rc != 0 || (had_files == state->vfio.v && !state->is_nic.v))
+	if (rc != 0 || (had_files == state->vfio.v && !state->is_nic.v && !state->node_guid))
 		return unchanged(d, rc, ret);
 	make_prepared(&t, ret);
 	return 0;
@@ -350,16 +415,6 @@ static int open_to_free(
 	return is_reset(t) && err->kind == ERR_UNAVAILABLE ? driver_renew_now(t, err) : -1;
 }
 
-static int reclaim_link(struct target *t, const struct link_origin *origin, struct err *err)
-{
-	struct patience patience = {0};
-
-	while (link_reclaim(&t->s->host.nl, &t->link, t->d->mark, origin, err) < 0)
-		if (!patience_waits(&patience, err) || target_refresh(t, err) < 0)
-			return -1;
-	return 0;
-}
-
 /* A CNI plugin, or a sandbox that ended before it was called, has left the link with another name, address, MTU or
  * alias. The function is still this claim's, whatever its mark is. */
 static int restore_after_cni(struct target *t, struct err *err)
@@ -396,6 +451,8 @@ static int free_rebound(struct target *t, struct err *err)
 		return -1;
 	if ((rc = port_guid_restore(t, err)) != 0 || (t->state->bound && (rc = driver_restore(t, err)) != 0))
 		return rc;
+	if (!t->state->bound && reset_function(t, err) < 0)
+		return -1;
 	if (target_check_link(t, err) < 0 || function_rdma_restore(t, err) < 0 ||
 		(t->state->is_nic.v && leave_ports(t, err) < 0))
 		return -1;
@@ -488,23 +545,6 @@ static int check_has_link(const struct vf_state *state, struct err *err)
 		return 0;
 	return err_set(err, ERR_INVALID, "%s function %s has no link to move (driver %s)",
 		KIND_AND_ADDR(state), state->bound ? state->bound : state->driver);
-}
-
-/* The link on the host between two sandboxes of its pod. One that stays down is without what only a link that is up can have;
- * device.free restores all of it. */
-static struct link_origin between_sandboxes(const struct manager_device *d)
-{
-	const struct vf_state *state = d->state;
-	const char *mac = port_mac_wanted(d->alloc, state);
-	struct link_origin o = *state->link;
-
-	if (mac)
-		o.mac = (char *)(uintptr_t)mac;
-	if (stays_down(d)) {
-		o.up = (struct rec_bool){false, true};
-		o.addresses.n = o.routes.n = o.neighbors.n = 0;
-	}
-	return o;
 }
 
 /* ixgbevf and igbvf cannot start without their physical function (ixgbevf_open()). A link that is missing is reported without

@@ -17,6 +17,7 @@
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
 #include "common/record/check.h"
+#include "common/netdev/sysfs.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/link_table.h"
 #include "dmgr-sriov/inventory/nics.h"
@@ -318,6 +319,8 @@ static int make_functions(struct sriov *s, struct strlist *notes)
 
 	ports_open(s, &ports, notes);
 	s->has_waited = true;
+	/* any claim may ask for RDMA, and its function may need a new bind for a GUID */
+	s->keeps_child |= sysfs_has(s->sys_fd, "devices/virtual/misc/rdma_cm");
 	rc = provision(s->provisioner, s->sys_fd, ports.v, ports.n, wait_ms,
 		s->config.reset_functions.v || s->keeps_child || ports.may_grow, notes);
 	free(ports.v);

@@ -111,7 +111,7 @@ bool vf_state_is_physical(const struct vf_state *state)
 
 bool vf_state_rebinds(const struct vf_state *state)
 {
-	return state->bound || state->port_guid;
+	return state->bound || state->node_guid;
 }
 
 void vf_state_of(const struct pci_vf *vf, struct vf_state *ret)

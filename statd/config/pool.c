@@ -367,7 +367,8 @@ struct manager_hello_result pools_for_managers(const struct pool_list *pools)
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		if (strlist_has(&pools->pools.v[i].offer, POOL_PHYSICAL))
 			result.offers_physical = yes;
-		if (pool_allows_driver(&pools->pools.v[i], DRIVER_VFIO) ||
+		if (pool_allows_driver(&pools->pools.v[i], DRIVER_VFIO) || pools->pools.v[i].rdma.v ||
+			(pools->pools.v[i].parameters && pools->pools.v[i].parameters->rdma.v) ||
 			strlist_has(&pools->pools.v[i].offer, POOL_INFINIBAND))
 			result.binds = yes;
 	}

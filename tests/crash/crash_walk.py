@@ -21,6 +21,7 @@ the life goes on to its end, and then the world must be what it was before.
     crash_walk.py --manager rdma           the same with RDMA devices, which move into the pod
     crash_walk.py --manager bond           with dummy links that are one bond in the pod
     crash_walk.py --manager vfio           with functions of a simulated adapter that are bound to vfio-pci
+    crash_walk.py --manager guid           with simulated functions that are bound anew for a GUID
     crash_walk.py --manager rxqueue        with receive queues, of which each claim of the pod has one
     crash_walk.py --manager leases         and which the kernel leases to the pod's interface
 
@@ -60,7 +61,7 @@ import walk_jobs
 from crash_node import POLL_SECONDS, SETTLE_SECONDS, Lost, Node, wait_for
 from crash_runtime import FakePods, Refused
 
-KINDS = {**managers.KINDS, "vfio": simulated.Bound}
+KINDS = {**managers.KINDS, "vfio": simulated.Bound, "guid": simulated.WithoutGuids}
 FAULTS = ("kill", "stop")
 STEP_SECONDS = 60  # by then a caller that repeats must have had its way
 TRIES = 5  # to come to a boundary
@@ -238,7 +239,7 @@ class Life:
                 metadata, _ = json.JSONDecoder().raw_decode(path.read_text())
                 for device in metadata["requests"][0]["devices"]:
                     read = device["networkData"]
-                    shown = pod_links.network_data(listing, read["interfaceName"])
+                    shown = self.node.manager.as_simulated(pod_links.network_data(listing, read["interfaceName"]))
                     if all(ip.startswith("fe80:") for ip in shown.get("ips", ())):  # the kernel may make it later
                         read.pop("ips", None)
                         shown.pop("ips", None)
@@ -500,6 +501,7 @@ class Walker:
         self.node = None
 
     def new_life(self, seed):
+        self.manager.refresh()
         if self.manager.bonds:
             return BondLife(self.node, seed)
         return (QueueLife if self.manager.shared else BoundLife if self.manager.binds else Life)(self.node, seed)

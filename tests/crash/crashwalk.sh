@@ -23,7 +23,7 @@ fi
 [[ " $*" != *" --manager"[=\ ]rdma* ]] || "$tests/vm/fetch-workloads.sh"
 walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3 "$tests/crash/crash_walk.py" --jobs "$jobs" "$@")
 
-if [[ " $*" = *" --manager"[=\ ]@(rxqueue|vfio|macvlan)* ]] || { ! $needs_adapter && [[ " $*" != *" --manager"[=\ ]bond* ]] && unshare --net ip link add type dummy 2>/dev/null; }; then
+if [[ " $*" = *" --manager"[=\ ]@(rxqueue|vfio|guid|macvlan)* ]] || { ! $needs_adapter && [[ " $*" != *" --manager"[=\ ]bond* ]] && unshare --net ip link add type dummy 2>/dev/null; }; then
 	exec "${walk[@]}"
 fi
 # in_vm COMMAND...: with one processor for one job. Two would spin for each other whenever one waits for a real one.

@@ -60,6 +60,10 @@ class Manager:
     def refresh(self):
         """Before a walk: undoes what the losses of the one before have changed."""
 
+    def as_simulated(self, network_data):
+        """What a link in a pod has, as the manager sees it."""
+        return network_data
+
     def lack_of_port(self, _device, _wishes):
         """Which setting of a claim the port of a prepared device does not have; None: none is known."""
 

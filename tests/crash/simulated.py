@@ -5,6 +5,7 @@ adapter (lib/adapters.py), and dmgr-macvlan."""
 import contextlib
 import functools
 import pathlib
+import struct
 import tempfile
 
 import managers
@@ -213,6 +214,52 @@ class Bound(Simulated):
     def unlike_free(self, device, link, links):
         override = self._function(link).override
         return super().unlike_free(device, link, links) + (override and f", kept for {override}")
+
+
+class WithoutGuids(Simulated):
+    """Functions of InfiniBand, which get a GUID and a new bind in each walk. One claim sets it."""
+
+    def __init__(self):
+        super().__init__("mlx5")
+        self.driver, self.has_ports = "mlx5-infiniband", False
+
+    def configuration(self):
+        configuration = super().configuration()
+        for pool in configuration["spec"]["pools"]:
+            pool["offer"] = ["infiniBandFunctions"]
+        return configuration
+
+    def refresh(self):
+        super().refresh()
+        with self.simulation.lock:
+            for function in self.adapter.functions:
+                function.guid = function.port.node_guid = function.port.port_guid = 0
+
+    def parameters(self, number):
+        return {"vf": {"guid": f"{MAC}:00:01"}} if number == 1 else {}
+
+    def as_simulated(self, network_data):
+        """The link is a veth, and has the address of IPoIB only in adapter_kernel.py."""
+        mac = network_data["hardwareAddress"]
+        (function,) = (f for f in self.adapter.functions if f.mac.hex(":") == mac)
+        address = struct.pack("!IQQ", function.last.index, 0xFE80 << 48, function.guid)
+        return network_data | {"hardwareAddress": address.hex(":")}
+
+    def unlike_free(self, device, link, _links):
+        function = self._function(link)
+        is_of_claim = function.guid.to_bytes(8, "big").hex(":").startswith(MAC)
+        unlike = self._unlike(link, self.original[device][0])
+        return unlike + (", with the claim's GUID" if is_of_claim else "")
+
+    def unlike_prepared(self, device, link, links):
+        wanted = {key: self.original[device][0][key] for key in ("ifname", "mtu", "up")}
+        wanted["up"] &= not self.parameters(self.devices.index(device))
+        return self._unlike(link, wanted) + self.unlike_attached(device, links)
+
+    def unlike_attached(self, device, _links):
+        function = self.adapter.functions[self.devices.index(device)]
+        guids = function.guid, function.port.node_guid, function.port.port_guid
+        return "" if all(guids) and len(set(guids)) == 1 else f", with the GUIDs {guids}"
 
 
 class BoundForMultus(Bound):

@@ -32,6 +32,10 @@ def test_nothing_is_lost_of_a_bound_function():
     walk("vfio", ("device.setup", "device.free"), 12)
 
 
+def test_nothing_is_lost_of_a_function_that_gets_a_guid():
+    walk("guid", ("device.setup", "device.free"), 12)
+
+
 @pytest.mark.needs_igb
 def test_nothing_is_lost_of_an_rdma_device():
     walk("rdma", ("device.rdma", "netns.rdma"), 4)

@@ -274,6 +274,7 @@ def test_infiniband_is_offered_by_name(node):
 
 def test_infiniband_guid(node):
     function, _ = start(node, "mlx5-infiniband", pool={"offer": ["infiniBandFunctions"]})
+    function.guid = function.port.port_guid = function.port.node_guid = 0x77
     before = picture(node, function)
     assert "is a VF of InfiniBand" in refusal(node.use(function, {"vlan": 5}))
     with node.use(function, {"vf": {"guid": GUID}, "podIfName": "ib0"}) as use:
@@ -281,5 +282,5 @@ def test_infiniband_guid(node):
         assert (function.port.node_guid, function.port.port_guid) == (wanted, wanted)
         assert function.guid == wanted, "its driver has started again"
         assert "ib0" in use.pod.links()
-    assert function.guid == 0
+    assert function.guid == function.port.port_guid == function.port.node_guid == 0x77
     assert picture(node, function) == before

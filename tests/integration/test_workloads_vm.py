@@ -264,6 +264,35 @@ def test_rdma_between_two_containers(mode, node, functions, background):
     assert (sriovlib.snapshot(), workloads.rdma_links()) == before
 
 
+def rping(server, client, address, background):
+    """Connects through rdma_cm, and reads and writes the other's memory."""
+    served = background(server.run, f"busybox timeout 90 rping -s -a {address} -C 3 -v")
+    tries = []
+
+    def connects():
+        tries.append(client.try_to(f"busybox timeout 20 rping -c -a {address} -C 3 -v -V"))
+        return tries[-1][0] == 0 or served.done()
+
+    wait_for(connects, 60, lambda: f"the client: {tries}")
+    assert tries[-1][1].count("ping data: rdma-ping-") == 3, tries
+    assert served.result().count("server ping data") == 3
+
+
+def containers_of(node, claims):
+    return [Container(node.lab.pod(c.name, c.pod_uid), "app", c.cdi) for c in claims]
+
+
+@pytest.mark.parametrize("mode", ["shared"], indirect=True)
+def test_rping_over_functions(mode, node, functions, background):
+    claims = [
+        node.prepare(address, with_address(f"10.5.0.{number}", rdma=True))
+        for number, address in enumerate((functions[0], functions[-1]), 1)
+    ]
+    rping(*containers_of(node, claims), "10.5.0.1", background)
+    node.lab.remove_pods()
+    assert [node.unprepare(claim) for claim in claims] == ["", ""]
+
+
 def test_function_without_an_rdma_device(mode, node, functions):
     with pytest.raises(AssertionError, match=f"function {functions[1]} has no RDMA device"):
         node.prepare(functions[1], {"rdma": True})

@@ -35,10 +35,15 @@ ARCHITECTURE, SYS_SECCOMP, CALLS = {
         {"write": 64, "ioctl": 29, "sendmsg": 211, "recvmsg": 212, "openat": 56, "readlinkat": 78},
     ),
 }[os.uname().machine]
-NAMES = {number: name for name, number in CALLS.items()}
+SOCKET_CALLS = {  # trapped on request
+    "x86_64": {"socket": 41, "getsockopt": 55},
+    "aarch64": {"socket": 198, "getsockopt": 209},
+}[os.uname().machine]
+NAMES = {number: name for name, number in (CALLS | SOCKET_CALLS).items()}
 SYS_PIDFD_GETFD = 438
 NEW_LISTENER, WAIT_KILLABLE_RECV = 1 << 3, 1 << 5
 NOTIF_RECV, NOTIF_SEND, CONTINUE = 0xC0502100, 0xC0182101, 1
+NOTIF_ADDFD = 0x40182103
 NOTIFICATION = struct.Struct("=QIIiIQ6Q")  # id, pid, flags, call, architecture, address, arguments
 
 _libc = ctypes.CDLL(None, use_errno=True)
@@ -85,6 +90,11 @@ class Call:
         """A duplicate of the socket that the call is about."""
         return socket.socket(fileno=_copy_descriptor(self.pid, self.fd))
 
+    def give(self, fd):
+        """Gives the process a duplicate of a descriptor, and returns its number there."""
+        request = bytearray(struct.pack("=QIIII", self.id, 0, fd, 0, os.O_CLOEXEC))
+        return fcntl.ioctl(self.listener, NOTIF_ADDFD, request)
+
     def end(self, result):
         answer = (0, 0, CONTINUE) if result is None else (max(result, 0), min(result, 0), 0)
         with contextlib.suppress(OSError, ValueError):  # the process was killed
@@ -121,6 +131,10 @@ class Trap:
         os.close(self.bell)
         if self.failures:
             raise self.failures[0]
+
+    def catch_sockets(self):
+        """Programs that start from now on have SOCKET_CALLS trapped, too."""
+        self.via.append("--socket")
 
     def watch(self, fd, reader):
         self.readers[fd] = reader
@@ -193,11 +207,11 @@ class Trap:
                     self._advance(*heapq.heappop(self.due)[2:])
 
 
-def _install_filter():
+def _install_filter(calls):
     """Returns the descriptor on which the trapped calls arrive."""
     load, equals, end, allow, notify = 0x20, 0x15, 0x06, 0x7FFF0000, 0x7FC00000
-    program = [(load, 0, 0, 4), (equals, 0, len(CALLS) + 1, ARCHITECTURE), (load, 0, 0, 0)]
-    program += [(equals, len(CALLS) - at, 0, call) for at, call in enumerate(CALLS.values())]
+    program = [(load, 0, 0, 4), (equals, 0, len(calls) + 1, ARCHITECTURE), (load, 0, 0, 0)]
+    program += [(equals, len(calls) - at, 0, call) for at, call in enumerate(calls)]
     program += [(end, 0, 0, allow), (end, 0, 0, notify)]
     code = ctypes.create_string_buffer(b"".join(struct.pack("=HBBI", *line) for line in program))
     header = struct.pack("HP", len(program), ctypes.addressof(code))
@@ -205,9 +219,12 @@ def _install_filter():
 
 
 def _run_trapped(path, *command):
+    calls = list(CALLS.values())
+    if command[0] == "--socket":
+        calls, command = [*calls, *SOCKET_CALLS.values()], command[1:]
     with socket.socket(socket.AF_UNIX) as door:
         door.connect(path)
-        door.send(f"{os.getpid()} {_install_filter()}".encode())
+        door.send(f"{os.getpid()} {_install_filter(calls)}".encode())
         door.recv(1)
     os.execv(command[0], command)
 

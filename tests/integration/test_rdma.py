@@ -1,0 +1,246 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The GUIDs of functions, on simulated adapters.
+
+test_workloads_vm.py attaches RDMA devices, and connects pods through them.
+"""
+
+import concurrent.futures
+import errno
+import itertools
+
+import pytest
+
+import mprpc
+from adapter_drivers import NO_MAC
+from adapter_kernel import Failure
+from adapter_rdma import Rdma, guid_of_mac
+from procs import wait_for
+
+pytestmark = pytest.mark.needs_root
+
+RDMA = {"rdma": True}
+INVALID = (0, 2**64 - 1, guid_of_mac(NO_MAC))
+MAC, GUID = "02:00:00:00:0f:01", "02:00:00:00:00:00:0f:01"
+POOL = {"offer": ["virtualFunctions", "infiniBandFunctions"]}
+BOTH = pytest.mark.parametrize("driver", ["mlx5", "mlx5-infiniband"])
+
+
+@pytest.fixture
+def node(adapter_node):
+    adapter_node.rdma = Rdma(adapter_node.simulation)
+    return adapter_node
+
+
+@pytest.fixture
+def background():
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        yield pool.submit
+
+
+def start(node, driver="mlx5", **sriov):
+    """Returns two new functions. The first has settings that a new link lacks."""
+    functions = node.rdma.add(driver, "port0", 2).functions
+    node.world.node.ip(f"link set {functions[0].name} mtu 1400 alias spare name lan7")
+    node.world.node.ip("link set lan7 up")
+    node.simulation.catch_up()
+    node.start(POOL if driver == "mlx5-infiniband" else None, **sriov)
+    return functions
+
+
+def picture(node, function):
+    """All but its GUIDs."""
+    return function.driver, function.port.copy(node_guid=0, port_guid=0), node.link(function)
+
+
+def refusal(use):
+    with pytest.raises(mprpc.Error) as caught:
+        use.prepare()
+    return caught.value.message
+
+
+def wait_unprepared(use):
+    def is_free():
+        try:
+            use.unprepare()
+        except mprpc.Error:
+            return False
+        return True
+
+    wait_for(is_free, 30, "the unprepare")
+
+
+# --- GUIDs
+
+
+@BOTH
+def test_function_gets_a_guid_once(node, driver):
+    function, other = start(node, driver)
+    before = picture(node, function)
+    for _ in range(2):
+        uses = [node.use(function, RDMA), node.use(other, RDMA)]
+        for use in uses:
+            use.prepare()
+        assert len({node.rdma.guid(function), node.rdma.guid(other), *INVALID}) == 5
+        assert node.link(function)["mtu"] == 1400, "the pod gets the link as it was"
+        for use in uses:
+            use.unprepare()
+        assert picture(node, function) == before
+        assert (function.resets, other.resets) == (1, 1)
+
+
+def test_guid_is_stable(node):
+    """It does not follow the claim's MAC address, which moves with its pod."""
+    function, _ = start(node)
+    before, guids = picture(node, function), set()
+    for parameters in (RDMA, RDMA | {"vf": {"mac": MAC}, "vlan": 7}):
+        use = node.use(function, parameters)
+        use.prepare()
+        guids.add(node.rdma.guid(function))
+        assert function.port.mac.hex(":") == parameters.get("vf", {"mac": NO_MAC.hex(":")})["mac"]
+        use.unprepare()
+        assert picture(node, function) == before
+        node.rdma.restart(function)
+        assert node.rdma.guid(function) in INVALID
+    assert guids == {0x0EB8C4FFFE66AE89}, "a release must not change how it is derived"
+
+
+def test_address_of_an_administrator_makes_the_guid(node):
+    function, _ = start(node)
+    function.adapter.driver.store(function, "mac", bytes.fromhex(MAC.replace(":", "")))
+    before = picture(node, function)
+    use = node.use(function, RDMA)
+    use.prepare()
+    assert node.rdma.guid(function) == guid_of_mac(function.port.mac)
+    use.unprepare()
+    assert picture(node, function) == before
+
+
+def test_claim_without_rdma_binds_nothing(node):
+    function, _ = start(node)
+    with node.use(function, {"vlan": 7}):
+        assert function.resets == 0
+    assert not [path for path in node.simulation.kernel.paths if "node_guid" in path]
+
+
+@pytest.mark.parametrize("parameters", [None, {"vf": {"guid": GUID}}])
+def test_no_invalid_guid_is_written(node, parameters):
+    function, _ = start(node, "mlx5-infiniband")
+    before = picture(node, function)
+    with node.use(function, parameters):
+        assert function.guid not in INVALID
+    assert function.guid == function.port.port_guid == node.rdma.guid(function)
+    assert function.guid not in (*INVALID, int(GUID.replace(":", ""), 16))
+    assert not set(node.rdma.written) & set(INVALID)
+    assert picture(node, function) == before
+
+
+def test_containers_get_the_device_that_the_bind_has_made(node):
+    """The kernel gives it the lowest number that is free."""
+    function, other = start(node)
+    function.bind(None)
+    (device,) = node.use(other, RDMA).prepare()["devices"]
+    assert other.resets == 1
+    assert device["access"]["rdma"] == node.rdma.devices[other.address].name == "mlx5_2"
+
+
+def test_function_that_is_created_again_gets_it_again(node):
+    _, function = start(node)
+    adapter = function.adapter
+    node.use(function, RDMA).prepare()
+    guid = node.rdma.guid(function)
+    adapter.remove_function(function)
+    wait_for(lambda: "lost" in node.statctl("explain", function.device).lower(), 10, "the loss")
+    with node.simulation.lock:
+        function = adapter.add_function()
+        function.make_link()
+
+    def has_guid():
+        device = node.rdma.devices.get(function.address)
+        return device and device.guid == guid and function.port.mac == NO_MAC
+
+    wait_for(has_guid, 20, "the GUID")
+
+
+def test_driver_that_takes_no_guid(node):
+    function, _ = start(node)
+    node.rdma.ignores_ports = True
+    node.use(function, RDMA).prepare()
+    assert "rdma_cm cannot connect" in node.rows()[0]["Note"]
+    assert function.port.mac == NO_MAC
+
+
+@BOTH
+def test_bind_that_fails(node, driver):
+    function, _ = start(node, driver)
+    before = picture(node, function)
+    function.adapter.refusing_drivers.add("mlx5_core")
+    use = node.use(function, RDMA)
+    step = f"setting the GUID of function {function.address}: driver mlx5_core has not taken"
+    assert step in refusal(use)
+    function.adapter.refusing_drivers.clear()
+    wait_unprepared(use)
+    assert picture(node, function) == before
+
+
+@pytest.mark.slow
+def test_each_request_fails_once(node, background):
+    function, _ = start(node)
+    before, kernel = picture(node, function), node.simulation.kernel
+    for at in itertools.count():
+        node.rdma.restart(function)
+        use = node.use(function, RDMA | {"vlan": 7})
+        failure = kernel.failure = Failure(at, errno.EIO)
+        is_prepared = not background(use.prepare).exception()
+        kernel.failure = None
+        assert not is_prepared or node.rdma.guid(function) not in INVALID, failure.request
+        wait_unprepared(use)
+        assert picture(node, function) == before, (at, failure.request)
+        use.claim.path.unlink()
+        if not failure.request:
+            break
+    assert function.resets > 10
+
+
+@pytest.mark.slow
+def test_bind_that_hangs(node, background):
+    function, other = start(node)
+    before = picture(node, function)
+    function.adapter.probe_seconds = 600
+    use = node.use(function, RDMA)
+    prepared = background(node.hook.call, "claim.prepare", use.claim.ref, timeout=120)
+    wait_for(lambda: function.driver is None, 10, "the unbind")
+    with node.use(other, {"vlan": 7}):
+        assert not prepared.done()
+    step = f"waits for the new bind that sets the GUID of function {function.address}"
+    assert step in prepared.exception().message
+    function.adapter.probe_seconds = 0
+    wait_unprepared(use)
+    assert picture(node, function) == before
+
+
+@pytest.mark.parametrize("victim", ["statd", "dmgr-sriov"])
+@pytest.mark.parametrize("goes_on", [False, True])
+def test_killed_during_the_bind(node, background, victim, goes_on):
+    function, _ = start(node)
+    before = picture(node, function)
+    use = node.use(function, RDMA)
+    function.adapter.probe_seconds = 600
+    cut_off = background(use.prepare)
+    wait_for(lambda: function.driver is None, 10, "the unbind")
+    node.restart(victim)
+    function.adapter.probe_seconds = 0
+    cut_off.exception()
+    if goes_on:
+        wait_for(lambda: not background(use.prepare).exception(), 30, "the prepare")
+        assert node.rdma.guid(function) not in INVALID
+    wait_unprepared(use)
+    assert picture(node, function) == before
+
+
+def test_function_is_still_reset_after_its_claim(node):
+    function, _ = start(node, resetFunctions=True)
+    before = picture(node, function)
+    use = node.use(function, RDMA)
+    use.prepare()
+    use.unprepare()
+    assert (function.resets, picture(node, function)) == (2, before)
