@@ -13,6 +13,7 @@
 #include <sys/random.h>
 
 #include "common/base/quantity.h"
+#include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
@@ -222,7 +223,7 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 	const bool is_new = !s->ifindex.set;
 
 	if ((is_new && choose(ctx, d, err) < 0) || siblings_check(ctx, s, d->mark, err) < 0 ||
-		lower_open(ctx, s, &parent, err) < 0 ||
+		child_rdma_choose(ctx, d, err) < 0 || lower_open(ctx, s, &parent, err) < 0 ||
 		check_options(d->alloc->config, s, &parent, err) < 0 ||
 		node_links_check(d->host, &parent, s, err) < 0)
 		return -1;

@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 
 #include "common/netdev/link_reports.h"
+#include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/vlan_link.h"
@@ -129,6 +130,7 @@ const struct manager_ops macvlan_ops = {
 	.free = macvlan_free,
 	.tidy = tidy,
 	.attach = macvlan_attach,
+	.rdma = macvlan_rdma,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,
 	.verify = macvlan_verify,

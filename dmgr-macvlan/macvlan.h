@@ -11,6 +11,14 @@
 #include "dmgr-macvlan/host_reports.h"
 #include "dmgr-macvlan/state.h"
 
+/* The RDMA devices of the adapters below a link. */
+struct parent_rdma {
+	unsigned count;
+	char name[PCI_TEXT_SIZE]; /* of one of them */
+	char addr
+		[PCI_ADDR_SIZE]; /* of its adapter; without any, of some adapter; "": there is none */
+};
+
 /* An interface of the configuration when it was last read. */
 struct parent {
 	char name[IFNAMSIZ];      /* as it is configured, or was chosen */
@@ -21,6 +29,7 @@ struct parent {
 	struct damper carrier, presence;
 	struct uplink uplink;
 	struct pci_function function; /* what the adapters below it have in common */
+	struct parent_rdma rdma;
 	char device
 		[PCI_ADDR_SIZE]; /* under which it could be offered itself; "": it is no PCI function */
 };
@@ -96,6 +105,7 @@ int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
 bool macvlan_woken(void *ctx);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
+void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct parent_rdma *ret);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
 int parent_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);

@@ -116,6 +116,15 @@ static void add_adapter(struct pci_function *all, const struct pci_function *one
 	all->link_speed = MAX(all->link_speed, one->link_speed);
 }
 
+static void add_rdma(struct parent_rdma *all, const struct pci_function *one)
+{
+	if (all->count == 0) {
+		memcpy(all->name, one->around.rdma, sizeof(all->name));
+		memcpy(all->addr, one->addr, sizeof(all->addr));
+	}
+	all->count += *one->around.rdma != '\0';
+}
+
 /* A bridge may have the veths of hundreds of pods. */
 static bool is_port_of(const void *ifindex, const struct link_info *link)
 {
@@ -135,6 +144,7 @@ static void read_adapters(
 	pci_function_read(m->sys_fd, link->name, &one);
 	if (*one.addr) {
 		add_adapter(&to->function, &one);
+		add_rdma(&to->rdma, &one);
 		if (depth == 0)
 			pci_device_name(one.addr, to->device);
 	} else if (depth == MAX_DEPTH) {
@@ -148,6 +158,14 @@ static void read_adapters(
 		for (size_t i = 0; i < ports.n; i++)
 			read_adapters(m, &ports.v[i], depth + 1, to);
 	}
+}
+
+void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct parent_rdma *ret)
+{
+	struct parent now = {.function = PCI_FUNCTION_INIT};
+
+	read_adapters(m, link, 0, &now);
+	*ret = now.rdma;
 }
 
 /* --- looking ------------------------------------------------------------------------------ */

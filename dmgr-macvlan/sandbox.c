@@ -17,6 +17,7 @@ const struct privileges macvlan_privileges = {
 	.caps = caps,
 	.n_caps = ARRAY_SIZE(caps),
 	.uses_ethtool = true,
+	.uses_rdma = true,
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),

@@ -34,6 +34,7 @@ char *child_if_name(const struct child_state *s, const char *suffix)
 static struct packed *attributes_of(const struct child_state *s, const struct parent *parent)
 {
 	const enum child_mode usual = s->type.v == CHILD_IPVLAN ? MODE_L2 : MODE_BRIDGE;
+	struct pci_surroundings around = PCI_SURROUNDINGS_INIT;
 	struct attributes a = {0};
 
 	attribute_put_text(&a, "kernelIfName", s->if_name);
@@ -45,14 +46,18 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 	if (s->type.v != CHILD_VLAN)
 		attribute_put_text(&a, s->type.v == CHILD_IPVLAN ? "ipvlanMode" : "macvlanMode",
 			child_mode_names[s->mode.set ? s->mode.v : usual]);
+	attribute_put_text(&a, "rdmaPCIAddr", s->rdma_function);
+	if (s->gid_index.set)
+		attribute_put_int(&a, "rdmaGIDIndex", s->gid_index.v);
 	if (parent) {
+		around = parent->function.around;
+		(void)snprintf(around.rdma, sizeof(around.rdma), "%s", s->rdma ? s->rdma : "");
 		attribute_put_int(&a, "maxMTU", parent->mtu);
 		attributes_put_function(&a,
 			&(const struct function_names){.pf_addr = parent->function.pf_addr});
-		attributes_put_adapter(
-			&a, &(const struct adapter_view){.around = &parent->function.around,
-				    .link_speed = parent->function.link_speed,
-				    .uplink = &parent->uplink});
+		attributes_put_adapter(&a, &(const struct adapter_view){.around = &around,
+						   .link_speed = parent->function.link_speed,
+						   .uplink = &parent->uplink});
 	}
 	return attributes_take(&a);
 }
@@ -71,5 +76,6 @@ void child_make_device(const char *name, const struct child_state *s,
 		.attributes = attributes_of(s, parent),
 		.parent = xstrdup_opt(s->parent_device),
 		.shares_mac = {shares_mac, shares_mac},
+		.needs = s->rdma ? NEW(struct device_needs, .rdma = xstrdup(s->rdma)) : NULL,
 	};
 }

@@ -235,6 +235,12 @@ static const struct rec_field state_fields[] = {
 		"of its entry"),
 	REC_INT(struct child_state, rate, "Rate", REC_OPTIONAL, 1, INT64_MAX,
 		"booked bits per second"),
+	REC_STR(struct child_state, rdma, "RDMA", REC_OPTIONAL, 0, check_rdma_name,
+		"the parent's RDMA device, which the claim asks for"),
+	REC_STR(struct child_state, rdma_function, "RDMAFunction", REC_OPTIONAL, 0,
+		check_pci_addr, "the adapter that has it"),
+	REC_INT(struct child_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX,
+		"of the pod's address"),
 	REC_BOOL(struct child_state, host_access, "HostAccess", REC_OPTIONAL,
 		"of its parent, in the inventory"),
 };

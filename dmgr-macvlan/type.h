@@ -60,6 +60,8 @@ struct child_state {
 	char *mac;              /* NULL: the parent's */
 	struct REC_ENUM_OF(enum ipvlan_flag) flag;
 	struct rec_bool on_node_vlan; /* the node makes the VLAN interface below it */
+	char *rdma, *rdma_function;   /* the parent's RDMA device, and its PCI address */
+	struct rec_int gid_index;     /* of its address in the pod */
 	struct rec_int rate;          /* bits per second that it may send */
 };
 extern const struct rec_desc rec_child_state;

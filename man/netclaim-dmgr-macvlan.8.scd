@@ -146,9 +146,14 @@ _interface.type_ and _interface.ipvlan_ choose what the configuration leaves ope
 child a VLAN interface; if the entry has a _vlan_, a claim can only repeat that, without _interface.type_. All other parameters of an interface apply as *netclaim*(5) describes
 them. With _ethtool_ the child is created on the host and moved, which takes some 20 ms longer.
 
+With _rdma_ containers get the RDMA device of the parent's adapter, which stays on the host and is
+shared with the node and all such children. The kernel adds a GID for each address of the child. The
+metadata of the prepared child has _rdmaDevice_, _rdmaGIDIndex_, and the adapter's PCI address as _rdmaPCIAddr_.
+
 Refused are
 
-- an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdma_;
+- an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdmaUmad_;
+- _rdma_ if the kernel's mode of RDMA is exclusive, or unless the adapters below the parent have exactly one RDMA device;
 - a VLAN that the parent has already, or that the node uses on top of a macvlan or ipvlan of the parent;
 - a MAC address that another child of the parent has, or for macvlan the parent itself;
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel

@@ -243,6 +243,7 @@ _allowNoIOMMU_
 
 _addVhostMount_, _rdma_
 	The defaults of the parameters of these names. _rdma_ and _driver_ exclude each other.
+	_rdma_ applies to PCI functions only; for children set it in _parameters_.
 
 _memlockLimit_
 	RLIMIT\_MEMLOCK of the containers that have a device of the pool: _unlimited_, or a quantity
@@ -283,6 +284,7 @@ _addressPools_, _subnets_
 	The address pools that a device may use, and the subnets of its static addresses. If only one of
 	them is given, the other counts as empty. With either, the device takes no address from a
 	router, and a claim can set its MAC address or GUID only if _parameters_ lists that.
+	The same holds for _rdma_ on a child, also under _vlans_.
 
 _parameters_
 	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_.
@@ -656,7 +658,8 @@ _addVhostMount_
 
 _rdma_
 	Whether the pod gets the function's RDMA device: its files, and where the kernel's mode is
-	exclusive the device itself. Refused for a function that has none.
+	exclusive the device itself. Refused for a function that has none. A child of an interface gets
+	the files of its parent's device, in shared mode only.
 
 _rdmaUmad_
 	With _rdma_: whether containers also get the file for management datagrams.

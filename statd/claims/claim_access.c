@@ -68,6 +68,11 @@ struct device_access *row_access(const struct alloc_row *row)
 				    : NULL;
 	struct device_access *access;
 
+	/* a child has the RDMA device of its parent's function, but is not that function */
+	if (!addr && needs->rdma) {
+		addr = packed_text(row->prepared->attributes, "rdmaPCIAddr", "string");
+		resource = NULL;
+	}
 	if (!addr && !c->add_vhost_mount.v && !learnt->memlock.set)
 		return NULL;
 	access = NEW(struct device_access, .pci_addr = addr,

@@ -203,6 +203,20 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 	return 0;
 }
 
+/* With the parent's RDMA device a program sends with any of its GIDs: from the addresses of others, and in their VLANs. */
+static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
+	const struct limits_use *use, struct err *err)
+{
+	if (!use->is_child || !use->config->rdma.v || !strlist_has(use->own, "rdma") ||
+		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"parameters.rdma: setting it in a claim for a child is not allowed in "
+		"namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and "
+		"does not list it in parameters",
+		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
+}
+
 int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
@@ -216,7 +230,8 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 			"its claims get no device of the pool",
 			pool->name, use->namespace);
 	if (check_own(pool, limit, use, err) < 0 ||
-		check_hardware_address(pool, limit, use, err) < 0)
+		check_hardware_address(pool, limit, use, err) < 0 ||
+		check_shared_rdma(pool, limit, use, err) < 0)
 		return -1;
 	whole.vlan.set |= !use->lacks_class; /* none is VLAN 0 */
 	FOR_EACH_PARAMETER (at, &whole)
@@ -230,7 +245,8 @@ int plan_check_limits(const struct pool *pool, const char *namespace,
 	const struct own_configs *configs, struct plan_item *item, struct err *err)
 {
 	struct strlist own = {0};
-	const struct limits_use use = {namespace, &item->config, &own, false};
+	const struct limits_use use = {
+		namespace, &item->config, &own, false, item->manager->kinds == KIND_CHILD};
 	struct buf text = BUF_INIT;
 	int r;
 
@@ -253,7 +269,8 @@ int limits_check_row(
 	struct interface_options interface = *config_interface(row->config);
 	struct device_config config = row->config ? *row->config : (struct device_config){0};
 	struct strlist own = {0};
-	const struct limits_use use = {row->claim_namespace, &config, &own, false};
+	const struct limits_use use = {row->claim_namespace, &config, &own, false,
+		manager_type_parse(row->manager)->kinds == KIND_CHILD};
 	cleanup_free char *words = NULL;
 	char *rest = NULL;
 	int r;

@@ -39,6 +39,7 @@ struct limits_use {
 	const struct device_config *config; /* of class and claim together */
 	const struct strlist *own;          /* main paths of what the claim sets */
 	bool lacks_class;                   /* config may be incomplete */
+	bool is_child;                      /* of an interface of the host; false if unknown */
 };
 
 /* ERR_INVALID with a message that begins with "parameters", and names the limit. */

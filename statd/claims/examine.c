@@ -194,7 +194,7 @@ static void examine_limits(const struct examining *x, const struct asking *a)
 {
 	cleanup_strlist struct strlist own = {0};
 	struct device_config config = {0};
-	const struct limits_use use = {x->context.namespace, &config, &own, a->lacks_part};
+	struct limits_use use = {x->context.namespace, &config, &own, a->lacks_part, false};
 	struct err err;
 
 	own_configs_list(a->all, a->name, &own);
@@ -202,6 +202,9 @@ static void examine_limits(const struct examining *x, const struct asking *a)
 		const struct known_pool *known = pool_at(x, a, i);
 		const int rc = merge_in(a, &known->pool, &config, &err);
 
+		use.is_child = known->examples.n > 0;
+		LIST_FOR_EACH (const struct example, example, &known->examples)
+			use.is_child &= example->manager->kinds == KIND_CHILD;
 		limits_bind_example(limits_find(&known->pool.limits, use.namespace), &known->examples, &config);
 		if (rc == 0 && limits_check(&known->pool, &use, &err) < 0)
 			add_request_mistake(x, a->name, err.message);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The GUIDs of functions, on simulated adapters.
+"""The GUIDs of functions and the RDMA devices of parents, on simulated adapters.
 
 test_workloads_vm.py attaches RDMA devices, and connects pods through them.
 """
@@ -11,9 +11,11 @@ import itertools
 import pytest
 
 import mprpc
+import netclaim as nc
 from adapter_drivers import NO_MAC
 from adapter_kernel import Failure
 from adapter_rdma import Rdma, guid_of_mac
+from node_builder import Use
 from procs import wait_for
 
 pytestmark = pytest.mark.needs_root
@@ -244,3 +246,50 @@ def test_function_is_still_reset_after_its_claim(node):
     use.prepare()
     use.unprepare()
     assert (function.resets, picture(node, function)) == (2, before)
+
+
+# --- children
+
+
+def start_network(node, parent, **more):
+    network = {"name": "roce", "parent": parent, "count": 2, "parameters": RDMA} | more
+    node.configure(nc.config({}, []))
+    node.set_spec(networks=[network])
+    node.via_of = lambda name: node.host.inside(*node.simulation.via * (name == "dmgr-macvlan"))
+    node.start_daemons("netnsd", "dmgr-macvlan")
+
+
+def test_children_share_the_device_of_their_parent(node):
+    """The parent is a function, whose device is not that of its port."""
+    (function,) = node.rdma.add("mlx5", "port0", 1).functions
+    node.world.node.ip(f"link set {function.name} up")
+    start_network(node, function.name, resourceName="example.com/roce")
+    for name in ("roce-0", "roce-1"):
+        (device,) = Use(node, name, None).prepare()["devices"]
+        assert device["access"] == {"pciAddress": function.address, "rdma": "mlx5_1"}
+        assert device["attributes"]["rdmaDevice"] == {"string": "mlx5_1"}
+
+
+def test_what_children_are_refused(node):
+    node.rdma.add("mlx5", "port0")
+    start_network(node, "port0")
+    assert "rdmaUmad: is for VFs" in refusal(Use(node, "roce-0", {"rdmaUmad": True}))
+    node.rdma.is_exclusive = True
+    assert "mode of RDMA is exclusive, in which" in refusal(Use(node, "roce-0", None))
+    assert "access" not in Use(node, "roce-0", {"rdma": False}).prepare()["devices"][0]
+
+
+def test_parent_without_an_rdma_device(node):
+    node.simulation.add("ice", "port0")
+    start_network(node, "port0")
+    assert "parent port0 has no RDMA device: load" in refusal(Use(node, "roce-0", None))
+
+
+@pytest.mark.parametrize("limit", [{"vlans": [0]}, {"subnets": ["10.5.0.0/24"]}])
+def test_limits_withhold_the_device_of_the_parent(node, limit):
+    node.rdma.add("mlx5", "port0")
+    start_network(node, "port0", parameters={}, limits=[limit])
+    assert "rdma: setting it in a claim for a child is not" in refusal(Use(node, "roce-0", RDMA))
+    (network,) = node.spec()["networks"]
+    node.change_spec(networks=[network | {"limits": [limit | {"parameters": ["rdma"]}]}])
+    assert Use(node, "roce-0", RDMA).prepare()["devices"][0]["access"]["rdma"] == "mlx5_0"

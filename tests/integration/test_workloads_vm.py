@@ -90,17 +90,22 @@ class Container:
 
 
 class Node(nc.Netclaim):
-    def __init__(self, procs, rundir, lab):
-        super().__init__(procs, rundir, nc.config({"sriov": {"enabled": True}}, [POOL]))
+    def __init__(self, procs, rundir, lab, networks=()):
+        """networks: of children, in place of the functions."""
+        config = nc.config({"sriov": {"enabled": True}}, [POOL])
+        if networks:
+            config["spec"] = {"draRegistrationRetryInterval": 1, "networks": networks}
+        manager = "dmgr-macvlan" if networks else "dmgr-sriov"
+        super().__init__(procs, rundir, config)
         self.lab, self.cdi_dir = lab, lab.run / "cdi"
         self.start_statd(hook=False)
         self.start_netnsd()
-        self.start_sriov("--sysfs-root", "/sys")
+        self._start(manager, "--sysfs-root", "/sys")
         self.start_draplugind()
         runtime = ("--nri-socket", lab.nri_socket, "--kubelet-dir", self.kubelet_dir)
         self.start_nrihookd(*runtime, via=lab.via)
         self.wait_peer("nrihookd", "registered", 60)
-        self.wait_peer("dmgr-sriov", "published", 60)
+        self.wait_peer(manager, "published", 60)
 
     def prepare(self, address, parameters, pod_uid=None):
         """Returns the claim, with its pod's UID and its CDI devices."""
@@ -291,6 +296,50 @@ def test_rping_over_functions(mode, node, functions, background):
     rping(*containers_of(node, claims), "10.5.0.1", background)
     node.lab.remove_pods()
     assert [node.unprepare(claim) for claim in claims] == ["", ""]
+
+
+@pytest.fixture(params=["macvlan", "ipvlan"])
+def children(request, procs, rundir, lab):
+    """A node with the network `roce` on the first adapter, which has a device in software."""
+    workloads.need()
+    workloads.load_module(request.param)
+    adapters = sriovlib.pfs()
+    for pf in adapters:
+        ip("link", "set", link_of(pf), "up")
+    wait_for(lambda: all(map(sriovlib.has_carrier, adapters)), 20, "the wire")
+    network = {"name": "roce", "type": request.param, "parent": link_of(adapters[0]), "count": 2}
+    with workloads.soft_roce("shared", [network["parent"]]):
+        made = Node(procs, rundir, lab, [network | {"parameters": {"rdma": True}}])
+        made.type = request.param
+        with made.kubelet() as made.caller:
+            made.caller.register()
+            try:
+                yield made
+            finally:
+                lab.remove_pods()
+
+
+def test_rping_over_children_of_one_parent(children, background):
+    """An adapter delivers packets between its own GIDs. Soft-RoCE receives nothing on a child, and
+    does so only with a packet for the sender's own MAC address (rxe_prepare()). That is so between
+    ipvlans; each macvlan gets a neighbor with its own address."""
+    before, claims = workloads.rdma_links(), []
+    for own, other in ((1, 2), (2, 1)):
+        parameters, mac = with_address(f"10.5.0.{own}"), f"02:00:00:00:05:0{own}"
+        if children.type == "macvlan":
+            parameters["interface"]["hardwareAddr"] = mac
+            parameters["neighbors"] = [{"destination": f"10.5.0.{other}", "hardwareAddr": mac}]
+        claims.append(children.prepare(f"roce-{own - 1}", parameters))
+    containers = containers_of(children, claims)
+    for number, container in enumerate(containers, 1):
+        name, index = metadata_of(container)
+        assert container.run("ibv_devices").split()[5::2] == [name] == ["rxe0"]
+        gid = container.run(f"busybox cat /sys/class/infiniband/rxe0/ports/1/gids/{index}")
+        assert gid.strip().endswith(f":ffff:0a05:000{number}")
+    rping(*containers, "10.5.0.1", background)
+    children.lab.remove_pods()
+    assert [children.unprepare(claim) for claim in claims] == ["", ""]
+    assert workloads.rdma_links() == before
 
 
 def test_function_without_an_rdma_device(mode, node, functions):

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The RDMA device of a parent, for a child whose claim asks for it. */
+
+#include "dmgr-macvlan/macvlan.h"
+
+/* Finds the device and saves it in the child's state. Does nothing for a claim without rdma. */
+int child_rdma_choose(struct macvlan *m, struct manager_device *d, struct err *err);
+
+/* The operation rdma of common/manager/manager.h. */
+int macvlan_rdma(void *ctx, struct manager_device *d, const struct device_rdma *request,
+	struct nl *pod, int pod_netns_fd, struct device *ret, struct err *err);
