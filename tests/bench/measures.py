@@ -15,6 +15,7 @@ from lost_measures import lost
 from node import DAEMONS, MANAGER, MAX_DEVICES, Node, Sample, kernel_namespaces, reset_peak
 from options_measures import options
 from queue_measures import queues
+from rails_measures import eight_rails
 from report import median, slope
 from creation_measures import creation
 from sriov_measures import sriov
@@ -357,5 +358,5 @@ def division(report, _chosen):
                   for nodes, first, later, size, scattered in rows])
 
 
-ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "cluster": cluster,
+ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "rails": eight_rails, "cluster": cluster,
        "children": children, "lan": lan, "lost": lost, "traffic": traffic, "queues": queues, "claims": claims, "options": options, "starts": starts, "plan": plan, "division": division, "check": check, "leak": leak}
