@@ -43,6 +43,7 @@ struct shared {
 struct pf {
 	char addr[PCI_ADDR_SIZE];
 	struct pci_link link; /* its name is "": it is not on the host */
+	char driver[PCI_TEXT_SIZE];
 	struct shared vfs;
 	bool has_virtfns; /* they are read when the first one is needed */
 	struct virtfn *virtfns;
@@ -93,6 +94,7 @@ static void read_virtfns(int devices, struct pf *pf)
 static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 {
 	cleanup_close int device = -1;
+	struct err unbound;
 	struct pf *pf;
 
 	for (size_t i = 0; i < list->n; i++)
@@ -105,12 +107,15 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 	device = sysfs_open_dir(devices, addr, &pf->why);
 	if (device >= 0 && !(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
 		pci_link_read(device, &pf->link);
+	if (device >= 0)
+		(void)pci_driver_read(device, pf->driver, &unbound);
 	return pf;
 }
 
 static void copy_pf_link(const struct pf *pf, struct pci_vf *to)
 {
 	memcpy(to->pf_name, pf->link.name, sizeof(to->pf_name));
+	memcpy(to->pf_driver, pf->driver, sizeof(to->pf_driver));
 	to->link_speed = pf->link.speed;
 	to->pf_mtu = pf->link.mtu;
 }

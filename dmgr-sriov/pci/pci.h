@@ -19,6 +19,7 @@ struct uplink;
 struct pci_vf {
 	char addr[PCI_ADDR_SIZE], pf_addr[PCI_ADDR_SIZE];
 	char pf_name[IFNAMSIZ]; /* "": the physical function's link is not on the host */
+	char pf_driver[PCI_TEXT_SIZE];
 	unsigned id;            /* N of the physical function's virtfnN */
 	char driver[PCI_TEXT_SIZE], vendor[PCI_TEXT_SIZE], device_id[PCI_TEXT_SIZE];
 	char if_name[IFNAMSIZ];        /* its link in the namespace of this sysfs; "": none */

@@ -71,6 +71,21 @@ static void make_other(const char *mac, char out[static VF_MAC_SIZE])
 		mac + strnlen(mac, 2));
 }
 
+/* ice ignores a request for the address that its port shows, and so sets no lock (__ice_set_vf_mac()). The port gets another
+ * address first. All zeros would not do: the function reports its own again as soon as it is reset. */
+static int lock_port(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
+{
+	struct vf_port now = {0};
+	char other[VF_MAC_SIZE];
+
+	if (str_equal(vf->pf_driver, "ice") && port_read(host, vf, &now, err) < 0)
+		return -1;
+	make_other(mac, other);
+	if (now.has_mac && is_same(now.mac, mac) && write_port(host, vf, other, err) < 0)
+		return -1;
+	return write_port(host, vf, mac, err);
+}
+
 void port_mac_plan(const struct device_alloc *a, struct vf_state *state)
 {
 	const char *mac = port_mac_wanted(a, state);
@@ -142,7 +157,7 @@ int port_mac_set(struct nl *host, const struct device_alloc *a, const struct pci
 	if (is_same(now.mac, mac) &&
 		!(is_setup && *link->name && (state->chose_mac.v || state->bound)))
 		return 0;
-	if (write_port(host, vf, mac, err) == 0)
+	if (lock_port(host, vf, mac, err) == 0)
 		return check_port_has(host, vf, mac, err);
 	/* interface.hardwareAddr is served by the link alone where a port has no address */
 	return err->sys == EOPNOTSUPP && *link->name && !(a->config->vf && a->config->vf->mac)
@@ -213,7 +228,7 @@ int port_mac_restore(struct nl *host, const struct device_alloc *a, const struct
 	/* a CNI plugin locks the port for its own address, and most ports have no lock of an administrator */
 	if (is_same(now.mac, before) && (!was_unlocked || state->chose_mac.v || a->by_cni.v))
 		return 0;
-	if (write_port(host, vf, before, err) == 0)
+	if (lock_port(host, vf, before, err) == 0)
 		return 0;
 	if (!link_is_refusal(err))
 		return -1;

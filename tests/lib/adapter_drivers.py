@@ -217,6 +217,13 @@ class Ice(Iavf):
     name, pf_driver, eswitch = "ice", "ice", "legacy"
     has_dot1ad = True  # ice_is_supported_port_vlan_proto(), ice_sriov.c, in double VLAN mode
 
+    def set(self, function, what, value):
+        # __ice_set_vf_mac() returns before it sets pf_set_mac; ice_vfhw_mac_add() stores an address
+        # that the function has chosen in the same fields
+        if what == "mac" and value == function.port.mac:
+            return 0
+        return (yield from super().set(function, what, value))
+
     def wait(self, function, what):
         # ice_check_vf_ready_for_cfg(), ice_vf_lib.c: 40 tries of 20 ms
         if function.adapter.is_resetting:
