@@ -59,25 +59,25 @@ static int converge_split(struct round *round, struct adapter *a, struct err *er
 	const struct split_record *was = a->recorded->split;
 	const bool is_wanted = a->iface && a->iface->header_split.v;
 	const struct ethtool_link link = rxqueue_ethtool(round->r, a->link->name);
-	struct split_record now;
+	struct split_record next = was ? *was : (struct split_record){0};
 	int rc = 0;
 
 	if (!was && !is_wanted)
 		return 0;
-	if (!was && !split_is_supported(&link))
+	if (!was && (rc = split_is_supported(&link, err)) == 0)
 		return err_set(err, ERR_INVALID,
 			"headerSplit: its driver does not have the setting tcp-data-split");
-	if (!was && split_read(&link, &now, err) < 0)
+	if (!was && (rc < 0 || split_read(&link, &next, err) < 0))
 		return err_wrap(err, "headerSplit");
 	if (was && is_wanted) {
-		rc = split_turn_on(&link, was, (uint32_t)a->iface->split_threshold.v, err);
+		rc = split_turn_on(&link, &next, (uint32_t)a->iface->split_threshold.v, err);
 	} else if (was && a->held.n == 0) {
 		rc = split_restore(&link, was, err);
 		if (rc == 0)
 			return 0;
 	}
 	a->next.split = xcalloc(1, sizeof(*a->next.split));
-	*a->next.split = was ? *was : now;
+	*a->next.split = next;
 	return rc < 0 ? err_wrap(err, "headerSplit") : 0;
 }
 

@@ -13,7 +13,9 @@ static RECORD(rec_split, struct split_record, "headerSplit", NULL, "header split
 	REC_INT(struct split_record, state, "state", REC_REQUIRED, 0, 2,
 		"0: not reported, 1: off, 2: on"),
 	REC_INT(struct split_record, threshold, "threshold", REC_OPTIONAL, 0, UINT32_MAX,
-		"in bytes"));
+		"in bytes"),
+	REC_BOOL(struct split_record, needs_gro, "needsGRO", REC_OPTIONAL,
+		"rx-gro-hw was off, and is turned on"));
 
 RECORD(rec_adapter_record, struct adapter_record, "adapter", NULL,
 	"what was changed of an adapter",

@@ -12,8 +12,9 @@ struct rss_record {
 };
 
 struct split_record {
-	struct rec_int state;     /* ETHTOOL_TCP_DATA_SPLIT_*, as the driver reported it */
-	struct rec_int threshold; /* unset: the driver has none */
+	struct rec_int state;      /* ETHTOOL_TCP_DATA_SPLIT_*, as the driver reported it */
+	struct rec_int threshold;  /* unset: the driver has none */
+	struct rec_bool needs_gro; /* rx-gro-hw was off, and is turned on for it */
 };
 
 struct adapter_record {

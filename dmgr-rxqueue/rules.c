@@ -15,7 +15,7 @@
 #include "common/netdev/ethtool.h"
 
 #define MAX_RULES (1U << 20)
-#define SLACK     64 /* for rules that are added between counting and listing */
+#define READINGS  4 /* of a list that another program changes meanwhile */
 
 static bool flow_equal(const struct flow *a, const struct flow *b)
 {
@@ -106,17 +106,43 @@ static bool get_flow(const struct ethtool_rx_flow_spec *spec, struct flow *ret)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
+static int read_failed(struct err *err)
+{
+	return err_errno(err, errno, "reading its n-tuple rules");
+}
+
+static int feature_is_on(struct nl *nl, const char *if_name, struct err *err)
+{
+	struct ethtool_value flags = {.cmd = ETHTOOL_GFLAGS};
+
+	if (ethtool_call(nl, if_name, &flags) < 0)
+		return read_failed(err);
+	return (flags.data & ETH_FLAG_NTUPLE) != 0;
+}
+
+/* Returns 0 if the driver has no rules. That is EOPNOTSUPP, or EINVAL of an adapter without the feature
+ * (mlx4_en_get_rxnfc()). */
+static int count_rules(
+	struct nl *nl, const char *if_name, struct ethtool_rxnfc *ret, struct err *err)
+{
+	*ret = (struct ethtool_rxnfc){.cmd = ETHTOOL_GRXCLSRLCNT};
+	if (ethtool_call(nl, if_name, ret) == 0)
+		return 1;
+	(void)read_failed(err);
+	if (err->sys == EINVAL)
+		return feature_is_on(nl, if_name, err) == 0 ? 0 : -1;
+	return err->sys == EOPNOTSUPP ? 0 : -1;
+}
+
 int rules_are_on(struct nl *nl, const char *if_name, struct err *err)
 {
-	struct ethtool_rxnfc count = {.cmd = ETHTOOL_GRXCLSRLCNT};
-	struct ethtool_value flags = {.cmd = ETHTOOL_GFLAGS};
-	int rc = ethtool_call(nl, if_name, &flags);
+	struct ethtool_rxnfc count;
+	int rc = feature_is_on(nl, if_name, err);
 
-	if (rc == 0 && flags.data & ETH_FLAG_NTUPLE &&
-		(rc = ethtool_call(nl, if_name, &count)) == 0)
-		return 1;
-	if (rc < 0 && ethtool_steering_read_failed("its n-tuple rules", err) < 0)
-		return err_wrap(err, "interface %s", if_name);
+	if (rc > 0)
+		rc = count_rules(nl, if_name, &count, err);
+	if (rc != 0)
+		return rc < 0 ? err_wrap(err, "interface %s", if_name) : 1;
 	(void)err_set(err, ERR_INVALID,
 		"interface %s takes no n-tuple rules: if its driver has them, turn them on "
 		"with `ethtool -K %s ntuple on`",
@@ -124,14 +150,17 @@ int rules_are_on(struct nl *nl, const char *if_name, struct err *err)
 	return 0;
 }
 
-/* Appends it. 0: there is none in this location any more. */
+/* Appends it. 0: there is none in this location, which is ENOENT for mlx5e_ethtool_get_flow(), and EINVAL for the other
+ * drivers. bnxt_grxclsrule() also answers so for a rule of a protocol that it cannot describe. */
 static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 {
 	struct ethtool_rxnfc request = {.cmd = ETHTOOL_GRXCLSRULE, .fs.location = location};
 	struct rule rule = {.location = location, .queue = RULE_NO_QUEUE};
 
 	if (ethtool_call(rules->nl, rules->if_name, &request) < 0)
-		return ethtool_steering_read_failed("an n-tuple rule", err);
+		return errno == ENOENT || errno == EINVAL
+			       ? 0
+			       : err_errno(err, errno, "reading n-tuple rule %u", location);
 	if (request.fs.ring_cookie < RULE_NO_QUEUE) {
 		rule.queue = (uint32_t)request.fs.ring_cookie;
 		rule.spreads = request.fs.flow_type & FLOW_RSS;
@@ -142,36 +171,59 @@ static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 	return 1;
 }
 
-int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err *err)
+/* Asks for exactly the counted number, as ethtool(8) does. With room for more, mlx5e_ethtool_get_all_flows() fails, and
+ * gve_get_flow_rule_ids() does not report how much of it is used. */
+static int list_rules(struct rules *rules, const struct ethtool_rxnfc *count, struct err *err)
 {
-	struct ethtool_rxnfc count = {.cmd = ETHTOOL_GRXCLSRLCNT};
-	cleanup_free struct ethtool_rxnfc *all = NULL;
-	uint32_t room;
+	const uint32_t room = MIN(count->rule_cnt, MAX_RULES);
+	cleanup_free struct ethtool_rxnfc *all =
+		xcalloc(1, sizeof(*all) + room * sizeof(*all->rule_locs));
 
-	*ret = (struct rules){.nl = nl, .if_name = if_name};
-	if (ethtool_call(nl, if_name, &count) < 0)
-		return ethtool_steering_read_failed("its n-tuple rules", err);
-	ret->driver_places = count.data & RX_CLS_LOC_SPECIAL;
-	room = MIN(count.rule_cnt, MAX_RULES) + SLACK;
-	all = xcalloc(1, sizeof(*all) + room * sizeof(*all->rule_locs));
+	rules->n = 0;
+	rules->driver_places = count->data & RX_CLS_LOC_SPECIAL;
 	all->cmd = ETHTOOL_GRXCLSRLALL;
 	all->rule_cnt = room;
-	if (ethtool_call(nl, if_name, all) < 0)
-		return ethtool_steering_read_failed("its n-tuple rules", err);
-	ret->size =
-		(uint32_t)(ret->driver_places ? count.data : all->data) & ~RX_CLS_LOC_SPECIAL;
+	if (ethtool_call(rules->nl, rules->if_name, all) < 0)
+		return read_failed(err);
+	rules->size = (uint32_t)(rules->driver_places ? count->data : all->data) &
+		      ~RX_CLS_LOC_SPECIAL;
 	for (uint32_t i = 0; i < MIN(all->rule_cnt, room); i++) {
-		const int rc = read_rule(ret, all->rule_locs[i], err);
+		const int rc = read_rule(rules, all->rule_locs[i], err);
 
 		if (rc < 0)
 			return -1;
 		if (rc > 0)
 			continue;
 		/* its location may still be taken */
-		LIST_ADD(ret,
+		LIST_ADD(rules,
 			(struct rule){.location = all->rule_locs[i], .queue = RULE_NO_QUEUE});
 	}
 	return 0;
+}
+
+/* If the number changes after it was counted, some drivers fail, and others cut the list short without an error. So it is
+ * counted again. The rules of accelerated RFS may never rest: then the last listing counts. */
+int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err *err)
+{
+	struct ethtool_rxnfc count;
+	int rc = count_rules(nl, if_name, &count, err);
+
+	*ret = (struct rules){.nl = nl, .if_name = if_name};
+	if (rc <= 0)
+		return rc;
+	for (unsigned i = 0; i < READINGS; i++) {
+		const uint32_t counted = count.rule_cnt;
+		struct err of_count;
+
+		rc = list_rules(ret, &count, err);
+		if (count_rules(nl, if_name, &count, &of_count) <= 0) {
+			*err = of_count;
+			return -1;
+		}
+		if (count.rule_cnt == counted)
+			break;
+	}
+	return rc;
 }
 
 void rules_fini(struct rules *rules)
@@ -219,6 +271,10 @@ int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, stru
 	if (ethtool_call(rules->nl, rules->if_name, &request) < 0) {
 		if (errno == ENOSPC || (rules->size > 0 && rules->n >= rules->size))
 			return is_full(rules, err);
+		if (errno == EINVAL && !flow->protocol) /* gve_generate_flow_rule() */
+			return err_errno(err, errno,
+				"the driver refuses a rule by address alone, as gve does: use "
+				"podEndpoint");
 		return err_errno(
 			err, errno, "the driver refuses the rule, and `dmesg` may say why");
 	}

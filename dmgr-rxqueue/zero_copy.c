@@ -59,6 +59,7 @@ int zero_copy_check(
 	const struct ethtool_link ethtool = rxqueue_ethtool(r, link->name);
 	cleanup_buf struct buf missing = BUF_INIT;
 	struct split_record split = {0};
+	struct err ignored;
 
 	if (no_lease || !r->queues.can_lease)
 		add(&missing, no_lease ? no_lease : NO_LEASES);
@@ -69,7 +70,7 @@ int zero_copy_check(
 		if (split.threshold.v > 0)
 			add(&missing,
 				"headerSplitThreshold of the node's configuration is not 0");
-	} else if (!split_is_supported(&ethtool)) {
+	} else if (split_is_supported(&ethtool, &ignored) == 0) {
 		add(&missing, "the adapter's driver cannot split headers");
 	} else {
 		add(&missing, is_configured(r, link) ? "header split could not be turned on: "

@@ -20,6 +20,7 @@
 
 #define WORDS          32 /* the longest structure, of coalescing, has 23 */
 #define FEATURE_BLOCKS 4  /* of 32 features each; Linux 7 has 2 */
+#define UNREAD         "unread=1" /* behind a name; to earlier releases it is a setting that they do not know */
 
 static const struct setting {
 	const char *name;
@@ -77,18 +78,32 @@ static void add_text(struct strlist *to, const char *name, const uint32_t words[
 	strlist_add(to, text.data);
 }
 
-/* Drivers have many errors for a setting that they lack: EOPNOTSUPP, EINVAL, and EIO for a port without a module. */
 int ethtool_read_failed(const char *what, struct err *err)
 {
 	return errno_is_transient(errno) ? err_errno(err, errno, "reading %s", what) : 0;
 }
 
-/* A rule that does not exist is ENOENT for mlx5e_ethtool_get_flow(), and EINVAL for ixgbe_get_ethtool_fdir_entry(). */
-int ethtool_steering_read_failed(const char *what, struct err *err)
+/* Only EOPNOTSUPP means that a driver lacks a setting. Other errors may last, too, as the firmware's about a port without a
+ * module (ice_get_fecparam()), so they refuse no claim. The value is unknown then, and must not be restored as zero. */
+static int note_unread(struct strlist *to, const char *name, struct err *err)
 {
-	if (errno == EOPNOTSUPP || errno == EINVAL || errno == ENOENT)
+	char text[ETHTOOL_TEXT_SIZE];
+
+	if (errno == EOPNOTSUPP)
 		return 0;
-	return err_errno(err, errno, "reading %s", what);
+	if (ethtool_read_failed(name, err) < 0)
+		return -1;
+	(void)snprintf(text, sizeof(text), "%s" UNREAD, name);
+	strlist_add(to, text);
+	return 0;
+}
+
+static bool is_unread(const struct strlist *list, const char *name)
+{
+	char text[ETHTOOL_TEXT_SIZE];
+
+	(void)snprintf(text, sizeof(text), "%s" UNREAD, name);
+	return strlist_has(list, text);
 }
 
 int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err)
@@ -99,7 +114,7 @@ int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct er
 		if (settings[i].get == ETHTOOL_GFEATURES)
 			words[1] = FEATURE_BLOCKS;
 		if (ethtool_call(nl, name, words) < 0) {
-			if (ethtool_read_failed(settings[i].name, err) < 0)
+			if (note_unread(ret, settings[i].name, err) < 0)
 				return -1;
 			continue;
 		}
@@ -180,6 +195,7 @@ int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,
 		const char *numbers = find(was, settings[i].name);
 
 		if (strcmp(numbers, find(is, settings[i].name)) != 0 &&
+			!is_unread(was, settings[i].name) &&
 			set(nl, name, &settings[i], numbers, &failed) < 0)
 			keep_first(&rc, err, &failed);
 	}

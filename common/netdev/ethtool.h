@@ -20,12 +20,10 @@
 int ethtool_call(struct nl *nl, const char *name, void *request);
 
 /* Adds the driver's settings to *ret, except those whose numbers are all zero. Fails if the driver cannot answer
- * now, as during a reset. */
+ * now, as during a reset. After another error the setting is listed as unread, and ethtool_restore() leaves it alone. */
 int ethtool_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err);
-/* After an ethtool_call() that has failed to read a setting. Returns 0 if errno means that the driver does not have it. */
+/* After an ethtool_call() that has failed to read a setting. Returns -1 if errno means that the driver may answer later. */
 int ethtool_read_failed(const char *what, struct err *err);
-/* The same for an RSS table or n-tuple rules, which do not depend on the port: EIO is a failure. */
-int ethtool_steering_read_failed(const char *what, struct err *err);
 /* Restores each setting that differs between `is` and `was`; a setting that a list lacks is zero in
  * it. Continues after a refused setting, and returns the first failure. */
 int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,

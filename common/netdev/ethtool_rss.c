@@ -36,6 +36,8 @@ static int read_context(struct nl *nl, const char *name, uint32_t context, union
 		errno = EOVERFLOW;
 		return -1;
 	}
+	ret->head = (struct ethtool_rxfh){.cmd = ETHTOOL_GRSSH, .rss_context = context,
+		.indir_size = ret->head.indir_size, .key_size = ret->head.key_size};
 	return ethtool_call(nl, name, ret);
 }
 
@@ -139,8 +141,12 @@ int ethtool_rss_read_table(
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	if (read_context(nl, name, context, r) < 0)
-		return errno == EOVERFLOW ? 0 : ethtool_steering_read_failed("RSS", err);
+	if (read_context(nl, name, context, r) < 0) {
+		/* ethtool_get_rxfh(), net/ethtool/ioctl.c: the driver has no table, or there is no such context */
+		if (errno == EOPNOTSUPP || (context && errno == ENOENT) || errno == EOVERFLOW)
+			return 0;
+		return err_errno(err, errno, "reading RSS");
+	}
 	*ret = xcalloc(r->head.indir_size + 1, sizeof(**ret));
 	memcpy(*ret, table_of(r), r->head.indir_size * sizeof(**ret));
 	return (int)r->head.indir_size;

@@ -10,6 +10,7 @@ import pytest
 import mprpc
 import queue_adapter as sim
 from procs import wait_for
+from queue_drivers import as_it_was_given, with_more_bits
 from queue_node import IPS, NIC, QUEUES, QueueNode, add_veth
 
 pytestmark = pytest.mark.needs_root
@@ -156,7 +157,7 @@ FLOWS = {
 @pytest.mark.parametrize("places", [False, True], ids=["in a free location", "driver places"])
 @pytest.mark.parametrize("flow", FLOWS)
 def test_rules_are_those_of_ethtool(node, adapter, flow, places):
-    adapter.places, adapter.shown = places, sim.with_more_bits if places else sim.as_it_was_given
+    adapter.places, adapter.shown = places, with_more_bits if places else as_it_was_given
     node.ethtool(f"-N {NIC} flow-type tcp4 dst-port 22 action 0")
     theirs = dict(adapter.rules)
     for version, address in zip("46", IPS, strict=True):

@@ -2,6 +2,8 @@
 """Whole NICs: simulated adapters without virtual functions, and in the VM those of igb."""
 
 import contextlib
+import errno
+import struct
 
 import pytest
 
@@ -62,6 +64,42 @@ def test_function_of_a_virtual_machine_goes_and_returns(node):
     with pytest.raises(mprpc.Error, match="type: is for macvlan, ipvlan and VLAN interfaces"):
         node.use(nic, {"interface": {"type": "IPVLAN"}}).prepare()
     node.use(nic, {"interface": {"type": "Passthrough"}}).prepare()
+
+
+@pytest.mark.parametrize("driver", ["gve", "ena"])
+def test_nic_that_cannot_set_its_address(node, driver):
+    nic = node.simulation.add(driver, "ens6")
+    node.put_peer(0)
+    node.start(nics=["ens6"])
+    before = node.link(nic)
+    with node.use(nic, {"interface": ADDRESS}) as use:
+        assert reaches(use.pod, PEER)
+    assert node.link(nic) == before
+    use = node.use(nic, {"interface": {"hardwareAddr": "02:00:00:00:00:66"}})
+    with pytest.raises(mprpc.Error, match="not supported"):
+        use.prepare()
+        use.attach()
+    use.unprepare()
+    assert node.link(nic) == before
+
+
+def test_setting_that_could_not_be_read_is_not_restored_as_zero(node):
+    """The firmware answers about FEC only after a module was plugged in."""
+    get_fec, set_fec, requests = 0x50, 0x51, []
+    nic = add(node, "lan0")
+
+    def ethtool(_, head):
+        (command,) = struct.unpack_from("=I", head)
+        requests.append(command)
+        if command == get_fec:
+            return struct.pack("=III", command, 8, 8) if has_module else errno.EIO
+        return b"" if command == set_fec else None
+
+    has_module, nic.driver.ethtool = False, ethtool
+    node.start(nics=["lan0"])
+    with node.use(nic):
+        has_module = True
+    assert get_fec in requests and set_fec not in requests
 
 
 def test_what_is_not_offered_has_a_note(node):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """How the drivers of SR-IOV adapters answer, one class a family; adapters.py runs them.
 
+driver_answers.md is the specification, request by request.
 Each behaviour names the function that it was read in, in Linux 7.3 unless another version is named.
 Files are below drivers/net/ethernet. No hardware was measured: a duration is the source's own limit
 where it has one, and otherwise only long enough for the next request to meet it.
@@ -44,6 +45,7 @@ class Driver:
     learns_mac = True  # the port shows the address that the function has chosen
     locked_errno = None  # of a function that sets an address against its port's
     has_ports = True  # False: no ndo_get_vf_config(), as idpf
+    sets_mac = True  # False: its own link has no ndo_set_mac_address()
     has_dot1ad = False
     has_min_rate = True
     needs_port_up = False  # to create functions
@@ -95,7 +97,8 @@ class Driver:
         return False
 
     def ethtool(self, link, head):
-        """What is written over the request that begins with head; None: the veth answers."""
+        """What is written over the request that begins with head, or an errno; None: the veth
+        answers."""
         return None
 
     def open(self, function):
@@ -314,12 +317,32 @@ class Bnxt(Driver):
         yield from ()  # __hwrm_send(), bnxt_hwrm.c, without firmware
         return EBUSY if function.adapter.is_resetting and what != "trust" else 0
 
+    def check(self, function, what, value):
+        if what == "vlan" and value[1] and not value[0]:  # bnxt_set_vf_vlan()
+            return EINVAL
+        return super().check(function, what, value)
+
     def store(self, function, what, value):
+        if what == "vlan" and value[:2] == function.port.vlan[:2]:
+            return  # bnxt_set_vf_vlan() does not compare the protocol
         # bnxt_set_vf_trust() ignores the firmware's error, and bnxt_is_trusted_vf() asks it
         if not (what == "trust" and function.adapter.is_resetting):
             super().store(function, what, value)
 
 
+class Gve(Driver):
+    """google/gve, as a machine of the cloud has it: gve_netdev_ops, gve_main.c."""
+
+    name, pf_driver, has_ports, sets_mac = "gve", "gve", False, False
+
+
+class Ena(Gve):
+    """amazon/ena, likewise: ena_netdev_ops, ena_netdev.c."""
+
+    name, pf_driver = "ena", "ena"
+
+
 DETACHED = ENODEV
 DRIVERS = {kind.name: kind for kind in (Mlx5, Mlx5Switchdev, Ice, I40e, Iavf61, Ixgbe, Bnxt)}
 OTHER_DRIVERS = {Mlx5InfiniBand.name: Mlx5InfiniBand}  # whose functions are not of Ethernet
+CLOUD_DRIVERS = {kind.name: kind for kind in (Gve, Ena)}  # without SR-IOV

@@ -11,7 +11,7 @@ import os
 import socket
 import struct
 import time
-from errno import EBUSY, EINVAL, EIO, ENODEV, ERANGE
+from errno import EBUSY, EINVAL, EIO, ENODEV, EOPNOTSUPP, ERANGE
 
 import netlink_bytes as nl
 from adapter_drivers import DETACHED, DOT1Q
@@ -232,8 +232,8 @@ class Kernel:
             return -DETACHED
         (data,) = struct.unpack("P", call.read(call.arguments[2] + 16, struct.calcsize("P")))
         answer = cable and cable.adapter.driver.ethtool(cable, call.read(data, ETHTOOL_HEAD))
-        if answer is None:
-            return None
+        if answer is None or isinstance(answer, int):
+            return answer and -answer
         call.write(data, answer)
         return 0
 
@@ -282,6 +282,8 @@ class Kernel:
         driver = adapter.driver
         if cable is adapter and nl.VFINFO_LIST in wanted:
             return (yield from self._set_port(adapter, wanted[nl.VFINFO_LIST]))
+        if nl.ADDRESS in wanted and not driver.sets_mac:
+            return EOPNOTSUPP  # netif_set_mac_address(), net/core/dev.c
         if not hasattr(cable, "port"):
             return EINVAL if nl.NET_NS_FD in wanted and driver.eswitch == "switchdev" else None
         was_up, moves = bool(cable.last.flags & nl.IFF_UP), nl.NET_NS_FD in wanted

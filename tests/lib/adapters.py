@@ -18,7 +18,7 @@ import time
 import adapter_kernel
 import netlink_bytes as nl
 import world
-from adapter_drivers import DOT1Q, DRIVERS, NO_MAC, OTHER_DRIVERS
+from adapter_drivers import CLOUD_DRIVERS, DOT1Q, DRIVERS, NO_MAC, OTHER_DRIVERS
 from sysfs_tree import SysfsTree
 
 FIRST_FAR_INDEX = 2_000_000  # no other link has these indexes, so they identify the near ends
@@ -275,7 +275,10 @@ class Simulation:
         """An adapter of this family, whose port is up, with `count` functions that are down."""
         with self.lock:
             address = f"0000:{0x3B + len(self.adapters):02x}:00.0"
-            adapter = Adapter(self, (DRIVERS | OTHER_DRIVERS)[driver](), address, name, total)
+            kind = (DRIVERS | OTHER_DRIVERS | CLOUD_DRIVERS)[driver]
+            adapter = Adapter(self, kind(), address, name, total)
+            if driver in CLOUD_DRIVERS:
+                self.tree.set(address, sriov_totalvfs=None, sriov_numvfs=None)
             self.adapters.append(adapter)
             for _ in range(count):
                 adapter.add_function().make_link()

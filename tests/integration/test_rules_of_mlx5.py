@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Receive queues on mlx5, and on the other drivers where they answer otherwise."""
+
+import errno
+import json
+
+import pytest
+
+import mprpc
+import queue_adapter as sim
+from procs import wait_for
+from queue_drivers import AUTO, OFF, ON
+from queue_node import NIC, QUEUES, QueueNode, add_veth
+
+pytestmark = pytest.mark.needs_root
+
+HTTP = {"podEndpoint": {"port": "8080", "protocol": "TCP"}}
+SSH = f"-N {NIC} flow-type tcp4 dst-port 22 action 7"
+
+
+@pytest.fixture
+def driver():
+    return "mlx5"
+
+
+@pytest.fixture
+def adapter(rundir, world, driver):
+    add_veth(world)
+    simulated = sim.QueueAdapter(rundir, NIC, QUEUES, driver)
+    yield simulated
+    simulated.trap.close()
+
+
+@pytest.fixture
+def node(procs, rundir, world, adapter):
+    yield QueueNode(procs, rundir, world, adapter)
+    procs.finish()  # they cannot end without the simulation
+
+
+# --- rules
+
+
+@pytest.mark.parametrize("driver", ["mlx5", "gve", "bnxt"])
+def test_traffic_is_steered(node, adapter):
+    node.start()
+    with node.use(HTTP):
+        assert list(adapter.targets().values()) == [7, 7]
+    assert adapter.rules == {}
+
+
+def test_a_queue_that_a_rule_names_is_not_offered(node):
+    node.ethtool(SSH)
+    assert "Total 1 rules" in node.ethtool(f"-n {NIC}"), "ethtool(8) can list them"
+    node.start()
+    assert node.offered() == [6]
+
+
+@pytest.mark.parametrize("driver", ["mlx5", "gve"])
+def test_rule_that_is_added_between_count_and_list(node, adapter):
+    """The listing has no room for it: mlx5 leaves the rule out, and gve fails."""
+    node.start()
+    node.ethtool(SSH)
+    theirs = dict(adapter.rules)
+    use = node.use(HTTP)
+    use.prepare()
+    use.attach()
+    ours = {at: spec for at, spec in adapter.rules.items() if at not in theirs}
+    adapter.rules = ours.copy()
+    first = {0: next(iter(theirs.values()))}
+    adapter.before[sim.RULE_ALL] = lambda: adapter.rules.update(first)
+    use.detach()
+    assert len(ours) == 2 and adapter.rules == first
+    use.unprepare()
+
+
+@pytest.mark.parametrize("command", [sim.RULE_COUNT, sim.RULE_ALL, sim.GRSSH])
+def test_read_that_fails_is_no_empty_table(node, adapter, command):
+    adapter.refusals[command] = errno.EINVAL
+    node.start()
+    assert node.offered() == [] and "Invalid argument" in node.notes()
+
+
+def test_adapter_without_the_feature_may_refuse_the_count(node, adapter):
+    """mlx4_en_get_rxnfc()"""
+    adapter.has_ntuple, adapter.refusals[sim.RULE_COUNT] = False, errno.EINVAL
+    node.start()
+    assert node.offered() == [7, 6]
+
+
+@pytest.mark.parametrize("driver", ["gve"])
+def test_all_traffic_on_gve(node, adapter):
+    node.start()
+    use = node.use({"allTraffic": True})
+    use.prepare()
+    with pytest.raises(mprpc.Error, match="by address alone, as gve does: use podEndpoint"):
+        use.attach()
+    use.unprepare()
+
+
+# --- header split
+
+
+@pytest.mark.parametrize("driver, gro", [("mlx5", True), ("gve", False), ("bnxt", False)])
+def test_header_split(node, adapter, gro):
+    path, recorded = node.state_dir / "dmgr-rxqueue.json", []
+    adapter.before[sim.GRO] = lambda: recorded.append(json.loads(path.read_text()))
+    node.start(headerSplit=True)
+    assert (adapter.split, adapter.gro) == (ON, gro) and node.attributes()["headerSplit"]
+    if gro:
+        assert recorded[0]["record"]["adapters"][0]["headerSplit"]["needsGRO"]
+    node.kill("dmgr-rxqueue")
+    node.offer(enabled=False)
+    node.restart("dmgr-rxqueue")
+    wait_for(lambda: not path.exists(), 5, "the end of the record")
+    assert adapter.driver.shown_split(adapter) in (AUTO, OFF) and not adapter.gro
+
+
+def test_gro_of_the_administrator_stays(node, adapter):
+    adapter.gro = True
+    node.start(headerSplit=True)
+    assert adapter.split == ON
+    node.offer(enabled=False)
+    wait_for(lambda: not (node.state_dir / "dmgr-rxqueue.json").exists(), 5, "no record")
+    assert (adapter.split, adapter.gro) == (AUTO, True)
+
+
+def test_threshold_that_is_refused_leaves_gro_off(node, adapter):
+    node.start(headerSplit=True, headerSplitThreshold=128)
+    assert "headerSplit: hds-thresh" in node.notes() and not adapter.gro
