@@ -4,6 +4,9 @@
  * link is up in that namespace, and port and link are as before afterwards. A parameter that the adapter does not have must be
  * refused by the setup, and change nothing.
  *
+ * With rdma, the pod must also see the function's RDMA device, with a GUID, and a GID for its address. Each check has a
+ * namespace of its own, because in the kernel's exclusive mode that device returns only when the namespace ends.
+ *
  * Signals are blocked during a check. After SIGKILL the link has the mark of an unknown claim, and a dmgr-sriov frees it at its
  * next start.
  */
@@ -14,19 +17,26 @@
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/utsname.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "common/base/cli.h"
 #include "common/manager/node_use.h"
+#include "common/netdev/rdma.h"
+#include "common/netdev/sysfs.h"
 #include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/vf_device.h"
 #include "dmgr-sriov/pci/pci_pf.h"
 #include "dmgr-sriov/port/port_access.h"
+#include "dmgr-sriov/sandbox.h"
+#include "dmgr-sriov/selftest_queues.h"
 #include "dmgr-sriov/sriov.h"
 
 #define POD_IF_NAME "net1"
+#define POD_ADDRESS "192.0.2.42/32" /* for documentation (RFC 5737) */
+#define STEP_MS     30000           /* for a step that waits for a driver */
+#define PAUSE_MS    20
 #define TEST_MAC                                                                               \
 	"\"02:00:5e:00:53:42\"" /* of the block for documentation (RFC 7042), locally administered */
 
@@ -50,12 +60,13 @@ static const struct check {
 		"{\"vlan\": 1001, \"ethtool\": {\"features\": {\"tso\": false}}}"},
 	{"several at once", "{\"vlan\": 1001, \"vf\": {\"mac\": " TEST_MAC
 			    ", \"trust\": true, \"spoofChk\": true}}"},
+	{"rdma", "{\"rdma\": true}"},
 };
 
 struct selftest {
 	struct sriov s;
 	struct pci_vf vf; /* the one that is tested */
-	struct nl pod;
+	struct nl pod, pod_rdma;
 	struct link_ends ends;
 };
 
@@ -109,23 +120,51 @@ static int check_port_is_up(
 	return 0;
 }
 
-/* Creates the namespace that stands for the pod's. It ends with this process. */
-static int open_ends(struct selftest *t, struct err *err)
+#define OWN_NAMESPACE "/proc/thread-self/ns/net"
+
+static void close_pod(struct selftest *t)
 {
-	static const char own[] = "/proc/thread-self/ns/net";
+	nl_fini(&t->pod);
+	nl_fini(&t->pod_rdma);
+	close_fd(&t->ends.pod_netns_fd);
+}
+
+/* Creates the namespace that stands for the pod's. It ends with close_pod(). */
+static int open_pod(struct selftest *t, bool has_rdma, struct err *err)
+{
+	int rc;
+
+	if (unshare(CLONE_NEWNET) < 0)
+		return err_errno(err, errno, "creating a network namespace, which needs root");
+	t->ends.pod_netns_fd = open(OWN_NAMESPACE, O_RDONLY | O_CLOEXEC);
+	rc = t->ends.pod_netns_fd < 0 ? err_errno(err, errno, OWN_NAMESPACE)
+				      : nl_init(&t->pod, -1, err);
+	if (rc == 0 && has_rdma)
+		rc = nl_init_rdma(&t->pod_rdma, -1, err);
+	if (setns(t->ends.host_netns_fd, CLONE_NEWNET) < 0)
+		return err_errno(err, errno, "returning to the host's network namespace");
+	return rc;
+}
+
+static int open_host(struct selftest *t, struct err *err)
+{
 	struct manager_host *host = &t->s.host;
 
-	host->netns_fd = open(own, O_RDONLY | O_CLOEXEC);
-	if (host->netns_fd < 0 || unshare(CLONE_NEWNET) < 0)
-		return err_errno(err, errno, "creating a network namespace, which needs root");
+	host->repeats = true;
+	host->prepared = prepared_new();
+	host->netns_fd = open(OWN_NAMESPACE, O_RDONLY | O_CLOEXEC);
+	if (host->netns_fd < 0)
+		return err_errno(err, errno, OWN_NAMESPACE);
 	t->ends = (struct link_ends){.host = &host->nl,
 		.pod = &t->pod,
 		.host_netns_fd = host->netns_fd,
-		.pod_netns_fd = open(own, O_RDONLY | O_CLOEXEC)};
-	if (nl_init(&t->pod, -1, err) < 0)
+		.pod_netns_fd = -1};
+	if (open_pod(t, false, err) < 0) /* so that a lack of privileges is reported first */
 		return -1;
-	if (t->ends.pod_netns_fd < 0 || setns(host->netns_fd, CLONE_NEWNET) < 0)
-		return err_errno(err, errno, "returning to the host's network namespace");
+	close_pod(t);
+	t->s.provisioner = provisioner_start(t->s.sys_fd, &sriov_provision_privileges, err);
+	if (!t->s.provisioner)
+		return err_wrap(err, "starting the child that binds drivers");
 	return nl_init(&host->nl, -1, err) < 0 ? -1 : nl_init_generic(&host->generic, -1, err);
 }
 
@@ -135,7 +174,7 @@ static int selftest_open(struct selftest *t, const char *if_name, struct err *er
 	int rc;
 
 	t->s.sys_fd = pci_open(t->s.sysfs_root, err);
-	if (t->s.sys_fd < 0 || open_ends(t, err) < 0)
+	if (t->s.sys_fd < 0 || open_host(t, err) < 0)
 		return -1;
 	if (check_port_is_up(t, if_name, &pf, err) < 0 || scan_begin(&t->s, err) < 0)
 		return err_wrap(err, "interface %.128s", if_name);
@@ -148,11 +187,11 @@ static int selftest_open(struct selftest *t, const char *if_name, struct err *er
 
 static void selftest_close(struct selftest *t)
 {
-	nl_fini(&t->pod);
+	close_pod(t);
 	nl_fini(&t->s.host.generic);
 	nl_fini(&t->s.host.nl);
-	close_fd(&t->ends.pod_netns_fd);
 	close_fd(&t->s.host.netns_fd);
+	prepared_free(t->s.host.prepared);
 	sriov_close(&t->s);
 }
 
@@ -209,20 +248,80 @@ static int check_as_before(struct selftest *t, const struct strlist *before, str
 
 /* --- one claim ---------------------------------------------------------------------------- */
 
-enum step { STEP_PREPARE, STEP_ATTACH, STEP_DETACH, STEP_UNPREPARE, STEP_MAX };
-static const char *const step_names[STEP_MAX] = {"prepare", "attach", "detach", "unprepare"};
+enum step { STEP_PREPARE, STEP_ATTACH, STEP_RDMA, STEP_DETACH, STEP_UNPREPARE, STEP_MAX };
+static const char *const step_names[STEP_MAX] = {
+	"prepare", "attach", "RDMA device", "detach", "unprepare"};
 
-/* Runs an operation that returns the device, and keeps that as statd does. */
+/* Keeps the device that an operation has returned, as statd does. */
+static void keep_device(struct device_alloc *a, struct device *next)
+{
+	if (!next->name)
+		return;
+	rec_fini(&rec_device, a->device);
+	*a->device = *next;
+}
+
 static int advance(
 	struct selftest *t, struct device_alloc *a, manager_device_op *op, struct err *err)
 {
 	struct device next = {0};
+	const int rc = manager_device_run(&sriov_ops, &t->s, &t->s.host, a, op, &next, err);
 
-	if (manager_device_run(&sriov_ops, &t->s, &t->s.host, a, op, &next, err) < 0)
+	if (rc >= 0)
+		keep_device(a, &next);
+	return rc;
+}
+
+/* librdmacm uses no device whose GUID is 0. */
+static int check_guid(struct selftest *t, struct err *err)
+{
+	cleanup_free char *path = NULL;
+	char guid[VF_GUID_SIZE];
+	struct pci_vf now;
+
+	if (pci_vf_read(t->s.sys_fd, t->vf.addr, &now, err) < 0)
 		return -1;
-	rec_fini(&rec_device, a->device);
-	*a->device = next;
+	path = xasprintf(PCI_DEVICES "/%s/infiniband/%s/node_guid", now.addr, now.around.rdma);
+	if (sysfs_read_text(t->s.sys_fd, path, guid, sizeof(guid), err) < 0)
+		return -1;
+	if (guid[strspn(guid, "0:")] == '\0')
+		return err_set(err, ERR_INTERNAL,
+			"RDMA device %s has the GUID 0, so rdma_cm does not work",
+			now.around.rdma);
 	return 0;
+}
+
+static int give_rdma(
+	struct selftest *t, struct device_alloc *a, struct manager_device *d, struct err *err)
+{
+	const struct link_address address = {.local = POD_ADDRESS};
+	char *addresses[] = {(char[]){POD_ADDRESS}};
+	const struct device_rdma request = {a, POD_IF_NAME, {.v = addresses, .n = 1}};
+	const struct rdma_state *rdma = ((const struct vf_state *)d->state)->rdma;
+	cleanup_link_info struct link_info link = {0};
+	struct device next = {0};
+	struct rdma_device device;
+	int rc;
+
+	if (!t->vf.is_infiniband &&
+		(nl_link_get(&t->pod, POD_IF_NAME, &link, err) < 0 ||
+			(nl_address_add(&t->pod, link.ifindex, &address, err) < 0 &&
+				err->kind != ERR_CONFLICT)))
+		return -1;
+	rc = sriov_rdma(&t->s, d, &request, &t->pod_rdma, t->ends.pod_netns_fd, &next, err);
+	if (rc == 0) {
+		rc = rdma->index.set
+			     ? rdma_find_by_index(
+				       &t->pod_rdma, (uint32_t)rdma->index.v, &device, err)
+			     : rdma_find_by_name(&t->pod_rdma, rdma->name, &device, err);
+		if (rc > 0)
+			rc = err_set(err, ERR_INTERNAL, "the pod does not see %s", rdma->name);
+	}
+	if (rc == 0 && str_equal(device.protocol, "roce") && !rdma->gid_index.set)
+		rc = err_set(
+			err, ERR_INTERNAL, "%s has no GID for the pod's address", rdma->name);
+	keep_device(a, &next);
+	return rc;
 }
 
 static int attach(struct selftest *t, struct manager_device *d,
@@ -243,21 +342,45 @@ static int attach(struct selftest *t, struct manager_device *d,
 	return 0;
 }
 
-static int run_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
+/* Returns MANAGER_UNFINISHED if it must be called again. */
+static int try_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
 {
 	const struct device_attach request = {
 		.allocation = a, .if_name = (char[]){POD_IF_NAME}};
 	cleanup_manager_device struct manager_device d = {0};
+	int rc;
 
-	if (step == STEP_PREPARE)
-		return advance(t, a, sriov_observe, err) < 0 ? -1
-							     : advance(t, a, sriov_setup, err);
+	if (step == STEP_PREPARE) {
+		if ((rc = advance(t, a, sriov_setup, err)) >= 0)
+			prepared_put(t->s.host.prepared, a, a->device);
+		return rc;
+	}
 	if (manager_device_open(&sriov_ops, &t->s.host, a, &d, err) < 0)
 		return -1;
 	if (step == STEP_ATTACH)
 		return attach(t, &d, &request, err);
-	return step == STEP_DETACH ? sriov_detach(&t->s, &d, &request, &t->ends, err)
-				   : sriov_free(&t->s, &d, err);
+	if (step == STEP_RDMA)
+		return give_rdma(t, a, &d, err);
+	if (step == STEP_DETACH)
+		return sriov_detach(&t->s, &d, &request, &t->ends, err);
+	close_pod(t);
+	rc = sriov_free(&t->s, &d, err);
+	/* the kernel ends the namespace in the background */
+	return rc < 0 && a->config->rdma.v && err->kind == ERR_BUSY ? MANAGER_UNFINISHED : rc;
+}
+
+static int run_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
+{
+	const struct timespec pause = {.tv_nsec = PAUSE_MS * 1000L * 1000};
+	const uint64_t end_ms = now_ms() + STEP_MS;
+	int rc;
+
+	while ((rc = try_step(t, a, step, err)) == MANAGER_UNFINISHED) {
+		if (now_ms() >= end_ms)
+			return err_wrap(err, "still waiting after %d seconds", STEP_MS / 1000);
+		(void)nanosleep(&pause, NULL);
+	}
+	return rc == 0 && step == STEP_PREPARE && a->config->rdma.v ? check_guid(t, err) : rc;
 }
 
 /* After a failure the later steps still run, because they return the function. Returns 1 if the prepare has refused the
@@ -267,17 +390,24 @@ static int run_claim(
 {
 	int rc = 0;
 
+	if (advance(t, a, sriov_observe, err) < 0)
+		return err->kind == ERR_INVALID ? 1
+						: err_wrap(err, "%s", step_names[STEP_PREPARE]);
 	for (enum step step = STEP_PREPARE; step < STEP_MAX; step++) {
 		const uint64_t began_ms = now_ms();
 		struct err failure;
 
+		if (step == STEP_RDMA && (rc != 0 || !a->config->rdma.v))
+			continue;
 		if (run_step(t, a, step, &failure) < 0 && rc == 0) {
 			*err = failure;
-			if (step == STEP_PREPARE)
-				return failure.kind == ERR_INVALID
-					       ? 1
-					       : err_wrap(err, "%s", step_names[step]);
-			rc = err_wrap(err, "%s", step_names[step]);
+			rc = step == STEP_PREPARE && failure.kind == ERR_INVALID
+				     ? 1
+				     : err_wrap(err, "%s", step_names[step]);
+		}
+		if (rc != 0 && step == STEP_PREPARE) {
+			(void)run_step(t, a, STEP_UNPREPARE, &failure);
+			return rc;
 		}
 		buf_printf(times, "%s%s %llu ms", times->len ? ", " : "", step_names[step],
 			(unsigned long long)(now_ms() - began_ms));
@@ -305,7 +435,11 @@ static int run_check(
 	if (rc == 0)
 		rc = describe(t, &before, err);
 	if (rc == 0)
+		rc = open_pod(t, config.rdma.v, err);
+	if (rc == 0)
 		rc = run_claim(t, &a, times, err);
+	close_pod(t);
+	prepared_clear(t->s.host.prepared);
 	if (rc >= 0 && check_as_before(t, &before, &differs) < 0) {
 		*err = differs;
 		rc = -1;
@@ -323,53 +457,58 @@ static const char *or_unknown(const char *text)
 	return text && *text ? text : "unknown";
 }
 
-static void print_head(const struct selftest *t)
+static void print_head(const struct selftest *t, struct selftest_report *report)
 {
 	static const struct uplink none;
 	const struct uplink *uplink = t->vf.uplink ? t->vf.uplink : &none;
-	struct utsname system = {0};
 	struct pci_pf pf;
 	struct err unknown;
 
-	(void)uname(&system);
 	(void)pci_pf_read(t->s.sys_fd, t->vf.pf_addr, &pf, &unknown);
-	printf("netclaim  %s on Linux %s (%s)\n", NETCLAIM_VERSION, system.release,
-		system.machine);
-	printf("port      %s at %s, driver %s, firmware %s, mode %s, %s, %u of %u functions\n",
+	selftest_report_head(report,
+		"port      %s at %s, driver %s, firmware %s, mode %s, %s, %u of %u functions",
 		pf.name, pf.addr, or_unknown(pf.driver), or_unknown(uplink->driver.firmware),
 		or_unknown(eswitch_mode_names[uplink->devlink.eswitch]),
 		uplink->has_carrier ? "carrier" : "no carrier", pf.num_vfs, pf.total_vfs);
-	printf("function  %s at %s, driver %s %s, PCI ID %s:%s\n\n", t->vf.if_name, t->vf.addr,
-		t->vf.driver, or_unknown(t->vf.driver_version), t->vf.vendor, t->vf.device_id);
+	selftest_report_head(report, "function  %s at %s, driver %s %s, PCI ID %s:%s",
+		t->vf.if_name, t->vf.addr, t->vf.driver, or_unknown(t->vf.driver_version),
+		t->vf.vendor, t->vf.device_id);
 }
 
-/* Returns the number of checks that failed. */
-static unsigned run_checks(struct selftest *t)
+static void report_check(
+	struct selftest *t, const struct check *check, struct selftest_report *report)
 {
-	unsigned n_refused = 0, n_failed = 0;
+	cleanup_buf struct buf times = BUF_INIT;
+	struct err err = ERR_INIT;
 	sigset_t all, before;
+	int rc;
 
-	(void)sigfillset(&all);
-	for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
-		cleanup_buf struct buf times = BUF_INIT;
-		struct err err = ERR_INIT;
-		int rc;
-
-		(void)fflush(stdout);
-		(void)sigprocmask(SIG_BLOCK, &all, &before);
-		rc = run_check(t, &checks[i], &times, &err);
-		(void)sigprocmask(SIG_SETMASK, &before, NULL);
-		n_refused += rc > 0;
-		n_failed += rc < 0;
-		printf("%-8s  %-22s  %s\n",
-			rc == 0  ? "ok"
-			: rc > 0 ? "refused"
-				 : "FAILED",
-			checks[i].name, rc == 0 ? times.data : err.message);
+	if (str_equal(check->name, "rdma") && !*t->vf.around.rdma) {
+		selftest_report_add(report, VERDICT_SKIPPED, check->name,
+			"the function has no RDMA device");
+		return;
 	}
-	printf("\n%zu ok, %u refused by the adapter, %u failed\n",
-		ARRAY_SIZE(checks) - n_refused - n_failed, n_refused, n_failed);
-	return n_failed;
+	(void)sigfillset(&all);
+	(void)sigprocmask(SIG_BLOCK, &all, &before);
+	rc = run_check(t, check, &times, &err);
+	(void)sigprocmask(SIG_SETMASK, &before, NULL);
+	if (rc == 0)
+		selftest_report_add(report, VERDICT_OK, check->name, times.data);
+	else
+		selftest_report_add(report, rc > 0 ? VERDICT_REFUSED : VERDICT_FAILED,
+			check->name, err.message);
+}
+
+/* Returns the exit status. */
+static int run_checks(struct selftest *t)
+{
+	struct selftest_report report = {0};
+
+	print_head(t, &report);
+	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
+		report_check(t, &checks[i], &report);
+	selftest_queues(t->vf.pf_name, &report);
+	return selftest_report_end(&report);
 }
 
 static const struct cli_option options_table[] = {
@@ -405,12 +544,10 @@ int selftest_main(int argc, char **argv)
 			stderr);
 		return 2;
 	}
-	if (selftest_open(&t, argv[first], &err) < 0) {
+	if (selftest_open(&t, argv[first], &err) < 0)
 		fprintf(stderr, "dmgr-sriov selftest: %s\n", err.message);
-	} else {
-		print_head(&t);
-		status = run_checks(&t) ? EXIT_FAILURE : EXIT_SUCCESS;
-	}
+	else
+		status = run_checks(&t);
 	selftest_close(&t);
 	return status;
 }

@@ -8,6 +8,8 @@ netclaim-dmgr-rxqueue - device manager of netclaim for receive queues
 
 */usr/libexec/netclaim/dmgr-rxqueue* [_OPTION_]...
 
+*/usr/libexec/netclaim/dmgr-rxqueue selftest* _INTERFACE_
+
 # DESCRIPTION
 
 *dmgr-rxqueue* offers receive queues of network adapters, so that several pods share an
@@ -25,7 +27,8 @@ Queues that are offered, or that a claim has, are taken out of the adapter's RSS
 when another program changes the table or the number of queues. A queue that the table, an n-tuple
 rule or the RSS context of a rule still names is not offered. While the adapter fails to show these, none is.
 _headerSplit: true_ of an interface turns on _tcp-data-split_ and sets
-_hds-thresh_ to _headerSplitThreshold_, by default 0; that may reset the adapter. statd records table and
+_hds-thresh_ to _headerSplitThreshold_, by default 0; that may reset the adapter. If the driver
+refuses that while _rx-gro-hw_ is off, as mlx5 does, that feature is turned on, too. statd records table and
 settings before they are changed. They are restored when the interface is no longer configured and no
 claim has a queue of it. Header split is restored as _auto_ if that has the earlier effect.
 
@@ -175,6 +178,17 @@ same traffic. For a port with a name statd reads the pod; with *--claims-dir* it
 _rxQueue.requireZeroCopy_ refuses the claim unless the queue is leased, header split is on with a
 threshold of 0, and the adapter has no XDP program. Without it, on an interface with _headerSplit_, the
 condition _Ready_ says what is missing when the pod starts.
+
+# SELF-TEST
+
+*dmgr-rxqueue selftest* _INTERFACE_ checks an adapter without statd. It needs root, and an
+interface that is up. It takes the last queue out of the RSS table, adds rules for TCP, UDP and all
+traffic to 192.0.2.42 and 2001:db8::42, and turns header split on. Each change is read back and
+undone, and may interrupt the adapter's traffic. If the table already leaves the last queue out, as
+while queues are offered, only the rules are tested. No queue is leased.
+
+Each check is _ok_, _refused_ with the adapter's reason, _skipped_, or _FAILED_. A summary for a
+report follows. The exit status is 1 if a check has failed.
 
 # SIGNALS
 

@@ -458,9 +458,14 @@ It refuses an adapter of which a claim or another network namespace has a functi
 
 For each of several claims it prepares the adapter's last function that the node does not use,
 attaches it to a new network namespace, detaches and unprepares it, and compares port and
-interface with their state before. It prints the versions of kernel, driver and firmware, and a
-line for each claim: _ok_ with the time of each step, _refused_ with the adapter's reason, or
-_FAILED_. The exit status is 1 if one has failed.
+interface with their state before. If the function has an RDMA device, one claim has _rdma_: the
+namespace must see the device, with a GUID and, for RoCE, a GID for its address. At last it runs
+*dmgr-rxqueue selftest* on the interface, if that program is in the same directory; see
+*netclaim-dmgr-rxqueue*(8).
+
+It prints the versions of kernel, driver and firmware, and a line for each check: _ok_ with the
+time of each step, _refused_ with the adapter's reason, _skipped_, or _FAILED_. A summary for a
+report follows. The exit status is 1 if a check has failed.
 
 # NOTES
 

@@ -436,6 +436,10 @@ def test_selftest(world, simulation, driver):
     refused = {line.split()[1].removeprefix("vf.") for line in lines if line.startswith("refused")}
     assert refused & set(EVERY_OPTION) - {"qos"} == REFUSED[driver], done.stdout
     assert function.port == before
+    summary = done.stdout.partition("Summary, to paste into a report:\n\n")[2].splitlines()
+    assert summary[:3] == [f"    {line}" for line in lines[:3]], "versions and drivers"
+    assert "    skipped   rdma, rxQueue" in summary and summary[-1].endswith("2 skipped, 0 failed")
+    assert "fewer than two active receive queues" in done.stdout, "dmgr-rxqueue has answered"
 
 
 def test_selftest_finds_what_is_not_restored(world, simulation):
@@ -447,6 +451,7 @@ def test_selftest_finds_what_is_not_restored(world, simulation):
     done = selftest(world, simulation)
     assert done.returncode == 1
     assert "FAILED    vf.minTxRate" in done.stdout and "has vf.minTxRate 100" in done.stdout
+    assert "\n    FAILED    vf.minTxRate: afterwards it has" in done.stdout
 
 
 def test_selftest_leaves_an_adapter_in_use_alone(node):

@@ -133,4 +133,5 @@ def test_selftest(adapters):
     print(done.stdout + done.stderr)
     assert done.returncode == 0
     refused = [line.split()[1] for line in done.stdout.splitlines() if line.startswith("refused")]
+    refused = [name for name in refused if name != "rxQueue"]  # as many queues as processors
     assert refused == ["vf.vlanProto", "vf.linkState", "vf.linkState", "vf.minTxRate"]

@@ -3,13 +3,14 @@
 
 import errno
 import json
+import subprocess
 
 import pytest
 
 import mprpc
 import queue_adapter as sim
-from procs import wait_for
-from queue_drivers import AUTO, OFF, ON
+from procs import BUILD, patient, wait_for
+from queue_drivers import AUTO, OFF, ON, QUEUE_DRIVERS
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 
 pytestmark = pytest.mark.needs_root
@@ -127,3 +128,60 @@ def test_gro_of_the_administrator_stays(node, adapter):
 def test_threshold_that_is_refused_leaves_gro_off(node, adapter):
     node.start(headerSplit=True, headerSplitThreshold=128)
     assert "headerSplit: hds-thresh" in node.notes() and not adapter.gro
+
+
+# --- the self-test
+
+RULES = [f"{kind} IPv{version}" for version in "46" for kind in ("TCP,", "UDP,", "all of")]
+REFUSED = {
+    "mlx5": [],
+    "bnxt": [],
+    "gve": ["all of IPv4", "all of IPv6"],
+    "ena": [*RULES, "headerSplit"],
+    "ixgbe": [*RULES[3:], "headerSplit"],
+}
+
+
+def selftest(node):
+    """The exit status, the checks by their results, and the summary."""
+    command = [*node.via, BUILD / "dmgr-rxqueue", "selftest", NIC]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=patient(30), check=False)
+    checks, _, summary = done.stdout.partition("Summary, to paste into a report:")
+    results = {}
+    for line in checks.splitlines():
+        if line[10:].startswith("rxQueue"):
+            results.setdefault(line.split()[0], []).append(line[18:34].strip())
+    return done.returncode, results, summary + done.stderr
+
+
+def state_of(adapter):
+    split = adapter.driver.shown_split(adapter)
+    return adapter.table, adapter.is_default, dict(adapter.rules), split, adapter.gro
+
+
+@pytest.mark.parametrize("driver", QUEUE_DRIVERS)
+def test_selftest(node, adapter, driver):
+    if adapter.has_ntuple:
+        node.ethtool(SSH)
+        node.ethtool(f"-X {NIC} start 2 equal 6")
+    before = state_of(adapter)
+    status, results, summary = selftest(node)
+    refused = REFUSED.get(driver, ["headerSplit"])
+    assert (status, results.get("refused", [])) == (0, refused), summary
+    assert f"{8 - len(refused)} ok, {len(refused)} refused by the adapter, 0 skipped" in summary
+    assert state_of(adapter) == before
+
+
+def test_selftest_finds_a_rule_that_stays(node, adapter):
+    adapter.refusals[sim.RULE_DELETE] = errno.EIO
+    status, results, summary = selftest(node)
+    assert (status, results["FAILED"]) == (1, RULES)
+    assert "FAILED    rxQueue TCP, IPv4: deleting n-tuple rule 1023 of nic0: Input" in summary
+
+
+def test_selftest_leaves_offered_queues_to_the_manager(node, adapter):
+    node.start()
+    before = state_of(adapter)
+    status, results, _ = selftest(node)
+    assert (status, results["skipped"]) == (0, ["RSS", "headerSplit"])
+    assert state_of(adapter) == before
