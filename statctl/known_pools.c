@@ -137,7 +137,7 @@ static int check_some_limit(const struct pool *pool, const struct examples *own,
 		struct device_config bound = *config;
 		const struct limits_use use = {
 			limit->namespaces.n ? limit->namespaces.v[0] : "*", &bound,
-			&(struct strlist){0}, false};
+			&(struct strlist){0}, false, false};
 
 		limits_bind_example(limit, own, &bound);
 		if (limits_check(pool, &use, err) == 0)

@@ -355,13 +355,13 @@ def integration(suite, build, more=(), parts=PARTS, nodes=(), tier=None):
     return pytest_results(suite, junit, status)
 
 
-def write_vm_script(path, build, selection):
+def write_vm_script(path, build, selection, defaults):
     """A script for the VM that runs this selection of pytest's, and leaves junit.xml in the VM's
     job directory."""
     environment = " ".join(f"{name}='{value}'" for name, value in ENVIRONMENT.items())
     environment += "".join(
         f" {name}='{value}'"
-        for name, default in VM_VARIABLES.items()
+        for name, default in (VM_VARIABLES | defaults).items()
         if (value := os.environ.get(name, default))
     )
     argv = pytest_command("/mnt/job/junit.xml", *selection)
@@ -370,12 +370,12 @@ def write_vm_script(path, build, selection):
     )
 
 
-def in_vm(suite, build, selection, parameters="", options=(), qemu=""):
+def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seconds=None):
     """Runs this selection of pytest's in a VM whose kernel has these parameters; options are those
     of vmtest.sh, qemu those of the emulator."""
     directory = directory_of(suite)
     command = directory / "command"
-    write_vm_script(command, build, selection)
+    write_vm_script(command, build, selection, {"NETCLAIM_TEST_SECONDS": test_seconds})
     log = directory / "vmtest.log"
     for _ in range(2):
         status = run(
@@ -462,7 +462,7 @@ def vm_with_netdevsim(suite, build, nodes=()):
 def vm_with_local_cluster(suite, build, nodes=()):
     """The demo of tests/local on cgroups of version 2, which this machine may lack."""
     return local_programs(suite, directory_of(suite)) or in_vm(
-        suite, build, nodes or ["-rP", "tests/vm/cgroups_v2.py"], qemu="-m 6G"
+        suite, build, nodes or ["-s", "tests/vm/cgroups_v2.py"], qemu="-m 6G", test_seconds=2400
     )
 
 

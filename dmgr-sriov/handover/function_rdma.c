@@ -52,7 +52,8 @@ int function_rdma_record(struct target *t, struct err *err)
 	if (rc > 0)
 		return err_set(err, ERR_INVALID,
 			"rdma: function %s has no RDMA device on the host: load the adapter's "
-			"RDMA module, or select devices with the attribute rdma",
+			"RDMA module, or select devices with the attribute rdma; a VF with the "
+			"driver iavf never has one",
 			t->state->addr);
 	if (rc < 0 || check_rdma_name(device.name, err) < 0)
 		return err_wrap(err, "rdma");

@@ -440,7 +440,7 @@ static void note_skipped(int devices, struct scanning *s, const struct pci_vf *v
 	if (!*vf->pf_addr && (device = sysfs_open_dir(devices, vf->addr, &none)) >= 0 && pci_driver_read(device, driver, &none) == 0 &&
 		   is_driver_of_guests(driver) && !sysfs_has(device, "sriov_totalvfs")) {
 		note = xasprintf(
-			"function %s (driver %s) is not offered: it has no SR-IOV, and no physical function on this node, as in a virtual machine: name it in nics to offer it whole",
+			"function %s (driver %s) is not offered: it has no SR-IOV, and no physical function on this node, as in a virtual machine: name it in nics to offer it whole; on Hyper-V, where it serves a synthetic interface, offer a child of that",
 			vf->addr, driver);
 	}
 	if (note && !strlist_has(&s->to->skipped, note))

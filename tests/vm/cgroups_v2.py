@@ -15,8 +15,11 @@ def test_demo():
     # as systemd does
     (CGROUPS / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in CONTROLLERS))
     before = leftovers.sysctls(), leftovers.network()
-    done = subprocess.run([HERE / "demo.py"], capture_output=True, text=True, check=False)
-    print(done.stdout)
-    assert done.stdout.count("\n64 bytes from") == 2, done.stderr
+    pings = 0
+    with subprocess.Popen([HERE / "demo.py"], stdout=subprocess.PIPE, text=True) as demo:
+        for line in demo.stdout:
+            print(line, end="", flush=True)
+            pings += line.startswith("64 bytes from")
+    assert (demo.returncode, pings) == (0, 2)
     assert (leftovers.sysctls(), leftovers.network()) == before
     assert leftovers.named("netclaim-cluster-") == []
