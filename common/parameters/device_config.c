@@ -10,17 +10,6 @@ const char *config_driver(const struct device_config *config)
 	return config && str_equal(config->driver, DRIVER_VFIO) ? config->driver : NULL;
 }
 
-/* The name must be valid with three digits. */
-int check_pod_if_name(const char *text, struct err *err)
-{
-	const char *mark = strstr(text, "%d");
-	cleanup_free char *example =
-		mark ? xasprintf("%.*s999%s", (int)(mark - text), text, mark + strlen("%d"))
-		     : NULL;
-
-	return check_if_name(example ? example : text, err);
-}
-
 bool config_is_numbered(const struct device_config *config)
 {
 	return config->pod_if_name && strchr(config->pod_if_name, '%');

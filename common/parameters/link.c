@@ -19,6 +19,17 @@ const char *const addr_gen_mode_names[] = {[ADDR_GEN_EUI64] = "eui64",
 	[ADDR_GEN_RANDOM] = "random",
 	NULL};
 
+/* The name must be valid with three digits. */
+int check_pod_if_name(const char *text, struct err *err)
+{
+	const char *mark = strstr(text, "%d");
+	cleanup_free char *example =
+		mark ? xasprintf("%.*s999%s", (int)(mark - text), text, mark + strlen("%d"))
+		     : NULL;
+
+	return check_if_name(example ? example : text, err);
+}
+
 PARTS_OF(address_fields){
 	PARAMETER_PART("$", REC_STR(struct address_option, address, "address", REC_REQUIRED,
 				    MAX_ADDRESS_TEXT, check_ip_prefix,
