@@ -213,6 +213,8 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 	rc = nl_link_get(host, t->vf.if_name, &link, err) < 0
 		     ? -1
 		     : link_origin_of(host, &link, &origin, err);
+	if (t->vf.is_infiniband) /* a new GUID, which stays, is a part of the link's address */
+		*link.mac = *port.mac = '\0';
 	buf_printf(&text, "port VLAN %u, priority %u\nport MAC address %s\n", port.vlan.id,
 		port.vlan.qos, port.has_mac ? port.mac : link.mac);
 	for (int i = 0; i < VF_NUMBER_MAX; i++)

@@ -248,3 +248,9 @@ int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses
 	} while (patience_waits(&patience, &missing));
 	return -1;
 }
+
+bool rdma_guid_is_invalid(const char *guid)
+{
+	return *guid && (!guid[strspn(guid, "0:")] || !guid[strspn(guid, "fF:")] ||
+				strcmp(guid, "0000:00ff:fe00:0000") == 0);
+}

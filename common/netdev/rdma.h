@@ -48,3 +48,7 @@ int rdma_gid_index(int dir, const char *address);
 /* The same for the first of the addresses that has one; path is below sys_fd. Blocks for a moment if none has, because the
  * kernel adds GIDs in the background. */
 int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses);
+
+/* In the form of ip(8) or of sysfs. ib-sriov-cni leaves all ones, and mlx5 makes one from a port without a MAC address, for
+ * all functions alike. */
+bool rdma_guid_is_invalid(const char *guid);

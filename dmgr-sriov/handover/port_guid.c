@@ -17,6 +17,7 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
+#include "common/netdev/rdma.h"
 #include "common/netdev/sysfs.h"
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/port/port_access.h"
@@ -24,19 +25,6 @@
 #define NO_GUID "00:00:00:00:00:00:00:00"
 
 /* --- which GUID --------------------------------------------------------------------------- */
-
-/* ib-sriov-cni leaves all ones. mlx5 makes the third from a port without a MAC address, for all functions alike. */
-static bool is_invalid(const char *guid)
-{
-	static const char *const invalid[] = {NO_GUID, "ff:ff:ff:ff:ff:ff:ff:ff",
-		/* as sysfs has them */
-		"0000:0000:0000:0000", "ffff:ffff:ffff:ffff", "0000:00ff:fe00:0000"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(invalid); i++)
-		if (strcasecmp(guid, invalid[i]) == 0)
-			return true;
-	return false;
-}
 
 /* The address of an IPoIB link ends with the port GUID that its driver has started with (RFC 4391, 9.1.1). */
 static const char *guid_of_link(const struct link_info *link)
@@ -51,29 +39,64 @@ static bool link_has(const struct target *t, const char *guid)
 	return strcasecmp(guid_of_link(&t->link), guid) == 0;
 }
 
-static bool rdma_device_lacks_guid(const struct target *t)
+static bool read_node_guid(const struct target *t, char out[static VF_GUID_SIZE])
 {
 	cleanup_free char *path = xasprintf(
 		PCI_DEVICES "/%s/infiniband/%s/node_guid", t->state->addr, t->vf.around.rdma);
-	char guid[VF_GUID_SIZE];
 	struct err none;
 
 	return *t->vf.around.rdma &&
-	       sysfs_read_text(t->s->sys_fd, path, guid, sizeof(guid), &none) == 0 &&
-	       is_invalid(guid);
+	       sysfs_read_text(t->s->sys_fd, path, out, VF_GUID_SIZE, &none) == 0;
 }
 
-/* The function's own GUID, or with a smaller size its first bytes. It is locally administered, and no multicast address.
+static bool rdma_device_lacks_guid(const struct target *t)
+{
+	char guid[VF_GUID_SIZE];
+
+	return read_node_guid(t, guid) && rdma_guid_is_invalid(guid);
+}
+
+/* A driver that has started under an earlier claim has made the GUID from that claim's MAC address, which its pod may have
+ * on another function by now. own: the function's own GUID. */
+static bool roce_lacks_guid(const struct target *t, const char *own)
+{
+	char guid[VF_GUID_SIZE], mac[VF_MAC_SIZE];
+	struct vf_port port;
+	struct err none;
+
+	if (!read_node_guid(t, guid))
+		return false;
+	if (rdma_guid_is_invalid(guid))
+		return true;
+	if (strlen(guid) != strlen("0000:00ff:fe00:0000") ||
+		!str_has_prefix(guid + 7, "ff:fe") || !strchr("26ae", guid[1]))
+		return false; /* it is of no locally administered address */
+	(void)snprintf(mac, sizeof(mac), "%.2s:%.2s:%.2s:%.2s:%.2s:%.2s", guid, guid + 2,
+		guid + 5, guid + 12, guid + 15, guid + 17);
+	return !str_has_prefix(own, mac) &&
+	       port_read(&t->s->host.nl, &t->vf, &port, &none) == 0 &&
+	       strcasecmp(port.mac, mac) != 0;
+}
+
+/* The function's own GUID. It is locally administered, and no multicast address.
  * Subnet managers have these GUIDs in their partitions, so every release must compute the same. */
-static int derive(const struct target *t, char *out, size_t size, struct err *err)
+static int derive(const struct target *t, char out[static VF_GUID_SIZE], struct err *err)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];
 	cleanup_link_info struct link_info pf = {0};
 	cleanup_free char *identity = NULL;
+	cleanup_free char *in_bond =
+		xasprintf(PCI_DEVICES "/%s/physfn/net/%s/bonding_slave/perm_hwaddr",
+			t->state->addr, t->vf.pf_name);
+	const size_t size = VF_GUID_SIZE;
+	char permanent[sizeof(pf.mac)];
+	struct err none;
 	uint64_t hash;
 
 	if (nl_link_get(&t->s->host.nl, t->vf.pf_name, &pf, err) < 0)
 		return -1;
+	if (sysfs_read_text(t->s->sys_fd, in_bond, permanent, sizeof(permanent), &none) == 0)
+		memcpy(pf.mac, permanent, sizeof(permanent));
 	identity = xasprintf("%s %s", guid_of_link(&pf), t->state->addr);
 	hash = (siphash24(key, identity, strlen(identity)) & ~UINT64_C(1)) | 2;
 	for (size_t at = 0; at + 3 <= size; at += 3, hash >>= 8)
@@ -104,8 +127,9 @@ static int record_infiniband(struct target *t, struct err *err)
 						   "vf.guid: the adapter of link '%s' does not "
 						   "have this setting",
 						   t->vf.pf_name);
-	if (!guid_of_claim(t) && !is_invalid(now.node_guid) && !is_invalid(now.port_guid) &&
-		!is_invalid(guid_of_link(&t->link)) && !rdma_device_lacks_guid(t))
+	if (!guid_of_claim(t) && !rdma_guid_is_invalid(now.node_guid) &&
+		!rdma_guid_is_invalid(now.port_guid) &&
+		!rdma_guid_is_invalid(guid_of_link(&t->link)) && !rdma_device_lacks_guid(t))
 		return 0;
 	t->state->node_guid = xstrdup(now.node_guid);
 	t->state->port_guid = xstrdup(now.port_guid);
@@ -125,10 +149,15 @@ static void warn_of_no_guid(const struct target *t, const char *why)
 static int record_roce(struct target *t, struct err *err)
 {
 	const struct device_config *config = t->d->alloc->config;
+	char own[VF_GUID_SIZE] = "";
 	struct vf_port now;
+	struct err none;
 	int rc;
 
-	if (!config || !config->rdma.v || !rdma_device_lacks_guid(t))
+	if (!config || !config->rdma.v)
+		return 0;
+	(void)derive(t, own, &none); /* without a port, its read fails below */
+	if (!roce_lacks_guid(t, own))
 		return 0;
 	rc = port_read(&t->s->host.nl, &t->vf, &now, err);
 	if (rc < 0 && !port_is_not_shown(err))
@@ -138,8 +167,10 @@ static int record_roce(struct target *t, struct err *err)
 	else if (provisioner_has_ended(t->s->provisioner))
 		warn_of_no_guid(
 			t, "dmgr-sriov was started before rdma_ucm was loaded: restart it");
+	else if (!*own)
+		return err_set(err, none.kind, "%s", none.message);
 	else
-		t->state->node_guid = xstrdup(NO_GUID);
+		t->state->node_guid = xstrdup(own);
 	return 0;
 }
 
@@ -170,11 +201,10 @@ static int write_guids(
 	const char *port = guid ? guid : t->state->port_guid;
 	char own[VF_GUID_SIZE];
 
-	if (port_read(&t->s->host.nl, &t->vf, ret, err) != 0 ||
-		derive(t, own, sizeof(own), err) < 0)
+	if (port_read(&t->s->host.nl, &t->vf, ret, err) != 0 || derive(t, own, err) < 0)
 		return -1;
-	node = is_invalid(node) ? own : node;
-	port = is_invalid(port) ? own : port;
+	node = rdma_guid_is_invalid(node) ? own : node;
+	port = rdma_guid_is_invalid(port) ? own : port;
 	if (strcasecmp(ret->node_guid, node) == 0 && strcasecmp(ret->port_guid, port) == 0)
 		return 0;
 	(void)snprintf(ret->node_guid, sizeof(ret->node_guid), "%s", node);
@@ -230,9 +260,9 @@ static int set_own_mac(const struct target *t, bool is_wanted, struct err *err)
 	char own[VF_MAC_SIZE];
 	struct vf_port port;
 
-	if (port_read(&t->s->host.nl, &t->vf, &port, err) != 0 ||
-		derive(t, own, sizeof(own), err) < 0)
+	if (port_read(&t->s->host.nl, &t->vf, &port, err) != 0)
 		return -1;
+	(void)snprintf(own, sizeof(own), "%.*s", VF_MAC_SIZE - 1, t->state->node_guid);
 	if (strcasecmp(port.mac, is_wanted ? VF_NO_MAC : own) != 0)
 		return 0;
 	(void)snprintf(port.mac, sizeof(port.mac), "%s", is_wanted ? own : VF_NO_MAC);
@@ -243,7 +273,7 @@ static int set_roce(struct target *t, struct err *err)
 {
 	int rc;
 
-	if (!*t->vf.driver || rdma_device_lacks_guid(t)) {
+	if (!*t->vf.driver || roce_lacks_guid(t, t->state->node_guid)) {
 		if (set_own_mac(t, true, err) < 0)
 			return -1;
 		if ((rc = driver_renew(t, err)) != 0)

@@ -72,7 +72,7 @@ RECORD(rec_vf_state, struct vf_state, "virtual function", NULL, "state of a virt
 		"the function was free to choose its MAC address before the claim"),
 	REC_BOOL(struct vf_state, mac_untried, "MACUntried", REC_OPTIONAL,
 		"ChoseMAC is not known yet, and the port's address has not been written"),
-	REC_STR(struct vf_state, node_guid, "NodeGUID", REC_OPTIONAL, VF_GUID_SIZE - 1, NULL, "before the claim"),
+	REC_STR(struct vf_state, node_guid, "NodeGUID", REC_OPTIONAL, VF_GUID_SIZE - 1, NULL, "before the claim; without PortGUID its own"),
 	REC_STR(struct vf_state, port_guid, "PortGUID", REC_OPTIONAL, VF_GUID_SIZE - 1, NULL, "before the claim"),
 	REC_STR(struct vf_state, bound, "Bound", REC_OPTIONAL, PCI_TEXT_SIZE - 1, NULL,
 		"driver that the claim binds it to in place of Driver"),

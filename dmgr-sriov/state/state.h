@@ -48,7 +48,7 @@ struct vf_state {
 	char *port_boot;             /* ID of the boot in which port_mac was read; NULL: unknown */
 	struct rec_bool chose_mac;   /* true: the port had no address of an administrator; unset: it had, or unknown */
 	struct rec_bool mac_untried; /* that is still to be found out, and the port's address has not been written */
-	char *node_guid, *port_guid; /* before a claim that sets them; RoCE has only the first */
+	char *node_guid, *port_guid; /* before a claim that sets them; RoCE has only the first, and in it the function's own */
 	char *bound;                 /* the claim binds it to this driver; driver and kernel_if_name stay the kernel's */
 	struct rec_bool vfio;        /* containers get the files of VFIO */
 	struct rdma_state *rdma;

@@ -251,6 +251,55 @@ def test_function_is_still_reset_after_its_claim(node):
 # --- children
 
 
+def test_guid_of_an_earlier_claims_address_is_replaced(node):
+    """The pod of a StatefulSet has that address on one function after the other."""
+    functions = start(node, resetFunctions=True)
+    for function in functions:
+        use = node.use(function, RDMA | {"vf": {"mac": MAC}})
+        use.prepare()
+        wait_unprepared(use)
+    for function in functions:
+        node.use(function, RDMA).prepare()
+    assert (
+        len(
+            {
+                *map(node.rdma.guid, functions),
+                *INVALID,
+                guid_of_mac(bytes.fromhex(MAC.replace(":", ""))),
+            }
+        )
+        == 6
+    )
+
+
+def test_port_joins_a_bond_during_the_bind(node, background):
+    """Its address changes. The function is as before, and a later bind gives the same GUID."""
+    function, _ = start(node)
+    before, permanent = picture(node, function), node.world.node.links()["port0"]["address"]
+    function.adapter.probe_seconds = 600
+    use = node.use(function, RDMA)
+    prepare = background(use.prepare)
+    wait_for(lambda: function.driver is None, 10, "the unbind")
+    node.world.node.ip("link set port0 address 02:11:11:11:11:11")
+    node.tree.set(function.adapter.address, **{"net/port0/bonding_slave/perm_hwaddr": permanent})
+    function.adapter.probe_seconds = 0
+    prepare.result()
+    guid = node.rdma.guid(function)
+    wait_unprepared(use)
+    assert picture(node, function) == before
+    resets = function.resets
+    node.use(function, RDMA).prepare()
+    assert (node.rdma.guid(function), function.resets) == (guid, resets)
+
+
+def test_parent_without_a_guid_has_a_note(node):
+    (function,) = node.rdma.add("mlx5", "port0", 1).functions
+    node.world.node.ip(f"link set {function.name} up")
+    start_network(node, function.name)
+    Use(node, "roce-0", None).prepare()
+    assert "has no GUID, so rdma_cm cannot connect" in node.statctl("explain", "roce-0")
+
+
 def start_network(node, parent, **more):
     network = {"name": "roce", "parent": parent, "count": 2, "parameters": RDMA} | more
     node.configure(nc.config({}, []))

@@ -32,3 +32,11 @@ def test_selftest(world, simulation, has_gid):
     assert done.returncode == (not has_gid), done.stdout + done.stderr
     assert ("ok        rdma " if has_gid else "has no GID for the pod's address") in done.stdout
     assert function.port == before
+
+
+def test_new_function_of_infiniband(world, simulation):
+    Rdma(simulation).add("mlx5-infiniband", "port0", 1)
+    command = [BUILD / "dmgr-sriov", "selftest", "--sysfs-root", simulation.tree.path, "port0"]
+    command = world.node.inside(*simulation.via, *command)
+    done = subprocess.run(command, capture_output=True, text=True, timeout=patient(60), check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
