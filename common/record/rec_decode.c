@@ -320,6 +320,8 @@ static int refuse_type(const struct decoder *d, const struct mp_path *at, const 
 	} else if (f->sub && f->sub->n_fields > 0 && is_single) {
 		buf_printf(&advice, ": %s has the fields ", type == REC_TYPE_LIST ? "each element" : "it");
 		put_field_names(&advice, f->sub);
+		if (v->type == MP_BOOL && f->type == REC_TYPE_SUB && f->name)
+			buf_printf(&advice, "; to set none of them, write \"%s: {}\"", f->name);
 	}
 	return fail(d, at, "must be %s, not %s%s", expected[type].name, type_names[v->type],
 		advice.data ? advice.data : "");

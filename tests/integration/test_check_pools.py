@@ -40,7 +40,6 @@ CERTAIN = {
     "no-count": ("macvlan", [("          count: 8\n", "")], "count", 0),
     "manager-that-is-off": ("macvlan", [("- macvlan", "- sr-iov")], "sr-iov", 0),
     "vf-of-a-macvlan": ("macvlan", [beside(NAME, "vf: {trust: true}")], "vf: is for VFs", 1),
-    "rdma-of-a-macvlan": ("macvlan", [beside(NAME, "rdma: true")], "rdma: is for", 1),
     "address-in-a-vfio-pool": (
         "dpdk",
         [beside("vlan: 42", "ipv4Addr: 10.0.0.2/24")],

@@ -1009,15 +1009,16 @@ def attached(device, pod, claim, addresses, minutes=5, namespace="default"):
 
 
 @pytest.mark.parametrize("allocation, shown", [
-    (attached("eth0-0", "pihole", "pihole", ["192.168.1.200/24"], namespace="netclaim-run"),
+    (("eth0-0", "pihole", "pihole", ["192.168.1.200/24"], 5, "netclaim-run"),
      "eth0-0 lan pihole netclaim-run/pihole attached net1 192.168.1.200 5m"),
-    (attached("0000-03-01-0", "web-7d9f8b6c5-x2x7q", "web-7d9f8b6c5-x2x7q-extended-resources-abcde",
+    (("0000-03-01-0", "web-7d9f8b6c5-x2x7q", "web-7d9f8b6c5-x2x7q-extended-resources-abcde",
               ["2001:db8::5/64", "192.168.100.200/24"], 200, "team-of-the-shop"),
      "0000-03-01-0 lan tea\N{HORIZONTAL ELLIPSIS}op/web-7d9f8b6c5-x2x7q attached 192.168.100.200+1 3h"),
-    (attached("eth0-0", "db-0", "db-0-lan", ["2001:db8:1234:5678:1234:56ff:fe78:9abc/64"], 5000),
+    (("eth0-0", "db-0", "db-0-lan", ["2001:db8:1234:5678:1234:56ff:fe78:9abc/64"], 5000),
      "eth0-0 default/db-0 attached 2001:db8:1234:5678:1234:56ff:fe78:9abc 3d"),
 ], ids=["host", "deployment", "slaac"])
 def test_allocations_at_80_columns(fake, statctl, allocation, shown):
+    allocation = attached(*allocation)
     fake.methods["table.list"] = rows(allocations=[allocation])
     assert at_80_columns(statctl, "allocations")[1] == shown.split()
     assert ",".join(allocation["IPs"]) in statctl.ok("allocations").split()
