@@ -332,12 +332,13 @@ def test_rights(account):
     found = set()
     for group, resource in resources:
         for verb in verbs:
-            for name in ("", DRIVER):
+            names = ("", DRIVER, "kube-system") if resource == "namespaces" else ("", DRIVER)
+            for name in names:
                 if may(server, account.tokens[0], group, resource, verb, name) \
                         and not may(server, anyone, group, resource, verb, name):
                     found.add((group, resource, verb, name))
     # a permission for all names includes this name
-    expected = {(*right[:3], name) for right in rights_of_manifest() for name in {right[3], DRIVER}}
+    expected = {(*right[:3], name) for right in rights_of_manifest() for name in {right[3], right[3] or DRIVER}}
     assert found == expected
     assert not may(server, account.tokens[0], "resource.k8s.io", "resourceclaims/driver", "associated-node:patch", "other")
 
@@ -353,6 +354,7 @@ def test_every_right_is_used(cluster, procs, rundir):
     manager.publish(manager.devices[:1])  # one slice changes, the other goes
     netclaim.wait_published("dummy0")
     parameters = {"podIfName": "net1", "routes": [{"destination": "10.0.0.0/8"}]}  # which may cover the Services
+    parameters["interface"] = {"stableMAC": True}
     netclaim.template("one", "fast-net", parameters, spaced=True)  # which no patch can write
     claim = netclaim.pod_with_claim("app", "one")
     manager.failures["device.setup", "dummy0"] = mprpc.Error("internal", "not today")
