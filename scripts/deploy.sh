@@ -35,6 +35,10 @@ version=$(cat "$top/VERSION")
 digest=$(mktemp)
 trap 'rm -f "$digest"' EXIT
 
+# Helm would install a network that every node refuses.
+if [ -n "${VALUES:-}" ] && grep -q '^networks:' "$VALUES" && "$layout/../statctl" --version &>/dev/null; then
+	"$layout/../statctl" check "$VALUES"
+fi
 skopeo copy --all --digestfile "$digest" "${skopeo_options[@]}" "oci:$layout:$version" "docker://$repository:$version"
 # With the digest, another build of the same version replaces the pods, and no node uses an older image that it has kept.
 helm upgrade --install netclaim "$top/k8s" --reset-then-reuse-values ${VALUES:+--values "$VALUES"} --set-string "image.repository=$repository" \

@@ -412,7 +412,9 @@ void query_status(struct statd *s, struct rpc_call *call)
 	r.state.v = state_of(s, &r.missing);
 	r.state.set = true;
 	if (r.state.v == NODE_SERVING && !publish_first(&s->tables))
-		strlist_add(&r.notes, "no device is in a pool, so no claim can get one: 'statctl pools' says why");
+		strlist_printf(&r.notes, "no device is in a pool, so no claim can get one: %s",
+			s->config.spec.pools.pools.n ? "'statctl pools' says why"
+				: "the configuration has no network or pool, as when no ClusterConfig selects the node");
 	add_peers(s, &r);
 	add_calls(s, &r);
 	add_features(s, &r);
