@@ -141,7 +141,10 @@ def test_note_while_no_device_is_in_a_pool(procs, rundir, pools):
     draplugind.notify("front.state", {"state": "registered"})
     wait_for(lambda: node.status()["state"] == "serving", what="a node that serves")
     [note] = node.status()["notes"]
-    assert note.startswith("no device is in a pool") and ("statctl pools" if pools else "no network or pool") in note
+    assert (
+        note.startswith("no device is in a pool")
+        and ("statctl pools" if pools else "no network or pool") in note
+    )
     if pools:
         manager.publish([nc.dedicated("dummy0"), nc.dedicated("dummy1")])
         wait_for(lambda: node.status()["notes"] == [], what="the end of the note")

@@ -45,7 +45,9 @@ def test_installed_files_name_their_own_directories(tmp_path, variables):
     units = [text for path, text in texts.items() if path.suffix == ".service"]
     assert len(units) == len(list(ROOT.glob("systemd/*.service")))
     for text in units:
-        assert os.access(tmp_path / re.search(r"(?:^ExecStart=|\texec )/(?!bin/sh)(\S+)", text, re.M)[1], os.X_OK)
+        assert os.access(
+            tmp_path / re.search(r"(?:^ExecStart=|\texec )/(?!bin/sh)(\S+)", text, re.M)[1], os.X_OK
+        )
 
     assert make("uninstall", f"DESTDIR={tmp_path}", *variables.split()).returncode == 0
     assert [path.parts[-2:] for path in files if path.exists()] == [("default", "netclaim")]

@@ -293,7 +293,7 @@ def test_new_parameter_needs_no_change_of_statd_or_statctl(procs, rundir, world,
     final = {"limits": [{"final": ["linkGroup"]}]}
     assert "linkGroup" in parameters_of(statctl("schema", program=program).stdout)
     assert "in link group 7" in check({"linkGroup": 7})
-    assert "between 1 and 99" in check({"linkGroup": 100})
+    assert "out of range 1..99" in check({"linkGroup": 100})
     assert "is for virtual interfaces of the host" in check({"linkGroup": 7, "vlan": 1})
     assert "by limits[0].final" in check({"linkGroup": 7}, pool=final)
     assert "linkgroup" in check({}, "--policy", pool=final).lower()
