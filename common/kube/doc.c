@@ -67,23 +67,38 @@ static struct json_text_lines lines_of(const struct doc *doc)
 	return (struct json_text_lines){doc->text.data, doc->lines_before + 1};
 }
 
-/* Members have the same order in text and tree. */
-static void index_node(
-	struct buf *index, struct json_text_lines *lines, struct json_text text, json_t *tree)
+/* Goes to the next key or value. The tree says where a list or an object ends. */
+static void skip_punctuation(struct json_text *left)
 {
-	const struct node_line entry = {(uintptr_t)tree, json_text_line(lines, text.at)};
-	void *member = json_object_iter(tree);
-	struct json_text_walk walk;
-	struct json_text key, value;
+	const size_t n = strspn(left->at, " \t\r\n,:]}");
 
+	*left = (struct json_text){left->at + n, left->len - n};
+}
+
+/* Members have the same order in text and tree. Jansson has accepted the text. */
+static void index_node(
+	struct buf *index, struct json_text_lines *lines, struct json_text *left, json_t *tree)
+{
+	struct node_line entry = {.node = (uintptr_t)tree};
+	struct json_text unused;
+	const char *key;
+	json_t *item;
+	size_t i;
+
+	skip_punctuation(left);
+	entry.line = json_text_line(lines, left->at);
 	buf_put(index, &entry, sizeof(entry));
-	if (!json_is_object(tree) && !json_is_array(tree))
+	if (!json_is_object(tree) && !json_is_array(tree)) {
+		(void)json_text_value(left, &unused);
 		return;
-	walk = json_text_walk(text);
-	for (size_t i = 0; json_text_next(&walk, &key, &value) > 0; i++) {
-		index_node(index, lines, value,
-			member ? json_object_iter_value(member) : json_array_get(tree, i));
-		member = member ? json_object_iter_next(tree, member) : NULL;
+	}
+	*left = (struct json_text){left->at + 1, left->len - 1};
+	json_array_foreach (tree, i, item)
+		index_node(index, lines, left, item);
+	json_object_foreach (tree, key, item) {
+		skip_punctuation(left);
+		(void)json_text_value(left, &unused);
+		index_node(index, lines, left, item);
 	}
 }
 
@@ -96,11 +111,10 @@ static int compare_nodes(const void *a, const void *b)
 
 static void make_index(struct doc *doc)
 {
-	struct json_text left = {doc->text.data, doc->text.len}, whole = {0};
+	struct json_text left = {doc->text.data, doc->text.len};
 	struct json_text_lines lines = lines_of(doc);
 
-	(void)json_text_value(&left, &whole); /* Jansson has accepted it */
-	index_node(&doc->index, &lines, whole, doc->root);
+	index_node(&doc->index, &lines, &left, doc->root);
 	qsort(doc->index.data, doc->index.len / sizeof(struct node_line),
 		sizeof(struct node_line), compare_nodes);
 }

@@ -217,19 +217,22 @@ int json_text_value(struct json_text *text, struct json_text *ret)
 
 static void skip_container(struct json_text *t)
 {
-	size_t open = 0;
+	size_t open = 0, n = 0;
 
 	do {
-		if (json_text_is(*t, '"')) {
-			(void)take_string(t);
-			continue;
-		}
-		if (*t->at == '{' || *t->at == '[')
+		const char c = t->at[n++];
+
+		if (c == '"') {
+			while (n < t->len && t->at[n] != '"')
+				n += t->at[n] == '\\' ? 2 : 1;
+			n++;
+		} else if (c == '{' || c == '[') {
 			open++;
-		else if (*t->at == '}' || *t->at == ']')
+		} else if (c == '}' || c == ']') {
 			open--;
-		skip(t, 1);
-	} while (open > 0 && t->len > 0);
+		}
+	} while (open > 0 && n < t->len);
+	skip(t, n < t->len ? n : t->len);
 }
 
 static struct json_text take_checked(struct json_text *t)

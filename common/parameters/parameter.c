@@ -89,6 +89,21 @@ static const char *next_inner(const struct device_config *config, struct paramet
 	return entry->key;
 }
 
+/* Every check walks the parameters, and snprintf() would be most of a step. */
+static void set_path(struct parameter_at *at, const char *inner)
+{
+	const char *const parts[] = {at->outer->field.name, inner ? "." : NULL, inner};
+	size_t len = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts) && parts[i]; i++) {
+		const size_t n = strnlen(parts[i], sizeof(at->path) - 1 - len);
+
+		memcpy(at->path + len, parts[i], n);
+		len += n;
+	}
+	at->path[len] = '\0';
+}
+
 bool parameter_next(const struct device_config *config, struct parameter_at *at)
 {
 	const char *inner = at->outer ? next_inner(config, at) : NULL;
@@ -101,8 +116,7 @@ bool parameter_next(const struct device_config *config, struct parameter_at *at)
 	}
 	at->is_leaf = inner || (at->row->field.type != REC_TYPE_SUB &&
 				       at->row->field.type != REC_TYPE_STRMAP);
-	(void)snprintf(at->path, sizeof(at->path), "%s%s%s", at->outer->field.name,
-		inner ? "." : "", inner ? inner : "");
+	set_path(at, inner);
 	return true;
 }
 
