@@ -390,7 +390,7 @@ that Multus has not reported, and so gives those of running pods to other pods.
 Or a pool has _dhcp_, an object that may be empty. Then a pod gets its address from a DHCP server in the
 network of its device, and the routes that the server sends if neither its claim nor the pool
 has routes. The node must run *netclaim-ipam-dhcp*(8), which also renews the lease. With
-_dhcp.sendHostName: true_ servers are told the pod's name, and the lease of a pod that is expected
+_dhcp.sendHostName: true_ servers get the pod's name, and the lease of a pod that is expected
 back is not released.
 
 ```

@@ -20,7 +20,7 @@ void known_pools_init(struct known_pools *all)
 
 /* --- their devices ------------------------------------------------------------------------ */
 
-/* The filter shows in the examples. An encoded record does not tell an empty list from an absent one. */
+/* The filter shows in the examples. An encoded record does not distinguish an empty list from an absent one. */
 static struct known_pool *find_or_add(struct known_pools *all, const struct pool *pool)
 {
 	cleanup_buf struct buf key = BUF_INIT;
