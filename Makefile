@@ -3,7 +3,7 @@
 #	make            build everything into build/release
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
-#	make check      install the dependencies, test every feature once (root, twenty minutes)
+#	make check      install the dependencies, test every feature once (root, fifteen minutes)
 #	make check-all  the same, then the other versions, the walks and the long tests (root, forty minutes more)
 #	make manifests  write k8s/crds and the names in k8s/parameters.yaml from the tables of fields
 #	make format     format the new C and Python files
@@ -126,7 +126,7 @@ pc-cflags = $(shell $(PKG_CONFIG) --cflags $(1) 2>/dev/null)
 pc-libs = $(shell $(PKG_CONFIG) --libs $(1) 2>/dev/null)
 
 PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-route-3.0 libnl-genl-3.0 libcap-ng \
-	libseccomp libcurl libcares $(MSGPACK)
+	libseccomp libcurl libcares libnftnl $(MSGPACK)
 # no warnings for headers of libraries
 PC_CFLAGS := $(patsubst -I%,-isystem %,$(call pc-cflags,$(PKGS_ALL)))
 # NANOPB is a directory with the source of nanopb, for a distribution whose library lacks PB_ENABLE_MALLOC.
@@ -185,6 +185,7 @@ LIBS_record := $(call pc-libs,jansson $(MSGPACK))
 LIBS_netdev := $(call pc-libs,libnl-route-3.0 libnl-genl-3.0)
 LIBS_kube := $(call pc-libs,yaml-0.1 libcurl libcares) $(PB_LIBS)
 LIBS_draplugind := $(call pc-libs,libnghttp2) $(PB_LIBS)
+LIBS_netnsd := $(call pc-libs,libnftnl)
 LIBS_nrihookd := $(PB_LIBS)
 LIBS_everything := $(call pc-libs,$(PKGS_ALL)) $(PB_LIBS)
 

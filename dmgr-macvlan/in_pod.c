@@ -236,6 +236,9 @@ static int complete(struct macvlan *m, const struct manager_device *d,
 		     : link_complete(&ends, d->mark, &origin, a, link, ret, err);
 	if (rc == 0 && child)
 		child_set_parent(m, child, parent.ifindex);
+	if (rc == 0 && child && !*child->mac)
+		(void)snprintf(
+			child->parent_mac, sizeof(child->parent_mac), "%.17s", link->mac);
 	ip_set_fini(&parent.reached);
 	return rc;
 }

@@ -70,6 +70,12 @@ void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 	child_suspect(m, c);
 }
 
+/* The claim's status has the address, and so has its packet filter. */
+static bool has_other_mac(const struct child *c, const char *mac)
+{
+	return *c->parent_mac && *mac && strcmp(c->parent_mac, mac) != 0;
+}
+
 void lost_children_see(struct macvlan *m, const struct link_report *report)
 {
 	const bool is_up = !report->is_gone && report->flags & IFF_UP;
@@ -80,6 +86,8 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 		if (is_own && (report->is_gone ||
 				      (!is_up && c->type == CHILD_VLAN && !c->was_down))) {
 			c->was_down = c->type == CHILD_VLAN;
+			child_suspect(m, c);
+		} else if (is_own && has_other_mac(c, report->mac)) {
 			child_suspect(m, c);
 		} else if (c->waits_for_parent && is_up && is_parent_of(c, report)) {
 			c->waits_for_parent = false;
@@ -160,9 +168,13 @@ int macvlan_verify(
 		return -1;
 	c->parent_ifindex = is_there ? (int)link.far_lower : c->parent_ifindex;
 	if (is_there && !c->was_down && (link.up || c->type != CHILD_VLAN)) {
+		if (!*c->mac && !*c->parent_mac) /* another process has attached it */
+			(void)snprintf(c->parent_mac, sizeof(c->parent_mac), "%.17s", link.mac);
 		/* the pod needs neighbors for the node's present addresses */
 		ret->is_back =
-			(struct rec_bool){c->sources && c->sources != c->pod_neighbors, true};
+			(struct rec_bool){(c->sources && c->sources != c->pod_neighbors) ||
+						  has_other_mac(c, link.mac),
+				true};
 		ret->impaired =
 			c->lost_route ? xasprintf("hostAccess: the node has no route to it: %s",
 						c->lost_route)

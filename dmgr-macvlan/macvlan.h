@@ -68,6 +68,8 @@ struct child {
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
+	char parent_mac
+		[VF_MAC_SIZE]; /* at its attach, if it has none of its own; "": unknown */
 	/* for host_access.h */
 	uint64_t sources,
 		pod_neighbors; /* hashes of the node's addresses for it: now, and at its attach */

@@ -44,7 +44,8 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 		attribute_put_int(&a, ATTRIBUTE_VLAN, s->vlan.v);
 	attribute_put_text(&a, "interfaceType", child_type_names[s->type.v]);
 	if (s->type.v != CHILD_VLAN)
-		attribute_put_text(&a, s->type.v == CHILD_IPVLAN ? "ipvlanMode" : "macvlanMode",
+		attribute_put_text(&a,
+			s->type.v == CHILD_IPVLAN ? ATTRIBUTE_IPVLAN_MODE : "macvlanMode",
 			child_mode_names[s->mode.set ? s->mode.v : usual]);
 	attribute_put_text(&a, "rdmaPCIAddr", s->rdma_function);
 	if (s->gid_index.set)

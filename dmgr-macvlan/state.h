@@ -7,7 +7,6 @@
 #include "dmgr-macvlan/type.h"
 
 #define CAPACITY_INTERFACES "interfaces"
-#define CAPACITY_BANDWIDTH  "bandwidth"
 
 int child_state_check(const void *state, const char *device, struct err *err);
 

@@ -425,6 +425,9 @@ static void add_example(const struct macvlan_iface *iface, struct device_list *t
 	if (s.vlan.set)
 		(void)json_object_set_new(
 			attributes, ATTRIBUTE_VLAN, json_pack("{si}", "int", (int)s.vlan.v));
+	if (s.mode.set && s.type.v == CHILD_IPVLAN)
+		(void)json_object_set_new(attributes, ATTRIBUTE_IPVLAN_MODE,
+			json_pack("{ss}", "string", child_mode_names[s.mode.v]));
 	s.if_name = s.parent;
 	device->state = rec_packed(&rec_child_state, &s);
 	device->attributes = packed_take(attributes);

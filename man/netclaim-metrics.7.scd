@@ -66,7 +66,7 @@ Only GET is supported. Every connection has one request and one answer.
 
 *netclaim_problems*{kind} (gauge)
 	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
-	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _no-lease_ or _incomplete_.
+	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _filter_, _no-lease_ or _incomplete_.
 
 *netclaim_device_faults*{fault} (gauge)
 	Devices with this fault, see *netclaim*(7).
@@ -87,7 +87,7 @@ Only GET is supported. Every connection has one request and one answer.
 ## Traffic of pods
 
 Only with statd's option *--metrics-traffic*. Each allocation that has counters adds up to nine
-time series, which end with it. They are read from the kernel for each request, and are those of
+time series, and its filter up to four, which end with it. They are read from the kernel for each request, and are those of
 *statctl traffic*, see *statctl*(1). They belong to the device, so they need not begin at 0.
 
 _namespace_, _pod_ and _claim_ are names. _device_ is the name in the ResourceSlice, and for a
@@ -110,6 +110,13 @@ these names only with _honor\_labels_.
 *netclaim_pod_receive_errors_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_transmit_errors_total*{namespace,pod,claim,device,interface} (counter)
 	Packets with errors. Missing for the counters of a port.
+
+*netclaim_pod_ingress_drops_total*{namespace,pod,claim,device,interface} (counter)++
+*netclaim_pod_egress_drops_total*{namespace,pod,claim,device,interface} (counter)++
+*netclaim_pod_spoofing_drops_total*{namespace,pod,claim,device,interface} (counter)++
+*netclaim_pod_bandwidth_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that _ingress_, _egress_, _antiSpoofing_ and the booked bandwidth have dropped.
+	Each is missing for a device without that setting.
 
 *netclaim_pod_carrier*{namespace,pod,claim,device,interface} (gauge)
 	1 if the interface is up and has a carrier, otherwise 0.

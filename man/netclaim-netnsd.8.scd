@@ -10,14 +10,14 @@ netclaim-netnsd - enter the network namespaces of pods for netclaim
 
 # DESCRIPTION
 
-*netnsd* is the only daemon of netclaim that enters pods' network namespaces. It does three
+*netnsd* is the only daemon of netclaim that enters pods' network namespaces. It does four
 things for *netclaim-statd*(8), each inside a namespace that it receives as a file
 descriptor: it opens a netlink socket there and returns it, it writes sysctls of an
-interface, and it moves an RDMA device back to the host. It also creates the empty namespace
+interface, it sets an interface's packet filter with nftables and reads its counters, and it moves an RDMA device back to the host. It also creates the empty namespace
 in which a link asks other hosts for its address (_conflictDetection_ in *netclaim*(5)).
 
 To open a socket netnsd enters the namespace and returns at once; if the kernel does not let
-it return, it exits. A child process writes the sysctls: it enters the namespace and exits,
+it return, it exits. A child process does the other three: it enters the namespace and exits,
 after at most 1.2 seconds. netnsd serves one request at a time, and refuses the host's own namespace.
 
 With such a socket a device manager can configure an interface in a pod with CAP_NET_ADMIN

@@ -196,7 +196,7 @@ Events
 	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,
 	_AttachWaiting_), a parameter that was ignored, an address that another host has
 	(_AddressSkipped_, _AddressConflict_), a device that the kernel has taken (_DeviceLost_,
-	_DeviceRepaired_, _DeviceImpaired_), an attachment that came late, and a leftover that
+	_DeviceRepaired_, _DeviceImpaired_), a filter that a running pod lacks (_FilterOutdated_), an attachment that came late, and a leftover that
 	was freed. Each is sent at most once in five minutes, and at most 20
 	at once.
 

@@ -124,7 +124,7 @@ _addressPool_
 	Addresses come from this address pool, or from this other network. The operator writes it
 	instead of ranges, which it moves to _addressPools_ to divide them.
 
-_parameters_, _limits_, _memlockLimit_, _resourceName_
+_parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
 	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
 	addresses and VLAN, and _interface.stableMAC_ for _sriov_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
 	also allows that driver.
@@ -257,6 +257,16 @@ _parameters_
 
 _limits_
 	What claims may do with the pool's devices, see *Limits*.
+
+_ingress_, _egress_
+	The connections that its devices allow, see *Packet filters*. They apply beside those of a
+	claim, and a change reaches running pods.
+
+_antiSpoofing_
+	With _true_, a device sends only from its own MAC and IP addresses, also in ARP and neighbor
+	discovery, and sends no router advertisements, answers of a DHCP server or tagged frames. It
+	needs Linux 5.16 and Ethernet, and is refused where _ingress_ is. A pod can bypass it with
+	NET\_ADMIN, or with NET\_RAW and an AF\_XDP socket.
 
 _attributes_
 	Further attributes of its devices, see *Attributes*.
@@ -881,6 +891,24 @@ _neighbors[].hardwareAddr_
 _neighbors[].proxy_
 	Instead of a MAC address: the interface answers for this address.
 
+## Packet filters
+
+_ingress_, _egress_
+	The only connections that the pod accepts, and may open, by the interface: at most 256 rules
+	each, with 16384 subnets, exceptions and ports. An empty list allows none, and without the
+	list all are allowed. A connection must pass the lists of its pool, too. Answers, ICMP errors,
+	neighbor discovery, multicast reports and a DHCP client's messages always pass. Refused with
+	VFIO, RDMA and ipvlan in mode _l3s_. A pod can bypass them with NET\_ADMIN or a packet socket.
+
+_ingress[].from_, _egress[].to_
+	The peers that the rule allows; without any, all. Each has an _ipBlock_ with the subnet _cidr_,
+	and with the smaller subnets _except_ that are left out of it.
+
+_ingress[].ports_, _egress[].ports_
+	The destination ports that the rule allows; without any, all ports and protocols. Each has a
+	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_; a _port_, which is a number, by default any;
+	and for a range its last port, _endPort_.
+
 ## Adapter
 
 These are in _ethtool_. They are set while the device is prepared, and restored after the claim. A
@@ -1077,7 +1105,8 @@ _driver_, _pool_, _device_, _shareID_
 
 _conditions_
 	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, as a
-	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since.
+	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since,
+	and _FilterOutdated_ while the pod lacks the present filter of its pool.
 	The reason is _Monitored_ if the claim only sees the device; then the entry has no _data_.
 	_NetworkReady_ is _True_ while the pod has the interface; otherwise its message says why
 	not. Both are _False_, with the reason _DeviceLost_, from when the kernel takes the device

@@ -66,6 +66,8 @@ Control characters in names do not reach the terminal.
 	is up, and the bytes, packets, drops and errors that it has received and sent, as
 	*ip -s link* shows them in the pod. A bond has a row for each member. The counters belong
 	to the device, and can include traffic from before the pod. *-o wide* adds the claim.
+	If a device has a packet filter, _RX-FILTERED_ and _TX-FILTERED_ are the packets that it
+	has dropped.
 
 	_(port)_ marks the counters that the adapter has for a virtual function on _vfio-pci_
 	or of Multus, see *netclaim-dmgr-sriov*(8). The cells are empty if there are no counters:
@@ -87,7 +89,7 @@ Control characters in names do not reach the terminal.
 
 *explain* [_NAME_]
 	Where a device, claim or pod stands: its state, as for *allocations*; its addresses;
-	since when, what it waits for, the last error, and the
+	its packet filter, and whether that is in force; since when, what it waits for, the last error, and the
 	command that shows more; of a device also what is wrong with it, and why each pool refuses one that is in
 	none; of a pool why it is empty. A pod's claims are explained with it. Claims and pods are
 	named as in *--claim* and *--pod*. statd remembers the time and the last error of the

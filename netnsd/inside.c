@@ -9,12 +9,12 @@
  * period (delayed_put_task_struct(), kernel/exit.c), and the link that is moved next would wait
  * for that one and its own.
  *
- * Writing sysctls and moving an RDMA device may wait for kernel locks as long as another process
+ * Writing sysctls, using nftables and moving an RDMA device may wait for kernel locks as long as another process
  * holds them, so a child enters the namespace, does that and exits. The child is a copy of this small process,
  * without exec: it has the same system call filter and capabilities, and may use the C library.
  *
- * Child and parent share a pair of sockets. The child's answer is one message, a struct err,
- * with kind ERR_NONE on success. If a child dies without an answer its end of the pair closes.
+ * Child and parent share a pair of sockets. The child's answer is one message, with an error
+ * of kind ERR_NONE on success. If a child dies without an answer its end of the pair closes.
  * If it hangs in the kernel it is killed at the deadline and reaped later, because even SIGKILL
  * waits for a lock that the kernel holds.
  *
@@ -52,11 +52,10 @@
 
 /* --- messages between parent and child ---------------------------------------------------- */
 
-/* If sending fails, the parent sees a child that died without an answer. */
-static void send_answer(int to, const struct err *answer)
-{
-	(void)send(to, answer, sizeof(*answer), MSG_NOSIGNAL);
-}
+struct answer {
+	struct err err;
+	struct drops drops;
+};
 
 /* Whether an answer arrives in time. */
 static bool wait_for_answer(int from)
@@ -71,22 +70,20 @@ static bool wait_for_answer(int from)
 }
 
 /* Returns 0 or the child's error, or an error if the child died. */
-static int receive_answer(int from, struct err *err)
+static int receive_answer(int from, struct drops *ret, struct err *err)
 {
-	if (recv(from, err, sizeof(*err), MSG_DONTWAIT) != sizeof(*err))
+	struct answer answer;
+
+	if (recv(from, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer))
 		return err_set(err, ERR_INTERNAL, "the child in the namespace died");
+	*err = answer.err;
+	if (ret)
+		*ret = answer.drops;
 	return err->kind == ERR_NONE ? 0 : -1;
 }
 
-/* The child that has answered and is about to exit, or 0. A killed child may exit later; it is
- * reaped together with a later one. */
-static pid_t ending;
-
 void inside_reap(void)
 {
-	while (ending > 0 && waitpid(ending, NULL, 0) < 0 && errno == EINTR)
-		;
-	ending = 0;
 	while (waitpid(-1, NULL, WNOHANG) > 0)
 		;
 }
@@ -168,20 +165,19 @@ int inside_create(int own_netns, struct err *err)
 
 /* --- the child ---------------------------------------------------------------------------- */
 
-typedef int job_fn(const void *job, struct err *err);
-
 __attribute__((noreturn)) static void child(
-	int netns_fd, int to, pid_t parent, job_fn *run, const void *job)
+	int netns_fd, int to, pid_t parent, inside_job *job, const void *request)
 {
-	struct err err = ERR_INIT;
+	struct answer answer = {.err = ERR_INIT};
 
 	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent)
 		_exit(1);
 	if (setns(netns_fd, CLONE_NEWNET) < 0)
-		(void)err_errno(&err, errno, "entering the namespace");
-	else if (run(job, &err) == 0)
-		err_clear(&err);
-	send_answer(to, &err);
+		(void)err_errno(&answer.err, errno, "entering the namespace");
+	else if (job(request, &answer.drops, &answer.err) == 0)
+		err_clear(&answer.err);
+	/* if sending fails, the parent sees a child that died without an answer */
+	(void)send(to, &answer, sizeof(answer), MSG_NOSIGNAL);
 	_exit(0);
 }
 
@@ -204,7 +200,7 @@ static pid_t fork_quietly(void)
 	return pid;
 }
 
-static int run_inside(int netns_fd, job_fn *run, const void *job, struct err *err)
+int inside_run(int netns_fd, inside_job *job, const void *request, struct drops *ret, struct err *err)
 {
 	const pid_t self = getpid();
 	cleanup_close int ours = -1, theirs = -1;
@@ -219,7 +215,7 @@ static int run_inside(int netns_fd, job_fn *run, const void *job, struct err *er
 	if (pid < 0)
 		return err_errno(err, errno, "fork");
 	if (pid == 0)
-		child(netns_fd, theirs, self, run, job);
+		child(netns_fd, theirs, self, job, request);
 		/* otherwise the death of the child would not close the pair */
 	close_fd(&theirs);
 	if (!wait_for_answer(ours)) {
@@ -227,8 +223,7 @@ static int run_inside(int netns_fd, job_fn *run, const void *job, struct err *er
 		return err_set(err, ERR_DEADLINE, "the operation in the namespace took longer than %d ms",
 			INSIDE_DEADLINE_MS);
 	}
-	ending = pid;
-	return receive_answer(ours, err);
+	return receive_answer(ours, ret, err);
 }
 
 /* --- sysctls ------------------------------------------------------------------------------ */
@@ -325,7 +320,7 @@ static int write_setting(
 	return 0;
 }
 
-static int write_sysctls(const void *ctx, struct err *err)
+static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *err)
 {
 	const struct sysctl_job *job = ctx;
 
@@ -341,7 +336,7 @@ int inside_write_sysctls(
 {
 	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
 
-	return run_inside(netns_fd, write_sysctls, &job, err);
+	return inside_run(netns_fd, write_sysctls, &job, NULL, err);
 }
 
 /* --- RDMA devices ------------------------------------------------------------------------- */
@@ -351,7 +346,7 @@ struct rdma_job {
 	uint32_t index;
 };
 
-static int return_rdma(const void *ctx, struct err *err)
+static int return_rdma(const void *ctx, struct drops *ret UNUSED, struct err *err)
 {
 	const struct rdma_job *job = ctx;
 	cleanup_nl struct nl nl = {0};
@@ -369,5 +364,5 @@ int inside_return_rdma(int netns_fd, int own_netns, uint32_t index, struct err *
 {
 	const struct rdma_job job = {own_netns, index};
 
-	return run_inside(netns_fd, return_rdma, &job, err);
+	return inside_run(netns_fd, return_rdma, &job, NULL, err);
 }

@@ -5,10 +5,9 @@
  * Operations inside a network namespace. netns_fd is borrowed; the caller has verified that it
  * is a network namespace other than our own.
  *
- * A child process writes sysctls and moves RDMA devices: it enters the namespace and exits. The function blocks until
+ * A child process does all that may wait for the kernel: it enters the namespace and exits. The function blocks until
  * the child has answered, at most INSIDE_DEADLINE_MS. It does not wait for the child's exit,
- * which takes the kernel as long as the work itself: call inside_reap() for that after sending
- * the reply.
+ * which takes the kernel as long as the work itself, or longer: call inside_reap() after SIGCHLD.
  */
 
 #include "common/base/err.h"
@@ -31,5 +30,10 @@ int inside_write_sysctls(
 /* Moves the RDMA device of this index to our own namespace, if it is in this one. */
 int inside_return_rdma(int netns_fd, int own_netns, uint32_t index, struct err *err);
 
-/* Reaps children that have exited, and waits for one that is about to exit. */
+/* Work for a child. *ret is zeroed, and reaches the parent. */
+typedef int inside_job(const void *request, struct drops *ret, struct err *err);
+/* ret may be NULL. */
+int inside_run(int netns_fd, inside_job *job, const void *request, struct drops *ret, struct err *err);
+
+/* Reaps children that have exited. */
 void inside_reap(void);

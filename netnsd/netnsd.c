@@ -19,6 +19,8 @@
 #include "common/base/log.h"
 #include "common/netdev/netns.h"
 #include "netnsd/inside.h"
+#include "netnsd/nft.h"
+#include "netnsd/tables.h"
 
 /* --- serving ------------------------------------------------------------------------------ */
 
@@ -79,7 +81,6 @@ static void on_sysctl(void *ctx, struct rpc_call *call, const void *request, int
 			r->settings.n);
 		rpc_reply(call, &nothing, NULL);
 	}
-	inside_reap();
 }
 
 static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *fds)
@@ -94,7 +95,44 @@ static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *
 		rpc_reply_err(call, &err);
 	else
 		rpc_reply(call, &nothing, NULL);
-	inside_reap();
+}
+
+static int read_table(uint16_t family, const char *link, struct drops *to, struct err *err)
+{
+	struct nft nft;
+
+	if (!link)
+		return 0;
+	if (nft_open(&nft, family, link, err) < 0)
+		return -1;
+	for (int cause = 0; cause < DROP_MAX; cause++)
+		if (nft.drops.v[cause].set)
+			to->v[cause] = nft.drops.v[cause];
+	return 0;
+}
+
+static int read_drops(const void *request, struct drops *ret, struct err *err)
+{
+	const struct netns_drops *r = request;
+
+	if (read_table(NFPROTO_INET, r->filter, ret, err) < 0)
+		return -1;
+	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
+}
+
+static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
+{
+	const enum api_method method = rpc_call_method(call);
+	inside_job *job = method == API_NETNS_FILTER  ? filter_table_set
+			  : method == API_NETNS_GUARD ? guard_table_set
+						      : read_drops;
+	struct drops drops = {0}; /* an empty result has no fields */
+	struct err err = ERR_INIT;
+
+	if (check_call(ctx, call, fds[0], &err) < 0 || inside_run(fds[0], job, request, &drops, &err) < 0)
+		rpc_reply_err(call, &err);
+	else
+		rpc_reply(call, &drops, NULL);
 }
 
 static const struct rpc_service services[] = {
@@ -102,6 +140,9 @@ static const struct rpc_service services[] = {
 	{API_NETNS_CREATE, on_create},
 	{API_NETNS_SYSCTL, on_sysctl},
 	{API_NETNS_RDMA, on_rdma},
+	{API_NETNS_FILTER, on_table},
+	{API_NETNS_GUARD, on_table},
+	{API_NETNS_DROPS, on_table},
 };
 
 static const struct rpc_service dhcp_services[] = {
@@ -159,10 +200,16 @@ int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct e
 	return n->sysctl_dir_fd < 0 ? -1 : 0;
 }
 
+static void on_child_ended(uv_signal_t *handle UNUSED, int signal UNUSED)
+{
+	inside_reap();
+}
+
 static void stop(void *ctx)
 {
 	struct netnsd *n = ctx;
 
+	uv_close((uv_handle_t *)&n->children, NULL);
 	statd_client_close(&n->statd);
 }
 
@@ -172,6 +219,8 @@ int netnsd_run(struct netnsd *n)
 
 	(void)uv_loop_init(&n->loop);
 	daemon_init(&n->daemon, &n->loop, stop, n);
+	(void)uv_signal_init(&n->loop, &n->children);
+	(void)uv_signal_start(&n->children, on_child_ended, SIGCHLD);
 	statd_client_start(&n->statd, &n->loop);
 	daemon_status("waiting for statd");
 	daemon_ready(&n->daemon);

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The daemon: connects to statd and serves netns.socket, netns.sysctl and netns.rdma on that connection. With --dhcp it is another
+ * The daemon: connects to statd and serves the methods netns.* on that connection. With --dhcp it is another
  * process, which serves netns.create and netns.socket for ipam-dhcp, so that the first needs no privilege for that.
  */
 
@@ -20,6 +20,7 @@ struct netnsd {
 	struct statd_client statd;
 	uv_loop_t loop;
 	struct daemon daemon;
+	uv_signal_t children;
 	int own_netns;
 	int sysctl_dir_fd; /* -1 with --dhcp */
 	bool dhcp;

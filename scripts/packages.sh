@@ -11,7 +11,7 @@
 set -euo pipefail
 
 libraries=(libc6-dev libuv1-dev libnghttp2-dev libnanopb-dev libjansson-dev libyaml-dev libcurl4-openssl-dev libc-ares-dev
-	libnl-3-dev libnl-genl-3-dev libnl-route-3-dev libcap-ng-dev libseccomp-dev uthash-dev)
+	libnl-3-dev libnl-genl-3-dev libnl-route-3-dev libnftnl-dev libmnl-dev libcap-ng-dev libseccomp-dev uthash-dev)
 test_libraries=(check libsubunit-dev)
 build=(gcc make pkg-config nanopb protobuf-compiler python3-protobuf scdoc "${libraries[@]}")
 deb=(debhelper)
@@ -21,7 +21,7 @@ vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
 tests=(ccache clang clang-tidy cppcheck "${test_libraries[@]}" jq procps strace shellcheck codespell mandoc
 	python3-pytest python3-pytest-xdist python3-yaml python3-jsonschema git curl openssl python3-h2 nghttp2-server
-	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
+	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool nftables containernetworking-plugins dnsmasq-base apparmor
 	lintian clang-format-19 python3-mypy python3-venv)
 # what release 0.1.0 needs besides, which tests/compat builds
 tests+=(libsmartcols-dev)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "statctl/commands.h"
+#include "statctl/explain_filter.h"
 #include "statd/config/pool.h"
 
 struct facts {
@@ -89,6 +90,7 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 		output_field(i ? "" : "address", TINT_NONE, "%s", addresses.v[i]);
 	if (a->mac)
 		output_field("MAC address", TINT_NONE, "%s", a->mac);
+	explain_filter_of_row(a, &f->pools);
 	output_field("step", alloc_tint(a), "%s", steps[alloc_state(a)].step);
 	if (a->state_ms.set || (e && e->changed_ms.set))
 		show_time("since", a->state_ms.set ? a->state_ms.v : e->changed_ms.v, f);
@@ -252,6 +254,7 @@ static size_t explain_pool(const struct request *r, const struct facts *f)
 		output_field("devices", TINT_NONE, "%zu, of which %zu are taken", p->devices.n, p->allocated.n);
 		if (p->why_empty)
 			output_field("empty", TINT_BAD, "%s", p->why_empty);
+		explain_filter_of_pool(p);
 		output_field("see also", TINT_NONE, "statctl devices");
 		return 1;
 	}

@@ -80,6 +80,34 @@ COUNTER_CELL(cell_tx_packets, COUNTER_TX_PACKETS)
 COUNTER_CELL(cell_tx_drops, COUNTER_TX_DROPS)
 COUNTER_CELL(cell_tx_errors, COUNTER_TX_ERRORS)
 
+static enum tint put_drops(const struct traffic_row *row, const struct request *request,
+	enum drop_cause first, enum drop_cause last, struct buf *out)
+{
+	const struct drops *shown = request->watch ? row->drop_rates : row->drops;
+	uint64_t sum = 0;
+	bool is_set = false;
+
+	for (unsigned cause = first; shown && cause <= last; cause++) {
+		sum += (uint64_t)shown->v[cause].v;
+		is_set |= shown->v[cause].set;
+	}
+	if (is_set)
+		buf_printf(out, "%" PRIu64, sum);
+	return TINT_NONE;
+}
+
+static enum tint cell_rx_filtered(const void *row, const void *ctx, struct buf *out)
+{
+	return put_drops(row, ctx, DROP_INGRESS, DROP_INGRESS, out);
+}
+
+static enum tint cell_tx_filtered(const void *row, const void *ctx, struct buf *out)
+{
+	return put_drops(row, ctx, DROP_EGRESS, DROP_BANDWIDTH, out);
+}
+
+#define FILTER_COLUMNS 2 /* the last ones, which are shown if a device has a filter */
+
 static const struct output_column columns[] = {
 	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
 	{.heading = "POD", .cell = cell_pod, .is_name = true},
@@ -94,6 +122,8 @@ static const struct output_column columns[] = {
 	{.heading = "TX-DROP", .cell = cell_tx_drops, .number = true, .spare = 2},
 	{.heading = "TX-ERR", .cell = cell_tx_errors, .number = true, .spare = 2},
 	{.heading = "CLAIM", .cell = cell_claim, .is_name = true, .wide = true},
+	{.heading = "RX-FILTERED", .cell = cell_rx_filtered, .number = true, .spare = 1},
+	{.heading = "TX-FILTERED", .cell = cell_tx_filtered, .number = true, .spare = 1},
 };
 
 static struct output_table table_of(const struct request *request)
@@ -133,7 +163,8 @@ static int read_rows(struct statctl *s, const struct request *request,
 static void print_rows(const struct request *request, struct traffic_result *r)
 {
 	const struct rec_desc *desc = api_method_info(API_TRAFFIC)->result;
-	const struct output_table table = table_of(request);
+	struct output_table table = table_of(request);
+	bool has_filter = false;
 	struct err none;
 
 	(void)output_table_sort(
@@ -146,6 +177,9 @@ static void print_rows(const struct request *request, struct traffic_result *r)
 		output_tree(request->format, rec_encode(desc, r));
 		return;
 	}
+	LIST_FOR_EACH (const struct traffic_row, row, &r->allocations)
+		has_filter |= row->drops != NULL;
+	table.n_columns -= has_filter ? 0 : FILTER_COLUMNS;
 	output_table_print(&table, r->allocations.v, r->allocations.n, request->format);
 	for (size_t i = 0; request->format != OUTPUT_NAME && i < r->allocations.n; i++)
 		if (r->allocations.v[i].problem)
@@ -167,6 +201,15 @@ static const struct traffic_row *find_row(
 }
 
 /* A counter that was reset has no rate. */
+static struct rec_int rate_of(struct rec_int from, struct rec_int to, int64_t ms)
+{
+	const double rate = (double)(to.v - from.v) * 1000 / (double)ms;
+
+	if (from.set && to.set && rate >= 0 && rate < (double)INT64_MAX)
+		return (struct rec_int){(int64_t)(rate + 0.5), true};
+	return (struct rec_int){0};
+}
+
 static void set_rates(struct traffic_row *now, const struct traffic_row *before)
 {
 	const int64_t ms = before ? now->read_ms.v - before->read_ms.v : 0;
@@ -174,14 +217,13 @@ static void set_rates(struct traffic_row *now, const struct traffic_row *before)
 	if (ms <= 0 || !now->counters || !before->counters || now->rates)
 		return;
 	now->rates = xcalloc(1, sizeof(*now->rates));
-	for (int c = 0; c < COUNTER_MAX; c++) {
-		const struct rec_int *from = &before->counters->v[c],
-				     *to = &now->counters->v[c];
-		const double rate = (double)(to->v - from->v) * 1000 / (double)ms;
-
-		if (from->set && to->set && rate >= 0 && rate < (double)INT64_MAX)
-			now->rates->v[c] = (struct rec_int){(int64_t)(rate + 0.5), true};
-	}
+	for (int c = 0; c < COUNTER_MAX; c++)
+		now->rates->v[c] = rate_of(before->counters->v[c], now->counters->v[c], ms);
+	if (!now->drops || !before->drops || now->drop_rates)
+		return;
+	now->drop_rates = xcalloc(1, sizeof(*now->drop_rates));
+	for (int d = 0; d < DROP_MAX; d++)
+		now->drop_rates->v[d] = rate_of(before->drops->v[d], now->drops->v[d], ms);
 }
 
 static void print_rates(const struct request *request, struct traffic_result *now,

@@ -62,6 +62,10 @@ static void say_record(const struct rec_desc *desc, const json_t *record, struct
 
 		json_array_foreach (value, k, element)
 			say_value(field, element, out);
+		if (field->flags & REC_KEEPS_EMPTY && value && json_array_size(value) == 0) {
+			say(parameter_phrase(field), "", value, out);
+			buf_puts(out, " denied");
+		}
 		if (value && !json_is_array(value))
 			say_value(field, value, out);
 	}

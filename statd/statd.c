@@ -94,6 +94,7 @@ static void check_ready(struct statd *s)
 	rpc_notify(peer_conn(&s->peers, PEER_IPAM_DHCP), API_FRONT_READY, &none);
 	offer_update(s);
 	outside_limits_report(s);
+	settle_filters(s);
 	run_adopt(s);
 }
 

@@ -86,6 +86,9 @@ struct link_info {
 	struct strlist altnames;
 };
 
+/* Returns the number of bytes, 0 if mac is not hex pairs joined by colons. */
+size_t nl_parse_mac(const char *mac, uint8_t out[static LINK_MAC_SIZE / 3]);
+
 void link_info_fini(struct link_info *link);
 #define cleanup_link_info __attribute__((cleanup(link_info_fini)))
 

@@ -17,9 +17,6 @@
 
 #include "common/netdev/nl_internal.h"
 
-#define BURSTS_PER_S  100
-#define QUEUED_BURSTS 5
-
 static struct nl_addr *address_of(const char *mac)
 {
 	uint8_t bytes[LINK_MAC_SIZE / 3];
@@ -99,14 +96,11 @@ int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err)
 	return NL_APPLY(nl, msg, err, "adding %s link '%s'", child->kind, child->name);
 }
 
-/* The bucket must hold a whole frame, or tbf drops each. */
 int nl_link_limit_rate(
 	struct nl *nl, const struct link_info *link, uint64_t bits_per_s, struct err *err)
 {
-	const uint64_t rate = bits_per_s / 8,
-		       frames = 2 * ((uint64_t)link->numbers[LINK_MTU] + ETH_HLEN);
-	const uint32_t burst = (uint32_t)MIN(
-		MAX(rate / BURSTS_PER_S, frames), (uint64_t)INT32_MAX / QUEUED_BURSTS);
+	const uint64_t rate = bits_per_s / 8;
+	const uint32_t burst = nl_rate_burst(link, bits_per_s);
 	const struct tcmsg body = {.tcm_ifindex = link->ifindex, .tcm_parent = TC_H_ROOT};
 	const struct tc_tbf_qopt options = {
 		.rate = {.linklayer = TC_LINKLAYER_ETHERNET,

@@ -21,6 +21,18 @@ struct new_child {
 /* It is down. The kernel loads the module for its kind if necessary. */
 int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err);
 
+#define BURSTS_PER_S  100
+#define QUEUED_BURSTS 5
+
+/* The bytes that a limited link sends at once. The bucket must hold a whole frame, or tbf drops each. */
+static inline uint32_t nl_rate_burst(const struct link_info *link, uint64_t bits_per_s)
+{
+	const uint64_t frames = 2 * ((uint64_t)link->numbers[LINK_MTU] + ETH_HLEN);
+
+	return (uint32_t)MIN(MAX(bits_per_s / 8 / BURSTS_PER_S, frames),
+		(uint64_t)INT32_MAX / QUEUED_BURSTS);
+}
+
 /* Replaces the link's queueing discipline by one that sends no more than this. */
 int nl_link_limit_rate(
 	struct nl *nl, const struct link_info *link, uint64_t bits_per_s, struct err *err);

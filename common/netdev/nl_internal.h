@@ -84,8 +84,6 @@ void nl_addr_put_p(struct nl_addr **address);
 #define cleanup_nl_addr __attribute__((cleanup(nl_addr_put_p)))
 /* "" if attr is NULL. */
 void nl_format_mac(char out[static LINK_MAC_SIZE], const struct nlattr *attr);
-/* Returns the number of bytes, 0 if mac is not hex pairs joined by colons. */
-size_t nl_parse_mac(const char *mac, uint8_t out[static LINK_MAC_SIZE / 3]);
 
 struct nl_number {
 	const char *name;

@@ -104,6 +104,14 @@ PARAMETERS_OF(device_config_fields){
 		REC_RECS(struct device_config, neighbors, "neighbors", REC_CLEARS,
 			MAX_LINK_NEIGHBORS, struct neighbor_option, &rec_neighbor_option,
 			"permanent entries of the neighbor table")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "ingress",
+		REC_INGRESS(struct device_config,
+			"the only connections that the pod accepts by the interface, as in a "
+			"NetworkPolicy; empty: none; unset: all")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "egress",
+		REC_EGRESS(struct device_config,
+			"the only connections that the pod may open by the interface, as in a "
+			"NetworkPolicy; empty: none; unset: all")),
 	SYSCTL_ROW("IPv4 sysctl @=$",
 		SYSCTLS(sysctl_ipv4, "interfaceSysctlIPv4",
 			"leaf -> value below net.ipv4.conf.<interface>"),
@@ -182,7 +190,8 @@ static int check_device_config(const void *rec, struct err *err)
 {
 	const struct device_config *c = rec;
 
-	if (check_sysctl_values(&c->sysctl_ipv4, "interfaceSysctlIPv4", err) < 0 ||
+	if (packet_filter_check(&c->packets, err) < 0 ||
+		check_sysctl_values(&c->sysctl_ipv4, "interfaceSysctlIPv4", err) < 0 ||
 		check_sysctl_values(&c->sysctl_ipv6, "interfaceSysctlIPv6", err) < 0 ||
 		check_sysctl_values(&c->neigh_ipv4, "neighborSysctlIPv4", err) < 0)
 		return -1;

@@ -22,6 +22,8 @@ PARTS_OF(learnt_fields){
 				     "the pool's vfioInterface is cdev")),
 	PARAMETER_PART(NULL, REC_BOOL(struct learnt, no_iommu, "noIOMMU", REC_OPTIONAL,
 				     "allowNoIOMMU of the pool")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, pool_filters, "poolFilters", REC_OPTIONAL,
+				     "the pool has ingress, egress or antiSpoofing")),
 	PARAMETER_PART(NULL, REC_INT(struct learnt, port, "port", REC_OPTIONAL, 1, UINT16_MAX,
 				     "of the container, which podEndpoint names")),
 	PARAMETER_PART(NULL, REC_ENUM(struct learnt, protocol, "protocol", REC_OPTIONAL,

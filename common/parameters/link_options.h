@@ -13,6 +13,7 @@
  */
 
 #include "common/parameters/bond_options.h"
+#include "common/parameters/packet_filter.h"
 #include "common/record/rec.h"
 
 #define DRIVER_VFIO        "vfio-pci"
@@ -184,6 +185,7 @@ struct learnt {
 	char *resource_name; /* unless Multus attaches it */
 	struct rec_int memlock;
 	struct rec_bool vfio_cdev, no_iommu;
+	struct rec_bool pool_filters; /* it has ingress, egress or antiSpoofing */
 	/* of traffic that is steered to a receive queue */
 	struct rec_int port; /* of an endpoint that has a name */
 	struct REC_ENUM_OF(enum port_protocol) protocol;
@@ -203,6 +205,7 @@ struct device_config {
 	struct REC_LIST(struct route_option) routes;
 	struct REC_LIST(struct rule_option) rules;
 	struct REC_LIST(struct neighbor_option) neighbors;
+	struct packet_filter packets;
 	struct ethtool_options *ethtool;
 	struct vf_options *vf;
 	struct queue_options *queue;

@@ -139,8 +139,10 @@ static void copy_owned(const struct rec_desc *desc, void *rec, copy_fn *copy, vo
 		case REC_TYPE_LIST: {
 			const struct rec_desc *of = elements_desc(f);
 			struct raw_list l = elements_load(f, at);
+			/* the decoder has given it room for one element */
+			const bool is_kept = l.v && l.n == 0 && f->flags & REC_KEEPS_EMPTY;
 
-			l.v = copy(ctx, l.v, l.n * of->size, STRUCT_ALIGN);
+			l.v = copy(ctx, l.v, (is_kept ? 1 : l.n) * of->size, STRUCT_ALIGN);
 			point_to(at, l.v);
 			for (size_t e = 0; e < l.n; e++)
 				copy_owned(of, element(l, of, e), copy, ctx);
@@ -191,7 +193,7 @@ static size_t place(struct block *b, const void *data, size_t size, size_t align
 }
 
 /* All frozen copies share this for a record in which nothing is set, such as the parameters of many claims. */
-static const int64_t unset_record[32];
+static const int64_t unset_record[40];
 
 static bool is_unset_record(const void *data, size_t size, size_t align)
 {
@@ -288,8 +290,8 @@ bool rec_field_equal(const struct rec_field *f, const void *a, const void *b)
 	case REC_TYPE_STRLIST:
 	case REC_TYPE_SUB:
 	case REC_TYPE_LIST:
-		return elements_equal(
-			elements_desc(f), elements_load(f, a), elements_load(f, b));
+		return rec_is_set(f, a) == rec_is_set(f, b) &&
+		       elements_equal(elements_desc(f), elements_load(f, a), elements_load(f, b));
 	}
 	abort(); /* every type is above */
 }

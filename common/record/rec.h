@@ -10,8 +10,8 @@
  * copying, freeing and the documentation. No field's name is written anywhere else.
  *
  * Unset and zero are different things: strings are NULL when unset, numbers and booleans carry
- * a flag, sub-records are pointers. Lists and maps are empty when unset. Only for rec_merge() there is
- * a difference (REC_CLEARS): the array of an empty list that was given is not NULL.
+ * a flag, sub-records are pointers. Lists and maps are empty when unset. Only with REC_CLEARS there is
+ * a difference: the array of an empty list that was given is not NULL.
  *
  * A struct must be zeroed (`= {0}`) before its first decode. A failed decode leaves it zeroed.
  */
@@ -88,6 +88,7 @@ enum rec_flag {
 	REC_ADDRESSES = REC_MAC | REC_PCI_ADDR,
 	REC_PCI_ID = 1 << 7,
 	REC_DRIVER = 1 << 8,
+	REC_KEEPS_EMPTY = 1 << 9, /* with REC_CLEARS: an empty list is set, also in copies and outside */
 };
 
 struct rec_desc;

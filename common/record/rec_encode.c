@@ -17,7 +17,8 @@ bool rec_is_set(const struct rec_field *f, const void *at)
 	case REC_TYPE_STRMAP:
 	case REC_TYPE_SWITCHES:
 	case REC_TYPE_SUB:
-	case REC_TYPE_LIST: return elements_load(f, at).n > 0;
+	case REC_TYPE_LIST:
+		return f->flags & REC_KEEPS_EMPTY ? elements_load(f, at).v != NULL : elements_load(f, at).n > 0;
 	}
 	abort(); /* every type is above */
 }

@@ -113,6 +113,39 @@ struct link_place {
 };
 extern const struct rec_desc rec_link_place;
 
+/* --- packet filters ----------------------------------------------------------------------- */
+
+/* The tables of nftables that an allocation has in its sandbox. Unset: it has none. 0: that is uncertain. */
+struct row_filter {
+	struct rec_int rules;         /* packet_filter_hash() of its pool, or 1 if only the claim has a filter */
+	struct rec_int anti_spoofing; /* 1 */
+};
+extern const struct rec_desc rec_row_filter;
+
+#define NETNS_MAX_FILTERS 2 /* of a pool and a claim */
+struct netns_filter {
+	const char *name;     /* of the device's own link */
+	struct strlist links; /* that link, or a bond and its members */
+	struct REC_LIST(struct packet_filter) filters;
+};
+struct netns_guard {
+	const char *if_name; /* of a bond it includes the members */
+	struct rec_bool anti_spoofing;
+	struct strlist addresses; /* beside those that the link has now */
+	struct rec_bool autoconf;
+	struct rec_int bits_per_s;
+};
+struct netns_drops {
+	const char *filter, *guard; /* name and if_name of the above; NULL: that table is not read */
+};
+
+enum drop_cause { DROP_INGRESS, DROP_EGRESS, DROP_SPOOFING, DROP_BANDWIDTH, DROP_MAX };
+extern const char *const drop_cause_names[];
+struct drops {
+	struct rec_int v[DROP_MAX]; /* packets; unset: the device has no such rule */
+};
+extern const struct rec_desc rec_drops;
+
 /* --- rows of statd's tables --------------------------------------------------------------- */
 
 #define TABLE_DEVICES     "networkdriver-dra-devices"
@@ -185,6 +218,7 @@ struct alloc_row {
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased;    /* its address from a DHCP server, with the length of the subnet; one of config, too */
 	struct link_place *link; /* of the device's own link in the sandbox; NULL: none */
+	struct row_filter *filter; /* NULL: it has none */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
@@ -627,6 +661,8 @@ struct traffic_row {
 	char *problem;
 	struct rec_int read_ms; /* wall clock */
 	struct counters *rates; /* per second: statctl's own */
+	struct drops *drops;    /* of its filter; NULL: it has none */
+	struct drops *drop_rates;
 };
 extern const struct rec_desc rec_traffic_row;
 struct traffic_result {
@@ -704,6 +740,8 @@ struct pool_status {
 	struct strlist devices, allocated; /* names; allocated is a part of devices */
 	struct strlist offer;
 	const char *why_empty;
+	struct packet_filter packets;
+	struct rec_bool anti_spoofing;
 };
 extern const struct rec_desc rec_pool_status;
 struct pools_result {
@@ -759,6 +797,9 @@ enum api_method {
 	API_NETNS_CREATE,
 	API_NETNS_SYSCTL,
 	API_NETNS_RDMA,
+	API_NETNS_FILTER,
+	API_NETNS_GUARD,
+	API_NETNS_DROPS,
 	/* statd -> ipam-cni */
 	API_ADDRESS_TAKE,
 	API_ADDRESS_PLUGINS,

@@ -207,6 +207,8 @@ FIELDS_OF(alloc_row_fields){
 		"its address from a DHCP server"),
 	REC_SUB(struct alloc_row, link, "Link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"where its counters are read"),
+	REC_SUB(struct alloc_row, filter, "Filter", REC_OPTIONAL, struct row_filter, &rec_row_filter,
+		"the packet filter that is in force in its sandbox"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -38,6 +38,8 @@ extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_ev
 	rec_status_result, rec_pools_result, rec_history_result, rec_monitors_result;
 /* api_traffic.c */
 extern const struct rec_desc rec_device_count, rec_device_count_result, rec_traffic_result;
+/* api_filter.c */
+extern const struct rec_desc rec_netns_filter, rec_netns_guard, rec_netns_drops;
 /* api_address.c */
 extern const struct rec_desc rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost,
 	rec_address_plugins, rec_address_plugins_result, rec_device_survey, rec_device_survey_result, rec_device_ask,

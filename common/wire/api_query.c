@@ -135,7 +135,10 @@ RECORD(rec_pool_status, struct pool_status, "pool", NULL, "one configured pool",
 		"those of them with an allocation"),
 	REC_STRLIST(struct pool_status, offer, "offer", REC_OPTIONAL, 0, NULL, "as configured"),
 	REC_STR(struct pool_status, why_empty, "whyEmpty", REC_OPTIONAL, 0, NULL,
-		"set if it takes no device of the node"));
+		"set if it takes no device of the node"),
+	REC_INGRESS(struct pool_status, "as configured"),
+	REC_EGRESS(struct pool_status, "as configured"),
+	REC_BOOL(struct pool_status, anti_spoofing, "antiSpoofing", REC_OPTIONAL, "as configured"));
 
 RECORD(rec_pools_result, struct pools_result, "pools", NULL, "the configured pools",
 	REC_RECS(struct pools_result, pools, "pools", REC_ALWAYS, 0, struct pool_status,

@@ -78,7 +78,11 @@ RECORD(rec_traffic_row, struct traffic_row, "traffic row", NULL,
 	REC_INT(struct traffic_row, read_ms, "readMs", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when they were read, in milliseconds of 1970"),
 	REC_SUB(struct traffic_row, rates, "rates", REC_OPTIONAL, struct counters,
-		&rec_counters, "per second; only from statctl traffic --watch"));
+		&rec_counters, "per second; only from statctl traffic --watch"),
+	REC_SUB(struct traffic_row, drops, "filterDrops", REC_OPTIONAL, struct drops,
+		&rec_drops, "unset: it has no filter"),
+	REC_SUB(struct traffic_row, drop_rates, "filterDropRates", REC_OPTIONAL, struct drops,
+		&rec_drops, "per second; only from statctl traffic --watch"));
 
 RECORD(rec_traffic_result, struct traffic_result, "traffic", NULL,
 	"the traffic of all allocations",

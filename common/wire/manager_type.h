@@ -47,6 +47,10 @@ struct candidate {
 
 /* The attribute of a device whose VLAN the configuration sets, an int. */
 #define ATTRIBUTE_VLAN "vlan"
+/* That of an ipvlan interface, a string. */
+#define ATTRIBUTE_IPVLAN_MODE "ipvlanMode"
+/* The capacity of a shared device that limits what a share sends, in bits per second. */
+#define CAPACITY_BANDWIDTH "bandwidth"
 
 #define FIT_INCOMPLETE 1 /* a parameter is missing, and err names it */
 

@@ -13,6 +13,7 @@ const char *const problem_names[] = {
 	[PROBLEM_NOT_RESTORED] = "not-restored",
 	[PROBLEM_NOT_CLEAN] = "not-clean",
 	[PROBLEM_IMPAIRED] = "impaired",
+	[PROBLEM_FILTER] = "filter",
 	[PROBLEM_NO_LEASE] = "no-lease",
 	[PROBLEM_INCOMPLETE] = "incomplete",
 	NULL,

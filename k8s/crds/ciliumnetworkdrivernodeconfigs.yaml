@@ -583,6 +583,10 @@ spec:
                     addressesPerNode:
                       description: 'Addresses of each family for a node; unset: as many as it needs.'
                       type: integer
+                    antiSpoofing:
+                      description: A pod sends only from its own MAC and IP addresses, and no router advertisements
+                        or DHCP offers; default false.
+                      type: boolean
                     conflictDetection:
                       description: 'Whether other hosts are asked for an address before a pod gets it; unset: if
                         it is in a subnet of the node.'
@@ -596,12 +600,103 @@ spec:
                     dhcp:
                       description: Addresses come from the network's DHCP server, which learns the pod's name.
                       type: boolean
+                    egress:
+                      description: The same for the connections that its pods may open.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          ports:
+                            description: 'Destination ports; unset: all ports and protocols.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                endPort:
+                                  description: The last of a range that begins at port.
+                                  type: integer
+                                port:
+                                  description: 'A number; unset: all ports.'
+                                  type: integer
+                                protocol:
+                                  description: Default TCP.
+                                  type: string
+                                  enum:
+                                  - TCP
+                                  - UDP
+                                  - SCTP
+                          to:
+                            description: 'Destinations; unset: all.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                ipBlock:
+                                  description: Their addresses; required.
+                                  type: object
+                                  required:
+                                  - cidr
+                                  properties:
+                                    cidr:
+                                      description: Subnet, like 192.168.1.0/24.
+                                      type: string
+                                    except:
+                                      description: Smaller subnets in it that are left out.
+                                      type: array
+                                      items:
+                                        type: string
                     gateway:
                       description: Address of the router, for routes that name none.
                       type: string
                     hostAccess:
                       description: The node reaches its macvlan pods by their addresses; default false.
                       type: boolean
+                    ingress:
+                      description: 'The only connections that its pods accept, as in a NetworkPolicy; empty: none;
+                        unset: all. A claim can only narrow them.'
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          from:
+                            description: 'Sources; unset: all.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                ipBlock:
+                                  description: Their addresses; required.
+                                  type: object
+                                  required:
+                                  - cidr
+                                  properties:
+                                    cidr:
+                                      description: Subnet, like 192.168.1.0/24.
+                                      type: string
+                                    except:
+                                      description: Smaller subnets in it that are left out.
+                                      type: array
+                                      items:
+                                        type: string
+                          ports:
+                            description: 'Destination ports; unset: all ports and protocols.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                endPort:
+                                  description: The last of a range that begins at port.
+                                  type: integer
+                                port:
+                                  description: 'A number; unset: all ports.'
+                                  type: integer
+                                protocol:
+                                  description: Default TCP.
+                                  type: string
+                                  enum:
+                                  - TCP
+                                  - UDP
+                                  - SCTP
                     ipam:
                       description: 'Addresses come from an IPAM plugin of CNI: its type and settings.'
                       type: object
@@ -781,6 +876,10 @@ spec:
                         enum:
                         - vfio-pci
                       maxItems: 1
+                    antiSpoofing:
+                      description: A device sends only from its own MAC and IP addresses, and no router advertisements
+                        or DHCP offers; default false.
+                      type: boolean
                     attach:
                       description: 'Which program moves the devices into pods: netclaim, the default, or multus
                         by a CNI plugin.'
@@ -798,6 +897,51 @@ spec:
                       type: string
                       enum:
                       - vfio-pci
+                    egress:
+                      description: The same for the connections that pods may open.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          ports:
+                            description: 'Destination ports; unset: all ports and protocols.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                endPort:
+                                  description: The last of a range that begins at port.
+                                  type: integer
+                                port:
+                                  description: 'A number; unset: all ports.'
+                                  type: integer
+                                protocol:
+                                  description: Default TCP.
+                                  type: string
+                                  enum:
+                                  - TCP
+                                  - UDP
+                                  - SCTP
+                          to:
+                            description: 'Destinations; unset: all.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                ipBlock:
+                                  description: Their addresses; required.
+                                  type: object
+                                  required:
+                                  - cidr
+                                  properties:
+                                    cidr:
+                                      description: Subnet, like 192.168.1.0/24.
+                                      type: string
+                                    except:
+                                      description: Smaller subnets in it that are left out.
+                                      type: array
+                                      items:
+                                        type: string
                     filter:
                       description: 'Selects the devices that every non-empty list matches; absent: none; empty:
                         all.'
@@ -851,6 +995,52 @@ spec:
                           type: array
                           items:
                             type: string
+                    ingress:
+                      description: 'The only connections that pods accept by these devices, as in a NetworkPolicy;
+                        empty: none; unset: all. A claim can only narrow them.'
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          from:
+                            description: 'Sources; unset: all.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                ipBlock:
+                                  description: Their addresses; required.
+                                  type: object
+                                  required:
+                                  - cidr
+                                  properties:
+                                    cidr:
+                                      description: Subnet, like 192.168.1.0/24.
+                                      type: string
+                                    except:
+                                      description: Smaller subnets in it that are left out.
+                                      type: array
+                                      items:
+                                        type: string
+                          ports:
+                            description: 'Destination ports; unset: all ports and protocols.'
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                endPort:
+                                  description: The last of a range that begins at port.
+                                  type: integer
+                                port:
+                                  description: 'A number; unset: all ports.'
+                                  type: integer
+                                protocol:
+                                  description: Default TCP.
+                                  type: string
+                                  enum:
+                                  - TCP
+                                  - UDP
+                                  - SCTP
                     limits:
                       description: What claims may do with the devices. The entry that names a claim's namespace
                         applies, or else the one that names none; without either the claim gets no device. In an

@@ -30,6 +30,7 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 static void learn_from_pool(const struct pool *pool, struct device_config *c)
 {
 	inherit(&c->add_vhost_mount, pool->add_vhost_mount);
+	(void)pool_learn_filter(pool, c);
 	if (pool->resource_name && pool->attach.v != POOL_ATTACH_MULTUS)
 		config_learnt(c)->resource_name = xstrdup(pool->resource_name);
 	if (pool->memlock_limit)

@@ -6,6 +6,7 @@
 
 #include "common/record/check.h"
 #include "statd/claims/claim_access.h"
+#include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_internal.h"
 
 /* What a manager saves of a virtual function, with the other fields of the status, is less. */
@@ -33,6 +34,8 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 
 	rc = rc != 0 ? rc : plan_settle_access(pool, item, candidate->device, err);
 	rc = rc != 0 ? rc : manager_fit(item->manager, candidate, &item->config, err);
+	rc = rc != 0 ? rc
+		     : filter_fits(pool, item->manager, candidate->device, &item->config, err);
 	if (rc != 0)
 		return rc;
 	FOR_EACH_PARAMETER (at, &item->config)
@@ -151,7 +154,7 @@ int parameters_check_any_device(const struct device_config *config, struct err *
 		return err_set(err, ERR_INVALID,
 			"parameters: take %zu bytes of the claim's status, which has %d for "
 			"them and up to %d of the device's own state: use fewer addresses, "
-			"routes, rules or neighbors",
+			"routes, rules or neighbors, and put a long filter into the pool",
 			bytes, CLAIM_DATA_MAX, STATE_BYTES);
 	if (parameters_fit(config, KINDS_ANY, "the device", err) < 0)
 		return -1;

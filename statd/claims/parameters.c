@@ -32,6 +32,8 @@ static const struct foreign_field {
 	{"interface.disableIPv6", "use interfaceSysctlIPv6 with disable_ipv6"},
 	{"interface.dadTransmits", "use interfaceSysctlIPv6 with dad_transmits"},
 	{"neighbors.ipAddress", "the address of a neighbor is in destination"},
+	/* NetworkPolicy */
+	{"policyTypes", "is not needed: a direction is filtered if it has a list, and \"ingress: []\" denies all"},
 	/* versions of the Cilium Network Driver */
 	{"ipPool", "use interface.addressPool, with a pool of the node's configuration"},
 	{"ip-pool", "use interface.addressPool, with a pool of the node's configuration"},

@@ -544,6 +544,8 @@ static int check_relations(const struct source *src, const char *node_name,
 			"this is the configuration of node %s, and here is node %s",
 			ret->node_name, node_name);
 	apply_defaults(&ret->spec);
+	LIST_FOR_EACH (struct pool, pool, &ret->spec.pools.pools)
+		pool->packets_hash = packet_filter_hash(&pool->packets);
 	if (r == 0 || collects(src))
 		r |= fill_sections(src, ret, err);
 	if (r == 0 || collects(src))

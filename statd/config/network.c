@@ -195,6 +195,13 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"them"),
 	REC_RECS(struct network, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit,
 		&rec_limit, "what claims may do with the devices, as in a pool"),
+	REC_INGRESS(struct network, "the only connections that its pods accept, as in a "
+				    "NetworkPolicy; empty: none; "
+				    "unset: all. A claim can only narrow them"),
+	REC_EGRESS(struct network, "the same for the connections that its pods may open"),
+	REC_BOOL(struct network, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
+		"a pod sends only from its own MAC and IP addresses, and no router "
+		"advertisements or DHCP offers; default false"),
 	REC_STR(struct network, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, NULL,
 		"RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi"),
 	REC_STR(struct network, resource_name, "resourceName", REC_OPTIONAL, 0,

@@ -244,7 +244,8 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 
 static int add_pool(const struct expansion *x, json_t *filter, const char *address_pool)
 {
-	static const char *const as_written[] = {"limits", "memlockLimit", "resourceName"};
+	static const char *const as_written[] = {
+		"limits", "memlockLimit", "resourceName", "ingress", "egress", "antiSpoofing"};
 	const struct network *n = x->network;
 	json_t *pool = json_pack("{ss sO sb so}", "name", n->name, "filter", filter,
 		"preferred", true, "parameters", parameters_of(x, address_pool));

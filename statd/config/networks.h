@@ -27,6 +27,8 @@ struct network {
 	struct rec_bool host_access;
 	struct address_pool addresses;
 	struct limits limits;
+	struct packet_filter packets;
+	struct rec_bool anti_spoofing;
 	char *memlock_limit, *resource_name;
 };
 extern const struct rec_desc rec_network;

@@ -138,6 +138,11 @@ static const struct rec_field pool_fields[] = {
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit,
 		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; "
 		"without either the claim gets no device. In an entry an absent list allows everything"),
+	REC_INGRESS(struct pool,
+		"the only connections that pods accept by these devices, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"),
+	REC_EGRESS(struct pool, "the same for the connections that pods may open"),
+	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
+		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"),
 	REC_PACKED(struct pool, attributes, "attributes", REC_OPTIONAL,
 		"further attributes of the devices: at most 16 names, each with a text, a whole number or a boolean"),
 };
@@ -152,11 +157,43 @@ static int check_parameters(const struct pool *pool, struct err *err)
 	return rc;
 }
 
+const char *pool_filter_field(const struct pool *pool)
+{
+	const char *field = pool ? packet_filter_field(&pool->packets) : NULL;
+
+	return !field && pool && pool->anti_spoofing.v ? "antiSpoofing" : field;
+}
+
+bool pool_learn_filter(const struct pool *pool, struct device_config *config)
+{
+	const bool filters = pool_filter_field(pool) != NULL;
+
+	if (filters == (config->learnt && config->learnt->pool_filters.v))
+		return false;
+	config_learnt(config)->pool_filters = (struct rec_bool){filters, filters};
+	return true;
+}
+
+static int check_packets(const struct pool *pool, struct err *err)
+{
+	const char *field = pool_filter_field(pool), *other = NULL;
+
+	if (pool->attach.v == POOL_ATTACH_MULTUS)
+		other = "\"attach: multus\", where a CNI plugin sets up the interface";
+	else if (pool->driver || config_driver(pool->parameters))
+		other = "the driver " DRIVER_VFIO ", which bypasses the kernel";
+	else if (pool->rdma.v || (pool->parameters && pool->parameters->rdma.v))
+		other = "RDMA, which bypasses the kernel";
+	if (field && other)
+		return err_set(err, ERR_INVALID, "%s: cannot be enforced with %s", field, other);
+	return packet_filter_check(&pool->packets, err);
+}
+
 static int check_pool(const void *rec, struct err *err)
 {
 	const struct pool *pool = rec;
 
-	if (check_parameters(pool, err) < 0)
+	if (check_parameters(pool, err) < 0 || check_packets(pool, err) < 0)
 		return -1;
 	if (pool->attach.v == POOL_ATTACH_MULTUS && !pool->resource_name)
 		return err_set(err, ERR_INVALID, "resourceName: is missing; Multus finds devices by it");

@@ -46,6 +46,9 @@ struct pool {
 	struct packed *attributes; /* pool_attributes.h */
 	struct rec_bool is_preferred;
 	struct device_config *parameters; /* as written; NULL: none */
+	struct packet_filter packets;
+	struct rec_bool anti_spoofing;
+	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
 };
 #define POOL_VIRTUAL  "virtualFunctions"
 #define POOL_PHYSICAL "physicalFunctions"
@@ -87,6 +90,11 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 /* What a manager must know of the pools, without its section of the configuration. */
 struct manager_hello_result pools_for_managers(const struct pool_list *pools);
 bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_list *b);
+
+/* The first of "ingress", "egress" and "antiSpoofing" that the pool has; NULL: none, or no pool. */
+const char *pool_filter_field(const struct pool *pool);
+/* Stores in config->learnt whether it has one. Returns whether that has changed. */
+bool pool_learn_filter(const struct pool *pool, struct device_config *config);
 
 bool pools_have_limits(const struct pool_list *pools);
 bool pool_allows_driver(const struct pool *pool, const char *driver);

@@ -183,6 +183,8 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 
 	a->was_there = str_equal(row->sandbox_id, g->sandbox->id);
 	a->due = DUE(STEP_ATTACH) | (moves_link(row) && !a->was_there ? DUE(STEP_CHECK) : 0);
+	if (a->was_there) /* else STEP_BEGIN_ATTACH decides */
+		a->due |= filter_steps(g->s, row) & DUE(STEP_FILTER);
 	if (row_has_rdma(row))
 		a->due |= DUE(STEP_RDMA);
 	return a;

@@ -104,6 +104,8 @@ static struct wish toward_prepared(
 static struct wish toward_attached(
 	const struct goal_view *goal, const struct allocation_view *a)
 {
+	const struct wish entering = first_due(a->due, PHASE_ATTACH, STEP_FILTER, STEP_UP);
+
 	if (a->place == PLACE_OTHER || a->place == PLACE_VISIT)
 		return leave(a);
 	if (goal->has_failed)
@@ -118,8 +120,8 @@ static struct wish toward_attached(
 		return repeated(a, PHASE_ATTACH, STEP_RECOVER);
 	if (a->due & DUE(STEP_RDMA) && a->is_rdma_first)
 		return rdma(a, PHASE_ATTACH);
-	if (a->due & (DUE(STEP_ATTACH) | DUE(STEP_SYSCTL) | DUE(STEP_UP)))
-		return first_due(a->due, PHASE_ATTACH, STEP_ATTACH, STEP_UP);
+	if (entering.phase != PHASE_NONE)
+		return entering;
 	if (a->due & DUE(STEP_PROBE))
 		return first_due(a->due, PHASE_PROBE, STEP_PAUSE, STEP_PROBE);
 	if (a->due & DUE(STEP_RDMA))
@@ -152,6 +154,8 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return repeated(a, PHASE_SETUP, STEP_RECOVER);
 	if (a->due & DUE(STEP_RESUME))
 		return (struct wish){PHASE_SETUP, STEP_RESUME};
+	if (a->due & (DUE(STEP_FILTER) | DUE(STEP_GUARD)))
+		return first_due(a->due, PHASE_SETUP, STEP_FILTER, STEP_GUARD);
 	if (a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);

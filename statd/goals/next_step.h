@@ -56,8 +56,10 @@ enum goal_step {
 	STEP_DELETE,
 	STEP_CHECK, /* whether the pod has an interface of the same name */
 	STEP_BEGIN_ATTACH,
+	STEP_FILTER, /* set the rules for its connections */
 	STEP_ATTACH,
 	STEP_SYSCTL,
+	STEP_GUARD, /* set the rules for its sources and its bandwidth */
 	STEP_UP,
 	STEP_PAUSE, /* before a probe, and before an unfinished call is repeated */
 	STEP_PROBE, /* whether the link can be used; also in a visit */

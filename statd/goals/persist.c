@@ -46,13 +46,25 @@ static int write_or_remove(struct statd *s, struct claim_record *record, struct 
 	return records_write(&s->records, record, err);
 }
 
+static int64_t version_of(const struct claim_record *record)
+{
+	LIST_FOR_EACH (const struct alloc_row, row, &record->devices) {
+		const struct device_config *c = row->config;
+
+		if (row->filter || (c && (packet_filter_field(&c->packets) ||
+						 (c->learnt && c->learnt->pool_filters.v))))
+			return RECORD_VERSION;
+	}
+	return RECORD_VERSION_UNFILTERED;
+}
+
 int record_write(struct statd *s, const char *claim_uid, struct err *err)
 {
-	struct claim_record record = {
-		.version = {RECORD_VERSION, true}, .uid = (char *)(uintptr_t)claim_uid};
+	struct claim_record record = {.uid = (char *)(uintptr_t)claim_uid};
 	int rc;
 
 	collect_rows(s, claim_uid, &record);
+	record.version = (struct rec_int){version_of(&record), true};
 	rc = write_or_remove(s, &record, err);
 	free(record.devices.v);
 	free(record.monitors.v);

@@ -207,8 +207,13 @@ void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *
 {
 	char *id = xstrdup_opt(sandbox_id), *name = xstrdup_opt(if_name);
 
-	if (!str_equal(id, row->sandbox_id))
+	if (!str_equal(id, row->sandbox_id)) {
 		row_set_link(row, NULL);
+		(void)problem_set(row, PROBLEM_FILTER, NULL);
+	}
+	/* the tables stay in a sandbox, which the device may enter again */
+	if (row->filter && !str_equal(id, row->sandbox_id))
+		row->filter->rules.v = row->filter->anti_spoofing.v = 0;
 	free(row->sandbox_id);
 	free(row->pod_if_name);
 	if (!id)

@@ -8,7 +8,7 @@
  *	its manager suspects a change     verify it (step_verify.c)
  *	no longer in the claim's object   free it, for the claim that needs it (holder.c) or if its pod has ended
  *
- * Files and leases are chores for the allocations that have some. A free is tried until it succeeds.
+ * Files, leases and filters are chores for the allocations that have some. A free is tried until it succeeds.
  * Everything else is tried again if a peer has not answered; a refusal is left to the claim's next
  * call. Chores are not recorded: after a restart the hellos and the runtime's list set them again.
  */
@@ -16,6 +16,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/steps.h"
 
 #define DHCP_PAUSES 3
 
@@ -60,6 +61,13 @@ static bool waits_for_dhcp(const struct goal *g, const struct alloc_row *row)
 static bool lacks_files(const struct statd *s, const struct alloc_row *row)
 {
 	return row->files_due.v && !row->unfinished.v && !row_is_of_command(s, row);
+}
+
+/* A device that needs no attach can only be found unfit for its pool's filter. */
+static bool can_be_filtered(const struct statd *s, const struct alloc_row *row)
+{
+	return row_needs_attach(row) ? row_is_attached(s, row, row->sandbox_id)
+				     : row->state.v == STATE_PREPARED;
 }
 
 /* --- CHOOSE ------------------------------------------------------------------------------- */
@@ -163,6 +171,8 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		due |= checks_of(g, at);
 		due |= can_renew(g->s, row) ? claim->chores & DUE(STEP_RENEW) : 0;
 		due |= lacks_files(g->s, row) ? claim->chores & DUE(STEP_FILES) : 0;
+		if (claim->chores & DUE(STEP_FILTER) && can_be_filtered(g->s, row))
+			due |= filter_steps(g->s, row);
 		goal_add(g, at->key, AIM_KEEP)->due = due;
 	}
 }
@@ -282,7 +292,10 @@ void settle_after(struct goal *g)
 		next = settle_new(g->s, turn->claim->uid);
 		if (g->type == &type)
 			next->retry.attempts = g->retry.attempts;
-		retry_later(&g->s->goals.retries, &next->retry, g->silent, RETRY_NO_LIMIT);
+		/* a filter must not wait for the peer of another chore */
+		retry_later(&g->s->goals.retries, &next->retry,
+			turn->claim->chores & DUE(STEP_FILTER) ? PEER_NETNSD : g->silent,
+			RETRY_NO_LIMIT);
 	}
 }
 
@@ -302,6 +315,16 @@ void settle_files(struct statd *s)
 void settle_leases(struct statd *s)
 {
 	add_chore(s, STEP_RENEW, can_renew);
+}
+
+static bool lacks_filter(const struct statd *s, const struct alloc_row *row)
+{
+	return filter_steps(s, row) != 0;
+}
+
+void settle_filters(struct statd *s)
+{
+	add_chore(s, STEP_FILTER, lacks_filter);
 }
 
 /* A link also appears when statd has just detached it. Then its row names no sandbox any more when

@@ -11,6 +11,7 @@
  * with the mark of the pod's own claims are ignored, because an interrupted attach may have moved
  * them already. A device without sysctls is up when it is attached. A device with sysctls stays
  * down until they are set, so that it is never active with other settings. Each link with addresses has some.
+ * step_filter.c adds the steps for packet filters.
  */
 #include "statd/goals/steps.h"
 
@@ -111,6 +112,7 @@ void step_begin_attach(struct goal *g, struct allocation *a)
 		row_set_sandbox(&row, g->sandbox->id, plan_if_name(row.config, row.prepared));
 	row.state.v = STATE_ATTACHING;
 	(void)allocation_put(g, a, &row);
+	a->due |= filter_steps(g->s, allocation_row(g, a)) & DUE(STEP_FILTER);
 }
 
 /* --- ATTACH, UP --------------------------------------------------------------------------- */
@@ -214,6 +216,8 @@ void attach_take_addresses(
 	const struct alloc_row *row = allocation_row(g, a);
 	cleanup_free char *if_name = xstrdup(row->pod_if_name), *mac = xstrdup_opt(row->mac);
 
+	if (!has_all(&row->addresses, addresses) && row_checks_sources(g->s, row))
+		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a,
 		&(struct device_attach_result){
 			.if_name = if_name, .mac = mac, .addresses = *addresses});
@@ -282,18 +286,25 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 		attach_failed(g, a, err, NULL);
 		return;
 	}
+	if (!str_equal(allocation_row(g, a)->mac, r->mac) &&
+		row_checks_sources(g->s, allocation_row(g, a)))
+		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a, r);
-	if (!has_sysctls(g, a))
-		return;
-	a->due |= DUE(STEP_SYSCTL);
 	/* an interrupted attach may have left it down */
-	if (!r->was_there.v || a->before != STATE_ATTACHED)
+	a->is_new_link = !r->was_there.v || a->before != STATE_ATTACHED;
+	a->due |= filter_steps(g->s, allocation_row(g, a)) & DUE(STEP_GUARD);
+	if (has_sysctls(g, a))
+		a->due |= DUE(STEP_SYSCTL);
+	if (a->is_new_link && row_has_guard(g->s, allocation_row(g, a)))
+		a->due |= DUE(STEP_GUARD);
+	if (a->is_new_link && a->is_kept_down)
 		a->due |= DUE(STEP_UP);
 }
 
 void step_attach(struct goal *g, struct allocation *a)
 {
-	call_attach(g, a, has_sysctls(g, a), on_attached);
+	a->is_kept_down = has_sysctls(g, a) || row_has_guard(g->s, allocation_row(g, a));
+	call_attach(g, a, a->is_kept_down, on_attached);
 }
 
 static void on_up(struct goal *g, struct allocation *a, const struct err *err,
@@ -304,6 +315,8 @@ static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 		return;
 	}
 	take_answer(g, a, result);
+	if (row_checks_sources(g->s, allocation_row(g, a)))
+		a->due |= DUE(STEP_GUARD);
 	if (config_has_addresses(allocation_row(g, a)->config))
 		probe_begin(g, a);
 }

@@ -24,6 +24,14 @@ void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);
 #define NAMES_ARE_INVALID "pod interface allocations is invalid"
 
+/* step_filter.c: packet filters */
+step_fn step_filter, step_guard;
+/* Those of the two steps that bring the row's tables, and its problem with them, up to date. */
+uint64_t filter_steps(const struct statd *s, const struct alloc_row *row);
+/* Whether its link needs STEP_GUARD before it is up, and whether again for each new address. */
+bool row_has_guard(const struct statd *s, const struct alloc_row *row);
+bool row_checks_sources(const struct statd *s, const struct alloc_row *row);
+
 /* step_probe.c: until a link can be used */
 step_fn step_probe, step_pause;
 

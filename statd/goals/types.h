@@ -67,6 +67,7 @@ struct allocation {
 	uint64_t wait_ms;         /* since when it waits: for its link, or an unfinished call */
 	enum link_wait waits_for; /* by the last probe */
 	struct address_search search;
+	struct rec_int filter_value; /* that the call under way gives its row */
 	bool has_failed;
 	bool is_new;     /* this goal has inserted the row */
 	bool is_touched; /* a manager may have changed the device */
@@ -74,6 +75,8 @@ struct allocation {
 	bool was_there;  /* it may have been in the goal's sandbox before */
 	bool is_there;   /* its manager has attached it, or may still do so */
 	bool is_moved;   /* by this goal, so an undo detaches it */
+	bool is_new_link;   /* its link has not been up with all its settings */
+	bool is_kept_down;  /* by its attach, until STEP_UP */
 	bool is_recovered;  /* that is tried once */
 	bool is_repeating;  /* the last answer was unfinished */
 	bool has_rdma;      /* this goal may have moved its RDMA device into the sandbox */

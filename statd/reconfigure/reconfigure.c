@@ -23,6 +23,7 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/record/check.h"
+#include "statd/goals/settle.h"
 #include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
@@ -234,6 +235,7 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 	publisher_spec_changed(&s->publisher);
 	empty_pools_update(s);
 	outside_limits_report(s);
+	settle_filters(s);
 	for (int m = 0; manager_types[m]; m++)
 		change_manager(s, (enum peer_role)m, &before);
 	expect_address_peers(s);

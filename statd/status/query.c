@@ -462,7 +462,9 @@ void query_pools(struct statd *s, struct rpc_call *call)
 					  ? rec_packed(&rec_pool_filter, p->filter)
 					  : NULL,
 			.why_empty = empty_pool_reason(s, p),
+			.anti_spoofing = p->anti_spoofing,
 		};
+		rec_copy(&rec_packet_filter, &r.pools.v[i].packets, &p->packets);
 		strlist_add_all(&r.pools.v[i].offer, &p->offer);
 	}
 	TABLE_FOR_EACH (row, s->tables.devices)

@@ -30,6 +30,18 @@ static const struct metric counters[COUNTER_MAX] = {
 static const struct metric carrier = {"netclaim_pod_carrier", METRIC_GAUGE, LABELS,
 	"Whether the link of the device is up and has a carrier."};
 
+static const struct metric filter_drops[DROP_MAX] = {
+	[DROP_INGRESS] = {"netclaim_pod_ingress_drops_total", METRIC_COUNTER, LABELS,
+		"Received packets that the rules of ingress have dropped."},
+	[DROP_EGRESS] = {"netclaim_pod_egress_drops_total", METRIC_COUNTER, LABELS,
+		"Packets to send that the rules of egress have dropped."},
+	[DROP_SPOOFING] = {"netclaim_pod_spoofing_drops_total", METRIC_COUNTER, LABELS,
+		"Packets to send that antiSpoofing has dropped."},
+	[DROP_BANDWIDTH] = {"netclaim_pod_bandwidth_drops_total", METRIC_COUNTER, LABELS,
+		"Packets to send that were dropped beyond the booked bandwidth, before the "
+		"qdisc."},
+};
+
 static const char *or_empty(const char *text)
 {
 	return text ? text : "";
@@ -66,6 +78,13 @@ void scrape_traffic(const struct traffic_result *traffic, struct buf *out)
 			if (rows[i].counters && rows[i].counters->v[c].set)
 				metric_put_count(out, &counters[c], labels.v[i],
 					(uint64_t)rows[i].counters->v[c].v);
+	}
+	for (int d = 0; d < DROP_MAX; d++) {
+		metric_put_head(out, &filter_drops[d]);
+		for (size_t i = 0; i < labels.n; i++)
+			if (rows[i].drops && rows[i].drops->v[d].set)
+				metric_put_count(out, &filter_drops[d], labels.v[i],
+					(uint64_t)rows[i].drops->v[d].v);
 	}
 	metric_put_head(out, &carrier);
 	for (size_t i = 0; i < labels.n; i++)

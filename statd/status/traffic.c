@@ -4,6 +4,8 @@
  * few devices in each. So an attach waits for one such call at most, in statd and in the manager. Clients
  * that ask during a reading get its result, so their number does not add work for the managers.
  *
+ * Then netnsd reads the drops of the rows that have a filter, with a call for each.
+ *
  * Nothing is kept between two readings. A row is looked up when its call is made, and only a namespace that
  * statd holds open is read: the number of one that has ended may be another pod's by now.
  */
@@ -11,11 +13,17 @@
 
 #include "common/metrics/endpoint.h"
 #include "statd/claims/claim.h"
+#include "statd/claims/claim_filter.h"
 #include "statd/goals/rows.h"
 
 #define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */
 #define MAX_QUERIES    64
 #define MAX_UNANSWERED 4 /* calls of a manager: further ones would pile up while it hangs */
+
+struct filtered_row {
+	const char *key;
+	struct traffic_row *row;
+};
 
 struct traffic {
 	struct statd *s;
@@ -23,6 +31,11 @@ struct traffic {
 	struct strlist keys; /* of the allocations when it began */
 	size_t next_key;
 	struct traffic_result result;
+	struct {
+		struct filtered_row *v;
+		size_t n, next;
+	} filtered;
+	char *netnsd_failure; /* why it is not asked again; NULL: it is */
 	/* the call that is under way */
 	struct rpc_pending *pending;
 	enum peer_role manager;
@@ -161,6 +174,87 @@ static bool add_row(
 	return true;
 }
 
+/* --- drops -------------------------------------------------------------------------------- */
+
+static void set_problem(struct traffic_row *row, const char *text)
+{
+	if (!row->problem)
+		row->problem = xstrdup(text);
+}
+
+/* The first member of a bond shows the drops of the bond's own table. */
+static bool shows_guard(const struct alloc_row *row)
+{
+	return filter_bandwidth(row).set ||
+	       (filter_present(row).anti_spoofing.set &&
+		       (!config_is_member(row->config) || config_is_first_member(row->config)));
+}
+
+static bool lacks_table(const struct alloc_row *row, const struct drops *drops)
+{
+	const struct row_filter present = filter_present(row);
+
+	return (present.rules.v && !drops->v[DROP_INGRESS].set && !drops->v[DROP_EGRESS].set) ||
+	       (present.anti_spoofing.v && shows_guard(row) && !drops->v[DROP_SPOOFING].set);
+}
+
+/* A kernel or netnsd without filters is no problem for a device that has only booked a bandwidth. */
+static void on_drops(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	struct traffic *t = ctx;
+	const struct filtered_row *at = &t->filtered.v[t->filtered.next++];
+	const struct alloc_row *row = table_get(t->s->tables.allocations, at->key);
+
+	t->pending = NULL;
+	if (err) {
+		t->netnsd_failure = xasprintf("netnsd: %.400s", err->message);
+		str_sanitize(t->netnsd_failure);
+		if (row && row->filter)
+			set_problem(at->row, t->netnsd_failure);
+		if (err->kind != ERR_DEADLINE && err->kind != ERR_UNAVAILABLE)
+			free(take_ptr(t->netnsd_failure));
+	} else {
+		at->row->drops = xmemdup(result, sizeof(struct drops));
+		if (row && lacks_table(row, result))
+			set_problem(at->row,
+				"the pod has removed its filter, which NET_ADMIN permits");
+	}
+	read_more(t);
+}
+
+/* Returns whether a call is under way. */
+static bool ask_for_drops(struct traffic *t)
+{
+	struct statd *s = t->s;
+
+	if (!t->netnsd_failure && now_ms() >= t->end_ms)
+		t->netnsd_failure = xstrdup("netnsd: it does not answer in time");
+	for (; t->filtered.next < t->filtered.n; t->filtered.next++) {
+		const struct filtered_row *at = &t->filtered.v[t->filtered.next];
+		const struct alloc_row *row = table_get(s->tables.allocations, at->key);
+		char member[BOND_NAME_SIZE];
+		int netns_fd;
+
+		if (!row || !row_is_attached(s, row, row->sandbox_id))
+			continue;
+		if (t->netnsd_failure) {
+			if (row->filter)
+				set_problem(at->row, t->netnsd_failure);
+			continue;
+		}
+		netns_fd = sandbox_netns(&s->sandboxes, row->sandbox_id);
+		t->pending = rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD),
+			API_NETNS_DROPS,
+			&(struct netns_drops){.filter = filter_present(row).rules.set
+								? filter_link_name(row, member)
+								: NULL,
+				.guard = shows_guard(row) ? row_if_name(row) : NULL},
+			&netns_fd, 0, on_drops, t);
+		return true;
+	}
+	return false;
+}
+
 /* --- a reading ---------------------------------------------------------------------------- */
 
 static void traffic_free(struct traffic *t)
@@ -170,6 +264,8 @@ static void traffic_free(struct traffic *t)
 		free(t->failures[i]);
 	rec_fini(api_method_info(API_TRAFFIC)->result, &t->result);
 	strlist_fini(&t->keys);
+	free(t->filtered.v);
+	free(t->netnsd_failure);
 	free(t);
 }
 
@@ -185,6 +281,10 @@ static void read_more(struct traffic *t)
 
 		if (row && !add_row(t, row, devices))
 			break;
+		if (row && (filter_present(row).rules.set || shows_guard(row)))
+			LIST_ADD(&t->filtered,
+				(struct filtered_row){t->keys.v[t->next_key],
+					&t->result.allocations.v[t->result.allocations.n - 1]});
 	}
 	if (t->n_asked > 0) {
 		t->pending = rpc_start(s->loop, peer_conn(&s->peers, t->manager),
@@ -192,6 +292,8 @@ static void read_more(struct traffic *t)
 			0, on_counted, t);
 		return;
 	}
+	if (ask_for_drops(t))
+		return;
 	for (size_t i = 0; i < t->n_queries; i++)
 		rpc_reply(t->queries[i], &t->result, NULL);
 	if (t->is_scraped)

@@ -35,6 +35,7 @@ static const struct {
 	[EVENT_DEVICE_LOST] = {"DeviceLost", "Warning", "Verify"},
 	[EVENT_DEVICE_REPAIRED] = {"DeviceRepaired", "Normal", "Attach"},
 	[EVENT_DEVICE_IMPAIRED] = {"DeviceImpaired", "Warning", "Verify"},
+	[EVENT_FILTER_FAILED] = {"FilterOutdated", "Warning", "Configure"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

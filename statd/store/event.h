@@ -28,6 +28,7 @@ enum event_reason {
 	EVENT_DEVICE_LOST,      /* pod: the kernel has taken its device */
 	EVENT_DEVICE_REPAIRED,  /* pod: it has that again */
 	EVENT_DEVICE_IMPAIRED,  /* pod: its device lacks something that it had */
+	EVENT_FILTER_FAILED,    /* pod: it runs without the filter that it is to have */
 	EVENT_REASON_MAX
 };
 

@@ -29,7 +29,9 @@
 #include "common/base/privileges.h"
 #include "common/wire/api.h"
 
-#define RECORD_VERSION 2 /* 1 has no states: alloc_row_migrate() */
+/* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device. */
+#define RECORD_VERSION            3
+#define RECORD_VERSION_UNFILTERED 2
 /* 32 devices with the largest state, attributes and capacity of an RPC record need far less. */
 #define RECORD_MAX     (2u << 20)
 #define BOOT_ID_SIZE   37 /* a UUID: drivers/char/random.c */

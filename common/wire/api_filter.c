@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The records of packet filters: between statd and netnsd, and in the rows of allocations. */
+#include "common/wire/api_internal.h"
+
+const char *const drop_cause_names[] = {
+	[DROP_INGRESS] = "ingress",
+	[DROP_EGRESS] = "egress",
+	[DROP_SPOOFING] = "spoofing",
+	[DROP_BANDWIDTH] = "bandwidth",
+	NULL,
+};
+
+#define LINK_NAME(s, member, name, flags, doc)                                                 \
+	REC_STR(s, member, name, flags, MAX_IF_NAME, check_kernel_if_name, doc)
+
+RECORD(rec_netns_filter, struct netns_filter, "filter", NULL,
+	"the connections that a device allows",
+	LINK_NAME(struct netns_filter, name, "name", REC_REQUIRED, "of the device's own link"),
+	REC_STRLIST(struct netns_filter, links, "links", REC_REQUIRED, BOND_MAX_MEMBERS + 1,
+		check_kernel_if_name,
+		"whose packets are filtered: that link, or a bond and its members"),
+	REC_RECS(struct netns_filter, filters, "filters", REC_OPTIONAL, NETNS_MAX_FILTERS,
+		struct packet_filter, &rec_packet_filter,
+		"a connection must pass all of them; unset: the device has no filter"));
+
+RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send",
+	LINK_NAME(struct netns_guard, if_name, "ifName", REC_REQUIRED,
+		"of the link, or of a bond"),
+	REC_BOOL(struct netns_guard, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
+		"it sends only from its own addresses"),
+	REC_STRLIST(struct netns_guard, addresses, "addresses", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES + MAX_LINK_NEIGHBORS, NULL,
+		"its own, beside those that it has now"),
+	REC_BOOL(struct netns_guard, autoconf, "autoconf", REC_OPTIONAL,
+		"it may get addresses in the prefixes that routers advertise"),
+	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,
+		"bits per second; unset: no limit"));
+
+RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wanted",
+	LINK_NAME(
+		struct netns_drops, filter, "filter", REC_OPTIONAL, "name, as in netns.filter"),
+	LINK_NAME(
+		struct netns_drops, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"));
+
+#define DROPS(cause, name, doc)                                                                \
+	REC_INT(struct drops, v[cause], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)
+
+RECORD(rec_drops, struct drops, "drops", NULL, "packets that a device's filter has dropped",
+	DROPS(DROP_INGRESS, "ingress", "received, and not allowed by ingress"),
+	DROPS(DROP_EGRESS, "egress", "to be sent, and not allowed by egress"),
+	DROPS(DROP_SPOOFING, "spoofing", "to be sent, and not allowed by antiSpoofing"),
+	DROPS(DROP_BANDWIDTH, "bandwidth", "to be sent beyond the booked bandwidth"));
+
+RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
+	"the tables of an allocation in its sandbox",
+	REC_INT(struct row_filter, rules, "Rules", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"hash of the pool's ingress and egress, or 1 for the claim's alone; 0: "
+		"uncertain; unset: none"),
+	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, 1,
+		"1: in force; 0: uncertain; unset: none"));

@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ *	prerouting:  by one of the links ─▶ ingress ─▶ ingress-1 ─▶ ingress-2 ─▶ accept
+ *	postrouting: by one of the links ─▶ egress  ─▶ egress-1  ─▶ egress-2  ─▶ accept
+ *
+ * The chains ingress and egress accept the packets of known connections, which include ICMP errors
+ * about them, and what a link needs to work: neighbor discovery, multicast reports and DHCP. The
+ * numbered chains are the filters. They return for an allowed connection, and drop at their end.
+ *
+ * The two hooks see local and forwarded packets alike, with the addresses and ports of the wire,
+ * and with the link itself also if it is a port of a VRF. Links are matched by name, so the table is
+ * in force before they exist. Only CAP_NET_ADMIN can rename them.
+ */
+#include <errno.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <stddef.h>
+#include <string.h>
+
+#include <linux/netfilter/nf_conntrack_common.h>
+
+#include "common/record/check.h"
+#include "netnsd/nft.h"
+#include "netnsd/tables.h"
+
+#define AFTER_CONNTRACK  (-150) /* and before DNAT: linux/netfilter_ipv4.h */
+#define DESTINATION_PORT 2      /* offset in the headers of TCP, UDP and SCTP */
+
+static const struct direction {
+	enum drop_cause cause; /* whose name the chains have */
+	const char *base_chain;
+	unsigned hook;
+	enum nft_meta_keys link;
+	size_t rules;       /* offset in struct packet_filter */
+	size_t peer[2];     /* offsets of its address in the headers of IPv4 and IPv6 */
+	uint8_t dhcp[2][4]; /* source and destination port of a client, in IPv4 and IPv6 */
+} directions[] = {
+	{DROP_INGRESS, "prerouting", NF_INET_PRE_ROUTING, NFT_META_IIFNAME,
+		offsetof(struct packet_filter, ingress), {12, 8},
+		{{0, 67, 0, 68}, {2, 35, 2, 34}}},
+	{DROP_EGRESS, "postrouting", NF_INET_POST_ROUTING, NFT_META_OIFNAME,
+		offsetof(struct packet_filter, egress), {16, 24},
+		{{0, 68, 0, 67}, {2, 34, 2, 35}}},
+};
+
+static const struct packet_rules *rules_of(
+	const struct packet_filter *filter, const struct direction *d)
+{
+	return (const void *)((const char *)filter + d->rules);
+}
+
+static void match_family(struct nft *nft, bool is_v6)
+{
+	nft_load_meta(nft, NFT_META_NFPROTO);
+	nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, 1);
+}
+
+static void match_protocol(struct nft *nft, unsigned protocol)
+{
+	nft_load_meta(nft, NFT_META_L4PROTO);
+	nft_compare_number(nft, NFT_CMP_EQ, protocol, 1);
+}
+
+/* --- the rules of a filter ---------------------------------------------------------------- */
+
+/* An exception applies to its own block only. */
+static void add_block(const struct ip_block *block, struct ip_set *to)
+{
+	cleanup_ip_set struct ip_set own = {0}, except = {0};
+	struct ip_span span;
+
+	for (size_t i = 0; i < block->except.n; i++)
+		if (ip_span_of_subnet(block->except.v[i], &span))
+			ip_set_append(&except, span);
+	ip_set_sort(&except);
+	if (ip_span_of_subnet(block->cidr, &span))
+		ip_set_append(&own, span);
+	ip_set_remove(&own, &except);
+	for (size_t i = 0; i < own.n; i++)
+		ip_set_append(to, own.v[i]);
+}
+
+static struct ip_set peers_of(const struct packet_rule *rule, bool is_v6)
+{
+	struct ip_set peers = {0};
+
+	LIST_FOR_EACH (const struct packet_peer, peer, &rule->peers)
+		if (is_ipv6(peer->block->cidr) == is_v6)
+			add_block(peer->block, &peers);
+	ip_set_sort(&peers);
+	return peers;
+}
+
+/* A set of addresses merges ranges of ports as well. */
+static struct ip_set ports_of(const struct packet_rule *rule, enum transport transport)
+{
+	struct ip_set ports = {0};
+
+	LIST_FOR_EACH (const struct packet_port, port, &rule->ports) {
+		const int64_t last = port->last.set    ? port->last.v
+				     : port->first.set ? port->first.v
+						       : UINT16_MAX;
+
+		if (port->protocol.v == transport)
+			ip_set_append(&ports, (struct ip_span){{0, (uint64_t)port->first.v},
+						      {0, (uint64_t)last}});
+	}
+	ip_set_sort(&ports);
+	return ports;
+}
+
+/* One rule of nftables. peers and ports are NULL if they are not compared. */
+struct allowed {
+	const struct ip_set *peers, *ports;
+	bool is_v6;
+	enum transport transport;
+};
+
+static void allow(
+	struct nft *nft, const char *chain, const struct direction *d, const struct allowed *a)
+{
+	static const unsigned protocols[TRANSPORT_MAX] = {[TRANSPORT_TCP] = IPPROTO_TCP,
+		[TRANSPORT_UDP] = IPPROTO_UDP,
+		[TRANSPORT_SCTP] = IPPROTO_SCTP};
+
+	if ((a->peers && a->peers->n == 0) || (a->ports && a->ports->n == 0))
+		return;
+	nft_rule(nft, chain);
+	if (a->ports) {
+		match_protocol(nft, protocols[a->transport]);
+		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, DESTINATION_PORT, 2);
+		nft_in_spans(nft, NFT_KEY_PORT, a->ports);
+	}
+	if (a->peers) {
+		match_family(nft, a->is_v6);
+		nft_load_payload(
+			nft, NFT_PAYLOAD_NETWORK_HEADER, d->peer[a->is_v6], a->is_v6 ? 16 : 4);
+		nft_in_spans(nft, a->is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, a->peers);
+	}
+	nft_verdict(nft, NFT_RETURN, NULL);
+}
+
+static void add_rule(struct nft *nft, const char *chain, const struct direction *d,
+	const struct packet_rule *rule)
+{
+	const int n_families = rule->peers.n ? 2 : 1,
+		  n_transports = rule->ports.n ? TRANSPORT_MAX : 1;
+
+	for (int is_v6 = 0; is_v6 < n_families; is_v6++) {
+		cleanup_ip_set struct ip_set peers = peers_of(rule, is_v6);
+
+		for (int t = 0; t < n_transports; t++) {
+			cleanup_ip_set struct ip_set ports = ports_of(rule, (enum transport)t);
+
+			allow(nft, chain, d,
+				&(struct allowed){rule->peers.n ? &peers : NULL,
+					rule->ports.n ? &ports : NULL, is_v6,
+					(enum transport)t});
+		}
+	}
+}
+
+static void add_filter(struct nft *nft, const struct direction *d,
+	const struct packet_rules *rules, size_t number)
+{
+	cleanup_free char *chain = xasprintf("%s-%zu", drop_cause_names[d->cause], number);
+
+	nft_add_chain(nft, chain);
+	LIST_FOR_EACH (const struct packet_rule, rule, rules)
+		add_rule(nft, chain, d, rule);
+	nft_rule(nft, chain);
+	nft_drop(nft, d->cause);
+	nft_rule(nft, drop_cause_names[d->cause]);
+	nft_verdict(nft, NFT_JUMP, chain);
+}
+
+/* --- what every filter allows ------------------------------------------------------------- */
+
+static void accept_known(struct nft *nft, const char *chain)
+{
+	const uint32_t none = 0, known = NF_CT_STATE_BIT(IP_CT_ESTABLISHED) |
+					 NF_CT_STATE_BIT(IP_CT_RELATED);
+
+	nft_rule(nft, chain);
+	nft_load_state(nft);
+	nft_mask(nft, &known, sizeof(known));
+	nft_compare(nft, NFT_CMP_NEQ, &none, sizeof(none));
+	nft_verdict(nft, NF_ACCEPT, NULL);
+}
+
+static void accept_control(struct nft *nft, const char *chain, const struct direction *d)
+{
+	/* MLD and neighbor discovery (RFC 4443, RFC 4861), and MLDv2 (RFC 3810) */
+	static const unsigned types[][2] = {{130, 137}, {143, 143}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
+		nft_rule(nft, chain);
+		match_family(nft, true);
+		match_protocol(nft, IPPROTO_ICMPV6);
+		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
+		nft_compare_number(nft, NFT_CMP_GTE, types[i][0], 1);
+		nft_compare_number(nft, NFT_CMP_LTE, types[i][1], 1);
+		nft_verdict(nft, NF_ACCEPT, NULL);
+	}
+	nft_rule(nft, chain);
+	match_family(nft, false);
+	match_protocol(nft, IPPROTO_IGMP);
+	nft_verdict(nft, NF_ACCEPT, NULL);
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		nft_rule(nft, chain);
+		match_family(nft, is_v6);
+		match_protocol(nft, IPPROTO_UDP);
+		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, sizeof(d->dhcp[0]));
+		nft_compare(nft, NFT_CMP_EQ, d->dhcp[is_v6], sizeof(d->dhcp[0]));
+		nft_verdict(nft, NF_ACCEPT, NULL);
+	}
+}
+
+/* --- the table ---------------------------------------------------------------------------- */
+
+static void add_direction(
+	struct nft *nft, const struct direction *d, const struct netns_filter *request)
+{
+	const char *chain = drop_cause_names[d->cause];
+	size_t n = 0;
+
+	LIST_FOR_EACH (const struct packet_filter, filter, &request->filters)
+		n += rules_of(filter, d)->v != NULL;
+	if (n == 0)
+		return;
+	nft_add_counter(nft, d->cause);
+	nft_add_chain(nft, chain);
+	accept_known(nft, chain);
+	accept_control(nft, chain, d);
+	for (size_t i = 0; i < request->filters.n; i++)
+		if (rules_of(&request->filters.v[i], d)->v)
+			add_filter(nft, d, rules_of(&request->filters.v[i], d), i + 1);
+	nft_add_hook(nft, d->base_chain, d->hook, AFTER_CONNTRACK, NULL);
+	for (size_t i = 0; i < request->links.n; i++) {
+		char name[IFNAMSIZ] = {0};
+
+		(void)snprintf(name, sizeof(name), "%s", request->links.v[i]);
+		nft_rule(nft, d->base_chain);
+		nft_load_meta(nft, d->link);
+		nft_compare(nft, NFT_CMP_EQ, name, sizeof(name));
+		nft_verdict(nft, NFT_GOTO, chain);
+	}
+}
+
+int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+{
+	const struct netns_filter *r = request;
+	struct nft nft;
+
+	if (nft_begin(&nft, NFPROTO_INET, r->name, err) < 0)
+		return -1;
+	if (r->filters.n > 0)
+		nft_add_table(&nft);
+	for (size_t i = 0; i < ARRAY_SIZE(directions); i++)
+		add_direction(&nft, &directions[i], r);
+	if (nft_commit(&nft, err) == 0)
+		return 0;
+	if (err->sys == ENOENT || err->sys == EOPNOTSUPP)
+		return err_set(err, ERR_INVALID,
+			"the node's kernel lacks a part of nftables (%s): it needs "
+			"CONFIG_NF_TABLES_INET, and the module nft_ct",
+			strerror(err->sys));
+	return -1;
+}

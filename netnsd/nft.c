@@ -1,0 +1,440 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The kernel handles a request before send(2) returns, so every answer is in the socket by then.
+ *
+ * A transaction that deletes something, or fails, makes the kernel wait for an RCU grace period. So a
+ * table is deleted only if it exists, and that is asked first.
+ *
+ * All expressions use one register, which holds up to 16 bytes.
+ */
+#include "netnsd/nft.h"
+
+#include <endian.h>
+#include <errno.h>
+#include <libnftnl/chain.h>
+#include <libnftnl/common.h>
+#include <libnftnl/expr.h>
+#include <libnftnl/object.h>
+#include <libnftnl/rule.h>
+#include <libnftnl/set.h>
+#include <libnftnl/table.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netlink.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "common/netdev/netlink.h"
+
+#define MESSAGE_MAX      32768
+#define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */
+#define KEY_MAX          16
+#define ANSWER_MAX       1024 /* a table or counter; a longer one is not netclaim's */
+
+/* --- messages ----------------------------------------------------------------------------- */
+
+static char *batch_end(struct nft *nft)
+{
+	buf_reserve(&nft->batch, MESSAGE_MAX);
+	return nft->batch.data + nft->batch.len;
+}
+
+static struct nlmsghdr *message_begin(struct nft *nft, uint16_t type, uint16_t flags)
+{
+	return nftnl_nlmsg_build_hdr(
+		batch_end(nft), type, nft->family, flags, ++nft->n_messages);
+}
+
+static void message_end(struct nft *nft, const struct nlmsghdr *message)
+{
+	nft->last = nft->batch.len;
+	nft->batch.len += message->nlmsg_len;
+}
+
+static int refuse(int sys, struct err *err)
+{
+	(void)err_errno(err, sys, "nftables");
+	err->kind = ERR_INTERNAL; /* ERR_NOT_FOUND would mean that netnsd lacks the method */
+	return -1;
+}
+
+/* Sends the batch and empties it. Returns the kernel's error as a negative errno, or else the first answer. */
+static int exchange(struct nft *nft, struct nlmsghdr *answer)
+{
+	const int size = (int)nft->batch.len, on = 1;
+	struct sockaddr_nl from = {0};
+	socklen_t from_size = sizeof(from);
+	ssize_t n;
+
+	(void)setsockopt(nft->fd, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
+	(void)setsockopt(nft->fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
+	n = send(nft->fd, nft->batch.data, nft->batch.len, 0);
+	nft->batch.len = 0;
+	if (n >= 0)
+		n = recvfrom(nft->fd, answer, ANSWER_MAX, MSG_DONTWAIT,
+			(struct sockaddr *)&from, &from_size);
+	if (n < 0)
+		return -errno;
+	if (from.nl_pid != 0 || (size_t)n < NLMSG_LENGTH(sizeof(int)) || answer->nlmsg_len > n)
+		return -EBADMSG;
+	return answer->nlmsg_type == NLMSG_ERROR ? *(const int *)NLMSG_DATA(answer) : 0;
+}
+
+union answer {
+	struct nlmsghdr head;
+	char bytes[ANSWER_MAX];
+};
+
+/* --- tables and counters ------------------------------------------------------------------ */
+
+static void put_table(struct nft *nft, uint16_t type, uint16_t flags)
+{
+	struct nftnl_table *table = allocated(nftnl_table_alloc());
+	struct nlmsghdr *message = message_begin(nft, type, flags);
+
+	(void)nftnl_table_set_str(table, NFTNL_TABLE_NAME, nft->table);
+	nftnl_table_nlmsg_build_payload(message, table);
+	message_end(nft, message);
+	nftnl_table_free(table);
+}
+
+static void put_counter(struct nft *nft, uint16_t type, uint16_t flags, enum drop_cause cause)
+{
+	struct nftnl_obj *counter = allocated(nftnl_obj_alloc());
+	struct nlmsghdr *message = message_begin(nft, type, flags);
+
+	nftnl_obj_set_str(counter, NFTNL_OBJ_TABLE, nft->table);
+	nftnl_obj_set_str(counter, NFTNL_OBJ_NAME, drop_cause_names[cause]);
+	nftnl_obj_set_u32(counter, NFTNL_OBJ_TYPE, NFT_OBJECT_COUNTER);
+	nftnl_obj_set_u64(counter, NFTNL_OBJ_CTR_PKTS, (uint64_t)nft->drops.v[cause].v);
+	nftnl_obj_nlmsg_build_payload(message, counter);
+	message_end(nft, message);
+	nftnl_obj_free(counter);
+}
+
+static void read_counter(struct nft *nft, enum drop_cause cause)
+{
+	struct nftnl_obj *counter = allocated(nftnl_obj_alloc());
+	union answer answer;
+
+	put_counter(nft, NFT_MSG_GETOBJ, 0, cause);
+	if (exchange(nft, &answer.head) == 0 &&
+		nftnl_obj_nlmsg_parse(&answer.head, counter) == 0)
+		nft->drops.v[cause] = (struct rec_int){
+			(int64_t)(nftnl_obj_get_u64(counter, NFTNL_OBJ_CTR_PKTS) & INT64_MAX),
+			true};
+	nftnl_obj_free(counter);
+}
+
+static int lacks_nftables(int sys, struct err *err)
+{
+	return err_set(err, ERR_INVALID,
+		"the node's kernel has no nftables (%s): run 'modprobe nf_tables'",
+		strerror(sys));
+}
+
+int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err)
+{
+	union answer answer;
+	int rc;
+
+	*ret = (struct nft){.fd = netlink_open(NETLINK_NETFILTER, err), .family = family};
+	if (ret->fd < 0)
+		return err->sys == EPROTONOSUPPORT ? lacks_nftables(err->sys, err) : -1;
+	(void)snprintf(ret->table, sizeof(ret->table), "netclaim-%s", link);
+	put_table(ret, NFT_MSG_GETTABLE, 0);
+	rc = exchange(ret, &answer.head);
+	if (rc == -ENOENT)
+		return 0;
+	if (rc < 0) /* EINVAL: nfnetlink does not know the subsystem */
+		return rc == -EINVAL ? lacks_nftables(-rc, err) : refuse(-rc, err);
+	for (int cause = 0; cause < DROP_MAX; cause++)
+		read_counter(ret, (enum drop_cause)cause);
+	return 1;
+}
+
+int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err)
+{
+	const int rc = nft_open(ret, family, link, err);
+
+	if (rc < 0)
+		return -1;
+	message_end(ret, nftnl_batch_begin(batch_end(ret), ++ret->n_messages));
+	if (rc > 0)
+		put_table(ret, NFT_MSG_DELTABLE, 0);
+	return 0;
+}
+
+/* Errors precede the acknowledgement of the last request. */
+int nft_commit(struct nft *nft, struct err *err)
+{
+	struct nlmsghdr *last = (void *)(nft->batch.data + nft->last);
+	union answer answer;
+	int rc = 0;
+
+	if (last->nlmsg_type != NFNL_MSG_BATCH_BEGIN) {
+		last->nlmsg_flags |= NLM_F_ACK;
+		message_end(nft, nftnl_batch_end(batch_end(nft), ++nft->n_messages));
+		rc = exchange(nft, &answer.head);
+	}
+	buf_fini(&nft->batch);
+	return rc < 0 ? refuse(-rc, err) : 0;
+}
+
+void nft_add_table(struct nft *nft)
+{
+	put_table(nft, NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL);
+}
+
+void nft_add_counter(struct nft *nft, enum drop_cause cause)
+{
+	put_counter(nft, NFT_MSG_NEWOBJ, NLM_F_CREATE, cause);
+}
+
+/* --- chains ------------------------------------------------------------------------------- */
+
+/* Takes the chain. */
+static void put_chain(struct nft *nft, struct nftnl_chain *chain, const char *name)
+{
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWCHAIN, NLM_F_CREATE);
+
+	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, nft->table);
+	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, name);
+	nftnl_chain_nlmsg_build_payload(message, chain);
+	message_end(nft, message);
+	nftnl_chain_free(chain);
+}
+
+void nft_add_chain(struct nft *nft, const char *name)
+{
+	put_chain(nft, allocated(nftnl_chain_alloc()), name);
+}
+
+void nft_add_hook(struct nft *nft, const char *name, unsigned hook, int priority,
+	const struct strlist *links)
+{
+	struct nftnl_chain *chain = allocated(nftnl_chain_alloc());
+	cleanup_free const char **names = links ? xcalloc(links->n + 1, sizeof(*names)) : NULL;
+
+	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, "filter");
+	nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook);
+	nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, priority);
+	for (size_t i = 0; links && i < links->n; i++)
+		names[i] = links->v[i];
+	if (names)
+		(void)nftnl_chain_set_array(chain, NFTNL_CHAIN_DEVICES, names);
+	put_chain(nft, chain, name);
+}
+
+/* --- sets --------------------------------------------------------------------------------- */
+
+static struct nftnl_set *set_new(const struct nft *nft, const struct nft_set *of)
+{
+	struct nftnl_set *set = allocated(nftnl_set_alloc());
+
+	(void)nftnl_set_set_str(set, NFTNL_SET_TABLE, nft->table);
+	(void)nftnl_set_set_str(set, NFTNL_SET_NAME, of->name);
+	return set;
+}
+
+/* Of intervals, each second key is the first one after an interval. */
+static void put_keys(struct nft *nft, const struct nft_set *of, const char *keys, size_t n,
+	size_t key_size, uint32_t flags)
+{
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSETELEM, NLM_F_CREATE);
+	struct nftnl_set *set = set_new(nft, of);
+
+	for (size_t i = 0; i < n; i++) {
+		struct nftnl_set_elem *element = allocated(nftnl_set_elem_alloc());
+
+		(void)nftnl_set_elem_set(
+			element, NFTNL_SET_ELEM_KEY, keys + i * key_size, (uint32_t)key_size);
+		if (flags & NFT_SET_INTERVAL && i % 2)
+			nftnl_set_elem_set_u32(
+				element, NFTNL_SET_ELEM_FLAGS, NFT_SET_ELEM_INTERVAL_END);
+		nftnl_set_elem_add(set, element);
+	}
+	nftnl_set_elems_nlmsg_build_payload(message, set);
+	message_end(nft, message);
+	nftnl_set_free(set);
+}
+
+static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_size,
+	const struct buf *keys, uint32_t flags)
+{
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSET, NLM_F_CREATE);
+	const size_t n = keys->len / key_size;
+	struct nft_set added;
+	struct nftnl_set *set;
+
+	(void)snprintf(added.name, sizeof(added.name), "set%u", ++nft->n_sets);
+	set = set_new(nft, &added);
+	nftnl_set_set_u32(set, NFTNL_SET_ID, nft->n_sets);
+	nftnl_set_set_u32(set, NFTNL_SET_FLAGS, flags);
+	nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
+	nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, (uint32_t)key_size);
+	if (!flags) /* with a size the kernel chooses a table that need not grow */
+		nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, (uint32_t)n + 1);
+	nftnl_set_nlmsg_build_payload(message, set);
+	message_end(nft, message);
+	nftnl_set_free(set);
+	for (size_t at = 0; at < n; at += KEYS_PER_MESSAGE)
+		put_keys(nft, &added, keys->data + at * key_size, MIN(n - at, KEYS_PER_MESSAGE),
+			key_size, flags);
+	return added;
+}
+
+struct nft_set nft_add_set(
+	struct nft *nft, enum nft_key type, size_t key_size, const struct buf *keys)
+{
+	return put_set(nft, type, key_size, keys, 0);
+}
+
+/* --- rules -------------------------------------------------------------------------------- */
+
+void nft_rule(struct nft *nft, const char *chain)
+{
+	nft->rule = allocated(nftnl_rule_alloc());
+	(void)nftnl_rule_set_str(nft->rule, NFTNL_RULE_TABLE, nft->table);
+	(void)nftnl_rule_set_str(nft->rule, NFTNL_RULE_CHAIN, chain);
+}
+
+/* The rule owns the result. */
+static struct nftnl_expr *add_expression(struct nft *nft, const char *type)
+{
+	struct nftnl_expr *e = allocated(nftnl_expr_alloc(type));
+
+	nftnl_rule_add_expr(nft->rule, e);
+	return e;
+}
+
+void nft_load_meta(struct nft *nft, enum nft_meta_keys key)
+{
+	struct nftnl_expr *e = add_expression(nft, "meta");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_META_KEY, key);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_META_DREG, NFT_REG_1);
+}
+
+void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size)
+{
+	struct nftnl_expr *e = add_expression(nft, "payload");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_BASE, base);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_OFFSET, (uint32_t)offset);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_LEN, (uint32_t)size);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_DREG, NFT_REG_1);
+}
+
+void nft_load_state(struct nft *nft)
+{
+	struct nftnl_expr *e = add_expression(nft, "ct");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_CT_KEY, NFT_CT_STATE);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_CT_DREG, NFT_REG_1);
+}
+
+void nft_mask(struct nft *nft, const void *mask, size_t size)
+{
+	static const uint8_t zeros[KEY_MAX];
+	struct nftnl_expr *e = add_expression(nft, "bitwise");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_BITWISE_SREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_BITWISE_DREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_BITWISE_LEN, (uint32_t)size);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_BITWISE_MASK, mask, (uint32_t)size);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_BITWISE_XOR, zeros, (uint32_t)size);
+}
+
+void nft_compare(struct nft *nft, enum nft_cmp_ops op, const void *value, size_t size)
+{
+	struct nftnl_expr *e = add_expression(nft, "cmp");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_CMP_SREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_CMP_OP, op);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_CMP_DATA, value, (uint32_t)size);
+}
+
+void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, size_t size)
+{
+	const uint8_t bytes[] = {(uint8_t)(value >> 8), (uint8_t)value};
+
+	nft_compare(nft, op, bytes + sizeof(bytes) - size, size);
+}
+
+void nft_in_set(struct nft *nft, const struct nft_set *set)
+{
+	struct nftnl_expr *e = add_expression(nft, "lookup");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_LOOKUP_SREG, NFT_REG_1);
+	(void)nftnl_expr_set_str(e, NFTNL_EXPR_LOOKUP_SET, set->name);
+}
+
+static void put_key(struct buf *keys, struct ip number, size_t size)
+{
+	const uint64_t halves[] = {htobe64(number.high), htobe64(number.low)};
+
+	buf_put(keys, (const char *)halves + sizeof(halves) - size, size);
+}
+
+void nft_in_spans(struct nft *nft, enum nft_key type, const struct ip_set *spans)
+{
+	static const uint8_t zeros[KEY_MAX];
+	const size_t size = type == NFT_KEY_PORT ? 2 : type == NFT_KEY_IPV4 ? 4 : KEY_MAX;
+	cleanup_buf struct buf keys = BUF_INIT;
+	struct nft_set set;
+
+	LIST_FOR_EACH (const struct ip_span, span, spans) {
+		put_key(&keys, span->first, size);
+		put_key(&keys, ip_after(span->last, spans->n > 1), size);
+	}
+	if (spans->n == 1) {
+		struct nftnl_expr *e = add_expression(nft, "range");
+
+		nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_SREG, NFT_REG_1);
+		nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_OP, NFT_RANGE_EQ);
+		(void)nftnl_expr_set(e, NFTNL_EXPR_RANGE_FROM_DATA, keys.data, (uint32_t)size);
+		(void)nftnl_expr_set(
+			e, NFTNL_EXPR_RANGE_TO_DATA, keys.data + size, (uint32_t)size);
+		return;
+	}
+	/* an interval up to the highest key has no end */
+	if (memcmp(keys.data + keys.len - size, zeros, size) == 0)
+		keys.len -= size;
+	set = put_set(nft, type, size, &keys, NFT_SET_INTERVAL);
+	nft_in_set(nft, &set);
+}
+
+void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst)
+{
+	struct nftnl_expr *e = add_expression(nft, "limit");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_LIMIT_TYPE, unit);
+	nftnl_expr_set_u64(e, NFTNL_EXPR_LIMIT_RATE, per_s);
+	nftnl_expr_set_u64(e, NFTNL_EXPR_LIMIT_UNIT, 1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_LIMIT_BURST, burst);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_LIMIT_FLAGS, NFT_LIMIT_F_INV);
+}
+
+void nft_verdict(struct nft *nft, int verdict, const char *chain)
+{
+	struct nftnl_expr *e = add_expression(nft, "immediate");
+	struct nlmsghdr *message =
+		message_begin(nft, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DREG, NFT_REG_VERDICT);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_VERDICT, (uint32_t)verdict);
+	if (chain)
+		(void)nftnl_expr_set_str(e, NFTNL_EXPR_IMM_CHAIN, chain);
+	nftnl_rule_nlmsg_build_payload(message, nft->rule);
+	message_end(nft, message);
+	nftnl_rule_free(take_ptr(nft->rule));
+}
+
+void nft_drop(struct nft *nft, enum drop_cause cause)
+{
+	struct nftnl_expr *e = add_expression(nft, "objref");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_OBJREF_IMM_TYPE, NFT_OBJECT_COUNTER);
+	(void)nftnl_expr_set_str(e, NFTNL_EXPR_OBJREF_IMM_NAME, drop_cause_names[cause]);
+	nft_verdict(nft, NF_DROP, NULL);
+}

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Replaces one table of nftables in the namespace of this process, in one transaction. libnftnl builds
+ * the messages. Only for a child of netnsd (inside.h): the functions may block, and the socket stays
+ * open until the process ends, because closing it waits until the kernel has freed the old table.
+ *
+ *	nft_begin() ─▶ nft_add_table() ─▶ chains, sets and rules ─▶ nft_commit()
+ *
+ * A chain or set must be added before the rule that names it is ended.
+ */
+
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+
+#include "common/record/ip_set.h"
+#include "common/wire/api.h"
+
+#define NFT_NAME_SIZE 32
+
+struct nft {
+	int fd;
+	uint16_t family; /* NFPROTO_* */
+	char table[NFT_NAME_SIZE];
+	struct drops drops; /* the counters of the present table */
+	struct buf batch;
+	size_t last; /* offset of the last message in it */
+	uint32_t n_messages, n_sets;
+	struct nftnl_rule *rule; /* that is being built */
+};
+
+/* The types of keys, by the numbers with which nft(8) prints them. */
+enum nft_key {
+	NFT_KEY_BYTES = 4,
+	NFT_KEY_IPV4 = 7,
+	NFT_KEY_IPV6,
+	NFT_KEY_MAC,
+	NFT_KEY_PORT = 13
+};
+
+struct nft_set {
+	char name[NFT_NAME_SIZE];
+};
+
+/* Reads the counters of the table of this link into ret->drops. Returns 1 if there is such a table. */
+int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
+/* The same; the transaction then begins by deleting that table. */
+int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
+/* Sends the transaction, unless it is empty. All of it takes effect, or nothing. */
+int nft_commit(struct nft *nft, struct err *err);
+
+void nft_add_table(struct nft *nft);
+/* It continues with the count of the old table. */
+void nft_add_counter(struct nft *nft, enum drop_cause cause);
+void nft_add_chain(struct nft *nft, const char *name);
+/* A base chain, which accepts what its rules do not drop. links: of the family netdev; else NULL. */
+void nft_add_hook(struct nft *nft, const char *name, unsigned hook, int priority,
+	const struct strlist *links);
+/* keys has different keys of key_size bytes each. */
+struct nft_set nft_add_set(
+	struct nft *nft, enum nft_key type, size_t key_size, const struct buf *keys);
+
+/* --- rules -------------------------------------------------------------------------------- */
+
+void nft_rule(struct nft *nft, const char *chain);
+
+/* Each of these loads a value, which the following comparisons use. */
+void nft_load_meta(struct nft *nft, enum nft_meta_keys key);
+void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size);
+void nft_load_state(struct nft *nft); /* of connection tracking: NF_CT_STATE_BIT() */
+void nft_mask(struct nft *nft, const void *mask, size_t size);
+
+/* The rule goes on only for packets for which these hold. */
+void nft_compare(struct nft *nft, enum nft_cmp_ops op, const void *value, size_t size);
+/* The same for a number of one or two bytes in network order. */
+void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, size_t size);
+void nft_in_set(struct nft *nft, const struct nft_set *set);
+/* spans is not empty, and its keys are the lowest bytes of its numbers. */
+void nft_in_spans(struct nft *nft, enum nft_key type, const struct ip_set *spans);
+/* burst is in packets, or in bytes beyond those of one second. */
+void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
+
+/* Each of these ends the rule. verdict: NF_ACCEPT or NFT_RETURN, or NFT_JUMP or NFT_GOTO with a chain. */
+void nft_verdict(struct nft *nft, int verdict, const char *chain);
+void nft_drop(struct nft *nft, enum drop_cause cause);

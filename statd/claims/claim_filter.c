@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/claims/claim_filter.h"
+
+#include "common/base/quantity.h"
+#include "statd/claims/claim_bond.h"
+
+#define OF_CLAIM_ALONE 1 /* in place of the hash of a pool's filter */
+
+static const char *field_of_claim(const struct device_config *config)
+{
+	return config ? packet_filter_field(&config->packets) : NULL;
+}
+
+/* NULL if the device can have it. In mode l3s the kernel takes incoming packets through the hooks of the
+ * host's namespace (ipvlan_nf_input(), drivers/net/ipvlan/ipvlan_l3s.c). */
+static const char *why_bypassed(const struct pool *pool, const struct manager_type *manager,
+	const struct device *device, const struct device_config *config)
+{
+	const unsigned kind =
+		manager->kind_of ? manager->kind_of(device, config) : manager->kinds;
+	const struct ipvlan_options *ipvlan = config_interface(config)->ipvlan;
+	cleanup_free char *mode =
+		packed_text(device->attributes, ATTRIBUTE_IPVLAN_MODE, "string");
+
+	if (kind & KINDS_VFIO)
+		return "a driver in user space (VFIO) bypasses the kernel";
+	if (!(kind & KINDS_WITH_LINK))
+		return "the device has no interface of its own";
+	if (config && config->rdma.v)
+		return "RDMA bypasses the kernel";
+	if (str_equal(mode, "l3s") || (ipvlan && ipvlan->mode.v == IPVLAN_L3S))
+		return "an ipvlan in mode l3s bypasses the filters of its pod";
+	if (pool && pool->anti_spoofing.v && kind & KIND_IB_VF)
+		return "antiSpoofing is for Ethernet, and the device is of InfiniBand";
+	return NULL;
+}
+
+static int refuse(const struct pool *pool, const struct device_config *config, const char *why,
+	struct err *err)
+{
+	if (field_of_claim(config))
+		return err_set(err, ERR_INVALID,
+			"parameters.%s: cannot be enforced, because %s", field_of_claim(config),
+			why);
+	return err_set(err, ERR_INVALID, "pool %s has %s, which cannot be enforced, because %s",
+		pool->name, pool_filter_field(pool), why);
+}
+
+int filter_fits(const struct pool *pool, const struct manager_type *manager,
+	const struct device *device, const struct device_config *config, struct err *err)
+{
+	const char *why = field_of_claim(config) || pool_filter_field(pool)
+				  ? why_bypassed(pool, manager, device, config)
+				  : NULL;
+
+	return why ? refuse(pool, config, why, err) : 0;
+}
+
+static const struct pool *pool_of(const struct pool_list *pools, const struct alloc_row *row)
+{
+	return row->logical_pool ? pool_find(pools, row->logical_pool) : NULL;
+}
+
+int filter_fits_row(const struct pool_list *pools, const struct alloc_row *row, struct err *err)
+{
+	const struct pool *pool = pool_of(pools, row);
+
+	if (row->multus && pool_filter_field(pool))
+		return refuse(pool, NULL, "Multus has attached the device", err);
+	return filter_fits(
+		pool, manager_type_parse(row->manager), row->prepared, row->config, err);
+}
+
+bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *row)
+{
+	return row->config && row->config->learnt && row->config->learnt->pool_filters.v &&
+	       !pool_of(pools, row);
+}
+
+struct row_filter filter_present(const struct alloc_row *row)
+{
+	return row->filter ? *row->filter : (struct row_filter){0};
+}
+
+static bool has_anti_spoofing(const struct pool_list *pools, const struct alloc_row *row)
+{
+	const struct pool *pool = pool_of(pools, row);
+
+	if (filter_is_unknown(pools, row))
+		return filter_present(row).anti_spoofing.set;
+	return pool && pool->anti_spoofing.v;
+}
+
+/* A bond has one table for its sources, if the pool of any member asks for it. */
+struct row_filter filter_wanted(
+	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *row)
+{
+	const struct pool *pool = pool_of(pools, row);
+	bool guards = has_anti_spoofing(pools, row);
+	struct row_filter wanted = {0};
+	const struct table_row *at = NULL;
+
+	while (!guards && (at = bond_next_row(tables, row, at)))
+		guards = has_anti_spoofing(pools, alloc_row_of(at));
+	wanted.anti_spoofing = (struct rec_int){guards, guards};
+	if (pool && pool->packets_hash)
+		wanted.rules = (struct rec_int){pool->packets_hash, true};
+	else if (filter_is_unknown(pools, row) && filter_present(row).rules.v)
+		wanted.rules = row->filter->rules;
+	else if (field_of_claim(row->config) ||
+		 (filter_is_unknown(pools, row) && (!row->filter || row->filter->rules.set)))
+		wanted.rules = (struct rec_int){OF_CLAIM_ALONE, true};
+	return wanted;
+}
+
+struct rec_int filter_bandwidth(const struct alloc_row *row)
+{
+	const char *booked = strmap_get(&row->consumed_capacity, CAPACITY_BANDWIDTH);
+	struct quantity bits;
+	struct err err;
+
+	if (!booked || !manager_type_parse(row->manager)->moves_link ||
+		quantity_parse(booked, &bits, &err) < 0 || bits.whole < 8 ||
+		bits.whole > INT64_MAX)
+		return (struct rec_int){0};
+	return (struct rec_int){(int64_t)bits.whole, true};
+}
+
+const char *filter_link_name(const struct alloc_row *row, char out[static BOND_NAME_SIZE])
+{
+	return config_is_member(row->config) ? config_member_name(row->config, out)
+					     : plan_if_name(row->config, row->prepared);
+}

@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that set a device's packet filter in its sandbox (netnsd/tables.h).
+ *
+ *	FILTER ─▶ ATTACH, down ─▶ SYSCTL ─▶ GUARD ─▶ UP ─▶ GUARD ─▶ PROBE ─▶ GUARD
+ *
+ * FILTER is for ingress and egress, and precedes the link. GUARD is for antiSpoofing and a booked
+ * bandwidth, and needs the link. It is repeated for the addresses that the kernel gives the link.
+ *
+ * The row says which tables are in force, and is recorded as uncertain before they change. So after a
+ * restart or a change of the configuration only those are written that differ. If that fails for a
+ * running pod, it keeps its earlier tables and has a problem until a retry succeeds. A link that is
+ * not up yet stays down, and the attach fails.
+ *
+ * The steps have the manager's lane, so that an attach overtakes the updates of all other pods.
+ */
+#include "statd/goals/steps.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_filter.h"
+#include "statd/claims/claim_limits.h"
+#include "statd/claims/link_sysctls.h"
+
+static const struct rec_int uncertain = {0, true};
+
+static struct row_filter wanted_of(const struct statd *s, const struct alloc_row *row)
+{
+	return filter_wanted(&s->config.spec.pools, &s->tables, row);
+}
+
+static bool differs(struct rec_int a, struct rec_int b)
+{
+	return a.set != b.set || a.v != b.v;
+}
+
+uint64_t filter_steps(const struct statd *s, const struct alloc_row *row)
+{
+	const struct row_filter wanted = wanted_of(s, row), present = filter_present(row);
+	uint64_t due = 0;
+
+	if (differs(wanted.rules, present.rules))
+		due |= DUE(STEP_FILTER);
+	if (differs(wanted.anti_spoofing, present.anti_spoofing))
+		due |= DUE(STEP_GUARD);
+	return !due && problem_find(row, PROBLEM_FILTER) ? DUE(STEP_FILTER) : due;
+}
+
+bool row_checks_sources(const struct statd *s, const struct alloc_row *row)
+{
+	return wanted_of(s, row).anti_spoofing.set;
+}
+
+bool row_has_guard(const struct statd *s, const struct alloc_row *row)
+{
+	return row_checks_sources(s, row) || filter_bandwidth(row).set;
+}
+
+/* --- results ------------------------------------------------------------------------------ */
+
+static void show_problem(struct goal *g, struct allocation *a, const struct err *err)
+{
+	cleanup_free char *text = xasprintf("its filter is not up to date: %s", err->message);
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (problem_set(&row, PROBLEM_FILTER, text)) {
+		cleanup_free char *note = xasprintf("device %s: %s", row.device_name, text);
+
+		LOG(WARN, FIELDS(F("claim", row.claim_uid), F("pod", row.pod_uid)), "%s", note);
+		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
+			EVENT_FILTER_FAILED, note);
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
+	(void)allocation_put(g, a, &row);
+}
+
+static void filter_failed(
+	struct goal *g, struct allocation *a, const struct err *err, bool is_worth_a_retry)
+{
+	const bool is_running = a->was_there && a->before == STATE_ATTACHED && !a->is_new_link;
+
+	if (a->aim == AIM_ATTACHED && !is_running) {
+		attach_failed(g, a, err, "setting its filter");
+		return;
+	}
+	show_problem(g, a, err);
+	if (is_worth_a_retry)
+		a->claim->chores |= DUE(STEP_FILTER);
+}
+
+/* Gives the part of row->filter that the running step sets this value. */
+static void set_present(struct goal *g, struct allocation *a, struct rec_int value)
+{
+	const struct pool *pool;
+	struct row_filter present;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	present = filter_present(&row);
+	*(g->now.step == STEP_FILTER ? &present.rules : &present.anti_spoofing) = value;
+	free(take_ptr(row.filter));
+	if (present.rules.set || present.anti_spoofing.set)
+		row.filter = xmemdup(&present, sizeof(present));
+	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
+	if (pool && row.config && pool_learn_filter(pool, row.config))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (!differs(wanted_of(g->s, &row).rules, present.rules) &&
+		!differs(wanted_of(g->s, &row).anti_spoofing, present.anti_spoofing) &&
+		problem_set(&row, PROBLEM_FILTER, NULL))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	(void)allocation_put(g, a, &row);
+}
+
+static struct err explained(const struct err *err)
+{
+	struct err better = *err;
+
+	if (err->kind == ERR_NOT_FOUND)
+		(void)err_set(&better, ERR_UNAVAILABLE,
+			"netnsd knows no filters: update it to the version of statd");
+	return better;
+}
+
+static void on_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	const struct err better = err ? explained(err) : (struct err)ERR_INIT;
+
+	if (err)
+		filter_failed(g, a, &better, true);
+	else
+		set_present(g, a, a->filter_value);
+}
+
+/* Returns whether the call can follow, which makes this value true. */
+static bool begin_change(struct goal *g, struct allocation *a, struct rec_int value)
+{
+	struct err err;
+
+	if (filter_fits_row(&g->s->config.spec.pools, allocation_row(g, a), &err) < 0) {
+		filter_failed(g, a, &err, false);
+		return false;
+	}
+	a->filter_value = value;
+	set_present(g, a, uncertain);
+	if (goal_record(g, &err) == 0)
+		return true;
+	filter_failed(g, a, &err, true);
+	return false;
+}
+
+static void call(struct goal *g, const struct allocation *a, enum api_method method,
+	const void *request, step_answer_fn *on_answer)
+{
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, method, request, fds, on_answer);
+}
+
+/* --- FILTER ------------------------------------------------------------------------------- */
+
+/* A socket can be bound to a member of a bond. */
+static void list_links(const struct alloc_row *row, struct strlist *ret)
+{
+	char member[BOND_NAME_SIZE];
+
+	strlist_add(ret, plan_if_name(row->config, row->prepared));
+	for (int64_t i = 0; config_is_member(row->config) && i < row->config->learnt->members.v;
+		i++)
+		strlist_add(ret, bond_member_name(row->config->pod_if_name, i, member));
+}
+
+static void call_filter(struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct pool *pool =
+		pool_find(&g->s->config.spec.pools, row->logical_pool ? row->logical_pool : "");
+	struct packet_filter filters[NETNS_MAX_FILTERS];
+	char member[BOND_NAME_SIZE];
+	struct netns_filter request = {
+		.name = filter_link_name(row, member), .filters = {filters}};
+
+	if (pool && packet_filter_field(&pool->packets))
+		filters[request.filters.n++] = pool->packets;
+	if (row->config && packet_filter_field(&row->config->packets))
+		filters[request.filters.n++] = row->config->packets;
+	list_links(row, &request.links);
+	call(g, a, API_NETNS_FILTER, &request, on_set);
+	strlist_fini(&request.links);
+}
+
+void step_filter(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct rec_int wanted = wanted_of(g->s, row).rules;
+	struct err err;
+
+	if (!differs(wanted, filter_present(row).rules)) { /* only its problem is over */
+		set_present(g, a, wanted);
+	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
+		(void)err_set(&err, ERR_INVALID,
+			"pool %s had a filter, and is no longer in the configuration: restore "
+			"the pool, or delete the pod",
+			row->logical_pool);
+		filter_failed(g, a, &err, false);
+	} else if (begin_change(g, a, wanted)) {
+		call_filter(g, a);
+	}
+}
+
+/* --- GUARD -------------------------------------------------------------------------------- */
+
+/* The first member of a bond has its addresses. */
+static const struct alloc_row *row_of_interface(
+	const struct statd *s, const struct alloc_row *row)
+{
+	const struct table_row *at = NULL;
+
+	while ((at = bond_next_row(&s->tables, row, at)))
+		if (config_is_first_member(alloc_row_of(at)->config))
+			return alloc_row_of(at);
+	return row;
+}
+
+static bool has_autoconf(const struct statd *s, const struct alloc_row *row)
+{
+	struct netns_sysctl sysctls = {0};
+	bool is_on = true;
+
+	link_sysctls(
+		row->config, true, limits_refuse_routers(&s->config.spec.pools, row), &sysctls);
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &sysctls.settings)
+		if (setting->family.v == SYSCTL_IPV6 && strcmp(setting->value, "0") == 0 &&
+			(strcmp(setting->leaf, "autoconf") == 0 ||
+				strcmp(setting->leaf, "accept_ra") == 0))
+			is_on = false;
+	free(sysctls.settings.v);
+	return is_on;
+}
+
+static void call_guard(struct goal *g, const struct allocation *a, step_answer_fn *on_answer)
+{
+	const struct alloc_row *own = allocation_row(g, a), *row = row_of_interface(g->s, own);
+	const struct interface_options *options = config_interface(row->config);
+	struct netns_guard request = {
+		.if_name = plan_if_name(row->config, row->prepared),
+		.anti_spoofing = {row_checks_sources(g->s, own), true},
+		.autoconf = {has_autoconf(g->s, row), true},
+		.bits_per_s = filter_bandwidth(own),
+	};
+
+	LIST_FOR_EACH (const struct address_option, address, &options->addresses)
+		strlist_add(&request.addresses, address->address);
+	for (size_t i = 0; row->config && i < row->config->neighbors.n; i++)
+		if (row->config->neighbors.v[i].proxy.v)
+			strlist_add(
+				&request.addresses, row->config->neighbors.v[i].destination);
+	call(g, a, API_NETNS_GUARD, &request, on_answer);
+	strlist_fini(&request.addresses);
+}
+
+/* The qdisc limits all other traffic, so a node that cannot do this still serves the claim. */
+static void on_bandwidth_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	cleanup_free char *note = NULL;
+	struct alloc_row row;
+
+	if (!err)
+		return;
+	if (g->silent == PEER_NETNSD) {
+		attach_failed(g, a, err, "limiting its bandwidth");
+		return;
+	}
+	note = xasprintf("the booked bandwidth is not enforced for packet sockets: %s",
+		explained(err).message);
+	allocation_take(g, a, &row);
+	if (!problem_find(&row, PROBLEM_INCOMPLETE))
+		a->is_incomplete |= problem_set(&row, PROBLEM_INCOMPLETE, note);
+	(void)allocation_put(g, a, &row);
+}
+
+void step_guard(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct rec_int wanted = wanted_of(g->s, row).anti_spoofing;
+
+	if (wanted.set || filter_present(row).anti_spoofing.set) {
+		if (begin_change(g, a, wanted))
+			call_guard(g, a, on_set);
+	} else if (a->is_new_link && filter_bandwidth(row).set) {
+		call_guard(g, a, on_bandwidth_set);
+	}
+}

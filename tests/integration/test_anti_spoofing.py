@@ -1,0 +1,181 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a pod with a packet socket can send, with antiSpoofing and with a booked bandwidth."""
+
+import contextlib
+import json
+import socket
+import struct
+import time
+
+import pytest
+
+import frames
+from child_node import link_in
+from filter_node import FilterNode, at, own
+from frames import arp_reply, discovery, ip, ports
+from procs import wait_for
+from world import PEER, reaches
+
+pytestmark = pytest.mark.needs_root
+
+OTHER_MAC = "02:00:00:00:00:99"
+(OWN, OWN6), (OTHER, OTHER6) = own(5), own(6)
+ALL, ALL6 = "255.255.255.255", "ff02::1"
+TCP, UDP, FRAGMENT, ICMP6, OPTIONS6, EXPERIMENT = 6, 17, 44, 58, 60, 0x88B5
+ADVERTISEMENT = bytes([134]) + bytes(15)
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return FilterNode(procs, rundir, world)
+
+
+def behind(kind, payload, fragment=0):
+    """The payload behind an extension header of IPv6."""
+    return struct.pack("!BxH4x", kind, fragment) + payload
+
+
+def honest(mac):
+    return {
+        "tcp": ip(OWN, ALL, TCP, ports(67, 68)),
+        "udp": ip(OWN, ALL, UDP, ports(5000, 53)),
+        "later fragment": ip(OWN, ALL, UDP, ports(67, 68), fragment=100),
+        "dhcp discover": ip("0.0.0.0", ALL, UDP, ports(68, 67)),
+        "arp": arp_reply(mac, OWN),
+        "arp probe": arp_reply(mac, "0.0.0.0"),
+        "udp6": ip(OWN6, ALL6, UDP, ports(546, 547)),
+        "fragment6": ip(OWN6, ALL6, FRAGMENT, behind(UDP, ports(5000, 53), 1)),
+        "echo6": ip(OWN6, ALL6, ICMP6, bytes([128]) + bytes(7)),
+        "advertisement": ip(OWN6, ALL6, ICMP6, discovery(136, OWN6, mac)),
+        "solicitation": ip(OWN6, ALL6, ICMP6, discovery(135, OTHER6, mac)),
+        "dad": ip("::", ALL6, ICMP6, discovery(135, OWN6)),
+        "mld": ip("::", "ff02::16", 0, behind(ICMP6, bytes([143]) + bytes(7))),
+        "other protocol": (EXPERIMENT, b"honest"),
+    }
+
+
+def forged(mac):
+    kind, foreign = ip(OTHER, ALL, UDP, ports(5000, 53))
+    return {
+        "source": (kind, foreign),
+        "source of tcp": ip(OTHER, ALL, TCP, ports(5000, 80)),
+        "no source": ip("0.0.0.0", ALL, UDP, ports(5000, 53)),
+        "dhcp offer": ip(OWN, ALL, UDP, ports(67, 68)),
+        "dhcp offer from another port": ip(OWN, ALL, UDP, ports(5000, 68)),
+        "dhcp offer behind options": ip(OWN, ALL, UDP, ports(67, 68), options=bytes([1] * 4)),
+        "arp address": arp_reply(mac, OTHER),
+        "arp mac": arp_reply(OTHER_MAC, OWN),
+        "vlan tag": (0x8100, struct.pack("!HH", 0, kind) + foreign),
+        "snap": (len(foreign) + 8, bytes.fromhex("aaaa030000000800") + foreign),
+        "lacp": (0x8809, bytes(110)),
+        "source6": ip(OTHER6, ALL6, UDP, ports(5000, 53)),
+        "link-local": ip("fe80::1", ALL6, UDP, ports(5000, 53)),
+        "no source6": ip("::", ALL6, UDP, ports(5000, 53)),
+        "dhcpv6 reply": ip(OWN6, ALL6, UDP, ports(547, 546)),
+        "router": ip(OWN6, ALL6, ICMP6, ADVERTISEMENT),
+        "router behind options": ip(OWN6, ALL6, OPTIONS6, behind(ICMP6, ADVERTISEMENT)),
+        "router behind hop options": ip(OWN6, ALL6, 0, behind(ICMP6, ADVERTISEMENT)),
+        "router in a fragment": ip(OWN6, ALL6, FRAGMENT, behind(ICMP6, ADVERTISEMENT)),
+        "redirect": ip(OWN6, ALL6, ICMP6, bytes([137]) + bytes(39)),
+        "target": ip(OWN6, ALL6, ICMP6, discovery(136, OTHER6, mac)),
+        "target's mac": ip(OWN6, ALL6, ICMP6, discovery(136, OWN6, OTHER_MAC)),
+        "solicitor's mac": ip(OWN6, ALL6, ICMP6, discovery(135, OTHER6, OTHER_MAC)),
+        "dad": ip("::", ALL6, ICMP6, discovery(135, OTHER6)),
+    }
+
+
+def arrivals(node, use, sibling, sent, bypass):
+    """The names of those frames that reach the wire, and of those that reach the sibling."""
+    last = frames.ethernet(link_in(use.pod)["address"], EXPERIMENT, b"last")
+    with (
+        frames.packet_socket(node.world.peer, "far-lan") as wire,
+        frames.packet_socket(sibling.pod, "net1") as beside,
+        frames.packet_socket(use.pod, "net1", bypass) as sender,
+    ):
+        for frame in *sent.values(), last:
+            with contextlib.suppress(OSError):  # ENOBUFS: it was dropped
+                sender.sendto(frame, ("net1", frames.IPV4))  # whatever it is
+        seen = [set(iter(lambda end=end: end.recv(2000), last)) for end in (wire, beside)]
+    return [{name for name, frame in sent.items() if frame in each} for each in seen]
+
+
+@pytest.mark.parametrize("bypass", [False, True])
+def test_forged_sources_reach_neither_wire_nor_sibling(node, bypass):
+    node.start_filtered()
+    with node.use(0, at(5)) as use, node.use(1, at(6)) as sibling:
+        mac = link_in(use.pod)["address"]
+        good = {name: frames.ethernet(mac, *frame) for name, frame in honest(mac).items()}
+        bad = {f"forged {n}": frames.ethernet(mac, *frame) for n, frame in forged(mac).items()}
+        bad["forged mac"] = frames.ethernet(OTHER_MAC, *honest(mac)["udp"])
+        bad["forged mac of another protocol"] = frames.ethernet(OTHER_MAC, EXPERIMENT, bytes(50))
+        for seen in arrivals(node, use, sibling, bad, bypass):
+            assert set(bad) - seen <= {"forged vlan tag"}, "which arrives without its tag"
+
+        node.change_filter(use, sibling, antiSpoofing=True)
+        assert arrivals(node, use, sibling, good | bad, bypass) == [set(good)] * 2
+        assert node.drops(use)["spoofing"] == len(bad)
+        assert all(reaches(use.pod, address) for address in (*PEER, OTHER, OTHER6))
+
+
+@pytest.mark.parametrize("mode", ["eui64", "random"])
+def test_own_traffic_is_not_dropped(node, mode):
+    node.start_filtered(antiSpoofing=True)
+    node.world.peer.ip("address add fe80::8/64 dev wire nodad")
+    with node.use(0, at(5, interface={"addrGenMode": mode})) as use:
+        (link,) = json.loads(use.pod.ip("-j address show net1 scope link"))
+        (local,) = [address["local"] for address in link["addr_info"] if address]
+        for address in OWN, OWN6, f"{local}%wire":
+            node.world.peer.run("/bin/busybox", "ping", "-c1", "-W10", "-s3000", address)
+        assert mode == "random" or node.drops(use) == {"spoofing": 0}
+
+
+@pytest.mark.parametrize("mode", ["passthru", pytest.param("l2", marks=pytest.mark.in_vm)])
+def test_child_follows_the_mac_address_of_its_parent(node, mode):
+    node.start_filtered({"mode": mode, "count": 1}, antiSpoofing=True)
+    with node.use(0, at(5)) as use:
+        assert reaches(use.pod, PEER[0])
+        node.world.node.ip(f"link set lan address {OTHER_MAC}")
+        node.world.peer.ip("neighbor flush all")
+        wait_for(lambda: reaches(use.pod, PEER[0]), 20, "an answer")
+        assert OTHER_MAC in node.statctl("explain", "lan-0")
+
+
+# --- bandwidth
+
+BYTES_PER_S = 1_000_000
+
+
+def sent_by_parent(node):
+    return json.loads(node.world.node.ip("-s -j link show lan"))[0]["stats64"]["tx"]["bytes"]
+
+
+@pytest.mark.parametrize("bypass", [False, True])
+def test_packet_socket_keeps_to_its_booking(node, bypass):
+    """DPDK's af_packet bypasses the qdisc by default."""
+    node.start({"shared": True, "count": 3, "bandwidth": "10M"})
+    with node.use("lan-shared", {}, "8M") as use:
+        mac = link_in(use.pod)["address"]
+        frame = frames.ethernet(mac, EXPERIMENT, bytes(1400), to=OTHER_MAC)
+        began, before = time.monotonic(), sent_by_parent(node)
+        with frames.packet_socket(use.pod, "net1", bypass) as sender:
+            sender.setblocking(False)
+            for _ in range(20000):
+                with contextlib.suppress(OSError):
+                    sender.send(frame)
+        sent, seconds = sent_by_parent(node) - before, time.monotonic() - began
+        assert node.drops(use)["bandwidth"] > 0
+    assert 0 < sent < 2 * BYTES_PER_S * (seconds + 0.1), f"{sent} bytes in {seconds:.2f} s"
+
+
+def test_tcp_is_shaped_and_not_policed(node):
+    node.start({"shared": True, "count": 3, "bandwidth": "100M"})
+    with node.use("lan-shared", at(5), "80M") as use:
+        with node.world.peer.entered():
+            listener = socket.create_server(("", 80))
+        with use.pod.entered():
+            caller = socket.create_connection((PEER[0], 80), 10)
+        with listener, caller, listener.accept()[0] as accepted:
+            for _ in range(20):
+                caller.sendall(bytes(100_000))
+                assert len(accepted.recv(100_000, socket.MSG_WAITALL)) == 100_000
+        assert node.drops(use) == {"bandwidth": 0}

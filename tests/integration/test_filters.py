@@ -1,0 +1,441 @@
+# SPDX-License-Identifier: Apache-2.0
+"""ingress and egress of pools, networks and claims, on pods that have eth0."""
+
+import json
+import shutil
+import socket
+import subprocess
+
+import pytest
+
+import frames
+import mprpc
+import netclaim as nc
+import scrape
+import workloads
+from adapter_node import Use
+from child_node import link_in
+from filter_node import DENY_ALL, FilterNode, at, block, own, tables
+from lan_node import LanNode, addresses_of
+from procs import BUILD, wait_for
+from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, configure, reaches, source_seen
+
+pytestmark = pytest.mark.needs_root
+
+WEB = [{"ports": [{"port": 80}]}]
+FROM_PEER = [{"from": [block(f"{PEER[0]}/32"), block(f"{PEER[1]}/128")]}]
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return FilterNode(procs, rundir, world)
+
+
+def refusal(call):
+    with pytest.raises(mprpc.Error) as refused:
+        call()
+    return str(refused.value)
+
+
+def problems(node):
+    (row,) = node.rows(nc.ALLOCATIONS)
+    return {problem["kind"]: problem["message"] for problem in row.get("Problems", ())}
+
+
+# --- what passes
+
+
+def test_connection_must_pass_pool_and_claim(node):
+    node.start_filtered(
+        ingress=FROM_PEER, egress=WEB, statd=(*scrape.ENDPOINT, "--metrics-traffic")
+    )
+    with node.use(0, at(5, ingress=WEB)) as use, node.use(1, at(6)) as sibling:
+        for family in 0, 1:
+            assert node.accepts(use, own(5)[family], 80)
+            assert not node.accepts(use, own(5)[family], 81)
+            assert not node.connects(use, sibling.pod, use.pod, own(5)[family], 80)
+            assert node.opens(use, 80, family) and not node.opens(use, 81, family)
+        assert node.accepts(sibling, own(6)[0], 81)
+        assert source_seen(use.pod, node.world.peer, OUTSIDE[0]) == use.pod.addresses[0]
+        assert source_seen(node.world.peer, use.pod, use.pod.addresses[1])
+
+        drops = node.drops(use)
+        assert drops["ingress"] >= 4 and drops["egress"] >= 2
+        assert "RX-FILTERED" in node.statctl("traffic")
+        samples = [s for f in scrape.Metrics().families for s in f.samples if "gress_" in s.name]
+        assert {s.name: s.value for s in samples if s.labels["device"] == "lan-0"} == {
+            f"netclaim_pod_{direction}_drops_total": count for direction, count in drops.items()
+        }
+        shown = " ".join(node.statctl("explain", "lan-0").split())
+        assert "ingress pool lan allows everything from 10.8.0.1/32, fd00:8::1/128" in shown
+        assert "ingress the claim allows TCP 80 from anywhere filter in force" in shown
+
+
+def test_pod_without_a_filter_has_no_table(node):
+    node.start_filtered()
+    with node.use(0, at(5)) as use:
+        assert tables(use.pod) == [] and "filterDrops" not in node.traffic(use)
+        assert "FILTERED" not in node.statctl("traffic")
+        assert "filter" not in node.statctl("explain", "lan-0")
+
+
+@pytest.mark.parametrize("kind", ["macvlan", "vf", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
+def test_dhcp_and_slaac_under_deny_all(procs, rundir, world, kind):
+    node = LanNode(procs, rundir, world)
+    world.peer.run("sysctl", "-w", "net.ipv6.conf.all.forwarding=1")
+    server = node.serve("--enable-ra", "--dhcp-range=2001:db8:1::,ra-only")
+    pools = [{"name": "lan", "filter": {}, "antiSpoofing": True} | DENY_ALL]
+    node.start_on_lan(kind, pool={"dhcp": {}}, spec={"pools": pools})
+    with node.claim({"addressing": "SLAAC"}) as use:
+        (address,) = addresses_of(use.pod)
+        assert not reaches(world.peer, address)
+        assert "lladdr" in world.peer.ip(f"neighbor show {address}")
+    with node.claim({"addressPool": "lan"}) as use:
+        assert addresses_of(use.pod) == list(server.given().values())
+        acknowledged = server.count("DHCPACK")
+        node.restart("ipam-dhcp")  # which then renews the lease from the pod
+        wait_for(lambda: server.count("DHCPACK") > acknowledged, 20, server.log)
+        assert not reaches(use.pod, ROUTER[0])
+
+
+@pytest.mark.parametrize("family", [0, 1])
+def test_path_mtu_discovery_when_nothing_may_come_in(node, family):
+    peer, far = node.world.peer, node.world.host
+    narrow = ("192.0.2.2/32", "2001:db8:1::2/128")[family]
+    target = narrow.partition("/")[0]
+    peer.ip(f"route add {narrow} dev router mtu lock 1300")
+    node.start_filtered(ingress=[], egress=[{"to": [block(narrow)]}], antiSpoofing=True)
+    with node.use(0, at(5, routes=[{"destination": narrow, "gateway": PEER[family]}])) as use:
+        with use.pod.entered():
+            sender = socket.socket((socket.AF_INET, socket.AF_INET6)[family], socket.SOCK_DGRAM)
+        with sender:
+            sender.sendto(bytes(1400), (target, 9))
+            wait_for(lambda: "mtu 1300" in use.pod.ip(f"route get {target}"), 20, "the path's MTU")
+        assert source_seen(use.pod, far, target) == own(5)[family]
+
+
+def test_forwarded_packets_are_filtered_too(node):
+    node.start_filtered(ingress=[])
+    with node.use(0, at(5, interface={"forwarding": True})) as use:
+        node.world.peer.ip(f"route add 10.244.0.1 via {own(5)[0]}")
+        assert not node.connects(use, node.world.peer, node.world.node, "10.244.0.1", 80)
+
+
+def test_network_has_the_same_fields(node):
+    network = {"name": "lan", "parent": "lan", "antiSpoofing": True, "ingress": WEB, "egress": []}
+    node.configure(nc.config({"macvlan": {"enabled": True}}, []))
+    node.set_spec(networks=[network])
+    node.start_daemons()
+    with node.use(0, at(5)) as use:
+        assert tables(use.pod) == ["inet netclaim-net1", "netdev netclaim-net1"]
+        assert node.accepts(use, own(5)[0], 80) and not node.opens(use, 80)
+
+
+def test_long_list_of_blocks(node):
+    blocks = [block(f"10.{9 + n // 100}.{n % 100 * 2}.0/24") for n in range(10000)]
+    node.start_filtered(egress=[{"to": [*blocks, block("10.8.0.0/24", "10.8.0.2/32")]}])
+    node.world.peer.ip(f"address add 10.8.0.2/24 dev {WIRE}")
+    with node.use(0, at(5)) as use:
+        assert node.opens(use, 80)
+        assert not node.connects(use, use.pod, node.world.peer, "10.8.0.2", 80)
+        assert "and 9993 more" in node.statctl("explain", "lan-0")
+
+
+@pytest.mark.in_vm
+def test_port_of_a_vrf(node):
+    node.start_filtered(ingress=WEB, egress=WEB)
+    with node.use(0, at(5, interface={"vrf": {"name": "red"}})) as use:
+        use.pod.run("sysctl", "-w", "net.ipv4.tcp_l3mdev_accept=1")
+        assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+        ping = use.pod.inside("/bin/busybox", "ping", "-c1", "-W1", "-I", "red", PEER[0])
+        assert subprocess.run(ping, capture_output=True, check=False).returncode != 0
+        assert node.drops(use)["egress"] == 1
+
+
+@pytest.mark.in_vm
+def test_bond_under_deny_all(procs, rundir, world, simulation):
+    """LACP, ARP and a failover work; only the claim's one port is open."""
+    workloads.load_module("bonding", "max_bonds=0")
+    node = FilterNode(procs, rundir, world)
+    node.simulation, node.tree = simulation, simulation.tree
+    adapters = [simulation.add("ice", f"port{n}", 0) for n in (0, 1)]
+    far = [f"far{adapter.far_index}" for adapter in adapters]
+    pool = {"name": "lan", "filter": {"deviceManagers": ["sr-iov"]}, "antiSpoofing": True}
+    pool |= {"offer": ["physicalFunctions"], "egress": []}
+    node.configure(nc.config({"sriov": {"enabled": True}}, [pool]))
+    node.start_daemons()
+    for options in {"mode": "active-backup", "failOverMac": 1}, {"mode": "802.3ad"}:
+        if options["mode"] == "802.3ad":
+            lag = ["link add lag type bond mode 802.3ad", f"link set lag master {WIRE} up"]
+            lag += [f"link set {end} {how}" for end in far for how in ("down", "master lag")]
+            configure(world.peer, *lag)
+        parameters = at(5, podIfName="net1", bond=options, ingress=WEB)
+        with Use(node, [adapter.device for adapter in adapters], parameters) as use:
+            assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+            assert not node.opens(use, 80)
+            with frames.packet_socket(use.pod, "net1_1") as member, pytest.raises(OSError):
+                member.send(frames.ethernet("02:00:00:00:00:99", 0x88B5, bytes(50)))
+            use.pod.ip("link set net1_0 down")
+            wait_for(lambda: reaches_web(node, use), 30, "the failover")
+        world.peer.ip("neighbor flush all")
+
+
+def reaches_web(node, use):
+    node.world.peer.ip("neighbor flush all")
+    with use.pod.entered():
+        listener = socket.create_server(("", 80))
+    with node.world.peer.entered():
+        caller = socket.socket()
+    with listener, caller:
+        caller.settimeout(2)
+        return caller.connect_ex((own(5)[0], 80)) == 0
+
+
+# --- changes
+
+
+def test_changed_pool_reaches_running_pods(node):
+    node.start_filtered()
+    with node.use(0, at(5)) as use:
+        node.change_filter(use, ingress=WEB, antiSpoofing=True)
+        assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+        dropped = node.drops(use)["ingress"]
+        with use.pod.entered():
+            listener = socket.create_server(("", 80))
+        with node.world.peer.entered():
+            caller = socket.create_connection((own(5)[0], 80), 10)
+        with listener, caller, listener.accept()[0] as accepted:
+            before = generation(use.pod)
+            node.change_filter(use, ingress=[], antiSpoofing=True)
+            assert generation(use.pod) == before + 1, "one transaction"
+            assert node.drops(use)["ingress"] == dropped
+            caller.send(b"still open")
+            assert accepted.recv(20) == b"still open"
+        assert not node.accepts(use, own(5)[0], 80)
+
+        node.change_filter(use, ingress=[], antiSpoofing=True)
+        assert generation(use.pod) == before + 1, "nothing has changed"
+        node.change_filter(use)
+        assert tables(use.pod) == [] and node.accepts(use, own(5)[0], 81)
+
+
+def generation(pod):
+    """The number of transactions in the namespace: NFT_MSG_GETGEN."""
+    with pod.entered():
+        netlink = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 12)
+    with netlink:
+        netlink.send((20).to_bytes(4, "little") + bytes([16, 10, 1]) + bytes(13))
+        return int.from_bytes(netlink.recv(200)[18:20], "big")
+
+
+def test_removed_pool_opens_nothing(node):
+    node.start_filtered(ingress=[])
+    with node.use(0, at(5)) as use:
+        waiting = node.use(1, at(6))
+        waiting.prepare()
+        node.change_spec(pools=[{"name": "other", "filter": {}}])
+        use.attach()
+        assert not node.accepts(use, own(5)[0], 80)
+        assert "as it was when pool lan was removed" in node.statctl("explain", "lan-0")
+        assert "pool lan had a filter, and is no longer in" in refusal(waiting.attach)
+        assert set(waiting.pod.links()) == POD_LINKS
+        waiting.unprepare()
+
+
+def test_lost_link_comes_back_with_its_filter(node):
+    node.start_filtered(ingress=WEB, antiSpoofing=True)
+    with node.use(0, at(5)) as use:
+        node.world.node.ip("link delete lan")
+        wait_for(lambda: "lost" in problems(node), 20, "the loss")
+        node.world.cable("lan")
+        node.world.node.ip("link set lan up")
+        wait_for(lambda: not problems(node), 20, lambda: problems(node))
+        assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+        with frames.packet_socket(use.pod, "net1") as raw, pytest.raises(OSError):
+            raw.send(frames.ethernet("02:00:00:00:00:99", 0x88B5, bytes(50)))
+
+
+def test_pod_that_removes_its_filter_is_reported(node):
+    node.start_filtered(ingress=[])
+    with node.use(0, at(5)) as use:
+        use.pod.run("nft", "flush", "ruleset")
+        assert "the pod has removed its filter" in node.statctl("traffic")
+
+
+def test_record_with_a_filter_has_a_new_version(node):
+    """An older release would attach the device without it."""
+    node.start_filtered()
+    with node.use(0, at(5, ingress=[])) as filtered, node.use(1, at(6)) as plain:
+        records = (node.state_dir / "claims").iterdir()
+        assert sorted(json.loads(r.read_text().splitlines()[-1])["version"] for r in records) == [
+            2,
+            3,
+        ]
+        filtered.detach()
+        wait_for(lambda: "back from the pod" in node.statctl("explain", "lan-0"), 10, "its return")
+        node.restart("statd")
+        plain.attach()
+        filtered.pod = None
+        filtered.sandbox["sandboxID"] += "-next"
+        filtered.attach()
+        assert not node.accepts(filtered, own(5)[0], 80)
+
+
+# --- failures
+
+
+def tamper(node, *injections):
+    """Restarts netnsd under strace(1), which injects faults into it and its children."""
+    node.kill("netnsd")
+    node.wait_peer("netnsd", "missing")
+    strace = [shutil.which("strace"), "-D", "-f", "-qq", "-o", node.directory / "strace"]
+    strace += [word for injection in injections for word in ("-e", f"inject={injection}")]
+    via = node.world.node.inside("env", "ASAN_OPTIONS=detect_leaks=0", *strace)
+    node.start_netnsd(via=via)
+    node.wait_peer("netnsd", "connected", 30)
+
+
+def without_nftables(node):
+    tamper(node, "socket:error=EPROTONOSUPPORT:when=1")
+
+
+def test_filter_that_cannot_be_set_refuses_the_pod(node):
+    node.start_filtered(ingress=[])
+    use = node.use(0, at(5))
+    use.prepare()
+    without_nftables(node)
+    assert "setting its filter: the node's kernel has no nftables" in refusal(use.attach)
+    assert set(use.pod.links()) == POD_LINKS
+    use.unprepare()
+
+
+def test_change_that_fails_is_shown_and_repeated(node):
+    node.start_filtered(ingress=WEB)
+    with node.use(0, at(5)) as use:
+        without_nftables(node)
+        node.change_filter(use, ingress=[])
+        assert "has no nftables" in problems(node)["filter"]
+        assert "not in force" in node.statctl("explain", "lan-0")
+        wait_for(lambda: "FilterOutdated" in json.dumps(use.claim.status), 10, "the condition")
+        node.kill("netnsd")
+        node.wait_peer("netnsd", "missing")
+        node.start_daemon("netnsd")
+        wait_for(lambda: not problems(node), 20, lambda: problems(node))
+        assert not node.accepts(use, own(5)[0], 80)
+
+
+@pytest.mark.parametrize("victim", ["statd", "netnsd", "dmgr-macvlan"])
+def test_link_is_never_up_without_its_tables(node, victim):
+    """The daemon is killed at each of its messages, while the kernel's reports show the order."""
+    node.start_filtered(ingress=[], antiSpoofing=True)
+    for message in range(1, 40):
+        use = node.use(0, at(5))
+        use.prepare()
+        use.pod = node.world.pod()
+        killer = node.procs.start(
+            shutil.which("strace"),
+            *("-o", "/dev/null", "-p", node.daemons[victim].pid),
+            *("-e", f"inject=sendmsg,sendto,write,writev:signal=KILL:when={message}"),
+            name=f"strace-{message}",
+        )
+        killer.wait_log("attached")
+        try:
+            use.attach()
+            is_done = True
+        except (mprpc.Error, OSError, EOFError):
+            is_done = False
+        check_not_exposed(use.pod)
+        killer.kill()
+        node.daemons[victim].kill()
+        node.restart(victim)
+        use.attach()
+        assert len(tables(use.pod)) == 2 and "UP" in link_in(use.pod)["flags"]
+        use.detach()
+        use.unprepare()
+        if is_done:
+            break
+    assert is_done and message > 3
+
+
+def check_not_exposed(pod):
+    link = pod.links().get("net1")
+    needed = [] if not link else ["inet netclaim-net1"]
+    needed += ["netdev netclaim-net1"] if link and "UP" in link["flags"] else []
+    assert set(needed) <= set(tables(pod))
+
+
+# --- mistakes
+
+
+def rule(**fields):
+    return {"ingress": [fields]}
+
+
+MISTAKES = [
+    (rule(**{"from": [block("10.0.0.0/33")]}), "ingress[0].from[0].ipBlock.cidr: "),
+    (rule(**{"from": [block("10.0.0.1/24")]}), "is an address in a subnet"),
+    (rule(**{"from": [block("10.0.0.0/24", "10.0.1.0/25")]}), "except[0]: 10.0.1.0/25 must be"),
+    (rule(**{"from": [block("10.0.0.0/8", "::/16")]}), "must be a smaller subnet within"),
+    (rule(**{"from": [{"podSelector": {}}]}), "podSelector"),
+    (rule(to=[block("10.0.0.0/8")]), "ingress[0].to: "),
+    (rule(ports=[{"port": 90, "endPort": 80}]), "ports[0]: endPort: 80 is less than port 90"),
+    (rule(ports=[{"endPort": 80}]), "endPort: needs port"),
+    (rule(ports=[{"port": "http"}]), "ports[0].port: must be a whole number"),
+    (rule(ports=[{"protocol": "ICMP"}]), "ports[0].protocol: "),
+    ({"egress": [{}] * 257}, "egress: has 257 elements, at most 256"),
+    ({"egress": [{"ports": [{}] * 9000}] * 2}, "egress: has 18000 subnets, exceptions and ports"),
+    ({"egress": [], "parameters": {"rdma": True}}, "egress: cannot be enforced with RDMA"),
+    (
+        {
+            "antiSpoofing": True,
+            "type": "sriov",
+            "parent": "p",
+            "parameters": {"driver": "vfio-pci"},
+        },
+        "antiSpoofing: cannot be enforced with the driver vfio-pci",
+    ),
+]
+
+
+@pytest.mark.parametrize(("fields", "message"), MISTAKES, ids=range(len(MISTAKES)))
+def test_mistake_in_a_network_is_named(tmp_path, fields, message):
+    config = nc.config({}, [])
+    config["spec"] = {"networks": [{"name": "lan"} | fields]}
+    (tmp_path / "node.json").write_text(json.dumps(config))
+    argv = [BUILD / "statctl", "check", tmp_path / "node.json"]
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    said = " ".join((done.stdout + done.stderr).split())
+    assert done.returncode == 1 and "spec.networks[0]" in said and message in said, said
+
+
+@pytest.mark.parametrize(
+    ("iface", "pool", "parameters", "message"),
+    [
+        ({}, {}, rule(**{"from": [{"podSelector": {}}]}), "a filter has no selectors"),
+        (
+            {},
+            {},
+            {"egress": [], "rdma": True},
+            "parameters.egress: cannot be enforced, because RDMA",
+        ),
+        ({}, {"ingress": []}, {"rdma": True}, "pool lan has ingress, which cannot be enforced"),
+        ({"mode": "l3s"}, {"ingress": []}, {}, "mode l3s bypasses"),
+    ],
+    ids=["selector", "rdma", "rdma-in-pool", "l3s"],
+)
+def test_claim_is_refused(node, iface, pool, parameters, message):
+    node.start_filtered(iface, **pool)
+    assert message in refusal(node.use(0, parameters).prepare)
+
+
+def test_function_on_vfio_cannot_be_filtered(adapter_node):
+    """A device that has been handed out before shows that it lacks the filter."""
+    node = adapter_node
+    first, second = node.simulation.add("mlx5", "port0", 2).functions
+    node.start({"allowedDrivers": ["vfio-pci"]})
+    running = node.use(first, {"driver": "vfio-pci"})
+    running.prepare()
+    node.change_pool(ingress=[])
+    assert "(VFIO) bypasses" in refusal(node.use(second, {"driver": "vfio-pci"}).prepare)
+    assert "(VFIO) bypasses" in wait_for(lambda: problems(node), 10, "the problem")["filter"]
+    running.unprepare()

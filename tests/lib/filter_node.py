@@ -1,0 +1,79 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A node whose pool of children has a packet filter, and connections between its pods and the peer."""
+
+import json
+import socket
+
+from child_node import ChildNode
+from procs import wait_for
+from world import PEER
+
+DENY_ALL = {"ingress": [], "egress": []}
+
+
+def block(cidr, *exceptions):
+    return {"ipBlock": {"cidr": cidr} | ({"except": list(exceptions)} if exceptions else {})}
+
+
+def own(number):
+    """The addresses of a pod on the wire."""
+    return f"10.8.0.{number}", f"fd00:8::{number}"
+
+
+def at(number, **more):
+    addresses = [f"{own(number)[0]}/24", {"address": f"{own(number)[1]}/64", "noDAD": True}]
+    return {"interface": {"addresses": addresses} | more.pop("interface", {})} | more
+
+
+class FilterNode(ChildNode):
+    def start_filtered(self, iface=None, spec=None, statd=(), **pool):
+        iface = {"parentIfName": "lan", "count": 4} | (iface or {})
+        pools = [{"name": "lan", "filter": {}} | pool]
+        self.start(iface, spec={"pools": pools} | (spec or {}), statd=statd)
+
+    def change_filter(self, *uses, **fields):
+        """Replaces the pool's filter by a restart of statd. The runtime then attaches the pods again."""
+        self.change_spec(pools=[{"name": "lan", "filter": {}} | fields])
+        for use in uses:
+            use.attach()
+
+    def traffic(self, use):
+        rows = json.loads(self.statctl("traffic", "-o", "json"))["allocations"]
+        return next(row for row in rows if row["podUID"] == use.sandbox["podUID"])
+
+    def drops(self, use):
+        return self.traffic(use).get("filterDrops", {})
+
+    def connects(self, use, client, server, address, port):
+        """Whether a TCP connection comes about, or else the filter of use drops it."""
+        family = socket.AF_INET6 if ":" in address else socket.AF_INET
+        before = self.drops(use)
+        with server.entered():
+            listener = socket.create_server(("", port), family=family)
+        with client.entered():
+            caller = socket.socket(family)
+        with listener, caller:
+            caller.setblocking(False)
+            listener.setblocking(False)
+            caller.connect_ex((address, port))
+
+            def outcome():
+                try:
+                    listener.accept()[0].close()
+                except BlockingIOError:
+                    return self.drops(use) != before and "dropped"
+                return "connected"
+
+            return wait_for(outcome, 20, "a connection or a drop") == "connected"
+
+    def accepts(self, use, address, port):
+        return self.connects(use, self.world.peer, use.pod, address, port)
+
+    def opens(self, use, port, family=0):
+        return self.connects(use, use.pod, self.world.peer, PEER[family], port)
+
+
+def tables(pod):
+    """As nft(8) reads them."""
+    listed = json.loads(pod.run("nft", "-j", "list", "tables"))["nftables"]
+    return sorted(f"{t['table']['family']} {t['table']['name']}" for t in listed if "table" in t)
