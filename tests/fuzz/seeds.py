@@ -460,5 +460,6 @@ def dhcp():
     write("dhcp", "packet", ip[:10] + struct.pack(">H", 0xffff - total) + ip[12:] + udp)
 
 
-for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp):
-    make()
+if __name__ == "__main__":
+    for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp):
+        make()
