@@ -2,6 +2,8 @@
 """Configurations, and what becomes of each at the API server, by k8s/crds, and at statd. The same cases
 are put to the definitions' stand-in (crd_form.py) and to real servers (tests/cluster).
 """
+import functools
+import pickle
 from typing import NamedTuple
 
 import yaml
@@ -14,9 +16,16 @@ NODE_CONFIGS = "ciliumnetworkdrivernodeconfigs"
 CLUSTER_CONFIGS = "ciliumnetworkdriverclusterconfigs"
 
 
+@functools.cache
+def _pickled(path):
+    """To parse a definition takes longer than most tests that use it."""
+    text = (ROOT / "k8s" / path).read_text()
+    return pickle.dumps([document for document in yaml.load_all(text, yaml.CSafeLoader) if document])
+
+
 def documents(path):
-    """The objects of a manifest, path relative to k8s/."""
-    return [document for document in yaml.load_all((ROOT / "k8s" / path).read_text(), yaml.CSafeLoader) if document]
+    """The objects of a manifest, path relative to k8s/. The caller may change them."""
+    return pickle.loads(_pickled(path))
 
 
 def definition(plural):
