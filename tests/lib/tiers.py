@@ -47,8 +47,8 @@ def name_of(node_id):
 
 def tier_of(test, table):
     moved = any(matches(pattern, test) for feature in table for pattern in feature.moved)
-    stays = any(matches(pattern, test) for feature in table for pattern in feature.stays)
-    return REST if moved and not stays else CHECK
+    stays = (matches(pattern, test) for feature in table for pattern in feature.stays)
+    return REST if moved and not any(stays) else CHECK
 
 
 def unmatched(tier, tests, table):
