@@ -48,6 +48,7 @@ ln -s pts/ptmx "$root/dev/ptmx"
 for device in null zero full random urandom tty; do cp -a "/dev/$device" "$root/dev/"; done
 rm -rf "$root"/etc/systemd/system/* "$root/etc/fstab"
 rm -f "$root/usr/sbin/policy-rc.d" # may forbid starting services
+rm -f "$root/var/lib/man-db/auto-update" # or dpkg has all manual pages of this machine indexed
 find "$root"/usr/lib/systemd/system/*.wants ! -type d ! -name 'systemd-journald*' -delete
 ip link set lo up
 cd "$root"
