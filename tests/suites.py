@@ -487,7 +487,8 @@ def missing(suite, directory, name, *build):
 def cluster_tests(suite, build, version, nodes=(), tier=None):
     directory = ROOT / "build/test" / suite
     junit = directory / f"junit-{version}.xml"
-    tests = nodes or ["-q", f"-n{CONTROL_PLANES}", TESTS / "cluster"]
+    # by file: a module's fixture may be a further control plane
+    tests = nodes or ["-q", f"-n{CONTROL_PLANES}", "--dist=loadfile", TESTS / "cluster"]
     status = run(
         pytest_command(junit, *of_tier(tier), *tests),
         directory / f"output-{version}.log",
