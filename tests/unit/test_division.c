@@ -755,6 +755,13 @@ static void assert_no_pod_waits_in_vain(void)
 		ck_abort_msg("a pod waits beside an unused address: %s", t.ledger);
 }
 
+/* Four seeds have each kind of range and of node. Sanitizers make each several times as long. */
+#ifdef NETCLAIM_SANITIZED
+#define SEEDS 4
+#else
+#define SEEDS 8
+#endif
+
 START_TEST(random_events)
 {
 	srandom((unsigned)_i);
@@ -811,7 +818,8 @@ int main(void)
 	tcase_add_test(tests, fixed_parts_between_nodes);
 	tcase_add_test(tests, node_that_does_not_report_gets_few_spans);
 	tcase_add_test(tests, node_with_many_addresses_withholds_few);
-	tcase_add_loop_test(tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : 8);
+	tcase_add_loop_test(
+		tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : SEEDS);
 	suite_add_tcase(suite, tests);
 	return unit_run(suite);
 }

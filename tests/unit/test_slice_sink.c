@@ -996,11 +996,19 @@ START_TEST(overtaken)
 END_TEST
 
 /* The watch lists anew in the middle of our writes, and that list is older than some of them. */
+/* The list begins at each step of this span; see LIVES. */
+#define AMID_SPAN_MS 400
+#ifdef NETCLAIM_SANITIZED
+#define AMID_STEP_MS 90
+#else
+#define AMID_STEP_MS 10
+#endif
+
 START_TEST(list_amid_writes)
 {
 	server.latency_ms = 40;
 	offer(1000, 1);
-	(void)run(100 + (uint64_t)_i * 10);
+	(void)run(100 + (uint64_t)_i * AMID_STEP_MS);
 	ck_assert_uint_gt(calls.creates, 0);
 	ck_assert(watch->synced);
 	watch_list(watch);
@@ -1242,7 +1250,7 @@ int main(void)
 	tcase_add_test(tcase, watch_that_fails);
 	tcase_add_test(tcase, watch_that_lags);
 	tcase_add_loop_test(tcase, overtaken, 0, 4);
-	tcase_add_loop_test(tcase, list_amid_writes, 0, 40);
+	tcase_add_loop_test(tcase, list_amid_writes, 0, AMID_SPAN_MS / AMID_STEP_MS);
 	tcase_add_test(tcase, list_before_writes);
 	tcase_add_loop_test(tcase, server_restored, 0, 2);
 	tcase_add_loop_test(tcase, server_restored_silently, 0, 4);
