@@ -618,6 +618,26 @@ def ip_text(text):
     return ip(*text.split())
 
 
+def test_vlans_keep_functions_apart(manager, functions):
+    """As test_vlans_keep_pods_apart, without a runtime: a pod reaches its VLAN over the wire, and no other."""
+    pf, other = sriovlib.pfs()
+    before = sriovlib.snapshot()
+    with Pod() as pod, Pod() as same, Pod() as apart:
+        places = {pod: (pf, 0, 1001), same: (other, 0, 1001), apart: (other, 1, 1002)}
+        prepared = {}
+        for number, (where, (of, index, vlan)) in enumerate(places.items(), 1):
+            prepared[where] = manager.setup(functions()[of, index], vlan=vlan)
+            manager.in_pod("device.attach", where, prepared[where])
+            where.ip(f"address add 10.9.0.{number}/24 dev net1")
+        wait_for(lambda: sriovlib.reaches(pod.inside(), "10.9.0.2"), 20, "a ping in the VLAN")
+        wait_for(lambda: "LOWER_UP" in apart.links()["net1"]["flags"], 20, "the carrier in the other VLAN")
+        assert not sriovlib.reaches(pod.inside(), "10.9.0.3", 2)
+        for where, allocation in prepared.items():
+            manager.in_pod("device.detach", where, allocation)
+            manager.call("device.free", allocation)
+    assert_as_before(before)
+
+
 @pytest.mark.parametrize("options", [
     ("hardwareAddr", "mtu", "txQueueLen", "gsoMaxSize", "groMaxSize", "promiscuous", "addrGenMode", "addresses"),
     ("routes", "rules", "neighbors"), ("vrf",)], ids=lambda options: options[0])
