@@ -18,6 +18,7 @@ sys.path.insert(0, str(HERE.parent / "integration"))
 sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
+import calls_measures  # noqa: E402
 import filter_measures  # noqa: E402
 import measures  # noqa: E402
 import node as node_module  # noqa: E402
@@ -27,7 +28,7 @@ from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
-ALL = {**measures.ALL, "filters": filter_measures.filters, "release": release_measures.release, "running": pod_measures.running}
+ALL = {**measures.ALL, "calls": calls_measures.calls, "filters": filter_measures.filters, "release": release_measures.release, "running": pod_measures.running}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 

@@ -14,6 +14,7 @@ import netclaim as nc
 import scrape
 import workloads
 from adapter_node import Use
+from adapters import Simulation
 from child_node import link_in
 from filter_node import DENY_ALL, FilterNode, at, block, own, tables
 from lan_node import LanNode, addresses_of
@@ -153,10 +154,11 @@ def test_port_of_a_vrf(node):
 
 
 @pytest.mark.in_vm
-def test_bond_under_deny_all(procs, rundir, world, simulation):
+def test_bond_under_deny_all(node, rundir, world):
     """LACP, ARP and a failover work; only the claim's one port is open."""
     workloads.load_module("bonding", "max_bonds=0")
-    node = FilterNode(procs, rundir, world)
+    (rundir / "adapters").mkdir()
+    simulation = world.enter_context(Simulation(rundir / "adapters", world.node, world.peer))
     node.simulation, node.tree = simulation, simulation.tree
     adapters = [simulation.add("ice", f"port{n}", 0) for n in (0, 1)]
     far = [f"far{adapter.far_index}" for adapter in adapters]
