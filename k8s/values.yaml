@@ -54,6 +54,10 @@ ipamDhcp:
 operator:
   enabled: false
 
+# DNS names for the addresses of claimed devices; see docs/names.md and names/names.yaml.
+names:
+  enabled: false
+
 # keeps a second pod that uses a claim Pending, see one-pod.yaml
 onePodPolicy: false
 

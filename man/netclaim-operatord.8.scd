@@ -2,11 +2,13 @@ netclaim-operatord(8)
 
 # NAME
 
-netclaim-operatord - make the configurations of nodes from those of groups of nodes
+netclaim-operatord - make the configurations of nodes from those of groups of nodes, or names for claimed addresses
 
 # SYNOPSIS
 
 */usr/libexec/netclaim/operatord* [*--kubeconfig* _FILE_] [_OPTION_]...
+
+*/usr/libexec/netclaim/operatord* *--names* [_OPTION_]...
 
 # DESCRIPTION
 
@@ -81,6 +83,41 @@ needs one: it has fewer than _addressesPerNode_, or it has no unused address and
 A node without an unused address also counts if no other node can give one up, or if it does not have
 the condition _PodsHaveAddresses_.
 
+# NAMES
+
+With *--names* operatord does none of the above. It writes the EndpointSlices of each headless Service
+without a selector that has both of these annotations, and the cluster's DNS answers from them. Its
+Lease is _netclaim-names_. _k8s/names_ in the source has the Deployment, the account and its policies.
+
+_networkdriver.cilium.io/pods_
+	Selects pods of the Service's namespace, by requirements with commas between them: _KEY=VALUE_,
+	_KEY!=VALUE_, _KEY in (A,B)_, _KEY notin (A,B)_, _KEY_ and _!KEY_. Not empty, and at most 4096 bytes.
+
+_networkdriver.cilium.io/network_
+	The name of a network or pool. If a pod has no device of that pool, the name of an entry of its
+	_spec.resourceClaims_; then all devices of that claim count.
+
+Each address in _networkData.ips_ of these devices is an endpoint, if its family is among the Service's
+_ipFamilies_, by default both. Loopback, link-local and multicast addresses are left out. A pod counts
+from when it has a _podIP_ until it has finished or is deleted, and only with claims that are reserved
+for it, including that of its extended resources.
+
+An endpoint is _serving_ if the pod is _Ready_ and the device is _NetworkReady_; for a bond, any member.
+It is _terminating_ while the pod is being deleted, and _ready_ if it is serving and not terminating. With
+_publishNotReadyAddresses_ it is always ready. It has the pod's _hostname_ if the pod's _subdomain_ is the
+Service's name. A _targetPort_ that is a name is looked up in each pod's containers and sidecars.
+
+A slice has up to 100 endpoints of one family with the same ports, the Service as its owner, the Service's
+labels, and the label _endpointslice.kubernetes.io/managed-by=netclaim-names_. operatord undoes changes
+by other clients, except to annotations and finalizers, and leaves a slice alone that has lost this label.
+A Service without endpoints has no slices, and neither has one that loses its annotations or becomes
+invalid. While no operator runs, the slices stay as they are.
+
+A Warning Event on the Service reports a problem once, and again every 50 minutes and after a change of
+the leader: _InvalidService_, _UnknownAnnotation_, _NetworkNotFound_, _NoAddresses_ or
+_EndpointSliceRefused_. The Event _Published_ reports its end. Whether the network exists is known only
+when a selected pod runs.
+
 # OPTIONS
 
 *--kubeconfig*=_FILE_
@@ -124,6 +161,14 @@ the condition _PodsHaveAddresses_.
 *--metrics-address*=_ADDRESS_
 	Serve metrics for Prometheus at _/metrics_, and _ok_ at _/healthz_ while the process works.
 	_ADDRESS_ is a numeric address with a port, _[ADDRESS]:PORT_ for IPv6, or _unix:PATH_.
+
+*--names*
+	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see
+	*NAMES*. The options for rollouts and addresses then have no effect.
+
+*--names-driver*=_NAME_
+	With *--names*: the _driverName_ of the nodes, which is also the prefix of the annotations.
+	The default is _networkdriver.cilium.io_.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -172,6 +217,27 @@ the condition _PodsHaveAddresses_.
 *process_resident_memory_bytes* (gauge)
 	Resident memory of operatord.
 
+With *--names* it has the last two and the following. Only the leader counts Services and endpoints.
+
+*netclaim_names_leader* (gauge)
+	1 if this operator is the one that writes.
+
+*netclaim_names_synced* (gauge)
+	1 if all Services, pods, claims and EndpointSlices are known.
+
+*netclaim_names_services*{state} (gauge)
+	Services with annotations of the driver: _ok_, or with a _problem_ that an Event reports.
+
+*netclaim_names_services_waiting* (gauge)
+	Services whose EndpointSlices are being compared or written.
+
+*netclaim_names_endpoints* (gauge)
+	Addresses that the Services list, ready or not.
+
+*netclaim_names_writes_total*{object,result} (counter)
+	Writes to the API server that have ended. _object_ is _endpointslice_ or _event_, _result_
+	is _ok_ or _error_.
+
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
@@ -195,7 +261,8 @@ the condition _PodsHaveAddresses_.
 # SECURITY
 
 operatord runs as a user of its own without any capability, with no new privileges and a system
-call filter. A client that has its account can change the configuration of every node.
+call filter. A client that has its account can change the configuration of every node. The account
+of *--names* reads all Services, pods, claims and EndpointSlices, and decides the addresses of the annotated Services.
 
 # SEE ALSO
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* operatord: makes the configurations of nodes from those of groups of nodes. */
+/* operatord: makes the configurations of nodes from those of groups of nodes, or with --names the
+ * EndpointSlices of Services on claimed devices. */
 #include "common/base/util.h"
+#include "common/record/check.h"
+#include "operatord/names.h"
 #include "operatord/operatord.h"
 #include "operatord/sandbox.h"
 
@@ -36,6 +39,10 @@ static const struct cli_option options_table[] = {
 	{CLI_OPTION(struct operator_options, metrics_address, "metrics-address", CLI_TEXT,
 		"ADDRESS",
 		"serve metrics and /healthz at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH")},
+	{CLI_OPTION(struct operator_options, names, "names", CLI_FLAG, NULL,
+		"write the EndpointSlices of annotated Services, instead of the configurations of nodes")},
+	{CLI_OPTION(struct operator_options, names_driver, "names-driver", CLI_TEXT, "NAME",
+		"with --names: the driver whose devices are listed, and the prefix of the annotations")},
 };
 
 static const struct cli cli = {
@@ -54,6 +61,31 @@ static int confine(const struct operatord *o, struct err *err)
 		&operatord_privileges, PLACES({.name = "access-dir", .paths = &dirs}), err);
 }
 
+static int run_configurations(struct operatord *o)
+{
+	daemon_init(&o->daemon, o->loop, operatord_stop, o);
+	operatord_start(o);
+	return daemon_run(&o->daemon);
+}
+
+static int run_names(struct operatord *o)
+{
+	const struct names_setup setup = {.access = &o->access,
+		.metrics = o->metrics,
+		.driver = o->options->names_driver,
+		.lease_namespace = o->options->lease_namespace,
+		.lease_s = o->options->lease_s};
+	struct names names;
+	int status;
+
+	daemon_init(&o->daemon, o->loop, names_stop, &names);
+	names_start(&names, o->loop, &setup);
+	daemon_ready(&o->daemon);
+	status = daemon_run(&o->daemon);
+	names_fini(&names);
+	return status;
+}
+
 int main(int argc, char **argv)
 {
 	struct operator_options options = {
@@ -66,6 +98,7 @@ int main(int argc, char **argv)
 		.deadline_s = 600,
 		.silence_s = 60,
 		.address_hold_s = 86400,
+		.names_driver = "networkdriver.cilium.io",
 	};
 	struct identity who = {0};
 	struct err err = ERR_INIT;
@@ -74,6 +107,8 @@ int main(int argc, char **argv)
 	int status;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
+	if (check_driver_name(options.names_driver, &err) < 0)
+		return daemon_cannot_start(&err);
 	if (geteuid() == 0 && identity_parse(options.user, &who, &err) < 0)
 		return daemon_cannot_start(&err);
 	if (operatord_open(&o, &loop, &options, &err) < 0)
@@ -81,9 +116,7 @@ int main(int argc, char **argv)
 	if (privileges_drop(&operatord_privileges, &who, &err) < 0 || confine(&o, &err) < 0)
 		return daemon_cannot_start(&err);
 	(void)uv_loop_init(&loop);
-	daemon_init(&o.daemon, &loop, operatord_stop, &o);
-	operatord_start(&o);
-	status = daemon_run(&o.daemon);
+	status = options.names ? run_names(&o) : run_configurations(&o);
 	operatord_fini(&o);
 	(void)uv_loop_close(&loop);
 	return status;

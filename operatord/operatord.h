@@ -19,6 +19,8 @@ struct operator_options {
 	const char *max_unavailable;
 	int64_t deadline_s, silence_s, address_hold_s;
 	const char *metrics_address; /* NULL: no metrics are served */
+	bool names;                  /* run names.h instead */
+	const char *names_driver;
 };
 
 struct operatord {

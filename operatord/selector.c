@@ -102,14 +102,15 @@ static void sort_pairs(struct requirement *r)
 	r->n_pairs = n;
 }
 
-/* values: an array, or NULL. */
-static int add_requirement(struct selector *s, const char *key, enum selector_operator operator,
+int selector_add(struct selector *s, const char *key, enum selector_operator operator,
 	const json_t *values, struct err *err)
 {
 	const size_t n = json_array_size(values);
 	const bool takes_values = operator == SELECTOR_IN || operator == SELECTOR_NOT_IN;
-	struct requirement *r = &s->v[s->n++];
+	struct requirement *r;
 
+	s->v = xrealloc(s->v, s->n + 1, sizeof(*s->v));
+	r = &s->v[s->n++];
 	*r = (struct requirement){
 		.operator = operator, .pairs = xcalloc(n + 1, sizeof(*r->pairs))};
 	if (!key || !is_key(key))
@@ -130,7 +131,7 @@ static int add_label(struct selector *s, const char *key, json_t *value, struct 
 {
 	json_auto_t *values = json_pack("[O]", value);
 
-	return add_requirement(s, key, SELECTOR_IN, values, err);
+	return selector_add(s, key, SELECTOR_IN, values, err);
 }
 
 static int add_expression(struct selector *s, const json_t *expression, struct err *err)
@@ -146,7 +147,7 @@ static int add_expression(struct selector *s, const json_t *expression, struct e
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (str_equal(name, names[i]))
-			return add_requirement(s, key, (enum selector_operator)i,
+			return selector_add(s, key, (enum selector_operator)i,
 				json_object_get(expression, "values"), err);
 	return err_set(err, ERR_INVALID, "\"%s\" is not an operator", name ? name : "");
 }
@@ -173,8 +174,6 @@ int selector_init(struct selector *ret, const json_t *object, struct err *err)
 	const json_t *expressions = json_object_get(object, "matchExpressions");
 
 	*ret = (struct selector){0};
-	ret->v = xcalloc(json_object_size(labels) + json_array_size(expressions) + 1,
-		sizeof(*ret->v));
 	if (add_all(ret, labels, expressions, err) == 0)
 		return 0;
 	selector_fini(ret);

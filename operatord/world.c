@@ -36,21 +36,16 @@ uint64_t version_of(const json_t *object)
 	return strtoull(text_at(metadata_of(object), "resourceVersion"), NULL, 10);
 }
 
-#define MEMBERS(name_, ...)                                                                    \
-	static const struct json_mask_member name_##_members[] = {__VA_ARGS__};                \
-	static const struct json_mask name_ = {                                                \
-		.members = name_##_members, .n_members = ARRAY_SIZE(name_##_members)}
-
-MEMBERS(manager_mask, {"manager", NULL}, {"time", NULL});
-MEMBERS(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
+JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
+JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask});
-MEMBERS(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
-MEMBERS(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
-MEMBERS(condition_mask, {"type", NULL}, {"status", NULL});
-MEMBERS(address_mask, {"type", NULL}, {"address", NULL});
-MEMBERS(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask});
-MEMBERS(node_mask, {"metadata", &node_metadata_mask}, {"status", &node_status_mask});
-MEMBERS(ledger_mask, {"metadata", &node_metadata_mask}, {"data", NULL});
+JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
+JSON_MASK(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
+JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
+JSON_MASK(address_mask, {"type", NULL}, {"address", NULL});
+JSON_MASK(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask});
+JSON_MASK(node_mask, {"metadata", &node_metadata_mask}, {"status", &node_status_mask});
+JSON_MASK(ledger_mask, {"metadata", &node_metadata_mask}, {"data", NULL});
 
 const struct json_mask *world_mask(enum source source)
 {

@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "operatord/event.h"
 #include "operatord/ledger.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
@@ -88,25 +89,14 @@ static void on_event_sent(void *ctx UNUSED, const struct kube_error *error,
 		LOG(DEBUG, FIELDS(F("err", error->err.message)), "the API server did not accept an event");
 }
 
-/* An Event about an object without a namespace is in "default". */
 static void send_event(struct writer *w, const struct row *row, const char *reason,
 	const char *note)
 {
-	cleanup_free char *path = kube_path("events.k8s.io/v1", "default", "events", NULL, NULL), *micro = NULL;
-	char now[RFC3339_SIZE];
-	json_auto_t *event = NULL;
+	const struct event event = {.api_version = CILIUM_VERSION, .kind = NODE_KIND, .name = row->name,
+		.uid = row->uid, .is_warning = true, .reason = reason, .note = note};
 
-	if (++w->n_events > MAX_EVENTS)
-		return;
-	(void)rfc3339_format(wall_ms(), true, now);
-	micro = xasprintf("%.*s000Z", (int)strlen(now) - 1, now);
-	event = json_pack("{ss ss s{ss+ ss} ss ss ss ss ss ss ss s{ss ss ss ss}}", "apiVersion",
-		"events.k8s.io/v1", "kind", "Event", "metadata", "generateName", row->name,
-		"-", "namespace", "default", "eventTime", micro, "type", "Warning", "reason", reason, "action",
-		"Reconcile", "note", note, "reportingController", OPERATOR_FIELD_MANAGER, "reportingInstance",
-		w->election->identity, "regarding", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND, "name",
-		row->name, "uid", row->uid);
-	(void)kube_create(w->kube, path, event, on_event_sent, NULL);
+	if (++w->n_events <= MAX_EVENTS)
+		(void)event_send(w->kube, &event, w->election->identity, on_event_sent, NULL);
 }
 
 static const char *note_of(const struct row *row)

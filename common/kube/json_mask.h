@@ -38,7 +38,16 @@ struct json_mask {
 	size_t n_stub;
 	/* The owner counts for an object that is a member, too, and not only for those of a list. */
 	bool is_single;
+	/* Of a whole object from the API server: its texts may have NUL, which any user can put into an
+	 * annotation. Otherwise such an object cannot be decoded. */
+	bool allows_nul;
 };
+
+/* Defines a static mask that keeps these members: JSON_MASK(m, {"name", NULL}, {"spec", &spec_mask}). */
+#define JSON_MASK(name_, ...)                                                                  \
+	static const struct json_mask_member name_##_members[] = {__VA_ARGS__};                \
+	static const struct json_mask name_ = {                                                \
+		.members = name_##_members, .n_members = ARRAY_SIZE(name_##_members)}
 
 #define JSON_MASK_STUB_MAX 253
 

@@ -47,7 +47,8 @@ json_t *kube_decode(struct json_text text, const struct json_mask *mask, struct 
 	/* what is no JSON is refused by the decoder, which says where */
 	if (mask && json_mask_text(mask, "", text.at, text.len, &masked, err) == 0)
 		text = (struct json_text){masked.data, masked.len};
-	tree = json_loadb(text.at, text.len, JSON_DECODE_ANY, &why);
+	tree = json_loadb(text.at, text.len,
+		JSON_DECODE_ANY | (mask && mask->allows_nul ? JSON_ALLOW_NUL : 0), &why);
 	if (!tree)
 		(void)err_set(err, ERR_INVALID, "%s at byte %d", why.text, why.position);
 	return tree;

@@ -252,7 +252,9 @@ static void on_event(struct kube_watch *w, const json_t *line)
 static json_t *decode_line(const struct kube_watch *w, const char *line, size_t len)
 {
 	const struct json_mask_member members[] = {{"type", NULL}, {"object", w->mask}};
-	const struct json_mask mask = {.members = members, .n_members = ARRAY_SIZE(members)};
+	const struct json_mask mask = {.members = members,
+		.n_members = ARRAY_SIZE(members),
+		.allows_nul = w->mask && w->mask->allows_nul};
 	struct err ignored;
 	json_t *tree;
 

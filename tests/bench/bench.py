@@ -19,6 +19,7 @@ sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
 import measures  # noqa: E402
+import names_measures  # noqa: E402
 import node as node_module  # noqa: E402
 import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
@@ -26,7 +27,8 @@ from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
-ALL = {**measures.ALL, "release": release_measures.release, "running": pod_measures.running}
+ALL = {**measures.ALL, "release": release_measures.release, "running": pod_measures.running,
+       "names": names_measures.names}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 

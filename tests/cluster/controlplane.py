@@ -56,7 +56,8 @@ AUDIT_POLICY = {
     "apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
     "rules": [
         {"level": "Metadata", "users": ["system:serviceaccount:kube-system:netclaim",
-                                         "system:serviceaccount:kube-system:netclaim-operator"]},
+                                         "system:serviceaccount:kube-system:netclaim-operator",
+                                         "system:serviceaccount:kube-system:netclaim-names"]},
         {"level": "None", "users": ["system:kube-scheduler", "system:kube-controller-manager", "system:apiserver"]},
         {"level": "None", "userGroups": ["system:masters", "system:serviceaccounts:kube-system"]},
         {"level": "Metadata"},

@@ -281,7 +281,7 @@ STATE_DIRECTORY = {"CHOWN", "DAC_OVERRIDE", "FOWNER"}
 def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
     optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "one-pod.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
-                "openshift.yaml", "operator/operator.yaml", "lan/peers.yaml")
+                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "lan/peers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]
 
 

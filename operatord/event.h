@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Events (events.k8s.io/v1), which `kubectl describe` shows with their object. */
+
+#include "common/kube/kube.h"
+
+struct event {
+	const char *api_version, *kind, *name, *uid; /* of the object */
+	const char *namespace; /* NULL: it has none, and the Event is in "default" */
+	bool is_warning;
+	const char *reason;
+	const char *note; /* UTF-8, at most 1 KiB */
+};
+
+/* instance: which operator reports it. */
+struct kube_call *event_send(struct kube *kube, const struct event *event, const char *instance,
+	kube_cb *cb, void *ctx);
