@@ -80,7 +80,7 @@ queues and dummy interfaces, with configuration and claims from the API server o
 :  a user of its own
 :  none
 |  *netclaim-operatord*(8)
-:  once for a cluster: makes the configurations of nodes
+:  once for a cluster: makes the configurations of nodes, or names for claimed addresses
 :  a user of its own
 :  none
 |  *statctl*(1)

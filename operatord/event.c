@@ -8,7 +8,8 @@ struct kube_call *event_send(struct kube *kube, const struct event *event, const
 	kube_cb *cb, void *ctx)
 {
 	const char *namespace = event->namespace ? event->namespace : "default";
-	cleanup_free char *path = kube_path("events.k8s.io/v1", namespace, "events", NULL, NULL);
+	cleanup_free char *path =
+		kube_path("events.k8s.io/v1", namespace, "events", NULL, NULL);
 	cleanup_free char *micro = NULL;
 	json_auto_t *object = NULL;
 	char now[RFC3339_SIZE];

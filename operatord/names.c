@@ -24,7 +24,8 @@ static const struct source {
 	[NAMES_SERVICES] = {"/api/v1/services", NULL, &names_service_mask},
 	/* those on a node that have not finished */
 	[NAMES_PODS] = {"/api/v1/pods",
-		"fieldSelector=spec.nodeName!%3D,status.phase!%3DSucceeded,status.phase!%3DFailed",
+		"fieldSelector=spec.nodeName!%3D,status.phase!%3DSucceeded,status.phase!%"
+		"3DFailed",
 		&names_pod_mask},
 	[NAMES_CLAIMS] = {"/apis/resource.k8s.io/v1/resourceclaims", NULL, &names_claim_mask},
 	[NAMES_SLICES] = {"/apis/discovery.k8s.io/v1/endpointslices",
@@ -142,7 +143,8 @@ static void on_leader_changed(void *ctx)
 	}
 	if (!election_holds(&n->election))
 		names_writer_cancel(&n->writer);
-	daemon_status(election_holds(&n->election) ? "leader" : "another operator is the leader");
+	daemon_status(
+		election_holds(&n->election) ? "leader" : "another operator is the leader");
 	run_soon(n);
 	resign_when_idle(n);
 }
@@ -183,8 +185,8 @@ void names_start(struct names *n, uv_loop_t *loop, const struct names_setup *set
 		struct names_watch *watch = &n->watches[i];
 
 		*watch = (struct names_watch){.names = n, .source = (enum names_source)i};
-		watch->watch = kube_watch_new(n->kube, sources[i].path, sources[i].query, PAGE_SIZE,
-			&names_watch_ops, watch);
+		watch->watch = kube_watch_new(n->kube, sources[i].path, sources[i].query,
+			PAGE_SIZE, &names_watch_ops, watch);
 		kube_watch_set_mask(watch->watch, sources[i].mask);
 	}
 	metrics_endpoint_start(n->metrics, loop, names_scrape, &n->writer);

@@ -19,9 +19,10 @@
 struct search {
 	const struct names_service *service;
 	const struct names_claim *claims;
-	const struct names_pod *example; /* the first that runs, and has all its claims reported */
-	bool has_pending;                /* another one may yet get an address */
-	bool has_device;                 /* of the network */
+	const struct names_pod
+		*example; /* the first that runs, and has all its claims reported */
+	bool has_pending; /* another one may yet get an address */
+	bool has_device;  /* of the network */
 };
 
 static const struct names_claim *claim_of(
@@ -57,8 +58,8 @@ static void add_endpoint(
 }
 
 /* Returns whether the pod has a device of that name. */
-static bool add_devices(
-	struct endpoints *to, const struct search *s, const struct names_pod *pod, bool by_alias)
+static bool add_devices(struct endpoints *to, const struct search *s,
+	const struct names_pod *pod, bool by_alias)
 {
 	bool found = false;
 
@@ -68,7 +69,8 @@ static bool add_devices(
 		if (!claim)
 			continue;
 		LIST_FOR_EACH (const struct claim_address, address, &claim->addresses) {
-			if (!str_equal(by_alias ? entry->alias : address->pool, s->service->network))
+			if (!str_equal(by_alias ? entry->alias : address->pool,
+				    s->service->network))
 				continue;
 			found = true;
 			if (is_of_family(s->service, &address->ip))
@@ -136,16 +138,16 @@ static void explain(struct endpoints *e, const struct search *s)
 		const char *family = service->has_ipv4 ? "IPv4 " : "IPv6 ";
 
 		e->reason = "NoAddresses";
-		e->note = xasprintf(
-			"no selected pod has an %saddress on \"%s\": the claim of pod %s reports none",
+		e->note = xasprintf("no selected pod has an %saddress on \"%s\": the claim of "
+				    "pod %s reports none",
 			service->has_ipv4 && service->has_ipv6 ? "" : family, service->network,
 			s->example->name);
 	} else {
 		cleanup_free char *choices = describe_choices(s, s->example);
 
 		e->reason = "NetworkNotFound";
-		e->note = xasprintf(
-			"no selected pod has a network, pool or claim named \"%s\": pod %s has %s",
+		e->note = xasprintf("no selected pod has a network, pool or claim named "
+				    "\"%s\": pod %s has %s",
 			service->network, s->example->name, choices);
 	}
 	str_sanitize(e->note);
@@ -182,8 +184,8 @@ json_t *endpoint_encode(const struct endpoint *endpoint, const struct names_serv
 		service->publishes_not_ready || (endpoint->is_serving && !pod->is_terminating);
 	char address[INET6_ADDRSTRLEN];
 
-	(void)inet_ntop(endpoint->ip.bits == 32 ? AF_INET : AF_INET6, endpoint->ip.bytes, address,
-		sizeof(address));
+	(void)inet_ntop(endpoint->ip.bits == 32 ? AF_INET : AF_INET6, endpoint->ip.bytes,
+		address, sizeof(address));
 	return json_pack("{s[s] s{sb sb sb} ss* ss* s{ss ss ss ss}}", "addresses", address,
 		"conditions", "ready", is_ready, "serving", endpoint->is_serving, "terminating",
 		pod->is_terminating, "hostname",
@@ -192,22 +194,23 @@ json_t *endpoint_encode(const struct endpoint *endpoint, const struct names_serv
 		pod->name, "uid", pod->uid);
 }
 
-json_t *endpoint_encode_ports(const struct endpoint *endpoint, const struct names_service *service)
+json_t *endpoint_encode_ports(
+	const struct endpoint *endpoint, const struct names_service *service)
 {
 	json_t *ports = json_array();
 
 	JSON_FOR_EACH (port, service->ports) {
 		const json_t *target = json_object_get(port, "targetPort");
 		const char *protocol = text_at(port, "protocol");
-		const json_int_t number =
-			json_is_string(target)
-				? names_pod_port(endpoint->pod, json_string_value(target), protocol)
-				: json_integer_value(target);
+		const json_int_t number = json_is_string(target)
+						  ? names_pod_port(endpoint->pod,
+							    json_string_value(target), protocol)
+						  : json_integer_value(target);
 
 		if (number > 0)
 			(void)json_array_append_new(ports,
-				json_pack("{ss ss sI sO*}", "name", text_at(port, "name"), "protocol",
-					protocol, "port", number, "appProtocol",
+				json_pack("{ss ss sI sO*}", "name", text_at(port, "name"),
+					"protocol", protocol, "port", number, "appProtocol",
 					json_object_get(port, "appProtocol")));
 	}
 	return ports;

@@ -32,4 +32,5 @@ void endpoints_fini(struct endpoints *endpoints);
 /* An element of `endpoints` of an EndpointSlice, and the `ports` of a slice that has it. The caller
  * owns them. */
 json_t *endpoint_encode(const struct endpoint *endpoint, const struct names_service *service);
-json_t *endpoint_encode_ports(const struct endpoint *endpoint, const struct names_service *service);
+json_t *endpoint_encode_ports(
+	const struct endpoint *endpoint, const struct names_service *service);

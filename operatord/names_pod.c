@@ -40,8 +40,8 @@ JSON_MASK(pod_spec_mask, {"nodeName", NULL}, {"hostname", NULL}, {"subdomain", N
 JSON_MASK(pod_status_mask, {"phase", NULL}, {"podIP", NULL}, {"conditions", &condition_mask},
 	{"resourceClaimStatuses", &pod_claim_mask},
 	{"extendedResourceClaimStatus", &pod_claim_mask});
-static const struct json_mask_member pod_members[] = {
-	{"metadata", &pod_metadata_mask}, {"spec", &pod_spec_mask}, {"status", &pod_status_mask}};
+static const struct json_mask_member pod_members[] = {{"metadata", &pod_metadata_mask},
+	{"spec", &pod_spec_mask}, {"status", &pod_status_mask}};
 const struct json_mask names_pod_mask = {
 	.members = pod_members, .n_members = ARRAY_SIZE(pod_members), .allows_nul = true};
 
@@ -57,8 +57,10 @@ static void add_ports(struct names_pod *pod, const json_t *container)
 	JSON_FOR_EACH (port, json_object_get(container, "ports"))
 		if (*text_at(port, "name"))
 			LIST_ADD(&pod->ports,
-				(struct pod_port){port_key(text_at(port, "name"), text_at(port, "protocol")),
-					json_integer_value(json_object_get(port, "containerPort"))});
+				(struct pod_port){port_key(text_at(port, "name"),
+							  text_at(port, "protocol")),
+					json_integer_value(
+						json_object_get(port, "containerPort"))});
 }
 
 /* An entry of the spec that names a template has its claim in the status. */
@@ -70,7 +72,8 @@ static void add_claim(struct names_pod *pod, const json_t *entry)
 		LIST_ADD(&pod->claims, (struct pod_claim){name, copy_text(entry, "name")});
 }
 
-static void read_endpoint_fields(struct names_pod *pod, const json_t *metadata, const json_t *spec)
+static void read_endpoint_fields(
+	struct names_pod *pod, const json_t *metadata, const json_t *spec)
 {
 	pod->uid = xstrdup(text_at(metadata, "uid"));
 	pod->node = copy_text(spec, "nodeName");
@@ -103,7 +106,8 @@ struct names_pod *names_pod_new(const json_t *object)
 	const json_t *spec = json_object_get(object, "spec");
 	const json_t *status = json_object_get(object, "status");
 	const char *phase = text_at(status, "phase");
-	struct names_pod *pod = NEW(struct names_pod, .name = xstrdup(text_at(metadata, "name")),
+	struct names_pod *pod = NEW(struct names_pod,
+		.name = xstrdup(text_at(metadata, "name")),
 		.is_running = *text_at(status, "podIP") && strcmp(phase, "Succeeded") != 0 &&
 			      strcmp(phase, "Failed") != 0,
 		.is_ready = has_condition(status, "Ready"),
@@ -190,7 +194,8 @@ static void add_device(struct names_claim *claim, const json_t *device)
 		struct ip_prefix ip = {0};
 
 		if (ip_prefix_parse(json_string_value(text), &ip) && is_endpoint_address(&ip))
-			LIST_ADD(&claim->addresses, (struct claim_address){xstrdup(pool), ip, is_ready});
+			LIST_ADD(&claim->addresses,
+				(struct claim_address){xstrdup(pool), ip, is_ready});
 	}
 	if (claim->addresses.n == n_before)
 		LIST_ADD(&claim->addresses,
@@ -209,7 +214,8 @@ static bool awaits_sandbox(const json_t *device)
 struct names_claim *names_claim_new(const json_t *object, const char *driver)
 {
 	const json_t *status = json_object_get(object, "status");
-	const json_t *allocated = json_object_get(json_object_get(status, "allocation"), "devices");
+	const json_t *allocated =
+		json_object_get(json_object_get(status, "allocation"), "devices");
 	struct names_claim *claim = NEW(struct names_claim,
 		.name = xstrdup(text_at(json_object_get(object, "metadata"), "name")));
 	size_t n_allocated = 0, n_reported = 0;

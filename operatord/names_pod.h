@@ -18,7 +18,7 @@ struct names_pod {
 	bool is_ready, is_terminating;
 	struct {
 		struct pod_claim {
-			char *name;  /* of the ResourceClaim */
+			char *name; /* of the ResourceClaim */
 			char *alias; /* in spec.resourceClaims; NULL: it is that of extended resources */
 		} *v;
 		size_t n;

@@ -17,8 +17,8 @@ static void add_entry(struct totals *to, const struct names_entry *entry)
 	to->n_endpoints += entry->n_endpoints;
 }
 
-static void put_single(struct buf *out, const char *name, enum metric_type type, const char *help,
-	double value)
+static void put_single(struct buf *out, const char *name, enum metric_type type,
+	const char *help, double value)
 {
 	const struct metric metric = {.name = name, .type = type, .help = help};
 
@@ -29,13 +29,15 @@ static void put_single(struct buf *out, const char *name, enum metric_type type,
 /* Only the leader plans, so the others report 0, and a sum over all operators is right. */
 static void put_services(struct buf *out, const struct names_writer *w)
 {
-	static const struct metric services = {"netclaim_names_services", METRIC_GAUGE, {"state"},
-		"Services with annotations of the driver."};
-	const struct names_namespace *ns = election_holds(w->election) ? w->world->namespaces : NULL;
+	static const struct metric services = {"netclaim_names_services", METRIC_GAUGE,
+		{"state"}, "Services with annotations of the driver."};
+	const struct names_namespace *ns =
+		election_holds(w->election) ? w->world->namespaces : NULL;
 	struct totals totals = {0};
 
 	for (; ns; ns = ns->hh.next)
-		for (const struct names_entry *entry = ns->entries; entry; entry = entry->hh.next)
+		for (const struct names_entry *entry = ns->entries; entry;
+			entry = entry->hh.next)
 			add_entry(&totals, entry);
 	metric_put_head(out, &services);
 	metric_put(out, &services, VALUES("ok"), (double)totals.n_sound);
@@ -56,8 +58,10 @@ static void put_calls(struct buf *out, const struct names_writer *w)
 
 	metric_put_head(out, &writes);
 	for (int i = 0; i < NAMES_TARGETS; i++) {
-		metric_put(out, &writes, VALUES(targets[i], "ok"), (double)w->counts[i].succeeded);
-		metric_put(out, &writes, VALUES(targets[i], "error"), (double)w->counts[i].failed);
+		metric_put(
+			out, &writes, VALUES(targets[i], "ok"), (double)w->counts[i].succeeded);
+		metric_put(
+			out, &writes, VALUES(targets[i], "error"), (double)w->counts[i].failed);
 	}
 }
 

@@ -22,14 +22,15 @@ JSON_MASK(spec_mask, {"clusterIP", NULL}, {"selector", NULL}, {"ports", NULL},
 	{"ipFamilies", NULL}, {"publishNotReadyAddresses", NULL});
 static const struct json_mask_member service_members[] = {
 	{"metadata", &metadata_mask}, {"spec", &spec_mask}};
-const struct json_mask names_service_mask = {
-	.members = service_members, .n_members = ARRAY_SIZE(service_members), .allows_nul = true};
+const struct json_mask names_service_mask = {.members = service_members,
+	.n_members = ARRAY_SIZE(service_members),
+	.allows_nul = true};
 
 /* --- annotations -------------------------------------------------------------------------- */
 
 struct annotations {
 	const json_t *pods, *network; /* NULL: missing */
-	const char *unknown;          /* the first key that is meant for the driver, and is neither */
+	const char *unknown; /* the first key that is meant for the driver, and is neither */
 };
 
 static bool is_misspelt_prefix(const char *key, size_t len, const char *driver)
@@ -72,9 +73,10 @@ static int check_complete(const struct annotations *a, const char *driver, struc
 		return 0;
 	if (check_known(a, driver, err) < 0)
 		return -1;
-	return err_set(err, ERR_INVALID, "the annotation %s/%s is missing: set it to %s", driver,
-		a->pods ? NETWORK : PODS,
-		a->pods ? "the name of a network, such as lan" : "a label selector, such as app=db");
+	return err_set(err, ERR_INVALID, "the annotation %s/%s is missing: set it to %s",
+		driver, a->pods ? NETWORK : PODS,
+		a->pods ? "the name of a network, such as lan"
+			: "a label selector, such as app=db");
 }
 
 static int get_text(const json_t *value, const char **ret, struct err *err)
@@ -89,15 +91,17 @@ static int get_text(const json_t *value, const char **ret, struct err *err)
 	return 0;
 }
 
-static int read_annotations(
-	struct names_service *s, const struct annotations *a, const char *driver, struct err *err)
+static int read_annotations(struct names_service *s, const struct annotations *a,
+	const char *driver, struct err *err)
 {
 	const char *pods = "", *network = "";
 
 	if (get_text(a->network, &network, err) < 0 || check_pool_name(network, err) < 0)
-		return err_wrap(err, "annotation %s/" NETWORK " is not a name such as lan", driver);
+		return err_wrap(
+			err, "annotation %s/" NETWORK " is not a name such as lan", driver);
 	if (get_text(a->pods, &pods, err) < 0 || selector_parse(pods, &s->selector, err) < 0)
-		return err_wrap(err, "annotation %s/" PODS " is not a label selector such as app=db",
+		return err_wrap(err,
+			"annotation %s/" PODS " is not a label selector such as app=db",
 			driver);
 	s->network = xstrdup(network);
 	return 0;
@@ -112,7 +116,9 @@ static int check_spec(const json_t *spec, const char *driver, struct err *err)
 			"the Service is not headless: create it with spec.clusterIP: None");
 	if (json_object_size(json_object_get(spec, "selector")) > 0)
 		return err_set(err, ERR_INVALID,
-			"the Service has spec.selector, for which Kubernetes lists the addresses of eth0: delete it, and create it again with only the annotation %s/" PODS " to select the pods",
+			"the Service has spec.selector, for which Kubernetes lists the "
+			"addresses of eth0: delete it, and create it again with only the "
+			"annotation %s/" PODS " to select the pods",
 			driver);
 	return 0;
 }
@@ -128,7 +134,8 @@ static void read_spec(struct names_service *s, const json_t *spec)
 		s->has_ipv6 |= str_equal(json_string_value(family), "IPv6");
 	}
 	s->ports = json_incref(json_object_get(spec, "ports"));
-	s->publishes_not_ready = json_is_true(json_object_get(spec, "publishNotReadyAddresses"));
+	s->publishes_not_ready =
+		json_is_true(json_object_get(spec, "publishNotReadyAddresses"));
 }
 
 struct names_service *names_service_new(const json_t *object, const char *driver)
@@ -144,8 +151,10 @@ struct names_service *names_service_new(const json_t *object, const char *driver
 	if ((!a.pods && !a.network && !a.unknown) || *text_at(metadata, "deletionTimestamp"))
 		return NULL;
 	s = NEW(struct names_service, .namespace = xstrdup(text_at(metadata, "namespace")),
-		.name = xstrdup(text_at(metadata, "name")), .uid = xstrdup(text_at(metadata, "uid")));
-	s->is_valid = check_complete(&a, driver, &err) == 0 && check_spec(spec, driver, &err) == 0 &&
+		.name = xstrdup(text_at(metadata, "name")),
+		.uid = xstrdup(text_at(metadata, "uid")));
+	s->is_valid = check_complete(&a, driver, &err) == 0 &&
+		      check_spec(spec, driver, &err) == 0 &&
 		      read_annotations(s, &a, driver, &err) == 0;
 	if (s->is_valid) {
 		s->labels = json_incref(json_object_get(metadata, "labels"));

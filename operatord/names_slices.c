@@ -50,9 +50,8 @@ static struct slice_member member_of(const json_t *endpoint)
 {
 	const char *uid = text_at(json_object_get(endpoint, "targetRef"), "uid");
 
-	return (struct slice_member){
-		.key = hash_of_both(hash_bytes_64(uid, strlen(uid)),
-			json_hash(json_object_get(endpoint, "addresses"))),
+	return (struct slice_member){.key = hash_of_both(hash_bytes_64(uid, strlen(uid)),
+					     json_hash(json_object_get(endpoint, "addresses"))),
 		.content = json_hash(endpoint)};
 }
 
@@ -62,11 +61,11 @@ struct names_slice *names_slice_new(const json_t *object)
 {
 	const json_t *metadata = json_object_get(object, "metadata");
 	const char *type = text_at(object, "addressType");
-	struct names_slice *slice = NEW(struct names_slice,
-		.name = xstrdup(text_at(metadata, "name")),
-		.version = strtoull(text_at(metadata, "resourceVersion"), NULL, 10),
-		.ports = hash_of_ports(json_object_get(object, "ports")),
-		.metadata = hash_of_metadata(metadata));
+	struct names_slice *slice =
+		NEW(struct names_slice, .name = xstrdup(text_at(metadata, "name")),
+			.version = strtoull(text_at(metadata, "resourceVersion"), NULL, 10),
+			.ports = hash_of_ports(json_object_get(object, "ports")),
+			.metadata = hash_of_metadata(metadata));
 
 	if (strcmp(type, "IPv4") == 0)
 		slice->bits = 32;
@@ -93,17 +92,18 @@ static json_t *encode_metadata(const struct names_service *service)
 	(void)json_object_set_new(labels, SLICE_MANAGER_LABEL, json_string(SLICE_MANAGER));
 	(void)json_object_set_new(labels, HEADLESS_LABEL, json_string(""));
 	return json_pack("{ss+ so s[{ss ss ss ss sb}]}", "generateName", service->name, "-",
-		"labels", labels, "ownerReferences", "apiVersion", "v1", "kind", "Service", "name",
-		service->name, "uid", service->uid, "controller", true);
+		"labels", labels, "ownerReferences", "apiVersion", "v1", "kind", "Service",
+		"name", service->name, "uid", service->uid, "controller", true);
 }
 
-json_t *slice_step_encode(const struct slice_step *step, const struct names_service *service)
+json_t *names_step_encode(const struct names_step *step, const struct names_service *service)
 {
 	const struct endpoint *first = step->members[0];
 	json_t *endpoints = json_array();
 
 	for (size_t i = 0; i < step->n_members; i++)
-		(void)json_array_append_new(endpoints, endpoint_encode(step->members[i], service));
+		(void)json_array_append_new(
+			endpoints, endpoint_encode(step->members[i], service));
 	return json_pack("{ss ss so ss so so}", "apiVersion", "discovery.k8s.io/v1", "kind",
 		"EndpointSlice", "metadata", encode_metadata(service), "addressType",
 		first->ip.bits == 32 ? "IPv4" : "IPv6", "ports",
@@ -121,7 +121,7 @@ struct wanted {
 
 /* A slice as it will be. */
 struct draft {
-	struct slice_step step;
+	struct names_step step;
 	unsigned bits;
 	uint64_t ports;
 	bool is_changed;
@@ -144,8 +144,8 @@ static int compare_keys(const void *a, const void *b)
 	return (x->key > y->key) - (x->key < y->key);
 }
 
-static void list_wanted(
-	struct planning *p, const struct names_service *service, const struct endpoints *endpoints)
+static void list_wanted(struct planning *p, const struct names_service *service,
+	const struct endpoints *endpoints)
 {
 	json_auto_t *metadata = endpoints->n > 0 ? encode_metadata(service) : NULL;
 
@@ -155,23 +155,26 @@ static void list_wanted(
 		json_auto_t *object = endpoint_encode(endpoint, service);
 		json_auto_t *ports = endpoint_encode_ports(endpoint, service);
 
-		p->wanted[p->n_wanted++] = (struct wanted){
-			.member = member_of(object), .ports = hash_of_ports(ports), .endpoint = endpoint};
+		p->wanted[p->n_wanted++] = (struct wanted){.member = member_of(object),
+			.ports = hash_of_ports(ports),
+			.endpoint = endpoint};
 	}
 	qsort(p->wanted, p->n_wanted, sizeof(*p->wanted), compare_keys);
 }
 
 static bool fits(const struct draft *draft, const struct wanted *w)
 {
-	return draft->bits == w->endpoint->ip.bits && draft->step.n_members < SLICE_MAX_ENDPOINTS &&
+	return draft->bits == w->endpoint->ip.bits &&
+	       draft->step.n_members < SLICE_MAX_ENDPOINTS &&
 	       (draft->ports == w->ports || draft->step.n_members == 0);
 }
 
 static void place(struct draft *draft, struct wanted *w)
 {
-	struct slice_step *step = &draft->step;
+	struct names_step *step = &draft->step;
 
-	step->members = xrealloc(step->members, step->n_members + 1, sizeof(const struct endpoint *));
+	step->members =
+		xrealloc(step->members, step->n_members + 1, sizeof(const struct endpoint *));
 	step->members[step->n_members++] = w->endpoint;
 	draft->is_changed |= draft->ports != w->ports;
 	draft->ports = w->ports;
@@ -186,8 +189,8 @@ static void keep_members(struct planning *p, const struct names_slice *slice)
 		.is_changed = slice->metadata != p->metadata || slice->members.n == 0};
 
 	LIST_FOR_EACH (const struct slice_member, member, &slice->members) {
-		struct wanted *w =
-			bsearch(member, p->wanted, p->n_wanted, sizeof(*p->wanted), compare_keys);
+		struct wanted *w = bsearch(
+			member, p->wanted, p->n_wanted, sizeof(*p->wanted), compare_keys);
 		const bool stays = w && !w->is_placed && fits(&draft, w);
 
 		if (stays)
@@ -214,13 +217,13 @@ static struct draft *draft_for(struct planning *p, const struct wanted *w)
 	return &p->drafts.v[p->drafts.n - 1];
 }
 
-void slice_plan_init(struct slice_plan *ret, const struct names_service *service,
+void names_plan_init(struct names_plan *ret, const struct names_service *service,
 	const struct endpoints *endpoints, const struct names_slice *slices)
 {
 	struct planning p = {0};
 
 	list_wanted(&p, service, endpoints);
-	*ret = (struct slice_plan){.wanted = p.metadata};
+	*ret = (struct names_plan){.wanted = p.metadata};
 	for (const struct names_slice *slice = slices; slice; slice = slice->next)
 		keep_members(&p, slice);
 	ARRAY_FOR_EACH (struct wanted, w, p.wanted, p.n_wanted) {
@@ -242,10 +245,10 @@ void slice_plan_init(struct slice_plan *ret, const struct names_service *service
 	free(p.wanted);
 }
 
-void slice_plan_fini(struct slice_plan *plan)
+void names_plan_fini(struct names_plan *plan)
 {
-	LIST_FOR_EACH (struct slice_step, step, plan)
+	LIST_FOR_EACH (struct names_step, step, plan)
 		free(step->members);
 	free(plan->v);
-	*plan = (struct slice_plan){0};
+	*plan = (struct names_plan){0};
 }

@@ -41,22 +41,22 @@ extern const struct json_mask names_slice_mask;
 struct names_slice *names_slice_new(const json_t *object);
 void names_slice_free(struct names_slice *slice);
 
-struct slice_step {
+struct names_step {
 	const struct names_slice *slice; /* NULL: create one */
 	const struct endpoint **members; /* all that it then has; none: delete it */
 	size_t n_members;
 };
 
-struct slice_plan {
-	struct slice_step *v; /* none: the slices are right */
+struct names_plan {
+	struct names_step *v; /* none: the slices are right */
 	size_t n;
 	uint64_t wanted; /* hash of what they should have */
 };
 
 /* slices: a list by `next`. The plan borrows from it and from endpoints. service may be NULL if
  * there are no endpoints. */
-void slice_plan_init(struct slice_plan *ret, const struct names_service *service,
+void names_plan_init(struct names_plan *ret, const struct names_service *service,
 	const struct endpoints *endpoints, const struct names_slice *slices);
-void slice_plan_fini(struct slice_plan *plan);
+void names_plan_fini(struct names_plan *plan);
 /* The EndpointSlice of a step that has members, with generateName. The caller owns it. */
-json_t *slice_step_encode(const struct slice_step *step, const struct names_service *service);
+json_t *names_step_encode(const struct names_step *step, const struct names_service *service);

@@ -97,11 +97,11 @@ void names_world_dequeue(struct names_world *w, struct names_entry *entry)
 /* --- objects ------------------------------------------------------------------------------ */
 
 /* Each of these replaces the record of that name; object NULL deletes it. name may be the old record's. */
-typedef void record_put(
-	struct names_world *w, struct names_namespace *ns, const char *name, const json_t *object);
+typedef void record_put(struct names_world *w, struct names_namespace *ns, const char *name,
+	const json_t *object);
 
-static void put_service(
-	struct names_world *w, struct names_namespace *ns, const char *name, const json_t *object)
+static void put_service(struct names_world *w, struct names_namespace *ns, const char *name,
+	const json_t *object)
 {
 	struct names_service *service = object ? names_service_new(object, w->driver) : NULL;
 	struct names_entry *entry = service ? entry_get(ns, name) : HASH_GET(ns->entries, name);
@@ -128,8 +128,8 @@ static void touch_services_of(
 			names_world_touch(w, entry);
 }
 
-static void put_pod(
-	struct names_world *w, struct names_namespace *ns, const char *name, const json_t *object)
+static void put_pod(struct names_world *w, struct names_namespace *ns, const char *name,
+	const json_t *object)
 {
 	struct names_pod *old = HASH_GET(ns->pods, name);
 	struct names_pod *pod = object ? names_pod_new(object) : NULL;
@@ -158,8 +158,8 @@ static void touch_users_of(
 		touch_services_of(w, ns, HASH_GET(ns->pods, user->name));
 }
 
-static void put_claim(
-	struct names_world *w, struct names_namespace *ns, const char *name, const json_t *object)
+static void put_claim(struct names_world *w, struct names_namespace *ns, const char *name,
+	const json_t *object)
 {
 	struct names_claim *old = HASH_GET(ns->claims, name);
 	struct names_claim *claim = object ? names_claim_new(object, w->driver) : NULL;
@@ -184,8 +184,8 @@ static void slice_remove(struct names_namespace *ns, struct names_slice *slice)
 }
 
 /* A slice that only waits for a finalizer counts as deleted. */
-static void put_slice(
-	struct names_world *w, struct names_namespace *ns, const char *name, const json_t *object)
+static void put_slice(struct names_world *w, struct names_namespace *ns, const char *name,
+	const json_t *object)
 {
 	const json_t *metadata = json_object_get(object, "metadata");
 	struct names_slice *slice = HASH_GET(ns->slices, name);
@@ -194,7 +194,8 @@ static void put_slice(
 	if (slice)
 		slice_remove(ns, slice);
 	if (object && !*text_at(metadata, "deletionTimestamp")) {
-		entry = entry_get(ns, text_at(json_object_get(metadata, "labels"), SLICE_SERVICE_LABEL));
+		entry = entry_get(
+			ns, text_at(json_object_get(metadata, "labels"), SLICE_SERVICE_LABEL));
 		slice = names_slice_new(object);
 		slice->entry = entry;
 		slice->seen = true;
@@ -206,7 +207,8 @@ static void put_slice(
 		entry_changed(w, before);
 }
 
-void names_world_forget_slice(struct names_world *w, struct names_entry *entry, const char *name)
+void names_world_forget_slice(
+	struct names_world *w, struct names_entry *entry, const char *name)
 {
 	struct names_slice *slice = HASH_GET(entry->namespace->slices, name);
 
@@ -238,18 +240,22 @@ void names_world_begin(struct names_world *w, enum names_source source)
 {
 	w->is_listing_slices |= source == NAMES_SLICES;
 	for (struct names_namespace *ns = w->namespaces; ns; ns = ns->hh.next) {
-		HASH_FOR_EACH (struct names_entry, entry, source == NAMES_SERVICES ? ns->entries : NULL)
+		HASH_FOR_EACH (struct names_entry, entry,
+			source == NAMES_SERVICES ? ns->entries : NULL)
 			entry->seen = false;
 		HASH_FOR_EACH (struct names_pod, pod, source == NAMES_PODS ? ns->pods : NULL)
 			pod->seen = false;
-		HASH_FOR_EACH (struct names_claim, claim, source == NAMES_CLAIMS ? ns->claims : NULL)
+		HASH_FOR_EACH (
+			struct names_claim, claim, source == NAMES_CLAIMS ? ns->claims : NULL)
 			claim->seen = false;
-		HASH_FOR_EACH (struct names_slice, slice, source == NAMES_SLICES ? ns->slices : NULL)
+		HASH_FOR_EACH (
+			struct names_slice, slice, source == NAMES_SLICES ? ns->slices : NULL)
 			slice->seen = false;
 	}
 }
 
-static void remove_unseen(struct names_world *w, struct names_namespace *ns, enum names_source source)
+static void remove_unseen(
+	struct names_world *w, struct names_namespace *ns, enum names_source source)
 {
 	HASH_FOR_EACH (struct names_entry, entry, source == NAMES_SERVICES ? ns->entries : NULL)
 		if (!entry->seen)
@@ -272,7 +278,8 @@ void names_world_synced(
 	HASH_FOR_EACH (struct names_namespace, ns, w->namespaces) {
 		remove_unseen(w, ns, source);
 		/* a server that was restored from a backup may never reach the version of a write */
-		HASH_FOR_EACH (struct names_entry, entry, source == NAMES_SLICES ? ns->entries : NULL)
+		HASH_FOR_EACH (
+			struct names_entry, entry, source == NAMES_SLICES ? ns->entries : NULL)
 			entry->expected = 0;
 		namespace_free_if_empty(w, ns);
 	}

@@ -27,10 +27,10 @@ struct names_entry {
 	size_t n_calls;    /* under way; the entry is not freed meanwhile */
 	uint64_t expected; /* no plan until the watch of slices has reached this version */
 	uint64_t due_ms;   /* of the next plan if it is queued and not dirty */
-	uint64_t written, written_ms; /* slice_plan.wanted of the last writes, and their time */
+	uint64_t written, written_ms; /* names_plan.wanted of the last writes, and their time */
 	unsigned repeats;             /* how often in a row that was written again */
-	uint64_t repeat_ms; /* not again before this */
-	size_t n_steps; /* of that plan */
+	uint64_t repeat_ms;           /* not again before this */
+	size_t n_steps;               /* of that plan */
 	size_t n_endpoints;
 	bool has_problem;
 	char *refusal;      /* why the API server refuses its slices; NULL: it does not */
@@ -75,4 +75,5 @@ void names_world_touch(struct names_world *w, struct names_entry *entry);
 /* Takes it out of the queue. Frees it if it has no Service, slices or calls. */
 void names_world_dequeue(struct names_world *w, struct names_entry *entry);
 /* Forgets a slice that was deleted, before the watch reports that. */
-void names_world_forget_slice(struct names_world *w, struct names_entry *entry, const char *name);
+void names_world_forget_slice(
+	struct names_world *w, struct names_entry *entry, const char *name);

@@ -23,7 +23,7 @@
 
 #define MAX_CALLS       16 /* no round begins while so many are under way */
 #define MAX_ROUND_CALLS 32
-#define MAX_RUN_MS      20  /* of planning; then the watches and the election have their turn */
+#define MAX_RUN_MS      20 /* of planning; then the watches and the election have their turn */
 #define PACE_MS         100 /* between two rounds of a Service, so that changes are written together */
 #define REPEAT_MS       60000 /* a later round is no repetition; more than the longest backoff */
 #define REMIND_MS       (UINT64_C(50) * 60000) /* the API server deletes an Event after an hour */
@@ -74,8 +74,8 @@ static void call_end(struct names_call *call, enum names_target target, bool has
 	w->ended(w->ctx);
 }
 
-static void log_service(enum log_level level, const struct names_entry *entry, const char *message,
-	const char *cause)
+static void log_service(enum log_level level, const struct names_entry *entry,
+	const char *message, const char *cause)
 {
 	cleanup_free char *name = xasprintf("%s/%s", entry->namespace->name, entry->name);
 
@@ -101,8 +101,10 @@ static void slice_failed(struct names_call *call, const struct kube_error *error
 		return; /* the slice has changed, which the watch reports */
 	if (is_server_failure(error->status)) {
 		kube_log_retry(w->kube, error, "cannot write an EndpointSlice; retrying");
-		if (now >= w->not_before_ms) /* else it is one of several that failed together */
-			w->not_before_ms = now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
+		if (now >=
+			w->not_before_ms) /* else it is one of several that failed together */
+			w->not_before_ms =
+				now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
 		return;
 	}
 	log_service(LOG_DEBUG, entry, "an EndpointSlice was refused", error->err.message);
@@ -117,8 +119,8 @@ static void on_slice_written(void *ctx, const struct kube_error *error, const js
 {
 	struct names_call *call = ctx;
 	struct names_entry *entry = call->entry;
-	const uint64_t version =
-		strtoull(text_at(json_object_get(answer, "metadata"), "resourceVersion"), NULL, 10);
+	const uint64_t version = strtoull(
+		text_at(json_object_get(answer, "metadata"), "resourceVersion"), NULL, 10);
 
 	if (error)
 		slice_failed(call, error);
@@ -136,21 +138,23 @@ static json_t *encode_patch(const json_t *slice, const char *version)
 {
 	const json_t *metadata = json_object_get(slice, "metadata");
 
-	return json_pack("[{ss ss ss} {ss ss sO} {ss ss sO} {ss ss sO} {ss ss sO}]", "op", "replace",
-		"path", "/metadata/resourceVersion", "value", version, "op", "add", "path",
-		"/metadata/labels", "value", json_object_get(metadata, "labels"), "op", "add", "path",
-		"/metadata/ownerReferences", "value", json_object_get(metadata, "ownerReferences"),
-		"op", "add", "path", "/ports", "value", json_object_get(slice, "ports"), "op", "add",
-		"path", "/endpoints", "value", json_object_get(slice, "endpoints"));
+	return json_pack("[{ss ss ss} {ss ss sO} {ss ss sO} {ss ss sO} {ss ss sO}]", "op",
+		"replace", "path", "/metadata/resourceVersion", "value", version, "op", "add",
+		"path", "/metadata/labels", "value", json_object_get(metadata, "labels"), "op",
+		"add", "path", "/metadata/ownerReferences", "value",
+		json_object_get(metadata, "ownerReferences"), "op", "add", "path", "/ports",
+		"value", json_object_get(slice, "ports"), "op", "add", "path", "/endpoints",
+		"value", json_object_get(slice, "endpoints"));
 }
 
 static void start_slice_step(
-	struct names_writer *w, struct names_entry *entry, const struct slice_step *step)
+	struct names_writer *w, struct names_entry *entry, const struct names_step *step)
 {
 	const char *name = step->slice ? step->slice->name : NULL;
 	cleanup_free char *path = kube_path(
 		"discovery.k8s.io/v1", entry->namespace->name, "endpointslices", name, NULL);
-	cleanup_free char *version = xasprintf("%" PRIu64, step->slice ? step->slice->version : 0);
+	cleanup_free char *version =
+		xasprintf("%" PRIu64, step->slice ? step->slice->version : 0);
 	struct kube_request request = {.method = "POST",
 		.path = path,
 		.query = "fieldManager=" OPERATOR_FIELD_MANAGER,
@@ -163,7 +167,7 @@ static void start_slice_step(
 		call->call = kube_delete(w->kube, path, NULL, version, on_slice_written, call);
 		return;
 	}
-	request.body = slice = slice_step_encode(step, entry->service);
+	request.body = slice = names_step_encode(step, entry->service);
 	if (step->slice) {
 		request.method = "PATCH";
 		request.content_type = "application/json-patch+json";
@@ -173,10 +177,11 @@ static void start_slice_step(
 }
 
 /* Returns without writing if the round is a repetition that has to wait. */
-static void start_round(
-	struct names_writer *w, struct names_entry *entry, const struct slice_plan *plan, uint64_t now)
+static void start_round(struct names_writer *w, struct names_entry *entry,
+	const struct names_plan *plan, uint64_t now)
 {
-	const bool is_repeated = plan->wanted == entry->written && now - entry->written_ms < REPEAT_MS;
+	const bool is_repeated =
+		plan->wanted == entry->written && now - entry->written_ms < REPEAT_MS;
 	const size_t n = MIN(plan->n, MAX_ROUND_CALLS);
 
 	if (is_repeated && entry->repeats > 0 && now < entry->repeat_ms) {
@@ -187,7 +192,8 @@ static void start_round(
 		start_slice_step(w, entry, &plan->v[i]);
 	/* fewer steps than before: the last round has done a part */
 	entry->repeats = is_repeated && plan->n >= entry->n_steps ? entry->repeats + 1 : 0;
-	entry->repeat_ms = now + kube_backoff_ms(entry->repeats > 0 ? entry->repeats - 1 : 0, 0);
+	entry->repeat_ms =
+		now + kube_backoff_ms(entry->repeats > 0 ? entry->repeats - 1 : 0, 0);
 	entry->n_steps = plan->n;
 	entry->written = plan->wanted;
 	entry->written_ms = now;
@@ -229,12 +235,14 @@ struct problem {
 	const char *key;           /* the same while the problem is; a note may name any pod */
 };
 
-static struct problem problem_of(const struct names_entry *entry, const struct endpoints *endpoints)
+static struct problem problem_of(
+	const struct names_entry *entry, const struct endpoints *endpoints)
 {
 	const struct names_service *service = entry->service;
 
 	if (service->mistake)
-		return (struct problem){service->is_valid ? "UnknownAnnotation" : "InvalidService",
+		return (struct problem){
+			service->is_valid ? "UnknownAnnotation" : "InvalidService",
 			service->mistake, service->mistake};
 	if (entry->refusal)
 		return (struct problem){"EndpointSliceRefused", entry->refusal, ""};
@@ -274,12 +282,12 @@ static void reconcile(struct names_writer *w, struct names_entry *entry, uint64_
 {
 	const struct names_namespace *ns = entry->namespace;
 	struct endpoints endpoints;
-	struct slice_plan plan;
+	struct names_plan plan;
 
 	entry->is_dirty = entry->has_problem = false;
 	entry->due_ms = UINT64_MAX;
 	endpoints_init(&endpoints, entry->service, ns->pods, ns->claims);
-	slice_plan_init(&plan, entry->service, &endpoints, entry->slices);
+	names_plan_init(&plan, entry->service, &endpoints, entry->slices);
 	entry->n_endpoints = endpoints.n;
 	if (plan.n > 0)
 		start_round(w, entry, &plan, now);
@@ -287,7 +295,7 @@ static void reconcile(struct names_writer *w, struct names_entry *entry, uint64_
 		free(take_ptr(entry->refusal));
 	if (entry->service)
 		report(w, entry, &endpoints, plan.n == 0, now);
-	slice_plan_fini(&plan);
+	names_plan_fini(&plan);
 	endpoints_fini(&endpoints);
 }
 
@@ -307,7 +315,8 @@ uint64_t names_writer_run(struct names_writer *w)
 
 	if (w->world->queue && start < w->not_before_ms)
 		return w->not_before_ms;
-	DL_FOREACH_SAFE (w->world->queue, entry, following) {
+	DL_FOREACH_SAFE(w->world->queue, entry, following)
+	{
 		const uint64_t now = now_ms();
 
 		if (turn_of(w, entry) > now) {
@@ -334,7 +343,8 @@ void names_writer_cancel(struct names_writer *w)
 {
 	struct names_call *call, *following;
 
-	DL_FOREACH_SAFE (w->calls, call, following) {
+	DL_FOREACH_SAFE(w->calls, call, following)
+	{
 		kube_cancel(call->call);
 		call_free(call);
 	}

@@ -78,18 +78,28 @@ def measure(report, chosen, names):
     before, cpu = Sample(second.pid), cpu_of(second.pid)
     time.sleep(chosen.idle)  # this is what is measured
     wakeups, cpu = Sample(second.pid).switches - before.switches, cpu_of(second.pid) - cpu
-    report.latencies("names_times", f"{title}: a change should take at most 1000 ms", [
-        ("a pod is not ready, until its slices show it", of_pods, None),
-        ("a claim loses NetworkReady, until the same", of_claims, None),
-        ("first start, until all slices are written", [written], None),
-        ("restart, until all slices are compared", [restarted], None),
-    ])
-    report.table("names_memory", "operatord --names, KiB; it should have less than 51200",
+    report.latencies(
+        "names_times",
+        f"{title}: a change should take at most 1000 ms",
+        [
+            ("a pod is not ready, until its slices show it", of_pods, None),
+            ("a claim loses NetworkReady, until the same", of_claims, None),
+            ("first start, until all slices are written", [written], None),
+            ("restart, until all slices are compared", [restarted], None),
+        ],
+    )
+    report.table(
+        "names_memory",
+        "operatord --names, KiB; it should have less than 51200",
         ["", "PSS", "anonymous", "RSS", "peak RSS"],
-        [["after the changes", memory.pss, memory.anonymous, memory.rss, memory.peak]])
-    report.table("names_idle", f"the restart and {chosen.idle} s of idling, in which it renews its Lease",
+        [["after the changes", memory.pss, memory.anonymous, memory.rss, memory.peak]],
+    )
+    report.table(
+        "names_idle",
+        f"the restart and {chosen.idle} s of idling, in which it renews its Lease",
         ["", "other writes", "wake-ups/s", "CPU us/s"],
-        [[ACCOUNT[1], len(names.writes(since)), wakeups / chosen.idle, cpu / chosen.idle / 1000]])
+        [[ACCOUNT[1], len(names.writes(since)), wakeups / chosen.idle, cpu / chosen.idle / 1000]],
+    )
 
 
 def names(report, chosen):

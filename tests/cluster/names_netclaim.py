@@ -23,7 +23,9 @@ SECONDS = 40
 def install_names(cluster):
     if not getattr(cluster, "names_installed", False):
         objects = yaml.safe_load_all((ROOT / "k8s/names/names.yaml").read_text())
-        cluster.apply(*(o for o in objects if o["kind"] not in ("Deployment", "PodDisruptionBudget")))
+        cluster.apply(
+            *(o for o in objects if o["kind"] not in ("Deployment", "PodDisruptionBudget"))
+        )
         cluster.names_installed = True
 
 
@@ -109,11 +111,16 @@ class Names:
         if extended:
             resources = {"limits": {f"{DRIVER}/lan": "1"}}
             spec["containers"] = [{"name": "main", "image": "none", "resources": resources}]
-        pod = self.cluster.make_pod(self.namespace, name, claims, NODE, metadata=metadata, spec=spec)
+        pod = self.cluster.make_pod(
+            self.namespace, name, claims, NODE, metadata=metadata, spec=spec
+        )
         request = {"name": "link", "exactly": {"deviceClassName": "any"}}
         claim = {"metadata": {"name": name}, "spec": {"devices": {"requests": [request]}}}
         claim = self.cluster.ok("POST", self.path("resourceclaims"), claim)
-        results = [{"request": "link", "driver": DRIVER, "pool": NODE, "device": d["device"]} for d in devices]
+        results = [
+            {"request": "link", "driver": DRIVER, "pool": NODE, "device": d["device"]}
+            for d in devices
+        ]
         status = {
             "allocation": {"devices": {"results": results}},
             "reservedFor": [{"resource": "pods", "name": name, "uid": pod["metadata"]["uid"]}],
@@ -123,8 +130,15 @@ class Names:
         self.cluster.ok("PUT", path, merged(claim, {"status": status}))
         status = {"phase": "Running", "podIP": "10.244.0.2", "podIPs": [{"ip": "10.244.0.2"}]}
         if extended:
-            mapping = {"containerName": "main", "resourceName": f"{DRIVER}/lan", "requestName": "link"}
-            status["extendedResourceClaimStatus"] = {"resourceClaimName": name, "requestMappings": [mapping]}
+            mapping = {
+                "containerName": "main",
+                "resourceName": f"{DRIVER}/lan",
+                "requestName": "link",
+            }
+            status["extendedResourceClaimStatus"] = {
+                "resourceClaimName": name,
+                "requestMappings": [mapping],
+            }
         self.set_ready(name, True, **status)
 
     def set_ready(self, name, ready, **status):
@@ -143,7 +157,13 @@ class Names:
     def endpoints(self, service):
         """Sorted lines "POD ADDRESS CONDITION..."."""
         return sorted(
-            " ".join([e["targetRef"]["name"], *e["addresses"], *(c for c, v in e["conditions"].items() if v)])
+            " ".join(
+                [
+                    e["targetRef"]["name"],
+                    *e["addresses"],
+                    *(c for c, v in e["conditions"].items() if v),
+                ]
+            )
             for found in self.slices(service)
             for e in found["endpoints"] or ()
         )
@@ -163,7 +183,9 @@ class Names:
 
     def wait_event(self, service, reason):
         """Returns its message."""
-        return wait_for(lambda: dict(self.events(service)).get(reason), SECONDS, f"{service}: {reason}")
+        return wait_for(
+            lambda: dict(self.events(service)).get(reason), SECONDS, f"{service}: {reason}"
+        )
 
     def writes(self, since):
         """(verb, resource) of all that the operators wrote but their Lease."""

@@ -51,6 +51,11 @@ def operator():
     return by_name(objects_in(run("kustomize", "build", K8S / "operator")))
 
 
+@pytest.fixture(scope="module")
+def names():
+    return by_name(objects_in(run("kustomize", "build", K8S / "names")))
+
+
 def containers(objects):
     pod = objects["DaemonSet", "netclaim"]["spec"]["template"]["spec"]
     return {container["name"]: container for container in pod["containers"]}
@@ -59,10 +64,10 @@ def containers(objects):
 # --- the kustomization
 
 
-def test_server_accepts_all(cluster, kustomized, operator):
+def test_server_accepts_all(cluster, kustomized, operator, names):
     """It has no warning, and knows every field."""
     cluster.warnings.clear()
-    for given in (*kustomized.values(), *operator.values()):
+    for given in (*kustomized.values(), *operator.values(), *names.values()):
         path = f"{cluster._path_of(given)}/{given['metadata']['name']}"  # pylint: disable=protected-access
         stored = cluster.ok("PATCH", f"{path}?dryRun=All&fieldValidation=Strict&fieldManager=kubectl&force=true", given,
                             content_type=APPLY_PATCH)
@@ -93,9 +98,11 @@ def test_lint():
     assert result.returncode == 0, result.stdout + result.stderr
 
 
-def test_chart_is_the_kustomization(kustomized, operator):
+def test_chart_is_the_kustomization(kustomized, operator, names):
     assert rendered() == kustomized
     assert rendered("--set", "operator.enabled=true") == {**kustomized, **operator}
+    assert rendered("--set", "names.enabled=true") == {**kustomized, **names}
+    assert rendered("--set", "names=null") == kustomized  # as after helm upgrade --reuse-values
 
 
 def test_packed_chart(tmp_path):
@@ -107,7 +114,7 @@ def test_packed_chart(tmp_path):
 
 def test_values():
     objects = rendered("--set", "image.repository=example.com/netclaim,image.tag=2.0.1", "--set", "driverName=net.example.com",
-                       "--set", "namespace.name=devices,namespace.create=true", "--set", "onePodPolicy=true,parametersPolicy=true,operator.enabled=true,ipamCni.enabled=true,ipamDhcp.enabled=true",
+                       "--set", "namespace.name=devices,namespace.create=true", "--set", "onePodPolicy=true,parametersPolicy=true,operator.enabled=true,names.enabled=true,ipamCni.enabled=true,ipamDhcp.enabled=true",
                        "--set", "managers.dummy=false", "--set", "kubeletDir=/var/lib/other", "--set",
                        "extraArgs.statd={--log-level=debug},extraArgs.netnsd={--log-level=warn}",
                        "--set-json", 'resources.netnsd={"limits":{"memory":"99Mi"}}', "--set-json", "tolerations=[]",
@@ -154,10 +161,10 @@ def test_networks(cluster, tmp_path):
 
 def pods(*options):
     """Name -> spec, of all that the chart can start."""
-    objects = rendered("--skip-tests=false", "--set", "operator.enabled=true", *options)
+    objects = rendered("--skip-tests=false", "--set", "operator.enabled=true,names.enabled=true", *options)
     found = {name: given["spec"] if kind == "Pod" else given["spec"]["template"]["spec"]
              for (kind, name), given in objects.items() if kind in ("Pod", "DaemonSet", "Deployment")}
-    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-test"}
+    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test"}
     return found
 
 
@@ -177,7 +184,7 @@ def test_architectures(value, expected):
     """The pod of `helm test` runs beside one of the DaemonSet."""
     found = pods("--set-json", value)
     term = {"matchExpressions": [{"key": "kubernetes.io/arch", "operator": "In", "values": expected}]}
-    for name in ("netclaim", "netclaim-operator"):
+    for name in ("netclaim", "netclaim-operator", "netclaim-names"):
         assert found[name].get("affinity", {}).get("nodeAffinity") == (
             expected and {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}})
     assert "podAntiAffinity" in found["netclaim-operator"]["affinity"]

@@ -9,7 +9,15 @@ import pytest
 import faults
 from controlplane import MERGE_PATCH
 from names_netclaim import (
-    DRIVER, LEASE, MANAGED_BY, NETWORK, PODS, SECONDS, SERVICE_NAME, Names, device,
+    DRIVER,
+    LEASE,
+    MANAGED_BY,
+    NETWORK,
+    PODS,
+    SECONDS,
+    SERVICE_NAME,
+    Names,
+    device,
 )
 from objects import merged
 from procs import ROOT, wait_for
@@ -47,9 +55,15 @@ def test_slices_follow_the_pods(names, cluster):
     by_type = {found["addressType"]: found for found in names.slices("db")}
     assert by_type.keys() == {"IPv4", "IPv6"}
     found = by_type["IPv6"]
-    assert found["metadata"]["labels"] == {SERVICE_NAME: "db", MANAGED_BY: "netclaim-names", HEADLESS: ""}
+    assert found["metadata"]["labels"] == {
+        SERVICE_NAME: "db",
+        MANAGED_BY: "netclaim-names",
+        HEADLESS: "",
+    }
     assert [o["uid"] for o in found["metadata"]["ownerReferences"]] == [service["metadata"]["uid"]]
-    assert found["ports"] == [{"name": "sql", "port": 6432, "protocol": "TCP", "appProtocol": "postgresql"}]
+    assert found["ports"] == [
+        {"name": "sql", "port": 6432, "protocol": "TCP", "appProtocol": "postgresql"}
+    ]
     assert [(e["hostname"], e["nodeName"]) for e in found["endpoints"]] == [("db-0", "n1")]
 
     names.set_devices("db-0", device("10.1.0.1/24", ready=False))
@@ -88,8 +102,14 @@ def test_changes_by_hand_are_undone(names, cluster):
         names.wait_endpoints("db", f"db-0 10.1.0.{number} ready serving")
 
     for change, undone in [
-        ({"spec": {"selector": {"app": "db"}, "ipFamilyPolicy": "SingleStack"}}, {"spec": {"selector": None}}),
-        ({"metadata": {"annotations": None}}, {"metadata": {"annotations": {PODS: "app", NETWORK: "link"}}}),
+        (
+            {"spec": {"selector": {"app": "db"}, "ipFamilyPolicy": "SingleStack"}},
+            {"spec": {"selector": None}},
+        ),
+        (
+            {"metadata": {"annotations": None}},
+            {"metadata": {"annotations": {PODS: "app", NETWORK: "link"}}},
+        ),
     ]:
         names.patch("services", "db", change)
         wait_for(lambda: not names.slices("db"), SECONDS, f"no slices after {change}")
@@ -117,7 +137,9 @@ def test_a_new_leader_writes_only_what_changed(names, cluster):
     assert names.writes(since) == [("delete", "endpointslices"), ("patch", "endpointslices")]
 
     metrics = names.metrics()
-    assert metrics['netclaim_names_services{state="ok"}'] == metrics["netclaim_names_endpoints"] == 2
+    assert (
+        metrics['netclaim_names_services{state="ok"}'] == metrics["netclaim_names_endpoints"] == 2
+    )
     assert metrics['netclaim_names_writes_total{object="endpointslice",result="ok"}'] == 2
     page = (ROOT / "man/netclaim-operatord.8.scd").read_text()
     served = {sample.partition("{")[0] for sample in metrics if sample.startswith("netclaim")}
@@ -133,12 +155,32 @@ def test_mistakes_are_reported_once(names):
     names.wait_endpoints("listed", DB_0)
     cases = {
         "nul": (good | {PODS: "app=db\0"}, {}, "InvalidService", "contains a NUL"),
-        "network": (good | {NETWORK: "lna"}, {}, "NetworkNotFound", '"lna": pod db-0 has lan, link'),
+        "network": (
+            good | {NETWORK: "lna"},
+            {},
+            "NetworkNotFound",
+            '"lna": pod db-0 has lan, link',
+        ),
         "selector": (good | {PODS: "app: db"}, {}, "InvalidService", 'in or notin at "db"'),
-        "misspelt": ({f"{DRIVER}/pod": "app=db", NETWORK: "lan"}, {}, "InvalidService", "unknown annotation"),
-        "cluster-ip": (good, {"clusterIP": "", "ports": [{"port": 80}]}, "InvalidService", "not headless"),
+        "misspelt": (
+            {f"{DRIVER}/pod": "app=db", NETWORK: "lan"},
+            {},
+            "InvalidService",
+            "unknown annotation",
+        ),
+        "cluster-ip": (
+            good,
+            {"clusterIP": "", "ports": [{"port": 80}]},
+            "InvalidService",
+            "not headless",
+        ),
         "has-selector": (good, {"selector": {"app": "db"}}, "InvalidService", "has spec.selector"),
-        "family": (good, {"ipFamilyPolicy": "SingleStack", "ipFamilies": ["IPv6"]}, "NoAddresses", "IPv6"),
+        "family": (
+            good,
+            {"ipFamilyPolicy": "SingleStack", "ipFamilies": ["IPv6"]},
+            "NoAddresses",
+            "IPv6",
+        ),
     }
     for name, (annotations, spec, _, _) in cases.items():
         names.make_service(name, annotations, **spec)
@@ -151,7 +193,9 @@ def test_mistakes_are_reported_once(names):
     assert names.metrics()['netclaim_names_services{state="problem"}'] == len(cases)
     names.patch("services", "network", {"metadata": {"annotations": good}})
     names.wait_event("network", "Published")
-    assert {name: len(names.events(name)) for name in cases} == dict.fromkeys(cases, 1) | {"network": 2}
+    assert {name: len(names.events(name)) for name in cases} == dict.fromkeys(cases, 1) | {
+        "network": 2
+    }
 
 
 def test_the_account_is_confined_to_its_own_slices(names, cluster):
@@ -170,7 +214,9 @@ def test_the_account_is_confined_to_its_own_slices(names, cluster):
 
     def refusal(method, path, body=None):
         options = {"content_type": MERGE_PATCH} if method == "PATCH" else {}
-        status, answer = cluster.api(method, f"{path}?dryRun=All", body, user=names.token, **options)
+        status, answer = cluster.api(
+            method, f"{path}?dryRun=All", body, user=names.token, **options
+        )
         return answer["message"] if status == 403 else ""
 
     def labelled(labels):
@@ -180,8 +226,13 @@ def test_the_account_is_confined_to_its_own_slices(names, cluster):
     foreign = f"{path}/{foreign['metadata']['name']}"
     own = f"{path}/{cluster.ok('POST', path, slice_of('db'))['metadata']['name']}"
     event = {
-        "metadata": {"name": "e"}, "eventTime": "2026-01-01T00:00:00.000000Z", "type": "Normal",
-        "reason": "R", "action": "A", "reportingController": "c", "reportingInstance": "i",
+        "metadata": {"name": "e"},
+        "eventTime": "2026-01-01T00:00:00.000000Z",
+        "type": "Normal",
+        "reason": "R",
+        "action": "A",
+        "reportingController": "c",
+        "reportingInstance": "i",
         "regarding": {"kind": "Pod", "namespace": names.namespace, "name": "p"},
     }
     events = f"/apis/events.k8s.io/v1/namespaces/{names.namespace}/events"
@@ -206,7 +257,9 @@ def test_the_account_is_confined_to_its_own_slices(names, cluster):
         wait_for(lambda m=message, c=call: m in refusal(*c), SECONDS, f"{message}: {call}")
     cluster.ok("POST", path, slice_of("db"), user=names.token)
     cluster.ok("DELETE", own, user=names.token)
-    for policy in cluster.items("/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"):
+    for policy in cluster.items(
+        "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
+    ):
         if policy["metadata"]["name"].startswith("netclaim-names"):
             assert not policy["status"].get("typeChecking"), policy["status"]
 

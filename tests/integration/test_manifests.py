@@ -346,6 +346,24 @@ def test_operator():
                                             "capabilities": {"drop": ["ALL"]}}
 
 
+def test_names():
+    """The same of operatord --names, whose pod differs from the operator's only in its name, options and memory."""
+    objects = documents("names/names.yaml")
+    rights = {(role["metadata"].get("namespace"), resource, *rule.get("resourceNames", ())): set(rule["verbs"])
+              for role in of_kind(objects, "ClusterRole") + of_kind(objects, "Role")
+              for rule in role["rules"] for resource in rule["resources"]}
+    assert rights == {
+        (None, "services"): {"list", "watch"}, (None, "pods"): {"list", "watch"}, (None, "resourceclaims"): {"list", "watch"},
+        (None, "endpointslices"): {"list", "watch", "create", "patch", "delete"}, (None, "events"): {"create"},
+        ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-names"): {"get", "update"}}
+    [ours], [theirs] = (of_kind(found, "Deployment") for found in (objects, documents("operator/operator.yaml")))
+    theirs = json.loads(json.dumps(theirs).replace("netclaim-operator", "netclaim-names"))
+    [container] = theirs["spec"]["template"]["spec"]["containers"]
+    container["args"][:0] = ["--names", "--names-driver=networkdriver.cilium.io"]
+    container["resources"]["limits"]["memory"] = "256Mi"
+    assert ours == theirs
+
+
 # --- the examples
 
 

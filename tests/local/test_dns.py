@@ -52,7 +52,9 @@ def wait_name(cluster, name, *pods):
     wanted = {cluster.address_of(pod) for pod in pods}
 
     def look():
-        printed = cluster.in_pod("db-1", f"nslookup -type=a {name}.default.svc.cluster.local || true")
+        printed = cluster.in_pod(
+            "db-1", f"nslookup -type=a {name}.default.svc.cluster.local || true"
+        )
         lines = printed.splitlines()
         return {line.split()[1] for line in lines if line.startswith("Address: ")}
 
