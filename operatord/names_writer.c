@@ -171,7 +171,8 @@ static void start_slice_step(
 	if (step->slice) {
 		request.method = "PATCH";
 		request.content_type = "application/json-patch+json";
-		request.body = patch = encode_patch(slice, version);
+		patch = encode_patch(slice, version);
+		request.body = patch;
 	}
 	call->call = kube_start(w->kube, &request, on_slice_written, call);
 }

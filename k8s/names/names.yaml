@@ -110,11 +110,12 @@ spec:
   matchConditions:
     - name: by-netclaim-names
       expression: request.userInfo.username == "system:serviceaccount:kube-system:netclaim-names"
+    - name: of-this-service
+      expression: params.metadata.name == object.metadata.?labels[?"kubernetes.io/service-name"].orValue("")
   validations:
     - expression: >-
-        params.metadata.name != object.metadata.?labels[?"kubernetes.io/service-name"].orValue("") ||
-        (params.spec.?clusterIP.orValue("") == "None" && params.spec.?selector.orValue({}).size() == 0 &&
-        "networkdriver.cilium.io/network" in params.metadata.?annotations.orValue({}))
+        params.spec.?clusterIP.orValue("") == "None" && params.spec.?selector.orValue({}).size() == 0 &&
+        "networkdriver.cilium.io/network" in params.metadata.?annotations.orValue({})
       message: >-
         netclaim may write EndpointSlices only for a headless Service without a selector that has the annotation
         networkdriver.cilium.io/network

@@ -23,6 +23,7 @@ from objects import merged
 from procs import ROOT, wait_for
 
 HEADLESS = "service.kubernetes.io/headless"
+POLICIES = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
 DB_0 = "db-0 10.1.0.1 ready serving"
 
 
@@ -257,11 +258,10 @@ def test_the_account_is_confined_to_its_own_slices(names, cluster):
         wait_for(lambda m=message, c=call: m in refusal(*c), SECONDS, f"{message}: {call}")
     cluster.ok("POST", path, slice_of("db"), user=names.token)
     cluster.ok("DELETE", own, user=names.token)
-    for policy in cluster.items(
-        "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies"
-    ):
-        if policy["metadata"]["name"].startswith("netclaim-names"):
-            assert not policy["status"].get("typeChecking"), policy["status"]
+    for name in ("slices", "services", "events"):
+        policy = f"{POLICIES}/netclaim-names-{name}"
+        status = wait_for(lambda p=policy: cluster.get(p)["status"], SECONDS, "the check of types")
+        assert not status["typeChecking"]
 
 
 @pytest.mark.usefixtures("db")

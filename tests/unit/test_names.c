@@ -114,7 +114,7 @@ static const struct service_case {
 		"unknown annotation " DRIVER "/port:"},
 	{"'" DRIVER "/pod': 'a'," NETWORK("lan"), HEADLESS, INVALID,
 		"annotation " DRIVER "/pod:"},
-	{"'net.exmaple.com/pods': 'a'", HEADLESS, INVALID, "annotation net.exmaple.com/pods:"},
+	{"'net.example.cmo/pods': 'a'", HEADLESS, INVALID, "annotation net.example.cmo/pods:"},
 	{PODS("app"), HEADLESS, INVALID, DRIVER "/network is missing"},
 	{NETWORK("lan"), HEADLESS, INVALID, DRIVER "/pods is missing"},
 	{PODS("") "," NETWORK("lan"), HEADLESS, INVALID, "such as app=db: is empty"},
