@@ -7,7 +7,7 @@
  *	2. the others fill the slices that change anyway, then any with space, then new ones
  *	3. a slice without endpoints is deleted
  *
- * A slice that has lost all endpoints takes others of its family, whatever their ports. So a change
+ * A slice changes its ports only if no endpoint with the old ones stays in it. So a change
  * of the Service's ports is an update, and its names resolve throughout.
  */
 #include "operatord/names_slices.h"
@@ -181,22 +181,30 @@ static void place(struct draft *draft, struct wanted *w)
 	w->is_placed = true;
 }
 
-static void keep_members(struct planning *p, const struct names_slice *slice)
+static void keep_members(struct planning *p, struct draft *draft, bool with_any_ports)
+{
+	LIST_FOR_EACH (const struct slice_member, member, &draft->step.slice->members) {
+		struct wanted *w = bsearch(
+			member, p->wanted, p->n_wanted, sizeof(*p->wanted), compare_keys);
+		const bool stays = w && !w->is_placed && fits(draft, w) &&
+				   (with_any_ports || w->ports == draft->ports);
+
+		if (stays)
+			place(draft, w);
+		draft->is_changed |= !stays || w->member.content != member->content;
+	}
+}
+
+static void add_draft_of(struct planning *p, const struct names_slice *slice)
 {
 	struct draft draft = {.step.slice = slice,
 		.bits = slice->bits,
 		.ports = slice->ports,
 		.is_changed = slice->metadata != p->metadata || slice->members.n == 0};
 
-	LIST_FOR_EACH (const struct slice_member, member, &slice->members) {
-		struct wanted *w = bsearch(
-			member, p->wanted, p->n_wanted, sizeof(*p->wanted), compare_keys);
-		const bool stays = w && !w->is_placed && fits(&draft, w);
-
-		if (stays)
-			place(&draft, w);
-		draft.is_changed |= !stays || w->member.content != member->content;
-	}
+	keep_members(p, &draft, false);
+	if (draft.step.n_members == 0)
+		keep_members(p, &draft, true);
 	LIST_ADD(&p->drafts, draft);
 }
 
@@ -225,7 +233,7 @@ void names_plan_init(struct names_plan *ret, const struct names_service *service
 	list_wanted(&p, service, endpoints);
 	*ret = (struct names_plan){.wanted = p.metadata};
 	for (const struct names_slice *slice = slices; slice; slice = slice->next)
-		keep_members(&p, slice);
+		add_draft_of(&p, slice);
 	ARRAY_FOR_EACH (struct wanted, w, p.wanted, p.n_wanted) {
 		ret->wanted += hash_of_both(w->member.content, w->ports);
 		if (!w->is_placed) {

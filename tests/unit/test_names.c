@@ -488,6 +488,26 @@ static const struct plan_case {
 	{DELETING, 0, 0, NULL, "- -"},
 };
 
+/* Also if it is the first in its slice, whose order differs from run to run. */
+START_TEST(test_a_pod_with_other_ports_moves_alone)
+{
+	struct names_world w = {.driver = DRIVER};
+	json_auto_t *slices = json_object();
+
+	put_service(&w, TO_SQL("TCP"));
+	put_pods(&w, 0, 3, NULL);
+	check_steps(&w, slices, "+3");
+	for (unsigned i = 0; i < 3; i++) {
+		json_auto_t *copy = json_deep_copy(slices);
+
+		put_pod(&w, i, SPEC("'containers': [{" SQL("") "}]"));
+		check_steps(&w, copy, "~2 +1");
+		put_pod(&w, i, NULL);
+	}
+	names_world_fini(&w);
+}
+END_TEST
+
 START_TEST(test_plan)
 {
 	const struct plan_case *c = &plan_cases[_i];
@@ -609,6 +629,7 @@ int main(void)
 	tcase_add_loop_test(tests, test_endpoints, 0, ARRAY_SIZE(endpoint_cases));
 	tcase_add_test(tests, test_only_relevant_changes_queue_a_service);
 	tcase_add_loop_test(tests, test_plan, 0, ARRAY_SIZE(plan_cases));
+	tcase_add_test(tests, test_a_pod_with_other_ports_moves_alone);
 	tcase_add_test(tests, test_one_plan_repairs_any_change);
 	suite_add_tcase(suite, tests);
 	return unit_run(suite);
