@@ -193,7 +193,7 @@ void selector_fini(struct selector *selector)
 static bool applies(const struct requirement *r, const struct labels *labels)
 {
 	/* a node has a few dozen labels */
-	const struct label *label = labels->v, *end = labels->v + labels->n;
+	const struct label *label = labels->v, *end = labels->n > 0 ? label + labels->n : label;
 	bool has_pair;
 
 	while (label < end && label->key < r->key)
