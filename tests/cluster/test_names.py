@@ -308,9 +308,9 @@ def test_outage_and_expired_watches(names, cluster, proxy):
 
 @pytest.mark.usefixtures("db")
 def test_a_standby_takes_over_from_a_killed_leader(names):
-    first = names.start("first", lease_seconds=3)
+    first = names.start("first", lease_seconds=6)
     names.wait_idle("first")
-    names.start("second", lease_seconds=3)
+    names.start("second", lease_seconds=6)
     wait_for(lambda: names.metrics("second").get("netclaim_names_synced"), SECONDS, "the standby")
     names.set_ready("db-0", False)
     names.wait_endpoints("db", "db-0 10.1.0.1")
