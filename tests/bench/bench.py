@@ -18,6 +18,7 @@ sys.path.insert(0, str(HERE.parent / "integration"))
 sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
+import filter_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
 import node as node_module  # noqa: E402
@@ -28,7 +29,7 @@ import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
 ALL = {**measures.ALL, "release": release_measures.release, "running": pod_measures.running,
-       "names": names_measures.names}
+       "filters": filter_measures.filters, "names": names_measures.names}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 
