@@ -21,6 +21,7 @@ sys.path.insert(0, str(HERE))
 import calls_measures  # noqa: E402
 import filter_measures  # noqa: E402
 import measures  # noqa: E402
+import names_measures  # noqa: E402
 import node as node_module  # noqa: E402
 import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
@@ -28,7 +29,14 @@ from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
-ALL = {**measures.ALL, "calls": calls_measures.calls, "filters": filter_measures.filters, "release": release_measures.release, "running": pod_measures.running}
+ALL = {
+    **measures.ALL,
+    "calls": calls_measures.calls,
+    "release": release_measures.release,
+    "running": pod_measures.running,
+    "filters": filter_measures.filters,
+    "names": names_measures.names,
+}
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
 

@@ -281,7 +281,7 @@ STATE_DIRECTORY = {"CHOWN", "DAC_OVERRIDE", "FOWNER"}
 def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
     optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "one-pod.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
-                "openshift.yaml", "operator/operator.yaml", "lan/peers.yaml")
+                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "lan/peers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]
 
 
@@ -344,6 +344,24 @@ def test_operator():
     assert deployment["spec"]["replicas"] == 2 and pod["securityContext"]["runAsNonRoot"]
     assert container["securityContext"] == {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True,
                                             "capabilities": {"drop": ["ALL"]}}
+
+
+def test_names():
+    """The same of operatord --names, whose pod differs from the operator's only in its name, options and memory."""
+    objects = documents("names/names.yaml")
+    rights = {(role["metadata"].get("namespace"), resource, *rule.get("resourceNames", ())): set(rule["verbs"])
+              for role in of_kind(objects, "ClusterRole") + of_kind(objects, "Role")
+              for rule in role["rules"] for resource in rule["resources"]}
+    assert rights == {
+        (None, "services"): {"list", "watch"}, (None, "pods"): {"list", "watch"}, (None, "resourceclaims"): {"list", "watch"},
+        (None, "endpointslices"): {"list", "watch", "create", "patch", "delete"}, (None, "events"): {"create"},
+        ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-names"): {"get", "update"}}
+    [ours], [theirs] = (of_kind(found, "Deployment") for found in (objects, documents("operator/operator.yaml")))
+    theirs = json.loads(json.dumps(theirs).replace("netclaim-operator", "netclaim-names"))
+    [container] = theirs["spec"]["template"]["spec"]["containers"]
+    container["args"][:0] = ["--names", "--names-driver=networkdriver.cilium.io"]
+    container["resources"]["limits"]["memory"] = "256Mi"
+    assert ours == theirs
 
 
 # --- the examples
