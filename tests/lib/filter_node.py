@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A node whose pool of children has a packet filter, and connections between its pods and the peer."""
 
+import collections
 import json
 import socket
 
@@ -37,12 +38,19 @@ class FilterNode(ChildNode):
         for use in uses:
             use.attach()
 
-    def traffic(self, use):
+    def traffic_rows(self, use):
         rows = json.loads(self.statctl("traffic", "-o", "json"))["allocations"]
-        return next(row for row in rows if row["podUID"] == use.sandbox["podUID"])
+        return [row for row in rows if row["podUID"] == use.sandbox["podUID"]]
+
+    def traffic(self, use):
+        return self.traffic_rows(use)[0]
 
     def drops(self, use):
-        return self.traffic(use).get("filterDrops", {})
+        """Each member of a bond has a table, and the first one that drops a packet counts it."""
+        total = collections.Counter()
+        for row in self.traffic_rows(use):
+            total.update(row.get("filterDrops", {}))
+        return dict(total)
 
     def connects(self, use, client, server, address, port):
         """Whether a TCP connection comes about, or else the filter of use drops it."""
