@@ -192,7 +192,8 @@ Control characters in names do not reach the terminal.
 	The NetworkAttachmentDefinitions in these files as _networks_, see *netclaim*(5): for the
 	values of the chart, or the _spec_ of a configuration. It prints YAML, or JSON with *-o json*,
 	and needs neither statd nor a cluster. _-_ is the standard input. Each field that is not
-	carried over is named on standard error; see *CONVERSION*.
+	carried over is named on standard error. MultiNetworkPolicies become filters, some of them in
+	ResourceClaimTemplates that follow the networks. See *CONVERSION*.
 
 *schema* [*config*]
 	What the parameters of a claim may have, *netclaim*(5), as JSON Schema. With it an editor
@@ -352,10 +353,11 @@ _note_
 
 _incomplete_
 	The network lacks something that the definition has. This includes every unknown field, and
-	every other chained plugin than tuning and sbr.
+	every other chained plugin than tuning and sbr. Or it lacks something of a policy.
 
 _error_
-	The definition is invalid or has another main plugin, and gives no network.
+	The definition is invalid or has another main plugin, and gives no network. Or a part of a policy
+	is invalid.
 
 There is no remark for a field that is null, for a known one that is empty or switched off, for
 _cniVersion_ and _cniVersions_, for a _name_ that equals _metadata.name_, or for the records of the
@@ -408,6 +410,52 @@ A network is named after _metadata.name_. Definitions of one name with the same 
 network; with different results each becomes _NAMESPACE-NAME_. Dots become dashes. A name that is
 longer than 40 characters or taken ends in a hash. A note has each changed name.
 
+## Policies
+
+A MultiNetworkPolicy of _k8s.cni.cncf.io/v1beta1_ or _v1beta2_ is for the definitions in its annotation
+_k8s.v1.cni.cncf.io/policy-for_, which must be in the input. A name without a namespace is in that of the policy.
+The policy is read as a NetworkPolicy: without _policyTypes_ it is for ingress, and for egress if it has such
+rules; a pod is allowed what any of its policies allows; an empty _from_, _to_ or _ports_ stands for all.
+
+_ipBlock_, _protocol_, _port_ and _endPort_ are carried over. A port may be a number in quotes. A _cidr_ may be
+an address, and its bits behind the length are cleared. The rules of each direction go to one place:
+
+_ingress_ or _egress_ of the network
+	If all pods have the same rules, in the namespaces of the network's definitions and of its policies.
+	Pods of other namespaces get them too.
+
+_parameters_ of the network
+	If these rules are for all pods, and a policy with a _podSelector_ adds to them. The selected pods get a
+	template with both. Any claim can replace the network's parameters.
+
+a ResourceClaimTemplate
+	Otherwise, one for each definition, namespace and _podSelector_. It includes the namespace's rules for all
+	pods. A remark of the level _incomplete_ and the template's annotation _kubernetes.io/description_ name the
+	pods that must use it. A pod that matches several selectors needs a template with the rules of all.
+
+Each template is a further YAML document or JSON value after the networks, to be applied with kubectl. It is
+for the driver _networkdriver.cilium.io_; edit it if yours has another name.
+
+These parts are left out with a remark. The policy still isolates its pods, so their connections are denied:
+
+- a peer's _podSelector_ and _namespaceSelector_, and a named port;
+- a peer, port or rule that is invalid or has an unknown field;
+- a rule that loses all its peers or all its ports;
+- the rules beyond 256 or beyond 16,384 subnets, exceptions and ports in one direction, and those beyond
+  8 KiB of JSON in _parameters_;
+- all rules of a policy with an invalid _podSelector_, which isolates all pods of its namespace.
+
+A policy is left out as a whole, and *isolates nothing*, if it cannot be read, if its metadata is invalid, and for
+an ipvlan in mode _l3s_. A pod with a filter is refused if it has VFIO or RDMA.
+
+The daemons that enforce policies for Multus differ from a filter:
+
+- An _except_ of a filter limits only its own _ipBlock_. multi-networkpolicy-nftables applies it to the whole rule,
+  and multi-networkpolicy-iptables drops its addresses even if a later rule allows them. A note names the
+  lists in which another peer allows such addresses.
+- multi-networkpolicy-iptables does not isolate ingress for a policy without _policyTypes_ and ingress rules.
+- Their options, such as those that accept ICMP, and their custom rules are not read.
+
 ## What differs in the pod
 
 - A macvlan or virtual function has a MAC address that is derived from the pod's name, unless the
@@ -440,7 +488,7 @@ longer than 40 characters or taken ends in a hash. A note has each changed name.
 	Failure: statd cannot be reached, refuses the request, or exits. From *check*: an object has
 	a mistake, or with *--strict* a warning. From *multus*: a network has no device or the wrong one, or the pod does not start.
 	From *settle*: the daemons cannot stop yet. From *convert*: a file cannot be read, a definition
-	gives no network, or there is no definition; the other networks are printed.
+	gives no network, a policy is invalid, or there is no definition; the other networks are printed.
 
 *2*
 	The command line is invalid. From *check* also: a file cannot be read, or no file has an
@@ -448,7 +496,7 @@ longer than 40 characters or taken ends in a hash. A note has each changed name.
 
 *3*
 	From *status*: the node is not ready, or has no configuration and *--wait* was given without *--or-unconfigured*.
-	From *convert*: all definitions give networks, but one is incomplete.
+	From *convert*: all definitions give networks, but one of them or a policy is incomplete.
 
 *4*
 	*status* only: the node is degraded.

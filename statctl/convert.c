@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `convert`: NetworkAttachmentDefinitions as networks.
+ * `convert`: NetworkAttachmentDefinitions as networks, and MultiNetworkPolicies as their filters.
  *
  * Each definition is converted by itself. Then those with the same name and the same result become
- * one network, and the networks get their names, which depend on each other. JSON objects serve as
- * hash tables.
+ * one network, and the networks get their names, which depend on each other. The policies come last,
+ * so the order of the input does not matter. JSON objects serve as hash tables.
  */
 #include <assert.h>
 
@@ -15,11 +15,11 @@
 #include "statctl/commands.h"
 #include "statctl/convert_names.h"
 #include "statctl/convert_plugins.h"
+#include "statctl/convert_policy.h"
 
 #define EXIT_INCOMPLETE     3
 #define DEFINITION_KIND     "NetworkAttachmentDefinition"
 #define RESOURCE_ANNOTATION "k8s.v1.cni.cncf.io/resourceName"
-#define GLOBAL_NAMESPACE    "default" /* Multus does not isolate its definitions */
 
 /* A network, and the first definition that gives it. */
 struct converted {
@@ -35,6 +35,8 @@ struct converter {
 	json_t *by_object;               /* "namespace/name" -> index */
 	json_t *by_content;              /* name and network -> index */
 	size_t counts[REMARK_ERROR + 1]; /* of definitions, by their worst remark */
+	struct policies policies;
+	size_t policy_counts[REMARK_ERROR + 1];
 	bool has_bad_file;
 };
 
@@ -60,10 +62,7 @@ static void read_annotations(struct section *metadata)
 	struct section s = section_object(metadata, "annotations");
 
 	s.c->resource = section_text(&s, RESOURCE_ANNOTATION);
-	(void)section_any(&s, "kubectl.kubernetes.io/last-applied-configuration");
-	section_report_rest(&s, REMARK_NOTE,
-		"is left out, since a network has no annotations: adapt any program that reads "
-		"it");
+	section_close_annotations(&s, "a network");
 }
 
 static void read_namespace(
@@ -88,9 +87,6 @@ static void read_namespace(
 static void read_metadata(
 	const struct request *request, struct section *top, struct converted *d)
 {
-	/* what the API server writes */
-	static const char *const records[] = {"uid", "resourceVersion", "generation",
-		"creationTimestamp", "managedFields", "selfLink"};
 	struct section s = section_object(top, "metadata");
 	const char *name = section_checked(&s, "name", check_dns_subdomain);
 
@@ -99,12 +95,7 @@ static void read_metadata(
 	d->name = xstrdup(name ? name : "");
 	read_namespace(request, &s, d);
 	read_annotations(&s);
-	for (size_t i = 0; i < ARRAY_SIZE(records); i++)
-		(void)section_any(&s, records[i]);
-	section_drop(&s, "labels|ownerReferences|finalizers|generateName", REMARK_NOTE,
-		"is left out, since a network is not an object: adapt any program that relies "
-		"on it");
-	section_close(&s);
+	section_close_metadata(&s, "a network");
 }
 
 static void read_spec(struct section *top, const char *name)
@@ -200,11 +191,13 @@ static void add_definition(struct converter *all, struct converted *d)
 static void convert_object(
 	struct converter *all, const struct manifest *m, const struct manifest_object *object)
 {
+	const bool is_policy = str_equal(object->kind, POLICY_KIND);
+	const char *namespace = all->request->multus->namespace;
 	struct converted d = {0};
 	struct doc *doc;
 	struct err err;
 
-	if (!str_equal(object->kind, DEFINITION_KIND)) {
+	if (!is_policy && !str_equal(object->kind, DEFINITION_KIND)) {
 		cli_print_error(
 			"%s:%u: %s: the kind \"%s\" is passed over: only a " DEFINITION_KIND
 			" is converted",
@@ -214,7 +207,13 @@ static void convert_object(
 	}
 	if (manifest_open(m, object, NULL, NULL, &doc, &err) < 0) {
 		cli_print_error("%s", err.message);
-		all->counts[REMARK_ERROR]++;
+		(is_policy ? all->policy_counts : all->counts)[REMARK_ERROR]++;
+		return;
+	}
+	if (is_policy) {
+		policies_read(&all->policies, m->name, object->line, doc,
+			namespace ? namespace : GLOBAL_NAMESPACE);
+		doc_free(doc);
 		return;
 	}
 	conversion_init(&d.conversion, m->name, object->line);
@@ -308,9 +307,34 @@ static json_t *list_networks(struct converter *all)
 	return networks;
 }
 
+/* The templates are documents of their own, since neither the chart nor a configuration has them. */
+static void print_result(struct converter *all)
+{
+	const enum output_format format = all->request->format;
+	json_auto_t *networks = list_networks(all);
+	json_auto_t *templates = policies_apply(
+		&all->policies, networks, all->by_object, all->request->isolates_namespaces);
+
+	for (size_t i = 0; i < all->policies.n; i++) {
+		struct conversion *c = policies_conversion(&all->policies, i);
+
+		print_remarks(c);
+		all->policy_counts[c->worst]++;
+	}
+	/* An empty list would remove all networks where it is applied. */
+	if (all->n > 0)
+		output_tree(format, json_pack("{sO}", "networks", networks));
+	for (size_t i = 0; i < json_array_size(templates); i++) {
+		if (format == OUTPUT_YAML)
+			(void)puts("---");
+		output_tree(format, json_incref(json_array_get(templates, i)));
+	}
+	output_flush();
+}
+
 static int summarize(const struct converter *all)
 {
-	const size_t *counts = all->counts;
+	const size_t *counts = all->counts, *policies = all->policy_counts;
 
 	if (all->n + counts[REMARK_ERROR] == 0) {
 		if (!all->has_bad_file)
@@ -320,9 +344,15 @@ static int summarize(const struct converter *all)
 	cli_print_error("statctl: definitions: %zu complete, %zu incomplete, %zu failed. "
 			"CONVERSION in statctl(1) lists what differs for all pods",
 		counts[REMARK_NOTE], counts[REMARK_INCOMPLETE], counts[REMARK_ERROR]);
-	if (counts[REMARK_ERROR] > 0 || all->has_bad_file)
+	if (all->policies.n + policies[REMARK_ERROR] > 0)
+		cli_print_error("statctl: policies: %zu complete, %zu incomplete, %zu invalid",
+			policies[REMARK_NOTE], policies[REMARK_INCOMPLETE],
+			policies[REMARK_ERROR]);
+	if (counts[REMARK_ERROR] + policies[REMARK_ERROR] > 0 || all->has_bad_file)
 		return EXIT_FAILURE;
-	return counts[REMARK_INCOMPLETE] > 0 ? EXIT_INCOMPLETE : EXIT_SUCCESS;
+	if (counts[REMARK_INCOMPLETE] + policies[REMARK_INCOMPLETE] > 0)
+		return EXIT_INCOMPLETE;
+	return EXIT_SUCCESS;
 }
 
 int run_convert(struct statctl *s UNUSED, const struct request *request, struct err *err)
@@ -344,15 +374,12 @@ int run_convert(struct statctl *s UNUSED, const struct request *request, struct 
 	all.by_content = json_object();
 	for (char *const *path = request->operands; *path; path++)
 		convert_file(&all, *path);
-	/* An empty list would remove all networks where it is applied. */
-	if (all.n > 0)
-		output_tree(
-			request->format, json_pack("{so}", "networks", list_networks(&all)));
-	output_flush();
+	print_result(&all);
 	status = summarize(&all);
 	LIST_FOR_EACH (struct converted, d, &all)
 		converted_fini(d);
 	free(all.v);
+	policies_fini(&all.policies);
 	json_decref(all.by_object);
 	json_decref(all.by_content);
 	return status;

@@ -62,11 +62,13 @@ static const char *separator(const struct section *s, const char *name)
 	return name && *name != '[' && *s->path ? "." : "";
 }
 
-static unsigned line_of(const struct section *s, const char *name)
+unsigned section_line(const struct section *s, const char *name)
 {
 	const struct doc *doc = s->c->doc;
 	unsigned line = doc && name ? doc_line(doc, json_object_get(s->value, name)) : 0;
 
+	if (doc && name && *name == '[' && json_is_array(s->value))
+		line = doc_line(doc, json_array_get(s->value, strtoul(name + 1, NULL, 10)));
 	if (doc && !line)
 		line = doc_line(doc, s->value);
 	return line ? line : s->c->line;
@@ -87,7 +89,7 @@ void section_remark(const struct section *s, const char *name, enum remark_level
 	buf_vprintf(&text, fmt, ap);
 	va_end(ap);
 	strlist_printf(&s->c->remarks, "%s:%u: %s: %s: %s%s%.253s: %s", s->c->file,
-		line_of(s, name), words[level], s->c->object, s->path, separator(s, name),
+		section_line(s, name), words[level], s->c->object, s->path, separator(s, name),
 		name ? name : "", text.data);
 	s->c->worst = MAX(s->c->worst, level);
 }
@@ -101,7 +103,8 @@ const json_t *section_any(struct section *s, const char *name)
 	const char *found_key = NULL;
 
 	JSON_FOR_EACH_MEMBER (key, value, s->value) {
-		if (strcasecmp(key, name) != 0 || json_is_null(value))
+		if ((s->c->has_exact_names ? strcmp : strcasecmp)(key, name) != 0 ||
+			json_is_null(value))
 			continue;
 		found = value;
 		found_key = key;
@@ -266,4 +269,29 @@ void section_close(struct section *s)
 	section_report_rest(s, REMARK_INCOMPLETE,
 		"is not known here, and left out: correct its name or place, or remove it if "
 		"it has no effect");
+}
+
+void section_close_annotations(struct section *s, const char *result)
+{
+	cleanup_free char *text = xasprintf(
+		"is left out, since %s has no annotations: adapt any program that reads it",
+		result);
+
+	(void)section_any(s, "kubectl.kubernetes.io/last-applied-configuration");
+	section_report_rest(s, REMARK_NOTE, text);
+}
+
+void section_close_metadata(struct section *s, const char *result)
+{
+	/* what the API server writes */
+	static const char *const records[] = {"uid", "resourceVersion", "generation",
+		"creationTimestamp", "managedFields", "selfLink"};
+	cleanup_free char *text = xasprintf(
+		"is left out, since %s is not an object: adapt any program that relies on it",
+		result);
+
+	for (size_t i = 0; i < ARRAY_SIZE(records); i++)
+		(void)section_any(s, records[i]);
+	section_drop(s, "labels|ownerReferences|finalizers|generateName", REMARK_NOTE, text);
+	section_close(s);
 }

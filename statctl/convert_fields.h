@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The conversion of one NetworkAttachmentDefinition, and the reader of its fields.
+ * The conversion of one NetworkAttachmentDefinition or policy, and the reader of its fields.
  *
  * Reading a field removes it from its section, and section_close() reports the fields that are
  * left. So no field can be dropped without a remark. As in the plugins, which are written in Go,
@@ -10,6 +10,8 @@
  */
 
 #include "common/kube/doc.h"
+
+#define GLOBAL_NAMESPACE "default" /* Multus does not isolate its definitions */
 
 enum remark_level {
 	REMARK_NOTE,       /* a field that does nothing for the pod, or a difference to know */
@@ -26,6 +28,7 @@ struct conversion {
 	json_t *parameters;
 	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
 	bool has_default_route[2]; /* in the main table, and without a metric */
+	bool has_exact_names;      /* case matters, as for the API server */
 	struct strlist remarks;    /* lines for standard error */
 	enum remark_level worst;
 };
@@ -60,6 +63,9 @@ void section_close(struct section *s);
 #define cleanup_section __attribute__((cleanup(section_close)))
 /* Reports each field that was not read with this text instead. */
 void section_report_rest(struct section *s, enum remark_level level, const char *text);
+/* These close the parts of an object's metadata. result is what the object becomes: "a network". */
+void section_close_annotations(struct section *s, const char *result);
+void section_close_metadata(struct section *s, const char *result);
 /* Marks all fields as read, after a remark about the whole section. */
 void section_skip_rest(struct section *s);
 
@@ -78,6 +84,8 @@ struct rec_bool section_bool(struct section *s, const char *name);
 void section_drop(
 	struct section *s, const char *names, enum remark_level level, const char *text);
 
+/* The line of a field, or of the section if the field is absent. */
+unsigned section_line(const struct section *s, const char *name);
 /* Adds a remark about a field of the section, or about the section if name is NULL. */
 void section_remark(const struct section *s, const char *name, enum remark_level level,
 	const char *fmt, ...) __attribute__((format(printf, 4, 5)));
