@@ -299,6 +299,9 @@ static int write_files(
 		return -1;
 	rec_fini(prepared_desc(), &work->prepared);
 	rec_copy(prepared_desc(), &work->prepared, result);
+	/* a new claim has a draft, which is quicker */
+	if (!work->ahead && files_write_first(dra->files, &work->claim, &work->prepared, err) == 0)
+		return 0;
 	return files_write(dra->files, &work->claim, &work->prepared, err);
 }
 

@@ -440,13 +440,13 @@ static void end_call(struct operations *o, struct pod_op *op, const struct err *
 /* Reports how it ended. The caller takes it out of the queue. */
 static void finish(struct operations *o, struct pod_op *op, const struct err *err, int64_t devices)
 {
-	answer_log(&o->answers, op, err, devices);
 	/* the runtime takes a sandbox down whose start has failed */
 	if (err && op->kind == POD_OP_RUN && !op->stands && answer_has_failure(&o->answers, op->kind))
 		op->pod->live = false;
 	if (err && op->kind == POD_OP_LATE && !is_decision(err))
 		o->on_unsettled(o->unsettled_ctx);
 	answer(&o->answers, op, err);
+	answer_log(&o->answers, op, err, devices);
 }
 
 /* --- the clock ---------------------------------------------------------------------------- */

@@ -38,7 +38,7 @@
 #define LISTEN_FDS_START 3
 #define LISTEN_FDS_MAX   64 /* our units pass three */
 #define STATUS_MAX       512
-#define LARGE_BYTES      (128 << 10) /* an allocation; free memory at the end of the heap */
+#define LARGE_BYTES      (128 << 10) /* an allocation */
 #define TRIM_WORK_NS     1000000 /* of processor time: less work frees too little */
 #define TRIM_REST_MS     250
 #define TRIM_LATEST_MS   10000 /* after the work, if the loop never rests */
@@ -231,11 +231,12 @@ static void open_standard_fds(void)
 
 /* Returns the memory of a large message to the kernel when it is freed. By default the C
  * library raises its thresholds after the first such message and keeps as much for the next,
- * which may come hours later. */
+ * which may come hours later. The heap's end is left to on_rest(): the library adds LARGE_BYTES to
+ * each growth, so with that threshold each message would grow and trim it. */
 static void keep_little_memory(void)
 {
 	(void)mallopt(M_MMAP_THRESHOLD, LARGE_BYTES);
-	(void)mallopt(M_TRIM_THRESHOLD, LARGE_BYTES);
+	(void)mallopt(M_TRIM_THRESHOLD, 4 * LARGE_BYTES);
 	(void)mallopt(M_ARENA_MAX, 1);
 	/* without fast bins freed chunks are merged at once, not later in the middle of a
 	 * request */

@@ -186,3 +186,6 @@ const struct kube_counts *kube_counts(const struct kube *kube);
 uint64_t kube_backoff_ms(unsigned attempt, unsigned retry_after_ms);
 /* A random pause of up to a second before a list that all nodes may ask for at the same moment. */
 uint64_t kube_list_jitter_ms(void);
+/* The same for a list that somebody waits for. A server that many nodes ask answers slowly, so the pause is
+ * at most ten times as long as its last answer took, and there is none after a quick one. */
+uint64_t kube_first_list_pause_ms(const struct kube *kube);

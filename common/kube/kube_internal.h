@@ -145,6 +145,7 @@ struct kube {
 	struct kube_list *reporting; /* the list that calls back with its objects; NULL: none does */
 	size_t n_calls, n_on_wire;
 	struct kube_counts counts;
+	uint64_t answer_ms; /* that the last answer took to begin */
 	uv_timer_t timer;  /* the next deadline */
 	uint64_t timer_ms; /* that it is set to, 0: none */
 	bool closing;

@@ -71,10 +71,16 @@ uint64_t kube_random_below(uint64_t n)
 }
 
 #define LIST_JITTER_MS 1000
+#define QUICK_ANSWER_MS 25
 
 uint64_t kube_list_jitter_ms(void)
 {
 	return kube_random_below(LIST_JITTER_MS);
+}
+
+uint64_t kube_first_list_pause_ms(const struct kube *kube)
+{
+	return kube->answer_ms < QUICK_ANSWER_MS ? 0 : kube_random_below(MIN(10 * kube->answer_ms, (uint64_t)LIST_JITTER_MS));
 }
 
 uint64_t kube_backoff_ms(unsigned attempt, unsigned retry_after_ms)

@@ -76,6 +76,7 @@ static size_t on_header(char *line UNUSED, size_t size, size_t n, void *ctx)
 {
 	struct kube_transfer *t = ctx;
 	const char *warning;
+	curl_off_t took_us = 0;
 	long status = 0;
 
 	t->link->heard++;
@@ -83,6 +84,8 @@ static size_t on_header(char *line UNUSED, size_t size, size_t n, void *ctx)
 		return size * n;
 	(void)curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &status);
 	t->status = (int)status;
+	if (curl_easy_getinfo(t->easy, CURLINFO_STARTTRANSFER_TIME_T, &took_us) == CURLE_OK)
+		t->kube->answer_ms = (uint64_t)took_us / 1000;
 	t->retry_after_ms = retry_after_ms(t);
 	for (size_t i = 0; (warning = header_value(t, "Warning", i)); i++)
 		kube_warning(warning);

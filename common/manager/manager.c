@@ -15,6 +15,8 @@
  * the way in, descriptors are checked for what they are here, and what a device's state means
  * is the manager's own to check.
  */
+#include "common/manager/link_count.h"
+#include "common/manager/link_setup.h"
 #include "common/manager/manager_internal.h"
 
 #include <string.h>
@@ -269,15 +271,34 @@ void manager_keep_prepared(
 		prepared_put(m->host->prepared, a, device);
 }
 
+/* A link that is as its attach has left it needs no other one. */
+static void look_at_link(struct manager *m, const struct device_alloc *a, struct restore_verdict *ret)
+{
+	cleanup_manager_device struct manager_device d = {0};
+	cleanup_link_info struct link_info link = {0};
+	struct err err;
+
+	if (!a->link || link_at_place(&m->host->nl, a->link, &link, &err) < 0 ||
+		manager_device_open(m->ops, m->host, a, &d, &err) < 0)
+		return;
+	if (link_mark_is(link.alias, d.mark) && link_setup_is_complete(&link) &&
+		utf8_valid(link.name, strlen(link.name))) {
+		ret->if_name = xstrdup(link.name);
+		ret->mac = *link.mac ? xstrdup(link.mac) : NULL;
+	}
+}
+
 /* Only what may be wrong costs a call. The files of a function may have other numbers by now. */
-static void verify_restored(struct manager *m, const struct device_alloc *a, const struct device *device)
+static void verify_restored(struct manager *m, const struct device_alloc *a, struct restore_verdict *ret)
 {
 	struct device_verdict verdict = {0};
 	struct err err;
 
 	if (manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.wants_watch.v ||
-		device_has_files(device))
+		device_has_files(ret->device))
 		suspects_add(&m->host->suspects, a->device->name);
+	else
+		look_at_link(m, a, ret);
 	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
 }
 
@@ -291,7 +312,7 @@ static void restore_one(
 		    &err) == 0 &&
 		device_check(ret->device, &err) == 0) {
 		manager_keep_prepared(m, a, ret->device);
-		verify_restored(m, a, ret->device);
+		verify_restored(m, a, ret);
 		return;
 	}
 	rec_fini(&rec_device, ret->device);

@@ -82,7 +82,11 @@ static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
 	REC_SUB(struct restore_verdict, device, "device", REC_OPTIONAL, struct device,
 		&rec_device, "rebuilt"),
 	REC_STR(struct restore_verdict, error, "error", REC_OPTIONAL, MAX_ERROR, NULL,
-		"why it could not be"));
+		"why it could not be"),
+	REC_STR(struct restore_verdict, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, NULL,
+		"of its link in the sandbox, if that is up and needs no attach"),
+	REC_STR(struct restore_verdict, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
+		"of that link"));
 
 static RECORD(rec_restore_result, struct restore_result, "verdicts", NULL,
 	"answer to a restore",

@@ -286,6 +286,7 @@ struct alloc_list {
 struct restore_verdict {
 	struct device *device; /* rebuilt, or NULL and then error */
 	char *error;
+	char *if_name, *mac; /* of its link in the sandbox; if_name NULL: that may need an attach */
 };
 struct restore_result {
 	struct REC_LIST(struct restore_verdict) verdicts; /* one each, in order */

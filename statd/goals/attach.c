@@ -222,6 +222,8 @@ static void answer(struct attach *at, bool was_late)
 		has_moved |= a->is_moved;
 	}
 	list_claims(at, &result.claims);
+	rpc_reply(g->call, &result, NULL);
+	strlist_fini(&result.claims);
 	(void)snprintf(count, sizeof(count), "%zu", g->allocations.n);
 	if (g->allocations.n)
 		LOG(INFO,
@@ -231,8 +233,6 @@ static void answer(struct attach *at, bool was_late)
 	if (has_moved && was_late)
 		send_event(at, EVENT_ATTACHED_LATE,
 			"containers of this pod were running before its device was attached");
-	rpc_reply(g->call, &result, NULL);
-	strlist_fini(&result.claims);
 }
 
 static void end(struct goal *g)

@@ -11,6 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/claims/link_sysctls.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -158,6 +159,22 @@ static bool is_attached(const struct goal *g, const struct alloc_row *row)
 	return row_is_attached(g->s, row, g->sandbox->id);
 }
 
+/* After a restart: whether its manager has seen the link in this sandbox, and an attach would add nothing to
+ * that but the sandbox's namespace. */
+static bool is_in_place(const struct goal *g, const char *key, const struct alloc_row *row)
+{
+	const enum addressing addressing = config_interface(row->config)->addressing.v;
+	struct netns_sysctl sysctls = {0};
+
+	if (!strlist_has(&g->sandbox->in_place, key) || row->state.v != STATE_ATTACHED ||
+		!str_equal(row->sandbox_id, g->sandbox->id) || row->problems.n > 0 || row->files_due.v)
+		return false;
+	link_sysctls(row->config, false, false, &sysctls);
+	free(sysctls.settings.v);
+	return sysctls.settings.n == 0 && !row->leased && !row_has_rdma(row) && !config_is_member(row->config) &&
+	       addressing != ADDRESSING_SLAAC && !filter_steps(g->s, row);
+}
+
 /* An unprepare that failed may have freed some members. */
 static int check_members(const struct statd *s, const struct alloc_row *row, struct err *err)
 {
@@ -200,7 +217,7 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		return err_set(err, ERR_UNAVAILABLE,
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
-	if (is_attached(g, row)) {
+	if (is_attached(g, row) || is_in_place(g, key, row)) {
 		++*ret_there;
 		return 0;
 	}
@@ -266,7 +283,8 @@ int attach_rows_choose(
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = add_row(g, keys.v[i], ret_there, err);
 	strlist_fini(&keys);
-	if (rc < 0 || g->allocations.n == 0) {
+	strlist_fini(&g->sandbox->in_place);
+	if (rc < 0 || (g->allocations.n == 0 && (*ret_there == 0 || g->sandbox->netns_fd >= 0))) {
 		goal_drop_allocations(g);
 		return rc;
 	}

@@ -160,6 +160,18 @@ void allocation_changes_status(struct allocation *a, unsigned delay_ms)
 
 /* --- failures and calls ------------------------------------------------------------------- */
 
+void attach_failed(
+	struct goal *g, struct allocation *a, const struct err *err, const char *what)
+{
+	struct err wrapped = *err;
+
+	if (what)
+		(void)err_wrap(&wrapped, "%s", what);
+	(void)err_wrap(&wrapped, "device %s", allocation_row(g, a)->device_name);
+	a->has_failed = true;
+	goal_fail(g, &wrapped);
+}
+
 bool goal_has_failed(const struct goal *g)
 {
 	return g->err.kind != ERR_NONE || g->cause.kind != ERR_NONE;

@@ -49,6 +49,9 @@ void allocation_changes_status(struct allocation *a, unsigned delay_ms);
 
 /* Adds a failure. The goal's error has the kind of the first one, and all messages. */
 void goal_fail(struct goal *g, const struct err *err);
+/* The same for one device of an attach. what: the step that failed; NULL: the message names it. */
+void attach_failed(
+	struct goal *g, struct allocation *a, const struct err *err, const char *what);
 bool goal_has_failed(const struct goal *g);
 /* The error for the caller; NULL: the goal was reached. */
 struct err *goal_error(struct goal *g);

@@ -5,6 +5,7 @@
  * A manager that connects receives all its rows before any other call, and returns the devices with
  * names and attributes: a row from a claim's status has only the manager's state. If it cannot
  * restore a device, the row stays, with the reason: a row is deleted only after its device was freed.
+ * It also says which links it has seen in their sandboxes; these need no attach (attach_rows.c).
  */
 #include "statd/goals/handover.h"
 
@@ -25,6 +26,13 @@ static void set_restore_problem(struct alloc_row *row, const char *problem)
 		(void)problem_set(row, PROBLEM_NOT_RESTORED, problem);
 }
 
+static void note_in_place(struct statd *s, const char *key, const struct alloc_row *row, const struct restore_verdict *v)
+{
+	if (v->if_name && row->state.v == STATE_ATTACHED && sandbox_netns(&s->sandboxes, row->sandbox_id) < 0 &&
+		str_equal(v->if_name, row->pod_if_name) && str_equal(v->mac, row->mac))
+		strlist_add_once(&sandbox_get(&s->sandboxes, row->sandbox_id)->in_place, key);
+}
+
 static void apply_verdict(struct statd *s, const char *key, const struct restore_verdict *v)
 {
 	struct alloc_row row;
@@ -38,6 +46,7 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 		rec_copy(&rec_device, row.prepared, v->device);
 		row.prepared->observe = observe; /* still to be done, or never */
 		set_restore_problem(&row, NULL);
+		note_in_place(s, key, &row, v);
 	} else {
 		struct err problem;
 

@@ -321,8 +321,20 @@ static void check_holders(struct goal *g)
 	holders_check(g, &prepare_of(g)->try.holders);
 }
 
-/* While the manager sets up the first device, draplugind writes its files and the pods are marked.
- * If marking them fails, so will the commit. */
+/* Whether the setups will not change the answer. A manager may choose a link's MAC address only then. */
+static bool knows_answer(const struct prepare *p)
+{
+	FOR_EACH_ALLOCATION (a, &p->goal) {
+		const struct alloc_row *row = allocation_row(&p->goal, a);
+
+		if (a->due & DUE(STEP_OBSERVE) || (row_needs_attach(row) && manager_type_parse(row->manager)->moves_link && !row->prepared->mac && !config_mac(row->config)))
+			return false;
+	}
+	return p->try.n_new == p->try.plan.n_items;
+}
+
+/* While a manager sets up a device, the pods are marked, and draplugind writes its files if their
+ * content is known. If marking fails, so will the commit. */
 static void announce(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
@@ -330,15 +342,16 @@ static void announce(struct goal *g)
 	const struct claim_expected expected = {.uid = p->ref.uid, .prepared = &result};
 	struct err ignored;
 
-	if (p->try.is_announced || (g->now.step != STEP_OBSERVE && g->now.step != STEP_SETUP))
+	if (g->now.step != STEP_SETUP)
 		return;
-	p->try.is_announced = true;
-	if (p->try.n_new == p->try.plan.n_items && rpc_call_conn(g->call)) {
+	if (!p->try.is_announced && knows_answer(p) && rpc_call_conn(g->call)) {
+		p->try.is_announced = true;
 		plan_result(&p->try.plan, &g->s->tables, &result);
 		rpc_notify(rpc_call_conn(g->call), API_CLAIM_EXPECTED, &expected);
 		rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &result);
 	}
-	p->try.is_marked = record_mark_pods(g->s, p->ref.uid, &ignored) == 0;
+	if (!p->try.is_marked)
+		p->try.is_marked = record_mark_pods(g->s, p->ref.uid, &ignored) == 0;
 }
 
 /* --- COMMIT, STATUS ----------------------------------------------------------------------- */

@@ -6,7 +6,8 @@
  * A manager serves its calls in order, so a call that is sent early would spend its deadline in
  * the manager's socket, behind slow calls for other pods. Calls wait here instead: one goal at a
  * time has the manager's lane, goals take turns call by call, and an attach goes before all
- * others because a runtime waits for it. When a call passes its deadline the manager hangs; then
+ * others because a runtime waits for it. The attaches of running pods, of which a restart has
+ * hundreds, only alternate with the others, so that a new pod is prepared meanwhile. When a call passes its deadline the manager hangs; then
  * nothing waits, so that all callers learn of it within one deadline.
  */
 #include "statd/goals/queue.h"
@@ -142,11 +143,23 @@ void queue_leave(struct goal *g)
 /* Takes the next goal out of those that wait; NULL: there is none. */
 static struct goal *take_next(struct lane *lane)
 {
-	struct goal **list = lane->urgent ? &lane->urgent : &lane->others, *g = *list;
+	struct goal **list = &lane->urgent, *g;
 
+	if (!lane->urgent) {
+		lane->was_late = lane->late && !(lane->was_late && lane->others);
+		list = lane->was_late ? &lane->late : &lane->others;
+	}
+	g = *list;
 	if (g)
 		DL_DELETE(*list, g);
 	return g;
+}
+
+static struct goal **list_of(struct lane *lane, const struct goal *g)
+{
+	if (!g->type->is_urgent)
+		return &lane->others;
+	return g->sandbox->is_late ? &lane->late : &lane->urgent;
 }
 
 void lane_release(struct goal *g)
@@ -168,9 +181,10 @@ void lane_release(struct goal *g)
 bool lane_take(struct goal *g, enum peer_role manager)
 {
 	struct lane *lane = &g->s->goals.lanes[manager];
-	struct goal **list = g->type->is_urgent ? &lane->urgent : &lane->others;
+	struct goal **list = list_of(lane, g);
+	const bool has_rivals = lane->urgent || (list != &lane->urgent && (lane->late || lane->others));
 
-	if (g->lane != manager || (lane->has_called && (*list || lane->urgent)))
+	if (g->lane != manager || (lane->has_called && has_rivals))
 		lane_release(g);
 	if (lane->is_stalled)
 		return true;

@@ -131,7 +131,7 @@ void restore_begin(struct statd *s)
 	/* an installation starts statd on all nodes at once */
 	s->restore_retry.run = on_retry;
 	retry_in(&s->goals.retries, &s->restore_retry,
-		s->options->claims_dir ? 0 : kube_list_jitter_ms());
+		s->options->claims_dir ? 0 : kube_first_list_pause_ms(s->cluster.kube));
 }
 
 /* --- the claims' status ------------------------------------------------------------------- */

@@ -58,7 +58,7 @@ static const struct {
 	[STEP_SURVEY] = {step_survey, NEEDS_LANE},
 	[STEP_ASK] = {step_ask, NEEDS_LANE},
 	[STEP_LISTEN] = {step_listen, 0},
-	[STEP_OBSERVE] = {step_observe, NEEDS_RECORD | NEEDS_LANE},
+	[STEP_OBSERVE] = {step_observe, NEEDS_LANE},
 	[STEP_SETUP] = {step_setup, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_RECOVER] = {step_recover, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_VISIT] = {step_visit, 0},

@@ -22,18 +22,6 @@
 #include "statd/claims/claim_limits.h"
 #include "statd/claims/link_sysctls.h"
 
-void attach_failed(
-	struct goal *g, struct allocation *a, const struct err *err, const char *what)
-{
-	struct err wrapped = *err;
-
-	if (what)
-		(void)err_wrap(&wrapped, "%s", what);
-	(void)err_wrap(&wrapped, "device %s", allocation_row(g, a)->device_name);
-	a->has_failed = true;
-	goal_fail(g, &wrapped);
-}
-
 /* --- CHECK, BEGIN ------------------------------------------------------------------------- */
 
 static void on_checked(struct goal *g, struct allocation *a UNUSED, const struct err *err,
@@ -191,8 +179,9 @@ static void take_link(struct alloc_row *row, const struct device_attach_result *
 	row_set_link(row, r->link);
 }
 
+/* is_down: the link gets its addresses by a later call. */
 static void take_answer(
-	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+	struct goal *g, struct allocation *a, const struct device_attach_result *r, bool is_down)
 {
 	struct alloc_row row;
 	bool is_other;
@@ -201,10 +190,11 @@ static void take_answer(
 	row_set_sandbox(&row, g->sandbox->id, r->if_name);
 	take_link(&row, r);
 	is_other = take_device(&row, r);
-	if (take_network(&row, r) || is_other)
+	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
-	row.has_left = (struct rec_bool){0};
+	if (row.attached_ms.set)
+		row.has_left = (struct rec_bool){0};
 	if (row.files_due.v && !row_is_of_command(g->s, &row))
 		a->due |= DUE(STEP_FILES);
 	(void)allocation_put(g, a, &row);
@@ -220,7 +210,7 @@ void attach_take_addresses(
 		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a,
 		&(struct device_attach_result){
-			.if_name = if_name, .mac = mac, .addresses = *addresses});
+			.if_name = if_name, .mac = mac, .addresses = *addresses}, false);
 }
 
 /* No object of the API has the subnet of all pods. */
@@ -289,7 +279,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	if (!str_equal(allocation_row(g, a)->mac, r->mac) &&
 		row_checks_sources(g->s, allocation_row(g, a)))
 		a->due |= DUE(STEP_GUARD);
-	take_answer(g, a, r);
+	take_answer(g, a, r, a->is_kept_down && !r->was_there.v);
 	/* an interrupted attach may have left it down */
 	a->is_new_link = !r->was_there.v || a->before != STATE_ATTACHED;
 	a->due |= filter_steps(g->s, allocation_row(g, a)) & DUE(STEP_GUARD);
@@ -314,7 +304,7 @@ static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 		attach_failed(g, a, err, NULL);
 		return;
 	}
-	take_answer(g, a, result);
+	take_answer(g, a, result, false);
 	if (row_checks_sources(g->s, allocation_row(g, a)))
 		a->due |= DUE(STEP_GUARD);
 	if (config_has_addresses(allocation_row(g, a)->config))

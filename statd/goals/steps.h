@@ -16,9 +16,6 @@ int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, st
 
 /* step_attach.c: into a sandbox */
 step_fn step_check, step_begin_attach, step_attach, step_sysctl, step_up;
-/* what: the step that failed; NULL: the message names it. */
-void attach_failed(
-	struct goal *g, struct allocation *a, const struct err *err, const char *what);
 /* The attached link has these addresses now. */
 void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);

@@ -51,7 +51,8 @@ struct traffic;
 /* The calls to one manager, which serves one call at a time. */
 struct lane {
 	struct goal *owner;
-	struct goal *urgent, *others; /* that wait for it */
+	struct goal *urgent, *late, *others; /* that wait for it */
+	bool was_late;                /* the last of those that are not urgent */
 	bool has_called;              /* the owner has had its turn */
 	bool is_stalled;              /* the manager's last call passed its deadline */
 };

@@ -27,6 +27,7 @@ struct sandbox {
 	int netns_fd;
 	bool has_ended; /* the runtime has reported that, or has left it out of its list */
 	bool is_late;   /* it ran without its devices when the runtime listed it */
+	struct strlist in_place; /* keys of rows whose link a manager has seen here, while netns_fd is unknown */
 	struct goal *attaches; /* that have not ended */
 	char id[];
 };

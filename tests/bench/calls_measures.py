@@ -50,7 +50,7 @@ def device_of(index):
 
 @contextlib.contextmanager
 def functions(count):
-    """Yields a sysfs with so many. Their links have names that no other such sysfs has."""
+    """Yields a sysfs with so many, and a prefix of their links' names that no other one has."""
     prefix = f"f{uuid.uuid4().hex[:4]}"
     with tempfile.TemporaryDirectory(prefix="netclaim-bench-", dir="/dev/shm") as root:
         tree = SysfsTree(pathlib.Path(root, "sys"))
@@ -65,7 +65,7 @@ def functions(count):
         batch = "".join(f"link add {prefix}v{i} group {group} type {kind}\n" for i in range(count))
         subprocess.run(["ip", "-batch", "-"], input=batch, text=True, check=True)
         try:
-            yield tree.path
+            yield tree, prefix
         finally:
             subprocess.run(["ip", "link", "delete", "group", str(group)], capture_output=True)
 
@@ -75,11 +75,12 @@ def cluster_node(running, directory, build, count):
     """Its daemons are not started yet."""
     netclaim = running.netclaim()
     with (
-        functions(count) as sysfs,
-        Node(directory=directory, source=source_of(netclaim), sysfs_root=sysfs, build=build) as node,
+        functions(count) as (tree, prefix),
+        Node(directory=directory, source=source_of(netclaim), sysfs_root=tree.path, build=build) as node,
     ):
         netclaim.create_config(node.managers, node.pools)
         node.netclaim, node.n_claims = netclaim, 0
+        node.hide_link = lambda n: tree.remove_netdev(address_of(n), f"{prefix}v{n}")
         yield node
 
 
@@ -184,10 +185,11 @@ def full_node(times, chosen, running, directory, build):
     with cluster_node(running, directory, build, chosen.many + 1) as node:
         node.start()
         pods = []
-        for claim in claims_of(node, chosen.many, lambda n: n):
+        for index, claim in enumerate(claims_of(node, chosen.many, lambda n: n)):
             netns = node.netns(claim.pod_uid)
             claim.prepare()
             claim.run(netns)
+            node.hide_link(index)  # sysfs shows only the links of its own namespace
             pods.append(fake_runtime.pod(claim.sandbox, netns, claim.pod_uid))
         node.wait_status_written()
         time.sleep(REST_SECONDS)

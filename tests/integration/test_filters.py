@@ -180,6 +180,7 @@ def test_bond_under_deny_all(node, rundir, world):
             use.pod.ip("link set net1_0 down")
             wait_for(lambda: reaches_web(node, use), 30, "the failover")
         world.peer.ip("neighbor flush all")
+    node.daemons["dmgr-sriov"].stop()  # before its simulation
 
 
 def reaches_web(node, use):
