@@ -431,11 +431,11 @@ check check-all quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache C
 check: test-deps
 check-all: test-all-deps
 check check-all:
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run $(if $(filter check,$@),check,all)
 
 quick: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run quick --base $(BASE)
 
 unit integration vmtest clustertest localtest e2e e2e-short: test-deps

@@ -10,6 +10,9 @@
  * The two hooks see local and forwarded packets alike, with the addresses and ports of the wire,
  * and with the link itself also if it is a port of a VRF. Links are matched by name, so the table is
  * in force before they exist. Only CAP_NET_ADMIN can rename them.
+ *
+ * The kernel accepts a packet for any of the pod's addresses on each link, and answers ARP there. So
+ * packets for the device's addresses go to ingress from every link but the loopback.
  */
 #include <errno.h>
 #include <net/if.h>
@@ -218,6 +221,41 @@ static void accept_control(struct nft *nft, const char *chain, const struct dire
 
 /* --- the table ---------------------------------------------------------------------------- */
 
+static void match_link(
+	struct nft *nft, const struct direction *d, enum nft_cmp_ops op, const char *link)
+{
+	char name[IFNAMSIZ] = {0};
+
+	(void)snprintf(name, sizeof(name), "%s", link);
+	nft_load_meta(nft, d->link);
+	nft_compare(nft, op, name, sizeof(name));
+}
+
+static void add_own_addresses(
+	struct nft *nft, const struct direction *d, const struct strlist *addresses)
+{
+	static const size_t destination[2] = {16, 24};
+
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		cleanup_ip_set struct ip_set own = {0};
+		struct ip ip;
+
+		for (size_t i = 0; i < addresses->n; i++)
+			if (is_ipv6(addresses->v[i]) == is_v6 && ip_parse(addresses->v[i], &ip))
+				ip_set_append(&own, (struct ip_span){ip, ip});
+		ip_set_sort(&own);
+		if (own.n == 0)
+			continue;
+		nft_rule(nft, d->base_chain);
+		match_link(nft, d, NFT_CMP_NEQ, "lo");
+		match_family(nft, is_v6);
+		nft_load_payload(
+			nft, NFT_PAYLOAD_NETWORK_HEADER, destination[is_v6], is_v6 ? 16 : 4);
+		nft_in_spans(nft, is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, &own);
+		nft_verdict(nft, NFT_GOTO, drop_cause_names[d->cause]);
+	}
+}
+
 static void add_direction(
 	struct nft *nft, const struct direction *d, const struct netns_filter *request)
 {
@@ -237,14 +275,12 @@ static void add_direction(
 			add_filter(nft, d, rules_of(&request->filters.v[i], d), i + 1);
 	nft_add_hook(nft, d->base_chain, d->hook, AFTER_CONNTRACK, NULL);
 	for (size_t i = 0; i < request->links.n; i++) {
-		char name[IFNAMSIZ] = {0};
-
-		(void)snprintf(name, sizeof(name), "%s", request->links.v[i]);
 		nft_rule(nft, d->base_chain);
-		nft_load_meta(nft, d->link);
-		nft_compare(nft, NFT_CMP_EQ, name, sizeof(name));
+		match_link(nft, d, NFT_CMP_EQ, request->links.v[i]);
 		nft_verdict(nft, NFT_GOTO, chain);
 	}
+	if (d->cause == DROP_INGRESS)
+		add_own_addresses(nft, d, &request->addresses);
 }
 
 int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *err)

@@ -298,8 +298,8 @@ static int compare(
 	if (fd < 0)
 		return -1;
 	n = read(fd, value, sizeof(value) - 1);
-	if (n < 0)
-		return err_errno(err, errno, "reading it");
+	if (n < 0) /* EIO: stable_secret, while it has no value */
+		return errno == EIO ? 0 : err_errno(err, errno, "reading it");
 	value[n] = '\0';
 	return equal_trimmed(value, s->value);
 }

@@ -41,7 +41,7 @@ static const struct command commands[] = {
 	{"check", "[FILE]...", true, OPTION_DRIVER | OPTION_CHECK, 1u << OUTPUT_TABLE | TREES,
 		"whether claims and configurations are accepted, and what they do; offline", run_check},
 	{"convert", "[FILE]...", true, OPTION_CONVERT, TREES,
-		"NetworkAttachmentDefinitions as networks, and what is not carried over; offline", run_convert},
+		"NetworkAttachmentDefinitions and their policies as networks; offline", run_convert},
 	{"schema", "[config]", false, OPTION_DRIVER, 1u << OUTPUT_JSON,
 		"a claim's parameters, or a configuration, as JSON Schema for editors", run_schema},
 	{"version", NULL, false, 0, 1u << OUTPUT_TABLE, "the versions of statctl and statd", run_version},

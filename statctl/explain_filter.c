@@ -76,7 +76,7 @@ void explain_filter_of_pool(const struct pool_status *pool)
 			owner);
 }
 
-static bool is_in_force(const struct alloc_row *row, const struct pool_status *pool)
+static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
 {
 	const struct row_filter present = row->filter ? *row->filter : (struct row_filter){0};
 	const int64_t hash = pool ? packet_filter_hash(&pool->packets) : 0;
@@ -106,13 +106,14 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 		!(pool && (packet_filter_field(&pool->packets) || pool->anti_spoofing.v)))
 		return;
 	if (row->state.v != STATE_ATTACHED && !problem_find(row, PROBLEM_FILTER))
-		output_field("filter", TINT_NONE, "is set before the interface comes up");
-	else if (!is_in_force(row, pool))
+		output_field("filter", TINT_NONE, "will be set before the interface comes up");
+	else if (!is_set(row, pool))
 		output_field("filter", TINT_BAD,
-			"not in force; the pod has its earlier filter, if any");
+			"is not set; the pod has its earlier filter, if any");
 	else if (!pool && had_pool)
-		output_field("filter", TINT_NONE, "in force as it was when pool %s was removed",
+		output_field("filter", TINT_NONE, "is set as it was when pool %s was removed",
 			row->logical_pool);
 	else
-		output_field("filter", TINT_GOOD, "in force");
+		output_field("filter", TINT_GOOD,
+			"is set; statctl traffic checks that the pod still has it");
 }

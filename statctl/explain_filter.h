@@ -6,5 +6,5 @@
 #include "common/wire/api.h"
 
 void explain_filter_of_pool(const struct pool_status *pool);
-/* The filters of the allocation's pool and claim, and whether they are in force. */
+/* The filters of the allocation's pool and claim, and whether they are set. */
 void explain_filter_of_row(const struct alloc_row *row, const struct pools_result *pools);

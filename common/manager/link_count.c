@@ -80,5 +80,7 @@ void link_count(struct nl *host, const struct link_place *place, struct device_t
 		return;
 	}
 	ret->counters = counters_of(&stats);
+	ret->if_name = xstrdup(link.name);
+	str_sanitize(ret->if_name);
 	ret->carrier = (struct rec_bool){link.up && link.flags & LINK_CARRIER, true};
 }

@@ -264,6 +264,17 @@ bool pci_link_find(int device, const char *name, struct pci_link *ret)
 	return *ret->name;
 }
 
+bool pci_link_has(int device, const char *name)
+{
+	char path[sizeof("net/") + IFNAMSIZ];
+	struct err none;
+	cleanup_close int link = -1;
+
+	(void)snprintf(path, sizeof(path), "net/%s", name);
+	link = *name ? sysfs_open_dir(device, path, &none) : -1;
+	return link >= 0 && !is_representor(link);
+}
+
 static bool stop_at_upper(void *ctx, int dir UNUSED, const char *name)
 {
 	bool *has_upper = ctx;

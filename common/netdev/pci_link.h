@@ -22,6 +22,8 @@ void pci_link_name(int device, char out[static IFNAMSIZ]);
 void pci_link_name_of_vf(int device, char out[static IFNAMSIZ]);
 /* The one of this name, of all links of the function but representors; name has less than IFNAMSIZ bytes. False: it has none. */
 bool pci_link_find(int device, const char *name, struct pci_link *ret);
+/* Whether this link is right below the function, and no representor. */
+bool pci_link_has(int device, const char *name);
 /* Whether a link of the function has a master, or another link on top of it. */
 bool pci_link_has_upper(int device);
 

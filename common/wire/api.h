@@ -122,10 +122,12 @@ struct row_filter {
 };
 extern const struct rec_desc rec_row_filter;
 
+#define NETNS_MAX_SOURCES 512 /* of a link, its proxies and its siblings */
 #define NETNS_MAX_FILTERS 2 /* of a pool and a claim */
 struct netns_filter {
 	const char *name;     /* of the device's own link */
 	struct strlist links; /* that link, or a bond and its members */
+	struct strlist addresses; /* its own: ingress holds for them on the pod's other links, too */
 	struct REC_LIST(struct packet_filter) filters;
 };
 struct netns_guard {
@@ -422,6 +424,7 @@ struct device_traffic {
 	struct counters *counters; /* NULL: there are none */
 	char *problem;             /* why they could not be read */
 	struct rec_bool carrier;   /* of a link */
+	char *if_name;             /* that it has now */
 };
 struct device_count_result {
 	struct REC_LIST(struct device_traffic) devices; /* one each, in order */

@@ -42,6 +42,8 @@ static RECORD(rec_device_traffic, struct device_traffic, "traffic", NULL,
 		&rec_counters, "unset: there are none"),
 	REC_STR(struct device_traffic, problem, "problem", REC_OPTIONAL, MAX_ERROR, NULL,
 		"why they could not be read"),
+	REC_STR(struct device_traffic, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, NULL,
+		"the name that the link has now"),
 	REC_BOOL(struct device_traffic, carrier, "carrier", REC_OPTIONAL,
 		"its link is up and has a carrier"));
 

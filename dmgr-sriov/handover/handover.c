@@ -482,7 +482,7 @@ static int free_function(struct target *t, struct err *err)
 
 int sriov_free(void *ctx, struct manager_device *d, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {.detail = PCI_NAMES};
 	int rc = driver_check_settled(ctx, d, err);
 
 	if (rc != 0)
@@ -523,7 +523,7 @@ static int check_still_unused(const struct target *t, struct err *err)
 static int apply_again(struct sriov *s, struct manager_device *d, struct err *err)
 {
 	const bool has_settings = changes_port(d) || (d->alloc->config && d->alloc->config->ethtool);
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {.detail = PCI_NAMES};
 
 	if (open_for_pod(s, d, &t, err) < 0)
 		return has_settings || t.state->is_nic.v ? -1 : 0;

@@ -20,10 +20,11 @@ static bool is_between_drivers(const struct target *t, const struct err *err)
 static int read_function(struct target *t, struct err *err)
 {
 	const struct vf_state *state = t->state;
-	const int rc = vf_state_is_physical(state)
-			       ? pci_physical_read(t->s->sys_fd, state->addr, &t->vf, err)
-			       : pci_vf_read_again(t->s->sys_fd, state->addr,
-					 (unsigned)state->vf_id.v, state->pf_name, &t->vf, err);
+	const int rc =
+		vf_state_is_physical(state)
+			? pci_physical_read(t->s->sys_fd, state->addr, &t->vf, err)
+			: pci_vf_read_again(t->s->sys_fd, state->addr, (unsigned)state->vf_id.v,
+				  state->pf_name, t->detail, &t->vf, err);
 
 	if (nic_was_unplugged(t->s, state))
 		return err_set(err, ERR_NOT_FOUND,

@@ -16,6 +16,7 @@ struct target {
 	struct sriov *s;
 	struct manager_device *d;
 	struct vf_state *state; /* d's */
+	enum pci_detail detail; /* of vf; set before target_open() */
 	struct pci_vf vf;       /* its driver is "" in the middle of a bind */
 	struct link_info link;  /* link.name is "" if there is none on the host */
 	bool is_renewed; /* this call has completed the reset that an earlier free has begun */

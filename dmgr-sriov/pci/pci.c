@@ -57,6 +57,7 @@ struct pf_list {
 	/* where one function is read: what was true of it earlier, and is tried first */
 	const char *likely_name; /* of its physical function's link; NULL: nothing is known */
 	unsigned likely_id;
+	enum pci_detail detail;
 };
 
 static void pf_list_fini(struct pf_list *list)
@@ -105,7 +106,9 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 	*pf = (struct pf){.link = {.speed = -1, .mtu = -1}};
 	(void)snprintf(pf->addr, sizeof(pf->addr), "%s", addr);
 	device = sysfs_open_dir(devices, addr, &pf->why);
-	if (device >= 0 && !(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
+	if (device >= 0 && list->likely_name && list->detail == PCI_NAMES && pci_link_has(device, list->likely_name))
+		(void)snprintf(pf->link.name, sizeof(pf->link.name), "%s", list->likely_name);
+	else if (device >= 0 && !(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
 		pci_link_read(device, &pf->link);
 	if (device >= 0)
 		(void)pci_driver_read(device, pf->driver, &unbound);
@@ -237,9 +240,13 @@ static int read_properties(
 	struct err later;
 	int rc = pci_driver_read(device, vf->driver, err);
 
-	if (read_ids(device, shared, vf, rc < 0 ? &later : err) < 0)
+	if (pfs->detail == PCI_ALL && read_ids(device, shared, vf, rc < 0 ? &later : err) < 0)
 		rc = -1;
 	pci_link_name_of_vf(device, vf->if_name);
+	if (pfs->detail == PCI_NAMES) {
+		shared->place = vf->around;
+		shared->has_place = true;
+	}
 	read_surroundings(devices, device, shared, vf);
 	if (find_in_pf(devices, pfs, vf, rc < 0 ? &later : err) < 0)
 		rc = -1;
@@ -337,14 +344,14 @@ int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct e
 
 int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err)
 {
-	return pci_vf_read_again(sys_fd, addr, 0, NULL, ret, err);
+	return pci_vf_read_again(sys_fd, addr, 0, NULL, PCI_ALL, ret, err);
 }
 
-int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, struct pci_vf *ret,
+int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, enum pci_detail detail, struct pci_vf *ret,
 	struct err *err)
 {
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
-	cleanup_pf_list struct pf_list pfs = {.likely_name = pf_name, .likely_id = id};
+	cleanup_pf_list struct pf_list pfs = {.likely_name = pf_name, .likely_id = id, .detail = detail};
 	int rc;
 
 	*ret = PCI_VF_INIT;
@@ -403,14 +410,23 @@ struct scanning {
 	size_t max_vfs; /* allocated in it */
 };
 
-/* Takes a virtual function from the earlier scan, if that has all of it and its link: a driver whose probe fails before it has
- * made one leaves without a uevent. Speed and MTU of the physical function change without one, too. */
+static bool has_same_driver(int devices, const struct pci_vf *vf)
+{
+	char path[PCI_ADDR_SIZE + sizeof("/driver")], driver[PCI_TEXT_SIZE];
+	struct err none;
+
+	(void)snprintf(path, sizeof(path), "%s/driver", vf->addr);
+	return sysfs_read_link(devices, path, driver, sizeof(driver), &none) == 0 && strcmp(driver, vf->driver) == 0;
+}
+
+/* Takes a virtual function from the earlier scan, if that has all of it. A driver whose probe fails before it has
+ * made a link leaves without a uevent. Speed and MTU of the physical function change without one, too. */
 static bool reuse_vf(int devices, struct scanning *s, const char *addr, struct pci_vf *ret)
 {
 	const struct pci_vf *known = pci_scan_find(s->earlier, addr);
 	const struct pf *pf;
 
-	if (!known || known->why || !*known->if_name || pci_is_physical(known))
+	if (!known || known->why || pci_is_physical(known) || (!*known->if_name && !has_same_driver(devices, known)))
 		return false;
 	pf = get_pf(devices, &s->pfs, known->pf_addr);
 	if (pf->why.kind != ERR_NONE)

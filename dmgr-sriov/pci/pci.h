@@ -62,9 +62,11 @@ void pci_scan_fini(struct pci_scan *scan);
 const struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr);
 /* One, as it is now. ERR_NOT_FOUND: it is no more, or no virtual function. */
 int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
+/* PCI_NAMES leaves out what only attributes need: IDs, place, and the port's speed, for which a driver may ask its firmware. */
+enum pci_detail { PCI_ALL, PCI_NAMES };
 /* The same without reading the other functions of the adapter, as long as its index and the name of its physical function's link are
  * still these. */
-int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, struct pci_vf *ret,
+int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, enum pci_detail detail, struct pci_vf *ret,
 	struct err *err);
 /* The same for a physical function. */
 int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);

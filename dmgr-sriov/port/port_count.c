@@ -28,7 +28,7 @@ static int find_function(
 
 	if (held_state_named(s, name, &state) && !vf_state_is_physical(&state))
 		rc = pci_vf_read_again(s->sys_fd, state.addr, (unsigned)state.vf_id.v,
-			state.pf_name, ret, err);
+			state.pf_name, PCI_NAMES, ret, err);
 	rec_fini(&rec_vf_state, &state);
 	return rc;
 }

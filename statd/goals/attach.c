@@ -242,6 +242,7 @@ static void end(struct goal *g)
 	const bool was_late = g->sandbox->is_late;
 
 	g->sandbox->is_late &= err != NULL;
+	g->s->goals.n_attaches--;
 	LL_DELETE2(g->sandbox->attaches, g, next_of_sandbox);
 	g->sandbox = NULL;
 	sandbox_drop_unused(g->s, at->pod.sandbox_id);
@@ -321,6 +322,7 @@ void attach_start(
 	g->pod_ips = &at->pod.ips;
 	at->pod_namespace = xstrdup_opt(pod->pod_namespace);
 	g->sandbox = sandbox_get(&s->sandboxes, pod->sandbox_id);
+	s->goals.n_attaches++;
 	LL_PREPEND2(g->sandbox->attaches, g, next_of_sandbox);
 	g->retry = (struct retry){.run = on_alarm};
 	retry_in(&s->goals.retries, &g->retry, REPORT_WAIT_MS);

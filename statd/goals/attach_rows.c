@@ -167,12 +167,14 @@ static bool is_in_place(const struct goal *g, const char *key, const struct allo
 	struct netns_sysctl sysctls = {0};
 
 	if (!strlist_has(&g->sandbox->in_place, key) || row->state.v != STATE_ATTACHED ||
-		!str_equal(row->sandbox_id, g->sandbox->id) || row->problems.n > 0 || row->files_due.v)
+		!str_equal(row->sandbox_id, g->sandbox->id) || row->problems.n > 0 ||
+		row->files_due.v)
 		return false;
 	link_sysctls(row->config, false, false, &sysctls);
 	free(sysctls.settings.v);
-	return sysctls.settings.n == 0 && !row->leased && !row_has_rdma(row) && !config_is_member(row->config) &&
-	       addressing != ADDRESSING_SLAAC && !filter_steps(g->s, row);
+	return sysctls.settings.n == 0 && !row->leased && !row_has_rdma(row) &&
+	       !config_is_member(row->config) && addressing != ADDRESSING_SLAAC &&
+	       !filter_steps(g->s, row);
 }
 
 /* An unprepare that failed may have freed some members. */
@@ -284,7 +286,8 @@ int attach_rows_choose(
 		rc = add_row(g, keys.v[i], ret_there, err);
 	strlist_fini(&keys);
 	strlist_fini(&g->sandbox->in_place);
-	if (rc < 0 || (g->allocations.n == 0 && (*ret_there == 0 || g->sandbox->netns_fd >= 0))) {
+	if (rc < 0 ||
+		(g->allocations.n == 0 && (*ret_there == 0 || g->sandbox->netns_fd >= 0))) {
 		goal_drop_allocations(g);
 		return rc;
 	}

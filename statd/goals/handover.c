@@ -26,9 +26,11 @@ static void set_restore_problem(struct alloc_row *row, const char *problem)
 		(void)problem_set(row, PROBLEM_NOT_RESTORED, problem);
 }
 
-static void note_in_place(struct statd *s, const char *key, const struct alloc_row *row, const struct restore_verdict *v)
+static void note_in_place(struct statd *s, const char *key, const struct alloc_row *row,
+	const struct restore_verdict *v)
 {
-	if (v->if_name && row->state.v == STATE_ATTACHED && sandbox_netns(&s->sandboxes, row->sandbox_id) < 0 &&
+	if (v->if_name && row->state.v == STATE_ATTACHED &&
+		sandbox_netns(&s->sandboxes, row->sandbox_id) < 0 &&
 		str_equal(v->if_name, row->pod_if_name) && str_equal(v->mac, row->mac))
 		strlist_add_once(&sandbox_get(&s->sandboxes, row->sandbox_id)->in_place, key);
 }

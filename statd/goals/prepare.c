@@ -327,7 +327,10 @@ static bool knows_answer(const struct prepare *p)
 	FOR_EACH_ALLOCATION (a, &p->goal) {
 		const struct alloc_row *row = allocation_row(&p->goal, a);
 
-		if (a->due & DUE(STEP_OBSERVE) || (row_needs_attach(row) && manager_type_parse(row->manager)->moves_link && !row->prepared->mac && !config_mac(row->config)))
+		if (a->due & DUE(STEP_OBSERVE) ||
+			(row_needs_attach(row) &&
+				manager_type_parse(row->manager)->moves_link &&
+				!row->prepared->mac && !config_mac(row->config)))
 			return false;
 	}
 	return p->try.n_new == p->try.plan.n_items;

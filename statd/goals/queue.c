@@ -182,7 +182,8 @@ bool lane_take(struct goal *g, enum peer_role manager)
 {
 	struct lane *lane = &g->s->goals.lanes[manager];
 	struct goal **list = list_of(lane, g);
-	const bool has_rivals = lane->urgent || (list != &lane->urgent && (lane->late || lane->others));
+	const bool has_rivals =
+		lane->urgent || (list != &lane->urgent && (lane->late || lane->others));
 
 	if (g->lane != manager || (lane->has_called && has_rivals))
 		lane_release(g);

@@ -143,6 +143,7 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	struct goal *g = &st->goal;
 	const struct node_claim *claim = goal_claim(g);
 	const struct alloc_row *row = alloc_row_of(at);
+	struct allocation *a;
 	uint64_t due = 0;
 
 	if (row->unfinished.v && waits_for_dhcp(g, row))
@@ -173,7 +174,10 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		due |= lacks_files(g->s, row) ? claim->chores & DUE(STEP_FILES) : 0;
 		if (claim->chores & DUE(STEP_FILTER) && can_be_filtered(g->s, row))
 			due |= filter_steps(g->s, row);
-		goal_add(g, at->key, AIM_KEEP)->due = due;
+		a = goal_add(g, at->key, AIM_KEEP);
+		a->due = due;
+		if (claim->chores & DUE(STEP_FILTER))
+			filter_learn(g, a);
 	}
 }
 

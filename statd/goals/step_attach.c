@@ -180,12 +180,13 @@ static void take_link(struct alloc_row *row, const struct device_attach_result *
 }
 
 /* is_down: the link gets its addresses by a later call. */
-static void take_answer(
-	struct goal *g, struct allocation *a, const struct device_attach_result *r, bool is_down)
+static void take_answer(struct goal *g, struct allocation *a,
+	const struct device_attach_result *r, bool is_down)
 {
 	struct alloc_row row;
 	bool is_other;
 
+	filter_follow_addresses(g, a, &r->addresses);
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, g->sandbox->id, r->if_name);
 	take_link(&row, r);
@@ -210,7 +211,8 @@ void attach_take_addresses(
 		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a,
 		&(struct device_attach_result){
-			.if_name = if_name, .mac = mac, .addresses = *addresses}, false);
+			.if_name = if_name, .mac = mac, .addresses = *addresses},
+		false);
 }
 
 /* No object of the API has the subnet of all pods. */

@@ -48,6 +48,32 @@ uint64_t filter_steps(const struct statd *s, const struct alloc_row *row)
 	return !due && problem_find(row, PROBLEM_FILTER) ? DUE(STEP_FILTER) : due;
 }
 
+void filter_follow_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct interface_options *options = config_interface(row->config);
+
+	for (size_t i = 0; filter_present(row).rules.set && i < addresses->n; i++)
+		if (!strlist_has(&row->addresses, addresses->v[i]) &&
+			!LIST_FIND(&options->addresses, address, addresses->v[i])) {
+			a->has_new_address = true;
+			a->due |= DUE(STEP_FILTER);
+		}
+}
+
+void filter_learn(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+	const struct pool *pool;
+
+	allocation_take(g, a, &row);
+	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
+	if (pool && row.config && pool_learn_filter(pool, row.config))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	(void)allocation_put(g, a, &row);
+}
+
 bool row_checks_sources(const struct statd *s, const struct alloc_row *row)
 {
 	return wanted_of(s, row).anti_spoofing.set;
@@ -94,19 +120,16 @@ static void filter_failed(
 /* Gives the part of row->filter that the running step sets this value. */
 static void set_present(struct goal *g, struct allocation *a, struct rec_int value)
 {
-	const struct pool *pool;
 	struct row_filter present;
 	struct alloc_row row;
 
+	filter_learn(g, a);
 	allocation_take(g, a, &row);
 	present = filter_present(&row);
 	*(g->now.step == STEP_FILTER ? &present.rules : &present.anti_spoofing) = value;
 	free(take_ptr(row.filter));
 	if (present.rules.set || present.anti_spoofing.set)
 		row.filter = xmemdup(&present, sizeof(present));
-	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
-	if (pool && row.config && pool_learn_filter(pool, row.config))
-		allocation_changes_status(a, STATUS_DELAY_MS);
 	if (!differs(wanted_of(g->s, &row).rules, present.rules) &&
 		!differs(wanted_of(g->s, &row).anti_spoofing, present.anti_spoofing) &&
 		problem_set(&row, PROBLEM_FILTER, NULL))
@@ -161,6 +184,26 @@ static void call(struct goal *g, const struct allocation *a, enum api_method met
 	goal_call(g, PEER_NETNSD, method, request, fds, on_answer);
 }
 
+/* The first member of a bond has its addresses. */
+static const struct alloc_row *row_of_interface(
+	const struct statd *s, const struct alloc_row *row)
+{
+	const struct table_row *at = NULL;
+
+	while ((at = bond_next_row(&s->tables, row, at)))
+		if (config_is_first_member(alloc_row_of(at)->config))
+			return alloc_row_of(at);
+	return row;
+}
+
+static void add_configured(const struct alloc_row *row, size_t max, struct strlist *to)
+{
+	LIST_FOR_EACH (
+		const struct address_option, address, &config_interface(row->config)->addresses)
+		if (to->n < max)
+			strlist_add(to, address->address);
+}
+
 /* --- FILTER ------------------------------------------------------------------------------- */
 
 /* A socket can be bound to a member of a bond. */
@@ -189,7 +232,14 @@ static void call_filter(struct goal *g, const struct allocation *a)
 	if (row->config && packet_filter_field(&row->config->packets))
 		filters[request.filters.n++] = row->config->packets;
 	list_links(row, &request.links);
+	/* a VRF's addresses are unknown outside of it, and its own packets do not come by the loopback */
+	if (!config_interface(row->config)->vrf) {
+		add_configured(
+			row_of_interface(g->s, row), MAX_LINK_ADDRESSES, &request.addresses);
+		strlist_add_all(&request.addresses, &row->addresses);
+	}
 	call(g, a, API_NETNS_FILTER, &request, on_set);
+	strlist_fini(&request.addresses);
 	strlist_fini(&request.links);
 }
 
@@ -199,7 +249,8 @@ void step_filter(struct goal *g, struct allocation *a)
 	const struct rec_int wanted = wanted_of(g->s, row).rules;
 	struct err err;
 
-	if (!differs(wanted, filter_present(row).rules)) { /* only its problem is over */
+	if (!differs(wanted, filter_present(row).rules) &&
+		!a->has_new_address) { /* only its problem is over */
 		set_present(g, a, wanted);
 	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
 		(void)err_set(&err, ERR_INVALID,
@@ -213,18 +264,6 @@ void step_filter(struct goal *g, struct allocation *a)
 }
 
 /* --- GUARD -------------------------------------------------------------------------------- */
-
-/* The first member of a bond has its addresses. */
-static const struct alloc_row *row_of_interface(
-	const struct statd *s, const struct alloc_row *row)
-{
-	const struct table_row *at = NULL;
-
-	while ((at = bond_next_row(&s->tables, row, at)))
-		if (config_is_first_member(alloc_row_of(at)->config))
-			return alloc_row_of(at);
-	return row;
-}
 
 static bool has_autoconf(const struct statd *s, const struct alloc_row *row)
 {
@@ -245,7 +284,6 @@ static bool has_autoconf(const struct statd *s, const struct alloc_row *row)
 static void call_guard(struct goal *g, const struct allocation *a, step_answer_fn *on_answer)
 {
 	const struct alloc_row *own = allocation_row(g, a), *row = row_of_interface(g->s, own);
-	const struct interface_options *options = config_interface(row->config);
 	struct netns_guard request = {
 		.if_name = plan_if_name(row->config, row->prepared),
 		.anti_spoofing = {row_checks_sources(g->s, own), true},
@@ -253,12 +291,16 @@ static void call_guard(struct goal *g, const struct allocation *a, step_answer_f
 		.bits_per_s = filter_bandwidth(own),
 	};
 
-	LIST_FOR_EACH (const struct address_option, address, &options->addresses)
-		strlist_add(&request.addresses, address->address);
+	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
 	for (size_t i = 0; row->config && i < row->config->neighbors.n; i++)
 		if (row->config->neighbors.v[i].proxy.v)
 			strlist_add(
 				&request.addresses, row->config->neighbors.v[i].destination);
+	/* without source routing, the answers for all addresses in one subnet leave by one link */
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, own->pod_uid)
+		if (*own->pod_uid && alloc_row_of(at) != row &&
+			str_equal(alloc_row_of(at)->logical_pool, own->logical_pool))
+			add_configured(alloc_row_of(at), NETNS_MAX_SOURCES, &request.addresses);
 	call(g, a, API_NETNS_GUARD, &request, on_answer);
 	strlist_fini(&request.addresses);
 }
@@ -295,4 +337,38 @@ void step_guard(struct goal *g, struct allocation *a)
 	} else if (a->is_new_link && filter_bandwidth(row).set) {
 		call_guard(g, a, on_bandwidth_set);
 	}
+}
+
+/* --- after the link has left -------------------------------------------------------------- */
+
+static void on_removed(
+	void *ctx UNUSED, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	if (err)
+		LOG(WARN, FIELDS(F("err", err->message)),
+			"a device's filter stays in the namespace of its command");
+}
+
+/* netnsd serves its calls in order, so the next device there need not wait for these answers. */
+void filter_remove(struct goal *g, const struct alloc_row *row)
+{
+	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
+	struct rpc_conn *netnsd = peer_conn(&g->s->peers, PEER_NETNSD);
+	char member[BOND_NAME_SIZE];
+	struct netns_filter filter = {0};
+
+	if (netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
+		return;
+	if (filter_present(row).rules.set) {
+		filter.name = filter_link_name(row, member);
+		list_links(row, &filter.links);
+		(void)rpc_start(g->s->loop, netnsd, API_NETNS_FILTER, &filter, &netns_fd, 0,
+			on_removed, NULL);
+		strlist_fini(&filter.links);
+	}
+	if (filter_present(row).anti_spoofing.set || filter_bandwidth(row).set)
+		(void)rpc_start(g->s->loop, netnsd, API_NETNS_GUARD,
+			&(struct netns_guard){
+				.if_name = plan_if_name(row->config, row->prepared)},
+			&netns_fd, 0, on_removed, NULL);
 }

@@ -23,6 +23,13 @@ void attach_take_addresses(
 
 /* step_filter.c: packet filters */
 step_fn step_filter, step_guard;
+/* The link has these now. Has its filter set again if that lacks one. */
+void filter_follow_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses);
+/* Records whether its pool has a filter, for the case that the pool is removed. */
+void filter_learn(struct goal *g, struct allocation *a);
+/* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
+void filter_remove(struct goal *g, const struct alloc_row *row);
 /* Those of the two steps that bring the row's tables, and its problem with them, up to date. */
 uint64_t filter_steps(const struct statd *s, const struct alloc_row *row);
 /* Whether its link needs STEP_GUARD before it is up, and whether again for each new address. */

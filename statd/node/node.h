@@ -59,6 +59,7 @@ struct lane {
 
 struct goals {
 	void (*run)(struct goal *g); /* the runner */
+	size_t n_attaches;           /* that have not ended */
 	struct node_claim *claims;
 	struct goal *ready;
 	uv_timer_t timer; /* runs the ready goals */

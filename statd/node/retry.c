@@ -6,7 +6,7 @@
  *
  * A retry that is woken runs no sooner than LEAST_PAUSE_MS after its last try, and that try does
  * not lengthen its pauses. Otherwise two claims that each free a device when they fail would
- * keep each other, and statd, busy.
+ * keep each other, and statd, busy. Only a peer ends the first pause at once.
  */
 #include "statd/node/retry.h"
 
@@ -112,7 +112,8 @@ void retries_wake(struct retries *all, enum wake event)
 	bool any = false;
 
 	for (struct retry *retry = all->waiting; retry; retry = retry->next) {
-		const uint64_t soonest_ms = retry->since_ms + LEAST_PAUSE_MS;
+		const bool is_first = event == WAKE_PEER && retry->attempts <= 1;
+		const uint64_t soonest_ms = retry->since_ms + (is_first ? 0 : LEAST_PAUSE_MS);
 
 		if (all->is_stopped || !(retry->wakes & event) || retry->due_ms <= soonest_ms)
 			continue;

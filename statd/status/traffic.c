@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A reading goes through the allocations in the order of their keys, with one call under way at a time and
- * few devices in each. So an attach waits for one such call at most, in statd and in the manager. Clients
+ * few devices in each. It pauses for an attach, which so waits for one such call at most. Clients
  * that ask during a reading get its result, so their number does not add work for the managers.
  *
  * Then netnsd reads the drops of the rows that have a filter, with a call for each.
@@ -17,6 +17,7 @@
 #include "statd/goals/rows.h"
 
 #define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */
+#define PAUSE_MS       20   /* for an attach, in the first half of that time */
 #define MAX_QUERIES    64
 #define MAX_UNANSWERED 4 /* calls of a manager: further ones would pile up while it hangs */
 
@@ -40,7 +41,9 @@ struct traffic {
 	struct rpc_pending *pending;
 	enum peer_role manager;
 	size_t asked[DEVICE_COUNT_MAX], n_asked; /* indexes in result */
+	bool has_filter[DEVICE_COUNT_MAX];
 	char *failures[MANAGERS_MAX]; /* by role: why it is not asked again; NULL: it is */
+	struct retry pause;
 	/* who waits */
 	struct rpc_call *queries[MAX_QUERIES];
 	size_t n_queries;
@@ -48,6 +51,21 @@ struct traffic {
 };
 
 static void read_more(struct traffic *t);
+
+static void on_pause_over(struct retry *pause)
+{
+	read_more(container_of(pause, struct traffic, pause));
+}
+
+static void go_on(struct traffic *t)
+{
+	if (t->s->goals.n_attaches == 0 || now_ms() + READING_MS / 2 >= t->end_ms) {
+		read_more(t);
+		return;
+	}
+	t->pause = (struct retry){.run = on_pause_over};
+	retry_in(&t->s->goals.retries, &t->pause, PAUSE_MS);
+}
 
 /* --- rows --------------------------------------------------------------------------------- */
 
@@ -90,9 +108,15 @@ static bool has_port(const struct alloc_row *row)
 
 /* --- the managers ------------------------------------------------------------------------- */
 
-static void take_counters(struct traffic_row *row, const struct device_traffic *from)
+static void take_counters(
+	struct traffic_row *row, bool has_filter, const struct device_traffic *from)
 {
 	row->problem = xstrdup_opt(from->problem);
+	if (!row->problem && has_filter && from->if_name && row->if_name &&
+		!str_equal(from->if_name, row->if_name))
+		row->problem = xasprintf(
+			"the pod has renamed %s to %s, which its filter does not follow",
+			row->if_name, from->if_name);
 	row->carrier = from->carrier;
 	if (!from->counters)
 		return;
@@ -128,9 +152,9 @@ static void on_counted(void *ctx, const struct err *err, const void *result, int
 		if (err || t->failures[t->manager])
 			row->problem = xstrdup(t->failures[t->manager]);
 		else
-			take_counters(row, &r->devices.v[i]);
+			take_counters(row, t->has_filter[i], &r->devices.v[i]);
 	}
-	read_more(t);
+	go_on(t);
 }
 
 /* NULL if the manager can be asked. */
@@ -170,6 +194,7 @@ static bool add_row(
 	t->manager = manager;
 	request[t->n_asked] =
 		(struct counted_device){row->device_name, of_link ? row->link : NULL};
+	t->has_filter[t->n_asked] = row->filter != NULL;
 	t->asked[t->n_asked++] = t->result.allocations.n - 1;
 	return true;
 }
@@ -219,7 +244,7 @@ static void on_drops(void *ctx, const struct err *err, const void *result, int *
 			set_problem(at->row,
 				"the pod has removed its filter, which NET_ADMIN permits");
 	}
-	read_more(t);
+	go_on(t);
 }
 
 /* Returns whether a call is under way. */
@@ -260,6 +285,7 @@ static bool ask_for_drops(struct traffic *t)
 static void traffic_free(struct traffic *t)
 {
 	t->s->traffic = NULL;
+	(void)retry_cancel(&t->s->goals.retries, &t->pause);
 	for (size_t i = 0; i < ARRAY_SIZE(t->failures); i++)
 		free(t->failures[i]);
 	rec_fini(api_method_info(API_TRAFFIC)->result, &t->result);
@@ -329,7 +355,7 @@ void traffic_query(struct statd *s, struct rpc_call *call)
 		return;
 	}
 	t->queries[t->n_queries++] = call;
-	if (!t->pending)
+	if (!t->pending && !t->pause.is_waiting)
 		read_more(t);
 }
 
@@ -338,7 +364,7 @@ void traffic_collect(void *ctx)
 	struct traffic *t = traffic_get(ctx);
 
 	t->is_scraped = true;
-	if (!t->pending)
+	if (!t->pending && !t->pause.is_waiting)
 		read_more(t);
 }
 
@@ -353,7 +379,8 @@ void traffic_close(struct statd *s)
 
 	if (!t)
 		return;
-	rpc_cancel(t->pending);
+	if (t->pending)
+		rpc_cancel(t->pending);
 	for (size_t i = 0; i < t->n_queries; i++)
 		rpc_call_drop(t->queries[i]);
 	traffic_free(t);

@@ -19,6 +19,7 @@ sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
 import calls_measures  # noqa: E402
+import count_measures  # noqa: E402
 import filter_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
@@ -32,6 +33,7 @@ from report import Report  # noqa: E402
 ALL = {
     **measures.ALL,
     "calls": calls_measures.calls,
+    "counts": count_measures.counts,
     "release": release_measures.release,
     "running": pod_measures.running,
     "filters": filter_measures.filters,

@@ -76,7 +76,9 @@ def cluster_node(running, directory, build, count):
     netclaim = running.netclaim()
     with (
         functions(count) as (tree, prefix),
-        Node(directory=directory, source=source_of(netclaim), sysfs_root=tree.path, build=build) as node,
+        Node(
+            directory=directory, source=source_of(netclaim), sysfs_root=tree.path, build=build
+        ) as node,
     ):
         netclaim.create_config(node.managers, node.pools)
         node.netclaim, node.n_claims = netclaim, 0
@@ -112,7 +114,9 @@ def lives(times, nodes, count):
         pods = {build: new_pod(node) for build, node in nodes.items()}
         other = new_pod(any_node)
         bare = {
-            "RunPodSandbox": lambda to=other: any_node.bare.ask("attach", BARE_LINK, to, BARE_LINK)[1],
+            "RunPodSandbox": lambda to=other: any_node.bare.ask("attach", BARE_LINK, to, BARE_LINK)[
+                1
+            ],
             "StopPodSandbox": lambda to=other: any_node.bare.time("requests", to, back),
         }
         for name in CALLS:
@@ -218,4 +222,9 @@ def calls(report, chosen):
         before, now, bare = (median(of[key] or [0]) / unit for key in (old, new, "bare"))
         rows.append([name, before, now, now / before, bare or None])
     columns = ["ms", releases.LAST, "this build", "ratio", "the bare move"]
-    report.table("calls", f"Medians beside the last release; a full node has {chosen.many} pods", columns, rows)
+    report.table(
+        "calls",
+        f"Medians beside the last release; a full node has {chosen.many} pods",
+        columns,
+        rows,
+    )

@@ -197,12 +197,21 @@ def test_architectures(value, expected):
     ("resources.stad.limits.memory=1Mi", "'/resources': additional properties 'stad' not allowed"),
     ("image.pullPolicy=Sometimes", "'/image/pullPolicy': value must be one of"),
     ("driverName=a_b", "'/driverName': 'a_b' does not match"),
+    ("networks[0].name=a,networks[0].ingres=x", "invalid propertyName 'ingres'"),
+    ("networks[0].name=a,networks[0].ingress[0].port=80", "additional properties 'port' not allowed"),
     ("onePodPolicy=maybe", "'/onePodPolicy': got string, want boolean"),
     ("namespace.create=true", "namespace.create needs namespace.name"),
 ])
 def test_wrong_value(wrong, message):
     result = run("helm", "template", K8S, "--kube-version", "1.34.0", "--set", wrong)
     assert result.returncode != 0 and message in result.stderr
+
+
+def test_values_name_all_fields_of_a_network():
+    network = json.loads((K8S / "values.schema.json").read_text())["properties"]["networks"]["items"]
+    (version,) = documents("crds/ciliumnetworkdrivernodeconfigs.yaml")[0]["spec"]["versions"]
+    spec = version["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"]
+    assert network["propertyNames"]["enum"] == sorted(spec["networks"]["items"]["properties"])
 
 
 def test_values_name_all_containers():

@@ -216,6 +216,30 @@ def test_slow_frees_fail_no_other_pod(at, netns, background):
     assert methods[:3] == ["device.free", "device.check", "device.attach"]
 
 
+def test_running_pods_do_not_keep_a_new_one_waiting(at, world, background):
+    """After a restart all of them are attached again."""
+    names = [f"vf{i}" for i in range(4)]
+    at.sriov.publish([nc.dedicated(name) for name in (*names, "new")])
+    for name in names:
+        at.prepare(name, [result(name)], pod_uid=name)
+    at.front.call("pod.sync", {"pods": [{"podUID": name, "sandboxID": name} for name in names]})
+    gate = Gate(at.sriov, "device.attach", *names)
+    at.sriov.calls.clear()
+    answers = [
+        at.front.send_call("pod.attach", {"podUID": name, "sandboxID": name}, [world.pod().fd])
+        for name in names
+    ]
+    gate.wait()
+    prepare = background(at.prepare, "new", [result("new")], pod_uid="new")
+    wait_for(lambda: "new" in states(at), what="the prepare's waiting")
+    gate.open()
+    prepare.result()
+    for answer in answers:
+        answer()
+    methods = [method for method, _ in at.sriov.calls]
+    assert methods[: methods.index("device.setup")].count("device.attach") <= 2
+
+
 def test_end_of_the_sandbox_stops_its_attach(at, netns, background):
     at.prepare("c1", [result(f"dummy{i}", f"r{i}") for i in range(3)])
     gate = Gate(at.dummy, "device.attach", "dummy0")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """ingress and egress of pools, networks and claims, on pods that have eth0."""
 
+import contextlib
 import json
 import shutil
 import socket
@@ -18,8 +19,8 @@ from adapters import Simulation
 from child_node import link_in
 from filter_node import DENY_ALL, FilterNode, at, block, own, tables
 from lan_node import LanNode, addresses_of
-from procs import BUILD, wait_for
-from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, configure, reaches, source_seen
+from procs import BUILD, STATD_USER, wait_for
+from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, NamedPod, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -69,7 +70,7 @@ def test_connection_must_pass_pool_and_claim(node):
         }
         shown = " ".join(node.statctl("explain", "lan-0").split())
         assert "ingress pool lan allows everything from 10.8.0.1/32, fd00:8::1/128" in shown
-        assert "ingress the claim allows TCP 80 from anywhere filter in force" in shown
+        assert "ingress the claim allows TCP 80 from anywhere filter is set" in shown
 
 
 def test_pod_without_a_filter_has_no_table(node):
@@ -130,6 +131,47 @@ def test_network_has_the_same_fields(node):
     with node.use(0, at(5)) as use:
         assert tables(use.pod) == ["inet netclaim-net1", "netdev netclaim-net1"]
         assert node.accepts(use, own(5)[0], 80) and not node.opens(use, 80)
+
+
+def start_networks(node, *networks, statd=()):
+    node.configure(nc.config({"macvlan": {"enabled": True}}, []))
+    node.set_spec(networks=[{"parent": "lan"} | network for network in networks])
+    node.start_daemons(statd=statd)
+
+
+def network(name, subnet, first, **more):
+    span = f"{subnet}.{first}-{subnet}.{first + 4}"
+    return {"name": name, "subnet": f"{subnet}.0/24", "range": span} | more
+
+
+def test_address_is_not_reached_by_another_device(node):
+    """Each interface of the pod answers ARP for all its addresses, and accepts their packets."""
+    start_networks(node, network("shut", "10.8.0", 5, ingress=WEB), network("open", "10.9.0", 5))
+    with Use(node, ["open-0", "shut-0"], None) as use:
+        mac = link_in(use.pod, "net1")["address"]
+        node.world.peer.ip(f"neighbor replace {own(5)[0]} lladdr {mac} dev {WIRE}")
+        assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+        assert node.connects(use, use.pod, use.pod, own(5)[0], 81)
+
+
+def test_two_devices_in_one_subnet_with_anti_spoofing(node):
+    """The answers of both leave by the first."""
+    start_networks(node, network("lan", "10.8.0", 5, antiSpoofing=True))
+    with Use(node, ["lan-0", "lan-1"], None) as use:
+        assert all(reaches(node.world.peer, own(number)[0]) for number in (5, 6))
+        assert node.drops(use)["spoofing"] == 0
+
+
+def test_command_leaves_no_table_in_a_lasting_namespace(node):
+    shut = network("shut", "10.8.0", 5, antiSpoofing=True, **DENY_ALL)
+    start_networks(node, shut, network("open", "10.8.0", 15), statd=("--standalone",))
+    pod = node.world.pod(NamedPod)
+    for name, status in ("shut", 1), ("open", 0):
+        words = ["--runtime-dir", node.runtime_dir, "--statd-user", STATD_USER, "--network", name]
+        words += ["--netns", pod.path, "--", "/bin/busybox", "ping", "-c1", "-W1", PEER[0]]
+        command = node.world.node.inside(BUILD / "netclaim-run", *words)
+        assert subprocess.run(command, capture_output=True, check=False).returncode == status
+    assert not tables(pod)
 
 
 def test_long_list_of_blocks(node):
@@ -245,6 +287,17 @@ def test_removed_pool_opens_nothing(node):
         waiting.unprepare()
 
 
+def test_removed_pool_opens_nothing_for_a_pod_that_waited(node):
+    """Its claim was prepared before the pool got the filter."""
+    node.start_filtered()
+    use = node.use(0, at(5))
+    use.prepare()
+    node.change_filter(ingress=[])
+    wait_for(lambda: "poolFilters" in json.dumps(node.rows(nc.ALLOCATIONS)), 10, "the filter")
+    node.change_spec(pools=[{"name": "other", "filter": {}, "ingress": []}])
+    assert "pool lan had a filter" in refusal(use.attach)
+
+
 def test_lost_link_comes_back_with_its_filter(node):
     node.start_filtered(ingress=WEB, antiSpoofing=True)
     with node.use(0, at(5)) as use:
@@ -258,11 +311,21 @@ def test_lost_link_comes_back_with_its_filter(node):
             raw.send(frames.ethernet("02:00:00:00:00:99", 0x88B5, bytes(50)))
 
 
-def test_pod_that_removes_its_filter_is_reported(node):
+@pytest.mark.parametrize(
+    "command, report",
+    [
+        ("nft flush ruleset", "the pod has removed its filter"),
+        ("ip link set net1 name data0", "the pod has renamed net1 to data0"),
+    ],
+    ids=["flush", "rename"],
+)
+def test_pod_that_removes_its_filter_is_reported(node, command, report):
     node.start_filtered(ingress=[])
     with node.use(0, at(5)) as use:
-        use.pod.run("nft", "flush", "ruleset")
-        assert "the pod has removed its filter" in node.statctl("traffic")
+        assert report not in node.statctl("traffic")
+        use.pod.ip("link set net1 down")
+        use.pod.run(*command.split())
+        assert report in node.statctl("traffic")
 
 
 def test_record_with_a_filter_has_a_new_version(node):
@@ -318,7 +381,7 @@ def test_change_that_fails_is_shown_and_repeated(node):
         without_nftables(node)
         node.change_filter(use, ingress=[])
         assert "has no nftables" in problems(node)["filter"]
-        assert "not in force" in node.statctl("explain", "lan-0")
+        assert "is not set" in node.statctl("explain", "lan-0")
         wait_for(lambda: "FilterOutdated" in json.dumps(use.claim.status), 10, "the condition")
         node.kill("netnsd")
         node.wait_peer("netnsd", "missing")
@@ -348,8 +411,9 @@ def test_link_is_never_up_without_its_tables(node, victim):
         except (mprpc.Error, OSError, EOFError):
             is_done = False
         check_not_exposed(use.pod)
-        killer.kill()
-        node.daemons[victim].kill()
+        for process in killer, node.daemons[victim]:  # strace ends with what it has killed
+            with contextlib.suppress(ProcessLookupError):
+                process.kill()
         node.restart(victim)
         use.attach()
         assert len(tables(use.pod)) == 2 and "UP" in link_in(use.pod)["flags"]

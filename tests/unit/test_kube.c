@@ -164,6 +164,26 @@ START_TEST(a_wait_is_within_its_bounds)
 }
 END_TEST
 
+static const struct pause_row {
+	uint64_t answer_ms, max_ms;
+} pause_rows[] = {{0, 0}, {24, 0}, {40, 400}, {5000, 1000}};
+
+START_TEST(the_first_list_pauses_only_after_a_slow_answer)
+{
+	const struct pause_row *r = &pause_rows[_i];
+	const struct kube kube = {.answer_ms = r->answer_ms};
+	uint64_t most = 0;
+
+	for (int i = 0; i < 2000; i++) {
+		const uint64_t ms = kube_first_list_pause_ms(&kube);
+
+		most = MAX(most, ms);
+	}
+	ck_assert_uint_le(most, r->max_ms);
+	ck_assert_uint_ge(most, r->max_ms * 3 / 4);
+}
+END_TEST
+
 /* --- lines -------------------------------------------------------------------------------- */
 
 #define MAX_LINE 8
@@ -476,6 +496,7 @@ int main(void)
 	tcase_add_test(texts, kinds_of_requests_are_bounded);
 	tcase_add_test(texts, answers_are_counted_by_status);
 	tcase_add_loop_test(texts, a_wait_is_within_its_bounds, 0, ARRAY_SIZE(backoff_rows));
+	tcase_add_loop_test(texts, the_first_list_pauses_only_after_a_slow_answer, 0, ARRAY_SIZE(pause_rows));
 	tcase_add_loop_test(
 		lines, lines_are_the_same_whatever_the_pieces, 0, ARRAY_SIZE(lines_rows));
 	tcase_add_test(lines, a_large_line_is_not_kept);
