@@ -329,6 +329,8 @@ static int write_first(struct writer *w, const struct claim_ref *claim,
 
 	if (!draft_is_of(&w->draft, claim) && metadata_has(&w->metadata, claim))
 		return err_set(err, ERR_CONFLICT, "the claim has files");
+	if (prepared->devices.n == 0 && draft_is_of(&w->draft, claim))
+		draft_cancel(w);
 	if (write_files(w, claim, prepared, err) == 0)
 		return 0;
 	(void)remove_files(w, claim, &ignored);

@@ -34,7 +34,7 @@ driverName: networkdriver.cilium.io
 # the kubelet's root directory on the nodes
 kubeletDir: /var/lib/kubelet
 
-# A manager also has to be enabled in the configuration of a node.
+# A manager also has to be enabled in the configuration of a node. Turn off those that no node uses, once no pod has their devices.
 managers:
   dummy: true
   sriov: true

@@ -678,6 +678,9 @@ _rdma_
 _rdmaUmad_
 	With _rdma_: whether containers also get the file for management datagrams.
 
+_ingress_, _egress_
+	The connections that the interface allows, see *Packet filters*.
+
 ## Interface
 
 These are in _interface_.

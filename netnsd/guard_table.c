@@ -248,7 +248,7 @@ static void match_icmp6(struct guard *g, unsigned type)
 static void accept_discovery(struct guard *g, const char *chain, unsigned type, unsigned size)
 {
 	for (int has_option = 0; has_option < 2; has_option++) {
-		for (int by_id = 0; by_id <= (type == ND_NA); by_id++) {
+		for (int by_id = 0; by_id < (type == ND_NA ? 2 : 1); by_id++) {
 			rule(g, chain);
 			match_icmp6(g, type);
 			match(g, V6_LENGTH, 2, NFT_CMP_EQ, has_option ? size + 8 : size);

@@ -9,6 +9,7 @@
  */
 #include "netnsd/nft.h"
 
+#include <assert.h>
 #include <endian.h>
 #include <errno.h>
 #include <libnftnl/chain.h>
@@ -398,6 +399,7 @@ void nft_in_spans(struct nft *nft, enum nft_key type, const struct ip_set *spans
 		return;
 	}
 	/* an interval up to the highest key has no end */
+	assert(keys.data);
 	if (memcmp(keys.data + keys.len - size, zeros, size) == 0)
 		keys.len -= size;
 	set = put_set(nft, type, size, &keys, NFT_SET_INTERVAL);

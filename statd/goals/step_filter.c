@@ -225,7 +225,7 @@ static void call_filter(struct goal *g, const struct allocation *a)
 	struct packet_filter filters[NETNS_MAX_FILTERS];
 	char member[BOND_NAME_SIZE];
 	struct netns_filter request = {
-		.name = filter_link_name(row, member), .filters = {filters}};
+		.name = filter_link_name(row, member), .filters.v = filters};
 
 	if (pool && packet_filter_field(&pool->packets))
 		filters[request.filters.n++] = pool->packets;

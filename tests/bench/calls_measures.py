@@ -67,7 +67,9 @@ def functions(count):
         try:
             yield tree, prefix
         finally:
-            subprocess.run(["ip", "link", "delete", "group", str(group)], capture_output=True)
+            subprocess.run(
+                ["ip", "link", "delete", "group", str(group)], capture_output=True, check=False
+            )
 
 
 @contextlib.contextmanager
@@ -120,7 +122,7 @@ def lives(times, nodes, count):
             "StopPodSandbox": lambda to=other: any_node.bare.time("requests", to, back),
         }
         for name in CALLS:
-            for build, node in random.sample(list(nodes.items()), len(nodes)):
+            for build in random.sample(list(nodes), len(nodes)):
                 claim = claims[build][turn]
                 call = {"prepare": claim.prepare, "unprepare": claim.unprepare}.get(name)
                 moves = claim.run if name == "RunPodSandbox" else claim.stop

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Packet filters on a macvlan: what they add to an attach, and what they take of TCP's throughput."""
+"""Packet filters on a macvlan: what they add to an attach, and take of TCP's throughput."""
 
 import contextlib
 import os

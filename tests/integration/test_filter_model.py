@@ -118,7 +118,7 @@ def raw_sockets(pod, protocols):
 
 
 def received(node, use, connections):
-    """The numbers of those that reach the pod. The kernel delivers a frame before send() returns."""
+    """Numbers of those that reach the pod. The kernel delivers a frame before send() returns."""
     mac, numbers = link_in(use.pod)["address"], set()
     with (
         frames.packet_socket(node.world.peer, WIRE) as wire,

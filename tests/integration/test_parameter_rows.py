@@ -50,6 +50,8 @@ VALUES = {
     "ethtool.fec": ["auto"],
     "ethtool.rss": {"equal": 1},
     "rxQueue.podEndpoint": {"port": 80},
+    "ingress": [{"ports": [{"port": 80}]}],
+    "egress": [{"ports": [{"port": 80}]}],
     "driver": "vfio-pci",
     "pool": "lan",
     "ipv4Addr": ADDRESS,

@@ -19,6 +19,8 @@ pytestmark = pytest.mark.needs_root
 ON_WIRE = {"podIfName": "net1", "interface": {"addresses": ["10.8.0.5/24"]}}
 NAMES = {"bytes": "Bytes", "packets": "Packets", "dropped": "Drops", "errors": "Errors"}
 VFIO = {"driver": "vfio-pci"}
+CAUSES = "ingress", "egress", "spoofing", "bandwidth"
+OF_FILTERS = [f"netclaim_pod_{cause}_drops_total" for cause in CAUSES]
 
 
 @pytest.fixture
@@ -87,7 +89,7 @@ def test_counters_are_those_of_the_pod(node):
         assert samples == named | {"netclaim_pod_carrier": 1}
         page = (ROOT / "man/netclaim-metrics.7.scd").read_text().replace("\\", "")
         documented = re.findall(r"\*(netclaim_pod_\w+)\*\{(.*?)\}", page)
-        assert dict(documented) == dict.fromkeys(samples, ",".join(labels))
+        assert dict(documented) == dict.fromkeys([*samples, *OF_FILTERS], ",".join(labels))
 
         wanted, table = while_still(use.pod, lambda: node.statctl("traffic", "--pod", pod))
         cells = ["lan-0", f"default/{pod}", "net1", "up", *map(str, wanted.values())]
@@ -163,7 +165,7 @@ def test_a_manager_that_hangs_costs_only_its_counters(node):
                 assert families and not any(family.samples for family in families)
         finally:
             node.manager.resume()
-        assert all(family.samples for family in metrics(node))
+        assert all(f.samples for f in metrics(node) if f"{f.name}_total" not in OF_FILTERS)
 
 
 def test_statd_stops_during_a_reading(node):

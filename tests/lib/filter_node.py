@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A node whose pool of children has a packet filter, and connections between its pods and the peer."""
+"""A node whose pool of children has a packet filter, and connections to and from its pods."""
 
 import collections
 import json
@@ -33,7 +33,7 @@ class FilterNode(ChildNode):
         self.start(iface, spec={"pools": pools} | (spec or {}), statd=statd)
 
     def change_filter(self, *uses, **fields):
-        """Replaces the pool's filter by a restart of statd. The runtime then attaches the pods again."""
+        """Replaces the pool's filter by a restart of statd, and attaches these pods again."""
         self.change_spec(pools=[{"name": "lan", "filter": {}} | fields])
         for use in uses:
             use.attach()
