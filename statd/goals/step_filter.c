@@ -151,11 +151,16 @@ static void on_set(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result UNUSED, int *fds UNUSED)
 {
 	const struct err better = err ? explained(err) : (struct err)ERR_INIT;
+	const bool was_due = a->claim->is_record_due;
 
-	if (err)
+	if (err) {
 		filter_failed(g, a, &better, true);
-	else
-		set_present(g, a, a->filter_value);
+		return;
+	}
+	set_present(g, a, a->filter_value);
+	/* "uncertain" stays true, and the end of the attach writes the record anyway */
+	if (a->aim == AIM_ATTACHED && allocation_row(g, a)->state.v == STATE_ATTACHING)
+		a->claim->is_record_due = was_due;
 }
 
 /* Returns whether the call can follow, which makes this value true. */
