@@ -292,7 +292,7 @@ static int compare(
 	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
 {
 	cleanup_close int fd = open_setting(job, s, O_RDONLY, err);
-		char value[REC_MAX_TEXT + 1]; /* a longer value differs from any that a request can have */
+	char value[REC_MAX_TEXT + 1]; /* a longer value differs from any that a request can have */
 	ssize_t n;
 
 	if (fd < 0)

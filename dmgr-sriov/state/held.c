@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/state/held.h"
 
+#include "common/record/mp.h"
+
 static const struct packed *prepared_by_name(const struct sriov *s, const char *name)
 {
 	return s->host.prepared ? prepared_state(s->host.prepared, name) : NULL;
@@ -16,14 +18,12 @@ bool held_by_claim(const struct sriov *s, const char *addr)
 
 bool held_state_named(const struct sriov *s, const char *name, struct vf_state *ret)
 {
-	static const struct manager_ops ops = {
-		.state = &rec_vf_state, .check_state = vf_state_check};
 	const struct packed *state = prepared_by_name(s, name);
-	const struct device device = {
-		.name = (char *)(uintptr_t)name, .state = (struct packed *)(uintptr_t)state};
+	struct mp_cursor bytes = mp_cursor(state ? state->bytes : NULL);
 	struct err err;
 
-	return state && manager_state_open(&ops, &device, ret, &err) == 0;
+	/* this process has packed it, so it needs no check */
+	return state && rec_unpack(&rec_vf_state, &bytes, ret, &err) == 0;
 }
 
 bool held_state(const struct sriov *s, const char *addr, struct vf_state *ret)

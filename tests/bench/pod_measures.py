@@ -2,8 +2,10 @@
 """How long pods take to run in the cluster of tests/local: without a second interface, with a
 claim, and with the macvlan plugin of CNI chained in the pod network."""
 
+import collections
 import contextlib
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -17,20 +19,48 @@ from report import median  # noqa: E402
 NETWORK = "/etc/cni/net.d/10-bridge.conflist"
 CASES = PLAIN, CLAIM, PLUGIN = "without a claim", "with a claim", "with the macvlan plugin"
 PODS = "/api/v1/namespaces/default/pods"
+# by the beginning of a program's name
+PARTS = {
+    "netclaim": ("statd", "draplugind", "nrihookd", "netnsd", "dmgr-", "ipam-", "operatord"),
+    "kubelets": ("kubelet",),
+    "API server": ("kube-apiserver", "etcd"),
+    "scheduler": ("kube-scheduler",),
+    "controllers": ("kube-controller",),
+}
+REST = "runtimes, the rest"
 
 
 def running(report, chosen):
     """In a process of its own, because the cluster takes that into another network namespace."""
     argv = [sys.executable, "-B", __file__, str(chosen.pods), str(chosen.bursts)]
     done = subprocess.run(argv, stdout=subprocess.PIPE, text=True, check=True)
-    rows = []
-    for count, cases in json.loads(done.stdout).items():
+    rows, (measured, spent) = [], json.loads(done.stdout)
+    for count, cases in measured.items():
         for case, seconds in cases.items():
             more = None if case == PLAIN else median(seconds) - median(cases[PLAIN])
             figures = len(seconds), min(seconds), median(seconds), max(seconds), more
             rows.append([f"{count} {case}", *figures])
     title = "From creating pods on two nodes until all are Running"
     report.table("running", title, ["s", "n", "min", "median", "max", "more"], rows)
+    rows = [[part, *(median(spent[case][part]) for case in CASES)] for part in (*PARTS, REST)]
+    title = f"Processor time until {chosen.pods} pods are Running"
+    report.table("running-cpu", title, ["s", *CASES], rows)
+
+
+def processor_seconds():
+    """By part, so far. Children count once they have ended."""
+    ticks = collections.Counter()
+    for path in pathlib.Path("/proc").glob("[0-9]*/stat"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            name, _, fields = path.read_text().partition("(")[2].rpartition(")")
+            for part, programs in PARTS.items():
+                if name.startswith(programs):
+                    ticks[part] += sum(map(int, fields.split()[11:15]))
+    user, nice, system, _, _, irq, softirq = map(
+        int, pathlib.Path("/proc/stat").read_text().split()[1:8]
+    )
+    ticks[REST] = user + nice + system + irq + softirq - ticks.total()
+    return {part: ticks[part] / os.sysconf("SC_CLK_TCK") for part in (*PARTS, REST)}
 
 
 @contextlib.contextmanager
@@ -60,19 +90,21 @@ def plugin_chained(cluster):
 
 
 def seconds_to_run(cluster, case, count):
+    """Also returns the processor seconds of each part."""
     import lan_pods
 
     without = {"resourceClaims": [], "containers": [lan_pods.container(resources={})]}
     changes = {} if case == CLAIM else without
-    nodes, started = list(cluster.nodes), time.monotonic()
+    nodes, before, started = list(cluster.nodes), processor_seconds(), time.monotonic()
     for number in range(count):
         lan_pods.create_pod(cluster, f"timed-{number}", nodes[number % len(nodes)], **changes)
     watch = f"{PODS}?labelSelector=test=local&fieldSelector=status.phase!=Running&limit=1"
     wait_for(lambda: not cluster.items(watch), 120, "running pods")
     seconds = time.monotonic() - started
+    spent = {part: now - before[part] for part, now in processor_seconds().items()}
     assert ("net1" in cluster.in_pod("timed-0", "ip -o address")) == (case != PLAIN), case
     lan_pods.delete_all(cluster)
-    return seconds
+    return seconds, spent
 
 
 def main(many, bursts):
@@ -83,6 +115,7 @@ def main(many, bursts):
     with contextlib.redirect_stdout(sys.stderr):
         demo.fetch()
     measured = {count: {case: [] for case in CASES} for count in (1, many)}
+    spent = {case: collections.defaultdict(list) for case in CASES}
     with LocalCluster(lambda _: None) as cluster:
         demo.show(cluster, lambda _: None)
         lan_pods.create_template(cluster)
@@ -90,8 +123,11 @@ def main(many, bursts):
             for case in CASES:
                 with plugin_chained(cluster) if case == PLUGIN else contextlib.nullcontext():
                     for count in (1, 1, 1, many):
-                        measured[count][case].append(seconds_to_run(cluster, case, count))
-    json.dump(measured, sys.stdout)
+                        seconds, parts = seconds_to_run(cluster, case, count)
+                        measured[count][case].append(seconds)
+                    for part, used in parts.items():
+                        spent[case][part].append(used)
+    json.dump([measured, spent], sys.stdout)
 
 
 if __name__ == "__main__":

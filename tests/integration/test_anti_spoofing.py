@@ -117,16 +117,17 @@ def test_forged_sources_reach_neither_wire_nor_sibling(node, bypass):
         assert all(reaches(use.pod, address) for address in (*PEER, OTHER, OTHER6))
 
 
-@pytest.mark.parametrize("mode", ["eui64", "random"])
+@pytest.mark.parametrize("mode", ["eui64", "random", "stable-privacy"])
 def test_own_traffic_is_not_dropped(node, mode):
+    secret = {"interfaceSysctlIPv6": {"stable_secret": "fd00::1"}} if "stable" in mode else {}
     node.start_filtered(antiSpoofing=True)
     node.world.peer.ip("address add fe80::8/64 dev wire nodad")
-    with node.use(0, at(5, interface={"addrGenMode": mode})) as use:
+    with node.use(0, at(5, interface={"addrGenMode": mode}, **secret)) as use:
         (link,) = json.loads(use.pod.ip("-j address show net1 scope link"))
         (local,) = [address["local"] for address in link["addr_info"] if address]
         for address in OWN, OWN6, f"{local}%wire":
             node.world.peer.run("/bin/busybox", "ping", "-c1", "-W10", "-s3000", address)
-        assert mode == "random" or node.drops(use) == {"spoofing": 0}
+        assert mode != "eui64" or node.drops(use) == {"spoofing": 0}
 
 
 @pytest.mark.parametrize("mode", ["passthru", pytest.param("l2", marks=pytest.mark.in_vm)])
