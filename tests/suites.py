@@ -297,8 +297,8 @@ def read_junit(suite, path):
             elif child.tag == "skipped":
                 kind = EXPECTED if child.get("type") == "pytest.xfail" else ""
                 result = Result(suite, name, SKIPPED, kind + (child.get("message") or ""))
-        # the error of a teardown is an entry of its own beside that of the test
-        if name not in outcomes or result.outcome == FAILED:
+        # the error of a teardown is an entry of its own, and often follows from the test's failure
+        if name not in outcomes or (result.outcome == FAILED and outcomes[name].outcome != FAILED):
             outcomes[name] = result
     return list(outcomes.values())
 

@@ -53,6 +53,8 @@ def processor_seconds():
     for path in pathlib.Path("/proc").glob("[0-9]*/stat"):
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             name, _, fields = path.read_text().partition("(")[2].rpartition(")")
+            if name == "servers":  # one program for all of Kubernetes
+                name = path.with_name("cmdline").read_text().partition("\0")[2]
             for part, programs in PARTS.items():
                 if name.startswith(programs):
                     ticks[part] += sum(map(int, fields.split()[11:15]))

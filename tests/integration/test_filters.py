@@ -208,21 +208,37 @@ def test_bond_under_deny_all(node, rundir, world):
     pool |= {"offer": ["physicalFunctions"], "egress": []}
     node.configure(nc.config({"sriov": {"enabled": True}}, [pool]))
     node.start_daemons()
-    for options in {"mode": "active-backup", "failOverMac": 1}, {"mode": "802.3ad"}:
-        if options["mode"] == "802.3ad":
-            lag = ["link add lag type bond mode 802.3ad", f"link set lag master {WIRE} up"]
+    world.callback(node.daemons["dmgr-sriov"].stop)  # before its simulation
+    backup, lacp = (
+        {"mode": "active-backup", "failOverMac": 1},
+        {"mode": "802.3ad", "lacpRate": "fast"},
+    )
+    for options in backup, lacp:
+        if options is lacp:
+            lag = ["link add lag type bond mode 802.3ad lacp_rate fast"]
+            lag += [f"link set lag master {WIRE} up"]
             lag += [f"link set {end} {how}" for end in far for how in ("down", "master lag")]
             configure(world.peer, *lag)
         parameters = at(5, podIfName="net1", bond=options, ingress=WEB)
         with Use(node, [adapter.device for adapter in adapters], parameters) as use:
-            assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+            # a carrier comes before both ends of LACP agree, so a first connection can fail
+            wait_for(lambda: reaches_web(node, use), 60, f"a connection over {options}")
+            if options is lacp:
+                wait_for(lambda: distributing(use.pod) == 2, 60, lambda: use.pod.ip("-d link"))
+            assert not node.accepts(use, own(5)[0], 81)
             assert not node.opens(use, 80)
             with frames.packet_socket(use.pod, "net1_1") as member, pytest.raises(OSError):
                 member.send(frames.ethernet("02:00:00:00:00:99", 0x88B5, bytes(50)))
             use.pod.ip("link set net1_0 down")
             wait_for(lambda: reaches_web(node, use), 30, "the failover")
         world.peer.ip("neighbor flush all")
-    node.daemons["dmgr-sriov"].stop()  # before its simulation
+
+
+def distributing(pod):
+    """How many members the switch has taken into its bond, by its LACP frames."""
+    links = json.loads(pod.ip("-d -j link"))
+    members = [link.get("linkinfo", {}).get("info_slave_data", {}) for link in links]
+    return sum(bool(member.get("ad_partner_oper_port_state", 0) & 0x20) for member in members)
 
 
 def reaches_web(node, use):
