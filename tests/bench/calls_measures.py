@@ -7,6 +7,7 @@ import os
 import pathlib
 import random
 import socket
+import statistics
 import subprocess
 import tempfile
 import time
@@ -33,6 +34,8 @@ SLOT_SECONDS, JITTER_SECONDS = 0.1, 0.02  # three slots are more than a daemon r
 REST_SECONDS = 1
 PER_ADAPTER = 125
 CALLS = ("prepare", "RunPodSandbox", "StopPodSandbox", "unprepare")
+# Their times gather at two or three ticks of the timer, between which a median jumps.
+MOVES = ("RunPodSandbox", "StopPodSandbox")
 FIRST_START, MACVLAN = "first start, until the kubelet has its answer", "a macvlan's start"
 RESTART, RESTART_CPU = "restart, until a new pod has its device", "the CPU of that restart"
 MEMORY = "anonymous memory of the full node, KiB"
@@ -140,7 +143,7 @@ def paced(times, chosen, running, directory, builds):
         nodes = {b: stack.enter_context(cluster_node(running, directory, b, 4)) for b in builds}
         for node in nodes.values():
             node.start()
-        lives(times, nodes, min(chosen.reps, 60))
+        lives(times, nodes, min(chosen.reps, 100))
 
 
 def first_starts(times, chosen, running, directory, builds):
@@ -221,12 +224,13 @@ def calls(report, chosen):
     rows = []
     for name, of in times.items():
         unit = 1 if name == MEMORY else 1e6
-        before, now, bare = (median(of[key] or [0]) / unit for key in (old, new, "bare"))
+        middle = statistics.mean if name in MOVES else median
+        before, now, bare = (middle(of[key] or [0]) / unit for key in (old, new, "bare"))
         rows.append([name, before, now, now / before, bare or None])
     columns = ["ms", releases.LAST, "this build", "ratio", "the bare move"]
     report.table(
         "calls",
-        f"Medians beside the last release; a full node has {chosen.many} pods",
+        f"Medians (of the moves, means) beside the last release; a full node has {chosen.many} pods",
         columns,
         rows,
     )
