@@ -4,7 +4,7 @@
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
 #	make check      install the dependencies, test every feature once (root, fifteen minutes)
-#	make check-all  the same, then the other versions, the walks and the long tests (root, forty minutes more)
+#	make check-all  the same, then the other versions, the walks and the long tests (root, over an hour more)
 #	make manifests  write k8s/crds and the names in k8s/parameters.yaml from the tables of fields
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
