@@ -443,7 +443,8 @@ These parts are left out with a remark. The policy still isolates its pods, so t
 - a rule that loses all its peers or all its ports;
 - the rules beyond 256 or beyond 16,384 subnets, exceptions and ports in one direction, and those beyond
   8 KiB of JSON in _parameters_;
-- all rules of a policy with an invalid _podSelector_, which isolates all pods of its namespace.
+- all rules of a policy whose _podSelector_ is invalid, or missing beside an unknown object; it isolates all
+  pods of its namespace.
 
 A policy is left out as a whole, and *isolates nothing*, if it cannot be read, if its metadata is invalid, and for
 an ipvlan in mode _l3s_. A pod with a filter is refused if it has VFIO or RDMA.

@@ -200,7 +200,7 @@ static void convert_object(
 	if (!is_policy && !str_equal(object->kind, DEFINITION_KIND)) {
 		cli_print_error(
 			"%s:%u: %s: the kind \"%s\" is passed over: only a " DEFINITION_KIND
-			" is converted",
+			" or " POLICY_KIND " is converted",
 			m->name, object->line, *object->kind ? "note" : "error", object->kind);
 		all->has_bad_file = all->has_bad_file || !*object->kind;
 		return;

@@ -407,10 +407,29 @@ static bool read_selector(struct section *spec, struct policy *p)
 	return is_valid;
 }
 
+/* Without a selector the rules are for all pods, which is not meant if its name is misspelled. */
+static bool may_have_lost_selector(struct section *spec)
+{
+	if (section_any(spec, "podSelector"))
+		return false;
+	JSON_FOR_EACH_MEMBER (key, value, spec->unread)
+		if (json_is_object(value) && !str_equal(key, "policyTypes") &&
+			!str_equal(key, "ingress") && !str_equal(key, "egress")) {
+			section_remark(spec, "podSelector", REMARK_ERROR,
+				"is missing beside the unknown field %.64s, so the policy "
+				"isolates all pods of its namespace and allows nothing: "
+				"correct "
+				"it",
+				key);
+			return true;
+		}
+	return false;
+}
+
 static void read_policy_spec(struct section *top, struct policy *p)
 {
 	cleanup_section struct section spec = section_object(top, "spec");
-	const bool has_selector = read_selector(&spec, p);
+	const bool has_selector = read_selector(&spec, p) && !may_have_lost_selector(&spec);
 
 	read_types(&spec, p);
 	for (enum direction d = 0; d < DIRECTIONS; d++) {
@@ -690,7 +709,7 @@ static void assign_policy(struct policy *p, const char *definition,
 	if (!network) {
 		section_remark(&annotation, NULL, REMARK_INCOMPLETE,
 			"%.320s is not among the converted definitions, so the policy is left "
-			"out for it: convert both together",
+			"out for it: add the definition to the input, or correct its error",
 			definition);
 	} else if (isolates_namespaces && !is_in_namespace(definition, p->namespace) &&
 		   !is_in_namespace(definition, GLOBAL_NAMESPACE)) {

@@ -72,6 +72,13 @@ SPECS = {
     ),
     "unknown type": ({"policyTypes": ["Out"]}, {"ingress": [], "egress": []}, FAILED, "both"),
     "empty selector": ({"podSelector": {"matchLabels": {}}}, {"ingress": []}, COMPLETE, ""),
+    "misspelt selector": (
+        {"podSelector": None, "podselector": DB, "ingress": [{}]},
+        {"ingress": []},
+        FAILED,
+        "spec.podSelector: is missing",
+    ),
+    "no selector": ({"podSelector": None, "ingress": [{}]}, {"ingress": [{}]}, COMPLETE, ""),
     "invalid selector": (
         {"podSelector": {"app": "db"}, "ingress": [{}]},
         {"ingress": []},
