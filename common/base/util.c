@@ -205,6 +205,20 @@ void strlist_fini(struct strlist *l)
 	*l = (struct strlist){0};
 }
 
+bool strlist_has_all(const struct strlist *l, const struct strlist *of)
+{
+	size_t i = 0;
+
+	while (i < of->n && strlist_has(l, of->v[i]))
+		i++;
+	return i == of->n;
+}
+
+bool strlist_has_same(const struct strlist *a, const struct strlist *b)
+{
+	return strlist_has_all(a, b) && strlist_has_all(b, a);
+}
+
 void strlist_remove(struct strlist *l, const char *s)
 {
 	size_t kept = 0;

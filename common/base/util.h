@@ -135,6 +135,9 @@ void strlist_fini(struct strlist *l);
 /* All strings with the separator between them. The caller frees it. */
 char *strlist_join(const struct strlist *l, const char *separator);
 bool strlist_has(const struct strlist *l, const char *s);
+bool strlist_has_all(const struct strlist *l, const struct strlist *of);
+/* In any order. */
+bool strlist_has_same(const struct strlist *a, const struct strlist *b);
 /* Removes all equal strings; the others keep their order. */
 void strlist_remove(struct strlist *l, const char *s);
 

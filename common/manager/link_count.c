@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/manager/link_setup.h"
 #include "common/netdev/nl_netns.h"
 
 static const char *identity_of(const struct link_info *link)
@@ -67,6 +68,19 @@ int link_at_place(
 	struct rtnl_link_stats64 unused;
 
 	return read_at_place(host, place, ret, &unused, err);
+}
+
+int link_addresses_at_place(
+	struct nl *host, const struct link_place *place, struct strlist *to, struct err *err)
+{
+	cleanup_address_list struct address_list list = {0};
+	int rc;
+
+	nl_look_into(host, (int)place->netns_id.v);
+	rc = nl_address_list_all(host, (int)place->ifindex.v, &list, err);
+	nl_look_back(host);
+	link_address_texts(&list, to);
+	return rc;
 }
 
 void link_count(struct nl *host, const struct link_place *place, struct device_traffic *ret)

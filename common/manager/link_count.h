@@ -12,6 +12,10 @@ struct link_place *link_place_of(const struct link_ends *ends, const char *name)
 int link_at_place(struct nl *host, const struct link_place *place, struct link_info *ret,
 	struct err *err);
 
+/* Adds that link's addresses, as an attach reports them. */
+int link_addresses_at_place(
+	struct nl *host, const struct link_place *place, struct strlist *to, struct err *err);
+
 /* Sets ret->counters and ret->carrier, or ret->problem. */
 void link_count(struct nl *host, const struct link_place *place, struct device_traffic *ret);
 

@@ -25,6 +25,8 @@
 #include "common/netdev/tcx.h"
 #include "common/record/check.h"
 
+#define MAC_WAIT_MS 1000 /* the cause must reach the runtime, which waits for 2 s */
+
 static bool inherits(const struct device_config *config)
 {
 	return config_interface(config)->addressing.v == ADDRESSING_INHERIT;
@@ -314,10 +316,27 @@ static bool has_routing(const struct link_setup *s)
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
 
+/* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan has its
+ * MAC address, which may be this one's. alias may be NULL. */
+static int bring_up(const struct link_setup *s, const struct link_info *link, const char *alias, struct err *err)
+{
+	const char *mac = config_interface(s->config)->mac;
+	struct patience patience = {.end_ms = now_ms() + MAC_WAIT_MS};
+
+	while ((alias ? nl_link_set_alias_and_up(s->pod, link->ifindex, alias, err)
+		      : nl_link_set_up(s->pod, link->ifindex, true, err)) < 0) {
+		if (err->sys != EADDRINUSE)
+			return -1;
+		if (!patience_waits(&patience, &(const struct err){.sys = EBUSY}))
+			return err_wrap(
+				err, "another interface on its parent has the MAC address %s", mac ? mac : link->mac);
+	}
+	return 0;
+}
+
 static int set_up(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	char unfinished[LINK_ALIAS_SIZE];
-	struct patience patience = {0};
 
 	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, s->mark);
 	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
@@ -325,19 +344,13 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 	/* also if it needs no rule now: the pod may have some from before the link was lost */
 	if (s->cluster.node && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
 		return -1;
-	/* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan
-	 * has its MAC address, which may be this one's. */
-	while ((has_routing(s) ? nl_link_set_alias_and_up(s->pod, link->ifindex, unfinished, err)
-			       : nl_link_set_up(s->pod, link->ifindex, true, err)) < 0)
-		if (err->sys != EADDRINUSE || !patience_waits(&patience, &(const struct err){.sys = EBUSY}))
-			return -1;
-	return 0;
+	return bring_up(s, link, has_routing(s) ? unfinished : NULL, err);
 }
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
 {
 	if (!link_setup_has_options(s->config))
-		return keep_down || link->up ? 0 : nl_link_set_up(s->pod, link->ifindex, true, err);
+		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
 	if (!link->up && set_interface(s, link, err) < 0)
 		return -1;
 	if (!link->up && keep_down)

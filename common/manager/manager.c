@@ -282,7 +282,8 @@ static void look_at_link(struct manager *m, const struct device_alloc *a, struct
 		manager_device_open(m->ops, m->host, a, &d, &err) < 0)
 		return;
 	if (link_mark_is(link.alias, d.mark) && link_setup_is_complete(&link) &&
-		utf8_valid(link.name, strlen(link.name))) {
+		utf8_valid(link.name, strlen(link.name)) &&
+		link_addresses_at_place(&m->host->nl, a->link, &ret->addresses, &err) == 0) {
 		ret->if_name = xstrdup(link.name);
 		ret->mac = *link.mac ? xstrdup(link.mac) : NULL;
 	}

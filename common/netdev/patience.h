@@ -20,7 +20,7 @@
 #include "common/base/err.h"
 
 struct patience {
-	uint64_t end_ms; /* 0: nothing has failed yet */
+	uint64_t end_ms; /* 0: nothing has failed yet; a caller may set an earlier end */
 };
 
 /* Whether a driver that answers with this errno may accept the same request a moment later. ENODEV is among them because a

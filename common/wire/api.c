@@ -86,6 +86,8 @@ static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
 	REC_STR(struct restore_verdict, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, NULL,
 		"of its link in the sandbox, if that is up and needs no attach"),
 	REC_STR(struct restore_verdict, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
+		"of that link"),
+	REC_STRLIST(struct restore_verdict, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
 		"of that link"));
 
 static RECORD(rec_restore_result, struct restore_result, "verdicts", NULL,

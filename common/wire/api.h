@@ -289,6 +289,7 @@ struct restore_verdict {
 	struct device *device; /* rebuilt, or NULL and then error */
 	char *error;
 	char *if_name, *mac; /* of its link in the sandbox; if_name NULL: that may need an attach */
+	struct strlist addresses; /* of that link */
 };
 struct restore_result {
 	struct REC_LIST(struct restore_verdict) verdicts; /* one each, in order */

@@ -31,7 +31,8 @@ static void note_in_place(struct statd *s, const char *key, const struct alloc_r
 {
 	if (v->if_name && row->state.v == STATE_ATTACHED &&
 		sandbox_netns(&s->sandboxes, row->sandbox_id) < 0 &&
-		str_equal(v->if_name, row->pod_if_name) && str_equal(v->mac, row->mac))
+		str_equal(v->if_name, row->pod_if_name) && str_equal(v->mac, row->mac) &&
+		strlist_has_same(&v->addresses, &row->addresses))
 		strlist_add_once(&sandbox_get(&s->sandboxes, row->sandbox_id)->in_place, key);
 }
 

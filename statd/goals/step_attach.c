@@ -124,23 +124,13 @@ static bool has_sysctls(const struct goal *g, const struct allocation *a)
 	return sysctls.settings.n > 0;
 }
 
-static bool has_all(const struct strlist *list, const struct strlist *of)
-{
-	size_t i = 0;
-
-	while (i < of->n && strlist_has(list, of->v[i]))
-		i++;
-	return i == of->n;
-}
-
 /* Takes the addresses of the interface. Returns whether the claim's status changes. */
 static bool take_network(struct alloc_row *row, const struct device_attach_result *r)
 {
 	cleanup_free char *before = NULL, *now = NULL;
 
 	if (row->attached_ms.set && str_equal(row->mac, r->mac) &&
-		has_all(&row->addresses, &r->addresses) &&
-		has_all(&r->addresses, &row->addresses))
+		strlist_has_same(&row->addresses, &r->addresses))
 		return false;
 	before = row_network(row);
 	if (!row->attached_ms.set)
@@ -207,7 +197,7 @@ void attach_take_addresses(
 	const struct alloc_row *row = allocation_row(g, a);
 	cleanup_free char *if_name = xstrdup(row->pod_if_name), *mac = xstrdup_opt(row->mac);
 
-	if (!has_all(&row->addresses, addresses) && row_checks_sources(g->s, row))
+	if (!strlist_has_all(&row->addresses, addresses) && row_checks_sources(g->s, row))
 		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a,
 		&(struct device_attach_result){

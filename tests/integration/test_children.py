@@ -4,14 +4,17 @@
 The kernels of some machines have only macvlan; the other types are tested in the VM.
 """
 
+import contextlib
 import json
 import signal
 import subprocess
 
 import pytest
 
+import fake_runtime
 import mprpc
 import netclaim as nc
+import nri_wire
 import workloads
 from child_node import PARENT, ChildNode, link_in
 from dhcpd import Dhcpd
@@ -128,6 +131,27 @@ def test_options_and_a_second_sandbox(node):
         assert reaches(use.pod, PEER[0])
         assert use.claim.status[0]["networkData"]["hardwareAddress"] == first["address"]
     assert {name for name in node.world.node.links() if not name.startswith("pod")} == on_host
+
+
+def test_runtime_learns_that_the_mac_address_is_taken(node, rundir):
+    """The manager waits for the address to become free, but not as long as the runtime does."""
+    node.start()
+    use = node.use(0, at(5, hardwareAddr=MAC))
+    use.prepare()
+    node.hook.close()
+    configure(node.host, f"link add mine up link {PARENT} address {MAC} type macvlan")
+    namespace = node.world.pod(NamedPod)
+    pod = fake_runtime.pod("sandbox", namespace.path, use.sandbox["podUID"])
+    with contextlib.ExitStack() as stack:
+        runtime = fake_runtime.Runtime(rundir / "nri.sock", "0.12", 2.0).listen()
+        stack.callback(runtime.stop)
+        node.start_nrihookd("--nri-socket", runtime.path, via=node.host.inside())
+        plugin = runtime.accept().synchronize([])
+        cause = f"another interface on its parent has the MAC address {MAC}"
+        wait_for(lambda: cause in plugin.event(nri_wire.RUN, pod)[1], 8, cause)
+        configure(node.host, "link delete mine")
+        assert plugin.event(nri_wire.RUN, pod)[0] == 0
+        assert reaches(namespace, PEER[0])
 
 
 def test_runtime_does_not_wait_for_the_deletion(node):

@@ -8,7 +8,7 @@ import tomllib
 import pytest
 
 from child_node import ChildNode, link_in
-from procs import BUILD, ROOT
+from procs import BUILD, ROOT, wait_for
 
 pytestmark = pytest.mark.needs_root
 
@@ -29,17 +29,29 @@ def test_calls_of_a_plain_claim_stay_within_the_table(tmp_path):
     } == {}
 
 
-@pytest.mark.parametrize("change", [None, "link set net1 down"], ids=["in place", "down"])
+CHANGES = {
+    "in place": None,
+    "down": "link set net1 down",
+    "an address less": "address delete fd00:8::5/64 dev net1",
+    "an address more": "address add 10.8.0.6/24 dev net1",
+}
+
+
+@pytest.mark.parametrize("change", CHANGES.values(), ids=CHANGES)
 def test_restart_attaches_only_what_is_not_in_place(procs, rundir, world, change):
     node = ChildNode(procs, rundir, world)
     node.start({"parentIfName": "lan", "count": 1})
-    with node.use(0, {"podIfName": "net1"}) as use:
+    with node.use(0, {"interface": {"addresses": ["10.8.0.5/24", "fd00:8::5/64"]}}) as use:
+        wait_for(lambda: "ips" in use.claim.status[0]["networkData"], 5, "the status")
         node.kill("statd")
         if change:
             use.pod.ip(change)
         node.restart("statd", "dmgr-macvlan")
         use.attach()
         assert "UP" in link_in(use.pod)["flags"]
+        (shown,) = json.loads(use.pod.ip("-j address show net1 scope global"))
+        has = {"{local}/{prefixlen}".format(**each) for each in shown["addr_info"] if each}
+        wait_for(lambda: set(use.claim.status[0]["networkData"]["ips"]) == has, 5, has)
         use.detach()
         assert "net1" not in use.pod.links()
         node.daemons["dmgr-macvlan"].wait_log("device detached")
