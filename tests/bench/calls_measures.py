@@ -230,7 +230,7 @@ def calls(report, chosen):
     columns = ["ms", releases.LAST, "this build", "ratio", "the bare move"]
     report.table(
         "calls",
-        f"Medians (of the moves, means) beside the last release; a full node has {chosen.many} pods",
+        f"Medians (means of the moves) beside the last release; a full node has {chosen.many} pods",
         columns,
         rows,
     )
