@@ -234,11 +234,11 @@ static int complete(struct macvlan *m, const struct manager_device *d,
 	rc = child && child->was_down && link->up
 		     ? -1
 		     : link_complete(&ends, d->mark, &origin, a, link, ret, err);
-	if (rc == 0 && child)
-		child_set_parent(m, child, parent.ifindex);
 	if (rc == 0 && child && !*child->mac)
 		(void)snprintf(
 			child->parent_mac, sizeof(child->parent_mac), "%.17s", link->mac);
+	if (rc == 0 && child)
+		child_set_parent(m, child, parent.ifindex);
 	ip_set_fini(&parent.reached);
 	return rc;
 }

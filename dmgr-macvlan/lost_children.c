@@ -59,21 +59,27 @@ static bool is_parent_of(const struct child *c, const struct link_report *report
 	       strlist_has(&report->altnames, c->parent) || (c->is_on_vlan && report->is_vlan);
 }
 
-void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
-{
-	c->parent_ifindex = ifindex;
-	c->waits_for_parent = c->was_down = false;
-	if (!ifindex || m->lacks_parent || is_configured_parent(m, ifindex))
-		return;
-	/* it may have gone again before its reports began */
-	parents_watch(m);
-	child_suspect(m, c);
-}
-
 /* The claim's status has the address, and so has its packet filter. */
 static bool has_other_mac(const struct child *c, const char *mac)
 {
 	return *c->parent_mac && *mac && strcmp(c->parent_mac, mac) != 0;
+}
+
+void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
+{
+	cleanup_link_info struct link_info parent = {0};
+	struct err err;
+
+	c->parent_ifindex = ifindex;
+	c->waits_for_parent = c->was_down = false;
+	if (!ifindex || m->lacks_parent || is_configured_parent(m, ifindex))
+		return;
+	/* It may have changed before its reports began. A suspicion without a cause would make statd
+	 * repeat a repair that fails after this attach. */
+	parents_watch(m);
+	if (nl_link_get_by_index(&m->host.nl, ifindex, &parent, &err) < 0 || !parent.up ||
+		has_other_mac(c, parent.mac))
+		child_suspect(m, c);
 }
 
 void lost_children_see(struct macvlan *m, const struct link_report *report)

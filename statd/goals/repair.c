@@ -126,8 +126,8 @@ static void repair_soon(struct statd *s, struct node_claim *claim)
 		g->retry.drop = drop;
 		(void)queue_add_claim(g, claim->uid);
 		queue_enter(g);
-	} else if (retry_cancel(&s->goals.retries, &g->retry)) {
-		queue_enter(g);
+	} else {
+		retry_wake(&s->goals.retries, &g->retry);
 	}
 }
 

@@ -107,19 +107,34 @@ static int compare_times(const struct retry *a, const struct retry *b)
 	return (a->due_ms > b->due_ms) - (a->due_ms < b->due_ms);
 }
 
+static bool bring_forward(struct retry *retry, uint64_t pause_ms)
+{
+	if (retry->due_ms <= retry->since_ms + pause_ms)
+		return false;
+	retry->attempts -= !retry->is_woken && retry->attempts > 0;
+	retry->is_woken = true;
+	retry->due_ms = retry->since_ms + pause_ms;
+	return true;
+}
+
+void retry_wake(struct retries *all, struct retry *retry)
+{
+	if (all->is_stopped || !retry->is_waiting || !bring_forward(retry, LEAST_PAUSE_MS))
+		return;
+	take_out(all, retry);
+	insert(all, retry, retry->due_ms);
+	arm(all);
+}
+
 void retries_wake(struct retries *all, enum wake event)
 {
 	bool any = false;
 
 	for (struct retry *retry = all->waiting; retry; retry = retry->next) {
 		const bool is_first = event == WAKE_PEER && retry->attempts <= 1;
-		const uint64_t soonest_ms = retry->since_ms + (is_first ? 0 : LEAST_PAUSE_MS);
 
-		if (all->is_stopped || !(retry->wakes & event) || retry->due_ms <= soonest_ms)
-			continue;
-		retry->attempts -= !retry->is_woken && retry->attempts > 0;
-		retry->is_woken = any = true;
-		retry->due_ms = soonest_ms;
+		if (!all->is_stopped && retry->wakes & event)
+			any |= bring_forward(retry, is_first ? 0 : LEAST_PAUSE_MS);
 	}
 	if (!any)
 		return;

@@ -53,5 +53,7 @@ void retry_later(
 #define RETRY_NO_LIMIT UINT64_MAX
 /* Runs it after exactly this time. */
 void retry_in(struct retries *all, struct retry *retry, uint64_t delay_ms);
+/* Ends its pause early, if it waits. */
+void retry_wake(struct retries *all, struct retry *retry);
 /* Returns whether it was waiting. */
 bool retry_cancel(struct retries *all, struct retry *retry);

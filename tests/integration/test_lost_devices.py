@@ -3,7 +3,9 @@
 
 import errno
 import json
+import re
 import threading
+from datetime import datetime
 
 import pytest
 
@@ -210,6 +212,12 @@ def test_parent_gets_its_address_after_the_repair(node, world, has_access):
             wait_for(lambda: condition(use, "Ready")["message"] == "Device is ready", 10, node.rows)
 
 
+def failed_repairs(node):
+    """The time of each, in seconds."""
+    stamps = re.findall(r"^(\S+) .* is not repaired yet", node.running("statd").log, re.MULTILINE)
+    return [datetime.fromisoformat(stamp).timestamp() for stamp in stamps]
+
+
 @pytest.mark.parametrize("meets", ["a duplicate", "a kill"])
 def test_repair_waits_for_duplicate_address_detection(node, world, meets):
     node.start()
@@ -220,6 +228,10 @@ def test_repair_waits_for_duplicate_address_detection(node, world, meets):
             world.peer.ip(f"address add fd00:8::5/64 dev {WIRE} nodad")
             create_parent(world)
             wait_lost(use, "another host")
+            # a try must not cause the next one: each asks the whole network for the address
+            wait_for(lambda: len(failed_repairs(node)) >= 4, 10, "four tries")
+            tries = failed_repairs(node)
+            assert tries[3] - tries[0] > 0.5
             world.peer.ip(f"address del fd00:8::5/64 dev {WIRE}")
         else:
             create_parent(world)
@@ -230,6 +242,22 @@ def test_repair_waits_for_duplicate_address_detection(node, world, meets):
             node.wait_ready()
             node.wait_peer("netnsd", "connected")
             use.attach()
+        wait_ready(use)
+
+
+def test_events_do_not_lengthen_the_pauses_of_a_repair(node, world):
+    node.start()
+    with node.use(0, {"ipv6Addr": "fd00:8::5/64"}) as use:
+        world.peer.ip(f"address add fd00:8::5/64 dev {WIRE} nodad")
+        for _ in range(8):
+            world.node.ip(f"link delete {PARENT}")
+            wait_lost(use, "does not exist")
+            create_parent(world)
+            wait_lost(use, "another host")
+        wait_for(node.devices, 10, "the inventory, which is the last event")
+        known = len(failed_repairs(node))
+        wait_for(lambda: len(failed_repairs(node)) >= known + 2, 10, "two more tries")
+        world.peer.ip(f"address del fd00:8::5/64 dev {WIRE}")
         wait_ready(use)
 
 
