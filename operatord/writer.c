@@ -29,12 +29,12 @@ static bool is_of_server(int status)
 static void failed(struct writer *w, struct write *write, const char *name,
 	const struct kube_error *error)
 {
+	cleanup_free char *message = xasprintf("cannot write %s; retrying", name);
 	const uint64_t now = now_ms();
 
 	/* an object that has changed or is gone: the watch reports it */
 	if (error->status != 409 && error->status != 404)
-		log_record(log_level_of(&error->err), FIELDS(F("object", name), F("err", error->err.message)),
-			"cannot write; retrying");
+		kube_log_retry(w->kube, error, message);
 	if (!is_of_server(error->status))
 		write->not_before_ms = now + kube_backoff_ms(write->attempts++,
 			error->retry_after_ms);
@@ -239,7 +239,7 @@ static void on_ledger_written(void *ctx, const struct kube_error *error, const j
 	}
 	if (error && error->status != 409) {
 		l->trouble = xstrdup(error->err.message);
-		LOG(WARN, FIELDS(F("err", l->trouble)), "cannot write which addresses the nodes have; retrying");
+		kube_log_retry(w->kube, error, "cannot write which addresses the nodes have; retrying");
 	}
 	w->ended(w->ctx);
 }

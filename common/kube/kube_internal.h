@@ -57,6 +57,7 @@ struct kube_transfer {
 	CURL *easy;
 	struct curl_slist *headers;
 	uint64_t heard_before; /* of the link, when this was sent */
+	bool is_sent_in_outage; /* only its answer shows that the outage is over */
 	unsigned token_generation;
 	bool repeated;   /* after a 401 */
 	char *curl_says; /* CURL_ERROR_SIZE */
@@ -137,7 +138,7 @@ struct kube {
 	struct kube_token token;
 	struct kube_files files;
 	char *denied; /* the last 401's message, until something is answered; NULL: none */
-	bool is_outage_logged; /* until the server answers with a success */
+	bool is_outage_logged; /* until the server answers a new request with a success */
 	struct kube_link *link; /* NULL: the next transfer makes one */
 	struct kube_link *links;
 	struct kube_transfer *transfers; /* in the order of their starts */

@@ -89,7 +89,7 @@ static size_t on_header(char *line UNUSED, size_t size, size_t n, void *ctx)
 	t->retry_after_ms = retry_after_ms(t);
 	for (size_t i = 0; (warning = header_value(t, "Warning", i)); i++)
 		kube_warning(warning);
-	if (t->kube->is_outage_logged && status >= 200 && status <= 299) {
+	if (t->is_sent_in_outage && t->kube->is_outage_logged && status >= 200 && status <= 299) {
 		LOG(INFO, NO_FIELDS, "the API server answers again");
 		t->kube->is_outage_logged = false;
 	}
@@ -325,6 +325,7 @@ int kube_wire_attach(struct kube_transfer *t, struct kube_link *link, struct err
 	set_headers(t->easy, t);
 	set_answer(t->easy, t);
 	t->heard_before = link->heard;
+	t->is_sent_in_outage = t->kube->is_outage_logged;
 	code = curl_multi_add_handle(curl_uv_multi(link->curl), t->easy);
 	assert(code == CURLM_OK);
 	(void)code;

@@ -92,7 +92,9 @@ static void start_alone(struct cluster *c)
 
 static void failed(struct cluster *c, const char *what, const struct kube_error *error)
 {
-		LOG(WARN, FIELDS(F("err", error->err.message)), "cannot read %s; retrying", what);
+	cleanup_free char *message = xasprintf("cannot read %s; retrying", what);
+
+	kube_log_retry(c->kube, error, message);
 	wait_for(c, "%s: %s", what, error->err.message);
 	retry_in(c, kube_backoff_ms(c->attempts++, error->retry_after_ms));
 	start_alone(c);

@@ -32,8 +32,7 @@ static void tell_trouble(struct config_status *r, const struct kube_error *error
 	if (str_equal(r->trouble, error->err.message))
 		return;
 	str_replace(&r->trouble, error->err.message);
-	LOG(WARN, FIELDS(F("err", r->trouble)),
-		"cannot write the status of the node's configuration; retrying");
+	kube_log_retry(r->object->kube, error, "cannot write the status of the node's configuration; retrying");
 }
 
 static void on_written(void *ctx, const struct kube_error *error, const json_t *object)

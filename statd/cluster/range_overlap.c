@@ -56,7 +56,7 @@ static void on_listed(void *ctx, const struct kube_error *error, const char *ver
 
 	o->list = NULL;
 	if (error)
-		LOG(WARN, FIELDS(F("err", error->err.message)),
+		kube_log_retry(o->kube, error,
 			"cannot compare the address ranges with those of other nodes; "
 			"retrying");
 	else if (first)

@@ -144,12 +144,12 @@ static void settle(struct status_entry *e, const struct err *err)
 static void try_later(struct status_entry *e, const struct err *err)
 {
 	struct status_queue *q = e->queue;
+	/* in an outage each claim and each try has another text */
+	const bool is_known = str_equal(q->trouble, err->message) || (q->trouble && log_level_of(err) == LOG_WARN);
 
-	if (!str_equal(q->trouble, err->message)) {
-		LOG(WARN, FIELDS(F("claim", e->claim.uid), F("err", err->message)),
-			"claim status is not written; trying again");
-		str_replace(&q->trouble, err->message);
-	}
+	log_record(is_known ? LOG_DEBUG : LOG_WARN, FIELDS(F("claim", e->claim.uid), F("err", err->message)),
+		"claim status is not written; trying again");
+	str_replace(&q->trouble, err->message);
 	e->due_ms = now_ms() + kube_backoff_ms(e->attempts++, 0);
 	enqueue(q, e);
 }

@@ -363,6 +363,7 @@ class Between:
         """Listens, after refuse() on the same port as before."""
         self.listener = Listener((self.host, self.port or free_port()), self.handler())
         self.listener.proxy = self
+        self.is_refusing = False
         self.port = self.listener.server_address[1]
         self.thread = threading.Thread(target=self.listener.serve_forever, args=(0.05,), daemon=True)
         self.thread.start()
@@ -372,6 +373,7 @@ class Between:
         self.listener.shutdown()
         self.thread.join()
         self.listener.server_close()
+        self.is_refusing = True
         self.cut()
 
     def cut(self):
@@ -389,6 +391,8 @@ class Between:
     def lives(self, sock):
         with self.lock:
             self.live.add(sock)
+        if self.is_refusing:  # it was accepted, but still in its handshake
+            shut(sock)
         try:
             yield
         finally:

@@ -338,6 +338,26 @@ def test_each_outage_is_logged_once(netclaim, proxy):
         wait_for(lambda outages=outages: operator.log.count("the API server answers again") == outages, 30, "an answer")
 
 
+def test_late_answer_does_not_end_an_outage(netclaim, proxy):
+    """A server that shuts down takes no new request, and completes those that it has."""
+    operator = netclaim.start("first", server=proxy.url)
+    operator.wait_log("nodes and configurations are known", 30)
+    operator.wait_log("this is the leader now", 30)
+    late = proxy.rule("POST", "nodeconfigs", faults.delay())
+    netclaim.make_node("n1")
+    netclaim.make_config("c1")
+    late.wait()
+    refused = proxy.rule("", "", faults.answer(503), times=None)
+    operator.wait_log("; retrying", 30)
+    late.release()
+    netclaim.wait_owners(n1="c1")
+    refused.wait(len(refused.caught) + 2)
+    assert "answers again" not in operator.log
+    assert len(re.findall(r"^\S+ warn .*; retrying", operator.log, re.MULTILINE)) == 1
+    proxy.forget()
+    operator.wait_log("the API server answers again", 30)
+
+
 def test_lease_is_given_back(netclaim):
     first = netclaim.start("first")
     first.wait_log("this is the leader now", 30)
