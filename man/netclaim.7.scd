@@ -278,7 +278,7 @@ namespace _NAME_, for a service with _NetworkNamespacePath=/run/netns/NAME_. Roo
 or all users must be able to read it. Without that file _netclaim@NETWORK_ holds a device of this
 network, and _netclaim@NAME:NETWORK_ does so under the name _NAME_, see *--name* in
 *netclaim-run*(1). Further networks follow after colons. The namespace is named by all that follows
-the _@_.
+the _@_. An instance without a colon that names neither a file nor a network is skipped.
 
 # LOGS
 
