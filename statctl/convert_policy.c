@@ -418,8 +418,7 @@ static bool may_have_lost_selector(struct section *spec)
 			section_remark(spec, "podSelector", REMARK_ERROR,
 				"is missing beside the unknown field %.64s, so the policy "
 				"isolates all pods of its namespace and allows nothing: "
-				"correct "
-				"it",
+				"correct it",
 				key);
 			return true;
 		}

@@ -97,6 +97,14 @@ def test_directions(case):
     assert remark in done.errors
 
 
+def test_remarks_say_what_the_input_lacks():
+    done = Result(LAN, policy(networks="storage"), policy("plain") | {"kind": "NetworkPolicy"})
+    assert "default/storage is not among the converted definitions" in done.errors
+    assert "add the definition to the input" in done.errors
+    assert "only a NetworkAttachmentDefinition or MultiNetworkPolicy is converted" in done.errors
+    assert (done.filters, done.status) == ({"lan": {}}, INCOMPLETE)
+
+
 def peers(*blocks):
     return {"from": list(blocks)}
 
