@@ -49,7 +49,9 @@ def merged(value, numbers):
     name = f"a{next(numbers)}"
     first, *rest = (f"{json.dumps(key)}: {merged(inner, numbers)}" for key, inner in value.items())
     overridden = [f"{json.dumps(key)}: wrong" for key in list(value)[1:2]]
-    return f"{{<<: [&{name} {{{', '.join([first, *overridden])}}}, *{name}],\n {', '.join(rest)}}}"
+    # kubectl refuses "excessive aliasing", which aliases of aliases become in a large object
+    again = "" if "*" in first else f", *{name}"
+    return f"{{<<: [&{name} {{{', '.join([first, *overridden])}}}{again}],\n {', '.join(rest)}}}"
 
 
 def as_list(objects):

@@ -209,7 +209,8 @@ def outside(limit, config, of_class):
         sysctls = config.get("interfaceSysctlIPv4", {})
         problems += [key for key, value in sysctls.items() if "proxy" in key and value != "0"]
         problems += ["addressing"] * (interface.get("addressing", "Static") != "Static")
-    before = effects(of_class)
+    # where VLANs are limited, a function without one is put into VLAN 0
+    before = effects({"vlan": 0} | of_class if "vlans" in limit else of_class)
     for spellings, value in effects(config).items():
         names = {*spellings, *(path.partition(".")[0] for path in spellings)}
         is_allowed = names & {*limit.get("parameters", names)} and not names & {
