@@ -67,9 +67,10 @@ def check_connection(cluster):
     wait_name(cluster, "db", "db-0", "db-1")
     doc_commands.run(doc_commands.read(PAGE, "Use the names"), cluster.shell)
     assert " dev net1 " in cluster.in_pod("db-1", f"ip route get {cluster.address_of('db-0')}")
-    # the server has closed the connection, so it still has it in TIME_WAIT
+    # whichever end has closed the connection first still has it in TIME_WAIT
     ends = f"{cluster.address_of('db-0')}:8080", f"{cluster.address_of('db-1')}:"
-    connections = cluster.in_pod("db-0", "ss -Htan", "-n").replace("]", "").splitlines()
+    printed = "\n".join(cluster.in_pod(pod, "ss -Htan", "-n") for pod in ("db-0", "db-1"))
+    connections = printed.replace("]", "").splitlines()
     assert any(all(end in line for end in ends) for line in connections), connections
 
 
