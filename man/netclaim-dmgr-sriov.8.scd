@@ -514,8 +514,8 @@ The manager offers the other functions meanwhile, and *statctl status* shows it 
 
 dmgr-sriov runs as root with CAP_NET_ADMIN only, no new privileges and a system call filter.
 It reads sysfs and opens no file for writing. A child without any capability writes the
-number of virtual functions and exits when all of them exist. With _resetFunctions_, or a pool
-that allows a driver or offers InfiniBand, it stays, to unbind functions and bind them. dmgr-sriov receives the pod's network
+number of virtual functions and exits when all of them exist. With _resetFunctions_, a pool
+that allows a driver or offers InfiniBand, or on a node with RDMA, it stays, to unbind functions and bind them. dmgr-sriov receives the pod's network
 namespace, and a socket inside it, as descriptors.
 
 # SEE ALSO
