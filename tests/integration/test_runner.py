@@ -198,7 +198,7 @@ echo 0 >"$job/rc"
 """
 
 
-def shown(directory, project, **environment):
+def shown(directory, project, emulator=QEMU, **environment):
     """What the VM is asked to show of the host's hidden directories, for a project that is there."""
     for name in ("vm/vmrun.sh", "debian.sh"):
         copy = project / "tests" / name
@@ -206,7 +206,7 @@ def shown(directory, project, **environment):
         copy.write_bytes((procs.ROOT / "tests" / name).read_bytes())
     qemu = directory / "bin/qemu-system-x86_64"
     qemu.parent.mkdir()
-    qemu.write_text(QEMU)
+    qemu.write_text(emulator)
     qemu.chmod(0o755)
     done = subprocess.run(
         ["bash", project / "tests/vm/vmrun.sh", "-k", "kernel", "-i", "initrd-1.cpio", "/dev/null"],
@@ -225,6 +225,16 @@ def test_vm_shows_a_directory_once(rundir):
     project = rundir / "x"
     status, found, text = shown(rundir, project, NETCLAIM_CACHE=f"{project}/cache", NETCLAIM_BUILD="build/asan")
     assert (status, found) == (0, [str(project)]), text
+
+
+def test_vm_that_does_not_boot_is_worth_another_try(rundir):
+    stands_still = """#!/bin/sh
+while [ "$1" != -pidfile ]; do shift; done
+echo $$ >"$2"
+exec sleep 30
+"""
+    status, _, text = shown(rundir, rundir / "x", stands_still, NETCLAIM_VM_SILENCE="0")
+    assert status == 123 and "stands still" in text, text
 
 
 def test_vm_cannot_show_every_name(rundir):

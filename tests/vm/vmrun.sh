@@ -58,16 +58,17 @@ show "$cache"
 environment="NETCLAIM_VM=1 NETCLAIM_CACHE=$cache"
 [ ${#hidden[@]} = 0 ] || environment+=" NETCLAIM_SHOWN=$(IFS=:; echo "${hidden[*]}")"
 say "booting kernel $(basename "$initrd" .cpio | cut -d- -f2-), ${accel%%,*}, at most $seconds s ..."
-# Says every half minute that nothing was printed yet, and ends the VM when its kernel reports a processor that does nothing and
-# nothing is printed for minutes. Runs until its standard input is closed, whose other end this script alone has: however the
+# Says every half minute that nothing was printed yet, and ends the VM when nothing is printed for minutes and its kernel has not
+# booted, or reports a processor that does nothing. Runs until its standard input is closed, whose other end this script alone has: however the
 # script ends, nothing is left, nor the VM.
 watch() {
-	local size=0 last=-1 silent=0 looks=0
+	local size=0 last=-1 silent=0 looks=0 most=${NETCLAIM_VM_SILENCE:-300}
 	while read -rt 10 || [ $? -gt 128 ]; do
 		size=$(stat -c %s "$job/output.log" 2>/dev/null || echo 0)
 		silent=$((size == last ? silent + 10 : 0)) last=$size looks=$((looks + 1))
 		[ "$size" != 0 ] || [ $((looks % 3)) != 0 ] || say "still booting ..."
-		if [ $silent -ge "${NETCLAIM_VM_SILENCE:-300}" ] && grep -aq 'rcu.* detected stalls' "$job/serial.log"; then
+		if { [ $silent -ge $((most / 2)) ] && [ "$size" = 0 ] && [ ! -s "$job/serial.log" ]; } ||
+			{ [ $silent -ge "$most" ] && grep -aq 'rcu.* detected stalls' "$job/serial.log"; }; then
 			touch "$job/still"
 			break
 		fi
@@ -103,7 +104,7 @@ wait $watcher || true
 
 if [ -e "$job/still" ]; then
 	say "the VM stands still; the end of its kernel's log:"
-	tail -20 "$job/serial.log" >&2
+	tail -20 "$job/serial.log" >&2 || true
 	exit 123
 fi
 say "$(grep -ao 'vm: .*' "$job/serial.log" | tr -d '\r' | paste -sd';')"
