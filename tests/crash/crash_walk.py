@@ -489,8 +489,9 @@ class Walker:
         self.node = Node(pathlib.Path(self.directory.name), self.manager, self.pods_of)
         self.node.settle()
         self.manager.remember()
-        for _ in range(2):  # what is made once only is there from then on
-            self._live_once()
+        # What is made once only is there from then on. A manager holds more if RDMA was there when it started.
+        self._live_once([self.manager.name] if isinstance(self.manager, managers.Rdma) else ())
+        self._live_once()
         self.node.wait_status_written()
         self.before = {**dict(self.node.world()), "descriptors": self.node.steady_descriptors()}
 

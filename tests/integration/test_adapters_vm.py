@@ -112,7 +112,7 @@ def test_function_that_the_node_uses_and_port_that_is_down(procs, rundir, adapte
     ip("link", "del", "br-ex")
     wait_for(lambda: row_of(node, address), 10, "the function")
     ip("link", "set", name, "up")
-    ip("route", "add", "default", "dev", name, "table", 7)
+    ip("route", "add", "default", "dev", name, "metric", 7000)
     with pytest.raises(mprpc.Error, match="has a default route|not in the inventory"):
         node.hook.call("claim.prepare", claim_for(node, address, {}).ref, timeout=patient(20))
     wait_for(lambda: not row_of(node, address), 10, "the function with a route being withheld")

@@ -522,7 +522,7 @@ def test_functions_that_are_made_anew(procs, rundir, functions):
         sriovlib.set_count(pf, 0)
         sriovlib.set_count(pf, 3)
         wait_for(lambda: len(cycle.node.slice_devices()) == VFS + 3, 20, "what there is now")
-        assert vlan_of(pf, 0) == 0
+        wait_for(lambda: vlan_of(pf, 0) == 1001, 20, "the repair")
         cycle.attach(kept)
         assert vlan_of(pf, 0) == 1001
         assert any("has 3 virtual functions" in note for note in cycle.node.status()["notes"])
@@ -1312,11 +1312,12 @@ def test_functions_of_all_adapters_made_anew_in_another_order(procs, rundir, fun
             sriovlib.set_count(pf, 0)
         for pf in reversed(pfs):
             sriovlib.set_count(pf, VFS)
-        wait_links(functions)
+        wait_for(lambda: all("sriov0" in held.netns.ip("-br", "link") for held in both), 20, "the repairs")
         for held in both:
             cycle.detach(held)
             cycle.unprepare(held)
             cycle.delete_namespace(held)
+        wait_links(functions)
         assert cycle.node.rows() == []
         for index, addr in functions().items():
             link, = json.loads(ip("-d", "-j", "link", "show", link_of(addr)))

@@ -447,11 +447,22 @@ def evict(world, uid, devices):
 
 
 def prepare_for(world, claim, pod):
-    uid, held = claim.uid, world.rows_of(uid=claim.uid)
+    held = world.rows_of(uid=claim.uid)
     surplus = [d for d in held if d not in claim.devices]
     members = len(claim.devices) if world.bonds else 0
     if world.bonds and (set(held) != set(claim.devices) or any(r.members != members for r in held.values())):
+        # a member that is being freed may be set up again without that, as any other device
+        others = [d for d, r in held.items() if d in surplus or not r.leaving]
+        if len(others) < len(held):
+            yield from prepare_without(world, claim, pod, others)
         surplus = list(held)
+    yield from prepare_without(world, claim, pod, surplus)
+
+
+def prepare_without(world, claim, pod, surplus):
+    """surplus: the devices that are freed first."""
+    uid, held = claim.uid, world.rows_of(uid=claim.uid)
+    members = len(claim.devices) if world.bonds else 0
     moving = [d for d, r in held.items() if d not in surplus and r.pod != pod]
 
     def follow(w):
@@ -487,7 +498,7 @@ def prepare_for(world, claim, pod):
             w = late(w, {pod})
         again = w.rows_of(uid=uid, leaving=True)  # unless it was not being freed
         for device in again:
-            w = w.row(device, leaving=False, unclean=UNSURE)
+            w = w.row(device, leaving=False, unclean=UNSURE, members=members)
         for device in fresh:
             w = w.put("rows", device, Row(uid, pod, HOST, members=members))
         w = w.written(uid) if fresh or surplus else w

@@ -40,6 +40,7 @@ from status_check import SET_UP, StatusCheck
 BEGIN_SECONDS = 0.15  # in which a call that meets no lock is done, on an idle machine
 HELD_SECONDS = 1.0  # a message is held no longer, so that its deadline does not pass
 SHORT_SECONDS = 0.4  # that the runtime waits for an attach that is held back
+LONG_SECONDS = 10  # that it waits for one in which a request fails
 OTHER_NODE = "another-node"
 RETURNED_SECONDS = 60  # by then statd does not wait for a netclaim-run any more, and has tried often enough
 REPAIR_SECONDS = 8  # by then a pod has a device again that has returned
@@ -169,8 +170,11 @@ class Pods(FakePods):
             return self._ask_held(event, box, **more)
 
     def _ask_held(self, event, box, **more):
+        def ask(plugin):
+            stream = plugin.send_event(event, box.told, **more)
+            return plugin.wait_event(stream, max(more.get("timeout", 0), plugin.timeout))
         for _ in range(LATE_TRIES):
-            said = self._ask(lambda plugin: plugin.wait_event(plugin.send_event(event, box.told, **more)))
+            said = self._ask(ask)
             if not (self.manager.kernel and event != wire.RUN and said and LATE.search(said[1])):
                 break
         if said is None:
@@ -501,7 +505,8 @@ class Machine:
         failure = Failure(at, getattr(errno, error), lambda: self.node.proxy.pending(self.manager.name))
         warnings = self.node.daemons[self.manager.name].log.count(LEFT_IN_POD)
         self.manager.kernel.failure = failure
-        answer = self.apply(step)
+        # on a busy machine the runtime's own time would make it the step "slow", whose sandbox stands
+        answer = self.apply(step | {"timeout": LONG_SECONDS} if step["do"] == "run" else step)
         if step["do"] == "regain":  # nobody waits for a repair
             wait_for(lambda: failure.request or not self.status_check.untruths(), REPAIR_SECONDS, self.status_check.untruths)
         self.node.settle()
