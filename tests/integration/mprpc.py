@@ -20,6 +20,7 @@ the handler's to close. Everything that arrives is kept in peer.seen as (method,
 import collections
 import itertools
 import os
+import select
 import socket
 import threading
 
@@ -92,6 +93,15 @@ class Peer:
         self._before = None  # the thread that serves the last one
         self._reader = threading.Thread(target=self._read, daemon=True)
         self._reader.start()
+
+    def is_connected(self):
+        """Asks the kernel, which knows of the other side's end before the reader does."""
+        poll = select.poll()
+        try:
+            poll.register(self._sock, select.POLLRDHUP)
+        except ValueError:  # it is closed
+            return False
+        return not poll.poll(0)
 
     # --- calling
 
@@ -264,9 +274,8 @@ class Server:
                 sock, _ = self._sock.accept()
             except OSError:
                 return
-            peer = Peer(sock, self.methods, self._gone, self.answered)
-            with self._changed:
-                self.peers.append(peer)
+            with self._changed:  # it is listed before anybody hears of its first call, or of its end
+                self.peers.append(Peer(sock, self.methods, self._gone, self.answered))
                 self._changed.notify_all()
 
     def _gone(self, peer):
@@ -278,9 +287,10 @@ class Server:
     def wait_peer(self, timeout=30):
         """The oldest connection that is there, or the next one."""
         with self._changed:
-            if not self._changed.wait_for(lambda: self.peers, timeout):
+            peer = self._changed.wait_for(lambda: next(filter(Peer.is_connected, self.peers), None), timeout)
+            if not peer:
                 raise TimeoutError(f"nobody connected to {self.path} within {timeout} s")
-            return self.peers[0]
+            return peer
 
     def stop(self):
         """As the end of the process that serves: the socket goes, and every connection."""
