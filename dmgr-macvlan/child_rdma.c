@@ -18,9 +18,7 @@ static int check_shared(struct nl *nl, const struct child_state *s, struct err *
 	if (!is_exclusive)
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"the kernel's mode of RDMA is exclusive, in which a device belongs to one "
-		"network namespace, so the children of %s cannot share it: load ib_core with "
-		"netns_mode=1, or use VFs",
+		"the kernel's mode of RDMA is exclusive, in which a device belongs to one network namespace, so the children of %s cannot share it: load ib_core with netns_mode=1, or use VFs",
 		s->parent);
 }
 
@@ -37,8 +35,7 @@ static int find_device(struct macvlan *m, struct nl *nl, struct child_state *s, 
 	parent_read_rdma(m, &parent, &below);
 	if (below.count > 1)
 		return err_set(err, ERR_INVALID,
-			"the adapters below parent %s have %u RDMA devices, and a child can "
-			"have one: make one adapter the parent",
+			"the adapters below parent %s have %u RDMA devices, and a child can have one: make one adapter the parent",
 			s->parent, below.count);
 	if (below.count)
 		rc = rdma_find_by_name(nl, below.name, &device, err);
@@ -68,8 +65,7 @@ static void note_no_guid(const struct macvlan *m, struct manager_device *d)
 		!rdma_guid_is_invalid(guid))
 		return;
 	d->note = xasprintf(
-		"the RDMA device of parent %s has no GUID, so rdma_cm cannot connect: set a "
-		"MAC address at the VF's port, and bind its driver anew",
+		"the RDMA device of parent %s has no GUID, so rdma_cm cannot connect: set a MAC address at the VF's port, and bind its driver anew",
 		s->parent);
 }
 

@@ -195,8 +195,7 @@ static int check_options(const struct device_config *config, const struct child_
 	if (s->type.v == CHILD_MACVLAN && s->mode.v != MODE_PASSTHRU && s->mac &&
 		strcasecmp(s->mac, parent->mac) == 0)
 		return err_set(err, ERR_INVALID,
-			"interface.hardwareAddr: %s is the address of parent %s, and a macvlan "
-			"needs its own",
+			"interface.hardwareAddr: %s is the address of parent %s, and a macvlan needs its own",
 			s->mac, s->parent);
 	return child_check_options(
 		s, config, err); /* the mode may be that of the node's links */

@@ -114,9 +114,10 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 	}
 	for (size_t i = 0; i < m->children.n; i++) {
 		struct child *c = &m->children.v[i];
-		const char *why = refusals[i] ? refusals[i]
-					      : "its parent has no address in that subnet, or "
-						"another pod has the route";
+		const char *why =
+			refusals[i]
+				? refusals[i]
+				: "its parent has no address in that subnet, or another pod has the route";
 
 		if (!has_access_on(m, c, parent))
 			continue;

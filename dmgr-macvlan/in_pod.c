@@ -95,15 +95,13 @@ static int explain(const struct child_state *s, struct err *err)
 	}
 	if (err->sys == EBUSY)
 		return err_set(err, ERR_CONFLICT,
-			"parent %s: it cannot have children of %s beside those of %s, which "
-			"another program has made",
+			"parent %s: it cannot have children of %s beside those of %s, which another program has made",
 			s->parent, type,
 			child_type_names[s->type.v == CHILD_IPVLAN ? CHILD_MACVLAN
 								   : CHILD_IPVLAN]);
 	if (err->sys == EINVAL && s->mode.v == MODE_PASSTHRU)
 		return err_set(err, ERR_CONFLICT,
-			"parent %s: a child in mode passthru must be the only one, and it has "
-			"another",
+			"parent %s: a child in mode passthru must be the only one, and it has another",
 			s->parent);
 	if (err->kind == ERR_NOT_FOUND)
 		err->kind = ERR_CONFLICT;

@@ -103,8 +103,7 @@ static int check_ipvlan(struct manager_host *host, const struct link_info *paren
 	if (!*other.name || is_like(&other, child))
 		return 0;
 	return err_set(err, ERR_CONFLICT,
-		"all its children of ipvlan must have the mode %s and the flag %s (interface "
-		"'%s' %s)",
+		"all its children of ipvlan must have the mode %s and the flag %s (interface '%s' %s)",
 		child_mode_names[other.mode], ipvlan_flag_names[other.flag], other.name,
 		other.is_far ? "in another network namespace" : "of the node");
 }
@@ -147,8 +146,7 @@ int vlan_name_ways(struct err *err)
 	const struct err what = *err;
 
 	return err_set(err, what.kind,
-		"%s; with vlan in the parent's entry many pods share a VLAN, and with \"type: "
-		"vlan\" beside it a node gets only one",
+		"%s; with vlan in the parent's entry many pods share a VLAN, and with \"type: vlan\" beside it a node gets only one",
 		what.message);
 }
 

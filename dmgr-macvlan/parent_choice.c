@@ -174,9 +174,9 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 			p->name);
 		manager_note(&m->host, inventory, LOG_INFO, note);
 	} else if (can_stay && former.ifindex != ifindex && node_is_on(m, &former)) {
-		note = xasprintf("parent " PARENT_DEFAULT
-				 ": stays %s, which has addresses, although the default route "
-				 "is on %s: to change that, name the parent",
+		note = xasprintf(
+			"parent " PARENT_DEFAULT
+			": stays %s, which has addresses, although the default route is on %s: to change that, name the parent",
 			p->name, link.name);
 		str_sanitize(note);
 		manager_note(&m->host, inventory, LOG_WARN, note);

@@ -300,13 +300,11 @@ static void note_limits(
 	if (iface_count(iface) == 0)
 		what = "has no devices: set its count";
 	else if (iface->type.v == CHILD_VLAN && iface->vlan.set && iface->count.v > 1)
-		what = "has one device, because a parent has each VLAN once: for many pods in "
-		       "the VLAN, remove the type";
+		what = "has one device, because a parent has each VLAN once: for many pods in the VLAN, remove the type";
 	else if (iface->mode.v == MODE_PASSTHRU && iface->count.v > 1)
 		what = "has one device: in mode passthru the kernel allows no more";
 	else if (iface->mode.v == MODE_SOURCE && iface->sources.n == 0)
-		what = "has mode source and no sourceMACs: its children receive nothing until "
-		       "their pods add senders";
+		what = "has mode source and no sourceMACs: its children receive nothing until their pods add senders";
 	if (what) {
 		text = xasprintf("%s %s %s", iface->group ? "group" : "parent",
 			iface->group ? iface->group : iface->parent, what);
@@ -325,8 +323,8 @@ static void note_taken_vlans(struct macvlan *m, const char *parent, struct devic
 		if (c->type != CHILD_VLAN || strcmp(c->parent, parent) != 0 ||
 			!link_mark_parse(c->mark, &mark))
 			continue;
-		text = xasprintf("parent %s: its master gets no frames of VLAN %d while the "
-				 "pod of claim %s runs",
+		text = xasprintf(
+			"parent %s: its master gets no frames of VLAN %d while the pod of claim %s runs",
 			parent, c->vlan, mark.claim_uid);
 		manager_note(&m->host, to, LOG_WARN, text);
 	}

@@ -81,14 +81,12 @@ static int check_bandwidth(const char *text, struct err *err)
 
 static const struct rec_field macvlan_iface_fields[] = {
 	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_parent,
-		"name of the parent on the host; with group also a pattern, a MAC address, "
-		"or " PARENT_DEFAULT " for the interface of the default route"),
+		"name of the parent on the host; with group also a pattern, a MAC address, or " PARENT_DEFAULT
+		" for the interface of the default route"),
 	REC_STR(struct macvlan_iface, group, "group", REC_OPTIONAL, 0, check_group,
-		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at "
-		"most 40 characters"),
+		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at most 40 characters"),
 	REC_INT(struct macvlan_iface, vlan, "vlan", REC_OPTIONAL, 1, 4094,
-		"VLAN of the parent that the children are in; with the type vlan there is one "
-		"child"),
+		"VLAN of the parent that the children are in; with the type vlan there is one child"),
 	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
 		"number of children that pods can have at a time; default 0"),
 	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
@@ -100,8 +98,7 @@ static const struct rec_field macvlan_iface_fields[] = {
 	REC_BOOL(struct macvlan_iface, shared, "shared", REC_OPTIONAL,
 		"offer one device that count claims can share; default false"),
 	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
-		"bits per second that the shares may book, like 10G; default: the link's "
-		"speed"),
+		"bits per second that the shares may book, like 10G; default: the link's speed"),
 	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
 		"the node reaches its macvlan children by their addresses; default false"),
 };
@@ -112,12 +109,10 @@ static int check_iface(const void *rec, struct err *err)
 
 	if (!i->group && !iface_names_parent(i))
 		return err_set(err, ERR_INVALID,
-			"group: is missing; the devices need a name that stays, and "
-			"parentIfName is not the name of an interface");
+			"group: is missing; the devices need a name that stays, and parentIfName is not the name of an interface");
 	if (i->host_access.v && i->vlan.set)
 		return err_set(err, ERR_INVALID,
-			"hostAccess: the node needs an address in the VLAN: give it a VLAN "
-			"interface, and make that the parent in place of vlan");
+			"hostAccess: the node needs an address in the VLAN: give it a VLAN interface, and make that the parent in place of vlan");
 	if (i->mode.set && i->type.set && child_type_of_mode(i->mode.v) != i->type.v)
 		return err_set(err, ERR_INVALID, "mode: %s is a mode of %s, and the type is %s",
 			child_mode_names[i->mode.v],
@@ -160,13 +155,11 @@ static int check_labels(const struct macvlan_config *c, size_t at, struct err *e
 			continue;
 		if (own.group || other.group)
 			return err_set(err, ERR_INVALID,
-				"ifaces[%zu].group: the devices of ifaces[%zu] are named %s-N, "
-				"too: choose another group",
+				"ifaces[%zu].group: the devices of ifaces[%zu] are named %s-N, too: choose another group",
 				own.group ? at : i, own.group ? i : at, label);
 		if (strcmp(other.parent, own.parent) != 0)
 			return err_set(err, ERR_INVALID,
-				"ifaces: the devices of %s and %s would have the same names: "
-				"use an alternative name of one",
+				"ifaces: the devices of %s and %s would have the same names: use an alternative name of one",
 				other.parent, own.parent);
 	}
 	return 0;
@@ -364,18 +357,15 @@ int child_check_options(
 		return 0;
 	if (config_mac(config))
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.hardwareAddr: an ipvlan interface has the "
-			"address of its parent");
+			"parameters.interface.hardwareAddr: an ipvlan interface has the address of its parent");
 	if (config_interface(config)->stable_mac.v && addressing != ADDRESSING_DHCP &&
 		!config_interface(config)->address_pool)
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.stableMAC: an ipvlan interface has the address "
-			"of its parent, so this has an effect only with DHCP: remove it");
+			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP: remove it");
 	if (s->mode.v != MODE_L2 &&
 		(addressing == ADDRESSING_DHCP || addressing == ADDRESSING_SLAAC))
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.addressing: %s needs broadcasts, and ipvlan has "
-			"none in mode %s",
+			"parameters.interface.addressing: %s needs broadcasts, and ipvlan has none in mode %s",
 			addressing_names[addressing], child_mode_names[s->mode.v]);
 	return 0;
 }
@@ -391,13 +381,11 @@ static int check_parameters(
 
 	if (i->type.set && i->type.v == INTERFACE_PASSTHROUGH)
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.type: %s is a child of an interface, which stays "
-			"on the host",
+			"parameters.interface.type: %s is a child of an interface, which stays on the host",
 			d->subject);
 	if (i->addressing.v == ADDRESSING_INHERIT)
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.addressing: %s is created in the pod, and has no "
-			"addresses to inherit",
+			"parameters.interface.addressing: %s is created in the pod, and has no addresses to inherit",
 			d->subject);
 	if (rec_unpack(&rec_child_state, &packed, &s, err) < 0)
 		return 0;

@@ -106,8 +106,7 @@ static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
 			"the node's kernel has no vlan: run 'modprobe 8021q'");
 	if (err->sys == EEXIST)
 		return err_set(err, ERR_CONFLICT,
-			"VLAN %u exists already in another namespace, or the name '%s' is "
-			"taken",
+			"VLAN %u exists already in another namespace, or the name '%s' is taken",
 			child.vlan, name);
 	return -1;
 }

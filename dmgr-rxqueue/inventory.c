@@ -85,8 +85,7 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 	port->nic.is_dedicated = traffic.has_tables;
 	if (!traffic.has_tables) {
 		(void)err_set(&why, ERR_INVALID,
-			"RX queue interface %s: its driver shows no RSS table, so the node's "
-			"traffic may arrive on reserved queues",
+			"RX queue interface %s: its driver shows no RSS table, so the node's traffic may arrive on reserved queues",
 			link->name);
 		manager_note(&r->host, inventory, LOG_WARN, why.message);
 	}
@@ -132,8 +131,7 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	}
 	if (queues.n <= count)
 		return err_set(err, ERR_UNAVAILABLE,
-			"has %u active receive queues, and %u are to be reserved: at least one "
-			"must stay with the host",
+			"has %u active receive queues, and %u are to be reserved: at least one must stay with the host",
 			queues.n, count);
 	state.mac = *link.mac ? link.mac : NULL;
 	state.mtu = (struct rec_int){link.numbers[LINK_MTU], true};

@@ -144,8 +144,7 @@ int rules_are_on(struct nl *nl, const char *if_name, struct err *err)
 	if (rc != 0)
 		return rc < 0 ? err_wrap(err, "interface %s", if_name) : 1;
 	(void)err_set(err, ERR_INVALID,
-		"interface %s takes no n-tuple rules: if its driver has them, turn them on "
-		"with `ethtool -K %s ntuple on`",
+		"interface %s takes no n-tuple rules: if its driver has them, turn them on with `ethtool -K %s ntuple on`",
 		if_name, if_name);
 	return 0;
 }
@@ -273,8 +272,7 @@ int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, stru
 			return is_full(rules, err);
 		if (errno == EINVAL && !flow->protocol) /* gve_generate_flow_rule() */
 			return err_errno(err, errno,
-				"the driver refuses a rule by address alone, as gve does: use "
-				"podEndpoint");
+				"the driver refuses a rule by address alone, as gve does: use podEndpoint");
 		return err_errno(
 			err, errno, "the driver refuses the rule, and `dmesg` may say why");
 	}
@@ -286,8 +284,7 @@ int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, stru
 	(void)rules_delete(rules, &(struct rule){.location = request.fs.location}, &ignored);
 	return rc < 0 ? -1
 		      : err_set(err, ERR_INVALID,
-				"the driver has made another rule than the one that was asked "
-				"for");
+				"the driver has made another rule than the one that was asked for");
 }
 
 int rules_delete(const struct rules *rules, const struct rule *rule, struct err *err)

@@ -303,8 +303,7 @@ static int selftest_open(struct selftest *t, const char *if_name, struct err *er
 static const struct cli cli = {
 	.program = "dmgr-rxqueue selftest",
 	.summary =
-		"Check whether an adapter can reserve a receive queue, steer traffic to it and "
-		"split headers, and print a report.",
+		"Check whether an adapter can reserve a receive queue, steer traffic to it and split headers, and print a report.",
 	.operands = "INTERFACE",
 };
 
@@ -317,8 +316,7 @@ int selftest_main(int argc, char **argv)
 	log_init("dmgr-rxqueue", LOG_WARN);
 	cli_parse(&cli, argc, argv, &t, &first);
 	if (first != argc - 1) {
-		fputs("dmgr-rxqueue selftest: name one interface\nTry 'dmgr-rxqueue selftest "
-		      "--help'.\n",
+		fputs("dmgr-rxqueue selftest: name one interface\nTry 'dmgr-rxqueue selftest --help'.\n",
 			stderr);
 		return 2;
 	}

@@ -51,14 +51,12 @@ static int check_rule(
 
 	if (!rule->spreads && rule->queue == queue)
 		return err_set(err, ERR_BUSY,
-			"n-tuple rule %u, which no claim has, sends it traffic: if that is a "
-			"leftover, `ethtool -N %s delete %u`",
+			"n-tuple rule %u, which no claim has, sends it traffic: if that is a leftover, `ethtool -N %s delete %u`",
 			rule->location, name, rule->location);
 	if (rule->spreads && rule->queue <= queue &&
 		queue_set_has(&find_context(t, rule->context)->entries, queue - rule->queue))
 		return err_set(err, ERR_BUSY,
-			"n-tuple rule %u sends it traffic by RSS context %u (`ethtool -x %s "
-			"context %u`)",
+			"n-tuple rule %u sends it traffic by RSS context %u (`ethtool -x %s context %u`)",
 			rule->location, rule->context, name, rule->context);
 	return 0;
 }

@@ -69,8 +69,8 @@ static int judge_reservation(struct rxqueue *r, const struct reservation *v,
 			xasprintf("it is queue %u of %s, which has only %u receive queues now",
 				v->queue, name, a->queues.n);
 	else if (v->is_leased && !has_lease)
-		ret->lost = xasprintf("the lease of RX queue %s/%u has ended with the pod's "
-				      "interface; delete the pod",
+		ret->lost = xasprintf(
+			"the lease of RX queue %s/%u has ended with the pod's interface; delete the pod",
 			name, v->queue);
 	else if (v->in_sandbox && !steering_is_complete(&a->traffic.rules, &v->flows, v->queue))
 		return explain_missing_rule(r, name, ret, err);

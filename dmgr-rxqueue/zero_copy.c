@@ -73,10 +73,10 @@ int zero_copy_check(
 	} else if (split_is_supported(&ethtool, &ignored) == 0) {
 		add(&missing, "the adapter's driver cannot split headers");
 	} else {
-		add(&missing, is_configured(r, link) ? "header split could not be turned on: "
-						       "`statctl status` says why"
-						     : "the node's configuration does not set "
-						       "headerSplit for the adapter");
+		add(&missing,
+			is_configured(r, link)
+				? "header split could not be turned on: `statctl status` says why"
+				: "the node's configuration does not set headerSplit for the adapter");
 	}
 	if (missing.len == 0)
 		return 0;

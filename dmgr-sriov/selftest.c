@@ -90,8 +90,7 @@ static int choose_function(struct selftest *t, const struct pci_pf *pf, struct e
 		if (!*vf->if_name || nl_link_get(host, vf->if_name, &link, &unfit) < 0 ||
 			link_is_marked(&link))
 			return err_set(err, ERR_BUSY,
-				"its virtual function %s is in use; the checks may reset the "
-				"adapter, so drain the node first",
+				"its virtual function %s is in use; the checks may reset the adapter, so drain the node first",
 				vf->addr);
 		if (node_use_check(host, &uppers, &link, "it", &unfit) == 0)
 			t->vf = *vf;
@@ -99,8 +98,7 @@ static int choose_function(struct selftest *t, const struct pci_pf *pf, struct e
 	if (*t->vf.addr)
 		return 0;
 	return err_set(err, ERR_NOT_FOUND,
-		"it has no virtual function with a link that the node does without; if it has "
-		"none, create one: echo 1 > /sys/bus/pci/devices/%s/sriov_numvfs",
+		"it has no virtual function with a link that the node does without; if it has none, create one: echo 1 > /sys/bus/pci/devices/%s/sriov_numvfs",
 		pf->addr);
 }
 
@@ -220,8 +218,7 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 	for (int i = 0; i < VF_NUMBER_MAX; i++)
 		buf_printf(&text, "%s %u\n", port_parameters[i], port.numbers[i]);
 	buf_printf(&text,
-		"link MAC address %s\nlink %s\nalias \"%s\"\nMTU %u\n%zu addresses\n%zu "
-		"routes\n",
+		"link MAC address %s\nlink %s\nalias \"%s\"\nMTU %u\n%zu addresses\n%zu routes\n",
 		link.mac, link.up ? "up" : "down", link.alias, link.numbers[LINK_MTU],
 		origin.addresses.n, origin.routes.n);
 	for (const char *line = strtok_r(text.data, "\n", &saved); line;
@@ -523,8 +520,8 @@ static const struct cli_option options_table[] = {
 
 static const struct cli cli = {
 	.program = "dmgr-sriov selftest",
-	.summary = "Check which parameters of a claim work on an adapter that is not in use, "
-		   "and print a report.",
+	.summary =
+		"Check which parameters of a claim work on an adapter that is not in use, and print a report.",
 	.operands = "INTERFACE",
 	.options = options_table,
 	.n_options = ARRAY_SIZE(options_table),
@@ -541,8 +538,7 @@ int selftest_main(int argc, char **argv)
 	t.s.sysfs_root = manager_default_sysfs_root();
 	cli_parse(&cli, argc, argv, &t.s.sysfs_root, &first);
 	if (first != argc - 1) {
-		fputs("dmgr-sriov selftest: name one physical function's interface\nTry "
-		      "'dmgr-sriov selftest --help'.\n",
+		fputs("dmgr-sriov selftest: name one physical function's interface\nTry 'dmgr-sriov selftest --help'.\n",
 			stderr);
 		return 2;
 	}

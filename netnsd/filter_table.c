@@ -298,8 +298,7 @@ int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *
 		return 0;
 	if (err->sys == ENOENT || err->sys == EOPNOTSUPP)
 		return err_set(err, ERR_INVALID,
-			"the node's kernel lacks a part of nftables (%s): it needs "
-			"CONFIG_NF_TABLES_INET, and the module nft_ct",
+			"the node's kernel lacks a part of nftables (%s): it needs CONFIG_NF_TABLES_INET, and the module nft_ct",
 			strerror(err->sys));
 	return -1;
 }

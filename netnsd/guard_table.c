@@ -478,9 +478,7 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 		return 0;
 	if (err->sys == ENOENT || err->sys == EOPNOTSUPP)
 		return err_set(err, ERR_INVALID,
-			"the node's kernel lacks a part of nftables (%s): it needs Linux 5.16 "
-			"with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the "
-			"module nft_limit",
+			"the node's kernel lacks a part of nftables (%s): it needs Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit",
 			strerror(err->sys));
 	return -1;
 }

@@ -24,8 +24,7 @@ static const struct source {
 	[NAMES_SERVICES] = {"/api/v1/services", NULL, &names_service_mask},
 	/* those on a node that have not finished */
 	[NAMES_PODS] = {"/api/v1/pods",
-		"fieldSelector=spec.nodeName!%3D,status.phase!%3DSucceeded,status.phase!%"
-		"3DFailed",
+		"fieldSelector=spec.nodeName!%3D,status.phase!%3DSucceeded,status.phase!%3DFailed",
 		&names_pod_mask},
 	[NAMES_CLAIMS] = {"/apis/resource.k8s.io/v1/resourceclaims", NULL, &names_claim_mask},
 	[NAMES_SLICES] = {"/apis/discovery.k8s.io/v1/endpointslices",

@@ -138,16 +138,16 @@ static void explain(struct endpoints *e, const struct search *s)
 		const char *family = service->has_ipv4 ? "IPv4 " : "IPv6 ";
 
 		e->reason = "NoAddresses";
-		e->note = xasprintf("no selected pod has an %saddress on \"%s\": the claim of "
-				    "pod %s reports none",
+		e->note = xasprintf(
+			"no selected pod has an %saddress on \"%s\": the claim of pod %s reports none",
 			service->has_ipv4 && service->has_ipv6 ? "" : family, service->network,
 			s->example->name);
 	} else {
 		cleanup_free char *choices = describe_choices(s, s->example);
 
 		e->reason = "NetworkNotFound";
-		e->note = xasprintf("no selected pod has a network, pool or claim named "
-				    "\"%s\": pod %s has %s",
+		e->note = xasprintf(
+			"no selected pod has a network, pool or claim named \"%s\": pod %s has %s",
 			service->network, s->example->name, choices);
 	}
 	str_sanitize(e->note);

@@ -116,9 +116,8 @@ static int check_spec(const json_t *spec, const char *driver, struct err *err)
 			"the Service is not headless: create it with spec.clusterIP: None");
 	if (json_object_size(json_object_get(spec, "selector")) > 0)
 		return err_set(err, ERR_INVALID,
-			"the Service has spec.selector, for which Kubernetes lists the "
-			"addresses of eth0: delete it, and create it again with only the "
-			"annotation %s/" PODS " to select the pods",
+			"the Service has spec.selector, for which Kubernetes lists the addresses of eth0: delete it, and create it again with only the annotation %s/" PODS
+			" to select the pods",
 			driver);
 	return 0;
 }

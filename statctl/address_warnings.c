@@ -96,8 +96,7 @@ static void check_other_claims(const struct subject *s, const char *address, uns
 
 	if (first && !str_equal(member_text(first, "name"), s->name))
 		add_warning(s, line,
-			"ResourceClaim %s (%s) also has the static address %s in the same "
-			"VLAN: give each claim its own address, or use interface.addressPool",
+			"ResourceClaim %s (%s) also has the static address %s in the same VLAN: give each claim its own address, or use interface.addressPool",
 			member_text(first, "name"), member_text(first, "place"), address);
 	if (first)
 		return;
@@ -121,19 +120,16 @@ static void check_static_address(const struct subject *s, const char *written)
 		check_other_claims(s, address, line);
 	else
 		add_warning(s, line,
-			"every pod that uses this %s gets the static address %s: use "
-			"interface.addressPool, or a ResourceClaim for each pod",
+			"every pod that uses this %s gets the static address %s: use interface.addressPool, or a ResourceClaim for each pod",
 			s->kind, address);
 	/* the members of a bond have one address together */
 	if (s->request->has_several && !s->request->config.bond)
 		add_warning(s, line,
-			"all devices of request %s get the static address %s: use "
-			"interface.addressPool, or a request for each device",
+			"all devices of request %s get the static address %s: use interface.addressPool, or a request for each device",
 			s->request->name, address);
 	if (pool)
 		add_warning(s, line,
-			"the static address %s is the gateway of address pool %s: choose "
-			"another address, unless this pod is the router",
+			"the static address %s is the gateway of address pool %s: choose another address, unless this pod is the router",
 			address, pool);
 }
 
@@ -161,9 +157,7 @@ static void check_preferred_route(const struct subject *s)
 		unless = xasprintf(", unless DeviceClass %s sets one", r->unknown_class);
 	line = line_of_value(s, default_route_names[DEFAULT_ROUTE_PREFERRED]);
 	add_warning(s, line ? line : doc_line(s->doc, doc_root(s->doc)),
-		"defaultRoute: Preferred has no effect, because request %s has static "
-		"addresses and no default route%s: add {destination: default, gateway: ROUTER} "
-		"to routes",
+		"defaultRoute: Preferred has no effect, because request %s has static addresses and no default route%s: add {destination: default, gateway: ROUTER} to routes",
 		r->name, unless ? unless : "");
 }
 

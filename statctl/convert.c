@@ -76,12 +76,10 @@ static void read_namespace(
 	d->conversion.object = xasprintf("%s/%.253s", d->namespace, d->name);
 	if (!namespace && request->isolates_namespaces)
 		section_remark(metadata, "namespace", REMARK_INCOMPLETE,
-			"is missing, so all namespaces may use the network: name it with "
-			"--namespace");
+			"is missing, so all namespaces may use the network: name it with --namespace");
 	if (!request->isolates_namespaces && !str_equal(d->namespace, GLOBAL_NAMESPACE))
 		section_remark(metadata, "namespace", REMARK_NOTE,
-			"pods of all namespaces may use the network: add --namespace-isolation "
-			"if your Multus has namespaceIsolation");
+			"pods of all namespaces may use the network: add --namespace-isolation if your Multus has namespaceIsolation");
 }
 
 static void read_metadata(
@@ -110,8 +108,7 @@ static void read_spec(struct section *top, const char *name)
 		convert_plugins(c, name, config);
 	} else if (!value || json_is_string(value)) {
 		section_remark(&spec, "config", REMARK_ERROR,
-			"is missing, so Multus reads a file on each node: put the content of "
-			"that file here");
+			"is missing, so Multus reads a file on each node: put the content of that file here");
 	}
 	section_close(&spec);
 }
@@ -341,8 +338,8 @@ static int summarize(const struct converter *all)
 			cli_print_error("statctl: found no " DEFINITION_KIND);
 		return EXIT_FAILURE;
 	}
-	cli_print_error("statctl: definitions: %zu complete, %zu incomplete, %zu failed. "
-			"CONVERSION in statctl(1) lists what differs for all pods",
+	cli_print_error(
+		"statctl: definitions: %zu complete, %zu incomplete, %zu failed. CONVERSION in statctl(1) lists what differs for all pods",
 		counts[REMARK_NOTE], counts[REMARK_INCOMPLETE], counts[REMARK_ERROR]);
 	if (all->policies.n + policies[REMARK_ERROR] > 0)
 		cli_print_error("statctl: policies: %zu complete, %zu incomplete, %zu invalid",

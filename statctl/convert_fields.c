@@ -267,8 +267,7 @@ void section_report_rest(struct section *s, enum remark_level level, const char 
 void section_close(struct section *s)
 {
 	section_report_rest(s, REMARK_INCOMPLETE,
-		"is not known here, and left out: correct its name or place, or remove it if "
-		"it has no effect");
+		"is not known here, and left out: correct its name or place, or remove it if it has no effect");
 }
 
 void section_close_annotations(struct section *s, const char *result)

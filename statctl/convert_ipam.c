@@ -17,8 +17,7 @@
 #define SCOPE_OF_LINK 253
 #define MAIN_TABLE    254
 #define DNS_REMARK                                                                             \
-	"is left out, since Multus does not give it to the pod either: use the pod's "         \
-	"dnsConfig"
+	"is left out, since Multus does not give it to the pod either: use the pod's dnsConfig"
 
 /* A range as a plugin has it. The texts are borrowed, and all but the subnet may be NULL. */
 struct plugin_range {
@@ -164,8 +163,7 @@ static const char *use_gateway(
 	if (span_has(hosts_of(r->subnet), ip))
 		return r->gateway;
 	section_remark(s, "gateway", REMARK_INCOMPLETE,
-		"%s is not a host of %s, so the range has no gateway: correct it, or give the "
-		"routes by it onLink",
+		"%s is not a host of %s, so the range has no gateway: correct it, or give the routes by it onLink",
 		r->gateway, r->subnet);
 	return NULL;
 }
@@ -195,8 +193,7 @@ static bool is_first_of_family(
 	if (!ranges->has_family[is_ipv6(subnet)])
 		return true;
 	section_remark(s, NULL, REMARK_INCOMPLETE,
-		"%s is left out, since a pod gets one address of each family from a network: "
-		"make a second network for it",
+		"%s is left out, since a pod gets one address of each family from a network: make a second network for it",
 		subnet);
 	return false;
 }
@@ -295,8 +292,7 @@ static void read_host_local(struct section *ipam)
 		(void)read_local_range(ipam, true, &ranges);
 	else
 		section_drop(ipam, "rangeStart|rangeEnd|gateway", REMARK_NOTE,
-			"is left out, since host-local ignores it without a subnet beside it: "
-			"move it into its range if it is meant");
+			"is left out, since host-local ignores it without a subnet beside it: move it into its range if it is meant");
 	for (size_t i = 0; i < json_array_size(sets.value); i++) {
 		const struct section set = section_element(&sets, i, JSON_ARRAY);
 
@@ -308,8 +304,7 @@ static void read_host_local(struct section *ipam)
 		"is not needed: netclaim keeps its own record of addresses");
 	section_drop(ipam, "resolvConf", REMARK_NOTE, DNS_REMARK);
 	section_remark(ipam, "type", REMARK_NOTE,
-		"host-local gives every node the whole range, netclaim divides it among the "
-		"nodes: add nodeLocal: true if the network ends at the node");
+		"host-local gives every node the whole range, netclaim divides it among the nodes: add nodeLocal: true if the network ends at the node");
 }
 
 /* --- static ------------------------------------------------------------------------------- */
@@ -334,15 +329,13 @@ static bool read_addresses(struct section *ipam)
 			c->gateways[is_ipv6(gateway)] = xstrdup(gateway);
 		if (gateway && !section_any(ipam, "routes"))
 			section_remark(&s, "gateway", REMARK_NOTE,
-				"is only the next hop of routes and of sbr, and there are no "
-				"routes: add one if the pod needs it");
+				"is only the next hop of routes and of sbr, and there are no routes: add one if the pod needs it");
 	}
 	if (json_array_size(addresses) == 0)
 		return false;
 	conversion_set_parameter(c, "interface", "addresses", json_incref(addresses));
 	section_remark(&list, NULL, REMARK_NOTE,
-		"every pod of the network gets these addresses: use it for one pod, or move "
-		"interface.addresses into each pod's claim");
+		"every pod of the network gets these addresses: use it for one pod, or move interface.addresses into each pod's claim");
 	return true;
 }
 
@@ -350,8 +343,7 @@ static void read_static(struct section *ipam)
 {
 	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR)
 		section_remark(ipam, "addresses", REMARK_INCOMPLETE,
-			"there are none, so they come from the pods' annotations: give each "
-			"pod a claim with interface.addresses, or the network a subnet");
+			"there are none, so they come from the pods' annotations: give each pod a claim with interface.addresses, or the network a subnet");
 	conversion_set_parameter(ipam->c, NULL, "routes", routes_of(ipam));
 }
 
@@ -428,8 +420,7 @@ static void read_whereabouts(struct section *ipam)
 		read_whereabouts_range(ipam, gateway, &ranges);
 	else
 		section_drop(ipam, "range_start|range_end|exclude", REMARK_NOTE,
-			"is left out, since whereabouts ignores it without a range beside it: "
-			"move it into its range if it is meant");
+			"is left out, since whereabouts ignores it without a range beside it: move it into its range if it is meant");
 	for (size_t i = 0; i < json_array_size(list.value); i++) {
 		cleanup_section struct section range = section_element(&list, i, JSON_OBJECT);
 
@@ -452,15 +443,12 @@ static void read_whereabouts(struct section *ipam)
 		"is not needed: netclaim's operator divides the range, without whereabouts");
 	if (section_text(ipam, "network_name"))
 		section_remark(ipam, "network_name", REMARK_NOTE,
-			"is left out: networks with the same range share its addresses, so "
-			"make it large enough for all");
+			"is left out: networks with the same range share its addresses, so make it large enough for all");
 	if (section_bool(ipam, "enable_overlapping_ranges").set)
 		section_remark(ipam, "enable_overlapping_ranges", REMARK_NOTE,
-			"is not needed: networks with overlapping ranges always share their "
-			"addresses");
+			"is not needed: networks with overlapping ranges always share their addresses");
 	section_drop(ipam, "configuration_path", REMARK_INCOMPLETE,
-		"names a file on the nodes, which is not read: copy its ranges, routes and "
-		"gateway into the definition");
+		"names a file on the nodes, which is not read: copy its ranges, routes and gateway into the definition");
 }
 
 /* --- dhcp --------------------------------------------------------------------------------- */
@@ -477,8 +465,7 @@ static void read_provided_options(struct section *ipam)
 			(str_equal(option, "host-name") || str_equal(option, "12")))
 			continue;
 		section_remark(&s, NULL, REMARK_INCOMPLETE,
-			"is left out: netclaim sends the pod's name as the host name, and no "
-			"options of your own; let the server go by name or MAC address");
+			"is left out: netclaim sends the pod's name as the host name, and no options of your own; let the server go by name or MAC address");
 		section_skip_rest(&s);
 	}
 }
@@ -492,11 +479,9 @@ static void read_dhcp(struct section *ipam)
 	section_drop(ipam, "daemonSocketPath", REMARK_NOTE,
 		"is not needed: netclaim has its own DHCP client");
 	section_drop(ipam, "request", REMARK_INCOMPLETE,
-		"is left out: netclaim uses the server's address, routes and MTU; add routes: "
-		"[] to refuse the routes");
+		"is left out: netclaim uses the server's address, routes and MTU; add routes: [] to refuse the routes");
 	section_drop(ipam, "priority", REMARK_INCOMPLETE,
-		"is left out: the server's routes come after those of the pod; write routes "
-		"with a metric if you need another order");
+		"is left out: the server's routes come after those of the pod; write routes with a metric if you need another order");
 }
 
 /* --- all plugins -------------------------------------------------------------------------- */
@@ -508,8 +493,7 @@ void convert_ipam(struct section *plugin)
 
 	if (!type) {
 		section_report_rest(&ipam, REMARK_INCOMPLETE,
-			"is left out, since ipam has no type and so gives no address: add the "
-			"type, or remove the field");
+			"is left out, since ipam has no type and so gives no address: add the type, or remove the field");
 	} else if (str_equal(type, "host-local")) {
 		read_host_local(&ipam);
 	} else if (str_equal(type, "whereabouts")) {
@@ -521,8 +505,7 @@ void convert_ipam(struct section *plugin)
 	} else {
 		conversion_set(plugin->c, "ipam", json_deep_copy(ipam.value));
 		section_remark(&ipam, "type", REMARK_INCOMPLETE,
-			"%s is kept with its settings, unchecked: make sure that it works as "
-			"netclaim-ipam-cni(8) calls it, or use a subnet",
+			"%s is kept with its settings, unchecked: make sure that it works as netclaim-ipam-cni(8) calls it, or use a subnet",
 			type);
 		section_skip_rest(&ipam);
 		return;
@@ -563,16 +546,14 @@ void convert_source_routing(const struct section *sbr)
 
 	if (!has_pool && !conversion_parameter(c, "interface", "addresses")) {
 		section_remark(sbr, NULL, REMARK_INCOMPLETE,
-			"is left out, since the network has no addresses: set "
-			"interface.sourceRouting in the claims that have them");
+			"is left out, since the network has no addresses: set interface.sourceRouting in the claims that have them");
 		return;
 	}
 	if (!has_pool)
 		add_default_routes(c);
 	conversion_set_parameter(c, "interface", "sourceRouting", json_true());
 	section_remark(sbr, NULL, REMARK_NOTE,
-		"sourceRouting keeps the interface's routes in the main table too, and sbr "
-		"does not: remove routes that only bound sockets may use");
+		"sourceRouting keeps the interface's routes in the main table too, and sbr does not: remove routes that only bound sockets may use");
 }
 
 /* The plugins add their default route in front of the pod's own, with the same metric, and sbr takes
@@ -587,14 +568,11 @@ void convert_default_route(const struct section *config)
 		return;
 	conversion_set_parameter(c, "interface", "defaultRoute", json_string("Preferred"));
 	section_remark(config, NULL, REMARK_NOTE,
-		"a default route of this network replaces the pod's own, as with the plugins: "
-		"remove defaultRoute if that was not meant");
+		"a default route of this network replaces the pod's own, as with the plugins: remove defaultRoute if that was not meant");
 	JSON_FOR_EACH (range, json_object_get(c->network, "ranges"))
 		if (*text_at(range, "gateway") &&
 			!has_route[is_ipv6(text_at(range, "gateway"))])
 			section_remark(config, NULL, REMARK_INCOMPLETE,
-				"the gateway %s becomes a default route too, which the "
-				"definition does not have: remove it from its range, or keep "
-				"it if it is a router",
+				"the gateway %s becomes a default route too, which the definition does not have: remove it from its range, or keep it if it is a router",
 				text_at(range, "gateway"));
 }

@@ -29,8 +29,7 @@ static int check_parent_name(const char *text, struct err *err)
 {
 	if (strpbrk(text, "*?[\\:"))
 		return err_set(err, ERR_INVALID,
-			"\"%.64s\" would be read as a pattern or an address: use the "
-			"interface's name",
+			"\"%.64s\" would be read as a pattern or an address: use the interface's name",
 			text);
 	return check_any_if_name(text, err);
 }
@@ -65,8 +64,7 @@ static void read_mac(struct section *s)
 	}
 	conversion_set_parameter(s->c, "interface", "hardwareAddr", json_string(mac));
 	section_remark(s, "mac", REMARK_NOTE,
-		"every pod of the network gets this address: use it for one pod, or remove "
-		"hardwareAddr for a lasting address of each pod");
+		"every pod of the network gets this address: use it for one pod, or remove hardwareAddr for a lasting address of each pod");
 }
 
 static void read_mtu(struct section *s)
@@ -92,8 +90,7 @@ static void read_runtime_mac(struct section *plugin)
 
 	read_mac(&runtime);
 	section_report_rest(&runtime, REMARK_INCOMPLETE,
-		"is a setting for one pod, and left out: put it into the parameters of that "
-		"pod's claim");
+		"is a setting for one pod, and left out: put it into the parameters of that pod's claim");
 }
 
 static void read_capabilities(struct section *plugin)
@@ -101,14 +98,11 @@ static void read_capabilities(struct section *plugin)
 	cleanup_section struct section s = section_object(plugin, "capabilities");
 
 	section_drop(&s, "ips", REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: give a pod with \"ips\" a claim "
-		"with interface.addresses");
+		"netclaim does not read a pod's annotation: give a pod with \"ips\" a claim with interface.addresses");
 	section_drop(&s, "mac", REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: give a pod with \"mac\" a claim "
-		"with interface.hardwareAddr");
+		"netclaim does not read a pod's annotation: give a pod with \"mac\" a claim with interface.hardwareAddr");
 	section_report_rest(&s, REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: put what a pod asks for into the "
-		"parameters of its claim");
+		"netclaim does not read a pod's annotation: put what a pod asks for into the parameters of its claim");
 }
 
 /* The version and the name describe the format, and have no counterpart. */
@@ -119,8 +113,7 @@ static void read_header(struct section *s, const char *definition)
 	(void)section_text(s, "cniVersion");
 	if (name && !str_equal(name, definition))
 		section_remark(s, "name", REMARK_NOTE,
-			"is not needed: the network is named after metadata.name, as pods know "
-			"it");
+			"is not needed: the network is named after metadata.name, as pods know it");
 }
 
 /* --- main plugins ------------------------------------------------------------------------- */
@@ -133,12 +126,10 @@ static void read_master(struct section *s, const char *type)
 	read_mtu(s);
 	if (section_bool(s, "linkInContainer").v)
 		section_remark(s, "linkInContainer", REMARK_ERROR,
-			"the parent of a network is on the node: name that interface as "
-			"master, or keep this definition with Multus");
+			"the parent of a network is on the node: name that interface as master, or keep this definition with Multus");
 	if (s->c->resource)
 		section_remark(s, "type", REMARK_INCOMPLETE,
-			"the annotation resourceName (%.253s) is left out: pods go to the "
-			"nodes that have the parent; use a node selector if it meant more",
+			"the annotation resourceName (%.253s) is left out: pods go to the nodes that have the parent; use a node selector if it meant more",
 			s->c->resource);
 }
 
@@ -151,8 +142,7 @@ static void read_macvlan(struct section *s)
 	read_mac(s);
 	read_runtime_mac(s);
 	section_drop(s, "bcqueuelen", REMARK_INCOMPLETE,
-		"is left out: the kernel takes the longest queue of a parent's macvlans, so "
-		"set it on one that the node keeps");
+		"is left out: the kernel takes the longest queue of a parent's macvlans, so set it on one that the node keeps");
 }
 
 static void read_ipvlan(struct section *s)
@@ -173,8 +163,7 @@ static void read_vlan(struct section *s)
 		section_remark(s, id.set ? "master" : "vlanId", REMARK_ERROR, "is missing");
 	else
 		section_remark(s, "type", REMARK_NOTE,
-			"a pod gets a macvlan in this VLAN, so that a node can have many: let "
-			"the switch accept a MAC address for each pod");
+			"a pod gets a macvlan in this VLAN, so that a node can have many: let the switch accept a MAC address for each pod");
 }
 
 /* what: the device that the user is to name. */
@@ -182,8 +171,7 @@ static void ask_for_parent(const struct section *s, const char *field, const cha
 {
 	conversion_set(s->c, "parent", json_pack("{ss}", "fillIn", what));
 	section_remark(s, field, REMARK_INCOMPLETE,
-		"the definition does not name the parent: replace its fillIn with %s; until "
-		"then the network is refused",
+		"the definition does not name the parent: replace its fillIn with %s; until then the network is refused",
 		what);
 }
 
@@ -210,8 +198,7 @@ static void read_host_device(struct section *s)
 	if (parent) {
 		conversion_set(s->c, "parent", json_string(parent));
 		section_remark(s, "type", REMARK_NOTE,
-			"a network of the type nic takes a PCI adapter: for a virtual function "
-			"use the type sriov, for any other interface a macvlan");
+			"a network of the type nic takes a PCI adapter: for a virtual function use the type sriov, for any other interface a macvlan");
 	} else if (path || other) {
 		json_auto_t *what = json_sprintf(
 			"the name or PCI address of the adapter of %s", path ? path : other);
@@ -219,20 +206,17 @@ static void read_host_device(struct section *s)
 		ask_for_parent(s, path ? "kernelpath" : "type", json_string_value(what));
 	} else if (s->c->worst != REMARK_ERROR) {
 		section_remark(s, "device", REMARK_ERROR,
-			"is missing, and so are hwaddr, kernelpath, pciBusID and the "
-			"annotation resourceName");
+			"is missing, and so are hwaddr, kernelpath, pciBusID and the annotation resourceName");
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
 		if (values[i] && (is_replaced || (values[i] == pci && other)))
 			section_remark(s, fields[i], REMARK_NOTE,
-				"is left out, since the plugin finds the device by another "
-				"field: remove it");
+				"is left out, since the plugin finds the device by another field: remove it");
 		is_replaced = is_replaced || values[i];
 	}
 	if (other && (parent || path))
 		section_remark(s, "type", REMARK_INCOMPLETE,
-			"%.253s is left out, since the plugin finds the device by another "
-			"field: check the parent",
+			"%.253s is left out, since the plugin finds the device by another field: check the parent",
 			other);
 }
 
@@ -260,8 +244,7 @@ static void read_sriov(struct section *s)
 		conversion_set(s->c, "vlan", json_integer(vlan.v));
 	else if (vlan.set)
 		section_remark(s, "vlan", REMARK_NOTE,
-			"0 is left out, so a function keeps a VLAN that was set by hand: add "
-			"limits with vlans: [0] to clear it");
+			"0 is left out, so a function keeps a VLAN that was set by hand: add limits with vlans: [0] to clear it");
 	read_number(s, "vlanQoS", 7, "vf", "qos");
 	if (protocol)
 		conversion_set_parameter(s->c, "vf", "vlanProto",
@@ -277,11 +260,9 @@ static void read_sriov(struct section *s)
 	section_drop(
 		s, "logLevel|logFile", REMARK_NOTE, "is not needed: netclaim has its own log");
 	section_drop(s, "mtu", REMARK_NOTE,
-		"is left out, since sriov-cni does not set it either: use the parameter "
-		"interface.mtu if it is meant");
+		"is left out, since sriov-cni does not set it either: use the parameter interface.mtu if it is meant");
 	section_drop(s, "master", REMARK_NOTE,
-		"is left out, since sriov-cni does not choose the function by it: use it as "
-		"parent if it is right");
+		"is left out, since sriov-cni does not choose the function by it: use it as parent if it is right");
 }
 
 /* --- chained plugins ---------------------------------------------------------------------- */
@@ -320,8 +301,7 @@ static void read_sysctls(struct section *tuning)
 			section_remark(&s, key, REMARK_ERROR, "must be a text in quotes");
 		else if (!set_sysctl(s.c, key, json_string_value(value)))
 			section_remark(&s, key, REMARK_INCOMPLETE,
-				"is left out: write IFNAME for the network's interface, or set "
-				"it in the pod's securityContext.sysctls");
+				"is left out: write IFNAME for the network's interface, or set it in the pod's securityContext.sysctls");
 	}
 	section_skip_rest(&s);
 }
@@ -360,8 +340,7 @@ static void read_sbr(struct section *s)
 {
 	if (section_int(s, "table", 0, UINT32_MAX).set)
 		section_remark(s, "table", REMARK_INCOMPLETE,
-			"is left out: add the parameter rules, with the subnet as source and "
-			"this table");
+			"is left out: add the parameter rules, with the subnet as source and this table");
 	else
 		convert_source_routing(s);
 	section_drop(s, "gateways", REMARK_INCOMPLETE,
@@ -392,14 +371,11 @@ static void refuse_plugin(struct section *s, const char *type, bool is_first)
 		section_remark(s, "type", REMARK_ERROR, "is missing");
 	else if (is_first)
 		section_remark(s, "type", REMARK_ERROR,
-			"\"%.64s\" is not macvlan, ipvlan, vlan, host-device or sriov: keep "
-			"this definition with Multus",
+			"\"%.64s\" is not macvlan, ipvlan, vlan, host-device or sriov: keep this definition with Multus",
 			type);
 	else
 		section_remark(s, "type", REMARK_INCOMPLETE,
-			"the plugin \"%.64s\" is left out with all its settings: look for them "
-			"among the parameters in netclaim(5), or keep this definition with "
-			"Multus",
+			"the plugin \"%.64s\" is left out with all its settings: look for them among the parameters in netclaim(5), or keep this definition with Multus",
 			type);
 	section_skip_rest(s);
 }
@@ -422,12 +398,10 @@ static void read_plugin(struct section *s, const char *definition, bool is_first
 		convert_ipam(s);
 	read_capabilities(s);
 	section_drop(s, "dns", REMARK_NOTE,
-		"is left out, since Multus does not give it to the pod either: use the pod's "
-		"dnsConfig");
+		"is left out, since Multus does not give it to the pod either: use the pod's dnsConfig");
 	if (json_object_get(s->unread, "args"))
 		section_drop(s, "args", REMARK_INCOMPLETE,
-			"is left out: put its addresses and other settings into the parameters "
-			"of the pod's claim");
+			"is left out: put its addresses and other settings into the parameters of the pod's claim");
 }
 
 static void read_list(struct section *s, const char *definition)

@@ -89,8 +89,7 @@ static bool read_subnet(
 
 	if (!ip_prefix_parse(text, ret)) {
 		section_remark(s, name, REMARK_ERROR,
-			"\"%.64s\" is not a subnet like 10.0.0.0/24, so the ipBlock is left "
-			"out: correct it",
+			"\"%.64s\" is not a subnet like 10.0.0.0/24, so the ipBlock is left out: correct it",
 			text ? text : "");
 		return false;
 	}
@@ -124,15 +123,13 @@ static bool read_exceptions(
 			is_kept = false;
 		} else if (except.length <= subnet->length && ip_prefix_has(&except, subnet)) {
 			section_remark(list, name, REMARK_NOTE,
-				"covers all of cidr, so the ipBlock allows nothing and is left "
-				"out");
+				"covers all of cidr, so the ipBlock allows nothing and is left out");
 			is_kept = false;
 		} else if (ip_prefix_has(subnet, &except)) {
 			(void)json_array_append_new(to, subnet_text(&except));
 		} else {
 			section_remark(list, name, REMARK_INCOMPLETE,
-				"is not within cidr, and left out: move it to each ipBlock "
-				"that has these addresses");
+				"is not within cidr, and left out: move it to each ipBlock that has these addresses");
 		}
 	}
 	return is_kept;
@@ -166,8 +163,7 @@ static json_t *read_peer(struct section *s)
 	for (size_t i = 0; i < ARRAY_SIZE(selectors); i++)
 		if (section_any(s, selectors[i]))
 			section_remark(s, selectors[i], REMARK_INCOMPLETE,
-				"is left out, since a filter has no selectors: give these pods "
-				"a range of their own, and add it as an ipBlock");
+				"is left out, since a filter has no selectors: give these pods a range of their own, and add it as an ipBlock");
 	if (!close_strictly(s, "the peer"))
 		return NULL;
 	if (!peer && s->c->remarks.n == before)
@@ -188,8 +184,7 @@ static int64_t read_port_number(struct section *s, const char *name)
 		return 0;
 	if (text && text[strspn(text, "0123456789")]) {
 		section_remark(s, name, REMARK_INCOMPLETE,
-			"\"%.64s\" is left out, since a filter has no named ports: write its "
-			"number",
+			"\"%.64s\" is left out, since a filter has no named ports: write its number",
 			text);
 		return -1;
 	}
@@ -212,8 +207,7 @@ static const char *read_protocol(struct section *s)
 		if (strcasecmp(text, transport_names[i]) == 0)
 			return transport_names[i];
 	section_remark(s, "protocol", REMARK_ERROR,
-		"is not TCP, UDP or SCTP, so the port is left out: a rule without ports allows "
-		"all protocols");
+		"is not TCP, UDP or SCTP, so the port is left out: a rule without ports allows all protocols");
 	return NULL;
 }
 
@@ -227,8 +221,7 @@ static json_t *read_port(struct section *s)
 		return NULL;
 	if (last && (!first || last < first)) {
 		section_remark(s, "endPort", REMARK_ERROR,
-			"needs a port that is not greater, so the range is left out: correct "
-			"it");
+			"needs a port that is not greater, so the range is left out: correct it");
 		return NULL;
 	}
 	return json_pack("{ssso*so*}", "protocol", protocol, "port",
@@ -282,8 +275,7 @@ static void read_rule(struct section *s, enum direction d, struct rule_list *to)
 		return;
 	if (!has_peers || !has_ports) {
 		section_remark(s, NULL, REMARK_NOTE,
-			"none of its %s is carried over, so the rule is left out and its "
-			"connections are denied",
+			"none of its %s is carried over, so the rule is left out and its connections are denied",
 			has_peers ? "ports" : "peers");
 		return;
 	}
@@ -325,9 +317,7 @@ static void read_types(struct section *spec, struct policy *p)
 						    : egress && !json_is_null(egress);
 		if (json_array_size(json_object_get(spec->value, "ingress")) == 0)
 			section_remark(spec, "policyTypes", REMARK_NOTE,
-				"is missing, so the policy denies all ingress, which "
-				"multi-networkpolicy-iptables does not: name the directions "
-				"that are meant");
+				"is missing, so the policy denies all ingress, which multi-networkpolicy-iptables does not: name the directions that are meant");
 		return;
 	}
 	JSON_FOR_EACH (type, types)
@@ -339,8 +329,7 @@ static void read_types(struct section *spec, struct policy *p)
 	if (n_known > 0 && n_known == json_array_size(types))
 		return;
 	section_remark(spec, "policyTypes", REMARK_ERROR,
-		"is not a list of Ingress and Egress, so both directions are filtered: correct "
-		"it");
+		"is not a list of Ingress and Egress, so both directions are filtered: correct it");
 	p->lists[INGRESS].isolates = p->lists[EGRESS].isolates = true;
 }
 
@@ -396,8 +385,7 @@ static bool read_selector(struct section *spec, struct policy *p)
 	is_valid = spec->c->remarks.n == before;
 	if (!is_valid)
 		section_remark(spec, "podSelector", REMARK_ERROR,
-			"is invalid, so the policy isolates all pods of its namespace and "
-			"allows nothing: correct it");
+			"is invalid, so the policy isolates all pods of its namespace and allows nothing: correct it");
 	if (terms.n > 1)
 		qsort(terms.v, terms.n, sizeof(*terms.v), str_compare_p);
 	for (size_t i = 0; is_valid && i < terms.n; i++)
@@ -416,9 +404,7 @@ static bool may_have_lost_selector(struct section *spec)
 		if (json_is_object(value) && !str_equal(key, "policyTypes") &&
 			!str_equal(key, "ingress") && !str_equal(key, "egress")) {
 			section_remark(spec, "podSelector", REMARK_ERROR,
-				"is missing beside the unknown field %.64s, so the policy "
-				"isolates all pods of its namespace and allows nothing: "
-				"correct it",
+				"is missing beside the unknown field %.64s, so the policy isolates all pods of its namespace and allows nothing: correct it",
 				key);
 			return true;
 		}
@@ -461,8 +447,7 @@ static void read_policy_for(struct section *annotations, struct policy *p)
 	}
 	if (json_object_size(p->definitions) == 0)
 		section_remark(annotations, POLICY_FOR, REMARK_INCOMPLETE,
-			"names no definition, so the policy has no effect and is left out: "
-			"name those that it is for");
+			"names no definition, so the policy has no effect and is left out: name those that it is for");
 }
 
 static void read_policy_metadata(struct section *top, const char *namespace, struct policy *p)
@@ -508,8 +493,7 @@ static void drop_second_version(const struct policy *first, struct policy *p)
 		!rule_lists_equal(&first->lists[INGRESS], &p->lists[INGRESS]) ||
 		!rule_lists_equal(&first->lists[EGRESS], &p->lists[EGRESS]))
 		section_remark(&metadata, "name", REMARK_ERROR,
-			"is defined differently in %s:%u, so this policy is left out: convert "
-			"one of them",
+			"is defined differently in %s:%u, so this policy is left out: convert one of them",
 			first->conversion.file, first->conversion.line);
 	(void)json_object_clear(p->definitions);
 }
@@ -692,9 +676,7 @@ static void join_group(struct policy_group *group, struct policy *p, const char 
 
 		if (n_left > 0)
 			section_remark(&spec, directions[d].field, REMARK_INCOMPLETE,
-				"the last %zu of its rules are left out for %s, since a filter "
-				"has at most %d rules with %d subnets and ports: join rules "
-				"and subnets",
+				"the last %zu of its rules are left out for %s, since a filter has at most %d rules with %d subnets and ports: join rules and subnets",
 				n_left, definition, MAX_PACKET_RULES, MAX_PACKET_ENTRIES);
 	}
 }
@@ -707,8 +689,7 @@ static void assign_policy(struct policy *p, const char *definition,
 
 	if (!network) {
 		section_remark(&annotation, NULL, REMARK_INCOMPLETE,
-			"%.320s is not among the converted definitions, so the policy is left "
-			"out for it: add the definition to the input, or correct its error",
+			"%.320s is not among the converted definitions, so the policy is left out for it: add the definition to the input, or correct its error",
 			definition);
 	} else if (isolates_namespaces && !is_in_namespace(definition, p->namespace) &&
 		   !is_in_namespace(definition, GLOBAL_NAMESPACE)) {
@@ -717,16 +698,12 @@ static void assign_policy(struct policy *p, const char *definition,
 			p->namespace, definition);
 	} else if (str_equal(text_at(network->tree, "mode"), "l3s")) {
 		section_remark(&annotation, NULL, REMARK_INCOMPLETE,
-			"%s is an ipvlan in mode l3s, which cannot have a filter, so its "
-			"network allows all connections: use the mode l3, or keep the "
-			"definition with Multus",
+			"%s is an ipvlan in mode l3s, which cannot have a filter, so its network allows all connections: use the mode l3, or keep the definition with Multus",
 			definition);
 	} else {
 		if (str_equal(text_at(network->tree, "type"), "sriov"))
 			section_remark(&annotation, NULL, REMARK_NOTE,
-				"VFIO and RDMA bypass a filter, so a pod of %s with these "
-				"rules is refused if it has either: remove the rules for such "
-				"pods",
+				"VFIO and RDMA bypass a filter, so a pod of %s with these rules is refused if it has either: remove the rules for such pods",
 				definition);
 		join_group(group_of(network, definition, p), p, definition);
 	}
@@ -803,14 +780,11 @@ static void put_rules(json_t *to, enum direction d, const struct policy_scope *s
 		n_left += rule_list_join(&list, &group->lists[d], room);
 	if (n_left > 0)
 		section_remark(&spec, directions[d].field, REMARK_INCOMPLETE,
-			"%zu of the rules for its pods on %s are left out, since a claim's "
-			"parameters have no room for them: join subnets, or give these pods a "
-			"network with the rules",
+			"%zu of the rules for its pods on %s are left out, since a claim's parameters have no room for them: join subnets, or give these pods a network with the rules",
 			n_left, scope->definition);
 	if (allows_exception(&list, d))
 		section_remark(&spec, directions[d].field, REMARK_NOTE,
-			"on %s another peer allows addresses of an except, which the daemons "
-			"for Multus may deny: add the except there too if that is meant",
+			"on %s another peer allows addresses of an except, which the daemons for Multus may deny: add the except there too if that is meant",
 			scope->definition);
 	rules = list.isolates ? json_array() : NULL;
 	LIST_FOR_EACH (const struct policy_rule, rule, &list)
@@ -867,14 +841,12 @@ static void put_network_rules(struct filtered_network *network)
 	spec = spec_of(scope->all_pods.first);
 	if (!json_object_get(network->tree, "limits"))
 		section_remark(&spec, "podSelector", REMARK_NOTE,
-			"the network %s has the rules for all its pods, also in namespaces "
-			"without a policy: give those another network if they use it",
+			"the network %s has the rules for all its pods, also in namespaces without a policy: give those another network if they use it",
 			text_at(network->tree, "name"));
 	if (network->places[INGRESS] == PLACE_PARAMETERS ||
 		network->places[EGRESS] == PLACE_PARAMETERS)
 		section_remark(&spec, "podSelector", REMARK_NOTE,
-			"the network %s has rules in its parameters, so that a template can "
-			"allow more: any claim can replace them",
+			"the network %s has rules in its parameters, so that a template can allow more: any claim can replace them",
 			text_at(network->tree, "name"));
 }
 
@@ -943,8 +915,7 @@ static void add_template(struct claim_templates *all, const struct filtered_netw
 				   "kind", "ResourceClaimTemplate", "metadata", metadata,
 				   "spec", "spec", "devices", devices));
 	section_remark(&spec, "podSelector", REMARK_INCOMPLETE,
-		"the network %s lacks these rules, since they are not for all its pods: in "
-		"place of %s, %s must use the ResourceClaimTemplate %s",
+		"the network %s lacks these rules, since they are not for all its pods: in place of %s, %s must use the ResourceClaimTemplate %s",
 		network_name, scope->definition, pods, name);
 }
 
@@ -963,9 +934,7 @@ static void add_templates(struct claim_templates *all, const struct filtered_net
 		add_template(all, network, scope, group);
 		if (++n_selectors > 1)
 			section_remark(&spec, "podSelector", REMARK_INCOMPLETE,
-				"a pod that also has the labels of another template for %s "
-				"needs one with the ingress and egress of both: write it if "
-				"there is such a pod",
+				"a pod that also has the labels of another template for %s needs one with the ingress and egress of both: write it if there is such a pod",
 				scope->definition);
 	}
 }

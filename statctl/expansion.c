@@ -11,8 +11,8 @@ void add_classes_of_networks(json_t *classes, const json_t *node_config, const c
 		const char *pool = text_at(network, "name");
 		cleanup_free char *name = xasprintf("%s.%s", pool, driver);
 		json_t *selector = json_pack("{s{so}}", "cel", "expression",
-			json_sprintf("device.driver == \"%s\" && "
-				     "device.attributes[\"%s\"].pool == \"%s\"",
+			json_sprintf(
+				"device.driver == \"%s\" && device.attributes[\"%s\"].pool == \"%s\"",
 				driver, driver, pool));
 		json_t *config = json_pack("{s{ss s{ss}}}", "opaque", "driver", driver,
 			"parameters", "pool", pool);

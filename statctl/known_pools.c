@@ -121,12 +121,12 @@ char *pool_why_empty(const struct node_config *config, const struct examples *ex
 			manager_type_parse(pool->filter->device_managers.v[i]);
 
 		if (!config_section(config, manager))
-			return xasprintf("it is for manager %s, and deviceManagerConfigs.%s "
-					 "does not have \"enabled: true\"",
+			return xasprintf(
+				"it is for manager %s, and deviceManagerConfigs.%s does not have \"enabled: true\"",
 				manager->name, manager->section);
 	}
-	return xstrdup("its filter matches nothing that deviceManagerConfigs offers: compare "
-		       "the names, and see that enabled and count are set");
+	return xstrdup(
+		"its filter matches nothing that deviceManagerConfigs offers: compare the names, and see that enabled and count are set");
 }
 
 /* Some tenants may be meant to set their own VLAN or addresses, but not all. */

@@ -50,13 +50,11 @@ static void put_has(struct buf *to, const char *path, const char *condition)
 	const int outer = (int)strcspn(path, ".");
 
 	buf_printf(to,
-		"u.parameters.exists(p, p.exists(k, k.lowerAscii() == '%.*s' && p[k] != null "
-		"&& ",
+		"u.parameters.exists(p, p.exists(k, k.lowerAscii() == '%.*s' && p[k] != null && ",
 		outer, path);
 	if (path[outer])
 		buf_printf(to,
-			"p[k].exists(j, j.lowerAscii() == '%s' && p[k][j] != null && "
-			"[p[k][j]].exists(v, %s))))",
+			"p[k].exists(j, j.lowerAscii() == '%s' && p[k][j] != null && [p[k][j]].exists(v, %s))))",
 			path + outer + 1, condition);
 	else
 		buf_printf(to, "[p[k]].exists(v, %s)))", condition);
@@ -73,8 +71,8 @@ static void add_variable(json_t *to, const char *name, const char *expression)
 /* Paths as they are written -> main paths with a space between them. */
 static void put_aliases(struct buf *to)
 {
-	buf_puts(to, "{'ifname': 'podifname', 'apiversion': '', 'kind': '', "
-		     "'netattachdefname': '', 'netattachdefnamespace': ''");
+	buf_puts(to,
+		"{'ifname': 'podifname', 'apiversion': '', 'kind': '', 'netattachdefname': '', 'netattachdefnamespace': ''");
 	FOR_EACH_PARAMETER (at, NULL) {
 		const char *const *main = at.row->main;
 
@@ -231,8 +229,7 @@ static void add_validations(struct policy *p)
 			 "p.classes))}).filter(r, r.uses.size() > 0)");
 	add_variable(p->variables, "rules", rules.data);
 	add_validation(p, "r.e.size() == 1",
-		"['the limits of pool ' + r.pool + ' have no entry for this namespace, so its "
-		"claims get no device of the pool']");
+		"['the limits of pool ' + r.pool + ' have no entry for this namespace, so its claims get no device of the pool']");
 	refuse_paths(p, IS_LISTED(CEL_FINAL), IS_IN(CEL_FINAL), BY_LIMIT(".final"));
 	refuse_paths(p, IS_LISTED(CEL_PARAMETERS), "!" IS_IN(CEL_PARAMETERS),
 		BY_LIMIT(".parameters"));
@@ -360,8 +357,7 @@ static void add_part(struct writing *w, const char *first, const char *end,
 		put_string(&part, w->of->classes.v[i]);
 	}
 	buf_printf(&part,
-		"], 'entry': request.namespace >= '%s' && request.namespace < '%s' ? {'': "
-		"''%s}[?request.namespace].orValue(",
+		"], 'entry': request.namespace >= '%s' && request.namespace < '%s' ? {'': ''%s}[?request.namespace].orValue(",
 		first, end ? end : "~", table->len ? table->data : "");
 	put_string(&part, others);
 	buf_puts(&part, ").split(';', " CEL_ENTRY_FIELDS ") : []}");

@@ -95,8 +95,7 @@ static bool find_entry(int sys_fd, int device, const char *rdma, const char *cla
 static int lacks_file(const char *rdma, const char *file, const char *module, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
-		"RDMA device %s has no file %s: run 'modprobe %s' on the node, and name it in "
-		"/etc/modules-load.d",
+		"RDMA device %s has no file %s: run 'modprobe %s' on the node, and name it in /etc/modules-load.d",
 		rdma, file, module);
 }
 

@@ -191,8 +191,7 @@ static int read_header(struct json_text object, struct header *ret, struct err *
 				continue;
 			if (members[i].value->at)
 				return err_set(err, ERR_INVALID,
-					"\"%s\" is there twice: put a line \"---\" between two "
-					"objects",
+					"\"%s\" is there twice: put a line \"---\" between two objects",
 					members[i].name);
 			*members[i].value = value;
 		}
@@ -413,9 +412,7 @@ const struct manifest_object *manifest_find(
 			continue;
 		if (found) {
 			(void)err_set(err, ERR_INVALID,
-				"%s:%u: a %s follows the %s of line %u, and only one can be "
-				"used: "
-				"give each its own file",
+				"%s:%u: a %s follows the %s of line %u, and only one can be used: give each its own file",
 				m->name, o->line, o->kind, found->kind, found->line);
 			return NULL;
 		}

@@ -378,9 +378,7 @@ static int add_node_rules_of(
 			continue;
 		if (++*n > MAX_NODE_RULES)
 			LOG(WARN, FIELDS(F("address", text)),
-				"a pod's routes cover more than %d addresses of the node; it "
-				"may lose this "
-				"one and others: name their subnet in clusterSubnets",
+				"a pod's routes cover more than %d addresses of the node; it may lose this one and others: name their subnet in clusterSubnets",
 				MAX_NODE_RULES);
 		else if (keep_node_address(k, reach, host, err) < 0)
 			return -1;
@@ -521,8 +519,7 @@ static int skip_if_unsupported(const struct err *err)
 	if (!nl_lacks_rules(err))
 		return -1;
 	LOG(WARN, FIELDS(F("err", err->message)),
-		"the kernel has no policy routing, so a pod may lose its node and cluster to "
-		"the routes of its claim");
+		"the kernel has no policy routing, so a pod may lose its node and cluster to the routes of its claim");
 	return 0;
 }
 

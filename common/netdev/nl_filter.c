@@ -88,8 +88,8 @@ int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *progr
 {
 	if (add_clsact(nl, ifindex, err) < 0 ||
 		put_program(nl, ifindex, TC_H_MIN_INGRESS, program, n, put_other_host, err) < 0)
-		return err_wrap(err, "adding a filter, for which the kernel needs sch_ingress, "
-				     "cls_bpf and act_skbedit");
+		return err_wrap(err,
+			"adding a filter, for which the kernel needs sch_ingress, cls_bpf and act_skbedit");
 	return 0;
 }
 

@@ -10,9 +10,7 @@
 
 #define CLASS_BRIDGE 0x0604 /* PCI_CLASS_BRIDGE_PCI, linux/pci_ids.h */
 #define NO_IOMMU                                                                               \
-	"turn the IOMMU on in the firmware and on the kernel's command line "                  \
-	"(intel_iommu=on), or "                                                                \
-	"set allowNoIOMMU in the pool"
+	"turn the IOMMU on in the firmware and on the kernel's command line (intel_iommu=on), or set allowNoIOMMU in the pool"
 
 static bool read_group(int devices, const char *addr, unsigned *ret)
 {
@@ -52,9 +50,7 @@ static bool check_member(void *ctx, int devices, const char *name)
 			class >> 8 == CLASS_BRIDGE))
 		return true;
 	s->rc = err_set(s->err, ERR_INVALID,
-		"function %s shares IOMMU group %u with %s, which driver %s uses: the adapter "
-		"or its "
-		"slot does not isolate functions (ACS)",
+		"function %s shares IOMMU group %u with %s, which driver %s uses: the adapter or its slot does not isolate functions (ACS)",
 		s->addr, s->group, name, driver);
 	return false;
 }
@@ -89,8 +85,7 @@ int vfio_check_bind(int sys_fd, const char *addr, bool no_iommu, struct err *err
 
 	if (!sysfs_has(sys_fd, "bus/pci/drivers/vfio-pci"))
 		return err_set(err, ERR_INVALID,
-			"the node has not loaded the module vfio-pci: run 'modprobe vfio-pci', "
-			"and name it in /etc/modules-load.d");
+			"the node has not loaded the module vfio-pci: run 'modprobe vfio-pci', and name it in /etc/modules-load.d");
 	rc = check_alone(sys_fd, addr, &group, err);
 	return rc > 0 && !no_iommu ? refuse_no_iommu(addr, err) : MIN(rc, 0);
 }
@@ -118,8 +113,7 @@ int vfio_cdev_of(int sys_fd, const char *addr, unsigned *ret, struct err *err)
 	if (dev && sysfs_has(sys_fd, dev))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"this kernel has no file for function %s in /dev/vfio/devices "
-		"(CONFIG_VFIO_DEVICE_CDEV): take vfioInterface out of the pool",
+		"this kernel has no file for function %s in /dev/vfio/devices (CONFIG_VFIO_DEVICE_CDEV): take vfioInterface out of the pool",
 		addr);
 }
 

@@ -47,10 +47,10 @@ static int check_miimon(const char *text, struct err *err)
 }
 
 PARAMETERS_OF(bond_fields){
-	OF_BOND(" in mode $", REC_ENUM(struct bond_options, mode, "mode", REC_OPTIONAL,
-				      enum bond_mode, bond_mode_names,
-				      "how the members share the traffic; the class or the "
-				      "claim must set it")),
+	OF_BOND(" in mode $",
+		REC_ENUM(struct bond_options, mode, "mode", REC_OPTIONAL, enum bond_mode,
+			bond_mode_names,
+			"how the members share the traffic; the class or the claim must set it")),
 	OF_BOND("carrier checked every $ ms",
 		REC_STR(struct bond_options, miimon, "miimon", REC_NUMERIC, 0, check_miimon,
 			"milliseconds between checks of the members' carrier; default 100")),
@@ -62,11 +62,10 @@ PARAMETERS_OF(bond_fields){
 		REC_INT(struct bond_options, down_delay_ms, "downdelay", REC_OPTIONAL, 0,
 			MAX_DELAY_MS,
 			"milliseconds until a member without a carrier is not used")),
-	OF_BOND("failOverMac $", REC_INT(struct bond_options, fail_over_mac, "failOverMac",
-					 REC_OPTIONAL, 0, BOND_MAC_FOLLOWS,
-					 "0: one MAC address for all; 1: that of the active "
-					 "member; 2: it moves to that "
-					 "member")),
+	OF_BOND("failOverMac $",
+		REC_INT(struct bond_options, fail_over_mac, "failOverMac", REC_OPTIONAL, 0,
+			BOND_MAC_FOLLOWS,
+			"0: one MAC address for all; 1: that of the active member; 2: it moves to that member")),
 	OF_BOND("member chosen by $",
 		REC_ENUM(struct bond_options, hash, "xmitHashPolicy", REC_OPTIONAL,
 			enum bond_hash, hash_names,
@@ -139,8 +138,7 @@ static int check_mode(const struct bond_options *o, struct err *err)
 				bond_mode_names[bond_mode(o)]);
 	if (o->hash.set && is_by_load)
 		return err_set(err, ERR_INVALID,
-			"parameters.bond.xmitHashPolicy: mode balance-tlb uses it only with "
-			"\"tlbDynamicLb: 0\"");
+			"parameters.bond.xmitHashPolicy: mode balance-tlb uses it only with \"tlbDynamicLb: 0\"");
 	return 0;
 }
 
@@ -160,8 +158,7 @@ static int check_neighbors(const struct device_config *c, struct err *err)
 	if (c->neighbors.n == 0 || c->bond->fail_over_mac.v != BOND_MAC_OF_ACTIVE)
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"parameters.neighbors: a bond that takes the MAC address of its active member "
-		"loses them at each failover: set interface.hardwareAddr, and no failOverMac");
+		"parameters.neighbors: a bond that takes the MAC address of its active member loses them at each failover: set interface.hardwareAddr, and no failOverMac");
 }
 
 int bond_check(const struct device_config *c, struct err *err)
@@ -172,21 +169,17 @@ int bond_check(const struct device_config *c, struct err *err)
 		return 0;
 	if (!o->mode.set) /* or limits, which name the fields, would not see the bond */
 		return err_set(err, ERR_INVALID,
-			"parameters.bond.mode: is missing: active-backup works with any "
-			"switch");
+			"parameters.bond.mode: is missing: active-backup works with any switch");
 	if (strlen(c->pod_if_name) > BOND_MAX_NAME)
 		return err_set(err, ERR_INVALID,
-			"parameters.podIfName: the name of a bond has at most %zu characters, "
-			"because its members are named after it",
+			"parameters.podIfName: the name of a bond has at most %zu characters, because its members are named after it",
 			BOND_MAX_NAME);
 	if (config_interface(c)->addressing.v == ADDRESSING_INHERIT)
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.addressing: a bond is created in the pod, and "
-			"has no addresses to inherit");
+			"parameters.interface.addressing: a bond is created in the pod, and has no addresses to inherit");
 	if (config_sets_link_mac(c) && o->fail_over_mac.v == BOND_MAC_FOLLOWS)
 		return err_set(err, ERR_INVALID,
-			"parameters.bond.failOverMac: 2 needs members with different MAC "
-			"addresses, and interface.%s gives all the same",
+			"parameters.bond.failOverMac: 2 needs members with different MAC addresses, and interface.%s gives all the same",
 			config_interface(c)->mac ? "hardwareAddr" : "stableMAC");
 	if (check_mode(o, err) < 0 || check_delay(o, "updelay", o->up_delay_ms.v, err) < 0 ||
 		check_delay(o, "downdelay", o->down_delay_ms.v, err) < 0)

@@ -81,13 +81,11 @@ PARAMETERS_OF(device_config_fields){
 	PARAMETER(KINDS_ANY, SCOPE_MEMBER, LIMIT_NAME_ONLY, "in the pod as $",
 		REC_STR(struct device_config, pod_if_name, "podIfName", REC_OPTIONAL, 0,
 			check_pod_if_name,
-			"name of the interface in the pod; %d in it stands for the lowest free "
-			"number from 1")),
+			"name of the interface in the pod; %d in it stands for the lowest free number from 1")),
 	PARAMETER(KINDS_MEMBER, SCOPE_BOND, LIMIT_NAME_ONLY, "a bond of its devices",
 		REC_SUB(struct device_config, bond, "bond", REC_OPTIONAL, struct bond_options,
 			&rec_bond_options,
-			"the claim's devices with this and the same podIfName become one "
-			"bond")),
+			"the claim's devices with this and the same podIfName become one bond")),
 	PARAMETER(KINDS_WITH_LINK | KIND_VFIO_VF, SCOPE_MEMBER | SCOPE_LINK | SCOPE_NETWORK,
 		LIMIT_NAME_ONLY, NULL,
 		REC_SUB(struct device_config, interface, "interface", REC_OPTIONAL,
@@ -106,12 +104,10 @@ PARAMETERS_OF(device_config_fields){
 			"permanent entries of the neighbor table")),
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "ingress",
 		REC_INGRESS(struct device_config,
-			"the only connections that the pod accepts by the interface, as in a "
-			"NetworkPolicy; empty: none; unset: all")),
+			"the only connections that the pod accepts by the interface, as in a NetworkPolicy; empty: none; unset: all")),
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "egress",
 		REC_EGRESS(struct device_config,
-			"the only connections that the pod may open by the interface, as in a "
-			"NetworkPolicy; empty: none; unset: all")),
+			"the only connections that the pod may open by the interface, as in a NetworkPolicy; empty: none; unset: all")),
 	SYSCTL_ROW("IPv4 sysctl @=$",
 		SYSCTLS(sysctl_ipv4, "interfaceSysctlIPv4",
 			"leaf -> value below net.ipv4.conf.<interface>"),

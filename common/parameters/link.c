@@ -112,11 +112,10 @@ PARTS_OF(ipvlan_fields){
 		REC_ENUM(struct ipvlan_options, mode, "mode", REC_OPTIONAL, enum ipvlan_layer,
 			ipvlan_layer_names,
 			"whether it takes part in the link layer, or the host routes for it")),
-	PARAMETER_PART(
-		"ipvlan flag $", REC_ENUM(struct ipvlan_options, flag, "flag", REC_OPTIONAL,
-					 enum ipvlan_flag, ipvlan_flag_names,
-					 "whether children of one parent reach each other "
-					 "directly, not at all, or by the switch")),
+	PARAMETER_PART("ipvlan flag $",
+		REC_ENUM(struct ipvlan_options, flag, "flag", REC_OPTIONAL, enum ipvlan_flag,
+			ipvlan_flag_names,
+			"whether children of one parent reach each other directly, not at all, or by the switch")),
 };
 static REC_DESC(rec_ipvlan_options, struct ipvlan_options, "ipvlan", ipvlan_fields, NULL,
 	"an ipvlan interface");
@@ -140,8 +139,7 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KINDS_WITH_MAC, SCOPE_MEMBER, LIMIT_HARDWARE_ADDRESS,
 		"a MAC address that outlasts the pod",
 		REC_BOOL(struct interface_options, stable_mac, "stableMAC", REC_OPTIONAL,
-			"derive the MAC address from the names of pod and claim, so that it is "
-			"the same on any node"),
+			"derive the MAC address from the names of pod and claim, so that it is the same on any node"),
 		COUNTS_AS("interface.hardwareAddr")),
 	OF_MEMBER("MTU $", REC_INT(struct interface_options, mtu, "mtu", REC_OPTIONAL, MTU_MIN,
 				   MTU_MAX, "bytes")),
@@ -164,8 +162,7 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KIND_CHILD, SCOPE_LINK, LIMIT_NAME_ONLY, "type $",
 		REC_ENUM(struct interface_options, type, "type", REC_OPTIONAL,
 			enum interface_type, interface_type_names,
-			"Passthrough: the device itself; the others: what a child of an "
-			"interface of the host is"),
+			"Passthrough: the device itself; the others: what a child of an interface of the host is"),
 		.has_effect = names_child),
 	PARAMETER(KIND_CHILD, SCOPE_LINK, LIMIT_NAME_ONLY, NULL,
 		REC_SUB(struct interface_options, ipvlan, "ipvlan", REC_OPTIONAL,
@@ -185,8 +182,7 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, NULL,
 		REC_SUB(struct interface_options, vrf, "vrf", REC_OPTIONAL, struct vrf_option,
 			&rec_vrf_option,
-			"the interface belongs to this VRF, which is made if the pod has it "
-			"not")),
+			"the interface belongs to this VRF, which is made if the pod has it not")),
 	OF_MEMBER("without BPF programs of the host",
 		REC_BOOL(struct interface_options, disable_ebpf, "disableEbpfPrograms",
 			REC_OPTIONAL,
@@ -194,8 +190,7 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSING, "addressing $",
 		REC_ENUM(struct interface_options, addressing, "addressing", REC_OPTIONAL,
 			enum addressing, addressing_names,
-			"where addresses come from. Inherit: the interface on the host; DHCP: "
-			"a server; SLAAC: a router; Unnumbered: nowhere")),
+			"where addresses come from. Inherit: the interface on the host; DHCP: a server; SLAAC: a router; Unnumbered: nowhere")),
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSES, NULL,
 		REC_RECS(struct interface_options, addresses, "addresses",
 			REC_SHORT | REC_CLEARS, MAX_LINK_ADDRESSES, struct address_option,
@@ -208,13 +203,11 @@ PARAMETERS_OF(interface_fields){
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "default route $",
 		REC_ENUM(struct interface_options, default_route, "defaultRoute", REC_OPTIONAL,
 			enum default_route, default_route_names,
-			"whether its default route is used after the pod's own, instead of it, "
-			"or not at all")),
+			"whether its default route is used after the pod's own, instead of it, or not at all")),
 	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "routing by source",
 		REC_BOOL(struct interface_options, source_routing, "sourceRouting",
 			REC_OPTIONAL,
-			"packets from its addresses leave by this interface, through a routing "
-			"table of its own")),
+			"packets from its addresses leave by this interface, through a routing table of its own")),
 	OF_MEMBER(NULL,
 		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0,
 			check_pod_if_name, "as podIfName"),
@@ -248,8 +241,7 @@ static int check_interface(const void *rec, struct err *err)
 			interface_type_names[i->type.v]);
 	if (i->source_routing.v && i->vrf)
 		return err_set(err, ERR_INVALID,
-			"sourceRouting: an interface in a VRF has a table already: remove one "
-			"of them");
+			"sourceRouting: an interface in a VRF has a table already: remove one of them");
 	if (i->source_routing.v && (mode == ADDRESSING_SLAAC || mode == ADDRESSING_UNNUMBERED))
 		other = "sourceRouting";
 	else if (i->addresses.n &&

@@ -48,8 +48,7 @@ static int check_peer(const void *rec, struct err *err)
 	if (((const struct packet_peer *)rec)->block)
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"ipBlock: is missing; a filter has no selectors, so name the pods by their "
-		"range of addresses");
+		"ipBlock: is missing; a filter has no selectors, so name the pods by their range of addresses");
 }
 static REC_DESC(rec_peer, struct packet_peer, "a peer", peer_fields, check_peer,
 	"hosts at the other end of a connection");

@@ -51,11 +51,10 @@ PARAMETERS_OF(queue_fields){
 	OF_QUEUE("steering of all the pod's traffic",
 		REC_BOOL(struct queue_options, all_traffic, "allTraffic", REC_OPTIONAL,
 			"all packets to the pod's addresses arrive on the queue")),
-	OF_QUEUE(
-		"only with zero-copy receive", REC_BOOL(struct queue_options, require_zero_copy,
-						       "requireZeroCopy", REC_OPTIONAL,
-						       "the pod starts only if io_uring can "
-						       "receive on the queue without a copy")),
+	OF_QUEUE("only with zero-copy receive",
+		REC_BOOL(struct queue_options, require_zero_copy, "requireZeroCopy",
+			REC_OPTIONAL,
+			"the pod starts only if io_uring can receive on the queue without a copy")),
 };
 REC_DESC(rec_queue_options, struct queue_options, "rxQueue", queue_fields, NULL,
 	"what a receive queue gets");

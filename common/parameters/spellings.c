@@ -68,8 +68,7 @@ static int move_dhcp(struct interface_options *i, struct err *err)
 	if (i->dhcp.set && i->addressing.set &&
 		i->dhcp.v != (i->addressing.v == ADDRESSING_DHCP))
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.dhcp: is %s, but addressing is %s: remove one of "
-			"them",
+			"parameters.interface.dhcp: is %s, but addressing is %s: remove one of them",
 			i->dhcp.v ? "true" : "false", addressing_names[i->addressing.v]);
 	if (i->dhcp.set && !i->addressing.set) {
 		i->addressing.v = i->dhcp.v ? ADDRESSING_DHCP : ADDRESSING_STATIC;

@@ -83,8 +83,7 @@ RECORD(rec_address_range, struct address_range, "a range", check_range, "a part 
 		check_ip_address, "address of the router, which no pod gets"),
 	REC_STR(struct address_range, stateful_set, "statefulSet", REC_OPTIONAL, 0,
 		check_stateful_set,
-		"NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node, and no "
-		"other pod gets one"));
+		"NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node, and no other pod gets one"));
 
 struct ip_set address_range_set(const struct address_range *r)
 {

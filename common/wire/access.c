@@ -18,8 +18,7 @@ int check_rdma_name(const char *text, struct err *err)
 	if (len > 0 && len <= RDMA_NAME_MAX && !text[len] && *text != '.')
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"the name of an RDMA device must have 1 to %d letters, digits, '_', '-' and "
-		"'.'",
+		"the name of an RDMA device must have 1 to %d letters, digits, '_', '-' and '.'",
 		RDMA_NAME_MAX);
 }
 

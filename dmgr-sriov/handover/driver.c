@@ -123,8 +123,7 @@ int driver_check_closed(const struct target *t, struct err *err)
 		!vfio_is_open(t->s->sys_fd, t->state->addr))
 		return 0;
 	return err_set(err, ERR_BUSY,
-		"a process still has function %s open: it stays held until that ends ('fuser "
-		"-v /dev/vfio/*' on the node shows it)",
+		"a process still has function %s open: it stays held until that ends ('fuser -v /dev/vfio/*' on the node shows it)",
 		t->state->addr);
 }
 

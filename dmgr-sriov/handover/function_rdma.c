@@ -51,9 +51,7 @@ int function_rdma_record(struct target *t, struct err *err)
 		    : find_soft(t, &host, &device, err);
 	if (rc > 0)
 		return err_set(err, ERR_INVALID,
-			"rdma: function %s has no RDMA device on the host: load the adapter's "
-			"RDMA module, or select devices with the attribute rdma; a VF with the "
-			"driver iavf never has one",
+			"rdma: function %s has no RDMA device on the host: load the adapter's RDMA module, or select devices with the attribute rdma; a VF with the driver iavf never has one",
 			t->state->addr);
 	if (rc < 0 || check_rdma_name(device.name, err) < 0)
 		return err_wrap(err, "rdma");
@@ -163,8 +161,7 @@ static int check_is_in_pod(const struct target *t, struct nl *pod, struct err *e
 	if (rc <= 0)
 		return rc;
 	return err_set(err, ERR_BUSY,
-		"device %s of function %s is neither on the host nor in the pod: it returns "
-		"when its present namespace ends",
+		"device %s of function %s is neither on the host nor in the pod: it returns when its present namespace ends",
 		rdma->name, t->state->addr);
 }
 
@@ -227,8 +224,7 @@ int function_rdma_restore(struct target *t, struct err *err)
 	/* sysfs shows the verbs device of all namespaces; without one the module has been removed */
 	if (!*t->vf.around.rdma && sysfs_has(t->s->sys_fd, verbs))
 		return err_set(err, ERR_BUSY,
-			"RDMA device %s of function %s is in another network namespace, and "
-			"returns when that ends",
+			"RDMA device %s of function %s is in another network namespace, and returns when that ends",
 			rdma->name, t->state->addr);
 	if (!*t->vf.around.rdma || strcmp(t->vf.around.rdma, rdma->name) == 0)
 		return 0;

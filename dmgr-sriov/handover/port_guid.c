@@ -122,11 +122,11 @@ static int record_infiniband(struct target *t, struct err *err)
 	if (rc != 0)
 		return !guid_of_claim(t) && (rc > 0 || port_is_not_shown(err)) ? 0 : -1;
 	if (!*now.port_guid || !*now.node_guid)
-		return !guid_of_claim(t) ? 0
-					 : err_set(err, ERR_INVALID,
-						   "vf.guid: the adapter of link '%s' does not "
-						   "have this setting",
-						   t->vf.pf_name);
+		return !guid_of_claim(t)
+			       ? 0
+			       : err_set(err, ERR_INVALID,
+					 "vf.guid: the adapter of link '%s' does not have this setting",
+					 t->vf.pf_name);
 	if (!guid_of_claim(t) && !rdma_guid_is_invalid(now.node_guid) &&
 		!rdma_guid_is_invalid(now.port_guid) &&
 		!rdma_guid_is_invalid(guid_of_link(&t->link)) && !rdma_device_lacks_guid(t))
@@ -180,8 +180,7 @@ int port_guid_record(struct target *t, struct err *err)
 
 	if (t->vf.is_infiniband && config && (config->vlan.set || config_mac(config)))
 		return err_set(err, ERR_INVALID,
-			"%s: function %s is of InfiniBand: set vf.guid, for which the subnet "
-			"manager has the partitions",
+			"%s: function %s is of InfiniBand: set vf.guid, for which the subnet manager has the partitions",
 			config->vlan.set ? "vlan" : "vf.mac", t->state->addr);
 	if (guid_of_claim(t) && !t->vf.is_infiniband)
 		return err_set(err, ERR_INVALID,

@@ -28,8 +28,7 @@ static int read_function(struct target *t, struct err *err)
 
 	if (nic_was_unplugged(t->s, state))
 		return err_set(err, ERR_NOT_FOUND,
-			"adapter %s was unplugged after the claim was prepared: plug it in "
-			"again, or create the pod again",
+			"adapter %s was unplugged after the claim was prepared: plug it in again, or create the pod again",
 			state->addr);
 	if (rc < 0 && !is_between_drivers(t, err))
 		return -1;
@@ -100,8 +99,7 @@ int target_check_link(const struct target *t, struct err *err)
 	if (target_has_link(t) || !*t->vf.driver || pci_driver_has_no_link(t->vf.driver))
 		return 0;
 	return err_set(err, ERR_BUSY,
-		"the link of %s function %s is not on the host: it is in another network "
-		"namespace and returns when that ends",
+		"the link of %s function %s is not on the host: it is in another network namespace and returns when that ends",
 		KIND_AND_ADDR(t->state));
 }
 
@@ -144,8 +142,7 @@ static int check_unused(const struct target *t, struct err *err)
 
 	if (is_physical && port_is_claimed(t->d->alloc))
 		return err_set(err, ERR_INVALID,
-			"physical function %s has no port of its own: take vlan and vf out of "
-			"the parameters",
+			"physical function %s has no port of its own: take vlan and vf out of the parameters",
 			t->state->addr);
 	if (!target_has_link(t) || link_mark_is(t->link.alias, t->d->mark))
 		return 0;

@@ -83,8 +83,8 @@ static void note_missing(struct sriov *s, const char *pattern, struct device_lis
 
 	if (strlen(pattern) < LINK_ALTNAME_SIZE &&
 		nl_link_get(&s->host.nl, pattern, &link, &none) == 0)
-		text = xasprintf("nics: interface %s is no PCI function: offer a child of it "
-				 "in mode passthru, with the manager macvlan",
+		text = xasprintf(
+			"nics: interface %s is no PCI function: offer a child of it in mode passthru, with the manager macvlan",
 			pattern);
 	else
 		text = xasprintf("nics: no adapter matches %s", pattern);

@@ -66,8 +66,7 @@ static void add_port(struct sriov *s, const struct sriov_iface *iface,
 		*earlier = port;
 	else if (port.count && port.count != earlier->count)
 		strlist_printf(notes,
-			"interface %s: matches %s with vfCount %u, which applies, and %s with "
-			"vfCount %u: give them the same",
+			"interface %s: matches %s with vfCount %u, which applies, and %s with vfCount %u: give them the same",
 			link->name, earlier->if_name, earlier->count, port.if_name, port.count);
 }
 

@@ -23,8 +23,7 @@ const char *const port_parameters[PORT_SETTINGS] = {
 static int pf_is_away(const struct pci_vf *vf, struct err *err)
 {
 	return err_set(err, ERR_BUSY,
-		"port of virtual function %u: the link of its physical function is not on the "
-		"host",
+		"port of virtual function %u: the link of its physical function is not on the host",
 		vf->id);
 }
 
@@ -82,8 +81,7 @@ static void explain_refusal(const struct pci_vf *vf, struct err *err)
 		return;
 	(void)err_set(err, ERR_INVALID, "%s; %s", refusal.message,
 		is_switchdev && refusal.sys == EOPNOTSUPP
-			? "the adapter is in switchdev mode, where the rules on the function's "
-			  "representor decide this"
+			? "the adapter is in switchdev mode, where the rules on the function's representor decide this"
 			: "the adapter does not support this");
 	err->sys = refusal.sys;
 }

@@ -241,8 +241,7 @@ int port_mac_return(struct nl *host, const struct pci_vf *vf, const char *mac, c
 	struct err *err)
 {
 	LOG(WARN, FIELDS(F("device", vf->addr)),
-		"a pod with the physical function has changed the MAC address of virtual "
-		"function %u of %s; it becomes %s again",
+		"a pod with the physical function has changed the MAC address of virtual function %u of %s; it becomes %s again",
 		vf->id, vf->pf_name, mac);
 	if (write_port(host, vf, VF_NO_MAC, err) < 0)
 		return link_is_refusal(err) ? 0 : -1;

@@ -30,8 +30,7 @@ int bond_check_pair(const struct device_config *config, const struct device_conf
 
 		if ((of_a || of_b) && !json_equal(of_a, of_b))
 			rc = err_set(err, ERR_INVALID,
-				"parameters.%s: belongs to bond %s, and is another for its "
-				"member %s: set it in one entry for all their requests",
+				"parameters.%s: belongs to bond %s, and is another for its member %s: set it in one entry for all their requests",
 				name, config->pod_if_name, other_name);
 	}
 	json_decref(a);
@@ -42,8 +41,7 @@ int bond_check_pair(const struct device_config *config, const struct device_conf
 int bond_refuse_single(const struct device_config *config, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
-		"parameters.bond: bond %s has only one device, and needs at least two: set "
-		"count, or give another request the same parameters",
+		"parameters.bond: bond %s has only one device, and needs at least two: set count, or give another request the same parameters",
 		config->pod_if_name);
 }
 
@@ -103,9 +101,7 @@ static int check_ports(const struct members *m, struct err *err)
 		for (size_t k = 0; m->ports[i] && k < i; k++)
 			if (str_equal(m->ports[i], m->ports[k]))
 				return err_set(err, ERR_INVALID,
-					"parameters.bond: members %s and %s are functions of "
-					"the same port, and cannot have one MAC address: add a "
-					"constraint with distinctAttribute",
+					"parameters.bond: members %s and %s are functions of the same port, and cannot have one MAC address: add a constraint with distinctAttribute",
 					m->items[k]->result->device,
 					m->items[i]->result->device);
 	return 0;

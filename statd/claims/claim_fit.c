@@ -21,8 +21,7 @@ static int check_pool(const struct pool *pool, struct device_config *config,
 	if (!wanted || (pool && (!*pool->name || strcmp(pool->name, wanted) == 0)))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"parameters.pool: is %s, and %s is in %s%s: if the configuration has changed, "
-		"delete the pod to get another device",
+		"parameters.pool: is %s, and %s is in %s%s: if the configuration has changed, delete the pod to get another device",
 		wanted, subject, pool ? "pool " : "no pool", pool ? pool->name : "");
 }
 
@@ -152,9 +151,7 @@ int parameters_check_any_device(const struct device_config *config, struct err *
 	json_decref(tree);
 	if (bytes + STATE_BYTES > CLAIM_DATA_MAX)
 		return err_set(err, ERR_INVALID,
-			"parameters: take %zu bytes of the claim's status, which has %d for "
-			"them and up to %d of the device's own state: use fewer addresses, "
-			"routes, rules or neighbors, and put a long filter into the pool",
+			"parameters: take %zu bytes of the claim's status, which has %d for them and up to %d of the device's own state: use fewer addresses, routes, rules or neighbors, and put a long filter into the pool",
 			bytes, CLAIM_DATA_MAX, STATE_BYTES);
 	if (parameters_fit(config, KINDS_ANY, "the device", err) < 0)
 		return -1;

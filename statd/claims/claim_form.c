@@ -153,8 +153,7 @@ static int check_attribute(const char *text, struct err *err)
 	if (slash && slash > text && slash[1] && !strpbrk(slash + 1, "/.- "))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"must be a domain, a slash and the name of an attribute, like "
-		"resource.kubernetes.io/pcieRoot");
+		"must be a domain, a slash and the name of an attribute, like resource.kubernetes.io/pcieRoot");
 }
 
 static RECORD(rec_cel, struct expression, "cel", NULL, "CELDeviceSelector",
@@ -469,13 +468,11 @@ static void check_opaque(struct checking *c, size_t i, const struct claim_opaque
 		if (strcmp(opaque->driver, "netclaim") == 0 ||
 			is_typo_of(opaque->driver, strlen(opaque->driver), ours))
 			refuse(c,
-				"config[%zu].opaque.driver: parameters for \"%s\" would be "
-				"ignored: this driver's name is %s",
+				"config[%zu].opaque.driver: parameters for \"%s\" would be ignored: this driver's name is %s",
 				i, opaque->driver, ours);
 	} else if (!opaque->parameters) {
 		refuse(c,
-			"config[%zu].opaque.parameters: is required: indent the settings below "
-			"it",
+			"config[%zu].opaque.parameters: is required: indent the settings below it",
 			i);
 	} else if (json_dumpb(opaque->parameters, NULL, 0, JSON_COMPACT) >
 		   CLAIM_PARAMETERS_MAX) {
@@ -513,8 +510,7 @@ static void check_references(struct checking *c, const struct strlist *names, co
 		for (size_t k = 0; k < names->n; k++)
 			buf_printf(&all, "%s%s", k ? ", " : "", names->v[k]);
 		refuse(c,
-			"%s[%zu].requests[%zu]: \"%s\" is not a request of the claim; its "
-			"requests are: %s",
+			"%s[%zu].requests[%zu]: \"%s\" is not a request of the claim; its requests are: %s",
 			list, at, i, requests->v[i], all.len ? all.data : "none");
 	}
 }

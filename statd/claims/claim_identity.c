@@ -94,8 +94,7 @@ static int check_mac_is_free(
 			    (learnt && str_equal(learnt->client_mac, mac))) &&
 			strcmp(row->claim_uid, plan->claim->metadata->uid) != 0)
 			return err_set(err, ERR_BUSY,
-				"parameters.interface.stableMAC: device %s still has the "
-				"address %s, for claim %s",
+				"parameters.interface.stableMAC: device %s still has the address %s, for claim %s",
 				row->device_name, mac, row->claim_uid);
 	}
 	return 0;
@@ -112,8 +111,7 @@ int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 	if (!rules->cluster_id) {
 		plan->lacks_cluster_id = true;
 		return err_set(err, ERR_UNAVAILABLE,
-			"parameters.interface.stableMAC: the ID of the cluster is not known "
-			"yet");
+			"parameters.interface.stableMAC: the ID of the cluster is not known yet");
 	}
 	mac = derive_mac(plan, rules, tables, first_member(plan, item));
 	config->interface->stable_mac = (struct rec_bool){0};

@@ -106,8 +106,7 @@ const struct value_limit value_limits[LIMIT_MAX] = {
 	[LIMIT_ADDRESSING] = {"addressPools", "addressing by DHCP, SLAAC or Inherit", check_addressing,
 		"type(v) == bool ? v == true : !(v.lowerAscii() in ['static', 'unnumbered'])"},
 	[LIMIT_NEIGHBORS] = {"subnets", "the address of a proxy neighbor", check_neighbors,
-		"v.exists(e, e.exists(n, n.lowerAscii() == 'proxy' && e[n] == true) && "
-		"e.exists(n, n.lowerAscii() == 'destination' && " OUTSIDE("e[n]") "))"},
+		"v.exists(e, e.exists(n, n.lowerAscii() == 'proxy' && e[n] == true) && e.exists(n, n.lowerAscii() == 'destination' && " OUTSIDE("e[n]") "))"},
 	[LIMIT_ZERO] = {"subnets", NULL, check_zero, "string(v) != '0'"},
 };
 /* clang-format on */
@@ -194,9 +193,7 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 
 		if (row && row->limit == LIMIT_HARDWARE_ADDRESS)
 			return err_set(err, ERR_INVALID,
-				"parameters.%s: setting it in a claim is not allowed in "
-				"namespace %s by limits[%zu] of pool %s, which limits "
-				"addresses and does not list it in parameters",
+				"parameters.%s: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses and does not list it in parameters",
 				use->own->v[i], use->namespace,
 				(size_t)(limit - pool->limits.v), pool->name);
 	}
@@ -228,9 +225,7 @@ static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"parameters.rdma: setting it in a claim for a child is not allowed in "
-		"namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and "
-		"does not list it in parameters",
+		"parameters.rdma: setting it in a claim for a child is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
 		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
 }
 
@@ -243,8 +238,7 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 		return 0;
 	if (!limit)
 		return err_set(err, ERR_INVALID,
-			"parameters: the limits of pool %s have no entry for namespace %s, so "
-			"its claims get no device of the pool",
+			"parameters: the limits of pool %s have no entry for namespace %s, so its claims get no device of the pool",
 			pool->name, use->namespace);
 	if (check_own(pool, limit, use, err) < 0 ||
 		check_default_pool(pool, limit, use, err) < 0 ||

@@ -43,8 +43,7 @@ static void on_system_namespace(void *ctx, const struct kube_error *error, const
 		return;
 	}
 	(void)err_set(&err, ERR_UNAVAILABLE,
-		"parameters.interface.stableMAC: needs the UID of the namespace kube-system as "
-		"the ID of the cluster (%s, or set spec.clusterID): %s",
+		"parameters.interface.stableMAC: needs the UID of the namespace kube-system as the ID of the cluster (%s, or set spec.clusterID): %s",
 		error && error->status == 403 ? "apply k8s/rbac.yaml again"
 					      : "wait for the API server",
 		error ? error->err.message : "it has none");

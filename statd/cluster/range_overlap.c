@@ -57,15 +57,11 @@ static void on_listed(void *ctx, const struct kube_error *error, const char *ver
 	o->list = NULL;
 	if (error)
 		kube_log_retry(o->kube, error,
-			"cannot compare the address ranges with those of other nodes; "
-			"retrying");
+			"cannot compare the address ranges with those of other nodes; retrying");
 	else if (first)
 		set_message(o,
-			xasprintf("spec.addressPools: the ranges overlap with those of %s%s, "
-				  "so two "
-				  "pods can get the same address: give each node its own "
-				  "rangeStart and rangeEnd, or set nodeLocal if their networks "
-				  "are separate",
+			xasprintf(
+				"spec.addressPools: the ranges overlap with those of %s%s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
 				first, more));
 	else
 		set_message(o, NULL);

@@ -42,8 +42,7 @@ static void on_services_listed(void *ctx, const struct kube_error *error, const 
 
 	if (error && !all->has_failed)
 		LOG(WARN, FIELDS(F("err", error->err.message)),
-			"cannot read the subnets of Services; unless they are in "
-			"clusterSubnets, the routes of a claim may cover them");
+			"cannot read the subnets of Services; unless they are in clusterSubnets, the routes of a claim may cover them");
 	if (!error)
 		strlist_fini(&all->subnets);
 	for (size_t i = 0; i < json_array_size(items); i++)

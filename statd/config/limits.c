@@ -51,8 +51,7 @@ static int check_path(const char *text, struct err *err)
 	if (outer && outer->field.type == REC_TYPE_STRMAP)
 		return outer->field.check(text + strlen(outer->field.name) + 1, err);
 	return err_set(err, ERR_INVALID,
-		"\"%.64s\" is not a parameter: write one name or two, like vlan or vf.trust; "
-		"'statctl schema' lists them",
+		"\"%.64s\" is not a parameter: write one name or two, like vlan or vf.trust; 'statctl schema' lists them",
 		text);
 }
 
@@ -79,8 +78,7 @@ static int check_vlans(const char *text, struct err *err)
 	if (limit_parse_vlans(text, &first, &last))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"\"%.64s\" must be a VLAN from 0 to %d, or a range from a lower to a higher "
-		"one, like 100-199",
+		"\"%.64s\" must be a VLAN from 0 to %d, or a range from a lower to a higher one, like 100-199",
 		text, MAX_VLAN);
 }
 
@@ -102,8 +100,7 @@ FIELDS_OF(limit_fields){
 	REC_STRLIST(struct limit, parameters, "parameters", REC_CLEARS, MAX_ELEMENTS,
 		check_path, "parameters that a claim may set, like interface.mtu"),
 	REC_STRLIST(struct limit, final, "final", REC_OPTIONAL, MAX_ELEMENTS, check_path,
-		"parameters that a claim must omit, so that the value of its class or of the "
-		"pool applies"),
+		"parameters that a claim must omit, so that the value of its class or of the pool applies"),
 };
 
 const struct strlist *limit_list(const struct limit *limit, const char *name)
@@ -123,19 +120,16 @@ static int check_limit(const void *rec, struct err *err)
 
 	if (limit->namespaces.v && limit->namespaces.n == 0)
 		return err_set(err, ERR_INVALID,
-			"namespaces: is empty, so the entry is for no claim: name some, or "
-			"remove the list");
+			"namespaces: is empty, so the entry is for no claim: name some, or remove the list");
 	if (limit->vlans.v && limit->vlans.n == 0)
 		return err_set(err, ERR_INVALID,
-			"vlans: is empty, so no claim could have a device: 0 allows one "
-			"without a VLAN");
+			"vlans: is empty, so no claim could have a device: 0 allows one without a VLAN");
 	limit_allowed(limit, &allowed);
 	limit_final(limit, &final);
 	for (size_t i = 0; r == 0 && i < allowed.n; i++)
 		if (parameter_is_in(&final, allowed.v[i]))
 			r = err_set(err, ERR_INVALID,
-				"parameters: allows %s, which is also final: remove it from "
-				"one of the lists",
+				"parameters: allows %s, which is also final: remove it from one of the lists",
 				allowed.v[i]);
 	strlist_fini(&allowed);
 	strlist_fini(&final);
@@ -160,8 +154,7 @@ int limits_check_unique(const struct limits *limits, struct err *err)
 
 			if (first && (size_t)json_integer_value(first) != i)
 				r = err_set(err, ERR_INVALID,
-					"limits[%zu]: is for %s%s, and so is limits[%zu]: join "
-					"them",
+					"limits[%zu]: is for %s%s, and so is limits[%zu]: join them",
 					i, *name ? "namespace " : "all other namespaces", name,
 					(size_t)json_integer_value(first));
 			(void)json_object_set_new(seen, name, json_integer((json_int_t)i));

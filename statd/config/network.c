@@ -41,8 +41,7 @@ static int check_range(const struct network *n, struct err *err)
 			n->range ? "range" : "gateway");
 	if (n->range && !parse_range(n->range, &first, &last))
 		return err_set(err, ERR_INVALID,
-			"range: must be a first and a last address, like "
-			"192.168.1.200-192.168.1.250");
+			"range: must be a first and a last address, like 192.168.1.200-192.168.1.250");
 	if (!n->subnet || rec_address_range.check(&(struct address_range){.subnet = n->subnet,
 							  .first = first,
 							  .last = last,
@@ -74,8 +73,7 @@ static int check_addresses(const struct network *n, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(sources); i++) {
 		if (source && sources[i])
 			return err_set(err, ERR_INVALID,
-				"%s: the network has its addresses from %s already: remove one "
-				"of them",
+				"%s: the network has its addresses from %s already: remove one of them",
 				sources[i], source);
 		source = source ? source : sources[i];
 	}
@@ -105,8 +103,7 @@ static int check_parameters(const struct network *n, struct err *err)
 	if (config_driver(c) && (n->subnet || n->addresses.ranges.n || n->dhcp.v ||
 					n->addresses.ipam || n->address_pool))
 		return err_set(err, ERR_INVALID,
-			"parameters.driver: a device on %s has no interface for the network's "
-			"addresses: remove them",
+			"parameters.driver: a device on %s has no interface for the network's addresses: remove them",
 			c->driver);
 	return parameters_fit(c, kinds[n->type.v], subject, err);
 }
@@ -118,8 +115,7 @@ static int check_network(const void *rec, struct err *err)
 
 	if (n->type.v >= NETWORK_SRIOV && !n->parent)
 		return err_set(err, ERR_INVALID,
-			"parent: is missing: the type %s needs the name of an adapter, a "
-			"pattern like ens2f*, or a MAC address",
+			"parent: is missing: the type %s needs the name of an adapter, a pattern like ens2f*, or a MAC address",
 			type);
 	if (n->type.v >= NETWORK_SRIOV && (n->mode || n->host_access.set))
 		return err_set(err, ERR_INVALID, "%s: is for macvlan%s, and the type is %s",
@@ -144,21 +140,17 @@ RECORD(rec_network, struct network, "a network", check_network,
 	REC_STR(struct network, name, "name", REC_REQUIRED, MAX_NAME, check_dns_label,
 		"unique name, also of its pool and its address pool"),
 	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type, type_names,
-		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a "
-		"whole adapter"),
+		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a whole adapter"),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
-		"the node's interface: a name, a pattern or a MAC address. Default for macvlan "
-		"and ipvlan: that of the default route"),
+		"the node's interface: a name, a pattern or a MAC address. Default for macvlan and ipvlan: that of the default route"),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
 		"VLAN of all its pods; unset: none"),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
-		"devices on a node, by default 64; with sriov the VFs of each adapter, by "
-		"default those that it has, or 8"),
+		"devices on a node, by default 64; with sriov the VFs of each adapter, by default those that it has, or 8"),
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
 		"subnet of the pods' addresses, such as 192.168.1.0/24"),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,
-		"first and last address for pods, such as 192.168.1.200-192.168.1.250; unset: "
-		"the whole subnet"),
+		"first and last address for pods, such as 192.168.1.200-192.168.1.250; unset: the whole subnet"),
 	REC_STR(struct network, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
 		"address of the router, for routes that name none"),
 	REC_RECS(struct network, addresses.ranges, "ranges", REC_OPTIONAL, MAX_RANGES - 1,
@@ -175,8 +167,7 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"routes for pods whose claims ask for no routes"),
 	REC_BOOL(struct network, addresses.conflict_detection, "conflictDetection",
 		REC_OPTIONAL,
-		"whether other hosts are asked for an address before a pod gets it; unset: if "
-		"it is in a subnet of the node"),
+		"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"),
 	REC_BOOL(struct network, addresses.node_local, "nodeLocal", REC_OPTIONAL,
 		"each node has a network of its own, so all nodes get the same ranges"),
 	REC_INT(struct network, addresses.per_node, "addressesPerNode", REC_OPTIONAL, 1,
@@ -191,17 +182,14 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"the node reaches its macvlan pods by their addresses; default false"),
 	REC_SUB(struct network, parameters, "parameters", REC_OPTIONAL, struct device_config,
 		&rec_parameters,
-		"parameters as a claim has them, for the claims and classes that do not set "
-		"them"),
+		"parameters as a claim has them, for the claims and classes that do not set them"),
 	REC_RECS(struct network, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit,
 		&rec_limit, "what claims may do with the devices, as in a pool"),
-	REC_INGRESS(struct network, "the only connections that its pods accept, as in a "
-				    "NetworkPolicy; empty: none; "
-				    "unset: all. A claim can only narrow them"),
+	REC_INGRESS(struct network,
+		"the only connections that its pods accept, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"),
 	REC_EGRESS(struct network, "the same for the connections that its pods may open"),
 	REC_BOOL(struct network, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
-		"a pod sends only from its own MAC and IP addresses, and no router "
-		"advertisements or DHCP offers; default false"),
+		"a pod sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"),
 	REC_STR(struct network, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, NULL,
 		"RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi"),
 	REC_STR(struct network, resource_name, "resourceName", REC_OPTIONAL, 0,

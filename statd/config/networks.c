@@ -119,8 +119,7 @@ static int check_siblings(const struct expansion *x)
 	if (!json_object_get(x->parents, other))
 		return 0;
 	return refuse(x, "type",
-		"network %s has the same parent, which cannot have both macvlan and ipvlan: "
-		"use one type, or another vlan",
+		"network %s has the same parent, which cannot have both macvlan and ipvlan: use one type, or another vlan",
 		text_at(x->parents, other));
 }
 
@@ -194,8 +193,7 @@ static int add_devices(const struct expansion *x, json_t *filter)
 
 	if (!json_is_true(json_object_get(section, "enabled")))
 		return refuse(x, "type",
-			"needs the manager that deviceManagerConfigs.%s turns off: set "
-			"\"enabled: true\" there, or remove that section",
+			"needs the manager that deviceManagerConfigs.%s turns off: set \"enabled: true\" there, or remove that section",
 			manager->section);
 	(void)json_object_set_new(filter, "deviceManagers", json_pack("[s]", manager->name));
 	if (x->network->type.v == NETWORK_NIC)
@@ -300,8 +298,7 @@ static int check_references(const struct expansion *x)
 		for (size_t i = 0; i < limit->address_pools.n; i++)
 			if (!json_object_get(x->address_pools, limit->address_pools.v[i]))
 				return refuse(x, "limits",
-					"no address pool, and no network with addresses, has "
-					"the name \"%s\"",
+					"no address pool, and no network with addresses, has the name \"%s\"",
 					limit->address_pools.v[i]);
 	return 0;
 }

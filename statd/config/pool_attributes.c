@@ -24,8 +24,7 @@ static int check_attribute_name(const char *name, struct err *err)
 		(slash &&
 			(strlen(domain) > MAX_DOMAIN || check_dns_subdomain(domain, err) < 0)))
 		return err_set(err, ERR_INVALID,
-			"a name has up to %d letters, digits and '_', begins with no digit, "
-			"and may have a domain: rail, example.com/rail",
+			"a name has up to %d letters, digits and '_', begins with no digit, and may have a domain: rail, example.com/rail",
 			MAX_IDENTIFIER);
 	if (strcmp(name, "pool") == 0 || strcmp(name, "deviceManager") == 0 ||
 		strcmp(domain, "k8s.cni.cncf.io") == 0)

@@ -69,8 +69,7 @@ static int check_can_have(
 	if (row_may_be_of(row, pod->uid) || (row->has_left.v && !row_is_in_a_sandbox(row)))
 		return 0;
 	return err_set(err, ERR_CONFLICT,
-		"device %s of claim %s/%s %s pod %s, and can be in one pod at a time; use "
-		"resourceClaimTemplateName to give each pod its own claim",
+		"device %s of claim %s/%s %s pod %s, and can be in one pod at a time; use resourceClaimTemplateName to give each pod its own claim",
 		row->device_name, row->claim_namespace, row->claim_name,
 		row_is_in_a_sandbox(row) ? "is in" : "is prepared for",
 		*row->pod_uid ? row->pod_uid : "(unknown)");
@@ -105,9 +104,7 @@ static int take_claims(struct goal *g, const struct attach_pod *pod, struct err 
 	for (size_t i = 0; rc == 0 && i < pod->claims.n; i++)
 		if (!find_in_other_pods(g->s, pod->uid, pod->claims.v[i], &keys))
 			rc = err_set(err, ERR_CONFLICT,
-				"a container of the pod has claim %s, of which nothing is "
-				"prepared on this node; delete the pod, so that the claim is "
-				"prepared again",
+				"a container of the pod has claim %s, of which nothing is prepared on this node; delete the pod, so that the claim is prepared again",
 				pod->claims.v[i]);
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = check_can_have(pod, row_at(g->s, &keys, i), err);
@@ -188,8 +185,7 @@ static int check_members(const struct statd *s, const struct alloc_row *row, str
 	if (n == 0 || n == row->config->learnt->members.v)
 		return 0;
 	return err_set(err, ERR_CONFLICT,
-		"bond %s of claim %s/%s lacks a member; delete the pod, so that the claim is "
-		"prepared again",
+		"bond %s of claim %s/%s lacks a member; delete the pod, so that the claim is prepared again",
 		row->config->pod_if_name, row->claim_namespace, row->claim_name);
 }
 
@@ -226,8 +222,7 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 	if (config_is_member(row->config) &&
 		!peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_BONDS))
 		return err_set(err, ERR_UNAVAILABLE,
-			"device %s: its manager knows no bonds: update it to the version of "
-			"statd",
+			"device %s: its manager knows no bonds: update it to the version of statd",
 			row->device_name);
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
@@ -250,8 +245,7 @@ static int check_is_own(const struct statd *s, const struct attach_pod *pod, str
 
 		if (*row->pod_uid && strcmp(row->pod_uid, pod->uid) != 0)
 			return err_set(err, ERR_CONFLICT,
-				"the sandbox has the network namespace of pod %s, which "
-				"contains its device %s",
+				"the sandbox has the network namespace of pod %s, which contains its device %s",
 				row->pod_uid, row->device_name);
 	}
 	return 0;
@@ -264,9 +258,7 @@ static int check_is_open(struct goal *g, const struct attach_pod *pod, struct er
 		if (!pod->is_sealed || (a->was_there && a->before == STATE_ATTACHED))
 			continue;
 		(void)err_set(err, ERR_INVALID,
-			"device %s: the pod's runtime class (gVisor or Kata) takes interfaces "
-			"only while its sandbox starts, and this runtime asks netclaim "
-			"afterwards; run the pod with another runtime class",
+			"device %s: the pod's runtime class (gVisor or Kata) takes interfaces only while its sandbox starts, and this runtime asks netclaim afterwards; run the pod with another runtime class",
 			allocation_row(g, a)->device_name);
 		if (allocation_set_problem(g, a, err))
 			allocation_changes_status(a, STATUS_DELAY_MS);

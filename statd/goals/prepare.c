@@ -165,8 +165,7 @@ static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 	if (err) {
 		wrapped = *err;
 		(void)err_wrap(&wrapped,
-			"parameters.rxQueue.podEndpoint.port: is a name, and needs the ports "
-			"of pod %s/%s",
+			"parameters.rxQueue.podEndpoint.port: is a name, and needs the ports of pod %s/%s",
 			p->ref.namespace, p->try.plan.pod_name);
 		goal_fail(&p->goal, &wrapped);
 	}
@@ -251,8 +250,7 @@ static bool choose_stale(struct prepare *p)
 	}
 	if (g->allocations.n > 0)
 		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("pod", plan->pod_uid)),
-			"the claim is reserved for another pod now; detaching its devices from "
-			"the earlier one");
+			"the claim is reserved for another pod now; detaching its devices from the earlier one");
 	return g->allocations.n > 0;
 }
 
@@ -644,8 +642,8 @@ static void on_alarm(struct retry *alarm)
 	cleanup_free char *what = goal_describe(&p->goal), *note = NULL;
 
 	if (p->is_behind)
-		note = xstrdup("the claim waits for an earlier one of its pod, whose "
-			       "interfaces get the lower numbers");
+		note = xstrdup(
+			"the claim waits for an earlier one of its pod, whose interfaces get the lower numbers");
 	else if (p->waits_for)
 		note = xasprintf("the claim cannot be prepared yet: %s", p->waits_for);
 	else

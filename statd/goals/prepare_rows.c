@@ -53,15 +53,13 @@ static int check_who_attaches(
 	/* statd itself attaches the devices of a command */
 	if (rpc_call_is_local(g->call) && item->multus)
 		return err_set(err, ERR_INVALID,
-			"device %s is attached by Multus, which a command does not have: use a "
-			"pool without \"attach: multus\"",
+			"device %s is attached by Multus, which a command does not have: use a pool without \"attach: multus\"",
 			item->result->device);
 	if (rpc_call_is_local(g->call) || (!needs_attach && !needs_limit) ||
 		peer_is_registered(&g->s->peers.peer[PEER_NRIHOOKD]))
 		return 0;
 	return err_set(err, ERR_UNAVAILABLE,
-		"nrihookd is not registered with the container runtime, so the pod would start "
-		"without %sdevice %s",
+		"nrihookd is not registered with the container runtime, so the pod would start without %sdevice %s",
 		needs_attach ? "" : "the memlockLimit of ", item->result->device);
 }
 
@@ -73,8 +71,7 @@ static int check_manager(const struct goal *g, const struct plan_item *item, str
 			ABILITY_DRIVERS))
 		return 0;
 	return err_set(err, ERR_UNAVAILABLE,
-		"device %s: its manager knows neither driver nor rdma: update it to the "
-		"version of statd",
+		"device %s: its manager knows neither driver nor rdma: update it to the version of statd",
 		item->result->device);
 }
 

@@ -155,8 +155,7 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	} else if (is_orphan(g, at)) {
 		metrics_difference(&g->s->metrics, DIFFERENCE_LEFTOVER);
 		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
-			"claim %s/%s no longer has this device and was not unprepared; freeing "
-			"it%s",
+			"claim %s/%s no longer has this device and was not unprepared; freeing it%s",
 			row->claim_namespace, row->claim_name,
 			claim->is_gone ? "" : " for another claim");
 		(void)goal_add(g, at->key, AIM_FREE);
@@ -209,8 +208,7 @@ void log_detached(const char *pod_uid, const char *sandbox_id, const struct err 
 		log_record(log_level_of(err),
 			FIELDS(F("pod", pod_uid), F("sandbox", sandbox_id),
 				F("err", err->message)),
-			"devices not detached from a sandbox that ends; tried again, at the "
-			"latest when its claim is unprepared");
+			"devices not detached from a sandbox that ends; tried again, at the latest when its claim is unprepared");
 	else
 		LOG(INFO, FIELDS(F("pod", pod_uid), F("sandbox", sandbox_id)),
 			"devices detached from a sandbox that ends");
@@ -234,8 +232,7 @@ static void end(struct goal *g)
 		log_detached(st->pod_uid, st->sandbox_id, err);
 	else if (err)
 		LOG(WARN, FIELDS(F("claim", uid), F("err", err->message)),
-			"cannot free the devices of an unfinished preparation yet; they stay "
-			"held");
+			"cannot free the devices of an unfinished preparation yet; they stay held");
 	else if (st->has_unfinished)
 		LOG(INFO, FIELDS(F("claim", uid)),
 			"freed the devices of an unfinished preparation");

@@ -57,8 +57,7 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 	allocation_take(g, a, &row);
 	if (row_is_visiting(&row)) {
 		(void)err_wrap(&wrapped,
-			"device %s does not return from the namespace for DHCP or conflict "
-			"detection",
+			"device %s does not return from the namespace for DHCP or conflict detection",
 			row.device_name);
 	} else {
 		(void)err_wrap(&wrapped, "detaching device %s", row.device_name);
@@ -136,8 +135,7 @@ static void on_reclaimed(struct goal *g, struct allocation *a, const struct err 
 		return;
 	}
 	(void)err_set(&unknown, ERR_BUSY,
-		"sandbox %s may still be running: its devices stay held until nrihookd passes "
-		"its namespace or reports its end",
+		"sandbox %s may still be running: its devices stay held until nrihookd passes its namespace or reports its end",
 		row->sandbox_id);
 	detach_failed(g, a, &unknown);
 }

@@ -80,8 +80,7 @@ void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
 		LOG(INFO,
 			FIELDS(F("device", allocation_row(g, a)->device_name),
 				F("err", err->message)),
-			"the address is not given back to its DHCP server; its lease ends "
-			"later");
+			"the address is not given back to its DHCP server; its lease ends later");
 		forget_lease(g, a);
 	}
 }
@@ -119,8 +118,7 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 
 	if (err && err->kind == ERR_NOT_FOUND) {
 		(void)err_set(&failure, ERR_UNAVAILABLE,
-			"conflictDetection needs a newer netnsd: update it to the version of "
-			"statd");
+			"conflictDetection needs a newer netnsd: update it to the version of statd");
 		dhcp_failed(g, a, &failure);
 	} else if (err)
 		dhcp_failed(g, a, err);

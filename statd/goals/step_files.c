@@ -59,8 +59,7 @@ static void on_written(struct goal *g, struct allocation *first, const struct er
 			F("pod", allocation_row(g, first)->pod_uid), F("err", err->message)),
 		device_has_files(allocation_row(g, first)->prepared)
 			? "no container of the claim can start until its device is back"
-			: "the metadata of the pod's containers lacks the addresses of their "
-			  "interfaces");
+			: "the metadata of the pod's containers lacks the addresses of their interfaces");
 	/* a runtime may be waiting, and draplugind would not answer for the others either */
 	FOR_EACH_ALLOCATION (a, g)
 		if (a->aim != AIM_NONE && !needs_files(g, a))

@@ -259,8 +259,7 @@ void step_filter(struct goal *g, struct allocation *a)
 		set_present(g, a, wanted);
 	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
 		(void)err_set(&err, ERR_INVALID,
-			"pool %s had a filter, and is no longer in the configuration: restore "
-			"the pool, or delete the pod",
+			"pool %s had a filter, and is no longer in the configuration: restore the pool, or delete the pod",
 			row->logical_pool);
 		filter_failed(g, a, &err, false);
 	} else if (begin_change(g, a, wanted)) {

@@ -120,8 +120,7 @@ static int check_static(struct goal *g, struct allocation *a, size_t i,
 	(void)ip_parse(address, &ip);
 	if (link && strlist_has(&survey->shared, address))
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.addresses: the node has %s itself, on %s in the "
-			"network of device %s: choose another address",
+			"parameters.interface.addresses: the node has %s itself, on %s in the network of device %s: choose another address",
 			address, link, allocation_row(g, a)->device_name);
 	if (link)
 		why = xasprintf("the node has it on %s", link);
@@ -217,8 +216,7 @@ void step_survey(struct goal *g, struct allocation *a)
 
 	if (!manager_can(g, a, ABILITY_SURVEY)) {
 		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),
-			"its addresses are not checked against the node's: update its manager "
-			"to the version of statd");
+			"its addresses are not checked against the node's: update its manager to the version of statd");
 		return;
 	}
 	a->search.hash = request.hash;

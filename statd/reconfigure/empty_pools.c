@@ -31,8 +31,8 @@ static char *explain_unmatched(const struct pool *pool)
 	cleanup_free char *listed = strlist_join(names, ", ");
 
 	if (names->n == 0)
-		return xstrdup("its manager offers no device for it; the notes of 'statctl "
-			       "status' say why");
+		return xstrdup(
+			"its manager offers no device for it; the notes of 'statctl status' say why");
 	return xasprintf("the node offers no %s %s; see the notes of 'statctl status'",
 		f->pf_names.n ? "VF of" : "whole adapter, without VFs, that matches", listed);
 }

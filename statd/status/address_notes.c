@@ -17,9 +17,7 @@ static void note_pool(const struct address_pool *pool, const struct taken_addres
 	if (both.n > 0)
 		strlist_printf(to,
 			"address pool %s: its ranges have %" PRIu64
-			" of the node's addresses and next hops, such as %s, which are "
-			"skipped; set rangeStart and rangeEnd to addresses that no other host "
-			"may get",
+			" of the node's addresses and next hops, such as %s, which are skipped; set rangeStart and rangeEnd to addresses that no other host may get",
 			pool->name, ip_set_count(&both), ip_format(both.v[0].first, first));
 	if (answers)
 		strlist_printf(to, "address pool %s: addresses of other hosts are skipped: %s",

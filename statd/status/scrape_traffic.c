@@ -38,8 +38,7 @@ static const struct metric filter_drops[DROP_MAX] = {
 	[DROP_SPOOFING] = {"netclaim_pod_spoofing_drops_total", METRIC_COUNTER, LABELS,
 		"Packets to send that antiSpoofing has dropped."},
 	[DROP_BANDWIDTH] = {"netclaim_pod_bandwidth_drops_total", METRIC_COUNTER, LABELS,
-		"Packets to send that were dropped beyond the booked bandwidth, before the "
-		"qdisc."},
+		"Packets to send that were dropped beyond the booked bandwidth, before the qdisc."},
 };
 
 static const char *or_empty(const char *text)

@@ -49,8 +49,7 @@ struct packed *manager_record_read(const struct records *r, const struct manager
 		return NULL;
 	if ((fd < 0 ? err_errno(&err, errno, "opening it") : load(fd, &file, &err)) < 0) {
 		LOG(ERROR, FIELDS(F("manager", manager->name), F("err", err.message)),
-			"%s/%s cannot be read: what the manager has changed of adapters will "
-			"not be restored",
+			"%s/%s cannot be read: what the manager has changed of adapters will not be restored",
 			r->path, name);
 		return NULL;
 	}
