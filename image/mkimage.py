@@ -8,6 +8,7 @@ SOURCE_DATE_EPOCH give the same bytes.
 """
 import argparse
 import collections
+import email.utils
 import gzip
 import hashlib
 import io
@@ -171,15 +172,23 @@ def layout_of(layer, architecture, version, epoch):
     return layout
 
 
+def git(*arguments):
+    """Its output, or "" if the source is not a checkout or git is not installed."""
+    if not (ROOT / ".git").exists() or not shutil.which("git"):
+        return ""
+    return subprocess.run(["git", *arguments], cwd=ROOT, check=False, capture_output=True, text=True).stdout.strip()
+
+
 def revision():
-    """The commit, if this is a checkout."""
-    found = subprocess.run(["git", "describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"], cwd=ROOT,
-                           check=False, capture_output=True, text=True)
-    return found.stdout.strip()
+    return git("describe", "--always", "--dirty", "--abbrev=40", "--exclude=*")
 
 
 def source_date() -> int:
-    return int(os.environ.get("SOURCE_DATE_EPOCH") or output("git", "log", "-1", "--format=%ct"))
+    """SOURCE_DATE_EPOCH, or the time of the last commit, or that of the last entry in debian/changelog."""
+    if known := os.environ.get("SOURCE_DATE_EPOCH") or git("log", "-1", "--format=%ct"):
+        return int(known)
+    date = re.search(r"^ -- .*>  (.*)", (ROOT / "debian/changelog").read_text(), re.MULTILINE)[1]
+    return int(email.utils.parsedate_to_datetime(date).timestamp())
 
 
 # --- the report ------------------------------------------------------------------------------------
@@ -208,6 +217,7 @@ def main():
     parser.add_argument("--architecture", default=ARCHITECTURES.get(platform.machine(), platform.machine()),
                         help="of the programs (that of this machine)")
     parser.add_argument("--sysroot", type=pathlib.Path, help="the libraries of another architecture, from scripts/sysroot.sh")
+    parser.add_argument("--unpack", type=pathlib.Path, help="a new directory into which the image's files are unpacked as well")
     parser.add_argument("programs", nargs="+", type=pathlib.Path)
     arguments = parser.parse_args()
     version, epoch = (ROOT / "VERSION").read_text().strip(), source_date()
@@ -229,6 +239,9 @@ def main():
     archive = out / f"netclaim-{version}-{architecture}.tar"
     layout.write(out / "image", archive, epoch)
     (out / "netclaim.spdx.json").write_bytes(listed)
+    if arguments.unpack:
+        arguments.unpack.mkdir(parents=True)
+        subprocess.run(["tar", "--extract", "--directory", arguments.unpack], input=layer, check=True)
 
     show_libraries(users, owners, needed_by([*arguments.programs, *(sbom.below(root, path) for path in users)]), root)
     print(f"\n{archive}: {archive.stat().st_size / 2**20:.1f} MiB, unpacked {len(layer) / 2**20:.1f} MiB")

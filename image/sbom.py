@@ -29,9 +29,9 @@ def dpkg_query(root, *arguments):
 def installed(names, root, is_built_in=False):
     """Those of these packages that are installed."""
     found = dpkg_query(root, "-W", "-f", "${db:Status-Status} ${Package} ${Version} ${Architecture}\\n", *names)
-    described = [line.split() for line in found.splitlines()]
+    described = [line.split()[1:] for line in found.splitlines() if line.startswith("installed ")]
     return [Package(name, version, architecture, f"/usr/share/doc/{name}/copyright", is_built_in)
-            for status, name, version, architecture in described if status == "installed"]
+            for name, version, architecture in described]
 
 
 def built_in(root):
@@ -42,7 +42,8 @@ def owners(paths, root):
     """Path -> the package that installs the file. Its name there may lack the /usr that directories were merged into."""
     names = {name: path for path in paths for name in (path, path.removeprefix("/usr"), f"/usr{path}")}
     found = dpkg_query(root, "-S", *sorted(names))
-    packages = {names[line.split(": ")[1]]: line.split(": ")[0] for line in found.splitlines()}
+    # Other lines report diversions, in the user's language: "diversion by libc6 from: PATH".
+    packages = {names[name]: package for package, name in re.findall(r"^([a-z0-9.+:-]+)(?:, \S+)*: (/.*)$", found, re.MULTILINE)}
     for path in set(paths) - set(packages):
         raise SystemExit(f"mkimage.py: no package installs {path}: its licence is unknown")
     described = {package.name: package for package in installed(sorted(set(packages.values())), root)}

@@ -35,9 +35,9 @@ def follow(node, page=PAGE, bindir="/usr/bin"):
     to_ping = [re.sub(r"(?s)<<'END'.*?\nEND", "", block.script) for block in blocks[:2]]
     assert " ping " in to_ping[-1] and len("".join(to_ping).splitlines()) <= 4, "and one to install"
     doc_commands.run(blocks, shell)
-    shell("! busybox ping -c 1 -W 1 $(statctl allocations | grep -o '192[0-9.]*')")
-    shell(f"ip netns exec web:lan busybox ping -c 1 {OUTSIDE}")
-    shell(f"ip netns exec router busybox ping -c 1 192.168.1.10 && busybox ping -c 1 {OUTSIDE}")
+    shell("! ping -c 1 -W 1 $(statctl allocations | grep -o '192[0-9.]*')")
+    shell(f"ip netns exec web:lan ping -c 1 {OUTSIDE}")
+    shell(f"ip netns exec router ping -c 1 192.168.1.10 && ping -c 1 {OUTSIDE}")
 
     node.run("systemctl", "stop", "netclaim@web:lan")
     assert node.show("web", "ActiveState") == "inactive"
