@@ -10,6 +10,8 @@ netclaim-operatord - make the configurations of nodes from those of groups of no
 
 */usr/libexec/netclaim/operatord* *--names* [_OPTION_]...
 
+*/usr/libexec/netclaim/operatord* *--wait-applied* _SECONDS_ [*--cluster-config* _NAME_] [_OPTION_]...
+
 # DESCRIPTION
 
 *operatord* watches the CiliumNetworkDriverClusterConfigs of a cluster. Each selects nodes by
@@ -166,6 +168,16 @@ when a selected pod runs.
 	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see
 	*NAMES*. The options for rollouts and addresses then have no effect.
 
+*--wait-applied*=_SECONDS_
+	Write nothing. Wait at most this long until each node runs its NodeConfig, print the nodes
+	that do not and why, and exit. A refusal ends the wait at once. Two kinds of nodes are printed
+	but cause no failure: those that have never reported, and those that only lack addresses
+	because a range is small. *helm test* runs this.
+
+*--cluster-config*=_NAME_
+	With *--wait-applied*: this ClusterConfig must also exist, be rolled out, and run on at least
+	one node.
+
 *--names-driver*=_NAME_
 	With *--names*: the _driverName_ of the nodes, which is also the prefix of the annotations.
 	The default is _networkdriver.cilium.io_.
@@ -250,10 +262,11 @@ With *--names* it has the last two and the following. Only the leader counts Ser
 # EXIT STATUS
 
 *0*
-	The daemon was stopped by a signal.
+	The daemon was stopped by a signal. With *--wait-applied*: the configuration is applied.
 
 *1*
-	Startup failed, or the kind of the nodes was deleted.
+	Startup failed, or the kind of the nodes was deleted. With *--wait-applied*: the
+	configuration is not applied.
 
 *2*
 	The command line is invalid.

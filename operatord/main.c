@@ -3,6 +3,7 @@
  * EndpointSlices of Services on claimed devices. */
 #include "common/base/util.h"
 #include "common/record/check.h"
+#include "operatord/applied.h"
 #include "operatord/names.h"
 #include "operatord/operatord.h"
 #include "operatord/sandbox.h"
@@ -43,6 +44,11 @@ static const struct cli_option options_table[] = {
 		"write the EndpointSlices of annotated Services, instead of the configurations of nodes")},
 	{CLI_OPTION(struct operator_options, names_driver, "names-driver", CLI_TEXT, "NAME",
 		"with --names: the driver whose devices are listed, and the prefix of the annotations")},
+	{CLI_OPTION(struct operator_options, wait_applied_s, "wait-applied", CLI_UINT, "SECONDS",
+		"write nothing: wait until the nodes run their configurations, print the result and exit"),
+		.min = 1, .max = 86400},
+	{CLI_OPTION(struct operator_options, cluster_config, "cluster-config", CLI_TEXT, "NAME",
+		"with --wait-applied: also wait until this ClusterConfig is rolled out")},
 };
 
 static const struct cli cli = {
@@ -51,6 +57,15 @@ static const struct cli cli = {
 	.options = options_table,
 	.n_options = ARRAY_SIZE(options_table),
 };
+
+static int check_options(const struct operator_options *options, struct err *err)
+{
+	if (options->cluster_config && !options->wait_applied_s)
+		return err_set(err, ERR_INVALID, "--cluster-config needs --wait-applied");
+	if (options->wait_applied_s && (options->names || options->metrics_address))
+		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
+	return check_driver_name(options->names_driver, err);
+}
 
 static int confine(const struct operatord *o, struct err *err)
 {
@@ -107,7 +122,7 @@ int main(int argc, char **argv)
 	int status;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
-	if (check_driver_name(options.names_driver, &err) < 0)
+	if (check_options(&options, &err) < 0)
 		return daemon_cannot_start(&err);
 	if (geteuid() == 0 && identity_parse(options.user, &who, &err) < 0)
 		return daemon_cannot_start(&err);
@@ -116,7 +131,10 @@ int main(int argc, char **argv)
 	if (privileges_drop(&operatord_privileges, &who, &err) < 0 || confine(&o, &err) < 0)
 		return daemon_cannot_start(&err);
 	(void)uv_loop_init(&loop);
-	status = options.names ? run_names(&o) : run_configurations(&o);
+	if (options.wait_applied_s)
+		status = applied_wait(&o);
+	else
+		status = options.names ? run_names(&o) : run_configurations(&o);
 	operatord_fini(&o);
 	(void)uv_loop_close(&loop);
 	return status;

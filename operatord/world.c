@@ -54,7 +54,7 @@ const struct json_mask *world_mask(enum source source)
 	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
 }
 
-static const json_t *find_condition(const json_t *status, const char *type)
+const json_t *find_condition(const json_t *status, const char *type)
 {
 	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
 		if (strcmp(text_at(condition, "type"), type) == 0)
@@ -166,7 +166,7 @@ static void node_deleted(struct world *w, struct row *row)
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
 
-static enum report read_report(const json_t *object, const json_t **ret_reason)
+enum report read_report(const json_t *object, const json_t **ret_reason)
 {
 	const json_t *status = json_object_get(object, "status");
 	const json_t *observed = json_object_get(status, "observedGeneration");

@@ -68,6 +68,11 @@ enum report {
 	REPORT_REFUSED,
 };
 
+/* Reads the status of a NodeConfig. *ret_reason is the condition that explains the report, or NULL. */
+enum report read_report(const json_t *object, const json_t **ret_reason);
+/* NULL if the status has no condition of this type. */
+const json_t *find_condition(const json_t *status, const char *type);
+
 struct row {
 	UT_hash_handle hh; /* by name */
 	char *name;

@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * This mode watches the NodeConfigs, and the ClusterConfig of --cluster-config. It writes nothing.
+ *
+ * The NodeConfigs alone cannot show that a ClusterConfig is applied: until a rollout reaches a
+ * node, that node reports success for the previous configuration, or refuses it. So the result
+ * also waits for the operator's status of the ClusterConfig's current generation.
+ *
+ * A node that has never reported does not fail the test. The DaemonSet may not run there, and
+ * Cilium's CRD has no status.
+ */
+#include "operatord/applied.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/record/json_member.h"
+#include "operatord/status.h"
+
+#define PAGE_SIZE        100
+#define MAX_LISTED_NODES 20 /* for each kind of report */
+
+/* The objects of one watch. */
+struct mirror {
+	struct applied *applied;
+	struct kube_watch *watch;
+	json_t *objects; /* by name */
+	bool is_synced;
+	struct err failure; /* of the last request that failed */
+};
+
+struct applied {
+	struct operatord *o;
+	const char *config_name; /* NULL without --cluster-config */
+	struct mirror nodes, configs;
+	size_t n_reports[REPORT_REFUSED + 1]; /* nodes by their enum report */
+	uv_timer_t deadline;
+};
+
+enum outcome { OUTCOME_OPEN, OUTCOME_APPLIED, OUTCOME_FAILED };
+
+/* --- the result --------------------------------------------------------------------------- */
+
+/* The condition RolledOut; NULL until the operator has seen the current generation. */
+static const json_t *current_rollout(const struct applied *a)
+{
+	const json_t *config = json_object_get(a->configs.objects, a->config_name);
+	const json_t *status = json_object_get(config, "status");
+
+	if (!json_equal(json_object_get(status, "observedGeneration"),
+		    json_object_get(json_object_get(config, "metadata"), "generation")))
+		return NULL;
+	return find_condition(status, CONDITION_ROLLOUT);
+}
+
+/* A member of the ClusterConfig's status.nodes. */
+static json_int_t counted_nodes(const struct applied *a, const char *member)
+{
+	const json_t *config = json_object_get(a->configs.objects, a->config_name);
+	const json_t *nodes = json_object_get(json_object_get(config, "status"), "nodes");
+
+	return json_integer_value(json_object_get(nodes, member));
+}
+
+static enum outcome outcome_of_rollout(const struct applied *a)
+{
+	static const char *const final[] = {"Stopped", "Conflict", "InvalidNodeSelector"};
+	const json_t *rollout = current_rollout(a);
+
+	if (!rollout)
+		return OUTCOME_OPEN;
+	if (str_is_one_of(text_at(rollout, "reason"), final, ARRAY_SIZE(final)) ||
+		counted_nodes(a, "selected") == 0)
+		return OUTCOME_FAILED;
+	if (str_equal(text_at(rollout, "status"), "True") &&
+		(counted_nodes(a, "applied") > 0 || a->n_reports[REPORT_NO_ADDRESSES] > 0))
+		return OUTCOME_APPLIED;
+	return OUTCOME_OPEN;
+}
+
+static enum outcome outcome_of(const struct applied *a)
+{
+	if (!a->nodes.is_synced || !a->configs.is_synced)
+		return OUTCOME_OPEN;
+	if (a->config_name && outcome_of_rollout(a) != OUTCOME_APPLIED)
+		return outcome_of_rollout(a);
+	/* After a complete rollout, a refusal may be old news from the slower of the two watches. */
+	if (a->n_reports[REPORT_REFUSED] > 0)
+		return a->config_name ? OUTCOME_OPEN : OUTCOME_FAILED;
+	return a->n_reports[REPORT_PENDING] > 0 ? OUTCOME_OPEN : OUTCOME_APPLIED;
+}
+
+/* --- printing ----------------------------------------------------------------------------- */
+
+static void print_object(
+	const char *kind, const char *name, const char *state, const char *cause)
+{
+	cleanup_free char *line =
+		xasprintf("%s %s %s%s%s", kind, name, state, *cause ? ": " : "", cause);
+
+	str_sanitize(line);
+	(void)puts(line);
+}
+
+static void print_nodes(const struct applied *a, enum report wanted, const char *state)
+{
+	size_t n = 0;
+
+	JSON_FOR_EACH_MEMBER (name, object, a->nodes.objects) {
+		const json_t *condition;
+
+		if (read_report(object, &condition) == wanted && n++ < MAX_LISTED_NODES)
+			print_object("node", name, state, text_at(condition, "message"));
+	}
+	if (n > MAX_LISTED_NODES)
+		printf("and %zu more such nodes\n", n - MAX_LISTED_NODES);
+}
+
+static void print_rollout(const struct applied *a)
+{
+	const json_t *rollout = current_rollout(a);
+	const char *state = "is rolled out";
+
+	if (!json_object_get(a->configs.objects, a->config_name))
+		state = "does not exist";
+	else if (!rollout)
+		state = "has not been processed: check that the pods of netclaim-operator run";
+	else if (!str_equal(text_at(rollout, "status"), "True"))
+		state = "is not rolled out";
+	else if (counted_nodes(a, "selected") == 0)
+		state = "selects no node: check its nodeSelector";
+	print_object("ClusterConfig", a->config_name, state, text_at(rollout, "message"));
+}
+
+static void print_result(const struct applied *a)
+{
+	const struct mirror *unread = a->nodes.is_synced ? &a->configs : &a->nodes;
+
+	if (!unread->is_synced) {
+		printf("cannot read the configurations: %s\n",
+			*unread->failure.message ? unread->failure.message
+						 : "the API server has not answered");
+		return;
+	}
+	if (a->config_name)
+		print_rollout(a);
+	print_nodes(a, REPORT_REFUSED, "refuses its configuration");
+	print_nodes(a, REPORT_PENDING, "has not applied its configuration");
+	print_nodes(
+		a, REPORT_NO_ADDRESSES, "has applied its configuration, but lacks addresses");
+	print_nodes(a, REPORT_NONE,
+		"has never reported, and is ignored; netclaim may not run there");
+	if (outcome_of(a) != OUTCOME_APPLIED)
+		(void)puts("the configuration is not applied");
+	else if (json_object_size(a->nodes.objects) == 0)
+		(void)puts("no node has a configuration");
+	else
+		printf("the configuration is applied on %zu of %zu nodes\n",
+			a->n_reports[REPORT_APPLIED] + a->n_reports[REPORT_NO_ADDRESSES],
+			json_object_size(a->nodes.objects));
+}
+
+/* --- watching ----------------------------------------------------------------------------- */
+
+/* Ends the loop. */
+static void stop_watching(void *ctx)
+{
+	struct applied *a = ctx;
+
+	if (uv_is_closing((uv_handle_t *)&a->deadline))
+		return;
+	kube_watch_free(a->nodes.watch);
+	kube_watch_free(a->configs.watch);
+	kube_free(a->o->kube);
+	uv_close((uv_handle_t *)&a->deadline, NULL);
+}
+
+static void on_deadline(uv_timer_t *timer)
+{
+	stop_watching(timer->data);
+}
+
+static void on_begin(void *ctx)
+{
+	struct mirror *m = ctx;
+
+	m->is_synced = false;
+	(void)json_object_clear(m->objects);
+	if (m == &m->applied->nodes)
+		memset(m->applied->n_reports, 0, sizeof(m->applied->n_reports));
+}
+
+static void on_event(void *ctx, enum kube_event event, const json_t *object)
+{
+	struct mirror *m = ctx;
+	struct applied *a = m->applied;
+	const char *name = text_at(json_object_get(object, "metadata"), "name");
+	const json_t *previous = json_object_get(m->objects, name), *condition;
+
+	if (m == &a->nodes && previous)
+		a->n_reports[read_report(previous, &condition)]--;
+	if (m == &a->nodes && event != KUBE_DELETED)
+		a->n_reports[read_report(object, &condition)]++;
+	if (event == KUBE_DELETED)
+		(void)json_object_del(m->objects, name);
+	else
+		(void)json_object_set_new(m->objects, name, json_deep_copy(object));
+	if (outcome_of(a) != OUTCOME_OPEN)
+		stop_watching(a);
+}
+
+static void on_synced(void *ctx, const char *resource_version UNUSED)
+{
+	struct mirror *m = ctx;
+
+	m->is_synced = true;
+	if (outcome_of(m->applied) != OUTCOME_OPEN)
+		stop_watching(m->applied);
+}
+
+static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_ms UNUSED)
+{
+	struct mirror *m = ctx;
+
+	m->failure = error->err;
+}
+
+JSON_MASK(metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"generation", NULL});
+JSON_MASK(status_mask, {"observedGeneration", NULL}, {"conditions", NULL}, {"nodes", NULL});
+JSON_MASK(object_mask, {"metadata", &metadata_mask}, {"status", &status_mask});
+
+static void mirror_start(struct mirror *m, struct applied *a, const char *resource)
+{
+	static const struct kube_watch_ops ops = {
+		.begin = on_begin, .event = on_event, .synced = on_synced, .failed = on_failed};
+	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, resource, NULL, NULL);
+
+	*m = (struct mirror){.applied = a, .objects = json_object()};
+	m->watch = kube_watch_new(a->o->kube, path, NULL, PAGE_SIZE, &ops, m);
+	kube_watch_set_mask(m->watch, &object_mask);
+}
+
+int applied_wait(struct operatord *o)
+{
+	struct applied a = {
+		.o = o, .config_name = o->options->cluster_config, .configs.is_synced = true};
+	struct err err;
+	bool is_applied;
+
+	o->kube = kube_new(o->loop, &o->access, &err);
+	if (!o->kube)
+		return daemon_cannot_start(&err);
+	daemon_init(&o->daemon, o->loop, stop_watching, &a);
+	(void)uv_timer_init(o->loop, &a.deadline);
+	a.deadline.data = &a;
+	(void)uv_timer_start(
+		&a.deadline, on_deadline, (uint64_t)o->options->wait_applied_s * 1000, 0);
+	mirror_start(&a.nodes, &a, NODE_CONFIGS);
+	if (a.config_name)
+		mirror_start(&a.configs, &a, CLUSTER_CONFIGS);
+	(void)daemon_run(&o->daemon);
+	print_result(&a);
+	is_applied = outcome_of(&a) == OUTCOME_APPLIED;
+	json_decref(a.nodes.objects);
+	json_decref(a.configs.objects);
+	return is_applied ? EXIT_SUCCESS : EXIT_FAILURE;
+}
