@@ -4,14 +4,18 @@
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
 #	make check      install the dependencies, test every feature once (root, fifteen minutes)
-#	make check-all  the same, then the other versions, the walks and the long tests (root, over an hour more)
-#	make manifests  write k8s/crds and the names in k8s/parameters.yaml from the tables of fields
+#	make check-all  the same, then all parts of the second tier; continues an interrupted run (root, two hours more)
+#	make check-part PART=NAME  run one part of the second tier (root, under twenty minutes)
+#	make check-feature FEATURE=NAME  run all tests of one feature, of both tiers (root)
+#	make check-list list the parts and the features
+#	make manifests  write k8s/crds, the chart's schema of networks and the names in k8s/parameters.yaml from the tables of fields
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
 #	make install    into $(DESTDIR)$(PREFIX), with systemd units; keeps an existing configuration in /etc
 #	make arm64      install the dependencies, cross-build into build/release-arm64
 #	make image      a container image of all programs, in build/release; with ARCHS="amd64 arm64" one index for both
-#	make deploy     install the dependencies, build the image, push it to REGISTRY, install the chart with helm
+#	make deploy     install the dependencies, build the image, push it to REGISTRY, install the chart with helm and VALUES
+#	make publish    build image, chart, package and site of the release TAG; push image and chart to REGISTRY
 #	make deb        install the dependencies, build a Debian package in build/deb
 #	make site       install the dependencies, make a web site of the documentation in build/site
 #	make help       show this list
@@ -113,7 +117,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
 $(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))
@@ -404,9 +408,11 @@ deps:
 
 test-deps:
 	scripts/packages.sh test
+	tests/tools.sh ruff promtool go actionlint helm3
 
-test-all-deps:
+test-all-deps: test-deps
 	scripts/packages.sh test-all
+	tests/tools.sh docker-registry
 
 # the compiler and the libraries for ARCH
 cross-deps:
@@ -425,20 +431,32 @@ JOBS := $(shell nproc)
 BASE := HEAD
 
 # Any checkout reuses the objects of another. They do not have its path, because of -ffile-prefix-map.
-check check-all quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
+check check-all check-part check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
 
 # the other builds are made beside the first tests
 check: test-deps
-check-all: test-all-deps
-check check-all:
+check-all check-part check-feature: test-all-deps
+RUN_check := check
+RUN_check-all := all
+RUN_check-part = --part $(or $(PART),$(error name a part, as in PART=walks; "make check-list" shows all))
+RUN_check-feature = --feature $(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))
+check check-all check-part check-feature:
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
-	tests/run $(if $(filter check,$@),check,all)
+	tests/run $(RUN_$@)
+
+check-list:
+	@tests/run --list $(or $(FORMAT),text)
 
 quick: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run quick --base $(BASE)
 
-unit integration vmtest clustertest localtest e2e e2e-short: test-deps
+unit-deps:
+	scripts/packages.sh unit
+
+unit: unit-deps
+integration vmtest clustertest localtest e2e e2e-short: test-deps
+unit integration vmtest clustertest localtest e2e e2e-short:
 	+$(MAKE) --no-print-directory -j$(JOBS) all units
 	NETCLAIM_BUILD=$(O) tests/run $(patsubst %test,%,$@)
 
@@ -452,7 +470,9 @@ lint: test-deps
 manifests: $(O)/statctl
 	scripts/manifests.py $< k8s
 
-format: test-deps
+format:
+	scripts/packages.sh format
+	tests/tools.sh ruff
 	/usr/bin/python3 -B tests/lint.py
 
 fuzz: test-deps
@@ -487,6 +507,7 @@ demo:
 demo-cluster:
 	scripts/packages.sh demo-cluster
 	@tests/local/demo.py --check $(DEMO_ARGS)
+	tests/tools.sh go
 	+$(MAKE) --no-print-directory -j$(JOBS) all
 	NETCLAIM_BUILD=$(O) tests/local/demo.py $(DEMO_ARGS)
 
@@ -526,10 +547,14 @@ install: all mans
 
 # The architectures of an image index. Without them `make image` makes the image of ARCH alone.
 ARCHS :=
+# A directory into which the image of ARCH is unpacked as well, for the Containerfile.
+ROOTFS :=
 
 ifeq ($(ARCHS),)
-image: all
-	image/mkimage.py --out $(O) $(if $(SYSROOT),--architecture $(ARCH) --sysroot $(SYSROOT)) $(PROGRAMS:%=$(O)/%)
+image:
+	@[ "$$(id -u)" != 0 ] || scripts/packages.sh build
+	+$(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS)) all
+	image/mkimage.py --out $(O) $(addprefix --unpack ,$(ROOTFS)) $(if $(SYSROOT),--architecture $(ARCH) --sysroot $(SYSROOT)) $(PROGRAMS:%=$(O)/%)
 else
 image:
 	+$(foreach a,$(ARCHS),$(MAKE) --no-print-directory ARCH=$(a) cross-deps && \
@@ -544,6 +569,19 @@ deploy:
 	scripts/packages.sh deploy
 	+$(MAKE) --no-print-directory -j$(JOBS) ARCHS='$(or $(ARCHS),$(ARCH))' image
 	scripts/deploy.sh '$(REGISTRY)' $(O)/image-index '$(or $(ARCHS),$(ARCH))' $(SKOPEO_ARGS) -- --namespace $(NAMESPACE) $(HELM_ARGS)
+
+publish:
+	@scripts/publish.sh --check '$(REGISTRY)' '$(TAG)'
+	scripts/packages.sh deploy
+	+$(MAKE) --no-print-directory ARCHS='$(or $(ARCHS),amd64 arm64)' image
+	+$(MAKE) --no-print-directory deb
+	+$(MAKE) --no-print-directory site
+	scripts/publish.sh '$(REGISTRY)' $(O) '$(or $(ARCHS),amd64 arm64)' $(SKOPEO_ARGS) -- $(HELM_ARGS)
+
+# after `make publish`
+github-release:
+	@command -v gh >/dev/null || scripts/packages.sh github
+	gh release create v$(VERSION) --verify-tag --title 'netclaim $(VERSION)' --notes-file build/publish/notes.md build/publish/files/*
 
 uninstall:
 	rm -f $(DAEMONS:%=$(DESTDIR)$(libexecdir)/%) $(DESTDIR)$(bindir)/statctl $(DESTDIR)$(bindir)/netclaim-run
@@ -562,12 +600,12 @@ deb:
 	+$(MAKE) --no-print-directory -j$(JOBS) all mans
 	rm -rf build/deb
 	mkdir -p build/deb/source
-	ln -s $(filter-out %/debian,$(wildcard $(CURDIR)/*)) build/deb/source
-	cp -r debian build/deb/source
+	ln -s $(filter-out %/debian %/build,$(wildcard $(CURDIR)/*)) $(CURDIR)/build build/deb/source
+	cp -rL debian build/deb/source
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all check-part check-feature check-list publish github-release unit-deps clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

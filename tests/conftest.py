@@ -6,10 +6,12 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import zlib
 from pathlib import Path
 
 import pytest
 
+import features
 import procs as procs_module
 import tiers
 from world import World
@@ -34,13 +36,21 @@ def pytest_runtest_protocol(item):
 def pytest_addoption(parser):
     parser.addoption("--quick", action="store_true", help="skip tests that are marked as slow")
     parser.addoption("--tier", choices=(tiers.CHECK, tiers.REST), help="only the tests of this tier of tiers.toml")
+    parser.addoption("--feature", choices=[*features.table()], help="only the tests of this feature of features.toml")
+    parser.addoption("--shard", default="1/1", metavar="N/COUNT", help="divide the tests into COUNT sets by their names, and run set N")
+
+
+def is_selected(config, test):
+    tier, feature = config.getoption("tier"), config.getoption("feature")
+    number, count = map(int, config.getoption("shard").split("/"))
+    return (zlib.crc32(test.encode()) % count == number - 1 and (not feature or features.has_test(feature, test)) and
+            (not tier or tiers.tier_of(test, tiers.features()) == tier))
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
-    """Selects the tier. Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
-    if tier := config.getoption("tier"):
-        items[:] = [item for item in items if tiers.tier_of(tiers.name_of(item.nodeid), tiers.features()) == tier]
+    """Selects the tests. Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
+    items[:] = [item for item in items if is_selected(config, tiers.name_of(item.nodeid))]
     for item in items:
         if "containerd" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.xdist_group("containerd"))

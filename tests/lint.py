@@ -9,7 +9,10 @@ import hashlib
 import os
 import pathlib
 import re
+import shutil
 import subprocess
+
+from lib import tools
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 JOBS = f"-j{os.cpu_count()}"
@@ -19,8 +22,9 @@ WORDS = ("iif", "nd", "te")  # that codespell takes for misspelt
 # Files that this commit has are older than the checks of format, types and circles, and are left as they are.
 OLD_FILES = "1594f87"
 OLD_TESTS = "d362fe0"  # the same for the check that tests use the one harness
-CLANG_FORMAT = "clang-format-19"  # the same version on Debian 12 and 13: each version formats a little differently
-RUFF = "/usr/local/bin/ruff"  # the version of scripts/packages.sh, whatever PATH has
+# Each version formats a little differently. Debian 12 and 13 both have 19; other systems may have it without the number.
+CLANG_FORMAT = shutil.which("clang-format-19") or "clang-format"
+RUFF = tools.program("ruff")
 # functions that cannot be called safely
 FORBIDDEN = {"gets", "strcpy", "strcat", "sprintf", "vsprintf", "strtok", "tmpnam", "mktemp", "system", "popen"}
 
@@ -97,8 +101,7 @@ def c_files(files, wanted=lambda path: True):
 
 
 def cache():
-    home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
-    return pathlib.Path(os.environ.get("NETCLAIM_CACHE") or pathlib.Path(home) / "netclaim") / "lint"
+    return tools.cache() / "lint"
 
 
 def unless_passed(tool, settings, names, check):
@@ -244,6 +247,8 @@ def harness(files):
 def format_new_files():
     """Rewrites them as clang_format() and ruff() want them."""
     files = new_files(sources())
+    if not shutil.which(CLANG_FORMAT) or b"version 19." not in subprocess.check_output([CLANG_FORMAT, "--version"]):
+        raise SystemExit("make format needs version 19 of clang-format, as clang-format-19 or clang-format in PATH")
     if names := [path for path in files if path.suffix in (".c", ".h")]:
         subprocess.run([CLANG_FORMAT, "-i", *names], cwd=ROOT, check=True)
     if names := python_files(files):
@@ -271,6 +276,11 @@ def codespell(files):
 def shellcheck(files):
     scripts = [path for path in files if path.suffix == ".sh" or re.match(r"#!.*\b(ba|da)?sh$", first_line(path))]
     return output_of_failed("shellcheck", *map(str, scripts)) if scripts else []
+
+
+def actionlint(files):
+    workflows = [path for path in files if path.parent == ROOT / ".github/workflows"]
+    return output_of_failed(tools.program("actionlint"), *workflows) if workflows else []
 
 
 def gcc(_files):
@@ -337,6 +347,7 @@ CHECKS = (
     ("SPDX lines", licence_lines),
     ("codespell", codespell),
     ("shellcheck", shellcheck),
+    ("actionlint", actionlint),
     ("gcc", gcc),
     ("circles", circles),
     ("clang", clang),

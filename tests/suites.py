@@ -5,6 +5,7 @@ A suite is a function of its name and of the build's directory that returns a li
 """
 
 import concurrent.futures
+import contextlib
 import functools
 import os
 import platform
@@ -25,10 +26,15 @@ from cluster import servers
 
 ROOT = lint.ROOT
 TESTS = ROOT / "tests"
-NEWEST = servers.versions()[0]  # of Kubernetes
+BUILD = ROOT / os.environ.get("NETCLAIM_BUILD", "build/release")
+ASAN = ROOT / "build/asan"
+FUZZ = ROOT / "build/fuzz"
+ARM64 = ROOT / "build/release-arm64"
+NEWEST, OLDEST = servers.checked_versions()  # of Kubernetes
 PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
 # begins the reason of a test that has failed by a known defect; it counts as skipped
 EXPECTED = "expected failure: "
+STATUS_NO_TESTS = 5  # of pytest
 STATUS_STILL = 123  # of the test VM: see vmrun.sh
 STATUS_SKIP = 77  # of the project's scripts: this machine lacks what the test needs
 
@@ -37,6 +43,7 @@ PROCESSORS = os.cpu_count()
 WORKERS = 2 * PROCESSORS
 CONTROL_PLANES = 2  # of the cluster suite, each for a process of pytest
 
+PYTEST = ["/usr/bin/python3", "-m", "pytest"]
 MAKE = ["make", "--no-print-directory", f"-j{PROCESSORS}", "WERROR=1"]
 
 BUILD_SECONDS = 1200
@@ -50,8 +57,8 @@ E2E_SECONDS = 2400
 E2E_LONG_SECONDS = 4 * 3600
 
 # directories of the integration suite
-PARTS = ("integration", "compat", "model", "attack", "crash")
-SANITIZED_PARTS = ("integration", "compat", "model", "attack")
+DIRECTORIES = ("integration", "compat", "model", "attack", "crash")
+SANITIZED = ("integration", "compat", "model", "attack")
 # tests that can run only there, or that this machine's kernel may be unable to run
 IN_VM = "in_vm or needs_dummy or needs_igb"
 
@@ -62,6 +69,17 @@ VM_VARIABLES = {
     "NETCLAIM_SEED": None,
     "NETCLAIM_TEST_SECONDS": None,
     "NETCLAIM_CONTAINERDS": "21",
+}
+
+# what suites need in the cache -> the command that fetches or builds it
+FETCHED = {
+    "releases": [TESTS / "compat/releases.py"],
+    "containerd": [TESTS / "containerd/lab.sh", "fetch"],
+    "containerd-source": [TESTS / "containerd/lab.sh", "fetch", "23"],
+    "vm": [TESTS / "vm/vmtest.sh"],
+    "kubernetes": [servers.__file__, "build", NEWEST],
+    "clients": [TESTS / "cluster/clients.py", "dns"],
+    "go-programs": [TESTS / "cluster/clients.py", "caller", "networks", "reader"],
 }
 
 ENVIRONMENT = {
@@ -109,9 +127,29 @@ def directory_of(suite):
     return path
 
 
+running = set()  # the processes of run(), in all threads
+interrupted = threading.Event()
+
+
+def interrupt(*_):
+    """Handles SIGINT and SIGTERM. The programs have sessions of their own, which the terminal's
+    signal does not reach. They get the time to clean up; a second signal kills them."""
+    number = signal.SIGKILL if interrupted.is_set() else signal.SIGINT
+    interrupted.set()
+    for process in list(running):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, number)
+
+
+def stop_if_interrupted():
+    if interrupted.is_set():
+        raise KeyboardInterrupt
+
+
 def run(argv, log, seconds, env=None, shown=True):
     """Runs a program; its output goes into the file log and, if shown, to the terminal. Returns its
     exit status, or None if it ran longer than these seconds: then its whole session is killed."""
+    stop_if_interrupted()
     process = subprocess.Popen(
         [str(arg) for arg in argv],
         cwd=ROOT,
@@ -121,6 +159,7 @@ def run(argv, log, seconds, env=None, shown=True):
         env={**os.environ, **ENVIRONMENT, **(env or {})},
         start_new_session=True,
     )
+    running.add(process)
     late = threading.Event()
 
     def kill():
@@ -130,7 +169,7 @@ def run(argv, log, seconds, env=None, shown=True):
     timer = threading.Timer(seconds, kill)
     timer.start()
     try:
-        with open(log, "wb") as f:
+        with open(log, "wb", buffering=0) as f:
             for line in process.stdout:
                 f.write(line)
                 if shown:
@@ -138,6 +177,8 @@ def run(argv, log, seconds, env=None, shown=True):
         status = process.wait()
     finally:
         timer.cancel()
+        running.discard(process)
+    stop_if_interrupted()
     return None if late.is_set() else status
 
 
@@ -269,14 +310,14 @@ def arm64_build(suite, build):
     return build_with("ARCH=arm64", "all", "units")(suite, build)
 
 
-def builds(suite, build, nodes=()):
+def builds(suite, build, nodes=(), select=()):
     """tests/builds, one test at a time: they run make in this checkout."""
     directory = directory_of(suite)
     if problem := missing(suite, directory, "packages", "make", "test-all-deps"):
         return problem
     junit = directory / "junit.xml"
     status = run(
-        pytest_command(junit, *(nodes or [TESTS / "builds"])),
+        pytest_command(junit, *select, *(nodes or [TESTS / "builds"])),
         directory / "output.log",
         PYTEST_SECONDS,
         {"NETCLAIM_BUILD": str(build), "NETCLAIM_TEST_SECONDS": str(BUILD_SECONDS)},
@@ -305,9 +346,7 @@ def read_junit(suite, path):
 
 def pytest_command(junit, *arguments):
     return [
-        "/usr/bin/python3",
-        "-m",
-        "pytest",
+        *PYTEST,
         "-v",
         "--tb=short",
         "--color=no",
@@ -331,12 +370,7 @@ def pytest_results(suite, junit, status):
     return results
 
 
-def of_tier(tier):
-    """Options of pytest; without a tier it runs all tests."""
-    return [f"--tier={tier}"] if tier else []
-
-
-def integration(suite, build, more=(), parts=PARTS, nodes=(), tier=None):
+def integration(suite, build, directories=DIRECTORIES, nodes=(), select=()):
     directory = directory_of(suite)
     junit = directory / "junit.xml"
     # -q: when it is verbose, pytest-xdist 3.1 may run tests in another thread than the first, which
@@ -344,10 +378,10 @@ def integration(suite, build, more=(), parts=PARTS, nodes=(), tier=None):
     tests = (
         ["-n0", *nodes]
         if nodes
-        else [f"-n{WORKERS}", "--dist=loadgroup", *(TESTS / name for name in parts)]
+        else [f"-n{WORKERS}", "--dist=loadgroup", *(TESTS / name for name in directories)]
     )
     status = run(
-        pytest_command(junit, "-q", *more, *of_tier(tier), *tests),
+        pytest_command(junit, "-q", *select, *tests),
         directory / "output.log",
         PYTEST_SECONDS,
         {"NETCLAIM_BUILD": str(build)},
@@ -402,37 +436,29 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
     return pytest_results(suite, directory / "junit.xml", status)
 
 
-def selection_for_vm(build, tier):
-    """Names only the files that have tests for the VM: to read all of them would take it
-    minutes."""
-    options = ["-m", IN_VM, *of_tier(tier)]
+def files_with(build, select, directories):
+    """The files of these directories that have a test which these options of pytest select."""
     listed = subprocess.run(
-        [
-            "/usr/bin/python3",
-            "-m",
-            "pytest",
-            "--collect-only",
-            "-qq",
-            *options,
-            *(TESTS / part for part in ("vm", *PARTS)),
-        ],
+        [*PYTEST, "--collect-only", "-qq", *select, *(TESTS / name for name in directories)],
         cwd=ROOT,
         env={**os.environ, **ENVIRONMENT, "NETCLAIM_BUILD": str(build)},
         capture_output=True,
         text=True,
         check=False,
     )
-    if listed.returncode != 0:
-        raise RuntimeError(
-            f"the tests for the VM cannot be listed:\n{listed.stdout}{listed.stderr}"
-        )
+    if listed.returncode not in (0, STATUS_NO_TESTS):
+        raise RuntimeError(f"the tests cannot be listed:\n{listed.stdout}{listed.stderr}")
     return [
-        *options,
-        *(f"tests/{name}" for name in re.findall(r"^(\S+\.py): \d+$", listed.stdout, re.MULTILINE)),
+        f"tests/{name}" for name in re.findall(r"^(\S+\.py): \d+$", listed.stdout, re.MULTILINE)
     ]
 
 
-def vm(suite, build, nodes=(), tier=None):
+def files_for_vm(build, select):
+    """The VM is given only these files: it would take minutes to read all of them."""
+    return files_with(build, ["-m", IN_VM, *select], ("vm", *DIRECTORIES))
+
+
+def vm(suite, build, nodes=(), select=()):
     # the VM has no network
     log = directory_of(suite).with_suffix(".fetch.log")
     status = run([TESTS / "containerd/lab.sh", "fetch"], log, PYTEST_SECONDS)
@@ -441,7 +467,7 @@ def vm(suite, build, nodes=(), tier=None):
     status = run([TESTS / "vm/fetch-workloads.sh"], log, PYTEST_SECONDS)
     if status not in (0, STATUS_SKIP):
         return [Result(suite, "fetch-workloads.sh", FAILED, how_it_ended(status))]
-    return in_vm(suite, build, nodes or selection_for_vm(build, tier))
+    return in_vm(suite, build, nodes or ["-m", IN_VM, *select, *files_for_vm(build, select)])
 
 
 def vm_without_landlock(suite, build, nodes=()):
@@ -484,13 +510,13 @@ def missing(suite, directory, name, *build):
     ]
 
 
-def cluster_tests(suite, build, version, nodes=(), tier=None):
+def cluster_tests(suite, build, version, nodes=(), select=(), workers=CONTROL_PLANES):
     directory = ROOT / "build/test" / suite
     junit = directory / f"junit-{version}.xml"
     # by file: a module's fixture may be a further control plane
-    tests = nodes or ["-q", f"-n{CONTROL_PLANES}", "--dist=loadfile", TESTS / "cluster"]
+    tests = nodes or ["-q", f"-n{workers}", "--dist=loadfile", TESTS / "cluster"]
     status = run(
-        pytest_command(junit, *of_tier(tier), *tests),
+        pytest_command(junit, *select, *tests),
         directory / f"output-{version}.log",
         CLUSTER_SECONDS,
         {"NETCLAIM_BUILD": str(build), "NETCLAIM_CLUSTER_VERSIONS": version},
@@ -498,13 +524,13 @@ def cluster_tests(suite, build, version, nodes=(), tier=None):
     return pytest_results(suite, junit, status)
 
 
-def cluster(suite, build, nodes=(), tier=None, version=NEWEST):
+def cluster(suite, build, nodes=(), select=(), version=NEWEST, workers=CONTROL_PLANES):
     """Runs the tests with the servers of one version of Kubernetes."""
     directory = directory_of(suite)
     if problem := missing(suite, directory, version, servers.__file__, "build", version):
         return problem
     return missing(suite, directory, "clients", TESTS / "cluster/clients.py") + cluster_tests(
-        suite, build, version, nodes=nodes, tier=tier
+        suite, build, version, nodes=nodes, select=select, workers=workers
     )
 
 
@@ -520,14 +546,14 @@ def local_programs(suite, directory):
     return []
 
 
-def local(suite, build, nodes=(), tier=None):
+def local(suite, build, nodes=(), select=()):
     """Pods in a cluster of two nodes on this machine."""
     directory = directory_of(suite)
     if problem := local_programs(suite, directory):
         return problem
     junit = directory / "junit.xml"
     status = run(
-        pytest_command(junit, *of_tier(tier), *(nodes or [TESTS / "local"])),
+        pytest_command(junit, *select, *(nodes or [TESTS / "local"])),
         directory / "output.log",
         PYTEST_SECONDS,
         {"NETCLAIM_BUILD": str(build)},
@@ -536,7 +562,13 @@ def local(suite, build, nodes=(), tier=None):
 
 
 def e2e(
-    suite, build, tests=TESTS / "e2e/test_pods.py", seconds=E2E_SECONDS, nodes=(), version=None
+    suite,
+    build,
+    tests=TESTS / "e2e/test_pods.py",
+    seconds=E2E_SECONDS,
+    nodes=(),
+    version=None,
+    select=(),
 ):
     """Pods on a node with a kubelet and emulated adapters."""
     directory, version = directory_of(suite), version or NEWEST
@@ -544,7 +576,7 @@ def e2e(
         return problem
     junit = directory / "junit.xml"
     status = run(
-        pytest_command(junit, "-rP", *(nodes or [tests])),
+        pytest_command(junit, "-rP", *select, *(nodes or [tests])),
         directory / "output.log",
         seconds,
         {
@@ -568,6 +600,7 @@ def linters(suite, _build, base=None):
     results = []
     files = lint.sources() if base is None else lint.changed(base)
     for name, check in lint.CHECKS:
+        stop_if_interrupted()
         started = time.monotonic()
         try:
             problems = check(files)

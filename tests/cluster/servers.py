@@ -99,7 +99,7 @@ def command(version, server):
 
 
 def go_command():
-    found = shutil.which("go") or shutil.which("/usr/local/go/bin/go")
+    found = shutil.which(cache().parent / "tools/bin/go") or shutil.which("go") or shutil.which("/usr/local/go/bin/go")
     if not found:
         raise Unavailable("there is no Go toolchain here: the servers of Kubernetes cannot be built")
     return found

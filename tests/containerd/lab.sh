@@ -54,7 +54,7 @@ fetch_version() {
 build_version() {
 	local dir=$programs/$1 module=github.com/containerd/containerd/v2 go
 	fetched "$1" && return
-	go=$(PATH=$PATH:/usr/local/go/bin type -P go) || cannot "there is no Go toolchain here: containerd $2 cannot be built"
+	go=$(PATH=$cache/tools/bin:$PATH:/usr/local/go/bin type -P go) || cannot "there is no Go toolchain here: containerd $2 cannot be built"
 	say "building containerd $2 (some minutes) ..."
 	rm -rf "$dir"
 	unpack_from "$dir" forky containernetworking-plugins

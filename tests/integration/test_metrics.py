@@ -15,6 +15,7 @@ import pytest
 
 import netclaim as nc
 import mprpc
+import tools
 from netclaim import result
 from kubetool import write_kubeconfig
 from procs import ROOT, paths_held_by, wait_for
@@ -220,7 +221,7 @@ def test_address_that_cannot_be_used(procs, rundir):
 
 
 def test_promtool(netclaim):  # pylint: disable=unused-argument
-    checked = subprocess.run(["promtool", "check", "metrics"], input=Metrics().text, capture_output=True, text=True,
+    checked = subprocess.run([tools.program("promtool"), "check", "metrics"], input=Metrics().text, capture_output=True, text=True,
                              check=False)
     assert (checked.returncode, checked.stdout, checked.stderr) == (0, "", "")
 

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 import yaml
 
+import tools
 from procs import ROOT
 
 MONITORING = ROOT / "k8s/monitoring"
@@ -59,7 +60,7 @@ TROUBLE = {
 def promtool(directory, *command, **files):
     for name, content in files.items():
         (directory / f"{name}.yaml").write_text(json.dumps(content))
-    done = subprocess.run(["promtool", *command], cwd=directory, capture_output=True, text=True, check=False)
+    done = subprocess.run([tools.program("promtool"), *command], cwd=directory, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return done.stdout
 

@@ -86,7 +86,7 @@ parameters+=" init_on_alloc=0" # clearing each page is slow under emulation
 # Before other work on this machine: an emulated processor that waits for a real one loses time. The scheduler first divides the
 # processors among sessions (sched_autogroup_enabled), so nice alone has no effect on other sessions.
 [ "$(ps -o sid= $$ | tr -d ' ')" != $$ ] || echo -10 2>/dev/null >"/proc/$$/autogroup" || true
-timeout "$seconds" nice -n -10 qemu-system-x86_64 -nodefaults -no-user-config -display none -no-reboot \
+timeout --foreground "$seconds" nice -n -10 qemu-system-x86_64 -nodefaults -no-user-config -display none -no-reboot \
 	-monitor none -accel "$accel" -M q35,kernel-irqchip=split -cpu max -smp 2 -m 2G \
 	-kernel "$kernel" -initrd "$initrd" \
 	-append "$parameters ${NETCLAIM_VM_PARAMETERS:-} $environment" \

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The parts of the second tier, the features, and the workflows that call them."""
+
+import json
+import re
+import signal
+import subprocess
+
+import pytest
+
+import features
+import parts
+import suites
+from procs import ROOT, Process, session_members, wait_for
+
+# tests/run with parts whose only test is a line of shell
+RUNNER = """
+import pathlib, runpy, sys
+directory = pathlib.Path(sys.argv.pop())
+run = runpy.run_path(sys.argv.pop())["main"].__globals__
+def suite(name, _build):
+    script = f"cd {directory}; echo {name} >>started; . ./{name}"
+    status = run["suites"].run(["sh", "-c", script], directory / "log", 100)
+    return [run["Result"](name, name, "failed" if status else "passed")]
+run["parts"].PARTS = {n: run["parts"].Part("", [[(n, suite, run["BUILD"])]]) for n in "abc"}
+run["progress"].digest_of_sources = (directory / "sources").read_text
+run["tiers"].features = list
+run.update(PROGRESS=directory / "progress", fill_cache=list)
+run["main"]()
+"""
+
+
+@pytest.mark.parametrize("sources, expected", [("same", "abbc"), ("changed", "ababc")])
+def test_interrupted_run_continues(tmp_path, sources, expected):
+    def write(**files):
+        for name, text in files.items():
+            (tmp_path / name).write_text(text)
+
+    def started():
+        return (tmp_path / "started").read_text().replace("\n", "")
+
+    argv = ["/usr/bin/python3", "-c", RUNNER, "rest", str(ROOT / "tests/run"), str(tmp_path)]
+    write(a="false", b="echo waiting in $$; exec sleep 100", c="true", sources="same")
+    first = Process("run", argv, tmp_path / "output")
+    first.wait_log("waiting in", 30)
+    first.popen.send_signal(signal.SIGINT)
+    assert first.wait_exit(30) == 128 + signal.SIGINT
+    assert "part 2 of 3, b" in first.log and "Traceback" not in first.log
+    session = int(re.search(r"waiting in (\d+)", first.log)[1])
+    wait_for(lambda: not session_members({session}), what="the end of the part's programs")
+
+    write(b="true", sources=sources)
+    second = subprocess.run(argv, capture_output=True, text=True, check=False)
+    assert started() == expected
+    assert second.returncode == 1 and "FAILED: a" in second.stdout
+    subprocess.run(argv, capture_output=True, check=False)
+    assert started() == f"{expected}abc", "a run that has ended is not continued"
+
+
+def collected(*options):
+    argv = [*suites.PYTEST, "--collect-only", "-q", *options, "tests/integration/test_filters.py"]
+    return re.findall(r"::(.*)", subprocess.check_output(argv, cwd=ROOT, text=True))
+
+
+def test_each_test_is_in_one_shard():
+    shards = [collected(option) for _, option in parts.shards("", 2)]
+    assert sorted(sum(shards, [])) == sorted(collected())
+
+
+def test_feature_has_tests_of_both_tiers_and_of_other_files():
+    found = collected("--feature=dhcp")
+    assert {f"test_dhcp_and_slaac_under_deny_all[{kind}]" for kind in ("macvlan", "vf")} <= {*found}
+    assert all("dhcp" in name for name in found)
+
+
+def test_each_file_belongs_to_a_feature():
+    files = [*ROOT.glob("tests/*/test_*.py"), *ROOT.glob("tests/unit/test_*.c")]
+    orphans = [p.name for p in files if not any(features.has_file(f, p) for f in features.table())]
+    assert not orphans, "add them to tests/features.toml"
+
+
+def test_workflows_call_targets_that_exist():
+    text = "".join(path.read_text() for path in ROOT.glob(".github/workflows/*"))
+    called = set(re.findall(r"(?:target:|run: make|\(make -s) ([a-z-]+)", text))
+    targets = re.search(r"^\.PHONY:(.*)", (ROOT / "Makefile").read_text(), re.MULTILINE)[1]
+    assert {"check", "check-part", "publish"} <= called <= set(targets.split())
+    argv = ["make", "-s", "--no-print-directory", "check-list", "FORMAT=json"]
+    assert json.loads(subprocess.check_output(argv, cwd=ROOT)) == [*parts.PARTS]

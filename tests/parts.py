@@ -1,0 +1,124 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The parts of the second tier. Each can run alone, in under 20 minutes on two processors.
+
+A part is a list of lanes, as tests/run schedules them. If a part outgrows its time, give its suite
+one more shard.
+"""
+
+import dataclasses
+import functools
+
+import suites
+from lib import tiers
+from suites import ARM64, ASAN, BUILD, FUZZ, OLDEST
+
+REST = [f"--tier={tiers.REST}"]
+WALKS = ("model", "attack", "crash")
+NO_WALKS = tuple(name for name in suites.DIRECTORIES if name not in WALKS)
+
+
+@dataclasses.dataclass
+class Part:
+    summary: str
+    lanes: list[list[tuple]]
+    needs: tuple[str, ...] = ()  # keys of suites.FETCHED
+
+
+def suite(name, function, build=BUILD, **options):
+    return name, functools.partial(function, **options), build
+
+
+def shards(name, count):
+    """The name of each shard, and the option of pytest that selects it."""
+    return [(f"{name}-{n}", f"--shard={n}/{count}") for n in range(1, count + 1)]
+
+
+def integration(name, directories):
+    return [suite(name, suites.integration, select=REST, directories=directories)]
+
+
+def sanitized(name, shard):
+    return [
+        suite("asan-build", suites.build_with("all", "units"), ASAN),
+        suite(name, suites.integration, ASAN, select=[shard], directories=suites.SANITIZED),
+    ]
+
+
+def builds(name, *select):
+    return [suite(name, suites.builds, select=select)]
+
+
+NODE = ("releases", "containerd", "containerd-source")
+CLUSTER = ("releases", "containerd", "kubernetes", "clients", "go-programs")
+
+PARTS = {
+    "integration": Part(
+        "containerd 1.7, further variants, long tests",
+        [integration("integration-rest", NO_WALKS)],
+        NODE,
+    ),
+    "walks": Part("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
+    "cluster": Part(
+        "long tests with an API server; kills and waiting pods under real kubelets",
+        [
+            [suite("cluster-rest", suites.cluster, select=REST)],
+            [suite("local-rest", suites.local, select=REST)],
+        ],
+        CLUSTER,
+    ),
+    "cluster-oldest": Part(
+        "all tests of tests/cluster with the oldest Kubernetes",
+        [[suite("cluster-oldest", suites.cluster, version=OLDEST, workers=suites.WORKERS)]],
+        CLUSTER,
+    ),
+    **{
+        name: Part("the daemons with sanitizers", [sanitized(name, shard)], NODE)
+        for name, shard in shards("asan", 2)
+    },
+    **{
+        name: Part(
+            "real VFs, bonds, ipvlan, DPDK and RDMA in the VM",
+            [[suite(name, suites.vm, select=[*REST, shard])]],
+        )
+        for name, shard in shards("vm", 3)
+    },
+    "kernels": Part(
+        "no Landlock, an older kernel with many VFs, cgroups v2",
+        [
+            [
+                suite("vm-no-landlock", suites.vm_without_landlock),
+                suite("vm-netdevsim", suites.vm_with_netdevsim),
+                suite("vm-local", suites.vm_with_local_cluster),
+            ]
+        ],
+    ),
+    "e2e-short": Part(
+        "emulated adapters under a real kubelet",
+        [[suite("e2e-short", suites.e2e)]],
+        ("containerd", "vm", "clients"),
+    ),
+    "compilers": Part(
+        "unit tests of the release build and of arm64; fuzz seeds with clang",
+        [
+            [
+                suite("unit", suites.units),
+                suite("fuzz-build", suites.build_with("CC=clang", "fuzzers"), FUZZ),
+                suite("fuzz", suites.seeds, FUZZ),
+            ],
+            [
+                suite("arm64-build", suites.on_amd64(suites.arm64_build), ARM64),
+                suite("arm64-unit", suites.on_amd64(suites.units), ARM64, is_emulated=True),
+            ],
+        ],
+    ),
+    "builds": Part(
+        "make install, image, deploy and publish",
+        [builds("builds", "-m", "not debian_13")],
+        ("kubernetes", "clients"),
+    ),
+    "debian-13": Part(
+        "the README's commands on a fresh Debian 13; the Containerfile",
+        [builds("debian-13", "-m", "debian_13")],
+        ("containerd", "kubernetes", "clients"),
+    ),
+}
