@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # deploy.sh REGISTRY LAYOUT 'ARCH...' [OPTION of skopeo copy]... -- [OPTION of helm upgrade]...
 #	pushes the image index in LAYOUT as REGISTRY/netclaim:VERSION, and installs or updates the chart with it
-#	and with the file that the variable VALUES names
+#	and with the file that the variable VALUES names. With the variable RESET_VALUES=1 the installed release's values are dropped.
 # deploy.sh --check REGISTRY
 #	reports what is missing for that, before minutes are spent on the build
 set -euo pipefail
 
-top=$(dirname "$0")/..
+top=$(dirname "$(dirname "$0")")
 
 fail() {
 	echo "deploy: $*" >&2
@@ -17,6 +17,7 @@ fail() {
 if [ "$1" = --check ]; then
 	[[ $2 =~ ^[][[:alnum:].:-]+(/[a-z0-9._-]+)*/?$ ]] ||
 		fail "name a registry that the nodes can read, without a scheme: make deploy REGISTRY=registry.example.com/team"
+	[[ ${RESET_VALUES:-0} = [01] ]] || fail "RESET_VALUES is 0 or 1, not '$RESET_VALUES'"
 	command -v helm >/dev/null || fail "helm is not in PATH; version 3.14 or later is needed"
 	[ -z "${VALUES:-}" ] || helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" >/dev/null || fail "see $VALUES"
 	exit
@@ -36,10 +37,30 @@ digest=$(mktemp)
 trap 'rm -f "$digest"' EXIT
 
 # Helm would install a network that every node refuses.
-if [ -n "${VALUES:-}" ] && grep -q '^networks:' "$VALUES" && "$layout/../statctl" --version &>/dev/null; then
+if [ -n "${VALUES:-}" ] && helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" | grep '^kind: DeviceClass' >/dev/null &&
+	"$layout/../statctl" --version &>/dev/null; then
 	"$layout/../statctl" check "$VALUES"
 fi
 skopeo copy --all --digestfile "$digest" "${skopeo_options[@]}" "oci:$layout:$version" "docker://$repository:$version"
 # With the digest, another build of the same version replaces the pods, and no node uses an older image that it has kept.
-helm upgrade --install netclaim "$top/k8s" --reset-then-reuse-values ${VALUES:+--values "$VALUES"} --set-string "image.repository=$repository" \
-	--set-string "image.tag=$version@$(cat "$digest")" --set "image.architectures={$(IFS=,; echo "${architectures[*]}")}" "$@"
+options=(${VALUES:+--values "$VALUES"} --set-string "image.repository=$repository" --set-string "image.tag=$version@$(cat "$digest")"
+	--set "image.architectures={$(IFS=,; echo "${architectures[*]}")}" "$@")
+
+# Helm updates no CRD, and Helm 4 fails to install over older ones. kubectl is used only if it is sure to reach the same cluster.
+apply_crds=(kubectl apply --server-side --force-conflicts -f "$top/k8s/crds")
+if [[ ! " $*" =~ \ --(kube|dry-run|skip-crds) && -z ${HELM_KUBECONTEXT:-}${HELM_KUBEAPISERVER:-} ]] && command -v kubectl >/dev/null &&
+	"${apply_crds[@]}" && kubectl wait --for=condition=Established -f "$top/k8s/crds" >/dev/null; then
+	options+=(--skip-crds)
+else
+	echo "deploy: the CRDs were not updated. If the cluster has older ones, run: ${apply_crds[*]}" >&2
+fi
+
+earlier=$("$top/scripts/kept_values.py" netclaim "${options[@]}") || echo "deploy: cannot read the installed release's values" >&2
+if [ "${RESET_VALUES:-0}" = 1 ]; then
+	options+=(--reset-values)
+	[ -z "$earlier" ] || echo "deploy: dropping these values of the installed release: $earlier"
+else
+	options+=(--reset-then-reuse-values)
+	[ -z "$earlier" ] || echo "deploy: keeping these values of the installed release (RESET_VALUES=1 drops them): $earlier"
+fi
+helm upgrade --install netclaim "$top/k8s" "${options[@]}"

@@ -3,8 +3,8 @@
 """Writes the files of k8s/ that follow from statd's tables: manifests.py STATCTL DIRECTORY
 
 The custom resource definitions join "statctl schema config" with crds.yaml. Of parameters.yaml only
-the lists of names are replaced, from "statctl schema". Fields are sorted, so the order of a table's
-rows changes no file.
+the lists of names are replaced, from "statctl schema", and of values.schema.json only two values.
+Fields are sorted, so the order of a table's rows changes no file.
 """
 
 import json
@@ -17,6 +17,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import yaml  # type: ignore
+
+import chart_schema
 
 Schema = dict[str, Any]
 
@@ -167,6 +169,8 @@ def main(statctl: str, directory: pathlib.Path) -> None:
         (directory / f"crds/{tree['spec']['names']['plural']}.yaml").write_text(text)
     text = policy((ROOT / "k8s/parameters.yaml").read_text(), schema()["definitions"]["parameters"])
     (directory / "parameters.yaml").write_text(text)
+    text = chart_schema.updated((ROOT / "k8s/values.schema.json").read_text(), spec)
+    (directory / "values.schema.json").write_text(text)
 
 
 if __name__ == "__main__":

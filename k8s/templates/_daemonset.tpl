@@ -24,7 +24,7 @@
 {{- end }}
 {{- $_ := set $pod "containers" $containers }}
 {{- range $name := list "nodeSelector" "tolerations" }}
-{{- if hasKey $values $name }}
+{{- if not (kindIs "invalid" (index $values $name)) }}
 {{- $_ := set $pod $name (get $values $name) }}
 {{- end }}
 {{- end }}

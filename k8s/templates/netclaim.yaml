@@ -3,6 +3,7 @@
 The manifests beside this directory with the values put in, so nothing is written twice. A value that occurs in several
 places, such as the namespace, replaces its text in all of them. The DaemonSet and the Deployments are changed as objects.
 */}}
+{{- include "netclaim.defaults" . }}
 {{- $namespace := .Values.namespace.name | default .Release.Namespace }}
 {{- $needs := dict "operator" (or .Values.operator.enabled (not (empty .Values.networks))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
 {{- $values := deepCopy .Values }}
@@ -20,7 +21,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" (get (.Values.names | default dict) "enabled" | default false)) "daemonset" | compact }}
+{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
 {{- $text = regexReplaceAll "localhost/netclaim:[0-9.]+" $text $image | replace "imagePullPolicy: IfNotPresent" (printf "imagePullPolicy: %s" $.Values.image.pullPolicy) }}

@@ -1,10 +1,12 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- /* One configuration for all nodes, and what pods name. statctl/expansion.c makes the same classes. */}}
+{{- include "netclaim.defaults" . }}
+{{- include "netclaim.dropEmptyKeys" (list .Values.networks .Values.nodeConfig) }}
 {{- $driver := .Values.driverName }}
 {{- if .Values.networks }}
 {{- $definition := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io" }}
 {{- if and $definition (not (contains "\"networks\":" (toJson $definition.spec))) }}
-{{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply -f k8s/crds" }}
+{{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
@@ -21,6 +23,7 @@ spec:
 {{- fail "nodeConfig has no effect without networks" }}
 {{- end }}
 {{- range $network := .Values.networks }}
+{{- include "netclaim.checkSubnets" $network }}
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass

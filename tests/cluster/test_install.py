@@ -164,7 +164,7 @@ def pods(*options):
     objects = rendered("--skip-tests=false", "--set", "operator.enabled=true,names.enabled=true", *options)
     found = {name: given["spec"] if kind == "Pod" else given["spec"]["template"]["spec"]
              for (kind, name), given in objects.items() if kind in ("Pod", "DaemonSet", "Deployment")}
-    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test"}
+    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test", "netclaim-test-config"}
     return found
 
 
@@ -197,9 +197,9 @@ def test_architectures(value, expected):
     ("resources.stad.limits.memory=1Mi", "'/resources': additional properties 'stad' not allowed"),
     ("image.pullPolicy=Sometimes", "'/image/pullPolicy': value must be one of"),
     ("driverName=a_b", "'/driverName': 'a_b' does not match"),
-    ("networks[0].name=a,networks[0].ingres=x", "invalid propertyName 'ingres'"),
+    ("networks[0].name=a,networks[0].ingres=x", "additional properties 'ingres' not allowed"),
     ("networks[0].name=a,networks[0].ingress[0].port=80", "additional properties 'port' not allowed"),
-    ("onePodPolicy=maybe", "'/onePodPolicy': got string, want boolean"),
+    ("onePodPolicy=maybe", "'/onePodPolicy': got string, want null or boolean"),
     ("namespace.create=true", "namespace.create needs namespace.name"),
 ])
 def test_wrong_value(wrong, message):
@@ -211,7 +211,7 @@ def test_values_name_all_fields_of_a_network():
     network = json.loads((K8S / "values.schema.json").read_text())["properties"]["networks"]["items"]
     (version,) = documents("crds/ciliumnetworkdrivernodeconfigs.yaml")[0]["spec"]["versions"]
     spec = version["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"]
-    assert network["propertyNames"]["enum"] == sorted(spec["networks"]["items"]["properties"])
+    assert list(network["properties"]) == sorted(spec["networks"]["items"]["properties"])
 
 
 def test_values_name_all_containers():

@@ -47,11 +47,12 @@ class RealCluster(Cluster):
 
     NETWORK = ()  # the commands of ip(8) that make the nodes' network, with the address SERVICE
 
-    def __init__(self, progress, flags=()):
+    def __init__(self, progress, flags=(), image=None):
+        """image: an OCI image layout of netclaim, in the place of one that is made from the build."""
         super().__init__(VERSION, progress=progress, address=SERVICE, port=443, controllers=["*"],
                          feature_gates={"DRAConsumableCapacity": True, "DRAExtendedResource": True},  # off in older versions
                          flags=["--kubelet-preferred-address-types=InternalIP", *flags])
-        self.registry = None
+        self.registry, self.image = None, image
 
     @property
     def desk(self):
@@ -71,7 +72,7 @@ class RealCluster(Cluster):
                 subprocess.run(["ip", *command.split()], check=True)
             self.directory = self.directory or new_directory()
             with concurrent.futures.ThreadPoolExecutor() as pool:
-                image = pool.submit(make_image, self.directory)
+                image = pool.submit(lambda: self.image or make_image(self.directory))
                 super().start()
             self.registry = Registry((SERVICE, REGISTRY_PORT), image.result())
             self._write_desk()

@@ -97,6 +97,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--keep", action="store_true", help="leave the cluster up")
     parser.add_argument("--crio", action="store_true", help="one node has this machine's CRI-O")
+    parser.add_argument("--image", type=pathlib.Path, help="use this OCI image layout of netclaim")
     parser.add_argument("--check", action="store_true", help="only check this machine")
     options = parser.parse_args()
     if lacks := local_cluster.missing(options.crio):
@@ -107,7 +108,7 @@ def main() -> None:
     done = continue_in_child() if options.keep else None
     started = time.monotonic()
     say(f"starting Kubernetes {VERSION} in namespaces, and a registry with netclaim's image ...")
-    with LocalCluster(say, options.crio) as cluster:
+    with LocalCluster(say, options.crio, options.image) as cluster:
         try:
             show(cluster, say)
         except AssertionError:

@@ -106,8 +106,12 @@ class LocalCluster(RealCluster):
         f"address add {SERVICE}/32 dev br0",
     )
 
-    def __init__(self, progress: Callable[[str], None], crio: bool = False) -> None:
-        super().__init__(progress, flags=["--enable-admission-plugins=NodeRestriction"])
+    def __init__(
+        self, progress: Callable[[str], None], crio: bool = False, image: pathlib.Path | None = None
+    ) -> None:
+        super().__init__(
+            progress, flags=["--enable-admission-plugins=NodeRestriction"], image=image
+        )
         self.runtimes = dict(
             zip(NODES, ["containerd", "crio" if crio else "containerd"], strict=True)
         )

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of docs/cluster.md and docs/manifests.md, and those that remove netclaim."""
 
+import shutil
+
 import doc_commands
 from local_cluster import NODES
+from procs import ROOT
 from real_cluster import NODE, REGISTRY
 
 
@@ -31,3 +34,4 @@ def test_with_kubectl(cluster):
     doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell)
     cluster.kubectl("delete", "-f", "k8s/crds")
     cluster.check_removed()
+    shutil.copytree(ROOT / "k8s", cluster.source / "k8s", dirs_exist_ok=True)  # the page edits them

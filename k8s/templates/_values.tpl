@@ -1,0 +1,56 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */}}
+{{- /*
+Gives absent values their defaults, and prints nothing. Helm removes the default of a key that is left empty, and with
+--reuse-values it knows only the keys of the older chart. A template cannot read values.yaml, so the defaults are repeated here.
+*/}}
+{{- define "netclaim.defaults" }}
+{{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
+  "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
+{{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "resources" "extraArgs" }}
+{{- $_ := set $defaults . dict }}
+{{- end }}
+{{- range $name, $default := $defaults }}
+{{- if kindIs "invalid" (index $.Values $name) }}
+{{- $_ := set $.Values $name $default }}
+{{- end }}
+{{- end }}
+{{- $_ := merge .Values.image (dict "repository" "localhost/netclaim" "pullPolicy" "IfNotPresent") }}
+{{- range list .Values.ipamCni .Values.ipamDhcp .Values.operator .Values.names }}
+{{- $_ := set . "enabled" (.enabled | default false) }}
+{{- end }}
+{{- end }}
+
+{{- /* Removes the keys without a value from a tree, which server-side apply would refuse. Prints nothing. */}}
+{{- define "netclaim.dropEmptyKeys" }}
+{{- if kindIs "slice" . }}
+{{- range . }}{{ include "netclaim.dropEmptyKeys" . }}{{ end }}
+{{- else if kindIs "map" . }}
+{{- range $name, $value := omit . "ipam" "parameters" }}
+{{- include "netclaim.dropEmptyKeys" $value }}
+{{- end }}
+{{- range $name, $value := . }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $ $name }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Fails if a network has a host's address in the place of a subnet. The schema cannot compute that. */}}
+{{- define "netclaim.checkSubnets" }}
+{{- range regexFindAll "\"([0-9]+([.][0-9]+){3}|[0-9a-fA-F:]+:[0-9a-fA-F]+)/[0-9]+\"" (omit . "ipam" "parameters" | toJson) -1 }}
+{{- $parts := trimAll "\"" . | splitList "/" }}
+{{- $length := last $parts | atoi }}
+{{- $hasHostBits := false }}
+{{- if contains ":" . }}
+{{- $hasHostBits = and (le $length 112) (not (regexMatch ":0+$" (first $parts))) }}
+{{- else }}
+{{- $address := 0 }}
+{{- range first $parts | splitList "." }}{{ $address = mul $address 256 | add (atoi .) }}{{ end }}
+{{- $size := 1 }}
+{{- range untilStep $length 32 1 }}{{ $size = mul $size 2 }}{{ end }}
+{{- $hasHostBits = ne (mod $address $size) 0 }}
+{{- end }}
+{{- if $hasHostBits }}
+{{- fail (printf "network %s: %s is the address of a host; write the subnet's own address, as in 192.168.1.0/24" $.name .) }}
+{{- end }}
+{{- end }}
+{{- end }}

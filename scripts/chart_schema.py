@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes the schemas of the chart's values `networks` and `nodeConfig` from that of the CRDs.
+
+The chart is stricter than the API server, which drops unknown fields and does not look into
+addresses. It must still accept all that a node accepts, so the patterns check only the form.
+"""
+
+import json
+from typing import Any
+
+Schema = dict[str, Any]
+
+ADDRESS = "([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)"
+SUBNET = f"{ADDRESS}/[0-9]+"
+# an example, the expression, and the names of the fields that have this form
+FORMS = (
+    ("192.168.1.1", ADDRESS, ("gateway", "source", "rangeStart", "rangeEnd")),
+    ("192.168.1.0/24", SUBNET, ("subnet", "subnets", "clusterSubnets", "cidr", "except")),
+    ("192.168.1.0/24", f"default|{SUBNET}", ("destination",)),
+    ("192.168.1.200-192.168.1.250", f"{ADDRESS} *- *{ADDRESS}", ("range",)),
+)
+# Helm's only explanation is the pattern itself, so that begins with an example, repeated 0 times.
+PATTERNS = {
+    name: f"(like {example}){{0}}^({expression})?$"
+    for example, expression, names in FORMS
+    for name in names
+}
+# In a network these must have a value: left empty, they would allow all connections.
+FILTER_FIELDS = {"ingress", "egress", "from", "to", "ports", "ipBlock"}
+COPIED = ("type", "enum", "required", "pattern", "minimum", "maximum", "maxLength", "maxItems")
+LINE_WIDTH = 160
+
+
+def converted(field: Schema, name: str, never_empty: set[str]) -> Schema:
+    """A field of a CRD as JSON Schema."""
+    schema = {key: field[key] for key in COPIED if key in field}
+    if field.get("x-kubernetes-int-or-string"):
+        schema["type"] = ["string", "integer"]
+    if field.get("type") == "string" and name in PATTERNS:
+        schema["pattern"] = PATTERNS[name]
+    if "items" in field:
+        schema["items"] = converted(field["items"], name, never_empty)
+    if "properties" in field and not field.get("x-kubernetes-preserve-unknown-fields"):
+        schema |= {"additionalProperties": False, "properties": {}}
+        for key, member in field["properties"].items():
+            inner = converted(member, key, never_empty)
+            needs_value = key in never_empty or key in field.get("required", ())
+            schema["properties"][key] = inner if needs_value else or_empty(inner)
+    return schema
+
+
+def or_empty(schema: Schema) -> Schema:
+    """Also accepts a key without a value."""
+    types = schema["type"] if isinstance(schema["type"], list) else [schema["type"]]
+    choices = {"enum": [*schema["enum"], None]} if "enum" in schema else {}
+    return schema | {"type": [*types, "null"]} | choices
+
+
+def formatted(value: Any, indent: str = "") -> str:
+    """JSON with each short object on one line."""
+    line = json.dumps(value)
+    if not isinstance(value, dict) or len(indent + line) <= LINE_WIDTH:
+        return line
+    inner = f"{indent}  "
+    members = [f'{inner}"{key}": {formatted(member, inner)}' for key, member in value.items()]
+    return "{\n" + ",\n".join(members) + f"\n{indent}}}"
+
+
+def updated(text: str, spec: Schema) -> str:
+    """The text of values.schema.json with the two values that follow from this spec."""
+    schema = json.loads(text)
+    networks = converted(spec["properties"]["networks"], "", FILTER_FIELDS)
+    node_config = converted(spec, "", set())
+    node_config["properties"]["networks"] = {}  # the value networks overrides it
+    for name, part in ("networks", networks), ("nodeConfig", node_config):
+        schema["properties"][name] = {"$comment": "written by make manifests"} | or_empty(part)
+    return formatted(schema) + "\n"

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The commands of docs/installation.md with Helm 3 and 4, at an API server of their own."""
+
+import os
+import subprocess
+
+import pytest
+
+import controlplane
+import doc_commands
+import releases
+import servers
+from helm_chart import each_helm, helm_path
+from procs import ROOT
+
+pytestmark = each_helm
+
+CHANGES = {"values.yaml": "k8s/lan/values.yaml"}
+
+
+@pytest.fixture(scope="module")
+def own_cluster():
+    if not servers.built_versions():
+        pytest.skip("no servers of Kubernetes are built: make clustertest")
+    with controlplane.Cluster() as running:
+        yield running
+
+
+@pytest.fixture
+def shell(own_cluster, helm, tmp_path):
+    admin = own_cluster.authority.client("admin", ["system:masters"])
+    kubectl = tmp_path / "kubectl"
+    kubectl.write_text(f'#!/bin/sh\nexec {servers.binary(own_cluster.version)} kubectl "$@"\n')
+    kubectl.chmod(0o755)
+    (tmp_path / "helm").symlink_to(helm_path(helm))
+    environment = {
+        "KUBECONFIG": str(own_cluster.kubeconfig(tmp_path / "kubeconfig", certificate=admin)),
+        "PATH": f"{tmp_path}:{os.environ['PATH']}",
+        "HOME": str(tmp_path),
+    }
+
+    def run(script):
+        argv = ["bash", "-eo", "pipefail", "-c", script]
+        return subprocess.check_output(argv, cwd=ROOT, env=environment, text=True)
+
+    yield run
+    run("kubectl delete -f k8s/crds")
+
+
+def networks(shell):
+    return shell("kubectl get ndcc netclaim -o 'jsonpath={.spec.spec.networks[*].name}'")
+
+
+def test_over_older_definitions(shell):
+    shell(f"kubectl apply -f {releases.released('0.3.0').source}/k8s/crds")
+    doc_commands.run(doc_commands.read("docs/installation.md", "Helm"), shell, CHANGES)
+    assert networks(shell) == "lan"
+    kept = shell("scripts/kept_values.py netclaim --namespace kube-system --set image.tag=1")
+    assert kept == "image.repository, networks\n"
+    shell("helm uninstall netclaim --namespace kube-system")
+
+
+def test_rendered_manifests(shell, tmp_path):
+    manifests = str(tmp_path / "netclaim.yaml")
+    commands = doc_commands.read("docs/installation.md", "Argo CD, Flux and helm template")
+    doc_commands.run(commands, shell, CHANGES | {"netclaim.yaml": manifests})
+    assert networks(shell) == "lan"
+    assert "netclaim-test" not in shell("kubectl get pods --all-namespaces")
+    shell(f"kubectl diff --server-side -f {manifests}; kubectl delete -f {manifests}")

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: Apache-2.0
+"""helm upgrade under running pods."""
+
+import json
+
+import pytest
+
+import lan_pods
+from local_cluster import ROUTER
+from procs import wait_for
+
+HELM_TEST = "helm test netclaim --namespace=kube-system --logs"
+
+
+@pytest.fixture
+def upgrade(cluster, workloads):
+    """Changes fields of the network. Afterwards the first values are in force again."""
+
+    def run(**fields):
+        changes = [f"--set-json=networks[0].{k}={json.dumps(v)}" for k, v in fields.items()]
+        options = "--namespace=kube-system", "--values=k8s/lan/values.yaml"
+        cluster.run("helm", "upgrade", "netclaim", "k8s", *options, *changes)
+
+    yield run
+    run()
+    assert "applied on 2 of 2 nodes" in cluster.shell(HELM_TEST)
+
+
+def test_filter_of_running_and_new_pods(cluster, upgrade):
+    def ping(source, target):
+        command = f"ping -I net1 -c 1 -W 1 {cluster.address_of(target)} || true"
+        return "bytes from" in cluster.in_pod(source, command)
+
+    left, right = cluster.pods_of("peer")
+    lan_pods.check(cluster, left, right)
+    upgrade(ingress=[{"from": [{"ipBlock": {"cidr": f"{ROUTER}/32"}}]}])
+    wait_for(lambda: not ping(left, right) and not ping(right, left), 30, "the filters")
+    lan_pods.create_pod(cluster, "new")
+    lan_pods.wait_running(cluster, "new")
+    assert not ping(left, "new")
+    for name in left, right, "new":
+        cluster.run("ping", "-c", "1", "-W", "10", cluster.address_of(name))
+
+
+def test_helm_test_fails_while_a_node_refuses(cluster, upgrade):
+    upgrade(gateway="192.168.2.1")
+    printed = cluster.shell(f"! {HELM_TEST}")
+    assert "refuses" in printed and "192.168.2.1" in printed
+    lan_pods.check(cluster, *cluster.pods_of("peer"))
