@@ -5,45 +5,21 @@ import hashlib
 import json
 import os
 import platform
-import socket
 import subprocess
 
 import pytest
 
 import clients
 import controlplane
+import releases
 import servers
+from helm_chart import each_helm, helm_path
 from procs import ROOT, wait_for
 
 VERSION = (ROOT / "VERSION").read_text().strip()
 PODS = "/api/v1/namespaces/kube-system/pods"
 
 pytestmark = pytest.mark.skipif(platform.machine() != "x86_64", reason="builds for arm64 on amd64")
-
-
-@pytest.fixture
-def registry(tmp_path):
-    """Its address."""
-    port = controlplane.free_port()
-    config = tmp_path / "registry.yaml"
-    storage = {"filesystem": {"rootdirectory": str(tmp_path / "storage")}}
-    config.write_text(
-        json.dumps({"version": "0.1", "storage": storage, "http": {"addr": f"127.0.0.1:{port}"}})
-    )
-
-    def listens():
-        with socket.socket() as client:
-            return client.connect_ex(("127.0.0.1", port)) == 0
-
-    with (
-        open(tmp_path / "registry.log", "wb") as log,
-        subprocess.Popen(["docker-registry", "serve", config], stdout=log, stderr=log) as server,
-    ):
-        try:
-            wait_for(listens, 30, "the registry")
-            yield f"127.0.0.1:{port}"
-        finally:
-            server.kill()
 
 
 @pytest.fixture
@@ -68,19 +44,27 @@ def make_deploy(*variables, **environment):
     )
 
 
-def test_deploy(cluster, registry, tmp_path):
+@each_helm
+def test_deploy(helm, cluster, registry, tmp_path):
     admin = cluster.authority.client("admin", ["system:masters"])
     environment = {
         "KUBECONFIG": str(cluster.kubeconfig(tmp_path / "kubeconfig", certificate=admin)),
-        "PATH": f"{os.path.dirname(clients.path_of('helm'))}:{os.environ['PATH']}",
+        "PATH": f"{tmp_path}:{os.environ['PATH']}",
     }
-    repository = f"{registry}/team/netclaim"
+    repository, printed = f"{registry}/team/netclaim", []
+    (tmp_path / "helm").symlink_to(helm_path(helm))
+    kubectl = tmp_path / "kubectl"
+    kubectl.write_text(f'#!/bin/sh\nexec {servers.binary(cluster.version)} kubectl "$@"\n')
+    kubectl.chmod(0o755)
+    older = releases.released("0.3.0").source / "k8s/crds"
+    subprocess.run([kubectl, "apply", "-f", older], env=environment, cwd=tmp_path, check=True)
 
     def deploy(*variables):
         """Returns the image by its digest, and its architectures, as the registry has them."""
         common = (f"REGISTRY={registry}/team", "SKOPEO_ARGS=--dest-tls-verify=false")
         done = make_deploy(*common, *variables, **environment)
         assert done.returncode == 0, done.stderr
+        printed.append(done.stdout)
         inspect = ["skopeo", "inspect", "--raw", "--tls-verify=false"]
         index = subprocess.check_output([*inspect, f"docker://{repository}:{VERSION}"])
         names = [entry["platform"]["architecture"] for entry in json.loads(index)["manifests"]]
@@ -112,6 +96,13 @@ def test_deploy(cluster, registry, tmp_path):
     )
     assert {container["image"] for container in pod["containers"]} == {image}
     assert pod["imagePullSecrets"] == [{"name": "login"}], "earlier values stay"
+    assert "keeping" not in printed[0]
+    assert "(RESET_VALUES=1 drops them): imagePullSecrets, operator.enabled\n" in printed[1]
+
+    deploy("RESET_VALUES=1", "VALUES=k8s/lan/values.yaml")
+    assert "dropping these values of the installed release: imagePullSecrets" in printed[2]
+    found = cluster.get("/apis/apps/v1/namespaces/kube-system/daemonsets/netclaim")
+    assert "imagePullSecrets" not in found["spec"]["template"]["spec"]
 
 
 @pytest.mark.parametrize("name", ("", "http://127.0.0.1:1"))

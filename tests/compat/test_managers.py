@@ -5,16 +5,18 @@ import pytest
 
 import queue_adapter
 from child_node import link_in
+from filter_node import FilterNode, at, own, tables
 from lan_node import OF_POOL, RANGE, LanNode, addresses_of
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 from releases import since
 from world import LAN_SUBNETS, ROUTER, reaches
 
-pytestmark = [
-    pytest.mark.needs_root,
-    pytest.mark.parametrize("old", since("0.3.0"), indirect=True),
-]
+pytestmark = pytest.mark.needs_root
+
+
+def from_release(version):
+    return pytest.mark.parametrize("old", since(version), indirect=True)
 
 
 def update(node, release):
@@ -34,6 +36,7 @@ def queue_node(procs, rundir, world):
     adapter.trap.close()
 
 
+@from_release("0.3.0")
 def test_rss_table_and_steering_rules(queue_node, old, new):
     """Only the release's record has the table of before."""
     node, adapter = queue_node, queue_node.adapter
@@ -55,6 +58,7 @@ def test_rss_table_and_steering_rules(queue_node, old, new):
     wait_for(lambda: adapter.table == before, what="the table of before")
 
 
+@from_release("0.3.0")
 @pytest.mark.parametrize("source", ["ranges", "ipam", "dhcp"])
 def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, source):
     node = LanNode(procs, rundir, world)
@@ -79,3 +83,17 @@ def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, 
     assert node.records() == {}
     wait_for(lambda: not [*rundir.glob(f"cni/*/{address}"), *rundir.glob("ipam/*.json")])
     wait_for(lambda: not (server and server.given()), what="the release of the leases")
+
+
+@from_release("0.4.0")
+def test_filter_stays_and_can_be_removed(procs, rundir, world, old, new):
+    """Only the release's record, of version 3, says that the pod has tables."""
+    node = FilterNode(procs, rundir, world)
+    procs.build = old.build
+    node.start_filtered(ingress=[{"ports": [{"port": 80}]}], antiSpoofing=True)
+    with node.use(0, at(5)) as use:
+        update(node, new)
+        use.attach()
+        assert [node.accepts(use, own(5)[0], port) for port in (80, 81)] == [True, False]
+        node.change_filter(use)
+        assert tables(use.pod) == []

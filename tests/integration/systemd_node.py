@@ -33,7 +33,7 @@ INSIDE = r"""
 root=$0/root
 mount -t tmpfs -o mode=755 tmpfs "$0/memory"
 mkdir "$0/memory/upper" "$0/memory/work"
-mount -t overlay -o "lowerdir=/,upperdir=$0/memory/upper,workdir=$0/memory/work" overlay "$root"
+mount -t overlay -o "lowerdir=$SYSTEM,upperdir=$0/memory/upper,workdir=$0/memory/work" overlay "$root"
 cp -a "$0/installed/." "$root"
 for directory in run tmp dev; do mount -t tmpfs -o mode=755 tmpfs "$root/$directory"; done
 for project; do
@@ -72,13 +72,13 @@ def configure(etc):
 
 
 class SystemdNode:
-    def __init__(self, directory):
-        """directory/installed: the files of netclaim."""
+    def __init__(self, directory, system="/"):
+        """directory/installed: the files of netclaim. system: the root directory of the operating system."""
         for name in ("cgroup", "memory", "root"):
             (directory / name).mkdir()
         self.outside = subprocess.Popen(  # pylint: disable=consider-using-with
             ["unshare", "--mount", "sh", "-ec", OUTSIDE, directory, ROOT, procs_module.BUILD],
-            env={**os.environ, "INSIDE": INSIDE}, start_new_session=True)
+            env={**os.environ, "INSIDE": INSIDE, "SYSTEM": str(system)}, start_new_session=True)
         self.pid = wait_for(self._first_process, 10, "systemd")
         wait_for(lambda: self.run("systemctl", "is-system-running", check=False) == "running\n", 30, "the node's being up")
 
