@@ -162,13 +162,10 @@ static void print_result(const struct applied *a)
 
 /* --- watching ----------------------------------------------------------------------------- */
 
-/* Ends the loop. */
 static void stop_watching(void *ctx)
 {
 	struct applied *a = ctx;
 
-	if (uv_is_closing((uv_handle_t *)&a->deadline))
-		return;
 	kube_watch_free(a->nodes.watch);
 	kube_watch_free(a->configs.watch);
 	kube_free(a->o->kube);
@@ -177,7 +174,7 @@ static void stop_watching(void *ctx)
 
 static void on_deadline(uv_timer_t *timer)
 {
-	stop_watching(timer->data);
+	daemon_stop(timer->data);
 }
 
 static void on_begin(void *ctx)
@@ -206,7 +203,7 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 	else
 		(void)json_object_set_new(m->objects, name, json_deep_copy(object));
 	if (outcome_of(a) != OUTCOME_OPEN)
-		stop_watching(a);
+		daemon_stop(&a->o->daemon);
 }
 
 static void on_synced(void *ctx, const char *resource_version UNUSED)
@@ -215,7 +212,7 @@ static void on_synced(void *ctx, const char *resource_version UNUSED)
 
 	m->is_synced = true;
 	if (outcome_of(m->applied) != OUTCOME_OPEN)
-		stop_watching(m->applied);
+		daemon_stop(&m->applied->o->daemon);
 }
 
 static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_ms UNUSED)
@@ -252,7 +249,7 @@ int applied_wait(struct operatord *o)
 		return daemon_cannot_start(&err);
 	daemon_init(&o->daemon, o->loop, stop_watching, &a);
 	(void)uv_timer_init(o->loop, &a.deadline);
-	a.deadline.data = &a;
+	a.deadline.data = &o->daemon;
 	(void)uv_timer_start(
 		&a.deadline, on_deadline, (uint64_t)o->options->wait_applied_s * 1000, 0);
 	mirror_start(&a.nodes, &a, NODE_CONFIGS);

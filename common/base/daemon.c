@@ -377,11 +377,16 @@ void daemon_init(struct daemon *d, uv_loop_t *loop, void (*stop)(void *ctx), voi
 		&d->watchdog, on_watchdog, systemd.watchdog_ms, systemd.watchdog_ms);
 }
 
+void daemon_stop(struct daemon *d)
+{
+	if (!d->stopping)
+		begin_stop(d);
+}
+
 void daemon_fail(struct daemon *d)
 {
 	d->status = EXIT_FAILURE;
-	if (!d->stopping)
-		begin_stop(d);
+	daemon_stop(d);
 }
 
 int daemon_run(struct daemon *d)

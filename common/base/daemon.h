@@ -64,6 +64,8 @@ void daemon_init(struct daemon *d, uv_loop_t *loop, void (*stop)(void *ctx), voi
  * daemon_fail() ends it: systemd gets STOPPING=1, then stop() is called. Returns the exit
  * status. Afterwards the daemon's own handles on the loop are closed. */
 int daemon_run(struct daemon *d);
+/* Stops the daemon as SIGTERM does. */
+void daemon_stop(struct daemon *d);
 /* Stops the daemon as SIGTERM does, with exit status 1. For errors from which it cannot
  * recover. */
 void daemon_fail(struct daemon *d);

@@ -106,7 +106,7 @@ def read_layout(directory):
 def own_files(files):
     """Without the libraries and their licences, which depend on the release of Debian."""
     own = re.compile(r"etc|var|run|usr/bin|usr/libexec|usr/share/doc/netclaim")
-    return {path: mode for path, (mode, _) in files.items() if own.match(path)}
+    return {path: mode & 0o7777 for path, (mode, _) in files.items() if own.match(path)}
 
 
 @pytest.mark.skipif(platform.machine() != "x86_64", reason="builds for arm64 on amd64")
