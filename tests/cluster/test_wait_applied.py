@@ -17,7 +17,8 @@ def operator(procs, rundir, cluster):
     cluster.kubeconfig(rundir / "kubeconfig", token_file=made.token).chmod(0o644)
     yield made
     for process in procs.all:
-        process.stop()
+        if process.running():
+            process.stop()
     made.clean()
 
 
