@@ -91,7 +91,8 @@ static void put_default(struct buf *b, const struct cli_option *o, const void *v
 	case CLI_FLAG:
 	case CLI_PATHS: break;
 	case CLI_UINT:
-		buf_printf(b, " (default: %lld)", (long long)*(const int64_t *)value);
+		if (*(const int64_t *)value >= o->min) /* a lower value means that the option is off */
+			buf_printf(b, " (default: %lld)", (long long)*(const int64_t *)value);
 		break;
 	case CLI_TEXT:
 	case CLI_PATH: {

@@ -115,6 +115,8 @@ def test_claims_are_taken_over(node, old, new, by_records):
         linked = sum(bool(pod.given_links()) for pod in running)
         wait_for(lambda: sum(row["State"] == "attached" for row in node.rows()) >= linked)
     shown, links = node.shown(pods), {pod: pod.given_links() for pod in pods}
+    # No release records when a problem began.
+    shown = {k: v for k, v in shown.items() if not (".Problems[" in k and k.endswith(".since"))}
     node.stop()
     if not by_records:
         shutil.rmtree(node.state_dir, ignore_errors=True)
