@@ -439,8 +439,9 @@ check-all check-part check-feature: test-all-deps
 RUN_check := check
 RUN_check-all := all
 RUN_check-part = --part $(or $(PART),$(error name a part, as in PART=walks; "make check-list" shows all))
-RUN_check-feature = --feature $(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))
+RUN_check-feature = --feature '$(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))'
 check check-all check-part check-feature:
+	@tests/run --dry-run $(RUN_$@)
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run $(RUN_$@)
 

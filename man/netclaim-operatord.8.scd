@@ -178,6 +178,11 @@ when a selected pod runs.
 	With *--wait-applied*: this ClusterConfig must also exist, be rolled out, and run on at least
 	one node.
 
+*--then-status*
+	With *--wait-applied*: after a success, run *statctl status* from _PATH_, and exit with its status.
+	statctl waits up to a minute for this node to serve claims, and runs as the user who started
+	operatord.
+
 *--names-driver*=_NAME_
 	With *--names*: the _driverName_ of the nodes, which is also the prefix of the annotations.
 	The default is _networkdriver.cilium.io_.

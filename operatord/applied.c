@@ -11,8 +11,11 @@
  */
 #include "operatord/applied.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "common/record/json_member.h"
 #include "operatord/status.h"
@@ -84,7 +87,7 @@ static enum outcome outcome_of(const struct applied *a)
 		return OUTCOME_OPEN;
 	if (a->config_name && outcome_of_rollout(a) != OUTCOME_APPLIED)
 		return outcome_of_rollout(a);
-	/* After a complete rollout, a refusal may be old news from the slower of the two watches. */
+	/* After a complete rollout, a refusal may be stale: the watch of NodeConfigs can lag. */
 	if (a->n_reports[REPORT_REFUSED] > 0)
 		return a->config_name ? OUTCOME_OPEN : OUTCOME_FAILED;
 	return a->n_reports[REPORT_PENDING] > 0 ? OUTCOME_OPEN : OUTCOME_APPLIED;
@@ -261,4 +264,20 @@ int applied_wait(struct operatord *o)
 	json_decref(a.nodes.objects);
 	json_decref(a.configs.objects);
 	return is_applied ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+int applied_fork_status(struct err *err)
+{
+	const pid_t child = fork();
+	int status;
+
+	if (child <= 0)
+		return child == 0 ? 0 : err_errno(err, errno, "fork");
+	if (waitpid(child, &status, 0) < 0)
+		return err_errno(err, errno, "waitpid");
+	if (status != 0)
+		exit(EXIT_FAILURE);
+	(void)execlp(
+		"statctl", "statctl", "status", "--wait=60", "--or-unconfigured", (char *)NULL);
+	return err_errno(err, errno, "running statctl");
 }

@@ -49,6 +49,8 @@ static const struct cli_option options_table[] = {
 		.min = 1, .max = 86400},
 	{CLI_OPTION(struct operator_options, cluster_config, "cluster-config", CLI_TEXT, "NAME",
 		"with --wait-applied: also wait until this ClusterConfig is rolled out")},
+	{CLI_OPTION(struct operator_options, then_status, "then-status", CLI_FLAG, NULL,
+		"with --wait-applied: after a success, run statctl status for this node")},
 };
 
 static const struct cli cli = {
@@ -60,8 +62,8 @@ static const struct cli cli = {
 
 static int check_options(const struct operator_options *options, struct err *err)
 {
-	if (options->cluster_config && !options->wait_applied_s)
-		return err_set(err, ERR_INVALID, "--cluster-config needs --wait-applied");
+	if ((options->cluster_config || options->then_status) && !options->wait_applied_s)
+		return err_set(err, ERR_INVALID, "--cluster-config and --then-status need --wait-applied");
 	if (options->wait_applied_s && (options->names || options->metrics_address))
 		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
 	return check_driver_name(options->names_driver, err);
@@ -123,6 +125,8 @@ int main(int argc, char **argv)
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
 	if (check_options(&options, &err) < 0)
+		return daemon_cannot_start(&err);
+	if (options.then_status && applied_fork_status(&err) < 0)
 		return daemon_cannot_start(&err);
 	if (geteuid() == 0 && identity_parse(options.user, &who, &err) < 0)
 		return daemon_cannot_start(&err);

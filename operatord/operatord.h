@@ -23,6 +23,7 @@ struct operator_options {
 	const char *names_driver;
 	int64_t wait_applied_s; /* 0 without --wait-applied */
 	const char *cluster_config;
+	bool then_status;
 };
 
 struct operatord {

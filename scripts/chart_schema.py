@@ -19,9 +19,9 @@ FORMS = (
     ("192.168.1.0/24", f"default|{SUBNET}", ("destination",)),
     ("192.168.1.200-192.168.1.250", f"{ADDRESS} *- *{ADDRESS}", ("range",)),
 )
-# Helm's only explanation is the pattern itself, so that begins with an example, repeated 0 times.
+# Helm's only explanation is the pattern itself, so it ends with advice that can match nothing.
 PATTERNS = {
-    name: f"(like {example}){{0}}^({expression})?$"
+    name: f"^({expression})?$|$ - write it like {example}"
     for example, expression, names in FORMS
     for name in names
 }

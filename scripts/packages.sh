@@ -7,7 +7,7 @@
 #	cross ARCH               building it for amd64 or arm64 on the other; sysroot.sh has the libraries
 #	deploy                   building its image and pushing it to a registry
 #	github                   making a release on GitHub
-#	unit, format             `make unit` and `make format`, which go on without dpkg
+#	unit, format             `make unit` and `make format`; on other systems these two install nothing, and succeed
 #	vm, test, test-all       the test VM, `make check`, `make check-all`
 #	libraries                installs nothing: prints the libraries for sysroot.sh, without msgpack
 set -euo pipefail

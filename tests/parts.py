@@ -72,12 +72,12 @@ PARTS = {
         CLUSTER,
     ),
     **{
-        name: Part("the daemons with sanitizers", [sanitized(name, shard)], NODE)
+        name: Part(f"the daemons with sanitizers ({shard[2:]})", [sanitized(name, shard)], NODE)
         for name, shard in shards("asan", 2)
     },
     **{
         name: Part(
-            "real VFs, bonds, ipvlan, DPDK and RDMA in the VM",
+            f"real VFs, bonds, ipvlan, DPDK and RDMA in the VM ({shard[2:]})",
             [[suite(name, suites.vm, select=[*REST, shard])]],
         )
         for name, shard in shards("vm", 3)

@@ -18,7 +18,7 @@ PATH=$tools/bin:$PATH:/usr/local/go/bin
 
 # from_debian SUITE PROGRAM PACKAGE...
 from_debian() {
-	apt_open "tools-$1" "$1" || cannot "$name cannot be had: no package lists for Debian's $1"
+	apt_open "tools-$1" "$1" || cannot "cannot fetch $name: no package lists for Debian's $1"
 	unpack_packages "$dir" "${@:3}"
 	ln -s "$2" "$dir/program"
 }
@@ -54,7 +54,7 @@ fetch() {
 is_available() {
 	case $name in
 	ruff) [ "$(ruff --version 2>/dev/null)" = "ruff $version" ] ;;
-	go) printf '%s\n' go1.21 "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;; # it fetches a newer one itself
+	go) printf '%s\n' go1.21 "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;; # from 1.21 on, Go fetches the toolchain that go.mod names
 	actionlint | helm3) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
 	*) command -v "$name" >/dev/null ;;
 	esac

@@ -2,6 +2,7 @@
 {{- /*
 Gives absent values their defaults, and prints nothing. Helm removes the default of a key that is left empty, and with
 --reuse-values it knows only the keys of the older chart. A template cannot read values.yaml, so the defaults are repeated here.
+Two empty keys have a meaning instead: a manager without a value is off, and image.architectures then selects all nodes.
 */}}
 {{- define "netclaim.defaults" }}
 {{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
@@ -34,22 +35,23 @@ Gives absent values their defaults, and prints nothing. Helm removes the default
 {{- end }}
 {{- end }}
 
-{{- /* Fails if a network has a host's address in the place of a subnet. The schema cannot compute that. */}}
+{{- /* Fails if a subnet of a network has host bits or too long a prefix. The schema cannot compute that. */}}
 {{- define "netclaim.checkSubnets" }}
-{{- range regexFindAll "\"([0-9]+([.][0-9]+){3}|[0-9a-fA-F:]+:[0-9a-fA-F]+)/[0-9]+\"" (omit . "ipam" "parameters" | toJson) -1 }}
+{{- range regexFindAll "\"([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)/[0-9]+\"" (omit . "ipam" "parameters" | toJson) -1 }}
 {{- $parts := trimAll "\"" . | splitList "/" }}
 {{- $length := last $parts | atoi }}
-{{- $hasHostBits := false }}
+{{- $bits := "" }}
 {{- if contains ":" . }}
-{{- $hasHostBits = and (le $length 112) (not (regexMatch ":0+$" (first $parts))) }}
-{{- else }}
-{{- $address := 0 }}
-{{- range first $parts | splitList "." }}{{ $address = mul $address 256 | add (atoi .) }}{{ end }}
-{{- $size := 1 }}
-{{- range untilStep $length 32 1 }}{{ $size = mul $size 2 }}{{ end }}
-{{- $hasHostBits = ne (mod $address $size) 0 }}
+{{- $omitted := regexFindAll "[^:]+" (first $parts) 8 | len | sub 8 | int }}
+{{- range first $parts | replace "::" (print ":" (repeat $omitted "0:")) | splitList ":" | compact }}
+{{- $bits = printf "%s%016b" $bits (print "0x" . | int) }}
 {{- end }}
-{{- if $hasHostBits }}
+{{- else }}
+{{- range first $parts | splitList "." }}{{ $bits = printf "%s%08b" $bits (atoi .) }}{{ end }}
+{{- end }}
+{{- if or (ne (len $bits) (ternary 128 32 (contains ":" .))) (gt $length (len $bits)) }}
+{{- fail (printf "network %s: %s is not a valid subnet" $.name .) }}
+{{- else if contains "1" (substr $length -1 $bits) }}
 {{- fail (printf "network %s: %s is the address of a host; write the subnet's own address, as in 192.168.1.0/24" $.name .) }}
 {{- end }}
 {{- end }}

@@ -1,27 +1,21 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- /*
-`helm test` runs two pods. The first succeeds if netclaim on one of its nodes can serve claims, or has no configuration there.
-The second asks the API server whether all nodes have applied their configurations.
+`helm test`: succeeds if all nodes have applied their configurations, and netclaim on the pod's own node can serve claims or has
+no configuration. Both checks share one container, because Helm cannot show the logs of a check that has not run.
 */}}
 {{- include "netclaim.defaults" . }}
-{{- range $asksServer := list false true }}
-{{- with $ }}
----
 apiVersion: v1
 kind: Pod
 metadata:
-  name: netclaim-test{{ if $asksServer }}-config{{ end }}
+  name: netclaim-test
   namespace: {{ .Values.namespace.name | default .Release.Namespace }}
-  labels:
-    app.kubernetes.io/name: netclaim-test
   annotations:
     helm.sh/hook: test
 spec:
   restartPolicy: Never
-  automountServiceAccountToken: {{ $asksServer }}
-  {{- if $asksServer }}
+  terminationGracePeriodSeconds: 1
   serviceAccountName: netclaim{{ if .Values.networks }}-operator{{ end }}
-  {{- end }}
+  automountServiceAccountToken: true
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets: {{ toJson . }}
   {{- end }}
@@ -37,47 +31,35 @@ spec:
             matchLabels:
               app.kubernetes.io/name: netclaim
   containers:
-    - name: {{ ternary "operatord" "statctl" $asksServer }}
+    - name: statctl
       image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.Version) | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       command:
-        {{- if $asksServer }}
         - operatord
+        - --user=netclaim-operator
         - --log-level=warn
         - --wait-applied=90 # longer than the operator waits for a node that never reports
         {{- if .Values.networks }}
         - --cluster-config=netclaim
         {{- end }}
-        {{- else }}
-        - statctl
-        - status
-        - --wait=60
-        - --or-unconfigured
-        {{- end }}
+        - --then-status
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         seccompProfile:
           type: RuntimeDefault
+        seLinuxOptions:
+          type: spc_t
         capabilities:
           drop:
             - ALL
-        {{- if $asksServer }}
-        runAsNonRoot: true
-        runAsUser: 807
-        runAsGroup: 807
-        {{- else }}
-        seLinuxOptions:
-          type: spc_t
+          add: [SETGID, SETPCAP, SETUID] # operatord changes its user before it reads from the API server
       volumeMounts:
         - name: query
-          mountPath: /run/netclaim/query.sock
+          mountPath: /run/netclaim # the directory, because each new statd makes a new socket
           readOnly: true
   volumes:
     - name: query
       hostPath:
-        path: /run/netclaim/query.sock
-        type: Socket
-        {{- end }}
-{{- end }}
-{{- end }}
+        path: /run/netclaim
+        type: Directory

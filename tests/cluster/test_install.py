@@ -164,7 +164,7 @@ def pods(*options):
     objects = rendered("--skip-tests=false", "--set", "operator.enabled=true,names.enabled=true", *options)
     found = {name: given["spec"] if kind == "Pod" else given["spec"]["template"]["spec"]
              for (kind, name), given in objects.items() if kind in ("Pod", "DaemonSet", "Deployment")}
-    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test", "netclaim-test-config"}
+    assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test"}
     return found
 
 

@@ -88,7 +88,7 @@ def chart(cluster):
     cluster.configure()
     cluster.wait_driver()
     assert "serving: pods with claims can start" in cluster.run(helm, "test", "netclaim", "--namespace", "kube-system", "--logs")
-    cluster.kubectl("-n", "kube-system", "delete", "pod", "netclaim-test", "netclaim-test-config")
+    cluster.kubectl("-n", "kube-system", "delete", "pod", "netclaim-test")
     yield update
     cluster.run(helm, "uninstall", "netclaim", "--namespace", "kube-system", "--wait")
     cluster.kubectl("delete", "-f", "k8s/crds")

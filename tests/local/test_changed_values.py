@@ -2,11 +2,12 @@
 """helm upgrade under running pods."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 import lan_pods
-from local_cluster import ROUTER
+from local_cluster import NODES, ROUTER
 from procs import wait_for
 
 HELM_TEST = "helm test netclaim --namespace=kube-system --logs"
@@ -45,5 +46,27 @@ def test_filter_of_running_and_new_pods(cluster, upgrade):
 def test_helm_test_fails_while_a_node_refuses(cluster, upgrade):
     upgrade(gateway="192.168.2.1")
     printed = cluster.shell(f"! {HELM_TEST}")
-    assert "refuses" in printed and "192.168.2.1" in printed
+    assert "refuses" in printed and "192.168.2.1" in printed and "serving" not in printed
     lan_pods.check(cluster, *cluster.pods_of("peer"))
+
+
+@pytest.mark.usefixtures("workloads")
+def test_helm_test_while_statd_is_replaced(cluster):
+    cluster.kubectl("--namespace=kube-system", "delete", "--ignore-not-found", "pod/netclaim-test")
+    pids = {node: cluster.on_node("pgrep -ox statd", node).strip() for node in NODES}
+    for node, pid in pids.items():
+        cluster.on_node(f"kill -STOP {pid}", node)
+
+    def running_on():
+        pod = cluster.pod("kube-system", "netclaim-test")
+        return pod and pod["status"]["phase"] == "Running" and pod["spec"]["nodeName"]
+
+    with ThreadPoolExecutor() as pool:
+        printed = pool.submit(cluster.shell, HELM_TEST)
+        own = None
+        try:
+            own = wait_for(running_on, 30, "the test's pod")
+        finally:
+            for node, pid in pids.items():
+                cluster.on_node(f"kill -{'KILL' if node == own else 'CONT'} {pid}", node)
+        assert "serving: pods with claims can start" in printed.result()

@@ -39,9 +39,7 @@ def test_demo(cluster, chart):
     )
     printed = cluster.run("helm", "test", "netclaim", "--namespace=kube-system", "--logs")
     assert "serving: pods with claims can start" in printed
-    cluster.kubectl(
-        "--namespace=kube-system", "delete", "pod", "netclaim-test", "netclaim-test-config"
-    )
+    cluster.kubectl("--namespace=kube-system", "delete", "pod", "netclaim-test")
 
 
 def test_job_with_init_containers(cluster):
