@@ -70,8 +70,9 @@ def leases():
     manager.remove()
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def functions():
+    """Ends with its test: its daemons would take the VFs of the next test's node for leftovers, and free them."""
     walker = model_walk.Walker(managers.Sriov())
     yield walker
     walker.close(failed=True)

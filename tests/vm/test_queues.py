@@ -4,6 +4,7 @@
 import json
 import os
 import pathlib
+import random
 import re
 import socket
 import subprocess
@@ -78,7 +79,8 @@ def arrivals(node):
     with server:
         server.bind(("10.6.0.1", 7000))
         server.settimeout(patient(5))
-        for port in range(40000, 40000 + FLOWS):
+        # Consecutive ports differ in few bits, which some random RSS keys map to one queue.
+        for port in random.Random(1).sample(range(1024, 65536), FLOWS):
             with node.far.entered(), socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
                 client.bind(("", port))
                 client.sendto(b"for the node", server.getsockname())
