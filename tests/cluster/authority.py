@@ -30,7 +30,8 @@ class Authority:
     def __init__(self, folder):
         self.folder = folder
         self.certificate = folder / "ca.crt"
-        self._make("ca", "/CN=netclaim test", "-addext", "basicConstraints=critical,CA:TRUE")
+        # Python 3.13 refuses an authority without keyUsage
+        self._make("ca", "/CN=netclaim test", "-addext", "basicConstraints=critical,CA:TRUE", "-addext", "keyUsage=critical,keyCertSign")
 
     def _make(self, name, subject, *options):
         key, certificate = self.folder / f"{name}.key", self.folder / f"{name}.crt"
