@@ -14,6 +14,7 @@ OF_CHART = "--cluster-config=netclaim"
 @pytest.fixture
 def operator(procs, rundir, cluster):
     made = OperatorNetclaim(procs, rundir, cluster)
+    made.clean()  # other tests leave NodeConfigs
     cluster.kubeconfig(rundir / "kubeconfig", token_file=made.token).chmod(0o644)
     yield made
     for process in procs.all:
