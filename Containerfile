@@ -5,7 +5,8 @@
 ARG BASE=debian:13
 
 # The compiler runs natively and cross-builds for another architecture, so no emulator is needed.
-FROM --platform=$BUILDPLATFORM $BASE AS build
+# Buildah 1.28, of Debian 12, does not set BUILDPLATFORM here; it calls that platform "local".
+FROM --platform=${BUILDPLATFORM:-local} $BASE AS build
 WORKDIR /usr/src/netclaim
 COPY scripts/packages.sh scripts/
 # The image gets this stage's libraries, so they are updated first.
