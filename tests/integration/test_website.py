@@ -13,7 +13,7 @@ from collections.abc import Callable
 
 import pytest
 
-from procs import BUILD, ROOT
+from procs import ROOT
 
 Search = Callable[[str], str]
 TAGS = """html meta title link header form input main nav script noscript section div span h1 h2 h3
@@ -23,7 +23,11 @@ p br pre code a b i em strong ul ol li dl dt dd table thead tbody tr th td"""
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
     out = tmp_path_factory.mktemp("site")
-    mans = [BUILD / "man" / source.stem for source in (ROOT / "man").glob("*.scd")]
+    pages = tmp_path_factory.mktemp("man")
+    for source in (ROOT / "man").glob("*.scd"):
+        page = subprocess.check_output(["scdoc"], input=source.read_bytes())
+        (pages / source.stem).write_bytes(page)
+    mans = pages.iterdir()
     subprocess.run([ROOT / "scripts/website.py", out, *mans], check=True)
     return out
 
