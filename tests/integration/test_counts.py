@@ -53,6 +53,6 @@ def test_restart_attaches_only_what_is_not_in_place(procs, rundir, world, change
         has = {"{local}/{prefixlen}".format(**each) for each in shown["addr_info"] if each}
         wait_for(lambda: set(use.claim.status[0]["networkData"]["ips"]) == has, 5, has)
         use.detach()
-        assert "net1" not in use.pod.links()
         node.daemons["dmgr-macvlan"].wait_log("device detached")
+        assert "net1" not in use.pod.links()
         assert ("device attached" in node.daemons["dmgr-macvlan"].log) == bool(change)
