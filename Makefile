@@ -181,6 +181,9 @@ SHARED_statctl := claims slices tables config
 # the layers inside statctl/
 PARTS_statctl := multus
 
+# the layers inside operatord/
+PARTS_operatord := names leader
+
 # the layers inside dmgr-sriov/
 PARTS_dmgr-sriov := handover inventory port state provision pci
 

@@ -29,6 +29,8 @@ static const struct rec_field sriov_iface_fields[] = {
 		"name, alternative name or MAC address of the physical function's interface, or a pattern for all that match"),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
 		"virtual functions to create if it has none; existing ones are kept. Default 0; in a cluster it cannot be changed"),
+	REC_BOOL(struct sriov_iface, any_count, "anyCount", REC_OPTIONAL,
+		"accept another number of existing VFs than vfCount, and create fewer if the adapter supports fewer; default false"),
 	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,
 		"bring its link up whenever it is down. Default false: its virtual functions then have the fault no-carrier"),
 };

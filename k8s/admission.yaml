@@ -214,3 +214,58 @@ spec:
   policyName: netclaim-nodeconfigs
   validationActions:
     - Deny
+---
+# This policy is not about netclaim's account. Only the scheduler turns a limit such as networkdriver.cilium.io/lan
+# into a claim. A pod with spec.nodeName bypasses it, and the kubelet would start that pod without the network.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: netclaim-node-name
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - pods
+  matchConditions:
+    # Refusing the mirror of a static pod would only hide that pod.
+    - name: bypasses-scheduler
+      expression: >-
+        object.spec.?nodeName.orValue("") != "" &&
+        !("kubernetes.io/config.mirror" in object.metadata.?annotations.orValue({}))
+  variables:
+    - name: drivers
+      expression: >-
+        ["networkdriver.cilium.io"]
+    - name: containers
+      expression: >-
+        (object.spec.?initContainers.orValue([]) + object.spec.containers).map(c, dyn(c))
+  validations:
+    - expression: >-
+        !variables.containers.exists(c, c.?resources.?limits.orValue({}).exists(name,
+        string(c.resources.limits[name]) != "0" && variables.drivers.exists(driver, name.startsWith(driver + "/") ||
+        (name.startsWith("deviceclass.resource.kubernetes.io/") && name.endsWith("." + driver)))))
+      messageExpression: >-
+        "a pod with spec.nodeName bypasses the scheduler, and would not get the network that it asks for: " +
+        "replace nodeName with nodeSelector: {kubernetes.io/hostname: " + object.spec.nodeName + "}"
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: netclaim-node-name
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  policyName: netclaim-node-name
+  validationActions:
+    - Deny

@@ -6,7 +6,7 @@
 networks: []
 #  - name: lan
 #    subnet: 192.168.1.0/24
-#    range: 192.168.1.200-192.168.1.250
+#    range: 192.168.1.200-192.168.1.239
 
 # Namespaces that get a ResourceClaimTemplate for each network, for clusters without extended resources.
 templateNamespaces: []
@@ -64,11 +64,12 @@ onePodPolicy: false
 # refuses claims with misspelt parameters when they are created, see parameters.yaml
 parametersPolicy: false
 
-# By container (statd, draplugind, nrihookd, netnsd, dmgr-dummy, dmgr-sriov, dmgr-rxqueue, dmgr-macvlan, ipam-cni, ipam-dhcp, netnsd-dhcp).
+# By container (statd, draplugind, nrihookd, netnsd, dmgr-dummy, dmgr-sriov, dmgr-rxqueue, dmgr-macvlan, ipam-cni, ipam-dhcp, netnsd-dhcp,
+# and the operator's operatord).
 # resources replaces those of the manifest, extraArgs are added to the options.
 resources: {}
 extraArgs: {}
 
-# Without these two, the pods run on all nodes with Linux and an architecture of the image, whatever their taints.
+# For netclaim's own pods; a network has its own nodeSelector. Without these two, the pods run on all nodes with Linux and an architecture of the image, whatever their taints.
 # nodeSelector: {}
 # tolerations: []

@@ -76,6 +76,8 @@ _ifaces_
 	Physical functions for which virtual functions are created: _ifName_, the name or an
 	alternative name of the interface, and _vfCount_, the number, by default 0. With
 	_bringUp: true_ the interface is brought up whenever it is down, unless a claim has it.
+	With _anyCount: true_ another number of existing VFs is not reported, and an adapter that
+	supports fewer than _vfCount_ gets as many as it supports.
 
 	_ifName_ can also be a MAC address, or a pattern as in _nics_. The entry then applies to each
 	physical function with SR-IOV that matches, also to one that is plugged in later. An entry that matches

@@ -56,6 +56,10 @@ A pod on the host's network (hostNetwork: true) with a prepared claim is refused
 device cannot be moved into it. It starts if its devices have no link, such as a function
 bound to vfio-pci.
 
+The kubelet ignores a network under _resources.limits_ for which the scheduler has made no claim.
+A policy of the chart lists the containers with such a limit in the pod's annotation
+_DRIVER/containers-with-limits_, and nrihookd refuses those that have no claim for it.
+
 A claim that two pods use is prepared for the first pod only. nrihookd recognises a
 container of the second pod by the claim's metadata file, which is mounted into it, and
 refuses it with the reason, unless statd moves the devices to its pod. While statd is down

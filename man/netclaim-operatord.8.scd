@@ -45,8 +45,12 @@ says what prevents it.
 
 A node without a NodeConfig gets one at once. A change reaches *--max-unavailable* nodes at a
 time, and others follow as these report that they run it. If a node refuses the configuration,
-or does not run it within *--deadline*, no further node gets it until that node runs it or the
+loses a network that it offered, or does not run it within *--deadline*, no further node gets it until that node runs it or the
 ClusterConfig changes. Nodes with trouble are the first that get the next change.
+
+A node that cannot offer a new network stops nothing. Neither does a node that only lacks what it lacked
+before the change, which the operator notes in the NodeConfig's annotation _netclaim-lacked-before_.
+While the _nodeSelector_ of a network is invalid, no node gets the change.
 
 A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.
 It gets the change when another node runs it.
@@ -58,10 +62,19 @@ sent any is not waited for longer than *--silence*.
 
 operatord divides the _ranges_ of each address pool, *netclaim*(5), among the nodes, so that no
 two pods get the same address. A node begins with up to 64 addresses of each family, and its part
-doubles when three quarters of it are in use. A changed part is written at once, outside the
-rollout. An address goes to another node only when its node has reported that no pod has it, or
+doubles when three quarters of it are in use. An address goes to another node only when its node has reported that no pod has it, is declared off, or
 some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
 A range with _statefulSet_ goes to all nodes as it is, and its addresses are in no node's part.
+
+A changed part is written at once, also into the older spec of a node that a rollout has not reached.
+So a changed range within the same subnet applies to all nodes at once. If the new spec lacks the
+subnet, or its range is invalid, such a node keeps the part that it has. A node gets no further
+addresses while it is not Ready, or lacks the network. A fixed address goes to the node whose pod waits.
+
+A node is declared off while it is not Ready and has the taint _node.kubernetes.io/out-of-service_.
+operatord then deletes its NodeConfig, frees its addresses, and no longer counts it. The annotation
+_netclaim-release-node_ of the ConfigMap below does the same once, for the node that it names, if that
+was deleted or has never reported. *kubectl netclaim release* sets the taint or the annotation.
 
 When no address is free, the nodes with most unused addresses give up half of them. A node gives up
 its last unused address only for a pod that waits on another node, which that node reports in its
@@ -70,7 +83,8 @@ that does not have this condition.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each
-Node the first 64 addresses count, because a node writes its own status.
+Node the first 64 addresses count, because a node writes its own status. The same holds for the
+_externalIPs_, _loadBalancerIP_ and load balancer addresses of each Service.
 
 A part has at most 8 spans of consecutive addresses for each family of a pool, or 24 if
 _addressesPerNode_ needs more. Where the addresses of Nodes cut a range into small spans, a node
@@ -83,7 +97,11 @@ _AddressesNotDivided_.
 The condition _AddressesExhausted_ of a ClusterConfig is _True_ while no address is free and a node
 needs one: it has fewer than _addressesPerNode_, or it has no unused address and a pod waits there.
 A node without an unused address also counts if no other node can give one up, or if it does not have
-the condition _PodsHaveAddresses_.
+the condition _PodsHaveAddresses_; for a fixed address only a waiting pod counts. The annotation
+_netclaim-address-shortages_ of a NodeConfig has the explanation that the node gives its waiting pods.
+
+_status.networks_ has the nodes, addresses and waiting pods of each network; *kubectl explain
+ndcc.status.networks* describes it. These counts cause at most one write in five seconds.
 
 # NAMES
 
@@ -170,13 +188,12 @@ when a selected pod runs.
 
 *--wait-applied*=_SECONDS_
 	Write nothing. Wait at most this long until each node runs its NodeConfig, print the nodes
-	that do not and why, and exit. A refusal ends the wait at once. Two kinds of nodes are printed
-	but cause no failure: those that have never reported, and those that only lack addresses
-	because a range is small. *helm test* runs this.
+	that do not and why, and exit. A refusal ends the wait at once. Nodes that have never reported, or
+	that only lack addresses or a network, are printed but cause no failure. *helm test* runs this.
 
 *--cluster-config*=_NAME_
 	With *--wait-applied*: this ClusterConfig must also exist, be rolled out, and run on at least
-	one node.
+	one node, and a selected node must offer each network. Nodes that are not Ready cause no failure.
 
 *--then-status*
 	With *--wait-applied*: after a success, run *statctl status* from _PATH_, and exit with its status.
@@ -223,6 +240,16 @@ when a selected pod runs.
 *netclaim_operator_addresses_exhausted_nodes*{config,pool,family} (gauge)
 	Nodes that lack addresses of an address pool, which has none left: those that count for
 	_AddressesExhausted_.
+
+*netclaim_operator_network_nodes*{config,network,state} (gauge)
+	Nodes of a network: _selected_, and of these _offering_.
+
+*netclaim_operator_network_addresses*{config,network,family,state} (gauge)
+	Addresses in the ranges of a network. Each is _used_, _free_, _held_ by a node that does not
+	report, or _reserved_ for a Node or Service.
+
+*netclaim_operator_network_pods_waiting*{config,network} (gauge)
+	Pods that wait on their nodes for an address of a network.
 
 *netclaim_operator_writes_total*{object,result} (counter)
 	Writes to the API server that have ended. _object_ is _nodeconfig_,

@@ -229,8 +229,13 @@ is one of these:
 	an interface that does not exist, functions that could not be created, or an IPAM plugin
 	that is not installed.
 
+*NetworkUnavailable*
+	In a NodeConfig that the operator has made: the node lacks only what some networks need, such
+	as their parents.
+
 *AddressesExhausted*
-	The operator has no part of an address pool's ranges left for this node.
+	The operator has no part of an address pool's ranges left for this node. For a network this
+	is reported only while a pod waits.
 
 *RestartNeeded*
 	_driverName_ has changed. Restart netclaim on the node.
@@ -245,8 +250,11 @@ change, and every 30 seconds as long as they overlap. Likewise *PoolsHaveDevices
 pool takes no device of the node, and says why.
 
 If the operator divides ranges for the node, *PodsHaveAddresses* is _False_ while a pod waits for an
-address from them, and its _subnets_ say where. It is _True_ again when a pod gets such an address,
-or when none has asked for three minutes.
+address from them, and its _subnets_ and _waiting_ say where and how many. A pod counts until it gets an
+address, is deleted, or has not asked for three minutes. A node that refuses its configuration still
+takes its part of the ranges from it.
+
+*NetworksOffered* lists the node's networks, and is _False_ while one has no device there.
 
 _observedGeneration_ is the _metadata.generation_ that the conditions are about. With Cilium's
 own definition of the object, which has no status, only the log and *statctl status* have

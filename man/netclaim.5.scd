@@ -32,7 +32,7 @@ spec:
   networks:
     - name: lan
       subnet: 192.168.1.0/24
-      range: 192.168.1.200-192.168.1.250
+      range: 192.168.1.200-192.168.1.239
 ```
 
 *netclaim-statd*(8) describes under *CHANGES OF THE CONFIGURATION* how a change takes effect.
@@ -88,7 +88,13 @@ all have its name. *statctl check --expand* prints them, and _docs/networks.md_ 
 
 _name_
 	Up to 40 small letters, digits and dashes. No other network or pool may have it, nor an address
-	pool if the network has addresses of its own.
+	pool if the network has addresses of its own. In a ClusterConfig, entries with different
+	_nodeSelector_ may have one name; a node gets the first that selects it.
+
+_nodeSelector_
+	In a ClusterConfig: the nodes that get this entry, by default all. It has labels with their
+	values, as in a pod, or _matchLabels_ and _matchExpressions_. The operator applies it; a node
+	refuses a NodeConfig that has it.
 
 _type_
 	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
@@ -111,8 +117,16 @@ _mode_, _hostAccess_
 	As for the manager _macvlan_.
 
 _subnet_, _range_, _gateway_
-	Addresses from this subnet; _range_ is a first and a last one, with a dash between them. Without
-	_range_ pods get any address of the subnet but the gateway's.
+	Addresses from this subnet; _range_ is _192.168.1.200-192.168.1.239_, _192.168.1.200-239_, a
+	CIDR or one address. Without _range_ pods get any address of the subnet but the gateway's.
+
+_exclude_
+	Up to 256 entries, each written as a _range_, that this network's pods do not get. They may split
+	its ranges into at most 64 pieces. They do not apply to the range of a StatefulSet.
+
+_address_
+	Instead of _range_: one address, such as _192.168.1.53/24_, or without the length beside _subnet_.
+	A network's only address of a family is fixed, however it is written: other networks leave it out.
 
 _ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _reconcilerDisabled_
 	As in an address pool. _ranges_ can stand beside _subnet_, and are used first.
@@ -138,7 +152,8 @@ _dummy_
 _sriov_
 	SR-IOV virtual functions, *netclaim-dmgr-sriov*(8). _enabled_; _ifaces_, a list of
 	_ifName_, the interface of a physical function by a name, its MAC address or a pattern,
-	_vfCount_, the number of virtual functions to create if it has none, by default 0, and
+	_vfCount_, the number of virtual functions to create if it has none, by default 0,
+	_anyCount_, whether any other number of them is accepted, by default false, and
 	_bringUp_, whether the interface is brought up whenever it is down, by default false;
 	_sysBusPCIDevPath_, the path of sysfs, which must be the one that the manager was
 	started with; _resetFunctions_, whether a function is reset after each claim, by

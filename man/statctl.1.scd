@@ -91,7 +91,8 @@ Control characters in names do not reach the terminal.
 	Where a device, claim or pod stands: its state, as for *allocations*; its addresses;
 	its packet filter, and whether that is in force; since when, what it waits for, the last error, and the
 	command that shows more; of a device also what is wrong with it, and why each pool refuses one that is in
-	none; of a pool why it is empty. A pod's claims are explained with it. Claims and pods are
+	none; of a pool why it is empty. A pod's claims are explained with it, and an IP address
+	stands for the claim that has it. Claims and pods are
 	named as in *--claim* and *--pod*. statd remembers the time and the last error of the
 	last 128 claims and pods until it exits.
 
@@ -290,7 +291,12 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 *--expand*
 	With *check*: print the configurations with their _networks_ in the long form, and a DeviceClass
-	for each network, in YAML or JSON. Nothing is printed if the files have a mistake.
+	for each network, in YAML or JSON. Nothing is printed if the files have a mistake. The long form
+	has no _nodeSelector_, so networks that use one are printed as they are, in a ClusterConfig.
+
+*--from-stdin*
+	With *check* and *convert*: read the files from standard input, each after a line with its size in
+	bytes, at most 1 MiB. The operands only name them. *kubectl netclaim* uses this.
 
 *--strict*
 	With *check*: a warning makes the exit status 1, too.

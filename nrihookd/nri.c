@@ -20,6 +20,7 @@
 
 #include "nrihookd/adjust.h"
 #include "nrihookd/claims.h"
+#include "nrihookd/limits.h"
 #include "proto/nri.pb.h"
 
 #define SERVICE_RUNTIME "nri.pkg.api.v1alpha1.Runtime"
@@ -29,6 +30,8 @@
 /* Runtimes serve their plugins one after another and give each 5 s. */
 #define REGISTER_TIMEOUT_NS (30 * INT64_C(1000000000))
 #define DEFAULT_TIMEOUT_MS  2000 /* of a request without one */
+
+#define MAX_ANNOTATION_BYTES 8192 /* longer ones are not ours, and are skipped */
 
 #define EVENT_BIT(event) (1 << ((event)-1))
 #define EVENTS                                                                                 \
@@ -424,7 +427,22 @@ struct container {
 	const struct nri *nri;
 	struct strlist claims;
 	struct adjust adjust;
+	struct limit_check limits;
 };
+
+static bool see_annotation(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
+{
+	nri_pb_key_value_t annotation = NRI_PB_KEY_VALUE_INIT_ZERO;
+	struct container *c = *arg;
+
+	if (stream->bytes_left > MAX_ANNOTATION_BYTES)
+		return pb_read(stream, NULL, stream->bytes_left);
+	if (!pb_decode(stream, NRI_PB_KEY_VALUE_FIELDS, &annotation))
+		return false;
+	limit_check_annotation(&c->limits, text_or_empty(annotation.key), text_or_empty(annotation.value));
+	pb_release(NRI_PB_KEY_VALUE_FIELDS, &annotation);
+	return true;
+}
 
 static bool see_variable(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
 {
@@ -484,6 +502,7 @@ static bool add_mount(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 		return false;
 	claim = c->nri->ops->claim_of(c->nri->ctx, text_or_empty(mount.source));
 	see_memlock(c, &mount);
+	limit_check_mount(&c->limits, text_or_empty(mount.source));
 	pb_release(NRI_PB_MOUNT_FIELDS, &mount);
 	if (!claim || strlist_has(&c->claims, claim))
 		return true;
@@ -497,16 +516,20 @@ static int serve_container(struct nri *n, const struct call *call, struct err *e
 {
 	struct container container = {.nri = n};
 	nri_pb_create_container_request_t request = {
+		.pod.annotations = {.funcs.decode = see_annotation, .arg = &container},
 		.container.env = {.funcs.decode = see_variable, .arg = &container},
 		.container.mounts = {.funcs.decode = add_mount, .arg = &container},
 		.container.rlimits = {.funcs.decode = see_limit, .arg = &container}};
-	const int r = decode(call, NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request, err);
+	int r = decode(call, NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request, err);
 
+	if (r == 0)
+		r = limit_check_result(&container.limits, text_or_empty(request.container.name), err);
 	if (r == 0) {
 		keep_result(n, call->stream, &container.adjust);
 		report_event(n, call->event, &request.pod, container.claims, call);
-		pb_release(NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request);
 	}
+	pb_release(NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request);
+	limit_check_fini(&container.limits);
 	strlist_fini(&container.claims);
 	adjust_fini(&container.adjust);
 	return r;

@@ -7,7 +7,8 @@
  * also waits for the operator's status of the ClusterConfig's current generation.
  *
  * A node that has never reported does not fail the test. The DaemonSet may not run there, and
- * Cilium's CRD has no status.
+ * Cilium's CRD has no status. Neither does a node that is not Ready, or that lacks the parent of a
+ * network which another node offers.
  */
 #include "operatord/applied.h"
 
@@ -65,6 +66,27 @@ static json_int_t counted_nodes(const struct applied *a, const char *member)
 	return json_integer_value(json_object_get(nodes, member));
 }
 
+static size_t count_working(const struct applied *a)
+{
+	return a->n_reports[REPORT_APPLIED] + a->n_reports[REPORT_NO_ADDRESSES] +
+	       a->n_reports[REPORT_LACKS_NETWORK];
+}
+
+static const json_t *network_statuses(const struct applied *a)
+{
+	return json_object_get(
+		json_object_get(json_object_get(a->configs.objects, a->config_name), "status"),
+		"networks");
+}
+
+static bool is_offered_nowhere(const json_t *network)
+{
+	const json_t *nodes = json_object_get(network, "nodes");
+
+	return json_integer_value(json_object_get(nodes, "selected")) > 0 &&
+	       json_integer_value(json_object_get(nodes, "offering")) == 0;
+}
+
 static enum outcome outcome_of_rollout(const struct applied *a)
 {
 	static const char *const final[] = {"Stopped", "Conflict", "InvalidNodeSelector"};
@@ -75,22 +97,30 @@ static enum outcome outcome_of_rollout(const struct applied *a)
 	if (str_is_one_of(text_at(rollout, "reason"), final, ARRAY_SIZE(final)) ||
 		counted_nodes(a, "selected") == 0)
 		return OUTCOME_FAILED;
-	if (str_equal(text_at(rollout, "status"), "True") &&
-		(counted_nodes(a, "applied") > 0 || a->n_reports[REPORT_NO_ADDRESSES] > 0))
+	JSON_FOR_EACH (network, network_statuses(a))
+		if (is_offered_nowhere(network))
+			return OUTCOME_OPEN;
+	if (str_equal(text_at(rollout, "status"), "True") && count_working(a) > 0)
 		return OUTCOME_APPLIED;
 	return OUTCOME_OPEN;
 }
 
 static enum outcome outcome_of(const struct applied *a)
 {
+	const size_t n_failed =
+		a->n_reports[REPORT_REFUSED] + a->n_reports[REPORT_LOST_NETWORK];
+	const size_t n_open =
+		n_failed + a->n_reports[REPORT_PENDING] + a->n_reports[REPORT_LACKS_AS_BEFORE];
+
 	if (!a->nodes.is_synced || !a->configs.is_synced)
 		return OUTCOME_OPEN;
 	if (a->config_name && outcome_of_rollout(a) != OUTCOME_APPLIED)
 		return outcome_of_rollout(a);
 	/* After a complete rollout, a refusal may be stale: the watch of NodeConfigs can lag. */
-	if (a->n_reports[REPORT_REFUSED] > 0)
-		return a->config_name ? OUTCOME_OPEN : OUTCOME_FAILED;
-	return a->n_reports[REPORT_PENDING] > 0 ? OUTCOME_OPEN : OUTCOME_APPLIED;
+	if (n_failed > 0 && !a->config_name)
+		return OUTCOME_FAILED;
+	return (json_int_t)n_open > counted_nodes(a, "notReady") ? OUTCOME_OPEN
+								 : OUTCOME_APPLIED;
 }
 
 /* --- printing ----------------------------------------------------------------------------- */
@@ -110,9 +140,10 @@ static void print_nodes(const struct applied *a, enum report wanted, const char 
 	size_t n = 0;
 
 	JSON_FOR_EACH_MEMBER (name, object, a->nodes.objects) {
-		const json_t *condition;
+		const json_t *condition = find_condition(json_object_get(object, "status"),
+			wanted == REPORT_REFUSED ? "Accepted" : "Applied");
 
-		if (read_report(object, &condition) == wanted && n++ < MAX_LISTED_NODES)
+		if (read_report(object, NULL) == wanted && n++ < MAX_LISTED_NODES)
 			print_object("node", name, state, text_at(condition, "message"));
 	}
 	if (n > MAX_LISTED_NODES)
@@ -133,6 +164,14 @@ static void print_rollout(const struct applied *a)
 	else if (counted_nodes(a, "selected") == 0)
 		state = "selects no node: check its nodeSelector";
 	print_object("ClusterConfig", a->config_name, state, text_at(rollout, "message"));
+	JSON_FOR_EACH (network, network_statuses(a)) {
+		if (is_offered_nowhere(network))
+			print_object("network", text_at(network, "name"),
+				"is offered by no node", "");
+		JSON_FOR_EACH (problem, json_object_get(network, "problems"))
+			print_object("network", text_at(network, "name"), "has a problem",
+				json_is_string(problem) ? json_string_value(problem) : "");
+	}
 }
 
 static void print_result(const struct applied *a)
@@ -148,7 +187,11 @@ static void print_result(const struct applied *a)
 	if (a->config_name)
 		print_rollout(a);
 	print_nodes(a, REPORT_REFUSED, "refuses its configuration");
+	print_nodes(a, REPORT_LOST_NETWORK, "has lost a network");
 	print_nodes(a, REPORT_PENDING, "has not applied its configuration");
+	print_nodes(a, REPORT_LACKS_AS_BEFORE, "has not applied its configuration");
+	print_nodes(a, REPORT_LACKS_NETWORK,
+		"has applied its configuration, but cannot offer every network");
 	print_nodes(
 		a, REPORT_NO_ADDRESSES, "has applied its configuration, but lacks addresses");
 	print_nodes(a, REPORT_NONE,
@@ -158,8 +201,7 @@ static void print_result(const struct applied *a)
 	else if (json_object_size(a->nodes.objects) == 0)
 		(void)puts("no node has a configuration");
 	else
-		printf("the configuration is applied on %zu of %zu nodes\n",
-			a->n_reports[REPORT_APPLIED] + a->n_reports[REPORT_NO_ADDRESSES],
+		printf("the configuration is applied on %zu of %zu nodes\n", count_working(a),
 			json_object_size(a->nodes.objects));
 }
 
@@ -195,12 +237,12 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 	struct mirror *m = ctx;
 	struct applied *a = m->applied;
 	const char *name = text_at(json_object_get(object, "metadata"), "name");
-	const json_t *previous = json_object_get(m->objects, name), *condition;
+	const json_t *previous = json_object_get(m->objects, name);
 
 	if (m == &a->nodes && previous)
-		a->n_reports[read_report(previous, &condition)]--;
+		a->n_reports[read_report(previous, NULL)]--;
 	if (m == &a->nodes && event != KUBE_DELETED)
-		a->n_reports[read_report(object, &condition)]++;
+		a->n_reports[read_report(object, NULL)]++;
 	if (event == KUBE_DELETED)
 		(void)json_object_del(m->objects, name);
 	else
@@ -226,7 +268,8 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 }
 
 JSON_MASK(metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"generation", NULL});
-JSON_MASK(status_mask, {"observedGeneration", NULL}, {"conditions", NULL}, {"nodes", NULL});
+JSON_MASK(status_mask, {"observedGeneration", NULL}, {"conditions", NULL}, {"nodes", NULL},
+	{"networks", NULL});
 JSON_MASK(object_mask, {"metadata", &metadata_mask}, {"status", &status_mask});
 
 static void mirror_start(struct mirror *m, struct applied *a, const char *resource)

@@ -12,7 +12,7 @@
  * that none of its own pods waits. Nodes whose pods wait are served first, so the address does not return.
  * It moves again only after another pod has begun to wait.
  *
- * The addresses of Nodes are in no part. They are not in the ledger either: each decision reads them anew.
+ * The addresses of Nodes and Services are in no part. They are not in the ledger either: each decision reads them anew.
  * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
  */
 #include "operatord/division.h"
@@ -20,6 +20,7 @@
 #include <utlist.h>
 
 #include "operatord/free_spans.h"
+#include "operatord/usage.h"
 
 /* The API server ends a request after this time. Until then a write of a former leader may still put
  * addresses into a NodeConfig, and the report of a deleted node may be on its way. */
@@ -36,8 +37,6 @@ struct division {
 	struct world *w;
 	int64_t hold_s, now_s, next_s;
 	struct ip_set divided; /* the ranges of all ClusterConfigs */
-	struct ip_set
-		of_nodes;      /* the addresses of Nodes in these ranges, and of StatefulSets */
 	struct ip_set taken;   /* by any node: in its part, retired, or as its own address */
 	struct ip_set shared;  /* retired by several nodes */
 	struct ip_set awaited; /* the ranges in which a pod waits, and gets no address yet */
@@ -55,13 +54,6 @@ static uint64_t sum(uint64_t a, uint64_t b)
 	return a + b < a ? UINT64_MAX : a + b;
 }
 
-static uint64_t count_common(const struct ip_set *a, const struct ip_set *b)
-{
-	cleanup_ip_set struct ip_set both = ip_set_common(a, b);
-
-	return ip_set_count(&both);
-}
-
 /* What a has and b has not. */
 static struct ip_set without(const struct ip_set *a, const struct ip_set *b)
 {
@@ -70,12 +62,6 @@ static struct ip_set without(const struct ip_set *a, const struct ip_set *b)
 	ip_set_add(&rest, a);
 	ip_set_remove(&rest, b);
 	return rest;
-}
-
-static void append_all(struct ip_set *to, const struct ip_set *from)
-{
-	for (size_t i = 0; i < from->n; i++)
-		ip_set_append(to, from->v[i]);
 }
 
 static int compare_spans(const void *a, const void *b)
@@ -128,8 +114,8 @@ static void collect_taken(struct division *d)
 {
 	ip_set_fini(&d->taken);
 	FOR_EACH_NODE (row, d->w) {
-		append_all(&d->taken, &row->draft.part);
-		append_all(&d->taken, &row->draft.retired);
+		ip_set_append_all(&d->taken, &row->draft.part);
+		ip_set_append_all(&d->taken, &row->draft.retired);
 	}
 	ip_set_sort(&d->taken);
 }
@@ -145,8 +131,9 @@ static bool has_unknown_ranges(const struct world *w)
 	return false;
 }
 
-/* A node keeps ranges that the ledger does not have, if no other node has any of them: the ledger was lost,
- * or its NodeConfig was made by hand. Ranges that several nodes have, as release 0.2.0 made them, are nobody's. */
+/* A node keeps ranges that the ledger does not have: the ledger was lost or restored from a backup, or its
+ * NodeConfig was made by hand. If the ledger gives any of them to another node they are retired, so that
+ * the other node loses them. Ranges that several NodeConfigs have, as release 0.2.0 made them, are nobody's. */
 static void adopt_ranges(struct division *d)
 {
 	cleanup_ip_set struct ip_set all = {0}, contested = {0};
@@ -154,16 +141,17 @@ static void adopt_ranges(struct division *d)
 	if (!has_unknown_ranges(d->w))
 		return;
 	FOR_EACH_NODE (row, d->w)
-		append_all(&all, &row->ranges);
+		ip_set_append_all(&all, &row->ranges);
 	contested = sort_and_find_overlaps(&all);
 	collect_taken(d);
-	ip_set_add(&contested, &d->taken);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
 
-		if (count_common(&unknown, &contested) == 0)
-			ip_set_add(holding_is_empty(&row->draft) ? &row->draft.part
-								 : &row->draft.retired,
+		if (ip_set_count_common(&unknown, &contested) == 0)
+			ip_set_add(holding_is_empty(&row->draft) &&
+						   ip_set_count_common(&unknown, &d->taken) == 0
+					   ? &row->draft.part
+					   : &row->draft.retired,
 				&unknown);
 	}
 }
@@ -172,26 +160,28 @@ static void retire_unwanted(struct row *row)
 {
 	static const struct ip_set none;
 	cleanup_ip_set struct ip_set unwanted =
-		without(&row->draft.part, row->owner ? &row->owner->spec.ranges : &none);
+		without(&row->draft.part, row->owner ? &row->variant->ranges : &none);
 
 	if (!row->is_kept)
 		retire(row, &unwanted);
 }
 
-static void retire_node_addresses(struct division *d)
+static void retire_reserved(struct division *d)
 {
+	ip_set_fini(&d->w->reserved);
+	ip_set_append_all(&d->w->reserved, services_addresses(&d->w->services));
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set own =
 			ip_set_common(&row->node_addresses, &d->divided);
 
-		append_all(&d->of_nodes, &own);
+		ip_set_append_all(&d->w->reserved, &own);
 	}
 	for (const struct config *c = d->w->configs; c; c = c->hh.next)
-		append_all(&d->of_nodes, &c->spec.reserved);
-	ip_set_sort(&d->of_nodes);
+		ip_set_append_all(&d->w->reserved, &c->spec.reserved);
+	ip_set_sort(&d->w->reserved);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set found =
-			ip_set_common(&row->draft.part, &d->of_nodes);
+			ip_set_common(&row->draft.part, &d->w->reserved);
 
 		retire(row, &found);
 	}
@@ -200,9 +190,10 @@ static void retire_node_addresses(struct division *d)
 /* Pods that began before the division have addresses from anywhere in the range. */
 static void retire_strays(const struct division *d, struct row *row)
 {
-	cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->in_use);
+	cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->status.in_use);
 	cleanup_ip_set struct ip_set strays = ip_set_common(&unknown, &d->divided), kept = {0};
-	const uint64_t n_kept = strays.n ? count_common(&row->draft.retired, &row->in_use) : 0;
+	const uint64_t n_kept =
+		strays.n ? ip_set_count_common(&row->draft.retired, &row->status.in_use) : 0;
 
 	kept = ip_set_take(&strays, MAX_STRAYS - MIN(n_kept, MAX_STRAYS), MAX_STRAYS);
 	retire(row, &kept);
@@ -221,13 +212,17 @@ static void release(struct division *d, struct row *row)
 	const struct holding *h = &row->holding;
 	cleanup_ip_set struct ip_set unused = {0};
 
+	if (row->is_off && !row->exists && !row->write.call && row->write.expected == 0) {
+		holding_fini(&row->draft);
+		return;
+	}
 	if (h->retired.n == 0 || h->is_gone == row->is_node)
 		return;
 	if (h->is_gone ? row->exists || !has_come(d, h->until_s)
-		       : !row->is_in_use_current ||
+		       : !row->status.is_in_use_current ||
 				 (row->generation <= h->generation && !has_come(d, h->until_s)))
 		return;
-	unused = without(&h->retired, &row->in_use);
+	unused = without(&h->retired, &row->status.in_use);
 	ip_set_remove(&unused, &row->ranges);
 	ip_set_remove(&row->draft.retired, &unused);
 }
@@ -238,7 +233,7 @@ static void retire_contested(struct division *d)
 	cleanup_ip_set struct ip_set retired = {0};
 
 	FOR_EACH_NODE (row, d->w)
-		append_all(&retired, &row->draft.retired);
+		ip_set_append_all(&retired, &row->draft.retired);
 	d->shared = sort_and_find_overlaps(&retired);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set contested =
@@ -251,7 +246,7 @@ static void retire_contested(struct division *d)
 
 /* --- giving ------------------------------------------------------------------------------- */
 
-/* One supply, and the nodes of its ClusterConfig. */
+/* One supply, and the nodes that can use it, by next_of_supply. */
 struct giving {
 	struct division *d;
 	struct supply *supply;
@@ -277,7 +272,7 @@ static struct stock stock_of(const struct row *row, const struct supply *supply)
 	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
 	struct stock stock = {.n = ip_set_count(&own), .n_spans = own.n};
 
-	ip_set_remove(&own, &row->in_use);
+	ip_set_remove(&own, &row->status.in_use);
 	stock.n_unused = ip_set_count(&own);
 	return stock;
 }
@@ -301,13 +296,27 @@ static bool pod_waits(const struct row *row, const struct supply *supply)
 {
 	const struct supply *other;
 
-	if (row->wants.n == 0 || row->is_down || supply->per_node)
+	if (row->status.wants.n == 0 || row->is_down || supply->per_node ||
+		!variant_has_supply(row->variant, supply))
+		return false;
+	/* Pools can share a subnet. In an older spec the pool may have another name. */
+	if (row->status.waiting && !json_object_get(row->status.waiting, supply->pool) &&
+		(row->has_spec || supply->is_fixed))
 		return false;
 	other = other_family(&row->owner->spec, supply);
 	if (other && supply->is_v6 && stock_of(row, other).n_unused == 0)
 		return false;
-	return count_common(&row->wants, &supply->ranges) > 0 ||
-	       (other && count_common(&row->wants, &other->ranges) > 0);
+	return ip_set_count_common(&row->status.wants, &supply->ranges) > 0 ||
+	       (other && ip_set_count_common(&row->status.wants, &other->ranges) > 0);
+}
+
+/* Whether the node reports that it cannot offer the supply's network. A waiting pod may be of another
+ * network that uses the same addresses. */
+static bool lacks_network(const struct row *row, const struct supply *supply)
+{
+	return supply->entry &&
+	       json_is_string(json_object_get(row->status.networks, supply->pool)) &&
+	       !json_object_get(row->status.waiting, supply->pool);
 }
 
 /* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it keeps
@@ -318,7 +327,7 @@ static size_t max_spans(const struct row *row, const struct supply *supply)
 
 	if (!supply->per_node)
 		return MAX_SPANS;
-	if (row->reports_in_use)
+	if (row->status.reports_in_use)
 		return MAX_FIXED_SPANS;
 	held = ip_set_common(&row->holding.part, &supply->ranges);
 	return MIN(MAX(held.n, (size_t)MAX_SPANS), (size_t)MAX_FIXED_SPANS);
@@ -353,11 +362,12 @@ static void give_back(const struct giving *g, struct row *row, uint64_t n)
 	cleanup_ip_set struct ip_set back = {0};
 
 	ip_set_remove(&own, &g->d->shared);
-	ip_set_remove(&own, &g->d->of_nodes);
-	if (!g->supply->per_node && row->reports_wants && !pod_waits(row, g->supply))
+	ip_set_remove(&own, &g->d->w->reserved);
+	if (!g->supply->per_node && row->status.reports_wants && !pod_waits(row, g->supply))
 		ip_set_remove(&own, &g->d->awaited);
 	back = ip_set_take(&own, n, spans_left(row, g->supply));
-	if (!g->supply->per_node && count_common(&back, &row->in_use) == ip_set_count(&back))
+	if (!g->supply->per_node &&
+		ip_set_count_common(&back, &row->status.in_use) == ip_set_count(&back))
 		return;
 	ip_set_add(&row->draft.part, &back);
 	ip_set_remove(&row->draft.retired, &back);
@@ -369,7 +379,7 @@ static void give(struct giving *g, struct row *row, uint64_t n)
 		&g->free, n, MIN(spans_left(row, g->supply), (size_t)MAX_SPANS));
 
 	ip_set_add(&row->draft.part, &more);
-	append_all(&g->given, &more);
+	ip_set_append_all(&g->given, &more);
 	if (g->n_free < UINT64_MAX)
 		g->n_free -= ip_set_count(&more);
 }
@@ -395,7 +405,7 @@ static bool retire_smallest_span(struct giving *g, struct row *row)
 	return true;
 }
 
-static void give_fixed(struct giving *g, struct row *row)
+static void give_per_node(struct giving *g, struct row *row)
 {
 	const uint64_t wanted = g->supply->per_node;
 	struct stock stock;
@@ -430,7 +440,7 @@ static void count_unserved(struct giving *g, const struct row *row)
 	const bool waits = pod_waits(row, g->supply);
 
 	g->n_waiting += waits;
-	if (waits || !row->reports_wants)
+	if (waits || !row->status.reports_wants)
 		count_short(g, row);
 	else if (g->n_idle++ == 0)
 		g->idle_node = row->name;
@@ -443,12 +453,12 @@ static void give_to_all_needy(struct giving *g, bool only_waiting)
 	size_t n_needy = 0;
 	struct row *row;
 
-	LL_FOREACH2(g->rows, row, next_of_owner)
+	LL_FOREACH2(g->rows, row, next_of_supply)
 	{
 		trim(row, g->supply, UINT64_MAX);
 		n_needy += stock_of(row, g->supply).n_unused == 0;
 	}
-	for (row = g->rows; row && n_needy > 0; row = row->next_of_owner) {
+	for (row = g->rows; row && n_needy > 0; row = row->next_of_supply) {
 		if ((only_waiting && !pod_waits(row, g->supply)) ||
 			stock_of(row, g->supply).n_unused > 0)
 			continue;
@@ -463,7 +473,7 @@ static void give_as_needed(struct giving *g)
 	struct row *row;
 
 	give_to_all_needy(g, false);
-	LL_FOREACH2(g->rows, row, next_of_owner)
+	LL_FOREACH2(g->rows, row, next_of_supply)
 	{
 		const struct stock stock = stock_of(row, g->supply);
 
@@ -479,7 +489,7 @@ static struct ip_set unused_of(
 {
 	struct ip_set unused = ip_set_common(addresses, &supply->ranges);
 
-	ip_set_remove(&unused, &row->in_use);
+	ip_set_remove(&unused, &row->status.in_use);
 	return unused;
 }
 
@@ -489,7 +499,7 @@ static uint64_t count_coming(
 {
 	cleanup_ip_set struct ip_set unused = unused_of(&row->draft.retired, row, supply);
 
-	if (unused.n == 0 || !row->is_node || row->is_down || !row->reports_in_use ||
+	if (unused.n == 0 || !row->is_node || row->is_down || !row->status.reports_in_use ||
 		(ip_set_equal(&row->draft.retired, &row->holding.retired) &&
 			has_come(d, row->holding.until_s)))
 		return 0;
@@ -500,16 +510,17 @@ static uint64_t count_coming(
  * report waiting pods could not ask for an address again, so it keeps its last one. */
 static uint64_t count_spare(const struct row *row, const struct supply *supply)
 {
-	bool keeps_last = !row->reports_wants;
+	bool keeps_last = !row->status.reports_wants;
 	uint64_t n_unused;
 
-	if (!row->owner || row->is_down || !row->is_in_use_current)
+	if (!row->owner || row->is_down || !row->status.is_in_use_current)
 		return 0;
 	for (size_t i = 0; i < row->owner->spec.n_supplies; i++) {
 		const struct supply *own = &row->owner->spec.supplies[i];
 
 		if ((!own->per_node && !pod_waits(row, own)) ||
-			count_common(&own->ranges, &supply->ranges) == 0)
+			!variant_has_supply(row->variant, own) || lacks_network(row, own) ||
+			ip_set_count_common(&own->ranges, &supply->ranges) == 0)
 			continue;
 		if (own->per_node)
 			return 0;
@@ -569,12 +580,19 @@ static struct giving giving_begin(
 	const struct ip_set unclaimed = without(&supply->ranges, &d->taken);
 	struct giving g = {.d = d,
 		.supply = supply,
-		.rows = c->rows,
 		.n_free = ip_set_count(&unclaimed),
 		.free = free_spans_of(unclaimed)};
-	struct row *row;
+	struct row **tail = &g.rows;
 
-	LL_COUNT2(c->rows, row, g.n_rows, next_of_owner);
+	for (struct row *row = c->rows; row; row = row->next_of_owner) {
+		if (!variant_has_supply(row->variant, supply) || lacks_network(row, supply) ||
+			(row->is_down && !supply->per_node))
+			continue;
+		*tail = row;
+		tail = &row->next_of_supply;
+		g.n_rows++;
+	}
+	*tail = NULL;
 	supply->n_short = 0;
 	return g;
 }
@@ -598,7 +616,8 @@ static void serve_waiting_pods(
 	if (!row)
 		return;
 	g = giving_begin(d, c, supply);
-	give_to_all_needy(&g, true);
+	if (g.n_rows > 0)
+		give_to_all_needy(&g, true);
 	if (g.n_waiting > 0)
 		ip_set_add(&d->awaited, &supply->ranges);
 	giving_end(&g);
@@ -609,11 +628,14 @@ static void serve_supply(struct division *d, const struct config *c, struct supp
 {
 	struct giving g = giving_begin(d, c, supply);
 
-	for (struct row *row = c->rows; row && supply->per_node; row = row->next_of_owner)
-		give_fixed(&g, row);
-	if (!supply->per_node && g.n_rows > 0)
+	for (struct row *row = g.rows; row && supply->per_node; row = row->next_of_supply)
+		give_per_node(&g, row);
+	/* A fixed address waits for its pod: an idle node could fail while it has the address. */
+	if (!supply->per_node && supply->is_fixed && g.n_rows > 1)
+		give_to_all_needy(&g, true);
+	else if (!supply->per_node && g.n_rows > 0)
 		give_as_needed(&g);
-	if (supply->n_short + g.n_idle > 0 && !ask_for_spare(&g)) {
+	if (supply->n_short + g.n_idle > 0 && !ask_for_spare(&g) && !supply->is_fixed) {
 		if (supply->n_short == 0)
 			supply->short_node = g.idle_node;
 		supply->n_short += g.n_idle;
@@ -626,19 +648,19 @@ static void count_retired(const struct division *d)
 	cleanup_ip_set struct ip_set retired = {0};
 
 	FOR_EACH_NODE (row, d->w)
-		append_all(&retired, &row->draft.retired);
+		ip_set_append_all(&retired, &row->draft.retired);
 	ip_set_sort(&retired);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
 			c->spec.supplies[i].n_retired =
-				count_common(&c->spec.supplies[i].ranges, &retired);
+				ip_set_count_common(&c->spec.supplies[i].ranges, &retired);
 }
 
 /* A machine may go on without its Node, and so may its pods. One that netclaim never ran on has none with addresses. */
 static bool may_have_pods(const struct row *row)
 {
-	if (row->is_in_use_current)
-		return row->in_use.n > 0;
+	if (row->status.is_in_use_current)
+		return row->status.in_use.n > 0;
 	return !row->exists || row->report != REPORT_NONE;
 }
 
@@ -663,10 +685,10 @@ static void divide(struct division *d)
 		retire_unwanted(row);
 		retire_strays(d, row);
 	}
-	retire_node_addresses(d);
+	retire_reserved(d);
 	retire_contested(d);
 	collect_taken(d);
-	ip_set_add(&d->taken, &d->of_nodes);
+	ip_set_add(&d->taken, &d->w->reserved);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
 			serve_waiting_pods(d, c, &c->spec.supplies[i]);
@@ -676,6 +698,16 @@ static void divide(struct division *d)
 	count_retired(d);
 	FOR_EACH_NODE (row, d->w)
 		set_times(d, row);
+}
+
+bool division_has_released(const struct world *w)
+{
+	const struct row *row;
+
+	if (!w->ledger.released || !w->ledger.is_usable)
+		return false;
+	row = HASH_GET(w->rows, w->ledger.released);
+	return !row || !row->is_off || holding_is_empty(&row->draft);
 }
 
 int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
@@ -695,7 +727,8 @@ int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 	}
 	if (w->ledger.is_usable)
 		divide(&d);
-	w->ledger.is_due = false;
+	usage_explain_shortages(w);
+	w->ledger.is_due = division_has_released(w);
 	FOR_EACH_NODE (row, w) {
 		const bool differs = !holding_equal(&row->draft, &row->holding);
 
@@ -704,7 +737,6 @@ int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 						     row->owner->spec.n_supplies > 0);
 	}
 	ip_set_fini(&d.divided);
-	ip_set_fini(&d.of_nodes);
 	ip_set_fini(&d.taken);
 	ip_set_fini(&d.shared);
 	ip_set_fini(&d.awaited);

@@ -9,6 +9,7 @@
  *	  ▲                                   ▲                                        │
  *	  │                                   └──────── the same node needs some ──────┤
  *	  └── the node runs a NodeConfig without them, and reports that no pod has them ┤
+ *	  └── the node is declared off, and its NodeConfig is deleted ─────────────────┤
  *	  └── the node is deleted, and its time has passed ────────────────────────────┘
  *
  * All pools of all ClusterConfigs are in one address space, so a part survives the change of a pool's
@@ -22,3 +23,5 @@
  * Returns the time at which the result may change without an event, on the wall clock like now_s;
  * INT64_MAX: never. */
 int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s);
+/* Whether the ledger has the annotation LEDGER_RELEASE, and the drafts leave nothing to do for it. */
+bool division_has_released(const struct world *w);

@@ -12,8 +12,11 @@
 #include "common/base/util.h"
 #include "operatord/holding.h"
 
-#define LEDGER_NAME "netclaim-addresses"
-#define LEDGER_KEY  "parts.json"
+#define LEDGER_NAME    "netclaim-addresses"
+#define LEDGER_KEY     "parts.json"
+/* An annotation of the ConfigMap, which `kubectl netclaim release` sets: the name of a node that was
+ * deleted or has never reported. The operator frees its addresses and removes the annotation. */
+#define LEDGER_RELEASE "netclaim-release-node"
 
 /* Calls each for every node, and only if the whole text is valid; it takes the holding. NULL and "" are
  * an empty ledger. */

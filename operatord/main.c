@@ -4,7 +4,7 @@
 #include "common/base/util.h"
 #include "common/record/check.h"
 #include "operatord/applied.h"
-#include "operatord/names.h"
+#include "operatord/names/names.h"
 #include "operatord/operatord.h"
 #include "operatord/sandbox.h"
 

@@ -27,6 +27,7 @@ static void close_all(struct operatord *o);
 /* --- deciding ----------------------------------------------------------------------------- */
 
 static void on_decide(uv_timer_t *timer);
+static void decide(struct operatord *o);
 
 static void decide_at(struct operatord *o, uint64_t at)
 {
@@ -46,7 +47,21 @@ static void decide_soon(struct operatord *o)
 
 static void on_decide(uv_timer_t *timer)
 {
-	struct operatord *o = timer->data;
+	decide(timer->data);
+}
+
+/* Between an event and its decision, rows may point to a ClusterConfig that was freed. */
+static void decide_and_scrape(void *ctx, const struct process_figures *process, struct buf *out)
+{
+	struct operatord *o = ctx;
+
+	if (o->stopping || o->decide_ms <= now_ms() + SETTLE_MS)
+		decide(o);
+	scrape(o, process, out);
+}
+
+static void decide(struct operatord *o)
+{
 	const int64_t now_s = wall_ms() / 1000;
 	int64_t next_s;
 	uint64_t next;
@@ -59,7 +74,7 @@ static void on_decide(uv_timer_t *timer)
 	next = rollout_decide(&o->world, &o->limits, now_ms());
 	if (next_s - now_s < REFRESH_MS / 1000)
 		next = MIN(next, now_ms() + (uint64_t)(next_s - now_s) * 1000);
-	if (election_holds(&o->election))
+	if (election_holds(&o->election) && !o->stopping)
 		next = MIN(next, writer_run(&o->writer));
 	if (next != UINT64_MAX)
 		decide_at(o, MAX(next, now_ms() + SETTLE_MS));
@@ -79,7 +94,8 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 	const struct watched *watched = ctx;
 
 	world_event(&watched->o->world, watched->source, event, object);
-	decide_soon(watched->o);
+	if (watched->source != SOURCE_SERVICES || watched->o->world.services.is_outdated)
+		decide_soon(watched->o);
 }
 
 static void on_synced(void *ctx, const char *resource_version)
@@ -101,6 +117,11 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 	kube_log_retry(watched->o->kube, error, "cannot watch; retrying");
 	if (watched->source == SOURCE_LEDGER) {
 		str_replace(&watched->o->world.ledger.trouble, error->err.message);
+		decide_soon(watched->o);
+	}
+	/* The ClusterRole of release 0.4.0 has no Services. */
+	if (watched->source == SOURCE_SERVICES && error->status == 403) {
+		watched->o->world.synced[SOURCE_SERVICES] = true;
 		decide_soon(watched->o);
 	}
 	if (watched->source != SOURCE_NODES || error->status != 404)
@@ -299,14 +320,16 @@ void operatord_start(struct operatord *o)
 	o->watched[SOURCE_OBJECTS].path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL,
 		NULL);
 	o->watched[SOURCE_READINESS].path = kube_path("v1", NULL, "nodes", NULL, NULL);
+	o->watched[SOURCE_SERVICES].path = kube_path("v1", NULL, "services", NULL, NULL);
 	o->watched[SOURCE_LEDGER].path = kube_path("v1", o->options->lease_namespace, "configmaps", NULL, NULL);
 	o->watched[SOURCE_LEDGER].query = "fieldSelector=metadata.name%3D" LEDGER_NAME;
 	watch(o, SOURCE_CONFIGS);
 	watch(o, SOURCE_OBJECTS);
 	watch(o, SOURCE_LEDGER);
+	watch(o, SOURCE_SERVICES);
 	probe(o);
 	(void)uv_timer_start(&o->refresh, on_refresh, REFRESH_MS, REFRESH_MS);
-	metrics_endpoint_start(o->metrics, o->loop, scrape, o);
+	metrics_endpoint_start(o->metrics, o->loop, decide_and_scrape, o);
 	daemon_ready(&o->daemon);
 }
 

@@ -5,7 +5,7 @@
 
 #include "common/base/daemon.h"
 #include "common/metrics/endpoint.h"
-#include "operatord/election.h"
+#include "operatord/leader/election.h"
 #include "operatord/rollout.h"
 #include "operatord/world.h"
 #include "operatord/writer.h"

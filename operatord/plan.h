@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "operatord/selector.h"
+#include "common/kube/selector.h"
 
 #define PLAN_NONE SIZE_MAX
 

@@ -36,27 +36,37 @@ static bool is_written(const struct row *row)
 
 /* --- counting ----------------------------------------------------------------------------- */
 
-static void count_pending(struct pass *p, const struct row *row, struct config *c)
+static void count_busy(const struct row *row, struct config *c)
 {
 	c->tally.busy++;
-	if (!c->obstacle && has_come(p, row->since_ms + p->limits->deadline_ms))
-		c->obstacle = row;
+	c->awaited = row_first_by_name(c->awaited, row);
 }
 
 static void count_report(struct pass *p, const struct row *row, struct config *c)
 {
 	c->tally.applied += row->report == REPORT_APPLIED;
+	c->tally.working += report_is_success(row->report);
 	c->tally.silent += row->report == REPORT_NONE;
 	c->tally.refused += row->report == REPORT_REFUSED;
 	if (row->is_down)
 		return;
 	switch (row->report) {
 	case REPORT_APPLIED:
-	case REPORT_NO_ADDRESSES: break;
-	case REPORT_PENDING: count_pending(p, row, c); break;
-	case REPORT_NONE: c->tally.busy += !has_come(p, row->since_ms + p->limits->silence_ms); break;
+	case REPORT_NO_ADDRESSES:
+	case REPORT_LACKS_NETWORK: break;
+	case REPORT_LACKS_AS_BEFORE: c->degraded = row_first_by_name(c->degraded, row); break;
+	case REPORT_PENDING:
+		count_busy(row, c);
+		if (!c->obstacle && has_come(p, row->since_ms + p->limits->deadline_ms))
+			c->obstacle = row;
+		break;
+	case REPORT_NONE:
+		if (!has_come(p, row->since_ms + p->limits->silence_ms))
+			count_busy(row, c);
+		break;
+	case REPORT_LOST_NETWORK:
 	case REPORT_REFUSED:
-		c->tally.busy++;
+		count_busy(row, c);
 		c->obstacle = row;
 		break;
 	}
@@ -70,17 +80,14 @@ static void count(struct pass *p, struct row *row)
 		return;
 	c->tally.selected++;
 	c->tally.down += row->is_down;
-	if (row->has_spec || row_is_current(row))
-		row->held = c->spec.hash;
-	if (row_is_current(row)) {
+	if (row->has_spec || row_is_current(row)) {
+		row->held = row->variant->hash;
 		c->tally.updated++;
 		count_report(p, row, c);
 	} else if (row->is_down) {
 		c->tally.down_behind++;
-	} else if (row->has_spec && row->report == REPORT_REFUSED) {
-		count_report(p, row, c);
-	} else if (row->exists && is_written(row)) {
-		c->tally.busy++;
+	} else if (row->exists && is_written(row) && row->write.step != STEP_ADDRESSES) {
+		count_busy(row, c);
 	}
 }
 
@@ -96,20 +103,22 @@ static size_t limit_of(const struct pass *p, const struct config *c)
 /* Whether a node runs the spec, or there is none left that could try it. */
 static bool is_tried(const struct tally *t)
 {
-	return t->applied > 0 || (t->busy == 0 && t->updated + t->down_behind == t->selected);
+	return t->working > 0 || (t->busy == 0 && t->updated + t->down_behind == t->selected);
 }
 
 static bool may_change(const struct pass *p, const struct row *row)
 {
 	struct config *c = row->owner;
 
-	if (row->held == c->spec.hash)
+	if (row->held == row->variant->hash)
 		return true;
+	if (c->spec.invalid)
+		return false;
 	if (row->is_down)
 		return !c->obstacle && is_tried(&c->tally);
 	if (c->obstacle || c->tally.busy >= limit_of(p, c))
 		return false;
-	c->tally.busy++;
+	count_busy(row, c);
 	return true;
 }
 
@@ -118,21 +127,33 @@ static enum step decide_without_owner(const struct row *row)
 {
 	if (!row->exists || row->is_kept)
 		return STEP_NONE;
-	if (!row->is_node || !row->reports_in_use || holding_is_empty(&row->holding))
+	if (!row->is_node || row->is_off || !row->status.reports_in_use || holding_is_empty(&row->holding))
 		return STEP_DELETE;
 	return row->has_pools ? STEP_WITHDRAW : STEP_NONE;
 }
 
+/* A node that cannot be written for a moment keeps its turn. Otherwise a healthy node would get a change
+ * before the node that the previous change has broken. */
+static void keep_turn(const struct pass *p, const struct row *row)
+{
+	const bool is_counted = is_written(row) && row->write.step != STEP_ADDRESSES;
+
+	if (row->owner && row->exists && !is_counted && row->write.attempts == 0)
+		(void)may_change(p, row);
+}
+
 static enum step decide(struct pass *p, const struct row *row)
 {
-	if (row->is_waiting || is_written(row) || !has_come(p, row->write.not_before_ms))
+	if (row->is_waiting || is_written(row) || !has_come(p, row->write.not_before_ms)) {
+		keep_turn(p, row);
 		return STEP_NONE;
+	}
 	if (!row->owner)
 		return decide_without_owner(row);
 	if (!row->exists)
 		return STEP_CREATE;
 	if (row_is_current(row) || !may_change(p, row))
-		return STEP_NONE;
+		return row_needs_part(row) || !str_equal(row->shortages, row->wanted_shortages) ? STEP_ADDRESSES : STEP_NONE;
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;
 }
 
@@ -140,7 +161,7 @@ static enum step decide(struct pass *p, const struct row *row)
  * harm. */
 static bool has_trouble(const struct row *row)
 {
-	return row->report == REPORT_REFUSED || row->report == REPORT_PENDING;
+	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->report == REPORT_PENDING;
 }
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)
@@ -149,7 +170,7 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->tally = (struct tally){0};
-		c->obstacle = NULL;
+		c->obstacle = c->awaited = c->degraded = NULL;
 	}
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		count(&p, row);
@@ -164,5 +185,5 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 
 bool rollout_is_complete(const struct config *c)
 {
-	return c->tally.updated == c->tally.selected && c->tally.busy == 0;
+	return c->tally.updated == c->tally.selected && c->tally.busy == 0 && !c->degraded;
 }

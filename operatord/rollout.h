@@ -8,12 +8,13 @@
  *	it had the spec, and was changed          put the spec back
  *	it has the spec, with another part        replace it
  *	another spec, and few nodes are busy      replace it, and the node is busy
+ *	another spec, and it has to wait          put its part into the spec that it has
  *	nobody has the node                       delete it; withdraw its pools while the node has addresses
  *
- * A node is busy from the change of its NodeConfig until it reports that it runs all of it. One
- * that refuses it, or stays busy for too long, is an obstacle: then no other node gets the
- * spec, until that node has it or the spec changes. A node that has never reported anything is
- * busy for a while, and then no longer in the way.
+ * A node is busy from the change of its NodeConfig until it reports that the change broke nothing:
+ * see enum report. One that refuses it, loses a network, or stays busy for too long, is an obstacle:
+ * then no other node gets the spec, until that node has it or the spec changes. A node that has never
+ * reported anything is busy for a while, and then no longer in the way.
  *
  * A node that is not Ready is neither busy nor an obstacle. It gets the spec when another node runs it,
  * so that nodes which come back together do not all begin with one that no node has tried.
@@ -34,5 +35,5 @@ int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *
 /* Sets the step of each row, and tally and obstacle of each configuration. The owners must be
  * determined. Returns when the result may change without an event; UINT64_MAX: not. */
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now);
-/* Whether all of its nodes have the spec, and none is busy. */
+/* Whether all of its nodes have the spec, and none is busy or degraded. */
 bool rollout_is_complete(const struct config *c);

@@ -2,6 +2,8 @@
 /* The metrics of the operator, each a row of the table at the end; netclaim-operatord(8)
  * describes them. A ClusterConfig is a label: there are as many as an administrator made. */
 #include "common/metrics/metric_text.h"
+#include "common/record/json_member.h"
+#include "operatord/network_status.h"
 #include "operatord/operatord.h"
 
 struct scraping {
@@ -9,6 +11,7 @@ struct scraping {
 	struct buf *out;
 	const struct metric *metric;
 	const struct process_figures *process;
+	json_t *networks; /* name of a ClusterConfig -> network_status_list() */
 };
 
 static void put_leader(const struct scraping *to)
@@ -44,14 +47,34 @@ static void put_conflicting(const struct scraping *to)
 static void put_stopped(const struct scraping *to)
 {
 	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
-		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle != NULL);
+		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || c->spec.invalid);
 }
 
-static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s))
+/* Entries of one network share its name, and their supplies are added up. With once_per_range,
+ * those with the same ranges count once. */
+static void put_supply(const struct scraping *to, const struct config *c, const struct supply *first,
+	double (*value)(const struct supply *s), bool once_per_range)
+{
+	cleanup_ip_set struct ip_set counted = {0};
+	double sum = 0;
+
+	ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies) {
+		if (s->is_v6 != first->is_v6 || !str_equal(s->pool, first->pool))
+			continue;
+		if (s < first)
+			return;
+		if (!once_per_range || ip_set_count_common(&counted, &s->ranges) == 0)
+			sum += value(s);
+		ip_set_add(&counted, &s->ranges);
+	}
+	metric_put(to->out, to->metric, VALUES(c->name, first->pool, first->is_v6 ? "ipv6" : "ipv4"), sum);
+}
+
+static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s), bool once_per_range)
 {
 	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = c->hh.next)
 		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
-			metric_put(to->out, to->metric, VALUES(c->name, s->pool, s->is_v6 ? "ipv6" : "ipv4"), value(s));
+			put_supply(to, c, s, value, once_per_range);
 }
 
 static double free_of(const struct supply *s)
@@ -71,17 +94,55 @@ static double short_of(const struct supply *s)
 
 static void put_free(const struct scraping *to)
 {
-	put_supplies(to, free_of);
+	put_supplies(to, free_of, true);
 }
 
 static void put_retired(const struct scraping *to)
 {
-	put_supplies(to, retired_of);
+	put_supplies(to, retired_of, true);
 }
 
 static void put_short(const struct scraping *to)
 {
-	put_supplies(to, short_of);
+	put_supplies(to, short_of, false);
+}
+
+#define FOR_EACH_NETWORK(config, network, to) \
+	JSON_FOR_EACH_MEMBER (config, network##_list, (to)->networks) \
+		JSON_FOR_EACH (network, network##_list)
+
+static void put_network_nodes(const struct scraping *to)
+{
+	static const char *const states[] = {"selected", "offering"};
+
+	FOR_EACH_NETWORK (config, network, to)
+		for (size_t i = 0; i < ARRAY_SIZE(states); i++)
+			metric_put(to->out, to->metric, VALUES(config, text_at(network, "name"), states[i]),
+				json_number_value(json_object_get(json_object_get(network, "nodes"), states[i])));
+}
+
+static void put_family(const struct scraping *to, const char *config, const char *network, const json_t *counts)
+{
+	static const char *const states[] = {"used", "free", "held", "reserved"};
+	const char *family = str_equal(text_at(counts, "family"), "IPv6") ? "ipv6" : "ipv4";
+
+	for (size_t i = 0; i < ARRAY_SIZE(states); i++)
+		metric_put(to->out, to->metric, VALUES(config, network, family, states[i]),
+			json_number_value(json_object_get(counts, states[i])));
+}
+
+static void put_network_addresses(const struct scraping *to)
+{
+	FOR_EACH_NETWORK (config, network, to)
+		JSON_FOR_EACH (counts, json_object_get(network, "addresses"))
+			put_family(to, config, text_at(network, "name"), counts);
+}
+
+static void put_network_waiting(const struct scraping *to)
+{
+	FOR_EACH_NETWORK (config, network, to)
+		metric_put(to->out, to->metric, VALUES(config, text_at(network, "name")),
+			json_number_value(json_object_get(network, "podsWaiting")));
 }
 
 static void put_writes(const struct scraping *to)
@@ -130,6 +191,15 @@ static const struct row_of_metric {
 	{{"netclaim_operator_addresses_exhausted_nodes", METRIC_GAUGE, {"config", "pool", "family"},
 		 "Nodes that lack addresses of an address pool, which has none left."},
 		put_short},
+	{{"netclaim_operator_network_nodes", METRIC_GAUGE, {"config", "network", "state"},
+		 "Nodes that a network selects, and those of them that offer it."},
+		put_network_nodes},
+	{{"netclaim_operator_network_addresses", METRIC_GAUGE, {"config", "network", "family", "state"},
+		 "Addresses in the ranges of a network."},
+		put_network_addresses},
+	{{"netclaim_operator_network_pods_waiting", METRIC_GAUGE, {"config", "network"},
+		 "Pods that wait on their nodes for an address of a network."},
+		put_network_waiting},
 	{{"netclaim_operator_writes_total", METRIC_COUNTER, {"object", "result"},
 		 "Writes to the API server that have ended."},
 		put_writes},
@@ -140,8 +210,11 @@ static const struct row_of_metric {
 
 void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 {
-	struct scraping to = {.o = ctx, .out = out, .process = process};
+	json_auto_t *networks = json_object();
+	struct scraping to = {.o = ctx, .out = out, .process = process, .networks = networks};
 
+	for (const struct config *c = to.o->world.configs; c && world_is_synced(&to.o->world); c = c->hh.next)
+		(void)json_object_set_new(networks, c->name, network_status_list(&to.o->world, c));
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		to.metric = &rows[i].metric;
 		metric_put_head(out, to.metric);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status.h"
 
+#include "operatord/network_status.h"
 #include "operatord/rollout.h"
 
 #define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
@@ -49,13 +50,20 @@ static void set_condition(
 	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
 }
 
-/* Why the rollout has stopped; the caller's. */
+/* The node, its state and the cause; the caller frees it. */
+static char *describe_node(const struct row *row, const char *state)
+{
+	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
+
+	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
+}
+
 static char *obstacle_text(const struct row *row)
 {
-	return xasprintf("node %s %s%s%s", row->name,
-		row->report == REPORT_REFUSED ? "refuses the configuration"
-					      : "does not run the configuration in time",
-		row->message ? ": " : "", row->message ? row->message : "");
+	if (row->report == REPORT_LOST_NETWORK)
+		return describe_node(row, "has lost a network by this change");
+	return describe_node(row, row->report == REPORT_REFUSED ? "refuses the configuration"
+								: "does not run the configuration in time");
 }
 
 /* *ret_text has the message, the caller's. */
@@ -63,9 +71,9 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 {
 	struct wanted wanted = {.type = CONDITION_ROLLOUT, .status = "False"};
 
-	if (c->invalid) {
+	if (c->invalid || c->spec.invalid) {
 		wanted.reason = "InvalidNodeSelector";
-		*ret_text = xstrdup(c->invalid);
+		*ret_text = xstrdup(c->invalid ? c->invalid : c->spec.invalid);
 	} else if (c->contested) {
 		wanted.reason = "Conflict";
 		*ret_text = xasprintf("node %s belongs to %s, which is older", c->contested->name,
@@ -78,6 +86,10 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 		*ret_text = obstacle_text(c->obstacle);
 	} else if (!rollout_is_complete(c)) {
 		wanted.reason = "InProgress";
+		if (c->awaited)
+			*ret_text = describe_node(c->awaited, "is applying the configuration");
+		else if (c->degraded)
+			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node");
 	} else {
 		wanted.status = "True";
 		wanted.reason = "Complete";
@@ -94,6 +106,10 @@ static void describe_shortage(const struct supply *s, struct buf *to)
 		s->is_v6 ? '6' : '4', s->short_node);
 	if (s->n_short > 1)
 		buf_printf(to, " and %zu more", s->n_short - 1);
+	if (s->shortage && !s->per_node) {
+		buf_printf(to, ": %s", s->shortage);
+		return;
+	}
 	buf_puts(to, s->per_node ? ": enlarge its ranges, or lower addressesPerNode" : ": enlarge its ranges");
 	if (s->per_node && s->n_free > 0)
 		buf_puts(to, " (the free ones are in too many small pieces)");
@@ -112,13 +128,23 @@ static struct wanted exhausted_condition(const struct config *c, struct buf *tex
 	return (struct wanted){CONDITION_EXHAUSTED, c->spec.n_supplies > 0 ? "False" : NULL, "EnoughAddresses", ""};
 }
 
-json_t *status_make(const struct config *c, const char *ledger_problem, int64_t wall_now_ms)
+bool status_has_rollout(const struct world *w, const struct config *c)
+{
+	const json_t *present = find_condition(c->status, CONDITION_ROLLOUT);
+	cleanup_free char *text = NULL;
+	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
+
+	return has_text(present, "reason", rollout.reason) && has_text(present, "message", rollout.message) &&
+	       json_integer_value(json_object_get(present, "observedGeneration")) == c->generation;
+}
+
+json_t *status_make(const struct world *w, const struct config *c, int64_t wall_now_ms)
 {
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
 	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
 	json_t *conditions = json_object_get(status, "conditions");
 	cleanup_free char *text = NULL;
-	const struct wanted rollout = rollout_condition(c, ledger_problem, &text);
+	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
 	cleanup_buf struct buf shortage = BUF_INIT;
 	const struct wanted exhausted = exhausted_condition(c, &shortage);
 
@@ -131,8 +157,12 @@ json_t *status_make(const struct config *c, const char *ledger_problem, int64_t 
 	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
 	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	(void)json_object_set_new(status, "nodes",
-		json_pack("{sI sI sI sI}", "selected", (json_int_t)c->tally.selected, "updated",
+		json_pack("{sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",
 			(json_int_t)c->tally.updated, "applied", (json_int_t)c->tally.applied, "refused",
-			(json_int_t)c->tally.refused));
+			(json_int_t)c->tally.refused, "notReady",
+			c->tally.down > 0 || json_object_get(json_object_get(status, "nodes"), "notReady")
+				? json_integer((json_int_t)c->tally.down) : NULL));
+	if (c->spec.n_entries > 0 || json_object_get(status, "networks"))
+		(void)json_object_set_new(status, "networks", network_status_list(w, c));
 	return status;
 }

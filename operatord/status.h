@@ -10,5 +10,7 @@
 #define CONDITION_EXHAUSTED "AddressesExhausted"
 
 /* The present status with our fields as they should be; what others have there stays. now: wall
- * clock, for conditions that change. ledger_problem: world_ledger_problem(). The caller's. */
-json_t *status_make(const struct config *c, const char *ledger_problem, int64_t wall_now_ms);
+ * clock, for conditions that change. The caller's. */
+json_t *status_make(const struct world *w, const struct config *c, int64_t wall_now_ms);
+/* Whether the condition RolledOut of the present status is up to date. */
+bool status_has_rollout(const struct world *w, const struct config *c);

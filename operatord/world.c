@@ -16,13 +16,10 @@
 #include "common/record/address_range.h"
 #include "common/record/json_member.h"
 #include "operatord/ledger.h"
-#include "operatord/plan.h"
 
-#define MESSAGE_MAX 200 /* bytes of a node's message that are kept */
-#define MAX_IN_USE  8192 /* addresses of a node's report that count: one of each family for a manager's most devices */
+#define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"
 /* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
 #define MAX_NODE_ADDRESSES 64
-#define MAX_WANTS          128 /* subnets of a node's report that count */
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
@@ -37,29 +34,25 @@ uint64_t version_of(const json_t *object)
 }
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
+JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_LACKED, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
-	{"creationTimestamp", NULL}, {"managedFields", &manager_mask});
+	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
 JSON_MASK(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
 JSON_MASK(address_mask, {"type", NULL}, {"address", NULL});
 JSON_MASK(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask});
-JSON_MASK(node_mask, {"metadata", &node_metadata_mask}, {"status", &node_status_mask});
-JSON_MASK(ledger_mask, {"metadata", &node_metadata_mask}, {"data", NULL});
+JSON_MASK(taints_mask, {"taints", NULL});
+JSON_MASK(node_mask, {"metadata", &node_metadata_mask}, {"spec", &taints_mask}, {"status", &node_status_mask});
+JSON_MASK(ledger_mask, {"metadata", &metadata_mask}, {"data", NULL});
 
 const struct json_mask *world_mask(enum source source)
 {
 	if (source == SOURCE_LEDGER)
 		return &ledger_mask;
+	if (source == SOURCE_SERVICES)
+		return services_mask;
 	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
-}
-
-const json_t *find_condition(const json_t *status, const char *type)
-{
-	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
-		if (strcmp(text_at(condition, "type"), type) == 0)
-			return condition;
-	return NULL;
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -84,8 +77,10 @@ static void row_free(struct row *row)
 	free(row->message);
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
-	ip_set_fini(&row->in_use);
-	ip_set_fini(&row->wants);
+	node_status_fini(&row->status);
+	free(row->address_pools);
+	free(row->shortages);
+	free(row->wanted_shortages);
 	holding_fini(&row->holding);
 	holding_fini(&row->draft);
 	free(row);
@@ -130,6 +125,8 @@ static void node_status_event(struct row *row, const json_t *object)
 	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
 		row->since_ms = now_ms();
 	row->is_down = is_down;
+	row->is_out_of_service =
+		is_down && json_find_by(json_object_get(json_object_get(object, "spec"), "taints"), "key", OUT_OF_SERVICE);
 	read_node_addresses(row, json_object_get(object, "status"));
 }
 
@@ -166,77 +163,13 @@ static void node_deleted(struct world *w, struct row *row)
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
 
-enum report read_report(const json_t *object, const json_t **ret_reason)
-{
-	const json_t *status = json_object_get(object, "status");
-	const json_t *observed = json_object_get(status, "observedGeneration");
-	const json_t *accepted = find_condition(status, "Accepted");
-	const json_t *applied = find_condition(status, "Applied");
-
-	*ret_reason = NULL;
-	if (!observed)
-		return REPORT_NONE;
-	if (!json_equal(observed, json_object_get(metadata_of(object), "generation")))
-		return REPORT_PENDING;
-	*ret_reason = accepted;
-	if (strcmp(text_at(accepted, "status"), "False") == 0)
-		return REPORT_REFUSED;
-	*ret_reason = applied;
-	if (strcmp(text_at(accepted, "status"), "True") != 0)
-		return REPORT_PENDING;
-	if (strcmp(text_at(applied, "status"), "True") == 0)
-		return REPORT_APPLIED;
-	return strcmp(text_at(applied, "reason"), REASON_NO_ADDRESSES) == 0 ? REPORT_NO_ADDRESSES : REPORT_PENDING;
-}
-
-static void set_message(struct row *row, const json_t *condition)
-{
-	free(take_ptr(row->message));
-	if (!condition || row->report == REPORT_APPLIED)
-		return;
-	row->message = xasprintf("%s: %.*s", text_at(condition, "reason"), MESSAGE_MAX,
-		text_at(condition, "message"));
-	str_sanitize(row->message);
-}
-
-static void read_in_use(struct row *row, const json_t *object)
-{
-	const json_t *status = json_object_get(object, "status");
-	const json_t *list = json_object_get(status, STATUS_IN_USE);
-	cleanup_ip_set struct ip_set all = {0};
-
-	row->is_in_use_current = false;
-	if (!list || !spans_decode(list, &all))
-		return;
-	ip_set_fini(&row->in_use);
-	row->in_use = ip_set_take(&all, MAX_IN_USE, MAX_IN_USE);
-	row->reports_in_use = true;
-	row->is_in_use_current = all.n == 0 && row->report != REPORT_REFUSED &&
-				 json_integer_value(json_object_get(status, "observedGeneration")) == row->generation;
-}
-
-/* An older definition of the NodeConfig drops the subnets. The pods may then wait in any. */
-static void read_wants(struct row *row, const json_t *status)
-{
-	const json_t *condition = find_condition(status, CONDITION_ADDRESSES);
-	const json_t *subnets = json_object_get(condition, CONDITION_SUBNETS);
-	struct ip_span span;
-
-	ip_set_fini(&row->wants);
-	row->reports_wants = condition != NULL;
-	if (!str_equal(text_at(condition, "status"), "False"))
-		return;
-	if (!subnets)
-		ip_set_append(&row->wants, (struct ip_span){.last = {UINT64_MAX, UINT64_MAX}});
-	for (size_t i = 0; i < MIN(json_array_size(subnets), (size_t)MAX_WANTS); i++)
-		if (ip_span_of_subnet(json_string_value(json_array_get(subnets, i)), &span))
-			ip_set_append(&row->wants, span);
-	ip_set_sort(&row->wants);
-}
-
 static void read_ranges(struct row *row, const json_t *spec)
 {
-	row->has_pools = json_object_get(spec, "pools") || json_object_get(spec, "addressPools") || json_object_get(spec, "networks");
+	const json_t *address_pools = json_object_get(spec, "addressPools");
+
+	free(row->address_pools);
+	row->address_pools = address_pools ? json_canonical(address_pools) : NULL;
+	row->has_pools = json_object_get(spec, "pools") || address_pools || json_object_get(spec, "networks");
 	ip_set_fini(&row->ranges);
 	row->ranges = address_ranges_of_spec(spec);
 	row->compared = 0;
@@ -258,17 +191,33 @@ static uint64_t written_ms(const json_t *object)
 	return (uint64_t)(now - MAX(0, MIN(now, wall - (int64_t)timegm(&parts) * 1000)));
 }
 
+/* A new part does not change what a node thinks of its spec, so its last report stands until the next. */
+static void take_report(struct row *row, const json_t *object, uint64_t spec)
+{
+	const bool was_stale = row->status.is_stale;
+	const enum report before = row->report;
+	const bool is_only_part = row->exists && row->write.is_only_part &&
+				  (row->write.step == STEP_ADDRESSES || spec == row->write.sending);
+
+	node_status_read(&row->status, object);
+	if (!is_only_part || !row->status.is_stale) {
+		free(row->message);
+		row->report = read_report(object, &row->message);
+	}
+	if (!row->exists)
+		row->since_ms = written_ms(object);
+	else if ((row->spec != spec && !is_only_part) || row->report != before)
+		row->since_ms = now_ms();
+	if (!was_stale)
+		row->unanswered_ms = row->exists ? now_ms() : row->since_ms;
+}
+
 static void object_event(struct row *row, const json_t *object)
 {
 	const uint64_t spec = json_hash(json_object_get(object, "spec"));
 	const char *uid = text_at(metadata_of(object), "uid");
-	const json_t *condition;
-	const enum report report = read_report(object, &condition);
 
-	if (!row->exists)
-		row->since_ms = written_ms(object);
-	else if (row->spec != spec || row->report != report)
-		row->since_ms = now_ms();
+	take_report(row, object, spec);
 	if (!row->exists || row->spec != spec)
 		read_ranges(row, json_object_get(object, "spec"));
 	row->exists = true;
@@ -279,10 +228,9 @@ static void object_event(struct row *row, const json_t *object)
 		row->write.expected = 0;
 	str_replace(&row->uid, uid);
 	row->spec = spec;
-	row->report = report;
-	set_message(row, condition);
-	read_in_use(row, object);
-	read_wants(row, json_object_get(object, "status"));
+	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
+	free(row->shortages);
+	row->shortages = xstrdup_opt(find_annotation(object, ANNOTATION_SHORTAGES));
 }
 
 /* version: by which it does not exist; what we have written later may still come. */
@@ -291,9 +239,7 @@ static void object_deleted(struct row *row, uint64_t version)
 	row->exists = row->recreate = false;
 	row->held = 0;
 	read_ranges(row, NULL);
-	read_wants(row, NULL);
-	ip_set_fini(&row->in_use);
-	row->reports_in_use = row->is_in_use_current = false;
+	node_status_fini(&row->status);
 	if (version >= row->write.expected)
 		row->write.expected = 0;
 }
@@ -317,7 +263,7 @@ static void config_free(struct world *w, struct config *c)
 	json_decref(c->status);
 	free(c->name);
 	free(c);
-	w->replan = true;
+	w->replan = w->has_new_specs = true;
 }
 
 static struct config *config_find(const struct world *w, const char *name)
@@ -356,7 +302,7 @@ static void config_event(struct world *w, const char *name, const json_t *object
 	/* another spec has the same generation if the API server's data was restored from a backup */
 	if (!str_equal(c->uid, uid) || c->whole_hash != json_hash(json_object_get(object, "spec"))) {
 		read_spec(c, object);
-		w->replan = true;
+		w->replan = w->has_new_specs = true;
 	}
 	c->version = version_of(object);
 	c->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
@@ -395,6 +341,8 @@ static void ledger_event(struct world *w, const json_t *object, uint64_t version
 			row->compared = 0;
 		holding_copy(&row->holding, &row->draft);
 	}
+	free(l->released);
+	l->released = xstrdup_opt(find_annotation(object, LEDGER_RELEASE));
 	l->exists = l->seen = object != NULL;
 	l->version = version;
 	l->is_usable = w->synced[SOURCE_LEDGER] && !l->invalid;
@@ -433,6 +381,8 @@ void world_begin(struct world *w, enum source source)
 	for (struct config *c = w->configs; source == SOURCE_CONFIGS && c; c = c->hh.next)
 		c->seen = false;
 	w->ledger.seen &= source != SOURCE_LEDGER;
+	if (source == SOURCE_SERVICES)
+		services_begin(&w->services);
 }
 
 static void row_deleted(struct world *w, struct row *row, enum source source, uint64_t version)
@@ -453,6 +403,10 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 
 	if (source == SOURCE_LEDGER) {
 		ledger_event(w, event == KUBE_DELETED ? NULL : object, version_of(object));
+		return;
+	}
+	if (source == SOURCE_SERVICES) {
+		services_event(&w->services, object, event == KUBE_DELETED);
 		return;
 	}
 	if (source == SOURCE_CONFIGS) {
@@ -479,6 +433,10 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 	const uint64_t version = strtoull(resource_version, NULL, 10);
 
 	w->synced[source] = true;
+	if (source == SOURCE_SERVICES) {
+		services_synced(&w->services);
+		return;
+	}
 	if (source == SOURCE_LEDGER) {
 		ledger_synced(w, version);
 		return;
@@ -494,114 +452,41 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 bool world_is_synced(const struct world *w)
 {
 	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
-	       (!w->has_cilium || w->synced[SOURCE_READINESS]);
+	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_READINESS]);
 }
 
-/* --- the plan ----------------------------------------------------------------------------- */
-
-struct arrays {
-	struct plan_node *nodes;
-	struct row **rows; /* of nodes */
-	size_t n_nodes;
-	struct plan_config *configs;
-	struct config **owners; /* of configs */
-	size_t n_configs;
-};
-
-static void fill(struct arrays *a, struct world *w)
+void world_drop_unused(struct world *w)
 {
-	const size_t n_rows = HASH_COUNT(w->rows) + 1, n_configs = HASH_COUNT(w->configs) + 1;
-
-	*a = (struct arrays){
-		.nodes = xcalloc(n_rows, sizeof(*a->nodes)),
-		.rows = xcalloc(n_rows, sizeof(struct row *)),
-		.configs = xcalloc(n_configs, sizeof(*a->configs)),
-		.owners = xcalloc(n_configs, sizeof(struct config *)),
-	};
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		if (row->is_node) {
-			a->rows[a->n_nodes] = row;
-			a->nodes[a->n_nodes++].labels = &row->labels;
-		}
-	for (struct config *c = w->configs; c; c = c->hh.next) {
-		a->owners[a->n_configs] = c;
-		a->configs[a->n_configs++] = (struct plan_config){.created = c->created,
-			.name = c->name,
-			.selector = c->invalid ? NULL : &c->selector};
-	}
-}
-
-static void apply(const struct arrays *a, struct world *w)
-{
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		row->owner = NULL;
-	for (size_t i = 0; i < a->n_nodes; i++)
-		if (a->nodes[i].owner != PLAN_NONE)
-			a->rows[i]->owner = a->owners[a->nodes[i].owner];
-	for (size_t i = 0; i < a->n_configs; i++) {
-		const size_t node = a->configs[i].contested;
-
-		a->owners[i]->contested = node == PLAN_NONE ? NULL : a->rows[node];
-	}
-}
-
-static void find_owners(struct world *w)
-{
-	struct arrays a;
-
-	fill(&a, w);
-	plan_owners(a.nodes, a.n_nodes, a.configs, a.n_configs);
-	apply(&a, w);
-	free(a.nodes);
-	free(a.rows);
-	free(a.configs);
-	free(a.owners);
-}
-
-/* Release 0.2.0 has given each node the spec as it is. */
-static bool has_spec_of(const struct row *row, const struct config *c)
-{
-	return row->exists && (row->spec == c->spec.hash || row->spec == node_spec_hash(&c->spec, &row->ranges));
-}
-
-/* A configuration whose selector became invalid keeps the nodes that have its spec. */
-static bool is_kept(const struct world *w, const struct row *row)
-{
-	for (const struct config *c = w->configs; row->is_node && c; c = c->hh.next)
-		if (c->invalid && has_spec_of(row, c))
-			return true;
-	return false;
-}
-
-static void compare(const struct world *w, struct row *row)
-{
-	const struct config *c = row->owner;
-
-	row->is_kept = !c && is_kept(w, row);
-	if (!c || row->compared == c->spec.hash)
-		return;
-	row->compared = c->spec.hash;
-	row->wanted = node_spec_hash(&c->spec, &row->holding.part);
-	row->has_spec = (row->exists && row->spec == row->wanted) || has_spec_of(row, c);
-}
-
-void world_plan(struct world *w)
-{
-	struct row *row, *next;
-
-	HASH_ITER(hh, w->rows, row, next)
+	HASH_FOR_EACH (struct row, row, w->rows)
 		drop_if_unused(w, row);
-	if (w->replan)
-		find_owners(w);
-	w->replan = false;
-	for (row = w->rows; row; row = row->hh.next)
-		compare(w, row);
+}
+
+const char *row_absence(const struct row *row)
+{
+	if (!row->is_node)
+		return "was deleted";
+	if (row->is_down)
+		return "is not Ready";
+	if (!row->exists || row->report == REPORT_NONE)
+		return "has not reported yet";
+	return row->is_silent ? "has stopped reporting" : NULL;
 }
 
 bool row_is_current(const struct row *row)
 {
 	return row->exists &&
 	       (row->spec == row->wanted || (row->write.sent == row->wanted && row->write.stored == row->spec));
+}
+
+bool row_needs_part(const struct row *row)
+{
+	return row->new_pools && !row_is_current(row) &&
+	       !(row->write.sent == row->new_pools && row->write.stored == row->spec);
+}
+
+const struct row *row_first_by_name(const struct row *so_far, const struct row *row)
+{
+	return so_far && strcmp(so_far->name, row->name) < 0 ? so_far : row;
 }
 
 void world_cancel(struct world *w, struct write *write)
@@ -618,6 +503,9 @@ void world_fini(struct world *w)
 	world_cancel(w, &w->ledger.write);
 	free(w->ledger.invalid);
 	free(w->ledger.trouble);
+	free(w->ledger.released);
+	services_fini(&w->services);
+	ip_set_fini(&w->reserved);
 	HASH_FOR_EACH (struct config, c, w->configs)
 		config_free(w, c);
 	HASH_FOR_EACH (struct row, row, w->rows) {

@@ -3,10 +3,10 @@
 
 /*
  * What the API server has, as its watches report it: nodes, their NodeConfigs, the
- * ClusterConfigs, and the ledger of addresses.
+ * ClusterConfigs, the ledger of addresses, and the addresses of Services.
  *
  * There is one row for each name that a node, a NodeConfig or the ledger has. The content of a NodeConfig
- * is only compared, so the row keeps its hash and its ranges. Only watches change what is known; an answer to
+ * is only compared, so the row keeps its hash and its address pools. Only watches change what is known; an answer to
  * a write of ours does not, so there are no two views that could differ.
  */
 
@@ -19,7 +19,8 @@
 #include "common/kube/node_config.h"
 #include "operatord/holding.h"
 #include "operatord/node_spec.h"
-#include "operatord/selector.h"
+#include "operatord/report.h"
+#include "operatord/services.h"
 
 #define CILIUM_VERSION "cilium.io/v2alpha1"
 #define NODE_KIND      "CiliumNetworkDriverNodeConfig"
@@ -32,6 +33,7 @@ enum source {
 	SOURCE_OBJECTS,
 	SOURCE_READINESS, /* the Nodes of Kubernetes, if the nodes are CiliumNodes */
 	SOURCE_LEDGER,
+	SOURCE_SERVICES,
 	SOURCES
 };
 
@@ -41,6 +43,7 @@ enum step {
 	STEP_REPLACE,
 	STEP_DELETE,
 	STEP_WITHDRAW, /* removes the pools of a NodeConfig, which stays for its node's reports */
+	STEP_ADDRESSES, /* updates the part and the shortages, and leaves the rest of the spec as it is */
 };
 
 /* The writes of one object; writer.c. */
@@ -57,21 +60,8 @@ struct write {
 	uint64_t sending; /* hash */
 	enum step step;
 	bool is_foreign, is_repair;
+	bool is_only_part; /* the node's last report stays valid */
 };
-
-/* What a node says of its present NodeConfig: see k8s/crds. */
-enum report {
-	REPORT_NONE,    /* nothing; it never did */
-	REPORT_PENDING, /* it does not run all of it yet */
-	REPORT_APPLIED,
-	REPORT_NO_ADDRESSES, /* it runs all of it but a pool of which we have no part for it */
-	REPORT_REFUSED,
-};
-
-/* Reads the status of a NodeConfig. *ret_reason is the condition that explains the report, or NULL. */
-enum report read_report(const json_t *object, const json_t **ret_reason);
-/* NULL if the status has no condition of this type. */
-const json_t *find_condition(const json_t *status, const char *type);
 
 struct row {
 	UT_hash_handle hh; /* by name */
@@ -79,6 +69,7 @@ struct row {
 	struct labels labels;
 	bool is_node;
 	bool is_down;       /* its condition Ready is not True */
+	bool is_out_of_service; /* it is down and has that taint, or was so when it was deleted */
 	bool seen[SOURCES]; /* by the running or last list */
 	struct ip_set node_addresses; /* InternalIP and ExternalIP in the status of its Node */
 
@@ -86,27 +77,32 @@ struct row {
 	bool exists;
 	bool is_foreign;        /* we never wrote it */
 	bool has_pools;         /* of devices or addresses */
-	bool reports_in_use;    /* there was a report with in_use */
-	bool is_in_use_current; /* it is that of this generation, which the node has accepted */
-	bool reports_wants;     /* its status says whether pods wait for addresses */
+	bool has_annotations;
 	enum report report;
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
 	char *message;     /* why it is pending or refused; may be NULL */
 	uint64_t since_ms; /* when spec or report last changed, on our clock */
+	uint64_t unanswered_ms; /* since when its status is stale */
 	int64_t generation;
 	struct ip_set ranges; /* of its address pools */
-	struct ip_set in_use; /* by the last report that had them */
-	struct ip_set wants;  /* the subnets in which pods wait for an address */
+	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
+	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
+	struct node_status status;
 
 	struct holding holding; /* by the ledger */
 
 	/* decisions */
 	struct config *owner; /* NULL: no configuration has the node */
-	struct row *next_of_owner;
-	uint64_t compared;    /* hash of the owner's spec that wanted and has_spec are valid for; 0: none */
+	const struct variant *variant; /* of the owner's spec; NULL without an owner */
+	struct row *next_of_owner, *next_of_supply;
+	bool is_off;          /* an administrator has declared that no pod of the node has an address */
+	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
+	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
+	char *wanted_shortages;
+	uint64_t compared;    /* hash of the variant that wanted and has_spec are valid for; 0: none */
 	uint64_t wanted;      /* hash of that spec with the node's part */
-	uint64_t held;        /* hash of the owner's spec if the NodeConfig was seen to have it; 0: not */
+	uint64_t held;        /* hash of the variant if the NodeConfig was seen to have it; 0: not */
 	struct holding draft; /* what the ledger should have */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
@@ -136,10 +132,14 @@ struct config {
 		size_t selected; /* nodes that it has */
 		size_t updated;  /* those whose NodeConfig has the spec */
 		size_t applied, refused, silent; /* of these */
+		size_t working;  /* those with report_is_success() */
 		size_t busy;     /* nodes that may be without devices because of a change */
 		size_t down, down_behind; /* nodes that are not Ready, and those of them without the spec */
 	} tally;
 	const struct row *obstacle; /* a node that keeps the others from getting the spec; NULL: none */
+	const struct row *awaited;  /* the first busy node by name, or NULL */
+	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */
+	uint64_t counts_ms; /* before this time the status is not written for its counts alone */
 	uint64_t judged; /* hash of the facts for which the status was right */
 	struct write write;
 };
@@ -150,6 +150,7 @@ struct world_ledger {
 	uint64_t version;
 	char *invalid;  /* what is wrong with its content; NULL: nothing */
 	char *trouble;  /* why it was not read or written; NULL: it was */
+	char *released; /* the node in its annotation LEDGER_RELEASE, or NULL */
 	bool is_usable; /* it is known and valid */
 	bool is_due;    /* a draft differs from it */
 	struct write write;
@@ -157,11 +158,14 @@ struct world_ledger {
 
 struct world {
 	struct world_ledger ledger;
+	struct services services;
+	struct ip_set reserved; /* addresses of Nodes, Services and StatefulSets; a result of the division */
 	bool has_cilium; /* the nodes are CiliumNodes */
 	struct row *rows;
 	struct config *configs;
 	bool synced[SOURCES]; /* its list was complete once */
 	bool replan;          /* owners are to be determined again */
+	bool has_new_specs;   /* a ClusterConfig was changed or deleted since the last plan */
 	size_t n_writes;      /* that are under way */
 };
 
@@ -182,9 +186,19 @@ bool world_is_synced(const struct world *w);
 void world_doubt_ledger(struct world *w);
 /* Why no addresses can be divided; NULL: they can, or that is not known yet. */
 const char *world_ledger_problem(const struct world *w);
-/* Determines the owner of each node, if anything has changed that decides about it, and the spec that it should have. */
+/* world_plan.c. Determines the owner of each node, if anything has changed that decides about it, and the spec that it should have. */
 void world_plan(struct world *w);
+/* Frees the rows of which nothing exists any more. */
+void world_drop_unused(struct world *w);
 
 /* Whether the NodeConfig has the spec of its owner, or what the server makes of it. */
 bool row_is_current(const struct row *row);
+/* The address pools of its NodeConfig with the node's present part, owned by the caller; NULL if they have it. */
+json_t *row_new_address_pools(const struct row *row);
+/* Why the node cannot give up addresses, such as "is not Ready"; NULL if it is alive. */
+const char *row_absence(const struct row *row);
+/* Whether a NodeConfig with an older spec lacks the node's present part. */
+bool row_needs_part(const struct row *row);
+/* Chooses the node that a message names, in the same way in every operator. so_far may be NULL. */
+const struct row *row_first_by_name(const struct row *so_far, const struct row *row);
 uint64_t version_of(const json_t *object); /* metadata.resourceVersion, which increases; 0: it has none */

@@ -6,7 +6,8 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
-#include "operatord/event.h"
+#include "operatord/division.h"
+#include "operatord/leader/event.h"
 #include "operatord/ledger.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
@@ -14,6 +15,7 @@
 #define MAX_WRITES 16   /* at once */
 #define PACE_MS    1000 /* between two writes of an object: others may change it as often as we */
 #define LEDGER_PACE_MS 200 /* only we write it, and pods may wait for it */
+#define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
 #define MAX_EVENTS 20   /* in five minutes */
 
 #define MANAGED "fieldManager=" OPERATOR_FIELD_MANAGER
@@ -113,9 +115,11 @@ static void report_step(struct writer *w, const struct row *row)
 	const struct write *write = &row->write;
 	const bool is_deletion = write->step == STEP_DELETE;
 
-	if (write->is_repair && write->step == STEP_REPLACE) {
+	if (is_deletion && row->is_off) {
+		LOG(INFO, FIELDS(F("node", row->name)), "the node is declared off: deleted its NodeConfig to free its addresses");
+	} else if (write->is_repair && write->step == STEP_REPLACE) {
 		LOG(INFO, FIELDS(F("node", row->name)), "the NodeConfig was changed by another client; restored");
-	} else if (write->is_foreign && write->step != STEP_CREATE) {
+	} else if (write->is_foreign && write->step != STEP_CREATE && write->step != STEP_ADDRESSES) {
 		LOG(WARN, FIELDS(F("node", row->name)), "%s", note_of(row));
 		send_event(w, row, is_deletion ? "Deleted" : "Replaced", note_of(row));
 	} else {
@@ -156,29 +160,46 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
-	cleanup_free char *spec = node_spec_text(&row->owner->spec, &row->holding.part);
-	cleanup_free char *text = xasprintf(
-		"{\"apiVersion\":\"%s\",\"kind\":\"%s\",\"metadata\":{\"name\":\"%s\"},\"spec\":%s}",
-		CILIUM_VERSION, NODE_KIND, row->name, spec);
+	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
+		"metadata", "name", row->name, "spec", variant_render(row->variant, &row->holding.part));
 
-	start(w, &row->write,
-		&(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .bytes = text,
-			.n_bytes = strlen(text)},
+	start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .body = object},
 		on_node_written);
 }
 
-/* The spec as a whole; labels, annotations and the rest stay as they are. */
-static void start_replace(struct writer *w, struct row *row)
+/* Appends an operation to a JSON patch. Takes value; NULL removes the member. */
+static void patch_set(json_t *patch, const char *path, json_t *value)
+{
+	(void)json_array_append_new(patch, json_pack("{ss ss so*}", "op", value ? "add" : "remove", "path", path, "value", value));
+}
+
+static void patch_annotations(json_t *patch, const struct row *row)
+{
+	if (!row->has_annotations)
+		patch_set(patch, "/metadata/annotations", json_object());
+	if (!str_equal(row->shortages, row->wanted_shortages))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
+	if (!row->write.is_only_part && row->report != REPORT_NONE)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
+			json_sprintf("%s%s", row->is_silent ? LACK_OF_REPORTS "; " : "", row->status.lacks ? row->status.lacks : ""));
+}
+
+/* Replaces the spec, or only its address pools. Labels and the annotations of others stay as they are. */
+static void start_patch(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
-	cleanup_free char *spec = node_spec_text(&row->owner->spec, &row->holding.part);
-	cleanup_free char *text = xasprintf(
-		"[{\"op\":\"replace\",\"path\":\"/metadata/resourceVersion\",\"value\":\"%llu\"},{\"op\":\"replace\",\"path\":\"/spec\",\"value\":%s}]",
-		(unsigned long long)row->version, spec);
+	json_auto_t *patch = json_array();
+	json_t *pools;
 
+	patch_set(patch, "/metadata/resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
+	patch_annotations(patch, row);
+	if (row->step == STEP_REPLACE)
+		patch_set(patch, "/spec", variant_render(row->variant, &row->holding.part));
+	else if (row_needs_part(row) && (pools = row_new_address_pools(row)))
+		patch_set(patch, "/spec/addressPools", pools);
 	start(w, &row->write,
-		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .bytes = text,
-			.n_bytes = strlen(text), .content_type = "application/json-patch+json"},
+		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
+			.content_type = "application/json-patch+json"},
 		on_node_written);
 }
 
@@ -208,13 +229,17 @@ static void start_step(struct writer *w, struct row *row)
 {
 	row->write.step = row->step;
 	row->write.is_foreign = row->is_foreign;
-	row->write.is_repair = row->owner && row->held == row->owner->spec.hash && !row->has_spec;
+	row->write.is_repair = row->owner && row->held == row->variant->hash && !row->has_spec;
+	row->write.is_only_part = row->step == STEP_ADDRESSES || (row->step == STEP_REPLACE && row->has_spec);
 	row->write.sending = row->owner ? row->wanted : 0;
+	if (row->step == STEP_ADDRESSES && !row_is_current(row))
+		row->write.sending = row->new_pools;
 	assert(row->owner || row->step == STEP_DELETE || row->step == STEP_WITHDRAW);
 	switch (row->step) {
 	case STEP_NONE: break;
 	case STEP_CREATE: start_create(w, row); break;
-	case STEP_REPLACE: start_replace(w, row); break;
+	case STEP_REPLACE:
+	case STEP_ADDRESSES: start_patch(w, row); break;
 	case STEP_DELETE: start_delete(w, row); break;
 	case STEP_WITHDRAW: start_withdraw(w, row); break;
 	}
@@ -259,8 +284,10 @@ static json_t *ledger_change(const struct world *world)
 		if (!holding_is_empty(&row->draft))
 			ledger_put(&text, row->name, &row->draft);
 	ledger_end(&text);
-	return json_pack("{s{so} s{ss}}", "metadata", "resourceVersion",
-		json_sprintf("%llu", (unsigned long long)world->ledger.version), "data", LEDGER_KEY, text.data);
+	return json_pack("{s{so so*} s{ss}}", "metadata", "resourceVersion",
+		json_sprintf("%llu", (unsigned long long)world->ledger.version), "annotations",
+		division_has_released(world) ? json_pack("{sn}", LEDGER_RELEASE) : NULL,
+	 "data", LEDGER_KEY, text.data);
 }
 
 /* Returns when to come back. */
@@ -292,6 +319,7 @@ static void on_status_written(void *ctx, const struct kube_error *error, const j
 	struct config *c = container_of(write, struct config, write);
 	struct writer *w = ended(write, TARGET_CLUSTER_STATUS, error);
 
+	c->counts_ms = now_ms() + COUNTS_PACE_MS;
 	if (error)
 		failed(w, write, c->name, error);
 	else
@@ -311,39 +339,32 @@ static void start_status(struct writer *w, struct config *c, const json_t *statu
 		on_status_written);
 }
 
-/* Of all that the status depends on: it is made only when this has changed. */
-static uint64_t facts_of(const struct config *c, const char *ledger_problem)
+/* Of all that the status depends on beside the condition RolledOut, if it has no networks and no supplies. */
+static uint64_t facts_of(const struct config *c)
 {
-	uint64_t facts[] = {ledger_problem ? hash_bytes_64(ledger_problem, strlen(ledger_problem)) : 0,
-		c->version, c->tally.selected, c->tally.updated,
-		c->tally.applied, c->tally.refused, c->tally.down,
-		rollout_is_complete(c), (uintptr_t)c->contested,
-		c->contested ? (uintptr_t)c->contested->owner : 0, (uintptr_t)c->obstacle,
-		c->obstacle ? c->obstacle->version : 0};
+	const uint64_t facts[] = {c->version, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
+		c->tally.down, (uintptr_t)c->contested};
 
-	ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies) {
-		const uint64_t more[] = {facts[0], s->n_short, s->n_short ? (uintptr_t)s->short_node : 0, s->n_retired > 0};
-
-		facts[0] = hash_bytes_64(more, sizeof(more));
-	}
 	return hash_bytes_64(facts, sizeof(facts));
 }
 
 /* Returns when to come back. */
 static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 {
-	const char *ledger_problem = world_ledger_problem(w->world);
-	const uint64_t facts = facts_of(c, ledger_problem);
+	const bool has_rollout = status_has_rollout(w->world, c);
+	const uint64_t facts = facts_of(c);
+	const uint64_t due_ms = MAX(c->write.not_before_ms, has_rollout && c->spec.n_entries > 0 ? c->counts_ms : 0);
 	uint64_t wanted, present;
 	json_auto_t *status = NULL;
 
-	if (c->judged == facts || c->write.call || c->write.expected != 0)
+	if (c->write.call || c->write.expected != 0 ||
+		(has_rollout && c->judged == facts && c->spec.n_entries + c->spec.n_supplies == 0))
 		return UINT64_MAX;
-	if (c->spec.n_supplies > 0 && !w->world->ledger.is_usable && !ledger_problem)
+	if (c->spec.n_supplies > 0 && !w->world->ledger.is_usable && !world_ledger_problem(w->world))
 		return UINT64_MAX; /* it is being listed */
-	if (now < c->write.not_before_ms)
-		return c->write.not_before_ms;
-	status = status_make(c, ledger_problem, wall_ms());
+	if (now < due_ms)
+		return due_ms;
+	status = status_make(w->world, c, wall_ms());
 	wanted = json_hash(status);
 	present = json_hash(c->status);
 	if (wanted == present || (c->write.sent == wanted && c->write.stored == present)) {

@@ -9,7 +9,7 @@
  * itself: a failure is followed by another decision, a while later.
  */
 
-#include "operatord/election.h"
+#include "operatord/leader/election.h"
 #include "operatord/world.h"
 
 enum writer_target { TARGET_NODE_CONFIG, TARGET_CLUSTER_STATUS, TARGET_LEDGER, TARGETS };

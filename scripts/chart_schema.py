@@ -12,12 +12,14 @@ Schema = dict[str, Any]
 
 ADDRESS = "([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)"
 SUBNET = f"{ADDRESS}/[0-9]+"
+RANGE = f"{SUBNET}|{ADDRESS}( *- *({ADDRESS}|[0-9a-fA-F]+))?"
 # an example, the expression, and the names of the fields that have this form
 FORMS = (
     ("192.168.1.1", ADDRESS, ("gateway", "source", "rangeStart", "rangeEnd")),
     ("192.168.1.0/24", SUBNET, ("subnet", "subnets", "clusterSubnets", "cidr", "except")),
     ("192.168.1.0/24", f"default|{SUBNET}", ("destination",)),
-    ("192.168.1.200-192.168.1.250", f"{ADDRESS} *- *{ADDRESS}", ("range",)),
+    ("192.168.1.200-192.168.1.239", RANGE, ("range", "exclude")),
+    ("192.168.1.53/24", f"{ADDRESS}|{SUBNET}", ("address",)),
 )
 # Helm's only explanation is the pattern itself, so it ends with advice that can match nothing.
 PATTERNS = {
@@ -56,6 +58,13 @@ def or_empty(schema: Schema) -> Schema:
     return schema | {"type": [*types, "null"]} | choices
 
 
+def allow_unknown_fields(schema: Schema) -> None:
+    schema.pop("additionalProperties", None)
+    for inner in [*schema.get("properties", {}).values(), schema.get("items")]:
+        if inner:
+            allow_unknown_fields(inner)
+
+
 def formatted(value: Any, indent: str = "") -> str:
     """JSON with each short object on one line."""
     line = json.dumps(value)
@@ -71,6 +80,7 @@ def updated(text: str, spec: Schema) -> str:
     schema = json.loads(text)
     networks = converted(spec["properties"]["networks"], "", FILTER_FIELDS)
     node_config = converted(spec, "", set())
+    allow_unknown_fields(node_config)  # with Helm 3 the API server drops them, and the nodes run
     node_config["properties"]["networks"] = {}  # the value networks overrides it
     for name, part in ("networks", networks), ("nodeConfig", node_config):
         schema["properties"][name] = {"$comment": "written by make manifests"} | or_empty(part)

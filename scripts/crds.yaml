@@ -49,7 +49,8 @@ fields:
   deviceManagerConfigs.macvlan.ifaces: {<<: *atomic, bounds: [maxItems]}
   deviceManagerConfigs.macvlan.ifaces.count: {bounds: [minimum, maximum], default: 0}
   deviceManagerConfigs.macvlan.ifaces.sourceMACs: {bounds: [maxItems]}
-  networks: {x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], bounds: [maxItems]}
+  networks: {bounds: [maxItems]}
+  networks.exclude: {bounds: [maxItems]}
   networks.name: {bounds: [maxLength], pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}
   networks.vlan: {bounds: [minimum, maximum]}
   networks.count: {bounds: [minimum, maximum]}
@@ -66,10 +67,11 @@ fields:
   pools.limits: *atomic
   pools.limits.vlans: {items: {description: A VLAN or a range., x-kubernetes-int-or-string: true}}
 
-# The innermost "spec" of each gets the fields of the configuration.
+# The innermost "spec" of each gets the fields of the configuration, and its list of networks what "networks" has.
 definitions:
   - kind: CiliumNetworkDriverNodeConfig
     shortName: ndnc
+    networks: {x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name]}
     description: >-
       Configures netclaim on one node: which network devices it manages, and in which pools it offers them. The object has
       the name of the node. The driver applies a change at once; devices that are in use stay as they are until they are
@@ -107,7 +109,8 @@ definitions:
             and what helps. AddressesUnique is False while the address ranges of an object that was made by hand overlap
             with those of another node, and is absent otherwise. PodsHaveAddresses is False while a pod waits for an
             address from ranges that the operator divides, and is absent if there are no such ranges. PoolsHaveDevices is
-            False while a pool takes no device, and is absent otherwise.
+            False while a pool takes no device, and is absent otherwise. NetworksOffered is False while a network has no
+            device on this node, and is absent without networks.
           type: array
           x-kubernetes-list-type: map
           x-kubernetes-list-map-keys: [type]
@@ -132,6 +135,24 @@ definitions:
                 <<: *texts
                 description: >-
                   Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an address.
+              waiting:
+                description: "Only in the condition PodsHaveAddresses: the number of waiting claims, by address pool."
+                type: object
+                additionalProperties: {type: integer}
+              networks:
+                <<: &list {type: array, x-kubernetes-list-type: atomic}
+                description: "Only in the condition NetworksOffered of a NodeConfig: all networks of the node."
+                items:
+                  description: One network.
+                  type: object
+                  properties:
+                    name: &network-name {description: Name of the network., type: string}
+                    problem: {description: Why the node does not offer it; absent if it does., type: string}
+                    offeredWith:
+                      description: >-
+                        A hash of the device settings with which the node last offered it. Beside a problem, it means
+                        that a change of these settings took the network away.
+                      type: string
               type:
                 description: The kind of condition.
                 type: string
@@ -140,6 +161,7 @@ definitions:
 
   - kind: CiliumNetworkDriverClusterConfig
     shortName: ndcc
+    networks: *atomic # several entries may have one name
     description: >-
       Configures netclaim on a group of nodes. The operator maintains a CiliumNetworkDriverNodeConfig with this spec for
       each node that the selector matches. A node belongs to one such configuration: the oldest that selects it, and among
@@ -206,7 +228,52 @@ definitions:
         nodes:
           description: Numbers of nodes.
           type: object
-          properties: {selected: *selected, updated: *updated, applied: *applied, refused: *refused}
+          properties:
+            selected: *selected
+            updated: *updated
+            applied: *applied
+            refused: *refused
+            notReady: {description: Selected nodes that are not Ready; absent if there never were any., type: integer}
+        networks:
+          <<: *list
+          description: One element for each name in spec.spec.networks. Updated at most every five seconds.
+          items:
+            description: One network.
+            type: object
+            properties:
+              name: *network-name
+              nodes:
+                description: The nodes of the network.
+                type: object
+                properties:
+                  selected: {description: Nodes that an entry of this name selects., type: integer}
+                  offering: {description: Those of them that are Ready and have devices of it., type: integer}
+                  notOffering:
+                    <<: *list
+                    description: The first five of the others, by name.
+                    items:
+                      description: One node.
+                      type: object
+                      properties:
+                        node: {description: Name of the node., type: string}
+                        reason: {description: Why it does not offer the network., type: string}
+              addresses:
+                <<: *list
+                description: >-
+                  For each family, the addresses of the ranges that the operator divides; absent with DHCP, ipam or
+                  nodeLocal. Ranges of StatefulSets are not counted. No count exceeds 2^53 - 1.
+                items:
+                  description: One family.
+                  type: object
+                  properties:
+                    family: {description: IPv4 or IPv6., type: string}
+                    total: {description: The sum of the other four counts., type: integer}
+                    used: {description: "Addresses of pods, and those for which another host has answered.", type: integer}
+                    free: {description: Addresses that a new pod can get., type: integer}
+                    held: {description: "Addresses of nodes that are not Ready, deleted or do not report.", type: integer}
+                    reserved: {description: Addresses of Nodes and Services., type: integer}
+              podsWaiting: {description: Pods that wait on their nodes for an address., type: integer}
+              problems: {<<: *texts, description: "What needs an administrator, each with its cure."}
         conditions:
           <<: *conditions
           description: >-

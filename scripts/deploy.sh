@@ -48,8 +48,13 @@ options=(${VALUES:+--values "$VALUES"} --set-string "image.repository=$repositor
 
 # Helm updates no CRD, and Helm 4 fails to install over older ones. kubectl is used only if it is sure to reach the same cluster.
 apply_crds=(kubectl apply --server-side --force-conflicts -f "$top/k8s/crds")
-if [[ ! " $*" =~ \ --(kube|dry-run|skip-crds) && -z ${HELM_KUBECONTEXT:-}${HELM_KUBEAPISERVER:-} ]] && command -v kubectl >/dev/null &&
-	"${apply_crds[@]}" && kubectl wait --for=condition=Established -f "$top/k8s/crds" >/dev/null; then
+can_use_kubectl() {
+	[[ ! " $*" =~ \ --(kube|dry-run|skip-crds) && -z ${HELM_KUBECONTEXT:-}${HELM_KUBEAPISERVER:-} ]] && command -v kubectl >/dev/null
+}
+if can_use_kubectl "$@" && [[ $(kubectl get crd --selector=io.cilium.k8s.crd.schema.version -o name) = *ciliumnetworkdriver* ]]; then
+	options+=(--skip-crds)
+	echo "deploy: Cilium has installed the CRDs, so they stay as they are. To replace them, run: ${apply_crds[*]}" >&2
+elif can_use_kubectl "$@" && "${apply_crds[@]}" && kubectl wait --for=condition=Established -f "$top/k8s/crds" >/dev/null; then
 	options+=(--skip-crds)
 else
 	echo "deploy: the CRDs were not updated. If the cluster has older ones, run: ${apply_crds[*]}" >&2

@@ -102,6 +102,8 @@ def with_spec(outer: Schema, spec: Schema) -> Schema:
 def definition(own: Schema, spec: Schema) -> Schema:
     kind = own["kind"]
     plural = f"{kind.lower()}s"
+    networks = spec["properties"]["networks"] | own["networks"]
+    spec = spec | {"properties": spec["properties"] | {"networks": networks}}
     schema = {
         "description": own["description"],
         "type": "object",

@@ -18,6 +18,7 @@
 #include "statctl/address_warnings.h"
 #include "statctl/commands.h"
 #include "statctl/expansion.h"
+#include "statctl/node_groups.h"
 #include "statctl/policy.h"
 #include "statctl/words.h"
 #include "statd/claims/claim_form.h"
@@ -103,24 +104,54 @@ static json_t *node_of(const struct manifest_object *o, const struct doc *doc)
 	return strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
 }
 
+/* Whether the operator would choose networks for each node. */
+static bool has_node_groups(const struct manifest_object *o, const json_t *of_node)
+{
+	return strcmp(o->kind, CONFIG_KIND) != 0 && config_has_selectors(of_node);
+}
+
+/* Returns whether the configuration is valid. */
+static bool add_node_config(struct checking *c, const json_t *of_node)
+{
+	struct err later; /* it is reported when the configuration is checked */
+	struct node_config config;
+
+	if (config_decode(of_node, NULL, NULL, &config, &later) < 0)
+		return false;
+	known_pools_add(&c->pools, &config);
+	add_classes_of_networks(c->of_networks, of_node, config.spec.driver_name);
+	address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
+	config_fini(&config);
+	return true;
+}
+
+/* The long form has no selectors, so --expand prints such networks as they are, in a ClusterConfig. */
+static void add_node_groups(struct checking *c, const struct manifest_object *o, const struct doc *doc, json_t *of_node)
+{
+	struct node_groups groups;
+
+	(void)json_array_append_new(c->expanded, !may_be_values(o) ? json_deep_copy(doc_root(doc)) :
+		json_pack("{ss ss s{ss} s{so}}", "apiVersion", CONFIG_API_VERSION, "kind", GROUP_KIND, "metadata", "name", "netclaim",
+			"spec", "spec", json_deep_copy(json_object_get(of_node, "spec"))));
+	groups = node_groups_split(of_node);
+	LIST_FOR_EACH (const struct node_group, group, &groups)
+		(void)add_node_config(c, group->config);
+	node_groups_fini(&groups);
+}
+
 static void add_config(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	struct err later; /* it is reported when the configuration is checked */
-	struct node_config config = {0};
 	struct doc *doc;
 	json_t *of_node;
 
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
 	of_node = node_of(o, doc);
-	if (of_node && config_decode(of_node, NULL, NULL, &config, &later) == 0) {
-		known_pools_add(&c->pools, &config);
-		add_classes_of_networks(c->of_networks, of_node, config.spec.driver_name);
-		if (c->request->expand)
-			(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) ? of_node : doc_root(doc), of_node));
-		address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
-	}
-	config_fini(&config);
+	if (has_node_groups(o, of_node))
+		add_node_groups(c, o, doc, of_node);
+	else if (of_node && add_node_config(c, of_node) && c->request->expand)
+		(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) ? of_node : doc_root(doc), of_node));
 	json_decref(of_node);
 	doc_free(doc);
 }
@@ -130,7 +161,7 @@ static void read_file(struct checking *c, const char *path)
 	struct manifest m;
 	struct err err;
 
-	if (manifest_read_input(path, &m, &err) < 0) {
+	if ((c->request->from_stdin ? manifest_read_framed : manifest_read_input)(path, &m, &err) < 0) {
 		cli_print_error("statctl: %s", err.message);
 		c->is_unreadable = true;
 		manifest_fini(&m);
@@ -325,8 +356,30 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 			if (json_is_object(json_object_get(entry, "ipam")) &&
 				address_pool_check_safe(address_pool_find(&config.spec.address_pools, text_at(entry, "name")), &err) < 0)
 				warn_of_pool(doc, object, *list, i, ".ipam", xstrdup(err.message), warnings);
+	for (size_t i = 0; i < config.spec.networks.n; i++)
+		if (config_interface(config.spec.networks.v[i].parameters)->addresses.n > 0)
+			warn_of_pool(doc, object, "networks", i, ".parameters",
+				xstrdup("every pod of this network gets the same static address, also two at once: write it as the network's \"address\", which one pod has at a time"),
+				warnings);
 	examples_fini(&examples);
 	config_fini(&config);
+}
+
+static void check_node_groups(const struct doc *doc, json_t *of_node, struct strlist *warnings)
+{
+	struct strlist *mistakes = doc_source(doc)->mistakes;
+	struct node_groups groups;
+
+	config_check_selectors(doc, of_node, warnings);
+	groups = node_groups_split(of_node);
+	LIST_FOR_EACH (const struct node_group, group, &groups) {
+		const size_t n_mistakes = mistakes->n, n_warnings = warnings->n;
+
+		check_config(doc, group->config, warnings);
+		node_group_fix_messages(group, doc, mistakes, n_mistakes);
+		node_group_fix_messages(group, doc, warnings, n_warnings);
+	}
+	node_groups_fini(&groups);
 }
 
 static void report_overlap(const struct checking *c, const struct doc *doc, const struct node_ranges *node,
@@ -376,7 +429,10 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	const bool is_group = strcmp(o->kind, GROUP_KIND) == 0;
 	json_t *of_node = node_of(o, doc);
 
-	check_config(doc, of_node, warnings);
+	if (has_node_groups(o, of_node))
+		check_node_groups(doc, of_node, warnings);
+	else
+		check_config(doc, of_node, warnings);
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);

@@ -35,6 +35,7 @@ struct request {
 	bool watch, reconnect;
 	bool policy; /* check prints the limits as a policy */
 	bool expand; /* check prints configurations without their shorthand */
+	bool from_stdin; /* the operands only name the files that standard input has */
 	bool strict; /* check fails for a warning, too */
 	const struct multus_options *multus;
 	bool isolates_namespaces; /* convert limits a network to the namespaces of its definitions */

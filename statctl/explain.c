@@ -5,6 +5,7 @@
  */
 #include <string.h>
 
+#include "common/record/ip_set.h"
 #include "statctl/commands.h"
 #include "statctl/explain_filter.h"
 #include "statd/config/pool.h"
@@ -177,6 +178,29 @@ static bool is_first_row(const struct facts *f, size_t at)
 		if (str_equal(f->rows.allocations.v[i].claim_uid, f->rows.allocations.v[at].claim_uid))
 			return false;
 	return true;
+}
+
+static bool has_address(const struct alloc_row *a, struct ip wanted)
+{
+	struct ip ip;
+
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(a->config)->addresses)
+		if (ip_parse(option->address, &ip) && ip_compare(ip, wanted) == 0)
+			return true;
+	return false;
+}
+
+/* The claims whose devices have this IP address. Returns their number. */
+static size_t explain_address(struct ip ip, const struct facts *f)
+{
+	size_t n = 0;
+
+	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations)
+		if (has_address(a, ip)) {
+			explain_claim(a, f);
+			n++;
+		}
+	return n;
 }
 
 /* Claims by their own name, and those of a pod. Returns their number. */
@@ -364,10 +388,16 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 
 static int explain(const struct request *request, const struct facts *f, struct err *err)
 {
+	struct ip ip;
+
 	if (explain_device(request, f) + explain_pod(request, f) + explain_claims(request, f) +
 			explain_monitors(request, f) > 0 ||
 		explain_pool(request, f) > 0)
 		return 0;
+	if (ip_parse(request->operands[0], &ip))
+		return explain_address(ip, f) > 0
+			       ? 0
+			       : err_set(err, ERR_NOT_FOUND, "no claim on this node has the address %.64s", request->operands[0]);
 	show_node(f);
 	if (f->status.standalone.v)
 		return err_set(err, ERR_NOT_FOUND, "this host has no device, and knows no recent command %.64s: see 'statctl devices'",
@@ -386,7 +416,7 @@ int run_explain(struct statctl *s, const struct request *request, struct err *er
 	int status = -1;
 
 	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID, "explain needs the name of a device, pool, claim or pod");
+		(void)err_set(err, ERR_INVALID, "explain needs the name of a device, pool, claim or pod, or an IP address");
 		return RUN_USAGE;
 	}
 	if (statctl_call(s, API_TABLE_LIST, &both, &f.rows, err) == 0 &&

@@ -16,7 +16,7 @@ struct statctl_options {
 	const char *sort, *pod, *pool, *manager;
 	const char *driver; /* NULL: not specified */
 	int64_t wait_s;
-	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict;
+	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict, from_stdin;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
 	bool isolates_namespaces;
@@ -46,6 +46,7 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "policy", policy, CLI_FLAG, NULL, "print the limits of the pools as a ValidatingAdmissionPolicy")},
 	{OPTION(0, "expand", expand, CLI_FLAG, NULL, "print the long form of networks, and their classes")},
 	{OPTION(0, "strict", strict, CLI_FLAG, NULL, "make check fail for a warning, too")},
+	{OPTION(0, "from-stdin", from_stdin, CLI_FLAG, NULL, "read each FILE from standard input, after a line with its size")},
 	{OPTION('w', "watch", watch, CLI_FLAG, NULL, "show the rows, then each change; of traffic the rates")},
 	{OPTION(0, "reconnect", reconnect, CLI_FLAG, NULL,
 		"keep watching when statd restarts, and show the rows again")},
@@ -130,6 +131,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.policy = o->policy,
 		.expand = o->expand,
 		.strict = o->strict,
+		.from_stdin = o->from_stdin,
 		.watch = o->watch,
 		.reconnect = o->reconnect,
 		.multus = &o->multus,
@@ -166,6 +168,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"policy", o->policy, OPTION_CHECK},
 		{"expand", o->expand, OPTION_CHECK},
 		{"strict", o->strict, OPTION_CHECK},
+		{"from-stdin", o->from_stdin, OPTION_CHECK | OPTION_CONVERT},
 		{"watch", o->watch, OPTION_WATCH},
 		{"reconnect", o->reconnect, OPTION_RECONNECT},
 		{"nad", o->multus.definitions.n > 0, OPTION_MULTUS},

@@ -352,6 +352,31 @@ int manifest_read_input(const char *path, struct manifest *ret, struct err *err)
 	return read_fd(fd, MANIFEST_MAX_BYTES, ret, err);
 }
 
+int manifest_read_framed(const char *name, struct manifest *ret, struct err *err)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+	char line[32] = "";
+	int64_t size;
+
+	*ret = (struct manifest){.name = xstrdup(name)};
+	if (fgets(line, sizeof(line), stdin))
+		line[strcspn(line, "\n")] = '\0';
+	if (parse_i64(line, 0, INT64_MAX, &size) < 0)
+		return err_set(err, ERR_INVALID,
+			"%s: standard input lacks the line with this file's size", name);
+	if (size > MANIFEST_MAX_FRAMED_BYTES)
+		return err_set(err, ERR_INVALID,
+			"%s: is larger than 1 MiB: split it, or run statctl on your own machine",
+			name);
+	buf_reserve(&text, (size_t)size + 1);
+	text.len = fread(text.data, 1, (size_t)size, stdin);
+	text.data[text.len] = '\0';
+	if (text.len < (size_t)size)
+		return err_set(err, ERR_INVALID,
+			"%s: standard input ends before the end of this file", name);
+	return parse(ret, &text, err);
+}
+
 void manifest_fini(struct manifest *m)
 {
 	for (size_t i = 0; i < m->n_objects; i++)

@@ -16,10 +16,12 @@
 
 #include "common/kube/doc.h"
 
-#define MANIFEST_MAX_BYTES   (64u << 20) /* of manifest_read_input() */
-#define MANIFEST_MAX_OBJECTS 100000      /* and documents that cannot be read */
+#define MANIFEST_MAX_BYTES        (64u << 20) /* of manifest_read_input() */
+#define MANIFEST_MAX_OBJECTS      100000      /* and documents that cannot be read */
+/* Of manifest_read_framed(), which runs in the container of statd and shares its memory limit. */
+#define MANIFEST_MAX_FRAMED_BYTES (1u << 20)
 /* Anchors and aliases may stand for this much more than the file's own size. */
-#define MANIFEST_ALIAS_BYTES (4u << 20)
+#define MANIFEST_ALIAS_BYTES      (4u << 20)
 
 struct manifest_object {
 	char *kind, *api_version; /* "" if it has none; an item without a kind has its list's */
@@ -45,6 +47,8 @@ int manifest_parse(
 int manifest_read(const char *path, struct manifest *ret, struct err *err);
 /* For commands: also a pipe, and standard input as "-". */
 int manifest_read_input(const char *path, struct manifest *ret, struct err *err);
+/* Reads the next file from standard input: its size in bytes on a line, then its content. name is for messages. */
+int manifest_read_framed(const char *name, struct manifest *ret, struct err *err);
 void manifest_fini(struct manifest *m);
 #define cleanup_manifest __attribute__((cleanup(manifest_fini)))
 

@@ -4,65 +4,269 @@
 #include <string.h>
 
 #include "common/record/address_range.h"
+#include "common/record/check.h"
 #include "common/record/json_member.h"
 
 /* The fields of a network that make a range, and those that its address pool has as they are. */
-static const char *const of_range[] = {"subnet", "range", "gateway"};
+static const char *const of_range[] = {"subnet", "range", "gateway", "address", "exclude"};
 static const char *const of_pool[] = {"ranges", "ipam", "routes", "conflictDetection",
 	"nodeLocal", "addressesPerNode", "reconcilerDisabled"};
 
-static json_t *range_of(const json_t *network)
+/* --- ranges as people write them ---------------------------------------------------------- */
+
+static bool parse_address(const char *text, struct ip *ret)
 {
-	const char *first = text_at(network, "range"), *last = strchr(first, '-');
-	json_t *range = json_object();
+	struct err ignored;
+
+	return check_ip_address(text, &ignored) == 0 && ip_parse(text, ret);
+}
+
+/* The end of a range may be just its last number, as in 192.168.1.200-239. */
+static bool parse_last_address(const char *first, const char *last, struct ip *ret)
+{
+	const char *separator = strrchr(first, strchr(first, '.') ? '.' : ':');
+	const int n_shared =
+		separator && !strpbrk(last, ".:") ? (int)(separator - first) + 1 : 0;
+	cleanup_free char *whole = xasprintf("%.*s%s", n_shared, first, last);
+
+	return *last && parse_address(whole, ret);
+}
+
+static int parse_range(const char *text, struct ip_span *ret, struct err *err)
+{
+	cleanup_free char *first = xmemdup0(text, strcspn(text, " -"));
+	const char *rest = text + strlen(first);
+
+	rest += strspn(rest, " ");
+	if (!*rest && strchr(first, '/'))
+		return check_ip_subnet(first, err) == 0 && ip_span_of_subnet(first, ret) ? 0
+											 : -1;
+	if (!parse_address(first, &ret->first) || (*rest && *rest != '-') ||
+		!parse_last_address(
+			first, *rest ? rest + 1 + strspn(rest + 1, " ") : first, &ret->last) ||
+		ip_is_v6(ret->first) != ip_is_v6(ret->last))
+		return err_set(err, ERR_INVALID,
+			"must be a first and a last address, like 192.168.1.200-192.168.1.239 or 192.168.1.200-239, a CIDR, or one address");
+	if (ip_compare(ret->first, ret->last) > 0)
+		return err_set(err, ERR_INVALID, "its last address is before its first");
+	return 0;
+}
+
+/* --- one network -------------------------------------------------------------------------- */
+
+/* Sets the ends of a range. A CIDR may include the subnet's own and its broadcast address, which no
+ * pod gets. */
+static int set_ends(json_t *range, const char *text, struct err *err)
+{
+	struct ip_span span = {0}, subnet = {0};
+	const bool is_cidr =
+		strchr(text, '/') && ip_span_of_subnet(text_at(range, "subnet"), &subnet);
+	char address[IP_TEXT_SIZE];
+
+	if (parse_range(text, &span, err) < 0)
+		return -1;
+	if (!is_cidr || ip_compare(span.first, subnet.first) != 0)
+		(void)json_object_set_new(
+			range, "rangeStart", json_string(ip_format(span.first, address)));
+	if (!is_cidr || ip_compare(span.last, subnet.last) != 0)
+		(void)json_object_set_new(
+			range, "rangeEnd", json_string(ip_format(span.last, address)));
+	return 0;
+}
+
+static int set_fixed_address(json_t *range, const char *text, struct err *err)
+{
+	cleanup_free char *address = xmemdup0(text, strcspn(text, "/")), *own_subnet = NULL;
+	const char *given = text_at(range, "subnet");
+	struct ip_span subnet = {0}, other;
+	char first[IP_TEXT_SIZE];
+	struct ip ip, gateway;
+
+	if (!parse_address(address, &ip) ||
+		(strchr(text, '/') ? !ip_span_of_subnet(text, &subnet) : !*given))
+		return err_set(err, ERR_INVALID,
+			"must be one address with the length of its subnet, like 192.168.1.53/24");
+	if (ip_parse(text_at(range, "gateway"), &gateway) && ip_compare(ip, gateway) == 0)
+		return err_set(err, ERR_INVALID,
+			"is also the gateway: remove gateway if this pod is the router");
+	if (strchr(text, '/')) {
+		own_subnet =
+			xasprintf("%s%s", ip_format(subnet.first, first), strchr(text, '/'));
+		if (ip_span_of_subnet(given, &other) &&
+			memcmp(&subnet, &other, sizeof(other)) != 0)
+			return err_set(err, ERR_INVALID, "is in %s, but subnet is %s",
+				own_subnet, given);
+		(void)json_object_set_new(range, "subnet", json_string(own_subnet));
+	}
+	return set_ends(range, address, err);
+}
+
+/* Names the network's own field in an error about the long form. */
+static int check_range(const json_t *range, const char *field, struct err *err)
+{
+	struct address_range decoded = {0};
+	struct err why;
+
+	if (rec_decode(&rec_address_range, range, REC_LENIENT, "", NULL, &decoded, &why) == 0) {
+		rec_fini(&rec_address_range, &decoded);
+		return 0;
+	}
+	if (str_has_prefix(why.message, "range"))
+		return err_set(err, ERR_INVALID, "%s%s", field, strchr(why.message, ':'));
+	return err_set(err, ERR_INVALID, "%s", why.message);
+}
+
+/* Appends the range that subnet, range, address and gateway stand for, if the network has any. */
+static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
+{
+	const char *address = text_at(network, "address"), *ends = text_at(network, "range");
+	json_auto_t *range = json_object();
 
 	json_copy_member(range, network, "subnet");
 	json_copy_member(range, network, "gateway");
-	if (!*first)
-		return range;
-	(void)json_object_set_new(
-		range, "rangeStart", json_stringn(first, strcspn(first, " -")));
-	(void)json_object_set_new(
-		range, "rangeEnd", json_string(last ? last + 1 + strspn(last + 1, " ") : ""));
-	return range;
+	if (*address && *ends)
+		return err_set(err, ERR_INVALID,
+			"address: cannot be used with range: give the fixed address a network of its own");
+	if (*address && set_fixed_address(range, address, err) < 0)
+		return err_wrap(err, "address");
+	if (!*text_at(range, "subnet")) {
+		if (!*ends && !*text_at(range, "gateway"))
+			return 0;
+		return err_set(err, ERR_INVALID, "%s: needs subnet, like 192.168.1.0/24",
+			*ends ? "range" : "gateway");
+	}
+	if (*ends && set_ends(range, ends, err) < 0)
+		return err_wrap(err, "range");
+	(void)json_array_append(ranges, range);
+	return check_range(range, *address ? "address" : "range", err);
+}
+
+/* Splits the ranges around these addresses. Returns false, and changes nothing, if a family would
+ * have no address left. */
+static bool leave_out(json_t *ranges, const struct ip_set *addresses)
+{
+	bool had[2] = {false, false}, has[2] = {false, false};
+	json_auto_t *rest = json_array();
+
+	JSON_FOR_EACH (range, ranges) {
+		cleanup_ip_set struct ip_set own = address_range_decode_set(range);
+		const bool is_v6 = is_ipv6(text_at(range, "subnet"));
+
+		had[is_v6] |= own.n > 0;
+		if (ip_set_count_common(&own, addresses) == 0) {
+			(void)json_array_append_new(rest, json_shared(range));
+		} else {
+			ip_set_remove(&own, addresses);
+			address_range_add_pieces(rest, range, &own);
+		}
+		has[is_v6] |= own.n > 0;
+	}
+	if (had[0] != has[0] || had[1] != has[1])
+		return false;
+	(void)json_array_clear(ranges);
+	(void)json_array_extend(ranges, rest);
+	return true;
+}
+
+static int apply_exclude(json_t *ranges, const json_t *exclude, struct err *err)
+{
+	cleanup_ip_set struct ip_set excluded = {0}, subnets = {0};
+	struct ip_span span = {0};
+
+	JSON_FOR_EACH (range, ranges)
+		if (ip_span_of_subnet(text_at(range, "subnet"), &span))
+			ip_set_add(&subnets, &(struct ip_set){&span, 1});
+	JSON_FOR_EACH_AT (i, entry, exclude) {
+		const char *text = json_is_string(entry) ? json_string_value(entry) : "";
+
+		if (parse_range(text, &span, err) < 0)
+			return err_wrap(err, "exclude[%zu]", i);
+		if (ip_set_count_common(&subnets, &(struct ip_set){&span, 1}) == 0)
+			return err_set(err, ERR_INVALID,
+				"exclude[%zu]: %s is in no subnet of this network", i, text);
+		ip_set_append(&excluded, span);
+	}
+	ip_set_sort(&excluded);
+	if (!leave_out(ranges, &excluded))
+		return err_set(err, ERR_INVALID, "exclude: leaves no address for pods");
+	if (excluded.n > 0 && json_array_size(ranges) > MAX_RANGES)
+		return err_set(err, ERR_INVALID,
+			"exclude: splits the ranges into more than %d pieces: exclude whole blocks",
+			MAX_RANGES);
+	return 0;
+}
+
+json_t *network_ranges(const json_t *network, struct err *err)
+{
+	json_auto_t *ranges = json_array();
+
+	(void)json_array_extend(ranges, json_object_get(network, "ranges"));
+	if (add_own_range(ranges, network, err) < 0 ||
+		apply_exclude(ranges, json_object_get(network, "exclude"), err) < 0)
+		return NULL;
+	return json_incref(ranges);
 }
 
 json_t *network_address_pool(const json_t *network)
 {
-	json_t *pool = json_object(), *ranges;
+	struct err ignored;
+	json_auto_t *pool = json_object(), *ranges = network_ranges(network, &ignored);
 
+	if (!ranges)
+		return NULL;
 	json_copy_member(pool, network, "name");
 	for (size_t i = 0; i < ARRAY_SIZE(of_pool); i++)
 		json_copy_member(pool, network, of_pool[i]);
-	if (*text_at(network, "subnet")) {
-		ranges = json_array();
-		(void)json_array_extend(ranges, json_object_get(pool, "ranges"));
-		(void)json_array_append_new(ranges, range_of(network));
-		(void)json_object_set_new(pool, "ranges", ranges);
-	}
+	if (json_array_size(ranges) > 0)
+		(void)json_object_set(pool, "ranges", ranges);
 	if (json_is_true(json_object_get(network, "dhcp")))
 		(void)json_object_set_new(
 			pool, "dhcp", json_pack("{sb}", "sendHostName", true));
 	if (json_object_get(pool, "ranges") || json_object_get(pool, "dhcp") ||
 		json_object_get(pool, "ipam"))
-		return pool;
-	json_decref(pool);
+		return json_incref(pool);
 	return NULL;
 }
 
 /* What is wrong stays in the network, so that a node refuses it in the words of its author. */
-static bool can_move(const json_t *network, const json_t *pool, const json_t *names)
+json_t *network_divided_pool(const json_t *network)
 {
+	json_auto_t *pool = network_address_pool(network);
 	cleanup_ip_set struct ip_set ranges = {0};
 
-	return pool && !json_object_get(names, text_at(pool, "name")) &&
-	       !json_object_get(pool, "dhcp") && !json_object_get(pool, "ipam") &&
-	       !json_object_get(network, "addressPool") &&
-	       (json_object_get(network, "subnet") ||
-		       (!json_object_get(network, "range") &&
-			       !json_object_get(network, "gateway"))) &&
-	       address_ranges_of_pool(pool, &ranges);
+	if (json_object_get(pool, "dhcp") || json_object_get(pool, "ipam") ||
+		json_object_get(network, "addressPool") ||
+		!address_ranges_of_pool(pool, &ranges))
+		return NULL;
+	return json_incref(pool);
 }
+
+/* --- fixed addresses ---------------------------------------------------------------------- */
+
+void network_pool_add_fixed(const json_t *pool, struct ip_set *to)
+{
+	cleanup_ip_set struct ip_set all = {0};
+
+	(void)address_ranges_of_pool(pool, &all);
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		cleanup_ip_set struct ip_set own = ip_set_of_family(&all, is_v6);
+
+		if (ip_set_count(&own) == 1)
+			ip_set_add(to, &own);
+	}
+}
+
+void network_pool_leave_out_fixed(json_t *pool, const struct ip_set *fixed)
+{
+	cleanup_ip_set struct ip_set own = {0}, of_others = {0};
+
+	network_pool_add_fixed(pool, &own);
+	ip_set_add(&of_others, fixed);
+	ip_set_remove(&of_others, &own);
+	(void)leave_out(json_object_get(pool, "ranges"), &of_others);
+}
+
+/* --- a spec ------------------------------------------------------------------------------- */
 
 json_t *spec_with_address_pools(const json_t *spec)
 {
@@ -74,11 +278,11 @@ json_t *spec_with_address_pools(const json_t *spec)
 	JSON_FOR_EACH (pool, pools)
 		(void)json_object_set_new(names, text_at(pool, "name"), json_true());
 	JSON_FOR_EACH (network, json_object_get(spec, "networks")) {
-		json_auto_t *pool = network_address_pool(network);
+		json_auto_t *pool = network_divided_pool(network);
 		json_t *rest = json_copy((json_t *)(uintptr_t)network);
 
 		(void)json_array_append_new(networks, rest);
-		if (!can_move(network, pool, names))
+		if (!pool || json_object_get(names, text_at(pool, "name")))
 			continue;
 		for (size_t i = 0; i < ARRAY_SIZE(of_range); i++)
 			(void)json_object_del(rest, of_range[i]);

@@ -15,3 +15,16 @@ bool is_written_by_operator(const json_t *object)
 			return true;
 	return false;
 }
+
+const json_t *find_condition(const json_t *status, const char *type)
+{
+	return json_find_by(json_object_get(status, "conditions"), "type", type);
+}
+
+const char *find_annotation(const json_t *object, const char *name)
+{
+	const json_t *annotations =
+		json_object_get(json_object_get(object, "metadata"), "annotations");
+
+	return json_string_value(json_object_get(annotations, name));
+}

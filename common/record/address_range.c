@@ -137,3 +137,26 @@ struct ip_set address_ranges_reserved(const json_t *spec)
 				(void)add_range(range, true, &all);
 	return all;
 }
+
+struct ip_set address_range_decode_set(const json_t *range)
+{
+	struct ip_set set = {0};
+
+	(void)add_range(range, false, &set);
+	return set;
+}
+
+void address_range_add_pieces(json_t *list, const json_t *range, const struct ip_set *spans)
+{
+	char text[IP_TEXT_SIZE];
+
+	LIST_FOR_EACH (const struct ip_span, span, spans) {
+		json_t *piece = json_copy((json_t *)(uintptr_t)range);
+
+		(void)json_object_set_new(
+			piece, "rangeStart", json_string(ip_format(span->first, text)));
+		(void)json_object_set_new(
+			piece, "rangeEnd", json_string(ip_format(span->last, text)));
+		(void)json_array_append_new(list, piece);
+	}
+}

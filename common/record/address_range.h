@@ -26,3 +26,8 @@ struct ip_set address_range_set(const struct address_range *r);
 bool address_ranges_of_pool(const json_t *pool, struct ip_set *to);
 /* The addresses that the pools of a spec reserve for StatefulSets. All nodes may have them. */
 struct ip_set address_ranges_reserved(const json_t *spec);
+
+/* The addresses of one element of a pool's ranges; none if it is invalid or of a StatefulSet. */
+struct ip_set address_range_decode_set(const json_t *range);
+/* Appends a copy of the range for each span, with the span as rangeStart and rangeEnd. */
+void address_range_add_pieces(json_t *list, const json_t *range, const struct ip_set *spans);

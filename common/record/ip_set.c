@@ -295,3 +295,26 @@ void ip_set_format(const struct ip_set *set, struct strlist *to)
 	for (size_t i = 0; i < set->n; i++)
 		strlist_add(to, ip_span_format(&set->v[i], text));
 }
+
+void ip_set_append_all(struct ip_set *set, const struct ip_set *other)
+{
+	for (size_t i = 0; i < other->n; i++)
+		ip_set_append(set, other->v[i]);
+}
+
+uint64_t ip_set_count_common(const struct ip_set *a, const struct ip_set *b)
+{
+	cleanup_ip_set struct ip_set both = ip_set_common(a, b);
+
+	return ip_set_count(&both);
+}
+
+struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6)
+{
+	struct ip_set own = {0};
+
+	for (size_t i = 0; i < set->n; i++)
+		if (ip_is_v6(set->v[i].first) == is_v6)
+			ip_set_append(&own, set->v[i]);
+	return own;
+}

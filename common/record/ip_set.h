@@ -50,6 +50,7 @@ void ip_set_fini(struct ip_set *set);
 
 /* Builds a large set in n log n steps: append spans in any order, then sort before any other use. */
 void ip_set_append(struct ip_set *set, struct ip_span span);
+void ip_set_append_all(struct ip_set *set, const struct ip_set *other);
 void ip_set_sort(struct ip_set *set);
 
 /* Texts of spans, as ip_span_parse() takes them. Other texts are ignored. */
@@ -67,4 +68,7 @@ bool ip_set_has(const struct ip_set *set, struct ip ip);
 struct ip_set ip_set_take(struct ip_set *set, uint64_t n, size_t max_spans);
 /* UINT64_MAX if there are more. */
 uint64_t ip_set_count(const struct ip_set *set);
+uint64_t ip_set_count_common(const struct ip_set *a, const struct ip_set *b);
 bool ip_set_equal(const struct ip_set *a, const struct ip_set *b);
+/* A new set with the addresses of one family. */
+struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6);

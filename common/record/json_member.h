@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 #include <stdint.h>
+#include <string.h>
 
 /* A string member of an unchecked object; "" if it is missing or of another type. */
 static inline const char *text_at(const json_t *object, const char *name)
@@ -31,3 +32,19 @@ static inline void json_copy_member(json_t *to, const json_t *from, const char *
 	for (const char *key = ""; key; key = NULL)                                            \
 		for (const json_t *value = json_null(); value; value = NULL)                   \
 			json_object_foreach ((json_t *)(uintptr_t)(object), key, value)
+
+/* A new reference to a value that its new owner does not change. */
+static inline json_t *json_shared(const json_t *value)
+{
+	return json_incref((json_t *)(uintptr_t)value);
+}
+
+/* The first object of a list that has this text in this member, or NULL. */
+static inline const json_t *json_find_by(
+	const json_t *list, const char *member, const char *text)
+{
+	JSON_FOR_EACH (element, list)
+		if (strcmp(text_at(element, member), text) == 0)
+			return element;
+	return NULL;
+}

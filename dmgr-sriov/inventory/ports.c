@@ -52,8 +52,9 @@ static bool is_in_pod(const struct sriov *s, const char *pattern)
 static void add_port(struct sriov *s, const struct sriov_iface *iface,
 	const struct link_info *link, struct ports *to, struct strlist *notes)
 {
-	struct provision_iface port = {
-		.if_name = iface->if_name, .count = (unsigned)iface->vf_count.v};
+	struct provision_iface port = {.if_name = iface->if_name,
+		.count = (unsigned)iface->vf_count.v,
+		.any_count = iface->any_count.v};
 	struct provision_iface *earlier =
 		link->ifindex ? LIST_FIND(to, link, link->name) : NULL;
 

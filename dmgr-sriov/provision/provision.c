@@ -209,7 +209,7 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 {
 	cleanup_free char *text = NULL;
 
-	if (pf->num_vfs == iface->count) {
+	if (pf->num_vfs == iface->count || iface->any_count) {
 		text = xasprintf("interface %s: has its %u virtual functions already",
 			iface->if_name, pf->num_vfs);
 		tell(p, LOG_INFO, text);
@@ -237,7 +237,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 		note(p, notes, LOG_ERROR, iface, err.message);
 		return false;
 	}
-	if (iface->count > pf.total_vfs) {
+	if (iface->count > pf.total_vfs && !(iface->any_count && pf.total_vfs > 0)) {
 		(void)err_set(&err, ERR_INVALID,
 			"can have at most %u virtual functions, not %u", pf.total_vfs,
 			iface->count);
@@ -251,7 +251,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	}
 	if (iface->count == 0)
 		return true;
-	if (ask(p, pf.addr, iface->count, wait_ms, &err) < 0) {
+	if (ask(p, pf.addr, MIN(iface->count, pf.total_vfs), wait_ms, &err) < 0) {
 		note(p, notes, level_of(&err), iface, err.message);
 		return false;
 	}

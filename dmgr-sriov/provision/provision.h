@@ -17,6 +17,7 @@ struct provision_iface {
 	const char *if_name; /* as configured; of a pattern or an address, link */
 	unsigned count;
 	char link[IFNAMSIZ]; /* the link's own name if if_name is an alternative one; "": the same */
+	bool any_count;      /* another number of functions is no lack */
 };
 
 struct privileges;

@@ -10,7 +10,7 @@
 struct sriov_iface {
 	char *if_name;
 	struct rec_int vf_count;
-	struct rec_bool bring_up;
+	struct rec_bool bring_up, any_count;
 };
 
 struct sriov_config {

@@ -94,6 +94,81 @@ spec:
                   refused:
                     description: Those that report that it is invalid on them.
                     type: integer
+                  notReady:
+                    description: Selected nodes that are not Ready; absent if there never were any.
+                    type: integer
+              networks:
+                type: array
+                x-kubernetes-list-type: atomic
+                description: One element for each name in spec.spec.networks. Updated at most every five seconds.
+                items:
+                  description: One network.
+                  type: object
+                  properties:
+                    name:
+                      description: Name of the network.
+                      type: string
+                    nodes:
+                      description: The nodes of the network.
+                      type: object
+                      properties:
+                        selected:
+                          description: Nodes that an entry of this name selects.
+                          type: integer
+                        offering:
+                          description: Those of them that are Ready and have devices of it.
+                          type: integer
+                        notOffering:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: The first five of the others, by name.
+                          items:
+                            description: One node.
+                            type: object
+                            properties:
+                              node:
+                                description: Name of the node.
+                                type: string
+                              reason:
+                                description: Why it does not offer the network.
+                                type: string
+                    addresses:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: For each family, the addresses of the ranges that the operator divides; absent
+                        with DHCP, ipam or nodeLocal. Ranges of StatefulSets are not counted. No count exceeds 2^53
+                        - 1.
+                      items:
+                        description: One family.
+                        type: object
+                        properties:
+                          family:
+                            description: IPv4 or IPv6.
+                            type: string
+                          total:
+                            description: The sum of the other four counts.
+                            type: integer
+                          used:
+                            description: Addresses of pods, and those for which another host has answered.
+                            type: integer
+                          free:
+                            description: Addresses that a new pod can get.
+                            type: integer
+                          held:
+                            description: Addresses of nodes that are not Ready, deleted or do not report.
+                            type: integer
+                          reserved:
+                            description: Addresses of Nodes and Services.
+                            type: integer
+                    podsWaiting:
+                      description: Pods that wait on their nodes for an address.
+                      type: integer
+                    problems:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                      description: What needs an administrator, each with its cure.
               conditions:
                 description: cilium.io/ConflictingClusterConfiguration has status True while an older configuration
                   applies to one of the nodes, and is absent otherwise. RolledOut has status True if all nodes have
@@ -148,6 +223,30 @@ spec:
                         type: string
                       description: 'Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which
                         pods wait for an address.'
+                    waiting:
+                      description: 'Only in the condition PodsHaveAddresses: the number of waiting claims, by address
+                        pool.'
+                      type: object
+                      additionalProperties:
+                        type: integer
+                    networks:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: 'Only in the condition NetworksOffered of a NodeConfig: all networks of the node.'
+                      items:
+                        description: One network.
+                        type: object
+                        properties:
+                          name:
+                            description: Name of the network.
+                            type: string
+                          problem:
+                            description: Why the node does not offer it; absent if it does.
+                            type: string
+                          offeredWith:
+                            description: A hash of the device settings with which the node last offered it. Beside
+                              a problem, it means that a change of these settings took the network away.
+                            type: string
                     type:
                       description: The kind of condition.
                       type: string
@@ -547,6 +646,10 @@ spec:
                               required:
                               - ifName
                               properties:
+                                anyCount:
+                                  description: Accept another number of existing VFs than vfCount, and create fewer
+                                    if the adapter supports fewer; default false.
+                                  type: boolean
                                 bringUp:
                                   description: 'Bring its link up whenever it is down. Default false: its virtual
                                     functions then have the fault no-carrier.'
@@ -653,6 +756,10 @@ spec:
                       required:
                       - name
                       properties:
+                        address:
+                          description: 'Instead of range: one fixed address, such as 192.168.1.53/24, which other
+                            networks leave out.'
+                          type: string
                         addressPool:
                           description: Addresses come from this entry of addressPools, or from this other network.
                           type: string
@@ -721,6 +828,12 @@ spec:
                                           type: array
                                           items:
                                             type: string
+                        exclude:
+                          description: Addresses that its pods do not get, each written as a range is.
+                          type: array
+                          items:
+                            type: string
+                          maxItems: 256
                         gateway:
                           description: Address of the router, for routes that name none.
                           type: string
@@ -824,13 +937,19 @@ spec:
                           description: Mode of macvlan or ipvlan; default bridge or l2.
                           type: string
                         name:
-                          description: Unique name, also of its pool and its address pool.
+                          description: Name by which pods ask for it, also of its pool and its address pool; unique
+                            on a node.
                           type: string
                           maxLength: 40
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         nodeLocal:
                           description: Each node has a network of its own, so all nodes get the same ranges.
                           type: boolean
+                        nodeSelector:
+                          description: 'In a ClusterConfig, the nodes that get this entry: labels with their values,
+                            or matchLabels and matchExpressions; unset: all.'
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                         parameters:
                           description: Parameters as a claim has them, for the claims and classes that do not set
                             them.
@@ -841,8 +960,8 @@ spec:
                             and ipvlan: that of the default route.'
                           type: string
                         range:
-                          description: 'First and last address for pods, such as 192.168.1.200-192.168.1.250; unset:
-                            the whole subnet.'
+                          description: 'Addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR,
+                            or one address; unset: the whole subnet.'
                           type: string
                         ranges:
                           description: Further ranges, such as one of IPv6 or one for a StatefulSet.
@@ -926,10 +1045,8 @@ spec:
                           type: integer
                           minimum: 1
                           maximum: 4094
-                    x-kubernetes-list-type: map
-                    x-kubernetes-list-map-keys:
-                    - name
                     maxItems: 256
+                    x-kubernetes-list-type: atomic
                   pools:
                     description: The pools in which devices are offered. A device is in the first one whose filter
                       matches it, preferred ones first and then alphabetically, or else not offered. No name, interface

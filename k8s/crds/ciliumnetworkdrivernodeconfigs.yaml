@@ -76,7 +76,8 @@ spec:
                   of an object that was made by hand overlap with those of another node, and is absent otherwise.
                   PodsHaveAddresses is False while a pod waits for an address from ranges that the operator divides,
                   and is absent if there are no such ranges. PoolsHaveDevices is False while a pool takes no device,
-                  and is absent otherwise.
+                  and is absent otherwise. NetworksOffered is False while a network has no device on this node,
+                  and is absent without networks.
                 type: array
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -124,6 +125,30 @@ spec:
                         type: string
                       description: 'Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which
                         pods wait for an address.'
+                    waiting:
+                      description: 'Only in the condition PodsHaveAddresses: the number of waiting claims, by address
+                        pool.'
+                      type: object
+                      additionalProperties:
+                        type: integer
+                    networks:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: 'Only in the condition NetworksOffered of a NodeConfig: all networks of the node.'
+                      items:
+                        description: One network.
+                        type: object
+                        properties:
+                          name:
+                            description: Name of the network.
+                            type: string
+                          problem:
+                            description: Why the node does not offer it; absent if it does.
+                            type: string
+                          offeredWith:
+                            description: A hash of the device settings with which the node last offered it. Beside
+                              a problem, it means that a change of these settings took the network away.
+                            type: string
                     type:
                       description: The kind of condition.
                       type: string
@@ -472,6 +497,10 @@ spec:
                           required:
                           - ifName
                           properties:
+                            anyCount:
+                              description: Accept another number of existing VFs than vfCount, and create fewer
+                                if the adapter supports fewer; default false.
+                              type: boolean
                             bringUp:
                               description: 'Bring its link up whenever it is down. Default false: its virtual functions
                                 then have the fault no-carrier.'
@@ -577,6 +606,10 @@ spec:
                   required:
                   - name
                   properties:
+                    address:
+                      description: 'Instead of range: one fixed address, such as 192.168.1.53/24, which other networks
+                        leave out.'
+                      type: string
                     addressPool:
                       description: Addresses come from this entry of addressPools, or from this other network.
                       type: string
@@ -645,6 +678,12 @@ spec:
                                       type: array
                                       items:
                                         type: string
+                    exclude:
+                      description: Addresses that its pods do not get, each written as a range is.
+                      type: array
+                      items:
+                        type: string
+                      maxItems: 256
                     gateway:
                       description: Address of the router, for routes that name none.
                       type: string
@@ -746,13 +785,19 @@ spec:
                       description: Mode of macvlan or ipvlan; default bridge or l2.
                       type: string
                     name:
-                      description: Unique name, also of its pool and its address pool.
+                      description: Name by which pods ask for it, also of its pool and its address pool; unique
+                        on a node.
                       type: string
                       maxLength: 40
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     nodeLocal:
                       description: Each node has a network of its own, so all nodes get the same ranges.
                       type: boolean
+                    nodeSelector:
+                      description: 'In a ClusterConfig, the nodes that get this entry: labels with their values,
+                        or matchLabels and matchExpressions; unset: all.'
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
                     parameters:
                       description: Parameters as a claim has them, for the claims and classes that do not set them.
                       type: object
@@ -762,8 +807,8 @@ spec:
                         and ipvlan: that of the default route.'
                       type: string
                     range:
-                      description: 'First and last address for pods, such as 192.168.1.200-192.168.1.250; unset:
-                        the whole subnet.'
+                      description: 'Addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR,
+                        or one address; unset: the whole subnet.'
                       type: string
                     ranges:
                       description: Further ranges, such as one of IPv6 or one for a StatefulSet.
@@ -847,10 +892,10 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 4094
+                maxItems: 256
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
-                maxItems: 256
               pools:
                 description: The pools in which devices are offered. A device is in the first one whose filter matches
                   it, preferred ones first and then alphabetically, or else not offered. No name, interface or PCI

@@ -23,7 +23,7 @@ spec:
       ranges:
         - subnet: 192.168.1.0/24
           rangeStart: 192.168.1.200
-          rangeEnd: 192.168.1.250
+          rangeEnd: 192.168.1.239
           gateway: 192.168.1.1
 ---
 apiVersion: resource.k8s.io/v1

@@ -120,3 +120,56 @@ spec:
             summary: The status of claims is not written on {{ $labels.instance }}
             description: Pods have their devices, but users do not see the devices in the status of the claims.
             runbook: Run "statctl status" on the node. Its notes have the reason, such as an API server that refuses the call.
+
+    # For the metrics of netclaim-operatord(8). Both replicas report the same figures, hence "max by".
+    - name: netclaim-operator
+      rules:
+        - alert: NetclaimRolloutStopped
+          expr: max by (config) (netclaim_operator_stopped) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The rollout of ClusterConfig {{ $labels.config }} has stopped
+            description: A change broke something on a node, so the other nodes keep the previous configuration.
+            runbook: Run "kubectl describe ndcc". The condition RolledOut names the node and the cause.
+
+        - alert: NetclaimNetworkNotOffered
+          expr: max by (config, network) (netclaim_operator_network_nodes{state="selected"} - ignoring (state) netclaim_operator_network_nodes{state="offering"}) > 0
+          for: 30m
+          labels:
+            severity: info
+          annotations:
+            summary: Some nodes do not offer network {{ $labels.network }}
+            description: Pods of this network run only on the other nodes, if there are any.
+            runbook: Run "kubectl netclaim networks" for the nodes and the causes. If that is intended, give the network a nodeSelector.
+
+        - alert: NetclaimAddressesLow
+          expr: max by (config, network, family) (netclaim_operator_network_addresses{state="free"} / ignoring (state) (sum without (state) (netclaim_operator_network_addresses) > 1)) < 0.1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: Less than a tenth of the addresses of network {{ $labels.network }} is free
+            description: New pods and rolling updates will soon have to wait. A fixed address does not raise this alert.
+            runbook: Run "kubectl netclaim networks". Enlarge the range, or release a node that is off.
+
+        - alert: NetclaimAddressesHeld
+          expr: max by (config, network) (netclaim_operator_network_addresses{state="held"}) > 0
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A node that does not report holds addresses of network {{ $labels.network }}
+            description: Its pods may still run, so no other node gets these addresses.
+            runbook: Run "kubectl netclaim networks" for the name of the node. If the machine is off, run "kubectl netclaim release NODE".
+
+        - alert: NetclaimPodsWaitForAddresses
+          expr: max by (config, network) (netclaim_operator_network_pods_waiting) > 0
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: Pods wait for an address of network {{ $labels.network }}
+            description: These pods stay in ContainerCreating until an address is free.
+            runbook: Run "kubectl netclaim networks". It says who has the addresses, and what helps.

@@ -171,3 +171,19 @@ spec:
         - sourceLabels:
             - __meta_kubernetes_pod_node_name
           targetLabel: instance
+---
+# The operator's metrics name no pod or claim, so they need no proxy.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: netclaim-operator
+  namespace: kube-system
+  labels:
+    app.kubernetes.io/name: netclaim-operator
+spec:
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: netclaim-operator
+  podMetricsEndpoints:
+    - port: metrics

@@ -33,6 +33,14 @@ rules:
     verbs:
       - list
       - watch
+  # their load balancer and external addresses, which no pod gets
+  - apiGroups:
+      - ""
+    resources:
+      - services
+    verbs:
+      - list
+      - watch
   - apiGroups:
       - cilium.io
     resources:

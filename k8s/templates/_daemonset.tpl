@@ -13,12 +13,7 @@
 {{- if or (not (hasPrefix "dmgr-" $container.name)) (get $values.managers (trimPrefix "dmgr-" $container.name)) }}
 {{- $_ := set $container "image" (printf "%s:%s" $values.image.repository ($values.image.tag | default $.version)) }}
 {{- $_ := set $container "imagePullPolicy" $values.image.pullPolicy }}
-{{- with get $values.resources $container.name }}
-{{- $_ := set $container "resources" . }}
-{{- end }}
-{{- with get $values.extraArgs $container.name }}
-{{- $_ := set $container "args" (concat ($container.args | default list) .) }}
-{{- end }}
+{{- include "netclaim.container" (dict "container" $container "values" $values) }}
 {{- $containers = append $containers $container }}
 {{- end }}
 {{- end }}

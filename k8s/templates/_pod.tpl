@@ -20,3 +20,13 @@
 {{- $_ := unset .pod "affinity" }}
 {{- end }}
 {{- end }}
+
+{{- /* Applies the values resources and extraArgs to a container. Prints nothing. */}}
+{{- define "netclaim.container" }}
+{{- with get $.values.resources $.container.name }}
+{{- $_ := set $.container "resources" . }}
+{{- end }}
+{{- with get $.values.extraArgs $.container.name }}
+{{- $_ := set $.container "args" (concat ($.container.args | default list) .) }}
+{{- end }}
+{{- end }}

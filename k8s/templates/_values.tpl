@@ -37,7 +37,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 
 {{- /* Fails if a subnet of a network has host bits or too long a prefix. The schema cannot compute that. */}}
 {{- define "netclaim.checkSubnets" }}
-{{- range regexFindAll "\"([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)/[0-9]+\"" (omit . "ipam" "parameters" | toJson) -1 }}
+{{- range regexFindAll "\"([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)/[0-9]+\"" (omit . "ipam" "parameters" "address" "nodeSelector" | toJson) -1 }}
 {{- $parts := trimAll "\"" . | splitList "/" }}
 {{- $length := last $parts | atoi }}
 {{- $bits := "" }}
@@ -53,6 +53,26 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- fail (printf "network %s: %s is not a valid subnet" $.name .) }}
 {{- else if contains "1" (substr $length -1 $bits) }}
 {{- fail (printf "network %s: %s is the address of a host; write the subnet's own address, as in 192.168.1.0/24" $.name .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* Fails if two entries of networks have the same name and the same nodes, or if a label in a nodeSelector has no text as its value. */}}
+{{- define "netclaim.checkSelectors" }}
+{{- $seen := dict }}
+{{- range $network := . }}
+{{- $key := list .name (.nodeSelector | default dict) | toJson }}
+{{- if hasKey $seen $key }}
+{{- fail (printf "network %s: two entries have this name: rename one, or give each its own nodeSelector" .name) }}
+{{- end }}
+{{- $_ := set $seen $key true }}
+{{- $selector := .nodeSelector | default dict }}
+{{- range list (omit $selector "matchLabels" "matchExpressions") $selector.matchLabels }}
+{{- range $label, $value := . }}
+{{- if not (kindIs "string" $value) }}
+{{- fail (printf "network %s: nodeSelector: %s: write the label's value in quotes, like \"true\" or \"\"" $network.name $label) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -32,6 +32,9 @@ metadata:
 {{- $object := fromYaml . }}
 {{- if eq $object.kind "Deployment" }}
 {{- include "netclaim.pod" (dict "pod" $object.spec.template.spec "values" $.Values) }}
+{{- if eq $name "operator/operator" }}
+{{- include "netclaim.container" (dict "container" (first $object.spec.template.spec.containers) "values" $.Values) }}
+{{- end }}
 {{ toYaml $object }}
 {{- else }}
 {{ . }}

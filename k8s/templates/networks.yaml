@@ -1,12 +1,18 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- /* One configuration for all nodes, and what pods name. statctl/expansion.c makes the same classes. */}}
 {{- include "netclaim.defaults" . }}
+{{- include "netclaim.checkSelectors" .Values.networks }}
 {{- include "netclaim.dropEmptyKeys" (list .Values.networks .Values.nodeConfig) }}
 {{- $driver := .Values.driverName }}
 {{- if .Values.networks }}
 {{- $definition := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io" }}
 {{- if and $definition (not (contains "\"networks\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
+{{- end }}
+{{- range .Values.networks }}
+{{- if and $definition (or .nodeSelector .exclude .address) (not (contains "\"exclude\":" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop nodeSelector, exclude and address: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
 {{- end }}
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
@@ -22,36 +28,40 @@ spec:
 {{- else if .Values.nodeConfig }}
 {{- fail "nodeConfig has no effect without networks" }}
 {{- end }}
-{{- range $network := .Values.networks }}
-{{- include "netclaim.checkSubnets" $network }}
+{{- $names := list }}
+{{- range .Values.networks }}
+{{- include "netclaim.checkSubnets" . }}
+{{- $names = append $names .name }}
+{{- end }}
+{{- range $name := uniq $names }}
 ---
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
-  name: {{ $network.name }}.{{ $driver }}
+  name: {{ $name }}.{{ $driver }}
 spec:
-  extendedResourceName: {{ $driver }}/{{ $network.name }}
+  extendedResourceName: {{ $driver }}/{{ $name }}
   selectors:
     - cel:
-        expression: device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool == "{{ $network.name }}"
+        expression: device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool == "{{ $name }}"
   config:
     - opaque:
         driver: {{ $driver }}
         parameters:
-          pool: {{ quote $network.name }}
+          pool: {{ quote $name }}
 {{- range $.Values.templateNamespaces }}
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
 metadata:
-  name: {{ quote $network.name }}
+  name: {{ quote $name }}
   namespace: {{ quote . }}
 spec:
   spec:
     devices:
       requests:
-        - name: {{ quote $network.name }}
+        - name: {{ quote $name }}
           exactly:
-            deviceClassName: {{ $network.name }}.{{ $driver }}
+            deviceClassName: {{ $name }}.{{ $driver }}
 {{- end }}
 {{- end }}

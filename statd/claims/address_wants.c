@@ -3,98 +3,99 @@
 
 #include <string.h>
 
-/* Returns wants->n if there is none. */
-static size_t find_want(const struct address_wants *wants, const char *subnet)
-{
-	size_t at = 0;
+#include "common/record/check.h"
 
-	while (at < wants->n && !str_equal(wants->v[at].subnet, subnet))
-		at++;
-	return at;
+static bool is_of_claim(
+	const struct address_want *want, const char *namespace, const char *claim)
+{
+	return str_equal(want->claim, claim) && str_equal(want->namespace, namespace);
 }
 
 static void remove_want(struct address_wants *wants, size_t at)
 {
-	free(wants->v[at].subnet);
+	free(wants->v[at].pool);
+	free(wants->v[at].namespace);
+	free(wants->v[at].claim);
 	wants->n--;
 	memmove(wants->v + at, wants->v + at + 1, (wants->n - at) * sizeof(*wants->v));
 }
 
-void address_wants_add(struct address_wants *wants, const char *subnet)
+void address_wants_set(struct address_wants *wants, const struct address_pool *pool,
+	const char *namespace, const char *claim, bool is_v6, bool is_lacking)
 {
-	const size_t at = find_want(wants, subnet);
+	struct address_want *want;
+	size_t at = 0;
 
-	if (at == wants->n) {
-		wants->v = xrealloc(wants->v, ++wants->n, sizeof(*wants->v));
-		wants->v[at].subnet = xstrdup(subnet);
-		wants->has_changed = true;
-	}
-	wants->v[at].until_ms = now_ms() + ADDRESS_WANT_MS;
-}
-
-void address_wants_remove(struct address_wants *wants, const char *subnet)
-{
-	const size_t at = find_want(wants, subnet);
-
-	if (at == wants->n)
+	while (at < wants->n && !(is_of_claim(&wants->v[at], namespace, claim) &&
+					str_equal(wants->v[at].pool, pool->name)))
+		at++;
+	if (at == wants->n && (!is_lacking || pool->node_local.v))
 		return;
-	remove_want(wants, at);
-	wants->has_changed = true;
+	if (at == wants->n)
+		LIST_ADD(wants, (struct address_want){.pool = xstrdup(pool->name),
+					.namespace = xstrdup_opt(namespace),
+					.claim = xstrdup_opt(claim)});
+	want = &wants->v[at];
+	wants->has_changed |= want->lacks[is_v6] != is_lacking;
+	want->lacks[is_v6] = is_lacking;
+	want->asked_ms = want->seen_ms = now_ms();
+	if (!want->lacks[0] && !want->lacks[1])
+		remove_want(wants, at);
 }
 
-static bool is_divided(const struct address_pool *pool)
+void address_wants_end(struct address_wants *wants, const char *namespace, const char *claim)
 {
-	size_t n = pool->without_part.n;
+	for (size_t i = wants->n; i-- > 0;)
+		if (is_of_claim(&wants->v[i], namespace, claim))
+			remove_want(wants, i);
+}
 
+bool address_pool_is_divided(const struct address_pool *pool)
+{
+	if (!pool || pool->node_local.v)
+		return false;
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		n += !range->stateful_set;
-	return n > 0 && !pool->node_local.v;
+		if (!range->stateful_set)
+			return true;
+	return pool->without_part.n > 0;
 }
 
 bool address_pools_are_divided(const struct address_pool_list *pools)
 {
 	for (size_t i = 0; i < pools->pools.n; i++)
-		if (is_divided(&pools->pools.v[i]))
+		if (address_pool_is_divided(&pools->pools.v[i]))
 			return true;
 	return false;
 }
 
-static bool has_subnet(const struct address_pool *pool, const char *subnet)
-{
-	for (size_t i = 0; i < pool->ranges.n; i++)
-		if (str_equal(pool->ranges.v[i].subnet, subnet))
-			return true;
-	return strlist_has(&pool->without_part, subnet);
-}
-
-static bool is_divided_subnet(const struct address_pool_list *pools, const char *subnet)
-{
-	for (size_t i = 0; i < pools->pools.n; i++)
-		if (is_divided(&pools->pools.v[i]) && has_subnet(&pools->pools.v[i], subnet))
-			return true;
-	return false;
-}
-
-uint64_t address_wants_expire(
+void address_wants_expire(
 	struct address_wants *wants, const struct address_pool_list *pools, uint64_t at_ms)
 {
-	uint64_t next_ms = UINT64_MAX;
-
-	for (size_t i = wants->n; i-- > 0;) {
-		const struct address_want *want = &wants->v[i];
-
-		if (want->until_ms > at_ms && is_divided_subnet(pools, want->subnet))
-			next_ms = MIN(next_ms, want->until_ms);
-		else
+	for (size_t i = wants->n; i-- > 0;)
+		if (wants->v[i].asked_ms + ADDRESS_WANT_MS <= at_ms ||
+			!address_pool_is_divided(address_pool_find(pools, wants->v[i].pool)))
 			remove_want(wants, i);
+}
+
+void address_wants_subnets(const struct address_wants *wants,
+	const struct address_pool_list *pools, struct strlist *to)
+{
+	LIST_FOR_EACH (const struct address_want, want, wants) {
+		const struct address_pool *pool = address_pool_find(pools, want->pool);
+
+		for (size_t i = 0; pool && i < pool->ranges.n; i++)
+			if (want->lacks[is_ipv6(pool->ranges.v[i].subnet)])
+				strlist_add_once(to, pool->ranges.v[i].subnet);
+		for (size_t i = 0; pool && i < pool->without_part.n; i++)
+			if (want->lacks[is_ipv6(pool->without_part.v[i])])
+				strlist_add_once(to, pool->without_part.v[i]);
 	}
-	return wants->n > 0 ? next_ms : 0;
 }
 
 void address_wants_fini(struct address_wants *wants)
 {
-	for (size_t i = 0; i < wants->n; i++)
-		free(wants->v[i].subnet);
+	while (wants->n > 0)
+		remove_want(wants, wants->n - 1);
 	free(wants->v);
 	*wants = (struct address_wants){0};
 }

@@ -31,6 +31,7 @@ static RECORD(rec_metadata, struct claim_metadata, "metadata", NULL, "ObjectMeta
 		"UID of the claim"),
 	REC_STR(struct claim_metadata, resource_version, "resourceVersion", REC_OPTIONAL,
 		MAX_NAME, NULL, "version of the object that was read"),
+	REC_STR(struct claim_metadata, created, "creationTimestamp", REC_OPTIONAL, 0, NULL, "when the claim was created"),
 	REC_INT(struct claim_metadata, generation, "generation", REC_OPTIONAL, 0, INT64_MAX,
 		"generation of the claim's spec"),
 	REC_OBJECT(struct claim_metadata, annotations, "annotations", REC_OPTIONAL,

@@ -17,6 +17,7 @@
 struct claim_metadata {
 	char *name, *namespace, *uid;
 	char *resource_version; /* NULL: not from an API server */
+	char *created;          /* the same */
 	struct rec_int generation;
 	json_t *annotations;
 };

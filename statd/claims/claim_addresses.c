@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "statd/claims/link_sysctls.h"
 
 /* --- what comes with an address ----------------------------------------------------------- */
@@ -172,13 +173,6 @@ static void list_in_use(const struct tables *tables, const struct address_use *u
 	ip_set_sort(ret);
 }
 
-static void set_wanted(const struct address_pool *pool, bool v6, bool is_wanted, struct address_wants *wants)
-{
-	for (size_t i = 0; i < pool->ranges.n; i++)
-		if (is_ipv6(pool->ranges.v[i].subnet) == v6)
-			(is_wanted ? address_wants_add : address_wants_remove)(wants, pool->ranges.v[i].subnet);
-}
-
 static bool is_for_any_pod(const struct address_range *range, bool v6)
 {
 	return !range->stateful_set && is_ipv6(range->subnet) == v6;
@@ -239,23 +233,56 @@ static char *choose_address(const struct address_pool *pool, bool v6, const stru
 		address = next_address(pool, v6, &avoided, turns);
 	if (!address)
 		address = next_address(pool, v6, in_use, turns);
-	set_wanted(pool, v6, !address, &turns->wants);
 	return address;
-}
-
-static int refuse_full(const struct address_pool *pool, bool v6, struct err *err)
-{
-	return err_set(err, ERR_BUSY, "address pool %s has no free %s address", pool->name, v6 ? "IPv6" : "IPv4");
 }
 
 /* One device that gets the addresses of a pool. */
 struct pool_request {
 	const struct address_pool *pool;
 	const struct address_use *use;
+	const struct tables *tables;
 	struct ip_set in_use;   /* by rows, by the claim, and as gateways */
 	struct ip_set excluded; /* these, and the ranges of StatefulSets */
 	struct address_turns *turns;
 };
+
+static void set_wanted(const struct pool_request *r, bool v6, bool is_lacking)
+{
+	address_wants_set(&r->turns->wants, r->pool, r->use->owner.namespace, r->use->owner.claim_name, v6, is_lacking);
+}
+
+/* The row that has the node's only address of this pool and family; NULL if there are more addresses. */
+static const struct alloc_row *find_sole_holder(const struct pool_request *r, bool v6, char out[static IP_TEXT_SIZE])
+{
+	cleanup_ip_set struct ip_set all = address_pool_set(r->pool), own = ip_set_of_family(&all, v6);
+
+	if (ip_set_count(&own) != 1)
+		return NULL;
+	(void)ip_format(own.v[0].first, out);
+	TABLE_FOR_EACH (at, r->tables->allocations) {
+		cleanup_ip_set struct ip_set held = {0};
+
+		add_addresses(&held, alloc_row_of(at)->config);
+		ip_set_sort(&held);
+		if (ip_set_has(&held, own.v[0].first))
+			return alloc_row_of(at);
+	}
+	return NULL;
+}
+
+/* The message becomes an Event, so it names no pod of another namespace. */
+static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
+{
+	const char *shortage = text_at(r->use->shortages, r->pool->name);
+	char address[IP_TEXT_SIZE];
+	const struct alloc_row *holder = find_sole_holder(r, v6, address);
+	cleanup_free char *who = NULL;
+
+	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace))
+		who = xasprintf(" (pod %s has %s)", holder->pod_name, address);
+	return err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
+		who ? who : "", *shortage ? ": " : "", shortage);
+}
 
 static const struct address_range *range_of_ordinal(const struct pool_request *r, bool v6)
 {
@@ -304,8 +331,9 @@ static int take_of_family(const struct pool_request *r, bool v6, struct address_
 	if (!has_family)
 		return 0;
 	address = choose_address(r->pool, v6, &r->excluded, &r->use->owner, r->turns);
+	set_wanted(r, v6, !address);
 	if (!address)
-		return refuse_full(r->pool, v6, err);
+		return refuse_full(r, v6, err);
 	strlist_add(&to->addresses, address);
 	return 0;
 }
@@ -366,14 +394,20 @@ static int check_part(const struct pool_request *r, struct err *err)
 {
 	const struct strlist *subnets = &r->pool->without_part;
 	bool needs_part = false;
+	struct err why;
 
 	for (size_t i = 0; i < subnets->n; i++) {
 		if (range_of_ordinal(r, is_ipv6(subnets->v[i])))
 			continue;
-		address_wants_add(&r->turns->wants, subnets->v[i]);
+		set_wanted(r, is_ipv6(subnets->v[i]), true);
 		needs_part = true;
 	}
-	return needs_part ? address_pool_check_part(r->pool, err) : 0;
+	if (!needs_part)
+		return 0;
+	if (*text_at(r->use->shortages, r->pool->name))
+		return refuse_full(r, is_ipv6(subnets->v[0]), err);
+	(void)address_pool_check_part(r->pool, &why);
+	return err_set(err, ERR_BUSY, "%s; if this lasts, check that netclaim-operator runs, and see the status of the ClusterConfig", why.message);
 }
 
 static int take_from_pool(
@@ -400,7 +434,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 {
 	const char *name = config_interface(config)->address_pool;
 	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
-	struct pool_request request = {.pool = pool, .use = use, .turns = turns};
+	struct pool_request request = {.pool = pool, .use = use, .tables = tables, .turns = turns};
 	struct address_result result = {0};
 	int rc;
 
@@ -413,6 +447,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which address pool %s does not have: remove it",
 			name);
+	address_wants_expire(&turns->wants, pools, now_ms());
 	if (pool->ranges.n > 0)
 		list_in_use(tables, use, config, &request.in_use);
 	add_gateways(&request.in_use, pool, config);
@@ -476,6 +511,7 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
 	other = choose_address(pool, is_ipv6(*address), &in_use, NULL, turns);
+	address_wants_set(&turns->wants, pool, swap->namespace, swap->claim_name, is_ipv6(*address), !other);
 	if (!other) {
 		keep_gateways(turns, pool, config);
 		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);

@@ -27,6 +27,7 @@ struct address_use {
 	struct address_owner owner;
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
+	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
 };
 
 /* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, which is
@@ -40,6 +41,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 struct address_swap {
 	size_t at, n_static; /* its index in the parameters, where the claim's own come first */
 	uint64_t search_ms;  /* for how long addresses have been tried for this device */
+	const char *namespace, *claim_name;
 };
 /* Gives the device another address of the same family from its pool, and the routes for it. The node's addresses in turns must be up to
  * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */

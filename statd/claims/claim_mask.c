@@ -23,6 +23,7 @@ static const struct json_mask_member metadata_members[] = {
 	{"uid", NULL},
 	{"resourceVersion", NULL},
 	{"generation", NULL},
+	{"creationTimestamp", NULL},
 	{"deletionTimestamp", NULL},
 	{"annotations", &annotations_mask},
 };

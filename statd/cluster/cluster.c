@@ -180,7 +180,7 @@ static void on_object_changed(void *ctx)
 	struct cluster *c = ctx;
 
 	connected(c);
-	range_overlap_set(&c->overlap, &c->object.ranges);
+	range_overlap_set(&c->overlap, c->object.is_operators ? &(const struct ip_set){0} : &c->object.ranges);
 	config_status_changed(&c->status);
 }
 

@@ -12,8 +12,10 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
+#include "common/kube/address_parts.h"
 #include "common/kube/network_addresses.h"
 #include "common/kube/node_config.h"
+#include "common/record/json_member.h"
 
 #define SAVED_FILE      "config.json"
 #define SAVED_MODE      0644
@@ -122,6 +124,26 @@ static void refuse(struct config_object *o, const struct err *why)
 		o->owner->waiting(o->ctx, what);
 }
 
+/* Puts the node's part of the ranges from a refused object into the accepted configuration. */
+static void take_parts(struct config_object *o, const json_t *refused)
+{
+	json_auto_t *saved = NULL;
+	struct node_config config;
+	json_t *spec, *pools;
+	struct err err;
+
+	if (!o->is_operators || !o->is_used || read_saved(o, &saved, &err) < 0)
+		return;
+	spec = json_object_get(saved, "spec");
+	pools = address_pools_with_parts(json_object_get(spec, "addressPools"),
+		json_object_get(json_object_get(refused, "spec"), "addressPools"));
+	if (!pools || json_object_set_new(spec, "addressPools", pools) < 0 ||
+		config_decode(saved, NULL, o->node_name, &config, &err) < 0)
+		return;
+	write_saved(o, saved);
+	use(o, &config);
+}
+
 /* spec is taken. */
 static void check_spec(struct config_object *o, const json_t *object, char *spec)
 {
@@ -133,6 +155,7 @@ static void check_spec(struct config_object *o, const json_t *object, char *spec
 	free(take_ptr(o->refused));
 	if (config_decode(object, NULL, o->node_name, &config, &err) < 0) {
 		refuse(o, &err);
+		take_parts(o, object);
 		return;
 	}
 	LOG(INFO, NO_FIELDS, "network driver configuration %s", o->is_used ? "changed" : "found");
@@ -146,6 +169,8 @@ static void forget_object(struct config_object *o)
 {
 	free(take_ptr(o->uid));
 	free(take_ptr(o->spec));
+	free(take_ptr(o->created));
+	json_decref(take_ptr(o->shortages));
 	free(take_ptr(o->refused));
 	json_decref(o->status);
 	o->status = NULL;
@@ -156,6 +181,7 @@ static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
 	const char *uid = json_string_value(json_object_get(meta, "uid"));
+	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	char *spec = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
 
 	if (!spec)
@@ -166,8 +192,10 @@ static void take_object(struct config_object *o, const json_t *object)
 	o->generation = json_integer_value(json_object_get(meta, "generation"));
 	o->is_operators = is_written_by_operator(object);
 	ip_set_fini(&o->ranges);
-	if (!o->is_operators)
-		o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
+	str_replace(&o->created, text_at(meta, "creationTimestamp"));
+	json_decref(o->shortages);
+	o->shortages = shortages ? json_loads(shortages, 0, NULL) : NULL;
+	o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
 	json_decref(o->status);
 	o->status = json_deep_copy(json_object_get(object, "status"));
 	if (o->spec && strcmp(o->spec, spec) == 0)

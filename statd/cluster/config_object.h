@@ -42,7 +42,9 @@ struct config_object {
 	char *spec;	/* as text */
 	char *refused;	/* why the spec is not used; NULL: it is */
 	bool is_operators; /* operatord has written it */
-	struct ip_set ranges; /* of its address pools, unless operatord has divided them */
+	struct ip_set ranges; /* of its address pools */
+	char *created;        /* metadata.creationTimestamp */
+	json_t *shortages;    /* ANNOTATION_SHORTAGES, or NULL */
 	bool is_listed; /* it has occurred in the running list */
 };
 

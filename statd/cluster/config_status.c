@@ -45,10 +45,8 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 		free(take_ptr(r->trouble));
 		json_decref(r->object->status);
 		r->object->status = json_deep_copy(json_object_get(object, "status"));
-		if (r->sends_in_use && !json_object_get(r->object->status, STATUS_IN_USE))
-			r->no_in_use = r->object->generation;
-		if (r->sends_subnets && !verdict_status_has_subnets(r->object->status))
-			r->no_subnets = r->object->generation;
+		r->dropped |= r->sent & ~verdict_optional_members(r->object->status);
+		r->dropped_at = r->object->generation;
 		config_status_changed(r);
 	} else if (error->status == 404) {
 		r->no_status = r->object->generation;
@@ -70,9 +68,8 @@ static void write_status(struct config_status *r, json_t *status)
 		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
 	json_auto_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
 
-	r->sends_subnets = verdict_status_has_subnets(status);
-	r->sends_in_use = json_object_get(status, STATUS_IN_USE) != NULL;
-	if (!r->sends_in_use && json_object_get(o->status, STATUS_IN_USE))
+	r->sent = verdict_optional_members(status);
+	if (!json_object_get(status, STATUS_IN_USE) && json_object_get(o->status, STATUS_IN_USE))
 		(void)json_object_set_new(status, STATUS_IN_USE, json_null()); /* deletes an earlier list */
 	r->call = kube_start(o->kube,
 		&(struct kube_request){.method = "PATCH",
@@ -85,13 +82,15 @@ static void write_status(struct config_status *r, json_t *status)
 /* Whether the verdict can be reported. */
 static bool is_settled(struct config_status *r, const struct verdict *v)
 {
-	if (v->refused || !v->reason) {
+	if (v->is_changing)
+		return false;
+	if (v->refused || !v->reason || !v->may_pass) {
 		r->since_ms = 0;
 		return true;
 	}
 	if (!r->since_ms)
 		r->since_ms = now_ms();
-	return !v->may_pass || now_ms() - r->since_ms >= PATIENCE_MS;
+	return now_ms() - r->since_ms >= PATIENCE_MS;
 }
 
 /* Sets the timer if the verdict can change without an event. */
@@ -100,7 +99,7 @@ static void look_again(struct config_status *r, const struct verdict *v, bool is
 	const uint64_t now = now_ms();
 	uint64_t delay_ms = UINT64_MAX;
 
-	if (v->reason)
+	if (v->is_changing || (v->reason && !str_equal(v->reason, REASON_LACKS_NETWORK)))
 		delay_ms = is_reported ? LATER_MS : AGAIN_MS;
 	if (v->wanted_until_ms)
 		delay_ms = MIN(delay_ms, MAX(v->wanted_until_ms, now) - now + MOMENT_MS);
@@ -117,21 +116,18 @@ static void look(struct config_status *r)
 
 	if (!o->uid || r->call || r->no_status == o->generation)
 		return;
-	if (!v.refused)
+	if (o->is_used)
 		r->judge(r->ctx, &v);
-	if (r->no_in_use == o->generation)
-		json_decref(take_ptr(v.in_use));
-	v.omits_subnets = r->no_subnets == o->generation;
+	if (r->dropped_at != o->generation)
+		r->dropped = 0;
+	v.omitted = r->dropped;
 	settled = is_settled(r, &v);
 	if (settled)
 		status = verdict_status(&v, o->status, wall_ms());
 	look_again(r, &v, settled && !status);
 	if (status)
 		write_status(r, status);
-	free(v.message);
-	free(v.empty_pools);
-	json_decref(v.in_use);
-	json_decref(v.wanted);
+	verdict_fini(&v);
 }
 
 void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_object *object,

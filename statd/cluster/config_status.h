@@ -21,10 +21,9 @@ struct config_status {
 	unsigned attempts;      /* number of consecutive failures */
 	uint64_t since_ms;      /* now_ms() when it was first found to be not applied; 0: it is */
 	int64_t no_status;      /* generation at which the API server had no status for the object */
-	bool sends_in_use;      /* the running write has the addresses in use */
-	int64_t no_in_use;      /* generation at which the API server dropped them: its definition is older */
-	int64_t no_subnets;     /* the same two for the subnets in which pods wait */
-	bool sends_subnets;
+	unsigned sent;          /* the verdict_optional_members() of the running write */
+	unsigned dropped;       /* those that the API server has dropped, because its CRD is older, */
+	int64_t dropped_at;     /* at this generation */
 	bool has_told;          /* that it has none */
 	char *trouble;          /* the last failure, to log each once */
 	bool is_open;

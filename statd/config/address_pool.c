@@ -198,7 +198,7 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err)
 	if (pool->without_part.n == 0)
 		return 0;
 	return err_set(err, ERR_BUSY,
-		"address pool %s: the operator has no part of %s left for this node: enlarge the ranges in the ClusterConfig",
+		"address pool %s: the operator has no part of %s left for this node",
 		pool->name, pool->without_part.v[0]);
 }
 

@@ -518,7 +518,9 @@ static int decode_object(const struct source *src, struct node_config *ret, stru
 /* Decodes the long form, with which it replaces src->root. */
 static int decode_expanded(struct source *src, struct node_config *ret, struct err *err)
 {
+	struct network_list networks;
 	json_t *spec, *root;
+	int rc;
 
 	if (decode_object(src, ret, err) < 0)
 		return -1;
@@ -530,8 +532,12 @@ static int decode_expanded(struct source *src, struct node_config *ret, struct e
 	(void)json_object_set_new(root, "spec", spec);
 	json_decref(src->root);
 	src->root = root;
+	networks = ret->spec.networks;
+	ret->spec.networks = (struct network_list){0};
 	config_fini(ret);
-	return decode_object(src, ret, err);
+	rc = decode_object(src, ret, err);
+	ret->spec.networks = networks;
+	return rc;
 }
 
 static int check_relations(const struct source *src, const char *node_name,

@@ -33,7 +33,7 @@ struct node_config_spec {
 	struct rec_int retry_interval_s; /* between attempts to register with the kubelet */
 	struct rec_int registration_timeout_s; /* of each */
 	struct rec_int max_attempts;
-	struct network_list networks; /* empty once it is loaded */
+	struct network_list networks; /* once it is loaded, the other members have their long form too */
 	struct manager_configs *managers;
 	struct pool_list pools;
 	struct address_pool_list address_pools;

@@ -2,14 +2,16 @@
 /* The fields of a network, and what one network cannot have together. */
 #include <string.h>
 
+#include "common/kube/network_addresses.h"
 #include "common/record/check.h"
 #include "statd/config/networks.h"
 #include "statd/config/pool.h"
 
 #define MAX_NAME                                                                               \
 	40 /* with a number it is the name of a device, and with the driver's of a class */
-#define MAX_PARENT 127
-#define MAX_COUNT  4096
+#define MAX_PARENT   127
+#define MAX_EXCLUDED 256
+#define MAX_COUNT    4096
 
 static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_IPVLAN] = "ipvlan",
@@ -17,48 +19,19 @@ static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_NIC] = "nic",
 	NULL};
 
-static bool parse_range(const char *text, char **ret_first, char **ret_last)
+static int check_ranges(const struct network *n, struct err *err)
 {
-	const char *dash = strchr(text, '-');
-	struct err why;
+	json_auto_t *written = rec_encode(&rec_network, n),
+		    *ranges = network_ranges(written, err);
 
-	*ret_first = xmemdup0(text, strcspn(text, " -"));
-	*ret_last = xstrdup(dash ? dash + 1 + strspn(dash + 1, " ") : "");
-	return dash &&
-	       strspn(text + strlen(*ret_first), " ") + strlen(*ret_first) ==
-		       (size_t)(dash - text) &&
-	       check_ip_address(*ret_first, &why) == 0 &&
-	       check_ip_address(*ret_last, &why) == 0;
-}
-
-static int check_range(const struct network *n, struct err *err)
-{
-	cleanup_free char *first = NULL, *last = NULL;
-	struct err why;
-
-	if (!n->subnet && (n->range || n->gateway))
-		return err_set(err, ERR_INVALID, "%s: needs subnet, like 192.168.1.0/24",
-			n->range ? "range" : "gateway");
-	if (n->range && !parse_range(n->range, &first, &last))
-		return err_set(err, ERR_INVALID,
-			"range: must be a first and a last address, like 192.168.1.200-192.168.1.250");
-	if (!n->subnet || rec_address_range.check(&(struct address_range){.subnet = n->subnet,
-							  .first = first,
-							  .last = last,
-							  .gateway = n->gateway},
-				  &why) == 0)
-		return 0;
-	if (!str_has_prefix(why.message, "range"))
-		return err_set(err, ERR_INVALID, "%s", why.message);
-	return err_set(err, ERR_INVALID, "range%s",
-		strstr(why.message, "is before") ? ": its last address is before its first"
-						 : strchr(why.message, ':'));
+	return ranges ? 0 : -1;
 }
 
 static int check_addresses(const struct network *n, struct err *err)
 {
 	const struct address_pool *a = &n->addresses;
-	const char *ranges = n->subnet     ? "subnet"
+	const char *ranges = n->address    ? "address"
+			     : n->subnet   ? "subnet"
 			     : a->ranges.n ? "ranges"
 					   : NULL,
 		   *source = NULL;
@@ -82,7 +55,7 @@ static int check_addresses(const struct network *n, struct err *err)
 			return err_set(err, ERR_INVALID,
 				"%s: needs subnet, ranges, dhcp or ipam%s", settings[i],
 				i == 0 ? "; other routes belong into parameters" : "");
-	return check_range(n, err);
+	return check_ranges(n, err);
 }
 
 static int check_parameters(const struct network *n, struct err *err)
@@ -100,8 +73,8 @@ static int check_parameters(const struct network *n, struct err *err)
 	if (c->vlan.set || (c->vf && c->vf->vlan.set))
 		return err_set(err, ERR_INVALID,
 			"parameters.vlan: write it beside the network's name");
-	if (config_driver(c) && (n->subnet || n->addresses.ranges.n || n->dhcp.v ||
-					n->addresses.ipam || n->address_pool))
+	if (config_driver(c) && (n->subnet || n->address || n->addresses.ranges.n ||
+					n->dhcp.v || n->addresses.ipam || n->address_pool))
 		return err_set(err, ERR_INVALID,
 			"parameters.driver: a device on %s has no interface for the network's addresses: remove them",
 			c->driver);
@@ -113,6 +86,9 @@ static int check_network(const void *rec, struct err *err)
 	const struct network *n = rec;
 	const char *type = type_names[n->type.v];
 
+	if (n->node_selector)
+		return err_set(err, ERR_INVALID,
+			"nodeSelector: only netclaim's operator applies it: use a ClusterConfig or the chart's values, or remove it");
 	if (n->type.v >= NETWORK_SRIOV && !n->parent)
 		return err_set(err, ERR_INVALID,
 			"parent: is missing: the type %s needs the name of an adapter, a pattern like ens2f*, or a MAC address",
@@ -138,7 +114,9 @@ static int check_parent(const char *text, struct err *err)
 RECORD(rec_network, struct network, "a network", check_network,
 	"devices, addresses and settings that pods get by one name",
 	REC_STR(struct network, name, "name", REC_REQUIRED, MAX_NAME, check_dns_label,
-		"unique name, also of its pool and its address pool"),
+		"name by which pods ask for it, also of its pool and its address pool; unique on a node"),
+	REC_OBJECT(struct network, node_selector, "nodeSelector", REC_OPTIONAL,
+		"in a ClusterConfig, the nodes that get this entry: labels with their values, or matchLabels and matchExpressions; unset: all"),
 	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type, type_names,
 		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a whole adapter"),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
@@ -150,7 +128,11 @@ RECORD(rec_network, struct network, "a network", check_network,
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
 		"subnet of the pods' addresses, such as 192.168.1.0/24"),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,
-		"first and last address for pods, such as 192.168.1.200-192.168.1.250; unset: the whole subnet"),
+		"addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR, or one address; unset: the whole subnet"),
+	REC_STRLIST(struct network, exclude, "exclude", REC_OPTIONAL, MAX_EXCLUDED, NULL,
+		"addresses that its pods do not get, each written as a range is"),
+	REC_STR(struct network, address, "address", REC_OPTIONAL, 0, NULL,
+		"instead of range: one fixed address, such as 192.168.1.53/24, which other networks leave out"),
 	REC_STR(struct network, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
 		"address of the router, for routes that name none"),
 	REC_RECS(struct network, addresses.ranges, "ranges", REC_OPTIONAL, MAX_RANGES - 1,

@@ -12,6 +12,7 @@
 
 #include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
+#include "common/record/pattern.h"
 #include "statd/config/pool.h"
 
 #define DEFAULT_CHILDREN 64
@@ -29,6 +30,7 @@ struct expansion {
 	json_t *n_sharing; /* the same -> the number of networks of VFs */
 	json_t *n_taken;   /* the same -> the VFs of earlier networks */
 	int64_t default_children;
+	const struct ip_set *fixed; /* the fixed addresses of all networks */
 	/* the network that is being expanded */
 	const struct network *network;
 	const json_t *written;
@@ -92,9 +94,32 @@ static json_t *own_member(json_t *object, const char *name, json_t *empty)
 
 /* --- devices ------------------------------------------------------------------------------ */
 
-static const char *manager_of(const struct network *n)
+const char *network_manager(const struct network *n)
 {
 	return n->type.v >= NETWORK_SRIOV ? "sr-iov" : "macvlan";
+}
+
+/* A lack begins with the entry of the manager's section that it is about. */
+const char *network_read_lack(const struct network *n, const char *lack)
+{
+	static const char *const of_adapters[] = {
+		"interface ", "nics: interface ", "nics: no adapter matches "};
+	cleanup_free char *group = xasprintf("group %s: ", n->name);
+
+	if (n->type.v < NETWORK_SRIOV)
+		return str_has_prefix(lack, group) ? lack + strlen(group) : NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(of_adapters); i++) {
+		const char *rest = str_has_prefix(lack, of_adapters[i])
+					   ? lack + strlen(of_adapters[i])
+					   : "";
+		const size_t len = strcspn(rest, " ");
+		cleanup_free char *adapter =
+			xmemdup0(rest, len - (len > 0 && rest[len - 1] == ':'));
+
+		if (pattern_matches(n->parent, adapter))
+			return lack;
+	}
+	return NULL;
 }
 
 static const struct rec_desc *iface_table(const struct manager_type *manager)
@@ -149,10 +174,12 @@ static int add_functions(const struct expansion *x, json_t *section,
 	const struct network *n = x->network;
 	const json_int_t first = json_integer_value(json_object_get(x->n_taken, n->parent));
 	const json_int_t end = first + (n->count.set ? n->count.v : DEFAULT_VFS);
+	const bool takes_all = !n->count.set && json_integer_value(json_object_get(
+							x->n_sharing, n->parent)) == 1;
 	json_t *iface = json_object_get(x->parents, n->parent);
 
 	(void)json_object_set_new(x->n_taken, n->parent, json_integer(end));
-	if (n->count.set || json_integer_value(json_object_get(x->n_sharing, n->parent)) > 1)
+	if (!takes_all)
 		(void)json_object_set_new(filter, "pfNames",
 			json_pack("[o]", json_sprintf("%s#%" JSON_INTEGER_FORMAT
 						      "-%" JSON_INTEGER_FORMAT,
@@ -163,7 +190,8 @@ static int add_functions(const struct expansion *x, json_t *section,
 		(void)json_object_set_new(iface, "vfCount", json_integer(end));
 		return 0;
 	}
-	iface = json_pack("{ss sI sb}", "ifName", n->parent, "vfCount", end, "bringUp", true);
+	iface = json_pack("{ss sI sb so*}", "ifName", n->parent, "vfCount", end, "bringUp",
+		true, "anyCount", takes_all ? json_true() : NULL);
 	(void)json_object_set(x->parents, n->parent, iface);
 	return add_part(x, section, "ifaces", table, iface);
 }
@@ -187,7 +215,7 @@ static int add_adapters(const struct expansion *x, json_t *section, json_t *filt
 
 static int add_devices(const struct expansion *x, json_t *filter)
 {
-	const struct manager_type *manager = manager_type_parse(manager_of(x->network));
+	const struct manager_type *manager = manager_type_parse(network_manager(x->network));
 	json_t *section = json_object_get(
 		json_object_get(x->spec, "deviceManagerConfigs"), manager->section);
 
@@ -277,6 +305,7 @@ static int expand(const struct expansion *x)
 
 	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0)
 		return -1;
+	network_pool_leave_out_fixed(addresses, x->fixed);
 	if (addresses && (take_name(x, x->address_pools) < 0 ||
 				 add_part(x, x->spec, "addressPools", &rec_address_pool,
 					 json_incref(addresses)) < 0))
@@ -325,7 +354,7 @@ static void prepare(struct expansion *x, const struct network_list *networks)
 	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "sriov"), "ifaces"))
 		(void)json_object_set_new(x->parents, text_at(iface, "ifName"), json_object());
 	LIST_FOR_EACH (const struct network, n, networks) {
-		const char *section = manager_type_parse(manager_of(n))->section;
+		const char *section = manager_type_parse(network_manager(n))->section;
 
 		if (!json_object_get(owned, section))
 			(void)json_object_set(owned, section,
@@ -367,7 +396,9 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		    *address_pools = names_in(result, "addressPools");
 	json_auto_t *parents = json_object(), *n_sharing = json_object(),
 		    *n_taken = json_object();
+	cleanup_ip_set struct ip_set fixed = {0};
 	struct expansion x = {.of_file = source,
+		.fixed = &fixed,
 		.spec = result,
 		.pools = pools,
 		.address_pools = address_pools,
@@ -378,6 +409,11 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 
 	if (source)
 		x.source = (struct rec_source){source->name, line_of, source->mistakes};
+	JSON_FOR_EACH (network, json_object_get(spec, "networks")) {
+		json_auto_t *pool = network_address_pool(network);
+
+		network_pool_add_fixed(pool, &fixed);
+	}
 	prepare(&x, networks);
 	if (for_each(&x, spec, networks, expand) < 0 ||
 		for_each(&x, spec, networks, check_references) < 0)

@@ -3,7 +3,8 @@
 
 /*
  * The shorthand spec.networks. A network stands for an entry of a manager's section, a pool and an
- * address pool, with the defaults that most users want. Nothing after networks_expand() knows it.
+ * address pool, with the defaults that most users want. After networks_expand() only the node's status
+ * knows it.
  */
 
 #include "statd/config/address_pool.h"
@@ -18,7 +19,9 @@ struct network {
 	struct REC_ENUM_OF(enum network_type) type;
 	char *parent;
 	struct rec_int vlan, count;
-	char *subnet, *range, *gateway;
+	json_t *node_selector;
+	char *subnet, *range, *address, *gateway;
+	struct strlist exclude;
 	struct rec_bool dhcp;
 	char *address_pool;
 	struct device_config *parameters;
@@ -43,3 +46,9 @@ struct network_list {
  * source may be NULL. */
 int networks_expand(const json_t *spec, const struct network_list *networks,
 	const struct rec_source *source, json_t **ret, struct err *err);
+
+/* The name of the manager that offers its devices. */
+const char *network_manager(const struct network *n);
+/* If a lack that this manager reports is about the network, returns its cause, which points into lack.
+ * Otherwise NULL. */
+const char *network_read_lack(const struct network *n, const char *lack);

@@ -6,14 +6,6 @@
 #include "common/base/util.h"
 #include "common/record/json_member.h"
 
-static const json_t *condition_of(const json_t *status, const char *type)
-{
-	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
-		if (str_equal(json_string_value(json_object_get(condition, "type")), type))
-			return condition;
-	return NULL;
-}
-
 /* Shortens the text between two characters. */
 static char *fit(const char *message)
 {
@@ -36,7 +28,7 @@ static char *fit(const char *message)
 static json_t *make_condition(const struct verdict *v, const json_t *present, const char *type,
 	const char *reason_if_true, const char *reason, const char *message, int64_t now_ms)
 {
-	const json_t *before = condition_of(present, type);
+	const json_t *before = find_condition(present, type);
 	const char *status = reason ? "False" : "True", *since = NULL;
 	cleanup_free char *text = fit(reason && message ? message : "");
 	char now[RFC3339_SIZE];
@@ -60,14 +52,81 @@ static json_t *make_addresses_condition(const struct verdict *v, const json_t *p
 			json_string_value(json_array_get(v->wanted, i)));
 	condition = make_condition(
 		v, present, CONDITION_ADDRESSES, "NoPodWaits", n > 0 ? "PodWaits" : NULL, message.data, now_ms);
-	if (n > 0 && !v->omits_subnets)
+	if (n > 0) {
 		(void)json_object_set(condition, CONDITION_SUBNETS, v->wanted);
+		(void)json_object_set(condition, CONDITION_WAITING, v->waiting);
+	}
 	return condition;
 }
 
-bool verdict_status_has_subnets(const json_t *status)
+static json_t *make_network(const struct verdict *v, const json_t *before, const char *name, const char *problem)
 {
-	return json_object_get(condition_of(status, CONDITION_ADDRESSES), CONDITION_SUBNETS) != NULL;
+	cleanup_free char *now = xasprintf("%08x", v->devices_id);
+	const char *offered_with = problem ? text_at(before, "offeredWith") : now;
+
+	/* A network that went while the configuration stayed the same was not lost by a change. */
+	if (problem && (!*offered_with || str_equal(offered_with, now)))
+		offered_with = NULL;
+	return json_pack("{ss ss* ss*}", "name", name, "problem", problem, "offeredWith", offered_with);
+}
+
+/* NULL if the node has no networks. */
+static json_t *make_networks_condition(const struct verdict *v, const json_t *present, int64_t now_ms)
+{
+	const json_t *before = find_condition(present, CONDITION_OFFERED);
+	cleanup_buf struct buf message = BUF_INIT;
+	json_t *list, *condition;
+
+	if (json_object_size(v->networks) == 0)
+		return v->networks ? NULL : json_deep_copy(before);
+	list = json_array();
+	JSON_FOR_EACH_MEMBER (name, value, v->networks) {
+		const json_t *earlier = json_find_by(json_object_get(before, CONDITION_NETWORKS), "name", name);
+		const char *problem = json_string_value(value);
+
+		(void)json_array_append_new(list, make_network(v, earlier, name, problem));
+		if (problem)
+			buf_printf(&message, "%snetwork %s: %s", message.len ? "; " : "", name, problem);
+	}
+	condition = make_condition(
+		v, present, CONDITION_OFFERED, "Offered", message.len ? REASON_LACKS_NETWORK : NULL, message.data, now_ms);
+	(void)json_object_set_new(condition, CONDITION_NETWORKS, list);
+	return condition;
+}
+
+/* The members that older CRDs lack, with their conditions. */
+static const struct {
+	const char *condition, *name;
+} optional_members[] = {
+	{NULL, STATUS_IN_USE},
+	{CONDITION_ADDRESSES, CONDITION_SUBNETS},
+	{CONDITION_ADDRESSES, CONDITION_WAITING},
+	{CONDITION_OFFERED, CONDITION_NETWORKS},
+};
+
+static const json_t *owner_of_member(const json_t *status, size_t i)
+{
+	return optional_members[i].condition ? find_condition(status, optional_members[i].condition) : status;
+}
+
+unsigned verdict_optional_members(const json_t *status)
+{
+	unsigned members = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(optional_members); i++)
+		if (json_object_get(owner_of_member(status, i), optional_members[i].name))
+			members |= 1u << i;
+	return members;
+}
+
+void verdict_fini(struct verdict *v)
+{
+	free(v->message);
+	free(v->empty_pools);
+	json_decref(v->in_use);
+	json_decref(v->wanted);
+	json_decref(v->waiting);
+	json_decref(v->networks);
 }
 
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms)
@@ -92,6 +151,10 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 			json_object_get(status, "conditions"), make_addresses_condition(v, present, now_ms));
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
+	(void)json_array_append_new(json_object_get(status, "conditions"), make_networks_condition(v, present, now_ms));
+	for (size_t i = 0; i < ARRAY_SIZE(optional_members); i++)
+		if (v->omitted & 1u << i)
+			(void)json_object_del((json_t *)(uintptr_t)owner_of_member(status, i), optional_members[i].name);
 	if (!json_equal(status, present))
 		return status;
 	json_decref(status);

@@ -9,7 +9,7 @@
  *	Applied		the node runs this spec, all of it
  *
  * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
- * So is PoolsHaveDevices, while a pool takes no device of the node.
+ * So is PoolsHaveDevices, while a pool takes no device of the node. NetworksOffered lists the node's networks.
  * For the operator the status also lists the addresses in use, and if it divides ranges of the node, the condition
  * PodsHaveAddresses reports whether a pod waits for one.
  *
@@ -38,20 +38,27 @@ struct verdict {
 	/* Subnets in which pods wait for an address, which the owner of the verdict frees; NULL: the operator
 	 * divides no ranges of this node. */
 	json_t *wanted;
-	uint64_t wanted_until_ms; /* now_ms() at which the first of them expires; 0: there is none */
-	bool omits_subnets;       /* the API server's definition has no member for them */
+	json_t *waiting;          /* address pool -> the number of these pods */
+	uint64_t wanted_until_ms; /* now_ms() at which they must be judged again; 0: no pod waits */
+	json_t *networks;         /* name -> why it is not offered, or null; NULL: not known yet */
+	uint32_t devices_id;      /* a hash of the settings that decide which devices the pools have */
+	bool is_changing;         /* a manager is applying a change, so there is nothing to report yet */
+	unsigned omitted;         /* the verdict_optional_members() that the API server drops */
 };
+
+/* Frees the members that the verdict owns. */
+void verdict_fini(struct verdict *v);
 
 #define VERDICT_RESTARTING     "Restarting"
 #define VERDICT_RESTART_NEEDED "RestartNeeded"
 #define VERDICT_DRAIN_NEEDED   "DrainNeeded"
-#define VERDICT_DEGRADED       "Degraded"
+#define VERDICT_DEGRADED       REASON_DEGRADED
 #define VERDICT_NOT_ACCEPTED   "NotAccepted"
 
 #define VERDICT_MAX_MESSAGE 1024 /* bytes */
 
-/* Whether a status, which may be NULL, lists subnets in which pods wait. */
-bool verdict_status_has_subnets(const json_t *status);
+/* A bit for each member of this status that an older CRD would drop. status may be NULL. */
+unsigned verdict_optional_members(const json_t *status);
 
 /* Returns the object's new status, or NULL if present, its status or NULL, already has all of it. */
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms);

@@ -137,3 +137,32 @@ const struct table_row *row_of_address_id(const struct statd *s, const char *id)
 	}
 	return NULL;
 }
+
+/* The operator deletes the NodeConfig of a node whose addresses it takes back. A pod that tolerates the
+ * taint out-of-service outlives that, and its claim is then older than the NodeConfig. */
+bool row_has_released_address(
+	const struct statd *s, const struct alloc_row *row, const char *claim_created)
+{
+	const struct config_object *object = &s->cluster.object;
+	const struct interface_options *options = config_interface(row->config);
+	const struct address_pool *pool = row_address_pool(s, row);
+	bool is_foreign[2] = {false, false}, has_family[2] = {false, false};
+	struct ip ip;
+
+	if (row->state.v != STATE_HELD || !row->pod_absent.v || !object->is_operators ||
+		!object->created || !claim_created ||
+		strcmp(claim_created, object->created) >= 0 || !address_pool_is_divided(pool))
+		return false;
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		has_family[is_ipv6(range->subnet)] = true;
+	for (size_t i = 0; i < pool->without_part.n; i++)
+		has_family[is_ipv6(pool->without_part.v[i])] = true;
+	/* The pool's address is the last one of its family. */
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (ip_parse(option->address, &ip) && has_family[ip_is_v6(ip)])
+			is_foreign[ip_is_v6(ip)] =
+				!ip_set_has(&object->ranges, ip) &&
+				!address_pool_range_of_pod(pool, row->claim_namespace,
+					row->pod_name, ip_is_v6(ip));
+	return is_foreign[0] || is_foreign[1];
+}

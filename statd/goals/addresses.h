@@ -18,6 +18,10 @@ char *row_host_name(const struct statd *s, const struct alloc_row *row);
 bool row_keeps_lease(const struct statd *s, const struct alloc_row *row);
 /* Whether the row has an address of a StatefulSet's range. */
 bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row);
+/* Whether a row from before a boot has an address that the operator may have given to another node.
+ * claim_created: metadata.creationTimestamp of its claim, or NULL. */
+bool row_has_released_address(
+	const struct statd *s, const struct alloc_row *row, const char *claim_created);
 /* Remembers the addresses that a row had from ranges, when it is deleted. */
 void row_remember_addresses(struct statd *s, const struct alloc_row *row);
 

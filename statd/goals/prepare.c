@@ -31,6 +31,7 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
+#include "statd/goals/addresses.h"
 #include "statd/goals/goal.h"
 #include "statd/goals/holder.h"
 #include "statd/goals/monitor.h"
@@ -48,9 +49,9 @@ struct prepare {
 	struct claim_ref ref; /* own copies */
 	uint64_t since_ms;    /* when the call arrived */
 	struct retry alarm;
-	char *waits_for; /* why the last try failed; NULL: this is the first */
-	char *pod_uid;   /* NULL: its claim was not read yet */
-	bool is_behind;  /* it waits for an earlier claim */
+	char *waits_for;          /* why the last try failed; NULL: this is the first */
+	char *pod_uid, *pod_name; /* NULL: its claim was not read yet */
+	bool is_behind;           /* it waits for an earlier claim */
 	/* of one try */
 	struct prepare_try {
 		struct claim claim;
@@ -137,6 +138,7 @@ static void prepare_free(struct prepare *p)
 	try_fini(&p->try);
 	free(p->waits_for);
 	free(p->pod_uid);
+	free(p->pod_name);
 	free(p->ref.namespace);
 	free(p->ref.name);
 	free(p->ref.uid);
@@ -218,6 +220,13 @@ static int make_plan(struct prepare *p, struct err *err)
 
 	plan_fini(plan);
 	rc = plan_make(&s->tables, &rules, &p->try.claim, p->ref.uid, plan, err);
+	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items) {
+		cleanup_buf struct buf key = BUF_INIT;
+
+		if (item->reuse && row_has_released_address(
+					   s, item->reuse, plan->claim->metadata->created))
+			strlist_add(&plan->stale, row_key(item->reuse, &key));
+	}
 	for (size_t i = 0; plan->stale.n == 0 && i < plan->warnings.n; i++) {
 		LOG(WARN, FIELDS(F("claim", p->ref.uid), F("err", plan->warnings.v[i])),
 			"a parameter of the claim is ignored");
@@ -270,6 +279,9 @@ static void choose(struct goal *g)
 
 	if (!p->pod_uid) {
 		p->pod_uid = xstrdup(first_pod(&try->claim));
+		p->pod_name = *p->pod_uid
+				      ? xstrdup_opt(try->claim.status->reserved_for.v[0].name)
+				      : NULL;
 		wake_later_ones(p);
 	}
 	goal_drop_allocations(g);
@@ -649,6 +661,9 @@ static void on_alarm(struct retry *alarm)
 	else
 		note = xasprintf("the claim is being prepared; waiting for %s", what);
 	event_claim(&p->goal.s->events, &p->ref, EVENT_PREPARE_WAITS, note);
+	if (p->pod_name && p->waits_for)
+		event_pod(&p->goal.s->events, p->ref.namespace, p->pod_name, p->pod_uid,
+			EVENT_PREPARE_WAITS, note);
 }
 
 static void drop(struct retry *retry)

@@ -53,12 +53,16 @@ void address_report_conflict(struct goal *g, struct allocation *a, size_t i, con
 static int replace(struct goal *g, struct allocation *a, const struct address_pool *pool,
 	size_t i, struct err *err)
 {
-	const struct address_swap swap = {i, a->search.n_static, now_ms() - a->search.since_ms};
+	struct address_swap swap = {.at = i,
+		.n_static = a->search.n_static,
+		.search_ms = now_ms() - a->search.since_ms};
 	struct statd *s = g->s;
 	struct alloc_row row;
 	int rc;
 
 	allocation_take(g, a, &row);
+	swap.namespace = row.claim_namespace;
+	swap.claim_name = row.claim_name;
 	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
 		&swap, row.config, err);
 	(void)allocation_put(g, a, &row);

@@ -85,6 +85,7 @@ struct statd {
 	char *wanted_driver; /* another driverName; NULL: none */
 	struct strlist empty_pools; /* as they were last logged */
 	char *refusals[MANAGERS_MAX]; /* by role: why a manager refuses its section, or NULL */
+	unsigned n_configuring;       /* calls of manager.configure that are under way */
 	char *waiting;   /* what the start waits for, for people; NULL: nothing */
 	struct cluster cluster;
 	struct events events;

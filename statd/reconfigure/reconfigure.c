@@ -125,6 +125,7 @@ static void on_configured(
 	struct rpc_conn *conn = peer_conn(&s->peers, manager);
 
 	free(change);
+	s->n_configuring--;
 	if (!err) {
 		reconfigure_done(s, manager);
 	} else if (err->kind == ERR_INVALID) {
@@ -145,6 +146,7 @@ static void configure_manager(struct statd *s, enum peer_role manager)
 	json_t *section = config_section(&s->config, manager_types[manager]), *none = json_object();
 
 	request.config = section ? section : none;
+	s->n_configuring++;
 	*change = (struct change){s, manager};
 	(void)rpc_start(s->loop, peer_conn(&s->peers, manager), API_MANAGER_CONFIGURE, &request,
 		NULL, 0, on_configured, change);
@@ -277,13 +279,12 @@ static void add_refusals(const struct statd *s, struct strlist *to)
 	}
 }
 
-void reconfigure_pool_notes(const struct statd *s,
-	int (*check)(const struct address_pool *pool, struct err *err), struct strlist *to)
+static void add_unsafe_pools(const struct statd *s, struct strlist *to)
 {
 	struct err err;
 
 	for (size_t i = 0; i < s->config.spec.address_pools.pools.n; i++)
-		if (check(&s->config.spec.address_pools.pools.v[i], &err) < 0)
+		if (address_pool_check_safe(&s->config.spec.address_pools.pools.v[i], &err) < 0)
 			strlist_add(to, err.message);
 }
 
@@ -309,5 +310,5 @@ void reconfigure_notes(const struct statd *s, struct strlist *to)
 		strlist_add(to, "spec.pools: physical functions are not offered: " PUBLISH_NO_COUNTERS);
 	if (lacks_eviction(s))
 		strlist_add(to, "spec.deviceTaints: NoExecute evicts no pod: the API server needs the feature gate DRADeviceTaints");
-	reconfigure_pool_notes(s, address_pool_check_safe, to);
+	add_unsafe_pools(s, to);
 }

@@ -24,9 +24,6 @@ bool manager_is_wanted(const struct statd *s, enum peer_role manager);
 
 /* Adds what is not applied and does not resolve by itself, a sentence each. */
 void reconfigure_notes(const struct statd *s, struct strlist *to);
-/* Adds the error of each address pool for which check fails. */
-void reconfigure_pool_notes(const struct statd *s,
-	int (*check)(const struct address_pool *pool, struct err *err), struct strlist *to);
 /* The manager has the present configuration. */
 void reconfigure_done(struct statd *s, enum peer_role manager);
 void reconfigure_fini(struct statd *s);

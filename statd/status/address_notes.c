@@ -76,3 +76,18 @@ void address_notes(const struct statd *s, struct strlist *to)
 		note_pool(&pools->pools.v[i], &s->address_turns.taken, to);
 	note_duplicates(s, to);
 }
+
+void address_notes_missing_parts(const struct statd *s, struct strlist *to)
+{
+	struct err err;
+
+	LIST_FOR_EACH (const struct address_pool, p, &s->config.spec.address_pools.pools) {
+		if (address_pool_check_part(p, &err) == 0)
+			continue;
+		if (p->per_node.set || LIST_FIND(&s->address_turns.wants, pool, p->name))
+			strlist_printf(to, "%s; the status of the ClusterConfig says why",
+				err.message);
+		else if (!LIST_FIND(&s->config.spec.networks, name, p->name))
+			strlist_printf(to, "%s, and no pod waits for an address", err.message);
+	}
+}

@@ -399,7 +399,7 @@ void query_status(struct statd *s, struct rpc_call *call)
 		strlist_add(&r.notes, note);
 	strlist_add_all(&r.notes, &s->config.doubts);
 	reconfigure_notes(s, &r.notes);
-	reconfigure_pool_notes(s, address_pool_check_part, &r.notes);
+	address_notes_missing_parts(s, &r.notes);
 	if (s->cluster.overlap.message)
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);

@@ -20,7 +20,7 @@ enum event_reason {
 	EVENT_ATTACH_INCOMPLETE, /* pod: the device is not all that it could be */
 	EVENT_LEASE_LOST,     /* pod: its address is no longer its own */
 	EVENT_LEFTOVER_FREED, /* claim: what an interrupted preparation had left */
-	EVENT_PREPARE_WAITS,  /* claim: what its prepare waits for */
+	EVENT_PREPARE_WAITS,  /* claim and pod: what its prepare waits for */
 	EVENT_ATTACH_WAITS,   /* pod: what its attach waits for */
 	EVENT_OUTSIDE_LIMITS, /* pod: its device would be refused under the present limits */
 	EVENT_ADDRESS_SKIPPED,  /* pod: another host has an address of its pool */

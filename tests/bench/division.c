@@ -37,7 +37,7 @@ static size_t divide(struct world *w)
 	for (const struct row *row = w->rows; row; row = row->hh.next) {
 		if (row->is_waiting || row->holding.part.n < 2)
 			abort();
-		free(node_spec_text(&row->owner->spec, &row->holding.part));
+		(void)variant_hash(row->variant, &row->holding.part);
 	}
 	return text.len;
 }

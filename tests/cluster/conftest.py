@@ -12,6 +12,8 @@ import pytest
 import controlplane
 import faults
 import servers
+from operator_netclaim import OperatorNetclaim
+from played_nodes import PlayedNodes
 
 # off by default in the oldest version that we support, and needed for what the tests are about
 FEATURE_GATES = {"DRAConsumableCapacity": True, "DRAExtendedResource": True}
@@ -31,6 +33,7 @@ def pytest_generate_tests(metafunc):
     if "control_plane" in metafunc.fixturenames:
         one = getattr(metafunc.module, "ONE_VERSION", False)
         versions = [version for version in VERSIONS if not one or version in (NEWEST, None)]
+        versions = versions or [pytest.param(None, marks=pytest.mark.skip("runs with the newest Kubernetes only"))]
         metafunc.parametrize("control_plane", versions, indirect=True, scope="session",
                              ids=lambda version: version or "no version")
 
@@ -89,3 +92,14 @@ def tunnel(cluster):
     """A faults.Tunnel in front of the API server."""
     with faults.Tunnel.of(cluster) as running:
         yield running
+
+
+@pytest.fixture
+def played(cluster, procs, rundir):
+    """A played_nodes.PlayedNodes without nodes, whose operator has not started."""
+    operator = OperatorNetclaim(procs, rundir, cluster)
+    operator.clean()
+    yield PlayedNodes(operator)
+    procs.finish()
+    procs.all.clear()
+    operator.clean()

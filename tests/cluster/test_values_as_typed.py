@@ -79,7 +79,11 @@ def test_defaults_of_a_release(helm, version, tmp_path):
     "line, hint",
     [
         ("gateway: 192.168.1.1/24", "like 192.168.1.1"),
-        ("range: 192.168.1.200-250", "like 192.168.1.200-192.168.1.250"),
+        ("range: 192.168.1.200..239", "like 192.168.1.200-192.168.1.239"),
+        ("range: 192.168.1.200/28", "address of a host"),
+        ("exclude: 192.168.1.5", "exclude"),
+        ("nodeSelector: {fast: true}", "in quotes"),
+        ("nodeSelector: {fast: }", "in quotes"),
         ("subnet: 192.168.1.0", "like 192.168.1.0/24"),
         ("subnet: 192.168.1.10/24", "address of a host"),
         ("subnet: 192.168.1.0/23", "address of a host"),
@@ -112,6 +116,8 @@ def test_empty_filter_is_refused(helm):
     [
         "range: 192.168.1.200 - 192.168.1.250",
         "subnet: 192.168.1.128/25",
+        "{range: 192.168.1.200-250, exclude: [192.168.1.205, 192.168.1.240/29]}",
+        "{address: 192.168.1.53/24, nodeSelector: {matchLabels: {fast: ''}}}",
         "{subnet: 'FD00:0:0:0:0:0:0:0/64', range: 'fd00::a-FD00::FF', gateway: 'fd00::1'}",
         "subnet: fd00::100/120",
         "routes: [{destination: default, gateway: 192.168.1.1}, {destination: 10.0.0.1/32}]",
@@ -123,3 +129,21 @@ def test_empty_filter_is_refused(helm):
 def test_chart_accepts_what_a_node_accepts(helm, line):
     assert node_accepts(network_with(line))
     assert "kind: DeviceClass" in rendered(helm, network_with(line))
+
+
+def test_entries_of_one_name(helm):
+    racks = [NETWORK | {"nodeSelector": {"rack": rack}} for rack in "aba"]
+    assert rendered(helm, json.dumps({"networks": racks[:2]})).count("kind: DeviceClass") == 1
+    assert "two entries" in template(helm, json.dumps({"networks": racks})).stderr
+
+
+def test_options_of_the_operator(helm):
+    text = rendered(
+        helm, LAN + "extraArgs: {operatord: [--address-hold=600]}\nnames: {enabled: true}"
+    )
+    [found] = (part for part in text.split("\n---") if "--address-hold=600" in part)
+    assert yaml.safe_load(found)["metadata"]["name"] == "netclaim-operator"
+
+
+def test_unknown_field_of_node_config_is_left_to_the_api_server(helm):
+    assert "comment: mine" in rendered(helm, LAN + "nodeConfig: {comment: mine}")

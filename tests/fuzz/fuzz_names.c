@@ -5,7 +5,7 @@
  */
 #include <assert.h>
 
-#include "operatord/names_world.h"
+#include "operatord/names/world.h"
 #include "tests/fuzz/fuzz.h"
 
 static void take_line(struct names_world *w, const char *line, size_t len)

@@ -4,7 +4,7 @@
 #include <assert.h>
 
 #include "common/base/util.h"
-#include "operatord/selector_text.h"
+#include "operatord/names/selector_text.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -30,7 +30,7 @@ static void check(const struct world *w)
 		assert(row->step != STEP_DELETE || row->exists);
 	}
 	for (const struct config *c = w->configs; c; c = c->hh.next) {
-		json_t *status = status_make(c, world_ledger_problem(w), 0);
+		json_t *status = status_make(w, c, 0);
 
 		assert(c->tally.updated <= c->tally.selected);
 		assert(!c->contested || c->tally.selected == 0);

@@ -17,6 +17,13 @@ ALERTS = {rule["alert"]: rule for group in RULES["groups"] for rule in group["ru
 DASHBOARD = json.loads((MONITORING / "dashboard.json").read_text())
 QUERIES = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]
 AT = 'instance="worker-1",job="netclaim"'
+LAN = {"config": "all", "network": "lan"}
+
+
+def of_network(metric, state=None, network="lan"):
+    more = (',family="ipv4"' if metric == "addresses" else "") + (f',state="{state}"' if state else "")
+    return f'netclaim_operator_network_{metric}{{instance="replica",config="all",network="{network}"{more}}}'
+
 
 # of a node without trouble, a sample each minute
 HEALTHY = {
@@ -33,6 +40,12 @@ HEALTHY = {
     f"netclaim_bad_records{{{AT}}}": "0x90",
     f"netclaim_slices_current{{{AT}}}": "1x90",
     f"netclaim_claim_statuses_due{{{AT}}}": "3 0x90",
+    of_network("nodes", "selected"): "3x90",
+    of_network("nodes", "offering"): "3x90",
+    of_network("addresses", "used"): "30x90",
+    of_network("addresses", "free"): "10x90",
+    of_network("addresses", "used", "fixed"): "1x90",
+    of_network("addresses", "free", "fixed"): "0x90",
 }
 # alert: what differs then, the minute when it does not fire yet, when it does, and its labels
 TROUBLE = {
@@ -54,6 +67,11 @@ TROUBLE = {
     "NetclaimBadRecord": ({f"netclaim_bad_records{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimSlicesOutdated": ({f"netclaim_slices_current{{{AT}}}": "0x90"}, 14, 16, {}),
     "NetclaimStatusNotWritten": ({f"netclaim_claim_statuses_due{{{AT}}}": "2x90"}, 14, 16, {}),
+    "NetclaimRolloutStopped": ({'netclaim_operator_stopped{config="all"}': "1x90"}, 4, 6, {"config": "all"}),
+    "NetclaimNetworkNotOffered": ({of_network("nodes", "offering"): "2x90"}, 29, 31, LAN),
+    "NetclaimAddressesLow": ({of_network("addresses", "free"): "3x90"}, 14, 16, LAN | {"family": "ipv4"}),
+    "NetclaimAddressesHeld": ({of_network("addresses", "held"): "1x90"}, 29, 31, LAN),
+    "NetclaimPodsWaitForAddresses": ({of_network("pods_waiting"): "1x90"}, 4, 6, LAN),
 }
 
 
@@ -67,7 +85,7 @@ def promtool(directory, *command, **files):
 
 def expected(alert, labels):
     """The alert as it fires, for promtool."""
-    labels = {"instance": "worker-1", "job": "netclaim", **labels}
+    labels = labels if "config" in labels else {"instance": "worker-1", "job": "netclaim", **labels}
     annotations = {key: re.sub(r"\{\{ \$labels\.(\w+) \}\}", lambda m: labels[m[1]], text)
                    for key, text in ALERTS[alert]["annotations"].items()}
     return {"exp_labels": {**labels, **ALERTS[alert]["labels"]}, "exp_annotations": annotations}
@@ -110,7 +128,8 @@ def test_queries_of_the_dashboard(tmp_path):
 
 
 def test_metrics_exist():
-    documented = set(re.findall(r"\*(\w+)\*(?:\{.*?\})? \(", (ROOT / "man/netclaim-metrics.7.scd").read_text()))
+    pages = "".join((ROOT / f"man/netclaim-{page}.scd").read_text() for page in ("metrics.7", "operatord.8"))
+    documented = set(re.findall(r"\*(\w+)\*(?:\{.*?\})? \(", pages))
     asked = " ".join([*QUERIES, *(rule["expr"] for rule in ALERTS.values())])
     used = {name.removesuffix("_bucket") for name in re.findall(r"\b(?:netclaim|process)_\w+", asked)}
     assert len(used) > 10 and used <= documented
@@ -120,7 +139,7 @@ def test_who_may_read():
     """The parts of podmonitor.yaml fit together."""
     objects = list(yaml.safe_load_all((MONITORING / "podmonitor.yaml").read_text()))
     proxy, = (o for o in objects if o["kind"] == "DaemonSet")
-    monitor, = (o for o in objects if o["kind"] == "PodMonitor")
+    monitor, _of_operator = (o for o in objects if o["kind"] == "PodMonitor")
     secret, = (o for o in objects if o["kind"] == "Secret")
     reader = secret["metadata"]["annotations"]["kubernetes.io/service-account.name"]
     pod = proxy["spec"]["template"]

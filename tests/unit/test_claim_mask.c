@@ -174,6 +174,7 @@ END_TEST
 static const char whole_claim[] =
 	"{" NOISE "'apiVersion':'resource.k8s.io/v1','spec':{" NOISE "'devices':{'requests':[]}},"
 	"'metadata':{" NOISE "'name':'c','namespace':'n','uid':'u-1','resourceVersion':'7',"
+	"'creationTimestamp':'2026-01-01T00:00:00Z',"
 	"'generation':3,'annotations':{'resource.kubernetes.io/pod-claim-name':'net'}},"
 	"'status':{" NOISE "'allocation':{" NOISE "'devices':{" NOISE "'results':[{'request':'net',"
 	"'driver':'" DRIVER "','pool':'p','device':'dummy0','shareID':'s-1',"

@@ -143,17 +143,15 @@ static void write_ledger(void)
 
 static bool write_object(struct node *n)
 {
-	cleanup_free char *text = NULL;
 	struct row *row;
 
 	HASH_FIND_STR(t.w.rows, n->name, row);
 	if (!row || row->step == STEP_NONE)
 		return false;
 	if (row->step == STEP_CREATE || row->step == STEP_REPLACE)
-		text = node_spec_text(&row->owner->spec, &row->holding.part);
-	store(n, text                         ? json_loads(text, 0, NULL)
-		 : row->step == STEP_WITHDRAW ? json_object()
-					      : NULL);
+		store(n, variant_render(row->variant, &row->holding.part));
+	else
+		store(n, row->step == STEP_WITHDRAW ? json_object() : NULL);
 	return true;
 }
 
@@ -730,7 +728,7 @@ static bool is_release_delayed(void)
 			cleanup_ip_set struct ip_set unused =
 				ip_set_common(&row->holding.retired, &supply()->ranges);
 
-			ip_set_remove(&unused, &row->in_use);
+			ip_set_remove(&unused, &row->status.in_use);
 			if (unused.n > 0)
 				return true;
 		}

@@ -4,8 +4,8 @@
 #include <check.h>
 
 #include "common/record/json_member.h"
-#include "operatord/names_world.h"
-#include "operatord/selector_text.h"
+#include "operatord/names/world.h"
+#include "operatord/names/selector_text.h"
 #include "tests/unit/unit.h"
 
 #define DRIVER "net.example.com"

@@ -102,7 +102,7 @@ static void add(struct world *w, const char *name, char state)
 	row = find(w, name);
 	row->since_ms = NOW - (strchr("PSUe", state) ? 2 * DEADLINE : 1);
 	if (state == 'd')
-		row->held = w->configs->spec.hash;
+		row->held = node_spec_variant(&w->configs->spec, &row->labels)->hash;
 	if (state == 'w')
 		row->write.expected = 8;
 }
@@ -116,9 +116,9 @@ static void add_config(struct world *w, int version)
 	json_decref(config);
 }
 
-static void check_reason(const struct config *c, const char *reason)
+static void check_reason(const struct world *w, const char *reason)
 {
-	json_t *status = status_make(c, NULL, 0), *condition;
+	json_t *status = status_make(w, w->configs, 0), *condition;
 	const char *found = NULL;
 	size_t i;
 
@@ -152,7 +152,7 @@ START_TEST(test_steps)
 		ck_assert_msg(letters[find(&w, name)->step] == c->steps[i], "%s, at most %s: node %zu: %c", c->nodes,
 			c->max, i, letters[find(&w, name)->step]);
 	}
-	check_reason(w.configs, c->reason);
+	check_reason(&w, c->reason);
 	world_fini(&w);
 }
 END_TEST
@@ -183,9 +183,9 @@ START_TEST(test_other_spec_of_the_same_generation)
 
 	add_config(&w, 1);
 	world_plan(&w);
-	before = w.configs->spec.hash;
+	before = w.configs->whole_hash;
 	add_config(&w, 2);
-	ck_assert_uint_ne(w.configs->spec.hash, before);
+	ck_assert_uint_ne(w.configs->whole_hash, before);
 	ck_assert(w.replan);
 	world_fini(&w);
 }

@@ -108,11 +108,11 @@ START_TEST(pod_that_waits)
 	waits = verdict_status(&v, none, LATER_MS);
 	assert_condition(waits, 2, "PodsHaveAddresses", "False", "PodWaits", LATER);
 	ck_assert_str_eq(field(waits, 2, "message"), "a pod waits for an address in 10.0.0.0/24");
-	ck_assert(verdict_status_has_subnets(waits));
+	ck_assert(verdict_optional_members(waits));
 	ck_assert_ptr_null(verdict_status(&v, waits, LATER_MS));
-	v.omits_subnets = true;
+	v.omitted = verdict_optional_members(waits);
 	pruned = verdict_status(&v, waits, LATER_MS);
-	ck_assert(pruned && !verdict_status_has_subnets(pruned));
+	ck_assert(pruned && !verdict_optional_members(pruned));
 	ck_assert_ptr_null(verdict_status(&v, pruned, LATER_MS));
 	json_decref(none);
 	json_decref(waits);
@@ -123,36 +123,64 @@ END_TEST
 
 START_TEST(wants_end)
 {
-	char subnet[] = "10.0.0.0/24";
+	char subnet[] = "10.0.0.0/24", name[] = "lan", other[] = "gone";
 	struct address_range range = {.subnet = subnet};
-	struct address_pool pool = {.ranges = {&range, 1}};
+	struct address_pool pool = {.name = name, .ranges = {&range, 1}};
 	const struct address_pool_list pools = {{&pool, 1}};
+	cleanup_strlist struct strlist subnets = {0};
 	struct address_wants wants = {0};
 	const uint64_t begun_ms = now_ms();
-	uint64_t until_ms;
 
 	strlist_add(&pool.without_part, "fd00::/64");
-	address_wants_add(&wants, "10.9.0.0/24");
-	address_wants_add(&wants, "fd00::/64");
-	address_wants_add(&wants, subnet);
-	ck_assert_uint_ge(address_wants_expire(&wants, &pools, begun_ms), begun_ms + ADDRESS_WANT_MS);
+	address_wants_set(&wants, &(struct address_pool){.name = other}, "ns", "a", false, true);
+	address_wants_set(&wants, &pool, "ns", "a", true, true);
+	address_wants_set(&wants, &pool, "ns", "b", false, true);
+	address_wants_set(&wants, &pool, "ns", "c", false, false); /* its success ends no other claim's want */
+	address_wants_expire(&wants, &pools, begun_ms);
 	ck_assert_uint_eq(wants.n, 2); /* the first is not configured */
 
-	wants.v[0].until_ms = wants.v[1].until_ms = begun_ms;
+	wants.v[0].asked_ms = wants.v[1].asked_ms = begun_ms - 1;
 	wants.has_changed = false;
-	address_wants_add(&wants, subnet); /* the kubelet tries again */
+	address_wants_set(&wants, &pool, "ns", "b", false, true); /* the kubelet tries again */
 	ck_assert(!wants.has_changed);
-	until_ms = address_wants_expire(&wants, &pools, begun_ms);
-	ck_assert_uint_eq(wants.n, 1);
-	ck_assert_str_eq(wants.v[0].subnet, subnet);
-	ck_assert_uint_eq(address_wants_expire(&wants, &pools, until_ms), 0);
+	address_wants_expire(&wants, &pools, begun_ms - 1 + ADDRESS_WANT_MS);
+	address_wants_subnets(&wants, &pools, &subnets);
+	ck_assert_uint_eq(subnets.n, 1);
+	ck_assert_str_eq(subnets.v[0], subnet);
 
-	address_wants_add(&wants, subnet);
-	ck_assert(wants.has_changed);
 	pool.node_local.v = true;
-	ck_assert_uint_eq(address_wants_expire(&wants, &pools, begun_ms), 0);
+	address_wants_expire(&wants, &pools, begun_ms);
+	ck_assert_uint_eq(wants.n, 0);
 	address_wants_fini(&wants);
 	strlist_fini(&pool.without_part);
+}
+END_TEST
+
+/* One letter for each report: the node offers the network with the device settings A, B or C, or lacks it
+ * with a, b or c; '-' is a statd that is not ready. Then whether a change has taken the network. */
+static const struct {
+	const char *reports;
+	bool is_lost;
+} histories[] = {{"a", false}, {"ab", false}, {"Aa", false}, {"Aab", false}, {"Ab", true}, {"Abc", true},
+	{"A-b", true}, {"Aba", false}, {"AbBb", false}};
+
+START_TEST(lost_network)
+{
+	json_auto_t *status = NULL;
+	const json_t *network;
+
+	for (const char *at = histories[_i].reports; *at; at++) {
+		struct verdict v = {.generation = at - histories[_i].reports, .devices_id = (uint32_t)(*at | ' ')};
+		json_auto_t *before = status;
+
+		if (*at != '-')
+			v.networks = json_pack("{ss?}", "lan", *at >= 'a' ? "no parent" : NULL);
+		status = verdict_status(&v, before, NOW_MS);
+		verdict_fini(&v);
+	}
+	network = json_array_get(json_object_get(find_condition(status, CONDITION_OFFERED), CONDITION_NETWORKS), 0);
+	ck_assert_ptr_nonnull(json_object_get(network, "problem"));
+	ck_assert_int_eq(json_object_get(network, "offeredWith") != NULL, histories[_i].is_lost);
 }
 END_TEST
 
@@ -166,6 +194,7 @@ int main(void)
 	tcase_add_test(tcase, long_message);
 	tcase_add_test(tcase, pod_that_waits);
 	tcase_add_test(tcase, wants_end);
+	tcase_add_loop_test(tcase, lost_network, 0, ARRAY_SIZE(histories));
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Compares JSON values without storing them. */
+
+#include <jansson.h>
+#include <stdint.h>
+
+/* Compact JSON with sorted keys, which the caller frees. NULL gives "{}". */
+char *json_canonical(const json_t *value);
+/* The hash of that text, valid in this process only. It is 0 for NULL, and for nothing else. */
+uint64_t json_hash(const json_t *value);

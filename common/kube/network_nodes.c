@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/kube/network_nodes.h"
+
+#include "common/kube/network_addresses.h"
+#include "common/record/json_member.h"
+
+int network_selector_init(struct selector *ret, const json_t *network, struct err *err)
+{
+	const json_t *given = json_object_get(network, "nodeSelector");
+
+	*ret = (struct selector){0};
+	if (given && !json_is_null(given) && !json_is_object(given))
+		return err_set(
+			err, ERR_INVALID, "must be labels with their values, like {rack: a}");
+	if (selector_init(ret, given, err) < 0)
+		return -1;
+	JSON_FOR_EACH_MEMBER (key, value, given) {
+		json_auto_t *values = json_pack("[O]", value);
+
+		if ((str_equal(key, "matchLabels") && json_is_object(value)) ||
+			(str_equal(key, "matchExpressions") && json_is_array(value)))
+			continue;
+		if (!json_is_string(value))
+			(void)err_set(err, ERR_INVALID,
+				"%s: must be a label's value in quotes, like \"true\", or be named matchLabels or matchExpressions",
+				key);
+		else if (selector_add(ret, key, SELECTOR_IN, values, err) == 0)
+			continue;
+		selector_fini(ret);
+		return -1;
+	}
+	return 0;
+}
+
+/* Adds the names of the address pools that these networks or pools refer to, as keys. */
+static void add_references(json_t *names, const json_t *list)
+{
+	JSON_FOR_EACH (entry, list) {
+		const json_t *interface =
+			json_object_get(json_object_get(entry, "parameters"), "interface");
+
+		(void)json_object_set_new(names, text_at(entry, "addressPool"), json_true());
+		(void)json_object_set_new(
+			names, text_at(interface, "addressPool"), json_true());
+		JSON_FOR_EACH (limit, json_object_get(entry, "limits"))
+			JSON_FOR_EACH (name, json_object_get(limit, "addressPools"))
+				(void)json_object_set_new(
+					names, json_string_value(name), json_true());
+	}
+}
+
+static void add_referenced_pools(json_t *spec, const json_t *all_networks)
+{
+	json_auto_t *missing = json_object(), *pools = json_array();
+
+	add_references(missing, json_object_get(spec, "networks"));
+	add_references(missing, json_object_get(spec, "pools"));
+	JSON_FOR_EACH (network, json_object_get(spec, "networks"))
+		(void)json_object_del(missing, text_at(network, "name"));
+	(void)json_array_extend(pools, json_object_get(spec, "addressPools"));
+	JSON_FOR_EACH (network, all_networks)
+		if (json_object_del(missing, text_at(network, "name")) == 0)
+			(void)json_array_append_new(pools, network_address_pool(network));
+	if (json_array_size(pools) > 0)
+		(void)json_object_set(spec, "addressPools", pools);
+}
+
+json_t *spec_with_networks(const json_t *spec, const bool *is_chosen)
+{
+	const json_t *all = json_object_get(spec, "networks");
+	json_t *result = json_copy((json_t *)(uintptr_t)spec);
+	json_auto_t *chosen = json_array();
+
+	if (json_array_size(all) == 0)
+		return result;
+	JSON_FOR_EACH_AT (i, network, all) {
+		json_t *entry;
+
+		if (!is_chosen[i])
+			continue;
+		entry = json_object_get(network, "nodeSelector")
+				? json_copy(json_array_get(all, i))
+				: json_shared(network);
+		(void)json_object_del(entry, "nodeSelector");
+		(void)json_array_append_new(chosen, entry);
+	}
+	(void)json_object_set(result, "networks", chosen);
+	add_referenced_pools(result, all);
+	return result;
+}

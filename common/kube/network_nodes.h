@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The nodeSelector of a network. A ClusterConfig may have several entries of one name in
+ * spec.networks. A node gets at most one of them, and never sees a selector.
+ */
+
+#include "common/kube/selector.h"
+
+/* Parses the nodeSelector of an entry: labels as in a pod, a LabelSelector, or both. Without a
+ * nodeSelector the result matches all nodes. After ERR_INVALID *ret is empty. */
+int network_selector_init(struct selector *ret, const json_t *network, struct err *err);
+
+/* The spec of a node that gets the entries whose element of is_chosen is true. If the node lacks a
+ * network whose addresses its other networks or pools use, it gets the address pool of that
+ * network's first entry. The caller owns the result, which shares what is unchanged with spec. */
+json_t *spec_with_networks(const json_t *spec, const bool *is_chosen);

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* What a node reports in the status of its NodeConfig. Nodes are not trusted, so all sizes are bounded. */
+
+#include "common/kube/node_config.h"
+#include "common/record/ip_set.h"
+
+enum report {
+	REPORT_NONE,    /* nothing; it never did */
+	REPORT_PENDING, /* it does not run all of it yet */
+	REPORT_APPLIED,
+	REPORT_NO_ADDRESSES, /* it runs all of it but a pool of which we have no part for it */
+	REPORT_LACKS_NETWORK, /* it runs all but some networks, and no change has taken these from it */
+	REPORT_LACKS_AS_BEFORE, /* it lacks something else, which it also lacked before the last change */
+	REPORT_LOST_NETWORK, /* a change has taken a network from it */
+	REPORT_REFUSED,
+};
+
+/* In ANNOTATION_LACKED: the node had stopped reporting before the change. */
+#define LACK_OF_REPORTS "no status from the node"
+
+/* Judges a NodeConfig. If ret_cause is not NULL it gets an explanation, which the caller frees, or NULL. */
+enum report read_report(const json_t *object, char **ret_cause);
+/* Whether the node runs all that its adapters and the ranges allow. */
+bool report_is_success(enum report report);
+
+/* The details. A zeroed struct is that of a node that has never reported. */
+struct node_status {
+	bool is_stale;          /* it is about an earlier generation */
+	bool reports_in_use;    /* there was a report with in_use */
+	bool is_in_use_current; /* in_use is that of this generation */
+	bool reports_wants;     /* it says whether pods wait for addresses */
+	struct ip_set in_use;   /* by the last report that had them */
+	struct ip_set wants;    /* the subnets in which pods wait for an address */
+	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */
+	json_t *networks; /* network -> true, or why it is not offered; NULL if not reported */
+	char *lacks;      /* the message of the condition Applied if that is False, or NULL */
+};
+
+/* Updates *s from a NodeConfig. */
+void node_status_read(struct node_status *s, const json_t *object);
+void node_status_fini(struct node_status *s);

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/status/judge_networks.h"
+
+#include "common/base/siphash.h"
+#include "common/kube/json_hash.h"
+#include "statd/reconfigure/empty_pools.h"
+
+static enum peer_role role_of(const struct network *network)
+{
+	return peer_role_of_manager(network_manager(network));
+}
+
+static bool is_lack_of_network(const struct statd *s, enum peer_role role, const char *lack)
+{
+	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks)
+		if (role_of(network) == role && network_read_lack(network, lack))
+			return true;
+	return false;
+}
+
+void judge_lacks_of_peers(
+	const struct statd *s, struct strlist *of_networks, struct strlist *others)
+{
+	for (enum peer_role role = 0; role < PEER_ROLE_MAX; role++) {
+		const struct strlist *lacks = &s->peers.peer[role].lacks;
+
+		for (size_t i = 0; i < lacks->n; i++)
+			strlist_printf(
+				is_lack_of_network(s, role, lacks->v[i]) ? of_networks : others,
+				"%s: %s", peer_role_name(role), lacks->v[i]);
+	}
+}
+
+/* The caller frees the result. */
+static char *why_not_offered(const struct statd *s, const struct network *network)
+{
+	const struct peer *manager = &s->peers.peer[role_of(network)];
+	char *reason;
+
+	if (!manager->conn)
+		return xasprintf("%s is not running", peer_role_name(role_of(network)));
+	for (size_t i = 0; i < manager->lacks.n; i++)
+		if (network_read_lack(network, manager->lacks.v[i]))
+			return xstrdup(network_read_lack(network, manager->lacks.v[i]));
+	reason = empty_pool_reason(
+		s, LIST_FIND(&s->config.spec.pools.pools, name, network->name));
+	return reason ? reason
+		      : xstrdup("its devices are withheld; 'statctl devices' says why");
+}
+
+/* The key is constant, because the next statd compares its own result with this one. */
+static uint32_t devices_id(const struct node_config *config)
+{
+	static const uint8_t key[SIPHASH_KEY_SIZE];
+	json_auto_t *settings = json_pack("[O]", config->sections);
+	cleanup_free char *text = NULL;
+
+	LIST_FOR_EACH (const struct pool, pool, &config->spec.pools.pools)
+		if (pool->filter)
+			(void)json_array_append_new(
+				settings, rec_encode(&rec_pool_filter, pool->filter));
+	text = json_canonical(settings);
+	return (uint32_t)siphash24(key, text, strlen(text));
+}
+
+void judge_networks(const struct statd *s, struct verdict *ret)
+{
+	json_auto_t *offered = json_object();
+
+	if (!s->ready)
+		return;
+	ret->networks = json_object();
+	if (s->config.spec.networks.n == 0)
+		return;
+	ret->devices_id = devices_id(&s->config);
+	TABLE_FOR_EACH (at, s->tables.devices)
+		if (device_row_of(at)->pool)
+			(void)json_object_set_new(
+				offered, device_row_of(at)->pool, json_true());
+	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks) {
+		cleanup_free char *problem = json_object_get(offered, network->name)
+						     ? NULL
+						     : why_not_offered(s, network);
+
+		if (problem)
+			str_sanitize(problem);
+		(void)json_object_set_new(ret->networks, network->name,
+			problem ? json_string(problem) : json_null());
+	}
+}

@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Nodes that answer the operator as statd does, and give addresses to imagined pods.
+
+Nothing runs in the background: the nodes act when a test calls step() or wait().
+"""
+
+import collections
+import dataclasses
+import ipaddress
+import json
+
+from controlplane import MERGE_PATCH
+from operator_netclaim import CONFIGS, LEDGER, NODES
+from procs import wait_for
+
+TAINT = {"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}
+REFUSED = {"name": "refused", "mode": "misspelt"}  # a network that no node accepts
+
+
+def span(text):
+    """The addresses of FIRST-LAST, or of one address."""
+    ends = [int(ipaddress.ip_address(end)) for end in text.split("-")]
+    return {str(ipaddress.ip_address(n)) for n in range(ends[0], ends[-1] + 1)}
+
+
+def part_of(spec, name):
+    ranges = (r for p in spec.get("addressPools", ()) if p["name"] == name for r in p["ranges"])
+    return set().union(*(span(f"{r['rangeStart']}-{r['rangeEnd']}") for r in ranges))
+
+
+def condition(kind, failure, message="", **more):
+    """failure: the reason for which it is False."""
+    same = {"type": kind, "message": message, "lastTransitionTime": "2026-01-01T00:00:00Z"}
+    return same | {"status": str(not failure), "reason": failure or "Good"} | more
+
+
+@dataclasses.dataclass
+class Machine:
+    labels: dict
+    links: tuple
+    is_reachable: bool = True
+    lack: str = ""  # beside networks
+    spec: dict = dataclasses.field(default_factory=dict)  # that it runs
+    pods: list = dataclasses.field(default_factory=list)  # their addresses
+    waiting: list = dataclasses.field(default_factory=list)  # the networks of pods without one
+
+    def networks(self):
+        return {entry["name"]: entry for entry in self.spec.get("networks", ())}
+
+    def offered(self):
+        return [
+            n for n, entry in self.networks().items() if entry.get("parent", "eth0") in self.links
+        ]
+
+    def start_waiting_pods(self):
+        asked, self.waiting = [name for name in self.waiting if name in self.offered()], []
+        for name in asked:
+            if unused := part_of(self.spec, name) - {*self.pods}:
+                self.pods.append(min(unused))
+            else:
+                self.waiting.append(name)
+
+    def conditions(self, is_refused):
+        lacking = {
+            name: {"problem": "no parent"} for name in self.networks() if name not in self.offered()
+        }
+        networks = [{"name": name} | lacking.get(name, {}) for name in self.networks()]
+        unavailable = lacking and "NetworkUnavailable"
+        wants = {"waiting": dict(collections.Counter(self.waiting))} if self.waiting else {}
+        return [
+            condition("Accepted", is_refused and "Invalid"),
+            condition("Applied", "Degraded" if self.lack else unavailable, self.lack),
+            condition("NetworksOffered", unavailable, networks=networks),
+            condition("PodsHaveAddresses", wants and "PodWaits", **wants),
+        ]
+
+    def answer(self, config):
+        """Runs a NodeConfig, and returns its status."""
+        spec = config["spec"]
+        is_refused = REFUSED in spec.get("networks", ())
+        self.spec = spec | {"networks": self.spec.get("networks", [])} if is_refused else spec
+        self.start_waiting_pods()
+        status = {"addressesInUse": sorted(self.pods), "conditions": self.conditions(is_refused)}
+        return status | {"observedGeneration": config["metadata"]["generation"]}
+
+
+class PlayedNodes(dict):
+    """The machines by name, and the ClusterConfig "all"."""
+
+    def __init__(self, operator):
+        super().__init__()
+        self.operator, self.cluster = operator, operator.cluster
+
+    def configure(self, *networks):
+        if self.cluster.get(f"{CONFIGS}/all"):
+            self.operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"networks": networks}}})
+        else:
+            self.operator.make_config("all", spec={"networks": networks})
+
+    def join(self, name, links=("eth0",), **labels):
+        self.operator.make_node(name, **labels)
+        self[name] = Machine(labels, links)
+        self.set_reachable(name, True)
+        return self[name]
+
+    def set_reachable(self, name, is_reachable):
+        self[name].is_reachable = is_reachable
+        ready = {"type": "Ready", "status": "True" if is_reachable else "Unknown"}
+        self.operator.patch(f"/api/v1/nodes/{name}/status", {"status": {"conditions": [ready]}})
+
+    def power_off(self, name):
+        self[name] = Machine(self[name].labels, self[name].links)
+        self.set_reachable(name, False)
+
+    def set_taints(self, name, *taints):
+        self.operator.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": taints}})
+
+    def delete(self, name):
+        del self[name]
+        self.cluster.ok("DELETE", f"/api/v1/nodes/{name}")
+
+    def step(self):
+        """Also checks that no two machines have, or could give out, the same address."""
+        for config in self.cluster.items(NODES):
+            name, uid = config["metadata"]["name"], config["metadata"]["uid"]
+            if (
+                name in self
+                and self[name].is_reachable
+                and (status := self[name].answer(config)) != config.get("status")
+            ):
+                change = {"metadata": {"uid": uid}, "status": status}
+                self.cluster.api(
+                    "PATCH", f"{NODES}/{name}/status", change, content_type=MERGE_PATCH
+                )
+        owners = {}
+        for name, machine in self.items():
+            for address in set(machine.pods).union(
+                *(part_of(machine.spec, n) for n in machine.networks())
+            ):
+                assert owners.setdefault(address, name) == name, f"two nodes have {address}"
+
+    def wait(self, is_reached):
+        def look():
+            self.step()
+            return is_reached()
+
+        return wait_for(look, 20, lambda: f"{self}\n{self.operator.status('all')}\n{self.ledger()}")
+
+    def start_pods(self, name, network, count=1):
+        self.wait(lambda: network in self[name].offered())
+        self[name].waiting += [network] * count
+        self.wait(lambda: network not in self[name].waiting)
+
+    def ledger(self):
+        text = (self.cluster.get(LEDGER) or {}).get("data", {}).get("parts.json", '{"nodes": {}}')
+        spans = {
+            n: h.get("part", []) + h.get("retired", [])
+            for n, h in json.loads(text)["nodes"].items()
+        }
+        return {name: set().union(*map(span, found)) for name, found in spans.items()}
+
+    def wait_status(self, *texts):
+        """Until the ClusterConfig's current status, as JSON, has all of these."""
+
+        def look():
+            found = self.cluster.get(f"{CONFIGS}/all")
+            status = found.get("status", {})
+            is_current = status.get("observedGeneration") == found["metadata"]["generation"]
+            return is_current and all(text in json.dumps(status) for text in texts) and status
+
+        return self.wait(look)

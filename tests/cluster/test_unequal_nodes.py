@@ -1,0 +1,211 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The operator and `kubectl netclaim` with played nodes that differ, fail and die."""
+
+import itertools
+import json
+import os
+import shlex
+import subprocess
+import time
+
+import pytest
+
+import servers
+from manifest_cases import CLUSTER_CONFIGS
+from operator_netclaim import LEDGER, NODES, USER
+from played_nodes import REFUSED, TAINT, part_of, span
+from procs import BUILD, ROOT
+
+ONE_VERSION = True
+LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-209"}
+DNS = {"name": "dns", "address": "192.168.1.200/24"}
+STORAGE = {"name": "storage", "parent": "eth1", "subnet": "10.7.0.0/24"}
+
+
+@pytest.fixture
+def plugin(cluster, tmp_path):
+    kubectl = tmp_path / "kubectl"
+    kubectl.write_text(
+        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
+    )
+    kubectl.chmod(0o755)
+    access = cluster.kubeconfig(
+        tmp_path / "access", certificate=cluster.authority.client("root", ["system:masters"])
+    )
+
+    def run(words, status=0):
+        argv = [ROOT / "k8s/kubectl-netclaim", *words.split(), "--kubeconfig", access]
+        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+        done = subprocess.run(argv, capture_output=True, text=True, check=False, env=environment)
+        assert done.returncode == status, done.stderr
+        return done.stdout + done.stderr
+
+    return run
+
+
+def start(played, *networks, nodes="ab"):
+    for name in nodes:
+        played.join(name)
+    played.configure(*networks)
+    return played.operator.start("operatord", "--max-unavailable", 1)
+
+
+def wait_applied(operator, seconds):
+    access = f"--kubeconfig={operator.rundir}/operatord.kubeconfig", f"--user={USER}"
+    argv = [BUILD / "operatord", *access, f"--wait-applied={seconds}", "--cluster-config=all"]
+    return subprocess.run(argv, capture_output=True, text=True, check=False)
+
+
+def test_racks(played):
+    for name in "abc":
+        played.join(name, ("eth0", "eth1"), rack=name)
+    in_a_or_b = {"matchExpressions": [{"key": "rack", "operator": "In", "values": ["a", "b"]}]}
+    first = LAN | {"nodeSelector": {"rack": "a"}}
+    second = STORAGE | {"name": "lan", "nodeSelector": in_a_or_b}
+    start(played, first, second, {"name": "borrows", "addressPool": "lan"}, nodes="")
+    played.wait_status("Complete", "several entries select node a", '"offering": 2, "selected": 2')
+    played.start_pods("a", "lan")
+    played.start_pods("b", "lan")
+    assert played["a"].pods[0].startswith("192.168.1.") and played["b"].pods == ["10.7.0.1"]
+    assert played["c"].offered() == ["borrows"] and part_of(played["c"].spec, "lan")
+    assert "nodeSelector" not in str(played)
+    series = [
+        line.split()[0] for line in played.operator.get("/metrics").splitlines() if line[0] != "#"
+    ]
+    assert len(series) == len(set(series))
+
+    played.configure(first | {"nodeSelector": {"rack": True}})
+    played.wait_status("InvalidNodeSelector", "network lan: nodeSelector: rack: must be")
+    assert "lan" in played["a"].offered()
+
+
+def test_only_a_new_lack_holds_up_a_rollout(played):
+    played.join("a").lack = "no eth7"
+    start(played, LAN, nodes="bc")
+    played.wait_status("node a has an older problem", "no eth7")
+    played.configure(LAN, STORAGE)
+    played.wait(lambda: all("storage" in machine.networks() for machine in played.values()))
+
+    played.configure(LAN)
+    played.operator.wait_rollout("all", "InProgress", updated=1)
+    for machine in played.values():
+        machine.lack = "no eth7; no daemon"
+    assert played.wait_status("is applying", "no daemon")["nodes"]["updated"] == 1
+
+
+def test_larger_range_reaches_nodes_behind_a_stopped_rollout(played):
+    start(played, LAN)
+    played.wait_status("Complete", '"applied": 2')
+    played.configure(LAN | {"range": "192.168.1.100-209", "gateway": "192.168.1.1"}, REFUSED)
+    played.wait_status("Stopped", "node a refuses")
+    played.start_pods("b", "lan", 20)
+    spec = str(played.cluster.get(f"{NODES}/b")["spec"])
+    assert "refused" not in spec and "gateway" not in spec
+
+
+def test_node_that_is_out_of_service(played, plugin):
+    start(played, LAN)
+    played.start_pods("a", "lan", 10)
+    assert "node a is Ready" in plugin("release a", 1)
+    played.set_taints("a", TAINT)
+    played["b"].waiting = ["lan"] * 10
+    played.wait_status('"podsWaiting": 10', '"used": 10')  # a node that is Ready may still run
+    played.set_taints("a")
+    played.power_off("a")
+    played.wait_status('"held": 10')
+    shown = plugin("networks")
+    assert shown.splitlines()[1].split() == "lan 1/2 IPv4 10 0 0 10 0 10".split()
+    assert "kubectl netclaim release a" in shown
+    assert "held by node a, which is not Ready" in str(played.cluster.get(f"{NODES}/b")["metadata"])
+    plugin("release a")
+    played.delete("a")
+    played.wait(lambda: len(played["b"].pods) == 10)
+
+
+def test_release_of_a_deleted_node(played, plugin):
+    start(played, DNS)
+    played.start_pods("a", "dns")
+    played.delete("a")
+    played["b"].waiting = ["dns"]
+    played.wait_status("192.168.1.200, is held by node a, which was deleted")
+    assert "no node named c" in plugin("release c", 1)
+    plugin("release a")
+    played.wait(lambda: played["b"].pods == ["192.168.1.200"])
+
+
+def test_restored_ledger(played):
+    running = start(played, DNS)
+    played.start_pods("a", "dns")
+    older = played.cluster.get(LEDGER)["data"]
+    played["a"].pods = []
+    played.start_pods("b", "dns")
+    played["b"].pods = []
+    played.step()
+    played.set_reachable("b", False)
+    running.stop()
+    played.operator.patch(LEDGER, {"data": older})
+    played.operator.start("second")
+    played["a"].waiting = ["dns"]
+    played.wait_status("192.168.1.200, is held by node b")
+
+
+def test_addresses_that_no_range_gives_away(played, cluster):
+    path = "/api/v1/namespaces/default/services/ingress"
+    service = {
+        "apiVersion": "v1",
+        "kind": "Service",
+        "metadata": {"name": "ingress", "namespace": "default"},
+    }
+    spec = {"type": "LoadBalancer", "ports": [{"port": 443}], "externalIPs": ["192.168.1.201"]}
+    cluster.create(service | {"spec": spec})
+    try:
+        played.operator.make_config("other", {"matchLabels": {"no": "node"}}, {"networks": [DNS]})
+        start(played, LAN | {"exclude": ["192.168.1.204/31"]}, nodes="a")
+        assert played.wait(lambda: part_of(played["a"].spec, "lan")) == {"192.168.1.202"}
+        status = {"loadBalancer": {"ingress": [{"ip": "192.168.1.202"}]}}
+        played.operator.patch(f"{path}/status", {"status": status})
+        played.wait(lambda: "192.168.1.202" not in part_of(played["a"].spec, "lan"))
+        played.start_pods("a", "lan", 5)
+        assert {*played["a"].pods} == {"192.168.1.203"} | span("192.168.1.206-192.168.1.209")
+    finally:
+        cluster.ok("DELETE", path)
+    played.start_pods("a", "lan", 2)
+
+
+def test_status_and_helm_test(played, plugin):
+    played.join("c", ("eth0", "eth1"))
+    start(played, LAN)
+    played.wait_status("Complete", '"applied": 3')
+    played.set_reachable("b", False)
+    played.configure(LAN, DNS, STORAGE)
+    played.start_pods("a", "dns")
+    played.wait_status("Complete", "EnoughAddresses", '"total": 1, "used": 1')
+    lacking = [{"node": "a", "reason": "no parent"}, {"node": "b", "reason": "is not Ready"}]
+    assert json.loads(plugin("-ojson networks"))[2]["nodes"] == {
+        "selected": 3,
+        "offering": 1,
+        "notOffering": lacking,
+    }
+    metric = 'network_addresses{config="all",network="dns",family="ipv4",state="used"} 1\n'
+    assert metric in played.operator.get("/metrics")
+    assert wait_applied(played.operator, 30).returncode == 0
+
+    played.configure({"name": "misspelt", "parent": "eht0"})
+    played.wait_status("Complete")
+    done = wait_applied(played.operator, 2)
+    assert done.returncode == 1 and "network misspelt is offered by no node" in done.stdout
+
+
+def test_counts_are_written_at_most_every_five_seconds(played):
+    def writes_in(seconds, action):
+        since, end = played.cluster.mark(), time.monotonic() + seconds
+        played.wait(lambda: action() or time.monotonic() > end)
+        return sum(call[1] == f"{CLUSTER_CONFIGS}/status" for call in played.operator.writes(since))
+
+    start(played, {"name": "lan", "subnet": "10.0.0.0/16"})
+    played.wait_status("Complete", '"offering": 2')
+    names, begun = itertools.cycle("ab"), time.monotonic()
+    count = writes_in(8, lambda: played[next(names)].waiting.append("lan"))
+    assert 1 <= count <= 1 + (time.monotonic() - begun) // 5
+    played.wait_status(f'"used": {sum(len(m.pods + m.waiting) for m in played.values())}}}')
+    assert writes_in(6, lambda: played.set_reachable("a", True)) == 0
