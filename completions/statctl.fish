@@ -41,6 +41,7 @@ complete -c statctl -l pool -x -a '(__statctl_run -o name pools)' -d 'only rows 
 complete -c statctl -l manager -x -d 'only rows of this type of manager'
 complete -c statctl -l driver -x -d 'the driver whose parameters are meant'
 complete -c statctl -l expand -d 'print the long form of networks, and their classes'
+complete -c statctl -l from-stdin -d 'read the files from standard input'
 complete -c statctl -l strict -d 'make check fail for a warning, too'
 complete -c statctl -l policy -d 'print the limits as a ValidatingAdmissionPolicy'
 complete -c statctl -s w -l watch -d 'show the rows, then each change'

@@ -64,8 +64,7 @@ onePodPolicy: false
 # refuses claims with misspelt parameters when they are created, see parameters.yaml
 parametersPolicy: false
 
-# By container (statd, draplugind, nrihookd, netnsd, dmgr-dummy, dmgr-sriov, dmgr-rxqueue, dmgr-macvlan, ipam-cni, ipam-dhcp, netnsd-dhcp,
-# and the operator's operatord).
+# By container (operatord, statd, draplugind, nrihookd, netnsd, dmgr-dummy, dmgr-sriov, dmgr-rxqueue, dmgr-macvlan, ipam-cni, ipam-dhcp, netnsd-dhcp).
 # resources replaces those of the manifest, extraArgs are added to the options.
 resources: {}
 extraArgs: {}

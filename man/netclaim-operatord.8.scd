@@ -26,7 +26,8 @@ condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the confli
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and an Event report it. Do not
-run it beside an operator of Cilium whose network driver is enabled.
+run it beside an operator of Cilium whose network driver is enabled. While pods of a node have addresses
+of a divided range, its NodeConfig stays, without pools and networks.
 
 All NodeConfigs are also compared every five minutes. While the selector of a ClusterConfig is invalid,
 its nodes keep their configuration. A node that moves to a ClusterConfig with another _vfCount_ gets a new

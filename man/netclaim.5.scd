@@ -508,7 +508,9 @@ _metadata_
 	_name_, _namespace_ and _uid_ identify the claim; the UID is decisive. _generation_
 	is copied to the status. With an API server the status is written only if the claim
 	still has the _resourceVersion_ that was read. One of the _annotations_ is read,
-	_resource.kubernetes.io/pod-claim-name_: the pod's name for the claim.
+	_resource.kubernetes.io/pod-claim-name_: the pod's name for the claim. After a boot,
+	_creationTimestamp_ shows whether the claim is older than the NodeConfig; then it keeps an
+	address of a divided range only if the node's part still has it.
 
 _spec.devices.requests_
 	The _name_ of each request, and of each alternative in its _firstAvailable_. May be

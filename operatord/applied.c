@@ -83,8 +83,7 @@ static bool is_offered_nowhere(const json_t *network)
 {
 	const json_t *nodes = json_object_get(network, "nodes");
 
-	return json_integer_value(json_object_get(nodes, "selected")) > 0 &&
-	       json_integer_value(json_object_get(nodes, "offering")) == 0;
+	return json_integer_value(json_object_get(nodes, "offering")) == 0;
 }
 
 static enum outcome outcome_of_rollout(const struct applied *a)
@@ -159,6 +158,8 @@ static void print_rollout(const struct applied *a)
 		state = "does not exist";
 	else if (!rollout)
 		state = "has not been processed: check that the pods of netclaim-operator run";
+	else if (str_equal(text_at(rollout, "reason"), "InProgress"))
+		state = "is not rolled out, by the last report of netclaim-operator (check that it runs)";
 	else if (!str_equal(text_at(rollout, "status"), "True"))
 		state = "is not rolled out";
 	else if (counted_nodes(a, "selected") == 0)

@@ -8,7 +8,7 @@
 
 #define MAX_CAUSE  200  /* bytes of a node's message that the ClusterConfig's status repeats */
 #define MAX_LACKS  1024 /* bytes: as many as statd writes */
-#define MAX_IN_USE 8192 /* addresses: one of each family for a manager's most devices */
+#define MAX_IN_USE 8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
 #define MAX_ITEMS  256  /* subnets, pools or networks */
 #define MAX_NAME   64
 
@@ -50,7 +50,7 @@ static const json_t *find_lost_network(const json_t *status)
 	return NULL;
 }
 
-/* Whether each of the lacks, which semicolons separate, occurs in before. */
+/* Whether each problem in lacks, a list with semicolons, also occurs in before. */
 static bool lacked_all(const char *before, const char *lacks)
 {
 	cleanup_free char *copy = bounded_text(lacks, MAX_LACKS);
@@ -111,7 +111,7 @@ static char *cause_of(const json_t *object, enum report report)
 		return NULL;
 	if (report == REPORT_LOST_NETWORK)
 		cause = xasprintf(
-			"%.*s: %.*s; undo the change, or give the network a nodeSelector without this node",
+			"%.*s: %.*s; undo the change of the network or of the node's labels, or give the network a nodeSelector without this node",
 			MAX_NAME, text_at(lost, "name"), MAX_CAUSE, text_at(lost, "problem"));
 	else
 		cause = xasprintf("%.*s: %.*s", MAX_NAME, text_at(condition, "reason"),
@@ -170,7 +170,7 @@ static void read_wants(struct node_status *s, const json_t *condition)
 	ip_set_sort(&s->wants);
 }
 
-/* Takes value. */
+/* Takes ownership of value. */
 static void set_bounded(json_t *map, const char *name, json_t *value)
 {
 	if (json_object_size(map) < MAX_ITEMS && strlen(name) <= MAX_NAME)

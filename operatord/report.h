@@ -7,11 +7,11 @@
 #include "common/record/ip_set.h"
 
 enum report {
-	REPORT_NONE,    /* nothing; it never did */
+	REPORT_NONE,    /* the node has never reported */
 	REPORT_PENDING, /* it does not run all of it yet */
 	REPORT_APPLIED,
-	REPORT_NO_ADDRESSES, /* it runs all of it but a pool of which we have no part for it */
-	REPORT_LACKS_NETWORK, /* it runs all but some networks, and no change has taken these from it */
+	REPORT_NO_ADDRESSES,  /* applied, but a pool has no addresses left for this node */
+	REPORT_LACKS_NETWORK, /* some networks are unavailable, but not because of a change */
 	REPORT_LACKS_AS_BEFORE, /* it lacks something else, which it also lacked before the last change */
 	REPORT_LOST_NETWORK, /* a change has taken a network from it */
 	REPORT_REFUSED,
@@ -22,7 +22,7 @@ enum report {
 
 /* Judges a NodeConfig. If ret_cause is not NULL it gets an explanation, which the caller frees, or NULL. */
 enum report read_report(const json_t *object, char **ret_cause);
-/* Whether the node runs all that its adapters and the ranges allow. */
+/* Whether the configuration is applied, apart from missing adapters or addresses. */
 bool report_is_success(enum report report);
 
 /* The details. A zeroed struct is that of a node that has never reported. */
@@ -31,7 +31,7 @@ struct node_status {
 	bool reports_in_use;    /* there was a report with in_use */
 	bool is_in_use_current; /* in_use is that of this generation */
 	bool reports_wants;     /* it says whether pods wait for addresses */
-	struct ip_set in_use;   /* by the last report that had them */
+	struct ip_set in_use;   /* from the last report that listed addresses */
 	struct ip_set wants;    /* the subnets in which pods wait for an address */
 	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */
 	json_t *networks; /* network -> true, or why it is not offered; NULL if not reported */

@@ -132,7 +132,8 @@ static enum step decide_without_owner(const struct row *row)
 	return row->has_pools ? STEP_WITHDRAW : STEP_NONE;
 }
 
-/* A node that cannot be written for a moment keeps its turn. Otherwise a healthy node would get a change
+/* Reserves a place in the rollout for a node whose NodeConfig must wait a moment for its next write.
+ * Otherwise a healthy node would get a change
  * before the node that the previous change has broken. */
 static void keep_turn(const struct pass *p, const struct row *row)
 {

@@ -56,10 +56,10 @@ void usage_describe_holder(const struct usage *u, struct buf *to)
 	buf_printf(to, "held by node %s, which %s", u->holder->name, row_absence(u->holder));
 	if (u->n_holders > 1)
 		buf_printf(to, ", and by %zu more", u->n_holders - 1);
-	buf_printf(to, "; if %s, run 'kubectl netclaim release %s'",
+	buf_printf(to, "; if %s run 'kubectl netclaim release %s'",
 		u->holder->exists && u->holder->report == REPORT_NONE
-			? "netclaim does not run there"
-			: "that machine is off",
+			? "netclaim is not meant to run there, leave it out by a nodeSelector and"
+			: "that machine is off,",
 		u->holder->name);
 }
 
@@ -68,11 +68,11 @@ static void describe_fixed(const struct usage *u, struct ip ip, struct buf *to)
 	char address[IP_TEXT_SIZE];
 
 	buf_printf(to, "its only address, %s, is ", ip_format(ip, address));
-	if (u->used > 0)
+	if (u->user)
 		buf_printf(to,
 			"in use on node %s ('kubectl netclaim explain %s' shows the pod); " ADVICE_FIXED_ADDRESS,
 			u->user->name, address);
-	else if (u->held > 0)
+	else if (u->holder)
 		usage_describe_holder(u, to);
 	else
 		buf_puts(to,
@@ -81,12 +81,11 @@ static void describe_fixed(const struct usage *u, struct ip ip, struct buf *to)
 
 static void describe_range(const struct usage *u, struct buf *to)
 {
-	buf_printf(
-		to, "%" PRIu64 " of its %" PRIu64 " addresses are in use", u->used, u->total);
+	buf_printf(to, "%" PRIu64 " of its %" PRIu64 " addresses in use", u->used, u->total);
 	if (u->reserved > 0)
-		buf_printf(to, ", %" PRIu64 " belong to Nodes or Services", u->reserved);
-	if (u->held > 0) {
-		buf_printf(to, ", and %" PRIu64 " are ", u->held);
+		buf_printf(to, ", %" PRIu64 " reserved for Nodes or Services", u->reserved);
+	if (u->holder && u->held > 0) {
+		buf_printf(to, ", and %" PRIu64 " ", u->held);
 		usage_describe_holder(u, to);
 		buf_puts(to, ", or else enlarge its ranges");
 	} else {

@@ -90,7 +90,7 @@ static void share_fixed_addresses(struct world *w)
 		row->compared = 0;
 }
 
-/* A node that reports can be released only by the taint, which needs it to be not Ready. */
+/* An existing node that has reported must be not Ready and tainted; the annotation is not enough. */
 static bool is_declared_off(const struct world *w, const struct row *row)
 {
 	return row->is_out_of_service ||
@@ -100,7 +100,7 @@ static bool is_declared_off(const struct world *w, const struct row *row)
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
 
-/* Release 0.2.0 has given each node the spec as it is. */
+/* Release 0.2.0 copied the spec unchanged, with the whole ranges. */
 static bool has_spec_of(const struct row *row, const struct variant *v)
 {
 	return row->exists &&

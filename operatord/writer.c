@@ -227,9 +227,11 @@ static void start_delete(struct writer *w, struct row *row)
 
 static void start_step(struct writer *w, struct row *row)
 {
+	const bool was_withdrawn = row->write.step == STEP_WITHDRAW;
+
 	row->write.step = row->step;
 	row->write.is_foreign = row->is_foreign;
-	row->write.is_repair = row->owner && row->held == row->variant->hash && !row->has_spec;
+	row->write.is_repair = row->owner && !was_withdrawn && row->held == row->variant->hash && !row->has_spec;
 	row->write.is_only_part = row->step == STEP_ADDRESSES || (row->step == STEP_REPLACE && row->has_spec);
 	row->write.sending = row->owner ? row->wanted : 0;
 	if (row->step == STEP_ADDRESSES && !row_is_current(row))

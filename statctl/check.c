@@ -161,7 +161,7 @@ static void read_file(struct checking *c, const char *path)
 	struct manifest m;
 	struct err err;
 
-	if ((c->request->from_stdin ? manifest_read_framed : manifest_read_input)(path, &m, &err) < 0) {
+	if ((c->request->from_stdin ? manifest_read_framed(path, &m, &err) : manifest_read_input(path, &m, &err)) < 0) {
 		cli_print_error("statctl: %s", err.message);
 		c->is_unreadable = true;
 		manifest_fini(&m);

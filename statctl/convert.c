@@ -225,8 +225,8 @@ static void convert_file(struct converter *all, const char *path)
 	cleanup_manifest struct manifest m = {0};
 	struct err err;
 
-	if ((all->request->from_stdin ? manifest_read_framed : manifest_read_input)(
-		    path, &m, &err) < 0) {
+	if ((all->request->from_stdin ? manifest_read_framed(path, &m, &err)
+				      : manifest_read_input(path, &m, &err)) < 0) {
 		cli_print_error("statctl: %s", err.message);
 		all->has_bad_file = true;
 		return;

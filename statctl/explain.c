@@ -403,7 +403,7 @@ static int explain(const struct request *request, const struct facts *f, struct 
 		return err_set(err, ERR_NOT_FOUND, "this host has no device, and knows no recent command %.64s: see 'statctl devices'",
 			request->operands[0]);
 	return err_set(err, ERR_NOT_FOUND,
-		"this node has no device, and knows no recent claim or pod %.64s. The kubelet asks for a claim when its pod is scheduled here: see 'kubectl describe pod'",
+		"this node knows no device, and no recent claim or pod, named %.64s. The kubelet asks for a claim when its pod is scheduled here: see 'kubectl describe pod'",
 		request->operands[0]);
 }
 

@@ -12,6 +12,6 @@
 /* Both arguments are the addressPools of a NodeConfig, and may be NULL. Returns the older pools with
  * the ranges of the newer ones, owned by the caller, or NULL if that changes nothing.
  *
- * A pool takes the ranges of the newer pool that shares a subnet with it, and has its name or a new
- * name. It keeps its families, its gateways, its ranges of StatefulSets and all other settings. */
+ * A pool takes the ranges of the newer pool that shares a subnet with it, and has the same name or one
+ * that the older spec lacks. It keeps its families, its gateways, its ranges of StatefulSets and all other settings. */
 json_t *address_pools_with_parts(const json_t *older, const json_t *newer);

@@ -22,8 +22,10 @@ int network_selector_init(struct selector *ret, const json_t *network, struct er
 			continue;
 		if (!json_is_string(value))
 			(void)err_set(err, ERR_INVALID,
-				"%s: must be a label's value in quotes, like \"true\", or be named matchLabels or matchExpressions",
-				key);
+				"%s: must be a label's value in quotes, like \"true\"%s", key,
+				json_is_object(value) || json_is_array(value)
+					? "; or did you mean matchLabels or matchExpressions?"
+					: "");
 		else if (selector_add(ret, key, SELECTOR_IN, values, err) == 0)
 			continue;
 		selector_fini(ret);

@@ -19,10 +19,10 @@
  * know it replaces all conditions, but would write the status without end to remove another member. */
 #define CONDITION_ADDRESSES "PodsHaveAddresses"
 #define CONDITION_SUBNETS   "subnets"
-/* Its second member maps the names of address pools to the number of claims that wait. */
+/* Its field "waiting" maps the names of address pools to the number of claims that wait. */
 #define CONDITION_WAITING   "waiting"
 
-/* A condition that is False while a network has no device on the node. Its member lists all networks,
+/* A condition that is False while a network has no device on the node. Its field "networks" lists all networks,
  * each with "name" and, unless it is offered, "problem". "offeredWith" identifies the configuration
  * of devices with which it was last offered. A network that has both was lost by a change. */
 #define CONDITION_OFFERED    "NetworksOffered"
@@ -32,11 +32,11 @@
 /* The reason if it lacks anything else. */
 #define REASON_DEGRADED      "Degraded"
 
-/* Set by the operator while pods of the node wait in vain: a JSON object that maps the names of
+/* Set by the operator while pods of the node wait and no address is free: a JSON object that maps the names of
  * address pools to a text on who has their addresses. */
 #define ANNOTATION_SHORTAGES "netclaim-address-shortages"
 #define ADVICE_FIXED_ADDRESS                                                                   \
-	"a Deployment with a fixed address needs one replica and strategy.type: Recreate"
+	"that pod must end first, so a Deployment needs one replica and strategy.type: Recreate"
 /* Set by the operator with each change of a rollout: what the node lacked before that change. */
 #define ANNOTATION_LACKED "netclaim-lacked-before"
 

@@ -8,6 +8,8 @@
 #include "common/record/json_member.h"
 #include "statd/claims/link_sysctls.h"
 
+#define AWAITS_OPERATOR "the node has asked for more; if this lasts, check that netclaim-operator runs, and see the status of the ClusterConfig"
+
 /* --- what comes with an address ----------------------------------------------------------- */
 
 static void add_route(struct device_config *to, const struct route_option *route)
@@ -278,6 +280,8 @@ static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
 	const struct alloc_row *holder = find_sole_holder(r, v6, address);
 	cleanup_free char *who = NULL;
 
+	if (!*shortage && r->use->has_operator && address_pool_is_divided(r->pool))
+		shortage = AWAITS_OPERATOR;
 	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace))
 		who = xasprintf(" (pod %s has %s)", holder->pod_name, address);
 	return err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
@@ -407,7 +411,7 @@ static int check_part(const struct pool_request *r, struct err *err)
 	if (*text_at(r->use->shortages, r->pool->name))
 		return refuse_full(r, is_ipv6(subnets->v[0]), err);
 	(void)address_pool_check_part(r->pool, &why);
-	return err_set(err, ERR_BUSY, "%s; if this lasts, check that netclaim-operator runs, and see the status of the ClusterConfig", why.message);
+	return err_set(err, ERR_BUSY, "%s: " AWAITS_OPERATOR, why.message);
 }
 
 static int take_from_pool(

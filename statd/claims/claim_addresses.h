@@ -27,6 +27,7 @@ struct address_use {
 	struct address_owner owner;
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
+	bool has_operator;                /* the operator divides the node's ranges */
 	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
 };
 

@@ -293,8 +293,11 @@ static int take_name(const struct expansion *x, json_t *names)
 	const char *name = x->network->name;
 
 	if (json_object_get(names, name))
-		return refuse(x, "name", "%s is also the name of %s: rename one of them", name,
-			text_at(names, name));
+		return refuse(x, "name", "%s is also the name of %s: rename one of them%s",
+			name, text_at(names, name),
+			str_has_prefix(text_at(names, name), "spec.networks")
+				? ", or in a ClusterConfig give each its own nodeSelector"
+				: "");
 	(void)json_object_set_new(names, name, json_string(x->path));
 	return 0;
 }

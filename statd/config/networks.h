@@ -3,8 +3,8 @@
 
 /*
  * The shorthand spec.networks. A network stands for an entry of a manager's section, a pool and an
- * address pool, with the defaults that most users want. After networks_expand() only the node's status
- * knows it.
+ * address pool, with the defaults that most users want. After networks_expand() the networks are
+ * used only for the node's status.
  */
 
 #include "statd/config/address_pool.h"
@@ -49,6 +49,6 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 
 /* The name of the manager that offers its devices. */
 const char *network_manager(const struct network *n);
-/* If a lack that this manager reports is about the network, returns its cause, which points into lack.
+/* lack is a problem that this manager reports. If it is about the network, returns the cause within it.
  * Otherwise NULL. */
 const char *network_read_lack(const struct network *n, const char *lack);

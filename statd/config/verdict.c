@@ -64,7 +64,7 @@ static json_t *make_network(const struct verdict *v, const json_t *before, const
 	cleanup_free char *now = xasprintf("%08x", v->devices_id);
 	const char *offered_with = problem ? text_at(before, "offeredWith") : now;
 
-	/* A network that went while the configuration stayed the same was not lost by a change. */
+	/* A network that became unavailable while the configuration stayed the same was not lost by a change. */
 	if (problem && (!*offered_with || str_equal(offered_with, now)))
 		offered_with = NULL;
 	return json_pack("{ss ss* ss*}", "name", name, "problem", problem, "offeredWith", offered_with);

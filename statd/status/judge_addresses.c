@@ -17,7 +17,7 @@ static void add_kept_ranges(const struct statd *s, struct ip_set *to)
 	}
 }
 
-/* The operator gives an address to another node if it is not in this list. So there is none unless all claims are known. */
+/* The operator gives an address to another node if it is not in this list. So omit the list until all claims are known. */
 static json_t *addresses_in_use(const struct statd *s)
 {
 	cleanup_ip_set struct ip_set in_use = {0};
@@ -59,7 +59,7 @@ static void on_waiting_claim_read(void *ctx, const struct err *err, const json_t
 	statd_job_end(lookup->s);
 }
 
-/* The want of a deleted pod would draw an address to this node, and keep it here. */
+/* Checks that the claim still has a pod. Otherwise the operator would reserve an address here for nobody. */
 static void look_up_if_due(struct statd *s, struct address_want *want)
 {
 	if (want->seen_ms + LOOKUP_MS > now_ms() || s->stopping)

@@ -48,7 +48,7 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 		      : xstrdup("its devices are withheld; 'statctl devices' says why");
 }
 
-/* The key is constant, because the next statd compares its own result with this one. */
+/* A fixed key keeps the hash stable across restarts. */
 static uint32_t devices_id(const struct node_config *config)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];

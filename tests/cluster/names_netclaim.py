@@ -108,8 +108,8 @@ class Names:
         resource."""
         claims = {} if extended else {"link": name}
         metadata = {"labels": {"app": app}}
-        if extended:
-            resources = {"limits": {f"{DRIVER}/lan": "1"}}
+        if extended:  # with the driver's prefix, a policy would refuse the pod's nodeName
+            resources = {"limits": {"example.com/lan": "1"}}
             spec["containers"] = [{"name": "main", "image": "none", "resources": resources}]
         pod = self.cluster.make_pod(
             self.namespace, name, claims, NODE, metadata=metadata, spec=spec
@@ -132,7 +132,7 @@ class Names:
         if extended:
             mapping = {
                 "containerName": "main",
-                "resourceName": f"{DRIVER}/lan",
+                "resourceName": "example.com/lan",
                 "requestName": "link",
             }
             status["extendedResourceClaimStatus"] = {

@@ -218,6 +218,7 @@ def test_values_name_all_containers():
     schema = json.loads((K8S / "values.schema.json").read_text())["properties"]
     names = [container["name"] for name in ("daemonset.yaml", "ipam-cni.yaml", "ipam-dhcp.yaml")
              for container in documents(name)[0]["spec"]["template"]["spec"]["containers"]]
+    names.insert(0, "operatord")
     assert list(schema["resources"]["properties"]) == list(schema["extraArgs"]["properties"]) == names
     managers = [name.removeprefix("dmgr-") for name in names if name.startswith("dmgr-")]
     assert list(schema["managers"]["properties"]) == managers

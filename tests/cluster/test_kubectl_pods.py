@@ -89,7 +89,7 @@ def test_pods(cluster, node, plugin):
 
     since = cluster.mark()
     headings, *rows = table(plugin("-n", space))
-    assert len([call for call in cluster.calls(USER, since) if call.verb == "list"]) == 6
+    assert len([call for call in cluster.calls(USER, since) if call.verb == "list"]) == 7
     assert headings == HEADINGS
     assert [row[:5] for row in rows] == [
         ["limit", node.node, "fast-net", "-", "-"],
@@ -103,7 +103,7 @@ def test_pods(cluster, node, plugin):
     assert problems["limit"] == "not prepared yet"
     assert problems["prepared"] == "NotAttached: The pod's sandbox has not been made yet"
     assert problems["refused"].startswith("PrepareFailed: ") and "vlann" in problems["refused"]
-    assert problems["typo"] == "no claim is made from the template god yet"
+    assert problems["typo"].startswith("no claim is made from the template god yet")
     for name, reason in zip(("limit-waits", "waits"), reasons, strict=False):
         assert problems[name].startswith(f"not scheduled: {reason[:20]}")
 

@@ -114,7 +114,7 @@ def test_node_that_is_out_of_service(played, plugin):
     played.power_off("a")
     played.wait_status('"held": 10')
     shown = plugin("networks")
-    assert shown.splitlines()[1].split() == "lan 1/2 IPv4 10 0 0 10 0 10".split()
+    assert " ".join(shown.splitlines()[1].split()) == "lan 1/2 IPv4 10 0 0 10 0 10"
     assert "kubectl netclaim release a" in shown
     assert "held by node a, which is not Ready" in str(played.cluster.get(f"{NODES}/b")["metadata"])
     plugin("release a")
@@ -131,6 +131,14 @@ def test_release_of_a_deleted_node(played, plugin):
     assert "no node named c" in plugin("release c", 1)
     plugin("release a")
     played.wait(lambda: played["b"].pods == ["192.168.1.200"])
+
+
+def test_networks_warns_without_an_operator(played, plugin):
+    running = start(played, LAN)
+    played.wait_status("Complete")
+    assert "may be out of date" not in plugin("networks")
+    running.stop()
+    assert "may be out of date" in plugin("networks")
 
 
 def test_restored_ledger(played):
@@ -194,6 +202,13 @@ def test_status_and_helm_test(played, plugin):
     played.wait_status("Complete")
     done = wait_applied(played.operator, 2)
     assert done.returncode == 1 and "network misspelt is offered by no node" in done.stdout
+
+
+def test_helm_test_fails_for_a_network_that_selects_no_node(played):
+    start(played, LAN, STORAGE | {"nodeSelector": {"misspelt": "a"}})
+    played.wait_status("Complete", '"offering": 2')
+    done = wait_applied(played.operator, 2)
+    assert done.returncode == 1 and "no node is selected" in done.stdout
 
 
 def test_counts_are_written_at_most_every_five_seconds(played):

@@ -211,7 +211,7 @@ def test_account_has_the_rights():
 
 
 def test_policies_concern_the_account():
-    objects = documents("admission.yaml")
+    objects = of_the_account(documents("admission.yaml"))
     policies = of_kind(objects, "ValidatingAdmissionPolicy")
     concerned = set()
     for policy in policies:
@@ -254,6 +254,10 @@ def test_policy_of_parameters():
     assert variables["drivers"] == f'["{DRIVER}"]'
 
 
+def of_the_account(objects):
+    return [found for found in objects if found["metadata"]["name"] != "netclaim-node-name"]
+
+
 def test_namespace_can_be_changed():
     """As docs/installation.md describes it."""
     files = ("rbac.yaml", "admission.yaml", "daemonset.yaml")
@@ -266,7 +270,7 @@ def test_namespace_can_be_changed():
     assert of_kind(objects, "ServiceAccount")[0]["metadata"]["namespace"] == "other"
     assert of_kind(objects, "ClusterRoleBinding")[0]["subjects"][0]["namespace"] == "other"
     assert of_kind(objects, "DaemonSet")[0]["metadata"]["namespace"] == "other"
-    assert changed.count("system:serviceaccount:other:") == len(of_kind(objects, "ValidatingAdmissionPolicy"))
+    assert changed.count("system:serviceaccount:other:") == len(of_kind(of_the_account(objects), "ValidatingAdmissionPolicy"))
     # sed without g changes the first of a line
     assert all(line.count(command[1]) < 2 for line in text.splitlines())
 
@@ -331,7 +335,7 @@ def test_operator():
               for role in of_kind(objects, "ClusterRole") + of_kind(objects, "Role")
               for rule in role["rules"] for resource in rule["resources"]}
     assert rights == {
-        (None, "ciliumnodes"): {"list", "watch"}, (None, "nodes"): {"list", "watch"},
+        (None, "ciliumnodes"): {"list", "watch"}, (None, "nodes"): {"list", "watch"}, (None, "services"): {"list", "watch"},
         (None, CLUSTER_CONFIGS): {"list", "watch"}, (None, f"{CLUSTER_CONFIGS}/status"): {"patch"},
         (None, NODE_CONFIGS): {"list", "watch", "create", "patch", "delete"},
         ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-operator"): {"get", "update"},

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ranges, exclude, fixed addresses and node selectors of networks, as `statctl check` reads them."""
+"""Ranges, exclude, fixed addresses and node selectors, as `statctl check` reads them."""
 
 import json
 import subprocess
@@ -91,7 +91,8 @@ def test_groups_of_nodes():
         in check([*racks, "name: c, range: x, nodeSelector: {a: b}"]).stderr
     )
     assert "selects some of the same nodes" in check([*racks, LAN]).stderr
-    head = "apiVersion: cilium.io/v2alpha1\nkind: CiliumNetworkDriverNodeConfig\nmetadata: {name: a}\nspec:\n  "
+    head = "apiVersion: cilium.io/v2alpha1\nkind: CiliumNetworkDriverNodeConfig\n"
+    head += "metadata: {name: a}\nspec:\n  "
     assert "only netclaim's operator" in check(racks[:1], head=head).stderr
 
 

@@ -199,7 +199,7 @@ MISTAKES = [
         "6: spec.networks[0]: range: its last address is before",
     ),
     (
-        NET + SUBNET + "      range: 10.0.0.5-9\n",
+        NET + SUBNET + "      range: 10.0.0.5..9\n",
         "6: spec.networks[0]: range: must be a first and a last",
     ),
     (NET + "      range: 10.0.0.5-10.0.0.9\n", "6: spec.networks[0]: range: needs subnet"),
@@ -273,6 +273,9 @@ def test_recipes_of_the_manual_and_their_expansions_are_the_same():
     )
     assert len(blocks) > 4
     for block in blocks:
+        assert check(block, "--strict").returncode == 0
+        if "nodeSelector" in block:  # it has no long form
+            continue
         long_form, device_class = expanded(config_of(*yaml.safe_load(block)["networks"]))
         assert "networks" not in long_form["spec"] and expanded(long_form) == [long_form]
         assert device_class["spec"]["extendedResourceName"].startswith(f"{nc.DRIVER}/")

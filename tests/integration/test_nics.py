@@ -132,6 +132,8 @@ class RealNode(AdapterNode):
         self.device = sriovlib.device_name(self.address)
         for address in (self.address, other):
             sriovlib.set_count(address, 0)
+        # An earlier test may have left the link renamed. After a replug it has the kernel's name.
+        sriovlib.bind(self.address, None)
         pool = {"name": "lan", "filter": {}, "allowedDrivers": ["vfio-pci"]}
         sriov = {"enabled": True, "nics": [sriovlib.link_of(self.address)]}
         self.configure(nc.config({"sriov": sriov}, [pool]))

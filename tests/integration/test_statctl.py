@@ -882,7 +882,7 @@ def test_explain_what_nobody_knows(setting):
     setting.complete()
     done = setting.statctl.run("explain", "nothing")
     assert done.returncode == 1
-    assert done.stderr.startswith("statctl: this node has no device, and knows no recent claim or pod nothing. ")
+    assert done.stderr.startswith("statctl: this node knows no device, and no recent claim or pod, named nothing. ")
     assert "  node         degraded: netnsd is not connected; start netclaim-netnsd.service" in done.stdout
 
 
@@ -1134,7 +1134,7 @@ def test_statd_that_breaks(fake, statctl):
     (("status", "x"), "status takes no operand"),
     (("watch", "devices", "x"), "watch takes one operand only"),
     (("-o", "table", "statedb"), "statedb prints JSON only"),
-    (("explain",), "explain needs the name of a device, pool, claim or pod"),
+    (("explain",), "explain needs the name of a device, pool, claim or pod, or an IP address"),
     (("-o", "xml", "status"), 'option --output: "xml" is not table, wide, json, yaml, name or svg'),
     (("-o", "name", "status"), "status cannot print the format name"),
     (("-o", "yaml", "-w", "devices"), "devices --watch cannot print the format yaml"),
@@ -1233,7 +1233,7 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 34 and len(commands) == 17
+    assert len(options) == 35 and len(commands) == 17
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:

@@ -84,6 +84,7 @@ def test_explain_finds_the_pod_of_an_address(cluster):
     for option in "", f"--node {node}":
         shown = plugin(cluster, f"explain {address} {option}")
         assert name in shown and other not in shown
+    assert "no pod has" in plugin(cluster, "explain 192.168.1.9/24 -Ao json")
     rows = json.loads(plugin(cluster, "-n default -o json pods"))
     assert (name, [f"{address}/24"], None) in [
         (r["pod"], r["addresses"], r["problem"]) for r in rows
@@ -100,6 +101,8 @@ def test_plugin_checks_files_from_the_desk(cluster):
 def test_mistakes_in_pods(cluster):
     create_pod(cluster, "host", "lan", hostNetwork=True)
     create_pod(cluster, "misspelt", "lna")
+    lan_pods.create_pod(cluster, "pinned", nodeName=NODES[0])
+    wait_plugin(cluster, "explain pinned", "use nodeSelector instead of nodeName")
     wait_plugin(cluster, "pods", "remove hostNetwork")
     assert "remove hostNetwork" in plugin(cluster, "explain default/host")
     assert "no such network; the cluster has: lan" in plugin(cluster, "explain misspelt -n default")
@@ -161,6 +164,7 @@ def test_fixed_address_follows_its_pod_from_a_dead_node(cluster, upgrade):
     cluster.power_off(dead)
     try:
         cluster.kubectl("wait", "--for=condition=Ready=Unknown", f"node/{dead}", "--timeout=90s")
+        assert "its node is not Ready" in plugin(cluster, "explain 192.168.1.53")
         cluster.kubectl("taint", "node", dead, f"{TAINT}=nodeshutdown:NoExecute")
         begun = time.monotonic()
         wait_for(
