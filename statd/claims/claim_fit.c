@@ -58,6 +58,40 @@ int plan_check_size(const struct plan_item *item, const struct device *device, s
 	return claim_data_check(&row, err);
 }
 
+/* Whether the link has an address of this family, or a route that needs no gateway. */
+static bool has_link_route(const struct device_config *config, bool v6)
+{
+	LIST_FOR_EACH (const struct address_option, own, &config_interface(config)->addresses)
+		if (is_ipv6(own->address) == v6)
+			return true;
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (!route->gateway && route_is_ipv6(route) == v6)
+			return true;
+	return false;
+}
+
+/* parameters_check() compares gateways only with static addresses, and only with those of their family. */
+int config_check_reachable(const struct device_config *config, struct err *err)
+{
+	struct interface_options interface = *config_interface(config);
+	struct device_config as_static = *config;
+
+	if (interface.addressing.v == ADDRESSING_SLAAC ||
+		interface.addressing.v == ADDRESSING_INHERIT)
+		return parameters_check(config, err);
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route->gateway && !route->on_link.v &&
+			strncasecmp(route->gateway, "fe80:", strlen("fe80:")) != 0 &&
+			!has_link_route(config, route_is_ipv6(route)))
+			return err_set(err, ERR_INVALID,
+				"parameters.routes[%td].gateway: the interface has no address of the family of %s: add one, or remove the route",
+				route - config->routes.v, route->gateway);
+	interface.address_pool = NULL;
+	interface.addressing.v = ADDRESSING_STATIC;
+	as_static.interface = &interface;
+	return parameters_check(&as_static, err);
+}
+
 /* --- without a node ----------------------------------------------------------------------- */
 
 void examples_list(const struct node_config *config, struct examples *ret)

@@ -10,6 +10,9 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 	struct err *err);
 /* Estimates the size in the claim's status, which is accurate enough before the device is set up. */
 int plan_check_size(const struct plan_item *item, const struct device *device, struct err *err);
+/* Fails if the kernel would refuse the routes or the MTU. config must have the addresses of its pool, plugin or
+ * DHCP server already. A prepare does not call this, because earlier releases prepared such claims. */
+int config_check_reachable(const struct device_config *config, struct err *err);
 
 /* Without a node, an example stands for the devices of one sort. */
 struct example {
