@@ -108,7 +108,8 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 		const size_t at = (size_t)(routes->v[i].child - m->children.v);
 
 		if (!routes->v[i].refusal)
-			sources[at] += hash_bytes_64(&routes->v[i].source, sizeof(struct ip));
+			sources[at] +=
+				hash_bytes_64(&routes->v[i].source, sizeof(struct ip_prefix));
 		if (routes->v[i].refusal || !refusals[at])
 			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";
 	}
@@ -166,13 +167,14 @@ static int open_access(
 
 /* --- a pod starts and ends ---------------------------------------------------------------- */
 
-static bool has_own_neighbor(const struct device_config *config, struct ip address)
+static bool has_own_neighbor(
+	const struct device_config *config, const struct ip_prefix *address)
 {
-	struct ip other;
+	struct ip_prefix other;
 
 	for (size_t i = 0; config && i < config->neighbors.n; i++)
-		if (ip_parse(config->neighbors.v[i].destination, &other) &&
-			ip_compare(other, address) == 0)
+		if (ip_prefix_parse(config->neighbors.v[i].destination, &other) &&
+			ip_address_equal(&other, address))
 			return true;
 	return false;
 }
@@ -185,11 +187,12 @@ static int add_pod_neighbors(const struct access *a, const struct child *child,
 	memcpy(node.mac, a->link.mac, sizeof(node.mac));
 	LIST_FOR_EACH (const struct host_route, route, &a->routes) {
 		if (route->child != child || route->refusal ||
-			has_own_neighbor(config, route->source))
+			has_own_neighbor(config, &route->source))
 			continue;
-		(void)ip_format(route->source, node.address);
+		node.address = route->source;
 		if (nl_neighbor_set(pod, ifindex, &node, err) < 0)
-			return err_wrap(err, "adding the neighbor %s in the pod", node.address);
+			return err_wrap(err, "adding the neighbor %s in the pod",
+				ip_address_text(&node.address).s);
 	}
 	return 0;
 }
@@ -197,13 +200,12 @@ static int add_pod_neighbors(const struct access *a, const struct child *child,
 static int check_routed(
 	const struct host_routes *routes, const struct child *child, struct err *err)
 {
-	char address[IP_TEXT_SIZE];
 	bool has_route = false;
 
 	LIST_FOR_EACH (const struct host_route, route, routes) {
 		if (route->child == child && route->refusal)
 			return err_set(err, ERR_CONFLICT, "no route to %s: %s",
-				ip_format(route->address, address), route->refusal);
+				ip_address_text(&route->address).s, route->refusal);
 		has_route |= route->child == child;
 	}
 	if (!has_route)
@@ -225,8 +227,7 @@ struct ip_set host_access_sources(
 	host_access_take_addresses(child, config);
 	host_routes_add(&routes, child, &own);
 	for (size_t i = 0; i < routes.n; i++)
-		ip_set_append(
-			&sources, (struct ip_span){routes.v[i].source, routes.v[i].source});
+		ip_set_append(&sources, ip_span_of(&routes.v[i].source));
 	ip_set_sort(&sources);
 	return sources;
 }

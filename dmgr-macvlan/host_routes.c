@@ -12,7 +12,6 @@
 #include <strings.h>
 
 #include "common/manager/link_rules.h"
-#include "common/netdev/nl_hosts.h"
 #include "common/netdev/nl_neighbor.h"
 #include "common/netdev/nl_route.h"
 
@@ -24,36 +23,34 @@ void host_routes_fini(struct host_routes *routes)
 
 /* --- what is wanted ----------------------------------------------------------------------- */
 
-static bool read_subnet(const struct link_address *a, struct ip_span *ret)
+static bool has_subnet(const struct link_address *a)
 {
-	return a->scope < RT_SCOPE_LINK && !a->is_tentative && !*a->peer &&
-	       ip_span_of_subnet(a->local, ret);
+	return a->scope < RT_SCOPE_LINK && !a->is_tentative && !a->peer.bits;
 }
 
 /* Pods keep the source as a neighbor, so it must be an address that stays: the oldest, and no
  * temporary or virtual one. The kernel lists the oldest of IPv4 first, and that of IPv6 last. */
-static bool choose_source(const struct address_list *own, struct ip address, struct ip *ret)
+static struct ip_prefix choose_source(
+	const struct address_list *own, const struct ip_prefix *address)
 {
-	const bool is_v6 = ip_is_v6(address);
-	struct ip_span subnet;
-
 	for (size_t i = 0; i < own->n; i++) {
-		const struct link_address *a = &own->v[is_v6 ? own->n - 1 - i : i];
+		const struct link_address *a =
+			&own->v[ip_prefix_is_v6(address) ? own->n - 1 - i : i];
 
-		if (read_subnet(a, &subnet) && ip_compare(subnet.first, address) <= 0 &&
-			ip_compare(address, subnet.last) <= 0 && ip_parse(a->local, ret) &&
-			ip_is_v6(*ret) == is_v6)
-			return true;
+		if (has_subnet(a) && ip_prefix_has(&a->local, address))
+			return ip_prefix_host(&a->local);
 	}
-	return false;
+	return (struct ip_prefix){0};
 }
 
 static void want_route(struct host_routes *to, const struct child *child,
-	const struct address_list *own, struct ip address)
+	const struct address_list *own, struct ip_prefix address)
 {
-	struct host_route route = {.address = address, .child = child};
+	const struct host_route route = {.address = ip_prefix_host(&address),
+		.source = choose_source(own, &address),
+		.child = child};
 
-	if (!choose_source(own, address, &route.source))
+	if (!route.source.bits)
 		return;
 	to->v = array_grown(to->v, to->n, &to->allocated, sizeof(route));
 	to->v[to->n++] = route;
@@ -73,24 +70,25 @@ static uint64_t eui64_of(const char *mac)
 void host_routes_add(
 	struct host_routes *to, const struct child *child, const struct address_list *own)
 {
-	struct ip_span subnet;
-	struct ip address;
-
 	for (size_t i = 0; i < child->addresses.n; i++)
-		if (ip_parse(child->addresses.v[i], &address))
-			want_route(to, child, own, address);
-	for (size_t i = 0; child->has_eui64 && i < own->n; i++)
-		if (read_subnet(&own->v[i], &subnet) && subnet.first.high == subnet.last.high &&
-			subnet.last.low - subnet.first.low == UINT64_MAX)
+		want_route(to, child, own, ip_prefix_from(child->addresses.v[i]));
+	LIST_FOR_EACH (const struct link_address, a, own)
+		if (child->has_eui64 && has_subnet(a) && a->local.length == 64)
 			want_route(to, child, own,
-				(struct ip){subnet.first.high, eui64_of(child->mac)});
+				ip_to_prefix((struct ip){
+					ip_of(&a->local).high, eui64_of(child->mac)}));
+}
+
+static int compare_address(const void *address, const void *route)
+{
+	return ip_compare(ip_of(address), ip_of(&((const struct host_route *)route)->address));
 }
 
 /* Of two children with one address, the one that was attached later comes first, and gets the route. */
 static int compare_routes(const void *a, const void *b)
 {
 	const struct host_route *ra = a, *rb = b;
-	const int order = ip_compare(ra->address, rb->address);
+	const int order = compare_address(&ra->address, rb);
 
 	if (order || ra->child->attach_number == rb->child->attach_number)
 		return order ? order : rb->child->ifindex - ra->child->ifindex;
@@ -104,39 +102,33 @@ static void sort_routes(struct host_routes *routes)
 	if (routes->n)
 		qsort(routes->v, routes->n, sizeof(*routes->v), compare_routes);
 	for (size_t i = 0; i < routes->n; i++)
-		if (n == 0 || ip_compare(routes->v[n - 1].address, routes->v[i].address) != 0)
+		if (n == 0 ||
+			!ip_address_equal(&routes->v[n - 1].address, &routes->v[i].address))
 			routes->v[n++] = routes->v[i];
 	routes->n = n;
 }
 
-static int compare_address(const void *address, const void *route)
-{
-	return ip_compare(
-		*(const struct ip *)address, ((const struct host_route *)route)->address);
-}
-
 /* NULL: it is not wanted, or it is refused. */
 static struct host_route *find_route(
-	const struct host_routes *routes, const struct link_host *host)
+	const struct host_routes *routes, const struct ip_prefix *address)
 {
 	struct host_route *route;
-	struct ip address;
 
-	if (!routes->n || !ip_parse(host->address, &address))
+	if (!routes->n || !address->bits)
 		return NULL;
-	route = bsearch(&address, routes->v, routes->n, sizeof(*route), compare_address);
+	route = bsearch(address, routes->v, routes->n, sizeof(*route), compare_address);
 	return route && !route->refusal ? route : NULL;
 }
 
 static int refuse_gateways(
 	struct nl *host, int parent, const struct host_routes *routes, struct err *err)
 {
-	cleanup_host_list struct host_list gateways = {0};
+	cleanup_route_list struct route_list hops = {0};
 
-	if (routes->n && nl_hosts_gateways(host, parent, &gateways, err) < 0)
+	if (routes->n && nl_route_list_hops(host, parent, &hops, err) < 0)
 		return -1;
-	for (size_t i = 0; i < gateways.n; i++) {
-		struct host_route *route = find_route(routes, &gateways.v[i]);
+	LIST_FOR_EACH (const struct link_route, hop, &hops) {
+		struct host_route *route = find_route(routes, &hop->gateway);
 
 		if (route)
 			route->refusal = "it is a gateway of the node";
@@ -146,38 +138,24 @@ static int refuse_gateways(
 
 /* --- the kernel's tables ------------------------------------------------------------------ */
 
-static struct link_route route_to(const char *address, const char *source)
-{
-	const bool is_v6 = strchr(address, ':');
-	struct link_route route = {
-		.table = RT_TABLE_MAIN,
-		.scope = is_v6 ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
-		.proto = LINK_PROTO,
-		.type = RTN_UNICAST,
-	};
-
-	(void)snprintf(route.destination, sizeof(route.destination), "%.*s/%d", IP_TEXT_SIZE,
-		address, is_v6 ? 128 : 32);
-	(void)snprintf(route.source, sizeof(route.source), "%s", source);
-	return route;
-}
-
 static int delete_other_routes(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
-	cleanup_host_list struct host_list present = {0};
-	char source[IP_TEXT_SIZE];
+	cleanup_route_list struct route_list present = {0};
 
-	if (nl_hosts_routed(host, link, LINK_PROTO, &present, err) < 0)
+	if (nl_route_list_hops(host, link, &present, err) < 0)
 		return -1;
-	for (size_t i = 0; i < present.n; i++) {
-		const struct link_route old = route_to(present.v[i].address, "");
-		struct host_route *route = find_route(routes, &present.v[i]);
+	LIST_FOR_EACH (const struct link_route, old, &present) {
+		struct host_route *route = find_route(routes, &old->destination);
 
-		if (route && strcmp(ip_format(route->source, source), present.v[i].source) == 0)
+		if (old->proto != LINK_PROTO || old->table != RT_TABLE_MAIN ||
+			old->destination.length != old->destination.bits)
+			continue;
+		if (route && ip_address_equal(&route->source, &old->source))
 			route->has_route = true;
-		else if (nl_route_del(host, link, &old, err) < 0)
-			return err_wrap(err, "deleting the route to %s", present.v[i].address);
+		else if (nl_route_del(host, old, err) < 0)
+			return err_wrap(err, "deleting the route to %s",
+				ip_address_text(&old->destination).s);
 	}
 	return 0;
 }
@@ -185,11 +163,9 @@ static int delete_other_routes(
 static void refuse_routed_elsewhere(
 	struct nl *host, int parent, const struct host_routes *routes)
 {
-	char address[IP_TEXT_SIZE];
-
 	LIST_FOR_EACH (struct host_route, route, routes)
 		if (!route->refusal && !route->has_route &&
-			!nl_host_is_on_link(host, parent, ip_format(route->address, address)))
+			!nl_route_is_direct(host, parent, &route->address))
 			route->refusal =
 				"the node has the address itself, or another route to it";
 }
@@ -197,18 +173,19 @@ static void refuse_routed_elsewhere(
 static int delete_other_neighbors(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
-	cleanup_host_list struct host_list present = {0};
+	cleanup_neighbor_list struct neighbor_list present = {0};
 
-	if (nl_hosts_permanent(host, link, &present, err) < 0)
+	if (nl_neighbor_list_permanent(host, link, &present, err) < 0)
 		return -1;
 	for (size_t i = 0; i < present.n; i++) {
-		struct host_route *route = find_route(routes, &present.v[i]);
+		struct host_route *route = find_route(routes, &present.v[i].address);
 
 		if (route)
 			route->has_neighbor =
 				strcasecmp(route->child->mac, present.v[i].mac) == 0;
-		else if (nl_host_forget(host, link, present.v[i].address, err) < 0)
-			return err_wrap(err, "deleting the neighbor %s", present.v[i].address);
+		else if (nl_neighbor_del(host, link, &present.v[i].address, err) < 0)
+			return err_wrap(err, "deleting the neighbor %s",
+				ip_address_text(&present.v[i].address).s);
 	}
 	return 0;
 }
@@ -216,18 +193,24 @@ static int delete_other_neighbors(
 static int add_missing(
 	struct nl *host, int link, const struct host_route *wanted, struct err *err)
 {
-	struct link_neighbor neighbor = {.proto = LINK_PROTO};
-	char source[IP_TEXT_SIZE];
-	struct link_route route;
+	struct link_neighbor neighbor = {.address = wanted->address, .proto = LINK_PROTO};
+	const struct link_route route = {
+		.destination = wanted->address,
+		.source = wanted->source,
+		.ifindex = link,
+		.table = RT_TABLE_MAIN,
+		.scope = ip_prefix_is_v6(&wanted->address) ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
+		.proto = LINK_PROTO,
+		.type = RTN_UNICAST,
+	};
 
 	if (wanted->refusal || (wanted->has_route && wanted->has_neighbor))
 		return 0;
-	route = route_to(ip_format(wanted->address, neighbor.address),
-		ip_format(wanted->source, source));
 	memcpy(neighbor.mac, wanted->child->mac, sizeof(wanted->child->mac));
 	if ((!wanted->has_neighbor && nl_neighbor_set(host, link, &neighbor, err) < 0) ||
-		(!wanted->has_route && nl_route_add(host, link, &route, err) < 0))
-		return err_wrap(err, "adding the route to %s", neighbor.address);
+		(!wanted->has_route && nl_route_add(host, &route, err) < 0))
+		return err_wrap(
+			err, "adding the route to %s", ip_address_text(&wanted->address).s);
 	return 0;
 }
 

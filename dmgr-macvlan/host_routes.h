@@ -8,8 +8,8 @@
 
 /* An address of a child that is in a subnet of the parent. */
 struct host_route {
-	struct ip address;
-	struct ip source; /* the node's address in that subnet */
+	struct ip_prefix address;
+	struct ip_prefix source; /* the node's address in that subnet */
 	const struct child *child;
 	/* set by host_routes_apply() */
 	const char *refusal; /* why the node has no route; NULL: it has one */

@@ -140,7 +140,7 @@ static bool node_is_on(struct macvlan *m, const struct link_info *link)
 		nl_address_list_all(&m->host.nl, link->ifindex, &addresses, &none) < 0)
 		return false;
 	LIST_FOR_EACH (const struct link_address, address, &addresses)
-		if (!address_is_link_local(address->local))
+		if (!ip_prefix_is_link_local(&address->local))
 			return true;
 	return false;
 }

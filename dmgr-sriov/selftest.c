@@ -293,7 +293,7 @@ static int check_guid(struct selftest *t, struct err *err)
 static int give_rdma(
 	struct selftest *t, struct device_alloc *a, struct manager_device *d, struct err *err)
 {
-	const struct link_address address = {.local = POD_ADDRESS};
+	const struct link_address address = {.local = ip_prefix_from(POD_ADDRESS)};
 	char *addresses[] = {(char[]){POD_ADDRESS}};
 	const struct device_rdma request = {a, POD_IF_NAME, {.v = addresses, .n = 1}};
 	const struct rdma_state *rdma = ((const struct vf_state *)d->state)->rdma;

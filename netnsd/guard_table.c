@@ -107,8 +107,8 @@ static int read_own(struct nl *nl, const struct netns_guard *r, const struct lin
 	if (nl_address_list_all(nl, link->ifindex, &present, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_address, address, &present)
-		if (!address->is_duplicate && ip_prefix_parse(address->local, &ip))
-			add_address(ret, &ip, r->autoconf.v);
+		if (!address->is_duplicate)
+			add_address(ret, &address->local, r->autoconf.v);
 	for (size_t i = 0; i < r->addresses.n; i++)
 		if (ip_prefix_parse(r->addresses.v[i], &ip))
 			add_address(ret, &ip, false);

@@ -26,11 +26,10 @@
 static int ask_by(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
 	const char *address, struct device_ask_result *to, struct err *err)
 {
-	char bare[ADDRESS_SIZE];
+	const struct ip_prefix ip = ip_prefix_from(address);
 	struct neighbor_entry entry;
 
-	(void)snprintf(bare, sizeof(bare), "%.*s", (int)strcspn(address, "/"), address);
-	if (nl_neighbor_get(nl, link->ifindex, bare, &entry, err) < 0)
+	if (nl_neighbor_get(nl, link->ifindex, &ip, &entry, err) < 0)
 		return -1;
 	if (*entry.mac && (entry.is_static || !ask->is_first.v) &&
 		strcasecmp(entry.mac, link->mac) != 0) {
@@ -39,9 +38,9 @@ static int ask_by(struct nl *nl, const struct link_info *link, const struct devi
 	}
 	if (entry.is_static)
 		return 0;
-	if (entry.exists && nl_neighbor_del(nl, link->ifindex, bare, err) < 0)
+	if (entry.exists && nl_neighbor_del(nl, link->ifindex, &ip, err) < 0)
 		return -1;
-	return ask->is_last.v ? 0 : nl_neighbor_resolve(nl, link->ifindex, bare, err);
+	return ask->is_last.v ? 0 : nl_neighbor_resolve(nl, link->ifindex, &ip, err);
 }
 
 static bool has_neighbors(const struct link_info *link)
@@ -98,18 +97,17 @@ int link_ask_on_host(struct nl *host, const struct node_net *net, const char *up
  * one ends when the link leaves the namespace. */
 static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 {
-	struct link_address a = {.flags = IFA_F_NODAD, .scope = RT_SCOPE_LINK};
+	struct link_address a = {.local = ip_prefix_from("fe80::/64"),
+		.flags = IFA_F_NODAD,
+		.scope = RT_SCOPE_LINK};
 	cleanup_address_list struct address_list present = {0};
-	uint16_t id[4] = {0};
 
 	if (nl_address_list_all(nl, ifindex, &present, err) < 0)
 		return -1;
 	for (size_t i = 0; i < present.n; i++)
 		if (present.v[i].flags & IFA_F_NODAD)
 			return 0;
-	(void)!getrandom(id, sizeof(id), 0); /* up to 256 bytes are never short */
-	(void)snprintf(
-		a.local, sizeof(a.local), "fe80::%x:%x:%x:%x/64", id[0], id[1], id[2], id[3]);
+	(void)!getrandom(a.local.bytes + 8, 8, 0); /* up to 256 bytes are never short */
 	return nl_address_add(nl, ifindex, &a, err);
 }
 

@@ -18,7 +18,6 @@
 #include "common/manager/link_cluster.h"
 
 #include <netinet/in.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "common/base/log.h"
@@ -39,6 +38,8 @@
 #define GUESSED_LENGTH_IPV4 16
 #define GUESSED_LENGTH_IPV6 48
 
+static const struct ip_prefix any; /* as the source or destination of a rule */
+
 /* One family of a pod. */
 struct keeping {
 	struct nl *pod;
@@ -49,7 +50,7 @@ struct keeping {
 	const struct route_list *routes;
 	bool v6;
 	const struct link_route *own_default;
-	char sources[MAX_SOURCES][ADDRESS_SIZE]; /* of eth0, with the length of one address */
+	struct ip_prefix sources[MAX_SOURCES]; /* of eth0, with the length of one address */
 	size_t n_sources;
 	bool uses_source; /* the claim sends from an address of eth0 */
 	uint32_t priority;
@@ -104,20 +105,18 @@ static bool is_own(const struct keeping *k, const struct link_route *route)
 	for (size_t i = 0; i < k->claimed->n; i++)
 		if (k->claimed->v[i].ifindex == route->ifindex)
 			return false;
-	return is_ipv6(route->destination) == k->v6 && route->table == RT_TABLE_MAIN &&
+	return ip_prefix_is_v6(&route->destination) == k->v6 && route->table == RT_TABLE_MAIN &&
 	       route->ifindex != k->ifindex && route->proto != CLUSTER_PROTO &&
-	       !address_is_link_local(route->destination);
+	       !ip_prefix_is_link_local(&route->destination);
 }
 
 /* The length of the route's prefix, if that contains all of the destination. */
 static int length_if_covers(const struct link_route *route, const struct ip_prefix *destination)
 {
-	struct ip_prefix prefix;
-
-	if (!ip_prefix_parse(route->destination, &prefix) ||
-		prefix.length > destination->length || !ip_prefix_has(&prefix, destination))
+	if (route->destination.length > destination->length ||
+		!ip_prefix_has(&route->destination, destination))
 		return NO_ROUTE;
-	return (int)prefix.length;
+	return (int)route->destination.length;
 }
 
 /* The route that the pod has used without claimed links; NULL: none. */
@@ -141,11 +140,12 @@ static const struct link_route *find_own(const struct keeping *k, const struct i
 /* Whether packets without a source may take this route of the claimed link. */
 static bool is_in_force(const struct keeping *k, const struct link_route *route)
 {
-	if (route->ifindex != k->ifindex || is_ipv6(route->destination) != k->v6)
+	if (route->ifindex != k->ifindex || ip_prefix_is_v6(&route->destination) != k->v6)
 		return false;
 	if (route->table != RT_TABLE_MAIN)
 		return k->config->rules.n > 0;
-	return !strstr(route->destination, "/0") || route->metric < k->own_default->metric;
+	return !ip_prefix_is_default(&route->destination) ||
+	       route->metric < k->own_default->metric;
 }
 
 /* The longest prefix by which the claimed link covers the destination in a table; 0: in any. A
@@ -171,7 +171,7 @@ static bool is_on_link(
 	const struct keeping *k, const struct own_address *a, const struct ip_prefix *address)
 {
 	for (size_t i = 0; i < k->routes->n; i++)
-		if (is_in_force(k, &k->routes->v[i]) && !*k->routes->v[i].gateway &&
+		if (is_in_force(k, &k->routes->v[i]) && !k->routes->v[i].gateway.bits &&
 			length_if_covers(&k->routes->v[i], address) > DEFAULT_ROUTE_MAX_LEN)
 			return true;
 	return k->v6 && own_address_has_subnet(a) && a->is_on_uplink &&
@@ -189,8 +189,8 @@ static bool has_routes_in_force(const struct keeping *k)
 static int add_route_once(const struct keeping *k, struct link_route route, struct err *err)
 {
 	route.proto = CLUSTER_PROTO;
-	if (nl_route_add(k->pod, route.ifindex, &route, err) < 0 && err->kind != ERR_CONFLICT)
-		return err_wrap(err, "route to %s", route.destination);
+	if (nl_route_add(k->pod, &route, err) < 0 && err->kind != ERR_CONFLICT)
+		return err_wrap(err, "route to %s", ip_prefix_text(&route.destination).s);
 	return 0;
 }
 
@@ -199,7 +199,7 @@ static int copy_own_routes(const struct keeping *k, bool with_gateway, struct er
 	for (size_t i = 0; i < k->routes->n; i++) {
 		struct link_route copy = k->routes->v[i];
 
-		if (!is_own(k, &copy) || (*copy.gateway != '\0') != with_gateway)
+		if (!is_own(k, &copy) || (copy.gateway.bits > 0) != with_gateway)
 			continue;
 		copy.table = CLUSTER_TABLE;
 		if (add_route_once(k, copy, err) < 0)
@@ -212,7 +212,7 @@ static int copy_own_routes(const struct keeping *k, bool with_gateway, struct er
 
 static bool is_usable(const struct keeping *k, const struct link_address *a)
 {
-	return is_ipv6(a->local) == k->v6 && a->scope < RT_SCOPE_LINK;
+	return ip_prefix_is_v6(&a->local) == k->v6 && a->scope < RT_SCOPE_LINK;
 }
 
 static int read_sources(struct keeping *k, struct err *err)
@@ -223,9 +223,7 @@ static int read_sources(struct keeping *k, struct err *err)
 		return -1;
 	for (size_t i = 0; i < own.n && k->n_sources < MAX_SOURCES; i++)
 		if (is_usable(k, &own.v[i]))
-			(void)snprintf(k->sources[k->n_sources++], ADDRESS_SIZE, "%.*s/%d",
-				(int)strcspn(own.v[i].local, "/"), own.v[i].local,
-				k->v6 ? 128 : 32);
+			k->sources[k->n_sources++] = ip_prefix_host(&own.v[i].local);
 	return 0;
 }
 
@@ -241,7 +239,7 @@ static bool claim_uses_source(const struct keeping *k)
 	for (size_t i = 0; i < k->routes->n; i++)
 		for (size_t n = 0; n < k->n_sources; n++)
 			if (is_in_force(k, &k->routes->v[i]) &&
-				address_is_source(k->sources[n], k->routes->v[i].source))
+				ip_address_equal(&k->sources[n], &k->routes->v[i].source))
 				return true;
 	return !has_address && has_routes_in_force(k);
 }
@@ -261,40 +259,42 @@ static int choose_priority(struct keeping *k, struct err *err)
 }
 
 /* rule has what differs from a rule for all protocols that leads to the copy. */
-static int add_rule_once(const struct keeping *k, struct link_rule rule, const char *source,
-	const char *destination, struct err *err)
+static int add_rule_once(const struct keeping *k, struct link_rule rule,
+	const struct ip_prefix *source, const struct ip_prefix *destination, struct err *err)
 {
 	rule.family = k->v6 ? AF_INET6 : AF_INET;
 	rule.priority = rule.priority ? rule.priority : k->priority;
 	rule.table = rule.table ? rule.table : CLUSTER_TABLE;
 	rule.proto = CLUSTER_PROTO;
-	rule.finds_source = k->v6 && *source && *destination;
-	(void)snprintf(rule.source, sizeof(rule.source), "%s", source);
-	(void)snprintf(rule.destination, sizeof(rule.destination), "%s", destination);
+	rule.finds_source = k->v6 && source->bits && destination->bits;
+	rule.source = *source;
+	rule.destination = *destination;
 	if (nl_rule_add(k->pod, &rule, err) < 0 && err->kind != ERR_CONFLICT)
-		return err_wrap(err, "rule for %s", *destination ? destination : source);
+		return err_wrap(err, "rule for %s",
+			ip_prefix_text(destination->bits ? destination : source).s);
 	return 0;
 }
 
 /* A lookup without a source has 0.0.0.0 in IPv4. In IPv6 it matches a rule only by the source that
  * the route would give it: fib6_rule_saddr(), net/ipv6/fib6_rules.c. */
-static int add_unbound_rule(
-	const struct keeping *k, struct link_rule rule, const char *address, struct err *err)
+static int add_unbound_rule(const struct keeping *k, struct link_rule rule,
+	const struct ip_prefix *address, struct err *err)
 {
 	if (k->uses_source)
-		return add_rule_once(k, rule, "", address, err);
+		return add_rule_once(k, rule, &any, address, err);
 	if (!k->v6)
-		return add_rule_once(k, rule, "0.0.0.0/32", address, err);
+		return add_rule_once(
+			k, rule, &(struct ip_prefix){.bits = 32, .length = 32}, address, err);
 	for (size_t i = 0; i < k->n_sources; i++)
-		if (add_rule_once(k, rule, k->sources[i], address, err) < 0)
+		if (add_rule_once(k, rule, &k->sources[i], address, err) < 0)
 			return -1;
 	return 0;
 }
 
 /* A lookup without a source also serves the answers of a UDP server, rdma_cm, and the reverse path
  * filter of a broadcast. These need the link by which the node has sent. */
-static int keep_node_address(
-	const struct keeping *k, enum node_reach reach, const char *address, struct err *err)
+static int keep_node_address(const struct keeping *k, enum node_reach reach,
+	const struct ip_prefix *address, struct err *err)
 {
 	if (reach == REACH_NONE)
 		return add_unbound_rule(k, (struct link_rule){0}, address, err);
@@ -307,15 +307,15 @@ static int keep_node_address(
 
 /* If the claim sends from the address, one rule that only matches within the pod shows that there
  * is something to delete. */
-static int keep_source(const struct keeping *k, const char *source, struct err *err)
+static int keep_source(const struct keeping *k, const struct ip_prefix *source, struct err *err)
 {
 	const struct link_rule in_main = {
 		.table = RT_TABLE_MAIN, .suppressed_group = LINK_GROUP_CLAIMED};
 
-	if (!k->uses_source && add_rule_once(k, in_main, source, "", err) < 0)
+	if (!k->uses_source && add_rule_once(k, in_main, source, &any, err) < 0)
 		return -1;
 	return add_rule_once(
-		k, (struct link_rule){0}, source, k->uses_source ? source : "", err);
+		k, (struct link_rule){0}, source, k->uses_source ? source : &any, err);
 }
 
 static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *address)
@@ -333,24 +333,23 @@ static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *
  * A route of the claim to this very address is meant. With IPVS the node has the address of each
  * Service. */
 static enum node_reach reach_of(
-	const struct keeping *k, const struct own_address *a, const char *text)
+	const struct keeping *k, const struct own_address *a, const struct ip_prefix *address)
 {
-	const struct link_route *own;
-	struct ip_prefix address;
+	const struct link_route *own = find_own(k, address);
 	int length;
 
-	if (!ip_prefix_parse(text, &address) || !(own = find_own(k, &address)))
+	if (!own)
 		return REACH_DIRECT;
-	length = claimed_length(k, 0, &address);
-	if (length == (int)address.bits ||
-		(!own_address_has_subnet(a) && is_in_cluster(k->cluster, &address)))
+	length = claimed_length(k, 0, address);
+	if (length == (int)address->bits ||
+		(!own_address_has_subnet(a) && is_in_cluster(k->cluster, address)))
 		return REACH_DIRECT;
 	if (k->v6 && own_address_has_subnet(a))
 		length = MAX(length, (int)a->length);
 	if (length == NO_ROUTE ||
-		(k->config->rules.n == 0 && length < length_if_covers(own, &address)))
+		(k->config->rules.n == 0 && length < length_if_covers(own, address)))
 		return REACH_DIRECT;
-	if (k->uses_source || !is_on_link(k, a, &address))
+	if (k->uses_source || !is_on_link(k, a, address))
 		return REACH_NONE;
 	return node_reach_of(k->cluster->host, k->cluster->parent, a);
 }
@@ -365,22 +364,20 @@ static int add_node_rules_of(
 	for (size_t i = 0; i < node->own.n && *n <= MAX_NODE_RULES; i++) {
 		const struct own_address *a = &node->own.v[i];
 		enum node_reach reach;
-		char text[IP_TEXT_SIZE], host[ADDRESS_SIZE];
+		const struct ip_prefix host = ip_to_prefix(a->ip);
 
 		if (ip_is_v6(a->ip) != k->v6 || own_address_has_subnet(a) != with_subnet ||
 			(last && ip_compare(last->ip, a->ip) == 0))
 			continue;
 		last = a;
-		(void)snprintf(
-			host, sizeof(host), "%s/%d", ip_format(a->ip, text), k->v6 ? 128 : 32);
-		reach = reach_of(k, a, host);
+		reach = reach_of(k, a, &host);
 		if (reach == REACH_DIRECT)
 			continue;
 		if (++*n > MAX_NODE_RULES)
-			LOG(WARN, FIELDS(F("address", text)),
+			LOG(WARN, FIELDS(F("address", ip_address_text(&host).s)),
 				"a pod's routes cover more than %d addresses of the node; it may lose this one and others: name their subnet in clusterSubnets",
 				MAX_NODE_RULES);
-		else if (keep_node_address(k, reach, host, err) < 0)
+		else if (keep_node_address(k, reach, &host, err) < 0)
 			return -1;
 	}
 	return 0;
@@ -409,9 +406,9 @@ static bool is_taken(
 	       (table != RT_TABLE_MAIN || length >= length_if_covers(own, subnet));
 }
 
-/* For a table to which a rule of the claim leads. The text is that of the subnet. */
+/* For a table to which a rule of the claim leads. */
 static int keep_in_table(const struct keeping *k, uint32_t table,
-	const struct ip_prefix *subnet, const char *text, int longest, struct err *err)
+	const struct ip_prefix *subnet, int longest, struct err *err)
 {
 	struct link_route route;
 
@@ -421,26 +418,24 @@ static int keep_in_table(const struct keeping *k, uint32_t table,
 	route.table = table;
 	route.metric = CLUSTER_METRIC;
 	/* the kernel looks for the gateway in the route's table, and then by the claim's rule */
-	route.on_link |= table != RT_TABLE_MAIN && *route.gateway &&
-			 !address_is_link_local(route.gateway);
-	(void)address_normalize(text, route.destination);
+	route.on_link |= table != RT_TABLE_MAIN && route.gateway.bits &&
+			 !ip_prefix_is_link_local(&route.gateway);
+	route.destination = *subnet;
 	return add_route_once(k, route, err);
 }
 
 /* Both rules come after the claim's own. */
-static int keep_by_rules(const struct keeping *k, const struct ip_prefix *subnet,
-	const char *text, struct err *err)
+static int keep_by_rules(
+	const struct keeping *k, const struct ip_prefix *subnet, struct err *err)
 {
 	const struct link_rule in_main = {.priority = PRIORITY_MAIN - 1,
 		.table = RT_TABLE_MAIN,
 		.least_length = subnet->length};
-	char destination[ADDRESS_SIZE];
 
-	(void)address_normalize(text, destination);
-	if (add_rule_once(k, in_main, "", destination, err) < 0)
+	if (add_rule_once(k, in_main, &any, subnet, err) < 0)
 		return -1;
 	return add_unbound_rule(
-		k, (struct link_rule){.priority = in_main.priority}, destination, err);
+		k, (struct link_rule){.priority = in_main.priority}, subnet, err);
 }
 
 /* Whether the rule sends ordinary packets for the subnet, and others, to a table of the claim. */
@@ -457,33 +452,25 @@ static bool diverts(const struct rule_option *rule, const struct ip_prefix *subn
 	       (int)to.length <= longest && ip_prefix_has(&to, subnet);
 }
 
-static int keep_subnet(const struct keeping *k, const char *text, int longest, struct err *err)
+static int keep_subnet(
+	const struct keeping *k, struct ip_prefix subnet, int longest, struct err *err)
 {
-	struct ip_prefix subnet;
-
-	if (is_ipv6(text) != k->v6 || !ip_prefix_parse(text, &subnet))
+	if (subnet.bits != k->own_default->destination.bits)
 		return 0;
 	LIST_FOR_EACH (const struct rule_option, rule, &k->config->rules)
-		if (diverts(rule, &subnet, longest) && keep_in_table(k, (uint32_t)rule->table.v,
-							       &subnet, text, longest, err) < 0)
+		if (diverts(rule, &subnet, longest) &&
+			keep_in_table(k, (uint32_t)rule->table.v, &subnet, longest, err) < 0)
 			return -1;
-	return is_taken(k, RT_TABLE_MAIN, &subnet, longest)
-		       ? keep_by_rules(k, &subnet, text, err)
-		       : 0;
+	return is_taken(k, RT_TABLE_MAIN, &subnet, longest) ? keep_by_rules(k, &subnet, err)
+							    : 0;
 }
 
 static int keep_guessed_pods(const struct keeping *k, struct err *err)
 {
-	const int length = k->v6 ? GUESSED_LENGTH_IPV6 : GUESSED_LENGTH_IPV4;
-	char text[ADDRESS_SIZE], first[IP_TEXT_SIZE];
-	struct ip_span span;
+	struct ip_prefix own = k->sources[0];
 
-	(void)snprintf(text, sizeof(text), "%.*s/%d", (int)strcspn(k->sources[0], "/"),
-		k->sources[0], length);
-	if (!ip_span_of_subnet(text, &span))
-		return 0;
-	(void)snprintf(text, sizeof(text), "%s/%d", ip_format(span.first, first), length);
-	return keep_subnet(k, text, DEFAULT_ROUTE_MAX_LEN, err);
+	own.length = k->v6 ? GUESSED_LENGTH_IPV6 : GUESSED_LENGTH_IPV4;
+	return keep_subnet(k, ip_prefix_subnet(&own), DEFAULT_ROUTE_MAX_LEN, err);
 }
 
 /* A rule that only sends a destination to the main table asks for the pod's own default route. */
@@ -497,16 +484,15 @@ static bool is_exception(const struct keeping *k, const struct rule_option *rule
 static int keep_subnets(const struct keeping *k, struct err *err)
 {
 	for (size_t i = 0; i < k->cluster->subnets->n; i++)
-		if (keep_subnet(k, k->cluster->subnets->v[i], INT32_MAX, err) < 0)
+		if (keep_subnet(k, ip_prefix_from(k->cluster->subnets->v[i]), INT32_MAX, err) <
+			0)
 			return -1;
-	for (size_t i = 0; i < k->config->rules.n; i++) {
-		const char *text = k->config->rules.v[i].destination;
-		struct ip_prefix subnet;
+	LIST_FOR_EACH (const struct rule_option, rule, &k->config->rules) {
+		const struct ip_prefix subnet = ip_prefix_from(rule->destination);
 
-		if (is_exception(k, &k->config->rules.v[i]) && is_ipv6(text) == k->v6 &&
-			ip_prefix_parse(text, &subnet) &&
-			keep_in_table(k, RT_TABLE_MAIN, &subnet, text, DEFAULT_ROUTE_MAX_LEN,
-				err) < 0)
+		if (is_exception(k, rule) && ip_prefix_is_v6(&subnet) == k->v6 &&
+			keep_in_table(k, RT_TABLE_MAIN, &subnet, DEFAULT_ROUTE_MAX_LEN, err) <
+				0)
 			return -1;
 	}
 	return k->cluster->guesses_pods ? keep_guessed_pods(k, err) : 0;
@@ -537,7 +523,7 @@ static int keep_family(struct keeping k, bool v6, struct err *err)
 		return 0;
 	k.uses_source = claim_uses_source(&k);
 	for (size_t i = 0; i < k.n_sources; i++)
-		if (keep_source(&k, k.sources[i], err) < 0)
+		if (keep_source(&k, &k.sources[i], err) < 0)
 			return skip_if_unsupported(err);
 	if (add_node_rules(&k, err) < 0 || copy_own_routes(&k, false, err) < 0 ||
 		copy_own_routes(&k, true, err) < 0)
@@ -598,7 +584,7 @@ int link_cluster_clean(struct nl *pod, struct err *err)
 		return -1;
 	for (size_t i = 0; i < routes.n; i++)
 		if (routes.v[i].proto == CLUSTER_PROTO &&
-			nl_route_del(pod, routes.v[i].ifindex, &routes.v[i], err) < 0)
+			nl_route_del(pod, &routes.v[i], err) < 0)
 			return -1;
 	return delete_rules(pod, &ipv4, err) < 0 ? -1 : delete_rules(pod, &ipv6, err);
 }

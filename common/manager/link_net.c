@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#define ADDRESS_SIZE 64 /* of a text in a record */
+
 /* --- the records -------------------------------------------------------------------------- */
 
 RECORD(rec_origin_address, struct origin_address, "address", NULL, "an address of a link",
@@ -99,12 +101,18 @@ static void copy_text(char *to, size_t size, const char *from)
 	(void)snprintf(to, size, "%s", from ? from : "");
 }
 
+/* Returns false if there is a text, and it is no address. */
+static bool parse_optional(const char *text, struct ip_prefix *ret)
+{
+	return ip_prefix_parse(text, ret) || !text || !*text;
+}
+
 void origin_address_set(struct origin_address *to, const struct link_address *from)
 {
 	*to = (struct origin_address){
-		.local = xstrdup(from->local),
-		.peer = dup_unless_empty(from->peer),
-		.broadcast = dup_unless_empty(from->broadcast),
+		.local = xstrdup(from->peer.bits ? ip_address_text(&from->local).s : ip_prefix_text(&from->local).s),
+		.peer = dup_unless_empty(ip_prefix_text(&from->peer).s),
+		.broadcast = dup_unless_empty(ip_address_text(&from->broadcast).s),
 		.label = dup_unless_empty(from->label),
 		.flags = int_unless(from->flags, 0),
 		.metric = int_unless(from->metric, 0),
@@ -121,18 +129,17 @@ void origin_address_get(const struct origin_address *from, struct link_address *
 		.scope = (uint8_t)from->scope.v,
 		.proto = (uint8_t)from->proto.v,
 	};
-	copy_text(to->local, sizeof(to->local), from->local);
-	copy_text(to->peer, sizeof(to->peer), from->peer);
-	copy_text(to->broadcast, sizeof(to->broadcast), from->broadcast);
+	if (parse_optional(from->peer, &to->peer) && parse_optional(from->broadcast, &to->broadcast))
+		to->local = ip_prefix_from(from->local);
 	copy_text(to->label, sizeof(to->label), from->label);
 }
 
 void origin_route_set(struct origin_route *to, const struct link_route *from)
 {
 	*to = (struct origin_route){
-		.destination = xstrdup(from->destination),
-		.gateway = dup_unless_empty(from->gateway),
-		.source = dup_unless_empty(from->source),
+		.destination = xstrdup(ip_prefix_text(&from->destination).s),
+		.gateway = dup_unless_empty(ip_address_text(&from->gateway).s),
+		.source = dup_unless_empty(ip_address_text(&from->source).s),
 		.table = int_unless(from->table, RT_TABLE_MAIN),
 		.metric = int_unless(from->metric, 0),
 		.scope = int_unless(from->scope, 0),
@@ -146,7 +153,7 @@ void origin_route_set(struct origin_route *to, const struct link_route *from)
 		to->metrics[i] = int_unless(from->metrics[i], 0);
 }
 
-void origin_route_get(const struct origin_route *from, struct link_route *to)
+void origin_route_get(const struct origin_route *from, int ifindex, struct link_route *to)
 {
 	*to = (struct link_route){
 		.table = int_or(&from->table, RT_TABLE_MAIN),
@@ -157,18 +164,18 @@ void origin_route_get(const struct origin_route *from, struct link_route *to)
 		.tos = (uint8_t)from->tos.v,
 		.pref = (uint8_t)from->pref.v,
 		.on_link = from->on_link.v,
+		.ifindex = ifindex,
 	};
 	for (int i = 0; i <= RTAX_MAX; i++)
 		to->metrics[i] = (uint32_t)from->metrics[i].v;
-	copy_text(to->destination, sizeof(to->destination), from->destination);
-	copy_text(to->gateway, sizeof(to->gateway), from->gateway);
-	copy_text(to->source, sizeof(to->source), from->source);
+	if (parse_optional(from->gateway, &to->gateway) && parse_optional(from->source, &to->source))
+		to->destination = ip_prefix_from(from->destination);
 }
 
 void origin_neighbor_set(struct origin_neighbor *to, const struct link_neighbor *from)
 {
 	*to = (struct origin_neighbor){
-		.address = xstrdup(from->address),
+		.address = xstrdup(ip_address_text(&from->address).s),
 		.mac = dup_unless_empty(from->mac),
 		.flags = int_unless(from->flags, 0),
 		.proto = int_unless(from->proto, 0),
@@ -179,7 +186,7 @@ void origin_neighbor_get(const struct origin_neighbor *from, struct link_neighbo
 {
 	*to = (struct link_neighbor){
 		.flags = (uint8_t)from->flags.v, .proto = (uint8_t)from->proto.v};
-	copy_text(to->address, sizeof(to->address), from->address);
+	to->address = ip_prefix_from(from->address);
 	copy_text(to->mac, sizeof(to->mac), from->mac);
 }
 
@@ -187,11 +194,4 @@ bool route_is_of_the_kernel(const struct link_route *route)
 {
 	return route->proto == RTPROT_KERNEL || route->proto == RTPROT_REDIRECT ||
 	       route->proto == RTPROT_RA;
-}
-
-bool address_is_source(const char *address, const char *source)
-{
-	const size_t len = strcspn(address, "/");
-
-	return strlen(source) == len && strncmp(address, source, len) == 0;
 }

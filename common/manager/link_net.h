@@ -39,14 +39,13 @@ struct origin_neighbor {
 };
 extern const struct rec_desc rec_origin_neighbor;
 
+/* If a text of a record is no address, the result has no local address or destination, and cannot be added. */
 void origin_address_set(struct origin_address *to, const struct link_address *from);
 void origin_address_get(const struct origin_address *from, struct link_address *to);
 void origin_route_set(struct origin_route *to, const struct link_route *from);
-void origin_route_get(const struct origin_route *from, struct link_route *to);
+void origin_route_get(const struct origin_route *from, int ifindex, struct link_route *to);
 void origin_neighbor_set(struct origin_neighbor *to, const struct link_neighbor *from);
 void origin_neighbor_get(const struct origin_neighbor *from, struct link_neighbor *to);
 
 /* Whether the kernel adds this route by itself: with an address, when the link is up, or when a router announces it. */
 bool route_is_of_the_kernel(const struct link_route *route);
-/* Whether the address, which may have a prefix length, is this source address of a route. */
-bool address_is_source(const char *address, const char *source);

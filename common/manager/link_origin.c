@@ -287,3 +287,13 @@ int link_origin_of(
 	/* a virtual link ends with its claim, so it has no next owner */
 	return *link->kind ? 0 : ethtool_read(nl, link->name, &ret->ethtool, err);
 }
+
+bool link_origin_has_source(const struct link_origin *origin, const struct ip_prefix *address)
+{
+	struct ip_prefix source;
+
+	for (size_t i = 0; i < origin->routes.n; i++)
+		if (ip_prefix_parse(origin->routes.v[i].source, &source) && ip_address_equal(&source, address))
+			return true;
+	return false;
+}

@@ -56,3 +56,5 @@ int link_origin_of(
  * lock, and without routes and neighbors. */
 int link_origin_read(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err);
+/* Whether one of the link's routes on the host has this address as its source. */
+bool link_origin_has_source(const struct link_origin *origin, const struct ip_prefix *address);

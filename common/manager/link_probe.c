@@ -41,7 +41,7 @@ static int check_unique(const struct address_list *addresses, struct err *err)
 		if (addresses->v[i].is_duplicate)
 			return err_set(err, ERR_CONFLICT,
 				"another host in its network has the address %s",
-				addresses->v[i].local);
+				ip_prefix_text(&addresses->v[i].local).s);
 	return 0;
 }
 

@@ -322,14 +322,6 @@ static bool has_its_name(const struct restoring *r)
 	return strcmp(r->link->name, r->origin->name) == 0;
 }
 
-static bool is_source(const struct link_origin *origin, const struct link_address *a)
-{
-	for (size_t i = 0; i < origin->routes.n; i++)
-		if (origin->routes.v[i].source && address_is_source(a->local, origin->routes.v[i].source))
-			return true;
-	return false;
-}
-
 /* A route's source must be in use, which an address of IPv6 is not before other hosts have been asked for it: the
  * flag is taken from it when it has its routes. */
 static int restore_addresses(struct restoring *r, struct err *err)
@@ -338,11 +330,11 @@ static int restore_addresses(struct restoring *r, struct err *err)
 		struct link_address a;
 
 		origin_address_get(&r->origin->addresses.v[i], &a);
-		if (is_source(r->origin, &a))
+		if (link_origin_has_source(r->origin, &a.local))
 			a.flags |= IFA_F_NODAD;
 		/* a link that was on the host all the time has them still */
 		if (nl_address_add(r->host, r->link->ifindex, &a, err) < 0 && err->kind != ERR_CONFLICT) {
-			(void)err_wrap(err, "adding %s", a.local);
+			(void)err_wrap(err, "adding %s", r->origin->addresses.v[i].local);
 			note_failure(r, err);
 		}
 	}
@@ -354,9 +346,9 @@ static void restore_route(struct restoring *r, const struct link_route *route)
 {
 	struct err err;
 
-	if (nl_route_add(r->host, r->link->ifindex, route, &err) == 0 || err.kind == ERR_CONFLICT)
+	if (nl_route_add(r->host, route, &err) == 0 || err.kind == ERR_CONFLICT)
 		return;
-	(void)err_wrap(&err, "adding the route to %s", route->destination);
+	(void)err_wrap(&err, "adding the route to %s", ip_prefix_text(&route->destination).s);
 	note_failure(r, &err);
 }
 
@@ -367,8 +359,8 @@ static int restore_routes(struct restoring *r, struct err *err UNUSED)
 		for (size_t i = 0; i < r->origin->routes.n; i++) {
 			struct link_route route;
 
-			origin_route_get(&r->origin->routes.v[i], &route);
-			if ((*route.gateway != '\0') == with_gateway)
+			origin_route_get(&r->origin->routes.v[i], r->link->ifindex, &route);
+			if ((route.gateway.bits > 0) == with_gateway)
 				restore_route(r, &route);
 		}
 	return 0;
@@ -380,7 +372,7 @@ static int restore_address_flags(struct restoring *r, struct err *err)
 		struct link_address a;
 
 		origin_address_get(&r->origin->addresses.v[i], &a);
-		if (strchr(a.local, ':') && !(a.flags & IFA_F_NODAD) && is_source(r->origin, &a) &&
+		if (ip_prefix_is_v6(&a.local) && !(a.flags & IFA_F_NODAD) && link_origin_has_source(r->origin, &a.local) &&
 			nl_address_change(r->host, r->link->ifindex, &a, err) < 0)
 			note_failure(r, err);
 	}
@@ -394,7 +386,7 @@ static int restore_neighbors(struct restoring *r, struct err *err)
 
 		origin_neighbor_get(&r->origin->neighbors.v[i], &neighbor);
 		if (nl_neighbor_set(r->host, r->link->ifindex, &neighbor, err) < 0) {
-			(void)err_wrap(err, "adding neighbor %s", neighbor.address);
+			(void)err_wrap(err, "adding neighbor %s", r->origin->neighbors.v[i].address);
 			note_failure(r, err);
 		}
 	}

@@ -13,14 +13,11 @@
 #include "common/manager/link_routes.h"
 
 #include <linux/if_addr.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "common/manager/link_rules.h"
 #include "common/manager/link_vrf.h"
 #include "common/netdev/nl_rule.h"
-#include "common/record/check.h"
-#include "common/record/ip_set.h"
 
 /* The table of interface.sourceRouting is this plus the link's index: above those of VRFs. */
 #define SOURCE_TABLES    10000
@@ -38,11 +35,6 @@ struct routing {
 
 /* --- one route ---------------------------------------------------------------------------- */
 
-static bool is_default(const struct link_route *route)
-{
-	return strstr(route->destination, "/0") != NULL;
-}
-
 static int add_behind(const struct routing *r, struct link_route route,
 	const struct route_rivals *rivals, struct err *err)
 {
@@ -50,13 +42,13 @@ static int add_behind(const struct routing *r, struct link_route route,
 		return 0;
 	if (rivals->n > 0)
 		route.metric = MAX(route.metric, rivals->highest_metric + 1);
-	return nl_route_add(r->pod, r->ifindex, &route, err);
+	return nl_route_add(r->pod, &route, err);
 }
 
 static int add_yielding(const struct routing *r, const struct link_route *route,
 	struct route_rivals *ret, struct err *err)
 {
-	if (nl_route_rivals(r->pod, r->ifindex, route, LINK_PROTO, ret, err) < 0)
+	if (nl_route_rivals(r->pod, route, LINK_PROTO, ret, err) < 0)
 		return -1;
 	return add_behind(r, *route, ret, err);
 }
@@ -66,12 +58,13 @@ static int add_as_asked(
 {
 	struct route_rivals rivals;
 
-	if (nl_route_add(r->pod, r->ifindex, route, err) == 0)
+	if (nl_route_add(r->pod, route, err) == 0)
 		return 0;
 	if (err->kind != ERR_CONFLICT ||
-		nl_route_rivals(r->pod, r->ifindex, route, LINK_PROTO, &rivals, err) < 0)
+		nl_route_rivals(r->pod, route, LINK_PROTO, &rivals, err) < 0)
 		return -1;
-	if (!rivals.is_there && rivals.has_foreign && !is_default(route))
+	if (!rivals.is_there && rivals.has_foreign &&
+		!ip_prefix_is_default(&route->destination))
 		return err_set(err, ERR_CONFLICT,
 			"the pod has another route to it with the same metric");
 	return add_behind(r, *route, &rivals, err);
@@ -79,14 +72,11 @@ static int add_as_asked(
 
 static int add_halves(const struct routing *r, struct link_route route, struct err *err)
 {
-	static const char *const halves[][2] = {
-		{"0.0.0.0/1", "128.0.0.0/1"}, {"::/1", "8000::/1"}};
-	const bool v6 = is_ipv6(route.destination);
 	struct route_rivals rivals;
 
-	for (size_t i = 0; i < ARRAY_SIZE(halves[v6]); i++) {
-		(void)snprintf(
-			route.destination, sizeof(route.destination), "%s", halves[v6][i]);
+	route.destination.length = 1;
+	for (int half = 0; half < 2; half++) {
+		route.destination.bytes[0] = half ? 0x80 : 0;
 		if (add_yielding(r, &route, &rivals, err) < 0)
 			return -1;
 	}
@@ -97,7 +87,8 @@ static int add_route(const struct routing *r, const struct link_route *route, bo
 	struct err *err)
 {
 	const struct interface_options *options = config_interface(r->config);
-	const bool has_say = options->default_route.set && is_default(route) &&
+	const bool has_say = options->default_route.set &&
+			     ip_prefix_is_default(&route->destination) &&
 			     route->table == r->table && !r->is_own;
 	struct route_rivals rivals;
 
@@ -114,14 +105,17 @@ static int add_route(const struct routing *r, const struct link_route *route, bo
 
 /* --- all routes of a table ---------------------------------------------------------------- */
 
-/* table: where a route is that names none. */
-static void route_of(const struct route_option *option, uint32_t table, struct link_route *ret)
+static void route_of(
+	const struct routing *r, const struct route_option *option, struct link_route *ret)
 {
 	const bool v6 = route_is_ipv6(option);
-	const char *everything = v6 ? "::/0" : "0.0.0.0/0";
 
 	*ret = (struct link_route){
-		.table = option->table.v ? (uint32_t)option->table.v : table,
+		.destination = {.bits = v6 ? 128 : 32},
+		.gateway = ip_prefix_from(option->gateway),
+		.source = ip_prefix_from(option->source),
+		.ifindex = r->ifindex,
+		.table = option->table.v ? (uint32_t)option->table.v : r->table,
 		.metric = (uint32_t)option->metric.v,
 		.proto = LINK_PROTO,
 		.type = RTN_UNICAST,
@@ -133,33 +127,32 @@ static void route_of(const struct route_option *option, uint32_t table, struct l
 					       : (uint8_t)RT_SCOPE_LINK;
 	ret->metrics[RTAX_MTU] = (uint32_t)option->mtu.v;
 	ret->metrics[RTAX_ADVMSS] = (uint32_t)option->adv_mss.v;
-	(void)address_normalize(
-		route_is_default(option) ? everything : option->destination, ret->destination);
-	if (option->gateway)
-		(void)address_normalize(option->gateway, ret->gateway);
-	if (option->source)
-		(void)address_normalize(option->source, ret->source);
+	if (!route_is_default(option))
+		ret->destination = ip_prefix_from(option->destination);
 }
 
-static bool has_source(const struct link_origin *origin, const char *source)
+static bool has_address(const struct link_origin *origin, const struct ip_prefix *address)
 {
+	struct ip_prefix own;
+
 	for (size_t i = 0; i < origin->addresses.n; i++)
-		if (address_is_source(origin->addresses.v[i].local, source))
+		if (ip_prefix_parse(origin->addresses.v[i].local, &own) &&
+			ip_address_equal(&own, address))
 			return true;
 	return false;
 }
 
 static int inherit_route(const struct routing *r, struct link_route *route, struct err *err)
 {
-	if (address_is_link_local(route->destination))
+	if (ip_prefix_is_link_local(&route->destination))
 		return 0;
 	if (route->table == RT_TABLE_MAIN)
 		route->table = r->table;
-	if (*route->source && !has_source(r->origin, route->source))
-		*route->source = '\0'; /* it is another link's on the host */
+	if (!has_address(r->origin, &route->source))
+		route->source = (struct ip_prefix){0}; /* it is another link's on the host */
 	if (add_route(r, route, true, err) < 0)
 		return err_wrap(err, "interface.addressing: route of the host to %s",
-			route->destination);
+			ip_prefix_text(&route->destination).s);
 	return 0;
 }
 
@@ -172,19 +165,19 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 	struct link_route route;
 
 	for (size_t i = 0; inherits && i < r->origin->routes.n; i++) {
-		origin_route_get(&r->origin->routes.v[i], &route);
-		if ((*route.gateway != '\0') == with_gateway &&
+		origin_route_get(&r->origin->routes.v[i], r->ifindex, &route);
+		if ((route.gateway.bits > 0) == with_gateway &&
 			inherit_route(r, &route, err) < 0)
 			return -1;
 	}
 	for (size_t i = 0; i < c->routes.n; i++) {
-		route_of(&c->routes.v[i], r->table, &route);
-		if ((*route.gateway != '\0') != with_gateway ||
+		route_of(r, &c->routes.v[i], &route);
+		if ((route.gateway.bits > 0) != with_gateway ||
 			add_route(r, &route, are_learnt, err) == 0)
 			continue;
 		if (are_learnt)
 			return err_wrap(err, "the route to %s that has come with its address",
-				route.destination);
+				ip_prefix_text(&route.destination).s);
 		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination);
 	}
 	return 0;
@@ -201,28 +194,26 @@ static int fill_table(const struct routing *r, struct err *err)
 /* As the kernel does in the main table. */
 static int add_subnet(const struct routing *r, const struct link_address *a, struct err *err)
 {
-	const char *prefix = *a->peer ? a->peer : a->local;
-	char first[IP_TEXT_SIZE], subnet[ADDRESS_SIZE];
-	struct link_route route;
-	struct ip_span span;
+	const struct link_route route = {
+		.destination = ip_prefix_subnet(a->peer.bits ? &a->peer : &a->local),
+		.ifindex = r->ifindex,
+		.table = r->table,
+		.scope = ip_prefix_is_v6(&a->local) ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
+		.proto = LINK_PROTO,
+		.type = RTN_UNICAST,
+	};
 
-	if (a->flags & IFA_F_NOPREFIXROUTE || !ip_span_of_subnet(prefix, &span))
-		return 0;
-	(void)snprintf(subnet, sizeof(subnet), "%s%s", ip_format(span.first, first),
-		strchrnul(prefix, '/'));
-	route_of(&(struct route_option){.destination = subnet}, r->table, &route);
-	return add_route(r, &route, true, err);
+	return a->flags & IFA_F_NOPREFIXROUTE ? 0 : add_route(r, &route, true, err);
 }
 
 static int add_source_rule(
 	const struct routing *r, const struct link_address *a, struct err *err)
 {
-	const bool v6 = is_ipv6(a->local);
-	struct link_rule rule = {
-		.family = v6 ? AF_INET6 : AF_INET, .table = r->table, .proto = SOURCE_PROTO};
+	struct link_rule rule = {.family = ip_prefix_family(&a->local),
+		.source = ip_prefix_host(&a->local),
+		.table = r->table,
+		.proto = SOURCE_PROTO};
 
-	(void)snprintf(rule.source, sizeof(rule.source), "%.*s/%d", (int)strcspn(a->local, "/"),
-		a->local, v6 ? 128 : 32);
 	return link_rule_add(r->pod, &rule, err);
 }
 
@@ -235,7 +226,7 @@ static int route_by_source(const struct routing *r, struct err *err)
 	LIST_FOR_EACH (const struct link_address, a, &addresses)
 		if (a->scope < RT_SCOPE_LINK &&
 			(add_subnet(r, a, err) < 0 || add_source_rule(r, a, err) < 0))
-			return err_wrap(err, "address %s", a->local);
+			return err_wrap(err, "address %s", ip_prefix_text(&a->local).s);
 	return fill_table(r, err);
 }
 

@@ -2,14 +2,17 @@
 #include "common/manager/link_rules.h"
 
 #include <linux/rtnetlink.h>
-#include <string.h>
 #include <sys/socket.h>
+
+#include "common/record/check.h"
 
 /* One without a subnet is for IPv4, as with ip-rule(8). */
 static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
 {
 	*ret = (struct link_rule){
-		.family = AF_INET,
+		.family = is_ipv6(r->destination ? r->destination : r->source) ? AF_INET6 : AF_INET,
+		.source = ip_prefix_from(r->source),
+		.destination = ip_prefix_from(r->destination),
 		.priority = (uint32_t)r->priority.v,
 		.mark = (uint32_t)r->mark.v,
 		.mask = r->mask.set ? (uint32_t)r->mask.v : r->mark.set ? UINT32_MAX : 0,
@@ -18,36 +21,20 @@ static void rule_of(const struct rule_option *r, const char *if_name, struct lin
 	};
 	if (!ret->mask)
 		ret->mark = 0; /* it matches any */
-	if (r->source)
-		ret->family = address_normalize(r->source, ret->source);
-	if (r->destination)
-		ret->family = address_normalize(r->destination, ret->destination);
 	if (r->incoming.v)
 		(void)snprintf(ret->incoming, sizeof(ret->incoming), "%s", if_name);
 }
 
-/* "0.0.0.0/0", for which the kernel reports nothing, matches any. */
-static bool is_same_subnet(const char *a, const char *b)
-{
-	const bool is_any_a = !*a || strstr(a, "/0"), is_any_b = !*b || strstr(b, "/0");
-
-	return is_any_a || is_any_b ? is_any_a == is_any_b : strcmp(a, b) == 0;
-}
-
-/* Whether rule, which the pod has, was added for want. */
-static bool is_for(const struct link_rule *rule, const struct link_rule *want)
-{
-	return rule->proto == want->proto && (!want->priority || rule->priority == want->priority) &&
-	       rule->mark == want->mark && rule->mask == want->mask && rule->table == want->table &&
-	       strcmp(rule->incoming, want->incoming) == 0 && is_same_subnet(rule->source, want->source) &&
-	       is_same_subnet(rule->destination, want->destination);
-}
-
+/* The rule of the pod that was added for want, which may have no priority. */
 static const struct link_rule *find(const struct rule_list *list, const struct link_rule *want)
 {
-	for (size_t i = 0; i < list->n; i++)
-		if (is_for(&list->v[i], want))
-			return &list->v[i];
+	struct link_rule same = *want;
+
+	LIST_FOR_EACH (const struct link_rule, rule, list) {
+		same.priority = want->priority ? want->priority : rule->priority;
+		if (link_rule_equal(rule, &same))
+			return rule;
+	}
 	return NULL;
 }
 

@@ -195,16 +195,12 @@ static int set_addr_gen_mode(const struct link_setup *s, const struct link_info 
 /* A route's source must be in use, which an address of IPv6 is not before other hosts have been asked for it. */
 static bool is_source(const struct link_setup *s, const struct link_address *a)
 {
-	char source[ADDRESS_SIZE];
+	struct ip_prefix source;
 
 	for (size_t i = 0; i < s->config->routes.n; i++)
-		if (s->config->routes.v[i].source && address_normalize(s->config->routes.v[i].source, source) > 0 &&
-			address_is_source(a->local, source))
+		if (ip_prefix_parse(s->config->routes.v[i].source, &source) && ip_address_equal(&a->local, &source))
 			return true;
-	for (size_t i = 0; inherits(s->config) && i < s->origin->routes.n; i++)
-		if (s->origin->routes.v[i].source && address_is_source(a->local, s->origin->routes.v[i].source))
-			return true;
-	return false;
+	return inherits(s->config) && link_origin_has_source(s->origin, &a->local);
 }
 
 static int add_address(const struct link_setup *s, int ifindex, struct link_address *a, struct err *err)
@@ -217,6 +213,9 @@ static int add_address(const struct link_setup *s, int ifindex, struct link_addr
 static void address_of(const struct address_option *option, struct link_address *ret)
 {
 	*ret = (struct link_address){
+		.local = ip_prefix_from(option->address),
+		.peer = ip_prefix_from(option->peer),
+		.broadcast = ip_prefix_from(option->broadcast),
 		.flags = (option->no_dad.v ? IFA_F_NODAD : 0) |
 			 (option->no_prefix_route.v ? (uint32_t)IFA_F_NOPREFIXROUTE : 0),
 		.metric = (uint32_t)option->metric.v,
@@ -224,14 +223,8 @@ static void address_of(const struct address_option *option, struct link_address 
 		.valid_s = option->valid_lifetime.set ? (uint32_t)option->valid_lifetime.v : UINT32_MAX,
 	};
 	ret->preferred_s = option->preferred_lifetime.set ? (uint32_t)option->preferred_lifetime.v : ret->valid_s;
-	(void)address_normalize(option->address, ret->local);
-	if (option->broadcast)
-		(void)address_normalize(option->broadcast, ret->broadcast);
-	if (option->peer) {
-		(void)address_normalize(option->peer, ret->peer);
-		(void)snprintf(ret->peer + strlen(ret->peer), sizeof(ret->peer) - strlen(ret->peer), "%s",
-			strchrnul(ret->local, '/'));
-	}
+	if (option->peer)
+		ret->peer.length = ret->local.length;
 }
 
 static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
@@ -241,8 +234,8 @@ static int inherit_addresses(const struct link_setup *s, int ifindex, struct err
 
 		origin_address_get(&s->origin->addresses.v[i], &a);
 		*a.label = '\0'; /* it has the link's name on the host */
-		if (!address_is_link_local(a.local) && add_address(s, ifindex, &a, err) < 0)
-			return err_wrap(err, "interface.addressing: address %s of the host", a.local);
+		if (!ip_prefix_is_link_local(&a.local) && add_address(s, ifindex, &a, err) < 0)
+			return err_wrap(err, "interface.addressing: address %s of the host", s->origin->addresses.v[i].local);
 	}
 	return 0;
 }
@@ -266,7 +259,7 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 static void neighbor_of(const struct neighbor_option *option, struct link_neighbor *ret)
 {
 	*ret = (struct link_neighbor){.flags = option->proxy.v ? NTF_PROXY : 0};
-	(void)address_normalize(option->destination, ret->address);
+	ret->address = ip_prefix_from(option->destination);
 	if (option->mac && !option->proxy.v)
 		(void)snprintf(ret->mac, sizeof(ret->mac), "%s", option->mac);
 }
@@ -278,12 +271,12 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 	for (size_t i = 0; inherits(s->config) && i < s->origin->neighbors.n; i++) {
 		origin_neighbor_get(&s->origin->neighbors.v[i], &neighbor);
 		if (nl_neighbor_set(s->pod, ifindex, &neighbor, err) < 0)
-			return err_wrap(err, "interface.addressing: neighbor %s of the host", neighbor.address);
+			return err_wrap(err, "interface.addressing: neighbor %s of the host", ip_address_text(&neighbor.address).s);
 	}
 	for (size_t i = 0; i < s->config->neighbors.n; i++) {
 		neighbor_of(&s->config->neighbors.v[i], &neighbor);
 		if (nl_neighbor_set(s->pod, ifindex, &neighbor, err) < 0)
-			return err_wrap(err, "neighbors[%zu] %s", i, neighbor.address);
+			return err_wrap(err, "neighbors[%zu] %s", i, ip_address_text(&neighbor.address).s);
 	}
 	return 0;
 }
@@ -382,17 +375,9 @@ void link_setup_clean(struct nl *pod, const struct device_config *config, const 
 
 void link_address_texts(const struct address_list *list, struct strlist *to)
 {
-	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++) {
-		const struct link_address *a = &list->v[i];
-		char text[ADDRESS_SIZE + 4];
-
-		if (a->scope >= RT_SCOPE_LINK)
-			continue;
-		/* one with a peer has no subnet */
-		(void)snprintf(text, sizeof(text), "%s%s", a->local,
-			strchr(a->local, '/') ? "" : is_ipv6(a->local) ? "/128" : "/32");
-		strlist_add(to, text);
-	}
+	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++)
+		if (list->v[i].scope < RT_SCOPE_LINK)
+			strlist_add(to, ip_prefix_text(&list->v[i].local).s);
 }
 
 void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,

@@ -7,7 +7,6 @@
 #include "common/base/hash.h"
 #include "common/netdev/node_addresses.h"
 #include "common/netdev/reports.h"
-#include "common/record/check.h"
 
 int node_net_open(struct node_net *net, struct err *err)
 {
@@ -36,14 +35,12 @@ bool own_address_has_subnet(const struct own_address *a)
 	return ip_compare(a->subnet.first, a->subnet.last) != 0;
 }
 
-static bool own_address_of(const struct node_address *from, struct own_address *ret)
+static struct own_address own_address_of(const struct node_address *from)
 {
-	struct ip_prefix prefix;
-
-	if (!ip_prefix_parse(from->text, &prefix))
-		return false;
-	*ret = (struct own_address){.ifindex = from->ifindex, .length = prefix.length};
-	return ip_parse(from->text, &ret->ip) && ip_span_of_subnet(from->text, &ret->subnet);
+	return (struct own_address){.ip = ip_of(&from->prefix),
+		.subnet = ip_span_of(&from->prefix),
+		.ifindex = from->ifindex,
+		.length = from->prefix.length};
 }
 
 static int compare_own(const void *left, const void *right)
@@ -98,10 +95,8 @@ static void on_listed(void *listing, const struct node_address *address)
 {
 	struct listing *l = listing;
 	struct node_net *net = l->net;
-	struct own_address a;
+	const struct own_address a = own_address_of(address);
 
-	if (!own_address_of(address, &a))
-		return;
 	if (address->kind == NODE_NEXT_HOP) {
 		add_next_hop(l, a.ip);
 		return;
@@ -157,9 +152,9 @@ static bool is_known(
 static void on_changed(void *ctx, const struct node_address *address)
 {
 	struct node_net *net = ctx;
-	struct own_address a;
+	const struct own_address a = own_address_of(address);
 
-	if (net->is_current && own_address_of(address, &a))
+	if (net->is_current)
 		net->is_current = !address->is_removed && is_known(net, address->kind, &a);
 }
 

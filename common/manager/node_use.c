@@ -57,18 +57,11 @@ static const struct link_info *find_upper(const struct uppers *uppers, int ifind
 }
 
 /* Whether a selector of a rule is a single address, and the link has it. */
-static bool is_own_address(const struct address_list *own, const char *selector)
+static bool is_own_address(const struct address_list *own, const struct ip_prefix *selector)
 {
-	char host[ADDRESS_SIZE];
-
-	for (size_t i = 0; i < own->n; i++) {
-		const char *local = own->v[i].local;
-
-		(void)snprintf(host, sizeof(host), "%.*s/%d", (int)strcspn(local, "/"), local,
-			strchr(local, ':') ? 128 : 32);
-		if (strcmp(host, selector) == 0)
+	LIST_FOR_EACH (const struct link_address, a, own)
+		if (selector->length == selector->bits && ip_address_equal(&a->local, selector))
 			return true;
-	}
 	return false;
 }
 
@@ -85,8 +78,8 @@ static int table_serves_node(
 		nl_address_list_all(host, ifindex, &own, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_rule, rule, &rules) {
-		const bool is_of_link = is_own_address(&own, rule->source) ||
-					is_own_address(&own, rule->destination);
+		const bool is_of_link = is_own_address(&own, &rule->source) ||
+					is_own_address(&own, &rule->destination);
 
 		if ((rule->table == table || !rule->table) &&
 			(rule->is_inverted || !is_of_link))

@@ -17,6 +17,7 @@
 #include <stdint.h>
 
 #include "common/base/err.h"
+#include "common/base/ip.h"
 #include "common/base/util.h"
 
 #define LINK_KIND_SIZE    32
@@ -193,14 +194,13 @@ int nl_link_move_up(
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
-#define ADDRESS_SIZE       64 /* a text of inet_ntop(3), a slash and a prefix length */
 #define ADDRESS_LABEL_SIZE IFNAMSIZ
 
 /* An address that a user has added to a link, IPv4 or IPv6. */
 struct link_address {
-	char local[ADDRESS_SIZE];       /* "10.1.2.3/24", "fd00::1/64" */
-	char peer[ADDRESS_SIZE];        /* "10.1.2.4/32"; "": none */
-	char broadcast[ADDRESS_SIZE];   /* "10.1.2.255"; "": none */
+	struct ip_prefix local;         /* beside a peer its length does not count, and is listed as a host's */
+	struct ip_prefix peer;          /* with the length of the subnet; may be none */
+	struct ip_prefix broadcast;     /* may be none */
 	char label[ADDRESS_LABEL_SIZE]; /* of IPv4; "": none */
 	uint32_t flags;                 /* IFA_F_*, only those that a user can set */
 	uint32_t metric;                /* of its route; 0: the kernel's */
@@ -224,17 +224,12 @@ void address_list_fini(struct address_list *list);
 int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
 /* The same with temporary ones and those of the kernel. */
 int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
-/* ERR_CONFLICT: the link has this address. ERR_INVALID: a text cannot be parsed. */
+/* ERR_CONFLICT: the link has this address. ERR_INVALID: it is none, or mixes the families. */
 int nl_address_add(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
 /* Gives an address that the link has these flags, metric and lifetimes. */
 int nl_address_change(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
-/* Writes a user's text of an address or subnet as those are written that the kernel reports, in which
- * "fd00:0::/64" is "fd00::/64". Returns its family, AF_INET or AF_INET6, or -1 if it is neither. */
-int address_normalize(const char *text, char out[static ADDRESS_SIZE]);
-/* Of such a text: whether it is link-local or multicast in IPv6, which the kernel sets up for each link. */
-bool address_is_link_local(const char *text);
 
 /* --- virtual functions, through their physical function ----------------------------------- */
 

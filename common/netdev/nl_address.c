@@ -3,7 +3,6 @@
  * Addresses of links over rtnetlink. Messages are read and built here rather than by libnl-route (3.7 to
  * 3.12), which lacks metric and protocol, and refuses an IPv6 peer and a prefix length of 0.
  */
-#include <arpa/inet.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -35,24 +34,20 @@ void address_list_fini(struct address_list *list)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-void nl_format_address(char out[static ADDRESS_SIZE], int family, const struct nlattr *attr, int prefix_len)
+struct ip_prefix nl_prefix_or_none(const struct nlattr *attr, unsigned length)
 {
-	const int size = family == AF_INET ? 4 : 16;
-	size_t len;
+	struct ip_prefix ip = {.bits = attr ? 8 * (unsigned)nla_len(attr) : 0};
 
-	*out = '\0';
-	if (!attr || nla_len(attr) < size ||
-		!inet_ntop(family, nla_data(attr), out, ADDRESS_SIZE))
-		return;
-	len = strlen(out);
-	if (prefix_len >= 0)
-		(void)snprintf(out + len, ADDRESS_SIZE - len, "/%d", prefix_len);
+	if (ip.bits != 32 && ip.bits != 128)
+		return (struct ip_prefix){0};
+	memcpy(ip.bytes, nla_data(attr), ip.bits / 8);
+	ip.length = MIN(length, ip.bits);
+	return ip;
 }
 
-static bool is_same(const struct nlattr *a, const struct nlattr *b)
+struct ip_prefix nl_ip_or_none(const struct nlattr *attr)
 {
-	return a && b && nla_len(a) == nla_len(b) &&
-	       memcmp(nla_data(a), nla_data(b), (size_t)nla_len(a)) == 0;
+	return nl_prefix_or_none(attr, 128);
 }
 
 /* The kernel gives these by itself, when the link is up or by a router's advertisement. */
@@ -66,41 +61,36 @@ static uint32_t flags_of(const struct ifaddrmsg *body, const struct nlattr *attr
 	return attr && nla_len(attr) >= 4 ? nla_get_u32(attr) : body->ifa_flags;
 }
 
-static bool read_address(struct nl_msg *msg, int ifindex, struct link_address *ret)
+int nl_address_read(struct nlmsghdr *h, struct link_address *ret)
 {
-	const struct ifaddrmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	const struct ifaddrmsg *body = nlmsg_data(h);
 	struct nlattr *attrs[ATTR_MAX + 1];
-	const struct nlattr *local;
 	uint32_t flags;
 
-	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWADDR ||
-		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, ATTR_MAX, NULL) < 0 ||
-		(int)body->ifa_index != ifindex ||
+	if (nlmsg_parse(h, sizeof(*body), attrs, ATTR_MAX, NULL) < 0 || (int)body->ifa_index <= 0 ||
 		(body->ifa_family != AF_INET && body->ifa_family != AF_INET6))
-		return false;
+		return 0;
 	flags = flags_of(body, attrs[IFA_FLAGS]);
 	*ret = (struct link_address){.flags = flags & ADDRESS_FLAGS,
+		.local = nl_ip_or_none(attrs[IFA_LOCAL]),
+		.peer = nl_prefix_or_none(attrs[IFA_ADDRESS], body->ifa_prefixlen),
+		.broadcast = nl_ip_or_none(attrs[IFA_BROADCAST]),
+		.metric = nl_u32_or_0(attrs[IFA_RT_PRIORITY]),
+		.proto = nl_u8_or_0(attrs[ATTR_PROTO]),
 		.scope = body->ifa_scope,
 		.is_tentative = flags & IFA_F_TENTATIVE,
 		.is_duplicate = flags & IFA_F_DADFAILED,
 		.is_temporary = !(flags & IFA_F_PERMANENT)};
 	/* IPv6 has IFA_LOCAL only beside a peer, IPv4 always: ip-address(8) */
-	local = attrs[IFA_LOCAL] ? attrs[IFA_LOCAL] : attrs[IFA_ADDRESS];
-	if (attrs[IFA_ADDRESS] && !is_same(local, attrs[IFA_ADDRESS])) {
-		nl_format_address(ret->local, body->ifa_family, local, -1);
-		nl_format_address(
-			ret->peer, body->ifa_family, attrs[IFA_ADDRESS], body->ifa_prefixlen);
-	} else {
-		nl_format_address(ret->local, body->ifa_family, local, body->ifa_prefixlen);
+	if (!ret->peer.bits) {
+		ret->local = nl_prefix_or_none(attrs[IFA_LOCAL], body->ifa_prefixlen);
+	} else if (!ret->local.bits || ip_address_equal(&ret->local, &ret->peer)) {
+		ret->local = ret->peer;
+		ret->peer = (struct ip_prefix){0};
 	}
-	nl_format_address(ret->broadcast, body->ifa_family, attrs[IFA_BROADCAST], -1);
 	if (attrs[IFA_LABEL])
 		(void)nla_strlcpy(ret->label, attrs[IFA_LABEL], sizeof(ret->label));
-	if (attrs[IFA_RT_PRIORITY] && nla_len(attrs[IFA_RT_PRIORITY]) >= 4)
-		ret->metric = nla_get_u32(attrs[IFA_RT_PRIORITY]);
-	if (attrs[ATTR_PROTO] && nla_len(attrs[ATTR_PROTO]) >= 1)
-		ret->proto = nla_get_u8(attrs[ATTR_PROTO]);
-	return *ret->local != '\0';
+	return ret->local.bits ? (int)body->ifa_index : 0;
 }
 
 struct harvest {
@@ -114,7 +104,8 @@ static int on_address(struct nl_msg *msg, void *ctx)
 	struct link_address address;
 	struct harvest *h = ctx;
 
-	if (h->list.n == MAX_ADDRESSES || !read_address(msg, h->ifindex, &address) ||
+	if (h->list.n == MAX_ADDRESSES || nlmsg_hdr(msg)->nlmsg_type != RTM_NEWADDR ||
+		!h->ifindex || nl_address_read(nlmsg_hdr(msg), &address) != h->ifindex ||
 		(!h->all && (address.is_temporary || is_of_the_kernel(&address))))
 		return NL_OK;
 	LIST_ADD(&h->list, address);
@@ -154,45 +145,32 @@ int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, st
 
 /* --- adding ------------------------------------------------------------------------------- */
 
-/* Returns its prefix length, that of a single address if the text has none. */
-static int parse_address(const char *text, int family, char bytes[static 16], struct err *err)
+void nl_put_ip(struct nl_msg *msg, int attr, const struct ip_prefix *ip)
 {
-	const char *slash = strchrnul(text, '/');
-	int64_t prefix_len = family == AF_INET ? 32 : 128;
-	char host[ADDRESS_SIZE];
-
-	(void)snprintf(host, sizeof(host), "%.*s", (int)(slash - text), text);
-	if (inet_pton(family, host, bytes) != 1 ||
-		(*slash && parse_i64(slash + 1, 0, prefix_len, &prefix_len) < 0))
-		return err_set(err, ERR_INVALID, "'%s' is not an address of IPv%c", text,
-			family == AF_INET ? '4' : '6');
-	return (int)prefix_len;
+	if (ip->bits)
+		nl_put(msg, attr, ip->bytes, ip->bits / 8);
 }
 
-int nl_put_address(struct nl_msg *msg, int attr, const char *text, int family, struct err *err)
+static int set_address(
+	struct nl *nl, int ifindex, int flags, const struct link_address *a, struct err *err)
 {
-	char bytes[16];
-	const int prefix_len = parse_address(text, family, bytes, err);
+	const struct ip_prefix *subnet = a->peer.bits ? &a->peer : &a->local;
+	const struct ifaddrmsg body = {
+		.ifa_family = (uint8_t)ip_prefix_family(&a->local),
+		.ifa_prefixlen = (uint8_t)subnet->length,
+		.ifa_scope = a->scope,
+		.ifa_index = (unsigned)ifindex,
+	};
+	struct nl_msg *msg;
 
-	if (prefix_len >= 0)
-		nl_put(msg, attr, bytes, family == AF_INET ? 4 : 16);
-	return prefix_len;
-}
-
-static int put_all(struct nl_msg *msg, const struct link_address *a, struct err *err)
-{
-	struct ifaddrmsg *body = nlmsg_data(nlmsg_hdr(msg));
-	const int family = body->ifa_family;
-	int prefix_len;
-
-	if (nl_put_address(msg, IFA_LOCAL, a->local, family, err) < 0 ||
-		(*a->broadcast && nl_put_address(msg, IFA_BROADCAST, a->broadcast, family, err) < 0))
-		return -1;
-	prefix_len = nl_put_address(msg, IFA_ADDRESS, *a->peer ? a->peer : a->local, family, err);
-	if (prefix_len < 0)
-		return -1;
-	body->ifa_prefixlen = (uint8_t)prefix_len;
-	if (*a->label && family == AF_INET)
+	if (!a->local.bits || subnet->bits != a->local.bits ||
+		(a->broadcast.bits && a->broadcast.bits != a->local.bits))
+		return err_set(err, ERR_INVALID, "the address is invalid, or mixes IPv4 and IPv6");
+	msg = nl_request(RTM_NEWADDR, flags, &body, sizeof(body));
+	nl_put_ip(msg, IFA_LOCAL, &a->local);
+	nl_put_ip(msg, IFA_BROADCAST, &a->broadcast);
+	nl_put_ip(msg, IFA_ADDRESS, subnet);
+	if (*a->label && body.ifa_family == AF_INET)
 		nl_put_text(msg, IFA_LABEL, a->label, sizeof(a->label));
 	nl_put_u32(msg, IFA_FLAGS, a->flags & ADDRESS_FLAGS);
 	if (a->metric)
@@ -203,22 +181,7 @@ static int put_all(struct nl_msg *msg, const struct link_address *a, struct err 
 		nl_put(msg, IFA_CACHEINFO,
 			&(struct ifa_cacheinfo){.ifa_valid = a->valid_s, .ifa_prefered = a->preferred_s},
 			sizeof(struct ifa_cacheinfo));
-	return 0;
-}
-
-static int set_address(
-	struct nl *nl, int ifindex, int flags, const struct link_address *address, struct err *err)
-{
-	const struct ifaddrmsg body = {
-		.ifa_family = strchr(address->local, ':') ? AF_INET6 : AF_INET,
-		.ifa_scope = address->scope,
-		.ifa_index = (unsigned)ifindex,
-	};
-	cleanup_nl_msg struct nl_msg *msg =
-		nl_request(RTM_NEWADDR, flags, &body, sizeof(body));
-	struct nl_answer a = {0};
-
-	return put_all(msg, address, err) < 0 ? -1 : nl_talk(nl, msg, &a, err);
+	return nl_command(nl, msg, err);
 }
 
 int nl_address_add(
@@ -233,41 +196,14 @@ int nl_address_change(
 	return set_address(nl, ifindex, NLM_F_REPLACE, address, err);
 }
 
-int address_normalize(const char *text, char out[static ADDRESS_SIZE])
+struct nl_addr *nl_address_of(const struct ip_prefix *ip)
 {
-	const char *slash = strchrnul(text, '/');
-	const int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-	char host[INET6_ADDRSTRLEN + 1], bytes[16];
-	int64_t prefix_len;
-
-	if (slash - text >= (ptrdiff_t)sizeof(host))
-		return -1;
-	(void)snprintf(host, sizeof(host), "%.*s", (int)(slash - text), text);
-	if (inet_pton(family, host, bytes) != 1 || !inet_ntop(family, bytes, out, ADDRESS_SIZE))
-		return -1;
-	if (!*slash)
-		return family;
-	if (parse_i64(slash + 1, 0, family == AF_INET ? 32 : 128, &prefix_len) < 0)
-		return -1;
-	(void)snprintf(out + strlen(out), ADDRESS_SIZE - strlen(out), "/%d", (int)prefix_len);
-	return family;
-}
-
-bool address_is_link_local(const char *text)
-{
-	return str_has_prefix(text, "fe80:") || str_has_prefix(text, "ff");
-}
-
-struct nl_addr *nl_address_of(const char *text, int family, struct err *err)
-{
-	char bytes[16];
-	const int prefix_len = parse_address(text, family, bytes, err);
 	struct nl_addr *address;
 
-	if (prefix_len < 0)
+	if (!ip->bits)
 		return NULL;
-	address = allocated(nl_addr_build(family, bytes, family == AF_INET ? 4 : 16));
-	nl_addr_set_prefixlen(address, prefix_len);
+	address = allocated(nl_addr_build(ip_prefix_family(ip), ip->bytes, ip->bits / 8));
+	nl_addr_set_prefixlen(address, (int)ip->length);
 	return address;
 }
 

@@ -72,14 +72,18 @@ int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
 int nl_collect(struct nl *nl, struct nl_msg *msg, int (*each)(struct nl_msg *msg, void *ctx),
 	void (*forget)(void *ctx), void *ctx, struct err *err);
 
-/* --- texts of addresses ------------------------------------------------------------------- */
+/* --- addresses ---------------------------------------------------------------------------- */
 
-/* "10.1.2.3/24", without the length if it is negative; "" if the attribute has no address of this family. */
-void nl_format_address(char out[static ADDRESS_SIZE], int family, const struct nlattr *attr, int prefix_len);
-/* Returns its prefix length, that of a single address if the text has none; -1: it is no address of this family. */
-int nl_put_address(struct nl_msg *msg, int attr, const char *text, int family, struct err *err);
-/* The same as an address of libnl, with its prefix length; NULL: it is none. */
-struct nl_addr *nl_address_of(const char *text, int family, struct err *err);
+/* The single address in an attribute, whose size decides the family. None if there is no such attribute. */
+struct ip_prefix nl_ip_or_none(const struct nlattr *attr);
+/* The same with the length of its subnet. */
+struct ip_prefix nl_prefix_or_none(const struct nlattr *attr, unsigned length);
+/* Adds nothing for none. */
+void nl_put_ip(struct nl_msg *msg, int attr, const struct ip_prefix *ip);
+/* Reads a message of RTM_NEWADDR or RTM_DELADDR. Returns its link; 0 if it has no IP address. */
+int nl_address_read(struct nlmsghdr *h, struct link_address *ret);
+/* The prefix as an address of libnl; NULL for none. */
+struct nl_addr *nl_address_of(const struct ip_prefix *ip);
 void nl_addr_put_p(struct nl_addr **address);
 #define cleanup_nl_addr __attribute__((cleanup(nl_addr_put_p)))
 /* "" if attr is NULL. */

@@ -21,6 +21,7 @@ void neighbor_list_fini(struct neighbor_list *list)
 struct harvest {
 	int ifindex;
 	bool proxies;
+	size_t max, allocated;
 	struct neighbor_list list;
 	size_t n_before; /* of the other kind */
 };
@@ -37,10 +38,10 @@ static bool read_neighbor(struct nl_msg *msg, const struct harvest *h, struct li
 		return false;
 	*ret = (struct link_neighbor){
 		.flags = body->ndm_flags & NEIGHBOR_FLAGS, .proto = nl_u8_or_0(attrs[NDA_PROTOCOL])};
-	nl_format_address(ret->address, body->ndm_family, attrs[NDA_DST], -1);
+	ret->address = nl_ip_or_none(attrs[NDA_DST]);
 	if (!h->proxies)
 		nl_format_mac(ret->mac, attrs[NDA_LLADDR]);
-	return *ret->address != '\0';
+	return ret->address.bits > 0;
 }
 
 static int on_neighbor(struct nl_msg *msg, void *ctx)
@@ -48,9 +49,10 @@ static int on_neighbor(struct nl_msg *msg, void *ctx)
 	struct link_neighbor neighbor;
 	struct harvest *h = ctx;
 
-	if (h->list.n == MAX_LISTED_NEIGHBORS || !read_neighbor(msg, h, &neighbor))
+	if (h->list.n == h->max || !read_neighbor(msg, h, &neighbor))
 		return NL_OK;
-	LIST_ADD(&h->list, neighbor);
+	h->list.v = array_grown(h->list.v, h->list.n, &h->allocated, sizeof(neighbor));
+	h->list.v[h->list.n++] = neighbor;
 	return NL_OK;
 }
 
@@ -61,11 +63,11 @@ static void forget(void *ctx)
 	h->list.n = h->n_before;
 }
 
-int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err)
+static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struct neighbor_list *ret, struct err *err)
 {
-	struct harvest h = {.ifindex = ifindex};
+	struct harvest h = {.ifindex = ifindex, .max = max};
 
-	for (int i = 0; i < 2; i++) {
+	for (int i = 0; i <= with_proxies; i++) {
 		const struct ndmsg body = {.ndm_flags = i ? NTF_PROXY : 0};
 		struct nl_msg *msg = nl_request(RTM_GETNEIGH, NLM_F_DUMP, &body, sizeof(body));
 
@@ -81,11 +83,20 @@ int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, stru
 	return 0;
 }
 
+int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err)
+{
+	return list(nl, ifindex, true, MAX_LISTED_NEIGHBORS, ret, err);
+}
+
+int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err)
+{
+	return list(nl, ifindex, false, SIZE_MAX, ret, err);
+}
+
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
 {
-	const int family = strchr(neighbor->address, ':') ? AF_INET6 : AF_INET;
 	const struct ndmsg body = {
-		.ndm_family = (uint8_t)family,
+		.ndm_family = (uint8_t)ip_prefix_family(&neighbor->address),
 		.ndm_ifindex = ifindex,
 		.ndm_state = NUD_PERMANENT,
 		.ndm_flags = neighbor->flags,
@@ -98,8 +109,7 @@ int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neig
 
 	if (*neighbor->mac && mac_len == 0)
 		return err_set(err, ERR_INVALID, "'%s' is not a link-layer address", neighbor->mac);
-	if (nl_put_address(msg, NDA_DST, neighbor->address, family, err) < 0)
-		return -1;
+	nl_put_ip(msg, NDA_DST, &neighbor->address);
 	if (mac_len)
 		nl_put(msg, NDA_LLADDR, mac, mac_len);
 	if (neighbor->proto)
@@ -125,30 +135,29 @@ static int on_entry(struct nl_msg *msg, void *ctx)
 }
 
 /* It is no error if a new entry exists already, or if another one does not. */
-static int talk_of(struct nl *nl, int type, int ifindex, const char *address, struct nl_answer *a, struct err *err)
+static int talk_of(struct nl *nl, int type, int ifindex, const struct ip_prefix *address, struct nl_answer *a, struct err *err)
 {
-	const int family = strchr(address, ':') ? AF_INET6 : AF_INET;
 	const bool is_new = type == RTM_NEWNEIGH;
-	const struct ndmsg body = {.ndm_family = (uint8_t)family, .ndm_ifindex = ifindex, .ndm_flags = is_new ? NTF_USE : 0};
+	const struct ndmsg body = {
+		.ndm_family = (uint8_t)ip_prefix_family(address), .ndm_ifindex = ifindex, .ndm_flags = is_new ? NTF_USE : 0};
 	cleanup_nl_msg struct nl_msg *msg = nl_request(type, is_new ? NLM_F_CREATE | NLM_F_EXCL : 0, &body, sizeof(body));
 
-	if (nl_put_address(msg, NDA_DST, address, family, err) < 0)
-		return -1;
+	nl_put_ip(msg, NDA_DST, address);
 	return nl_talk(nl, msg, a, err) < 0 && err->sys != (is_new ? EEXIST : ENOENT) ? -1 : 0;
 }
 
-int nl_neighbor_get(struct nl *nl, int ifindex, const char *address, struct neighbor_entry *ret, struct err *err)
+int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err)
 {
 	*ret = (struct neighbor_entry){0};
 	return talk_of(nl, RTM_GETNEIGH, ifindex, address, &(struct nl_answer){.on_message = on_entry, .ctx = ret}, err);
 }
 
-int nl_neighbor_resolve(struct nl *nl, int ifindex, const char *address, struct err *err)
+int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
 {
 	return talk_of(nl, RTM_NEWNEIGH, ifindex, address, &(struct nl_answer){0}, err);
 }
 
-int nl_neighbor_del(struct nl *nl, int ifindex, const char *address, struct err *err)
+int nl_neighbor_del(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
 {
 	return talk_of(nl, RTM_DELNEIGH, ifindex, address, &(struct nl_answer){0}, err);
 }

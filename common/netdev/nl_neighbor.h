@@ -6,7 +6,7 @@
 #include "common/netdev/nl.h"
 
 struct link_neighbor {
-	char address[ADDRESS_SIZE]; /* "10.1.2.3" */
+	struct ip_prefix address;
 	char mac[LINK_MAC_SIZE];    /* "" for a proxy: the link answers for the address */
 	uint8_t flags;              /* NTF_* (linux/neighbour.h) */
 	uint8_t proto;              /* RTPROT_* */
@@ -23,6 +23,8 @@ void neighbor_list_fini(struct neighbor_list *list);
 
 /* Lists those of a link that do not age, and its proxies: the first MAX_LISTED_NEIGHBORS. *ret is zeroed. */
 int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
+/* The same without proxies and without a limit, so it is not for a pod's namespace. */
+int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 
@@ -32,8 +34,8 @@ struct neighbor_entry {
 	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
 	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
 };
-int nl_neighbor_get(struct nl *nl, int ifindex, const char *address, struct neighbor_entry *ret, struct err *err);
+int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
 /* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
-int nl_neighbor_resolve(struct nl *nl, int ifindex, const char *address, struct err *err);
+int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* It is no error if there is no entry. */
-int nl_neighbor_del(struct nl *nl, int ifindex, const char *address, struct err *err);
+int nl_neighbor_del(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);

@@ -22,20 +22,16 @@ void route_list_fini(struct route_list *list)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-/* struct rtvia: a family of two bytes, and an address */
-static void format_via(char out[static ADDRESS_SIZE], const struct nlattr *attr)
+/* attrs are those of a route, or of one of its next hops. RTA_VIA has a gateway of IPv6 for a route of IPv4. */
+static struct ip_prefix read_gateway(const struct nlattr *attrs, int len)
 {
-	char bytes[sizeof(struct nlattr) + 16] __attribute__((aligned(4)));
-	struct nlattr *address = (void *)bytes;
-	uint16_t family;
+	const struct nlattr *via = nla_find(attrs, len, RTA_VIA);
+	struct ip_prefix gateway = {.bits = 128, .length = 128};
 
-	if (nla_len(attr) != sizeof(family) + 16)
-		return;
-	memcpy(&family, nla_data(attr), sizeof(family));
-	*address = (struct nlattr){.nla_len = sizeof(bytes)};
-	memcpy(address + 1, (const char *)nla_data(attr) + sizeof(family), 16);
-	if (family == AF_INET6)
-		nl_format_address(out, AF_INET6, address, -1);
+	if (!via || nla_len(via) != sizeof(struct rtvia) + sizeof(gateway.bytes))
+		return nl_ip_or_none(nla_find(attrs, len, RTA_GATEWAY));
+	memcpy(gateway.bytes, ((const struct rtvia *)nla_data(via))->rtvia_addr, sizeof(gateway.bytes));
+	return gateway;
 }
 
 static void read_metrics(uint32_t out[static RTAX_MAX + 1], struct nlattr *list)
@@ -59,39 +55,45 @@ static bool is_temporary(const struct nlattr *cacheinfo)
 	return info.rta_expires != 0;
 }
 
-/* Returns its link. */
-static int read_first_hop(const struct nlattr *list, int family, struct link_route *to)
+bool route_reader_next(struct route_reader *r)
 {
-	const struct rtnexthop *hop = nla_data(list);
-	const int size = sizeof(*hop);
-	struct nlattr *attrs = (void *)((char *)nla_data(list) + size);
+	const struct nlattr *attrs;
+	struct rtnexthop hop;
+	const int size = sizeof(hop);
 
-	if (nla_len(list) < size || hop->rtnh_len < size || hop->rtnh_len > nla_len(list) ||
-		nla_find(attrs, hop->rtnh_len - size, RTA_ENCAP))
-		return 0;
-	nl_format_address(to->gateway, family, nla_find(attrs, hop->rtnh_len - size, RTA_GATEWAY), -1);
-	if (nla_find(attrs, hop->rtnh_len - size, RTA_VIA))
-		format_via(to->gateway, nla_find(attrs, hop->rtnh_len - size, RTA_VIA));
-	to->on_link = hop->rtnh_flags & RTNH_F_ONLINK;
-	return hop->rtnh_ifindex;
+	if (!r->hops || r->end - r->hops < size)
+		return false;
+	memcpy(&hop, r->hops, sizeof(hop));
+	if (hop.rtnh_len < size || hop.rtnh_len > r->end - r->hops)
+		return false;
+	attrs = (const void *)(r->hops + size);
+	r->route.ifindex = hop.rtnh_ifindex;
+	r->route.gateway = read_gateway(attrs, hop.rtnh_len - size);
+	r->route.on_link = hop.rtnh_flags & RTNH_F_ONLINK;
+	r->is_special |= nla_find(attrs, hop.rtnh_len - size, RTA_ENCAP) != NULL;
+	r->hops += MIN((hop.rtnh_len + 3) / 4 * 4, r->end - r->hops);
+	return true;
 }
 
-/* Whether it is a route of this family. *ret_link is its link; 0 if struct link_route cannot describe all of it. ret->ifindex
- * is the link of its first next hop; 0 if that cannot be described either. */
-static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, int *ret_link)
+bool route_reader_init(struct route_reader *r, struct nlmsghdr *h)
 {
-	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	const struct rtmsg *body = nlmsg_data(h);
 	struct nlattr *attrs[RTA_MAX + 1];
 
-	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWROUTE ||
-		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, RTA_MAX, NULL) < 0 ||
-		body->rtm_family != family || (body->rtm_flags & RTM_F_CLONED))
+	if (nlmsg_parse(h, sizeof(*body), attrs, RTA_MAX, NULL) < 0 ||
+		(body->rtm_family != AF_INET && body->rtm_family != AF_INET6))
 		return false;
-	*ret_link = (int)nl_u32_or_0(attrs[RTA_OIF]);
-	if (attrs[RTA_MULTIPATH] || attrs[RTA_NH_ID] || attrs[RTA_ENCAP] || attrs[RTA_SRC] ||
-		is_temporary(attrs[RTA_CACHEINFO]))
-		*ret_link = 0;
-	*ret = (struct link_route){
+	*r = (struct route_reader){
+		.is_multipath = attrs[RTA_MULTIPATH] != NULL,
+		.is_cached = body->rtm_flags & RTM_F_CLONED,
+		.is_special = attrs[RTA_ENCAP] || attrs[RTA_SRC],
+	};
+	r->is_plain = !r->is_multipath && !r->is_cached && !r->is_special && !attrs[RTA_NH_ID] &&
+		      !is_temporary(attrs[RTA_CACHEINFO]);
+	r->route = (struct link_route){
+		.destination = nl_prefix_or_none(attrs[RTA_DST], body->rtm_dst_len),
+		.gateway = read_gateway(nlmsg_attrdata(h, sizeof(*body)), nlmsg_attrlen(h, sizeof(*body))),
+		.source = nl_ip_or_none(attrs[RTA_PREFSRC]),
 		.table = attrs[RTA_TABLE] ? nl_u32_or_0(attrs[RTA_TABLE]) : body->rtm_table,
 		.metric = nl_u32_or_0(attrs[RTA_PRIORITY]),
 		.scope = body->rtm_scope,
@@ -100,40 +102,73 @@ static bool read_route(struct nl_msg *msg, int family, struct link_route *ret, i
 		.tos = body->rtm_tos,
 		.pref = nl_u8_or_0(attrs[RTA_PREF]),
 		.on_link = body->rtm_flags & RTNH_F_ONLINK,
+		.ifindex = (int)nl_u32_or_0(attrs[RTA_OIF]),
 	};
-	if (attrs[RTA_DST])
-		nl_format_address(ret->destination, family, attrs[RTA_DST], body->rtm_dst_len);
-	else
-		(void)snprintf(ret->destination, ADDRESS_SIZE, "%s", family == AF_INET ? "0.0.0.0/0" : "::/0");
-	nl_format_address(ret->gateway, family, attrs[RTA_GATEWAY], -1);
-	if (attrs[RTA_VIA])
-		format_via(ret->gateway, attrs[RTA_VIA]);
-	nl_format_address(ret->source, family, attrs[RTA_PREFSRC], -1);
-	read_metrics(ret->metrics, attrs[RTA_METRICS]);
-	if (!attrs[RTA_ENCAP] && !attrs[RTA_SRC])
-		ret->ifindex = attrs[RTA_MULTIPATH] ? read_first_hop(attrs[RTA_MULTIPATH], family, ret)
-						    : (int)nl_u32_or_0(attrs[RTA_OIF]);
-	return *ret->destination != '\0';
+	if (!attrs[RTA_DST])
+		r->route.destination.bits = body->rtm_family == AF_INET ? 32 : 128;
+	read_metrics(r->route.metrics, attrs[RTA_METRICS]);
+	if (attrs[RTA_MULTIPATH]) {
+		r->hops = nla_data(attrs[RTA_MULTIPATH]);
+		r->end = r->hops + nla_len(attrs[RTA_MULTIPATH]);
+		(void)route_reader_next(r);
+	}
+	return r->route.destination.bits > 0;
+}
+
+/* Reads a message of an answer. A kernel without IPv6 answers a request for that family with all others. */
+static bool read_route(struct nl_msg *msg, int family, struct route_reader *ret)
+{
+	return nlmsg_hdr(msg)->nlmsg_type == RTM_NEWROUTE && route_reader_init(ret, nlmsg_hdr(msg)) &&
+	       ip_prefix_family(&ret->route.destination) == family;
+}
+
+/* Whether the first next hop can stand for the route. */
+static bool is_unicast(const struct route_reader *r)
+{
+	return r->route.type == RTN_UNICAST && r->route.ifindex && !r->is_special && !r->is_cached;
+}
+
+static const int families[] = {AF_INET, AF_INET6};
+
+/* Creates the request of a dump that the kernel filters by this attribute, unless the value is 0. */
+static struct nl_msg *dump_request(int family, int attr, uint32_t value)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)family};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+
+	if (value)
+		nl_put_u32(msg, attr, value);
+	return msg;
 }
 
 struct harvest {
 	int ifindex, family; /* ifindex 0: the unicast routes of all links */
+	bool all_hops;
+	size_t max, allocated;
 	struct route_list list;
 	size_t n_before; /* of the other family */
 };
 
+static bool is_wanted(const struct harvest *h, const struct route_reader *r)
+{
+	if (!h->ifindex)
+		return is_unicast(r);
+	return r->route.ifindex == h->ifindex && (h->all_hops ? !r->is_cached : r->is_plain);
+}
+
 static int on_route(struct nl_msg *msg, void *ctx)
 {
-	struct link_route route;
+	struct route_reader r;
 	struct harvest *h = ctx;
-	int link;
 
-	if (h->list.n == (h->ifindex ? MAX_LISTED_ROUTES : MAX_UNICAST_ROUTES) || !read_route(msg, h->family, &route, &link) ||
-		(h->ifindex ? link != h->ifindex : !route.ifindex || route.type != RTN_UNICAST))
+	if (h->list.n == h->max || !read_route(msg, h->family, &r))
 		return NL_OK;
-	if (h->ifindex)
-		route.ifindex = 0;
-	LIST_ADD(&h->list, route);
+	do {
+		if (!is_wanted(h, &r))
+			continue;
+		h->list.v = array_grown(h->list.v, h->list.n, &h->allocated, sizeof(r.route));
+		h->list.v[h->list.n++] = r.route;
+	} while (h->all_hops && route_reader_next(&r));
 	return NL_OK;
 }
 
@@ -144,31 +179,55 @@ static void forget(void *ctx)
 	h->list.n = h->n_before;
 }
 
-int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
+static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct err *err)
 {
-	static const int families[] = {AF_INET, AF_INET6};
-	struct harvest h = {.ifindex = ifindex};
-
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
-		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
-		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
-
 		h.family = families[i];
 		h.n_before = h.list.n;
-		if (ifindex)
-			nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
-		if (nl_collect(nl, msg, on_route, forget, &h, err) < 0) {
+		if (nl_collect(nl, dump_request(h.family, RTA_OIF, (uint32_t)h.ifindex), on_route, forget, &h, err) < 0) {
 			route_list_fini(&h.list);
-			return ifindex ? err_wrap(err, "listing the routes of link %d", ifindex) : err_wrap(err, "listing the routes");
+			return h.ifindex ? err_wrap(err, "listing the routes of link %d", h.ifindex) : err_wrap(err, "listing the routes");
 		}
 	}
 	*ret = h.list;
 	return 0;
 }
 
+int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
+{
+	return list(nl, (struct harvest){.ifindex = ifindex, .max = MAX_LISTED_ROUTES}, ret, err);
+}
+
 int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err)
 {
-	return nl_route_list(nl, 0, ret, err);
+	return list(nl, (struct harvest){.max = MAX_UNICAST_ROUTES}, ret, err);
+}
+
+int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
+{
+	return list(nl, (struct harvest){.ifindex = ifindex, .all_hops = true, .max = SIZE_MAX}, ret, err);
+}
+
+/* Writes the route's link if it leads to the host itself. */
+static int on_lookup(struct nl_msg *msg, void *ctx)
+{
+	struct route_reader r;
+
+	if (route_reader_init(&r, nlmsg_hdr(msg)) && r.route.type == RTN_UNICAST && !r.route.gateway.bits && !r.is_multipath)
+		*(int *)ctx = r.route.ifindex;
+	return NL_OK;
+}
+
+bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
+	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
+	int found = 0;
+	struct nl_answer a = {.on_message = on_lookup, .ctx = &found};
+	struct err unreachable;
+
+	nl_put_ip(msg, RTA_DST, address);
+	return nl_talk(nl, msg, &a, &unreachable) == 0 && found == ifindex;
 }
 
 struct table_search {
@@ -199,11 +258,9 @@ static void forget_default(void *ctx)
 /* The kernel's filter knows every way in which a route can use a link: fib_info_nh_uses_dev(), fib6_info_uses_dev(). */
 int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err)
 {
-	const struct rtmsg body = {.rtm_family = (uint8_t)family};
-	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+	struct nl_msg *msg = dump_request(family, RTA_OIF, (uint32_t)ifindex);
 	struct table_search s = {.after = *table};
 
-	nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
 	if (nl_collect(nl, msg, on_default, forget_default, &s, err) < 0)
 		return err_wrap(err, "looking for default routes");
 	*table = s.lowest;
@@ -219,15 +276,13 @@ static int on_main_default(struct nl_msg *msg, void *ctx)
 {
 	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
 	struct default_search *s = ctx;
-	struct link_route route;
-	int link;
+	struct route_reader r;
 
-	if (!nlmsg_valid_hdr(nlmsg_hdr(msg), sizeof(*body)) || body->rtm_dst_len ||
-		!read_route(msg, s->family, &route, &link) || route.table != RT_TABLE_MAIN ||
-		route.type != RTN_UNICAST || route.tos || !route.ifindex || (s->ifindex && route.metric >= s->metric))
+	if (!nlmsg_valid_hdr(nlmsg_hdr(msg), sizeof(*body)) || body->rtm_dst_len || !read_route(msg, s->family, &r) ||
+		!is_unicast(&r) || r.route.table != RT_TABLE_MAIN || r.route.tos || (s->ifindex && r.route.metric >= s->metric))
 		return NL_OK;
-	s->ifindex = route.ifindex;
-	s->metric = route.metric;
+	s->ifindex = r.route.ifindex;
+	s->metric = r.route.metric;
 	return NL_OK;
 }
 
@@ -238,15 +293,12 @@ static void forget_main_default(void *ctx)
 
 int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
 {
-	static const int families[] = {AF_INET, AF_INET6};
 	struct default_search s = {0};
 
 	for (size_t i = 0; !s.ifindex && i < ARRAY_SIZE(families); i++) {
-		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
-		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, RT_TABLE_MAIN);
 
 		s.family = families[i];
-		nl_put_u32(msg, RTA_TABLE, RT_TABLE_MAIN);
 		if (nl_collect(nl, msg, on_main_default, forget_main_default, &s, err) < 0 && err->sys != ENOENT)
 			return err_wrap(err, "looking for the default route");
 	}
@@ -267,14 +319,10 @@ static void forget_any(void *ctx)
 
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err)
 {
-	static const int families[] = {AF_INET, AF_INET6};
-
 	*ret = true;
 	for (size_t i = 0; *ret && i < ARRAY_SIZE(families); i++) {
-		const struct rtmsg body = {.rtm_family = (uint8_t)families[i]};
-		struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, table);
 
-		nl_put_u32(msg, RTA_TABLE, table);
 		/* ENOENT: nothing has ever used it */
 		if (nl_collect(nl, msg, on_any, forget_any, ret, err) < 0 && err->sys != ENOENT)
 			return err_wrap(err, "listing the routes of table %u", table);
@@ -282,14 +330,8 @@ int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err
 	return 0;
 }
 
-static int family_of(const struct link_route *route)
-{
-	return strchr(route->destination, ':') ? AF_INET6 : AF_INET;
-}
-
 struct rival_search {
 	const struct link_route *route;
-	int ifindex;
 	uint8_t own_proto;
 	struct route_rivals *found;
 };
@@ -297,19 +339,19 @@ struct rival_search {
 static int on_rival(struct nl_msg *msg, void *ctx)
 {
 	const struct rival_search *s = ctx;
-	struct link_route other;
-	int link;
+	struct route_reader r;
+	const struct link_route *other = &r.route;
 
-	if (!read_route(msg, family_of(s->route), &other, &link) || other.table != s->route->table ||
-		other.type != s->route->type || strcmp(other.destination, s->route->destination) != 0)
+	if (!read_route(msg, ip_prefix_family(&s->route->destination), &r) || r.is_cached || other->table != s->route->table ||
+		other->type != s->route->type || !ip_prefix_equal(&other->destination, &s->route->destination))
 		return NL_OK;
-	if (link == s->ifindex && strcmp(other.gateway, s->route->gateway) == 0) {
+	if (r.is_plain && other->ifindex == s->route->ifindex && ip_address_equal(&other->gateway, &s->route->gateway)) {
 		s->found->is_there = true;
 		return NL_OK;
 	}
 	s->found->n++;
-	s->found->highest_metric = MAX(s->found->highest_metric, other.metric);
-	s->found->has_foreign |= other.proto != s->own_proto && other.proto != RTPROT_KERNEL;
+	s->found->highest_metric = MAX(s->found->highest_metric, other->metric);
+	s->found->has_foreign |= other->proto != s->own_proto && other->proto != RTPROT_KERNEL;
 	return NL_OK;
 }
 
@@ -320,15 +362,13 @@ static void forget_rivals(void *ctx)
 	*s->found = (struct route_rivals){0};
 }
 
-int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, uint8_t own_proto,
+int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_proto,
 	struct route_rivals *ret, struct err *err)
 {
-	const struct rtmsg body = {.rtm_family = (uint8_t)family_of(route)};
-	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
-	struct rival_search s = {route, ifindex, own_proto, ret};
+	struct nl_msg *msg = dump_request(ip_prefix_family(&route->destination), RTA_TABLE, route->table);
+	struct rival_search s = {route, own_proto, ret};
 
 	*ret = (struct route_rivals){0};
-	nl_put_u32(msg, RTA_TABLE, route->table);
 	if (nl_collect(nl, msg, on_rival, forget_rivals, &s, err) < 0 && err->sys != ENOENT)
 		return err_wrap(err, "listing the routes of table %u", route->table);
 	return 0;
@@ -336,33 +376,26 @@ int nl_route_rivals(struct nl *nl, int ifindex, const struct link_route *route, 
 
 /* --- adding and deleting ------------------------------------------------------------------ */
 
-static int add_next_hop(struct rtnl_route *to, int ifindex, const struct link_route *r, struct err *err)
+static void add_next_hop(struct rtnl_route *to, const struct link_route *r)
 {
-	const int family = strchr(r->gateway, ':') ? AF_INET6 : family_of(r);
-	cleanup_nl_addr struct nl_addr *gateway = NULL;
-	struct rtnl_nexthop *hop;
+	cleanup_nl_addr struct nl_addr *gateway = nl_address_of(&r->gateway);
+	struct rtnl_nexthop *hop = allocated(rtnl_route_nh_alloc());
 
-	if (*r->gateway && !(gateway = nl_address_of(r->gateway, family, err)))
-		return -1;
-	hop = allocated(rtnl_route_nh_alloc());
-	rtnl_route_nh_set_ifindex(hop, ifindex);
+	rtnl_route_nh_set_ifindex(hop, r->ifindex);
 	if (r->on_link)
 		rtnl_route_nh_set_flags(hop, RTNH_F_ONLINK);
-	if (gateway && family == family_of(r))
+	if (gateway && r->gateway.bits == r->destination.bits)
 		rtnl_route_nh_set_gateway(hop, gateway);
 	else if (gateway)
 		(void)rtnl_route_nh_set_via(hop, gateway);
 	rtnl_route_add_nexthop(to, hop);
-	return 0;
 }
 
-static int describe(struct rtnl_route *to, int ifindex, const struct link_route *r, struct err *err)
+static void describe(struct rtnl_route *to, const struct link_route *r)
 {
-	cleanup_nl_addr struct nl_addr *destination = nl_address_of(r->destination, family_of(r), err);
-	cleanup_nl_addr struct nl_addr *source = NULL;
+	cleanup_nl_addr struct nl_addr *destination = nl_address_of(&r->destination);
+	cleanup_nl_addr struct nl_addr *source = nl_address_of(&r->source);
 
-	if (!destination || (*r->source && !(source = nl_address_of(r->source, family_of(r), err))))
-		return -1;
 	/* these fail only for addresses of different families, and for numbers that they do not know */
 	(void)rtnl_route_set_dst(to, destination);
 	(void)rtnl_route_set_type(to, r->type);
@@ -377,33 +410,35 @@ static int describe(struct rtnl_route *to, int ifindex, const struct link_route 
 	rtnl_route_set_scope(to, r->scope);
 	rtnl_route_set_protocol(to, r->proto);
 	rtnl_route_set_tos(to, r->tos);
-	return add_next_hop(to, ifindex, r, err);
+	add_next_hop(to, r);
 }
 
-static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags, int ifindex,
+static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags,
 	const struct link_route *route, struct err *err)
 {
-	struct rtnl_route *object = allocated(rtnl_route_alloc());
+	struct rtnl_route *object;
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	rc = describe(object, ifindex, route, err);
-	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
-		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
+	if (!route->destination.bits || (route->source.bits && route->source.bits != route->destination.bits))
+		return err_set(err, ERR_INVALID, "the route is invalid, or mixes IPv4 and IPv6");
+	object = allocated(rtnl_route_alloc());
+	describe(object, route);
+	rc = build(object, flags, &msg);
 	rtnl_route_put(object);
 	if (rc < 0)
-		return -1;
+		return err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
 	if (route->pref)
 		nl_put(msg, RTA_PREF, &route->pref, sizeof(route->pref));
 	return nl_command(nl, msg, err);
 }
 
-int nl_route_add(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
+int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err)
 {
-	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, ifindex, route, err);
+	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, route, err);
 }
 
-int nl_route_del(struct nl *nl, int ifindex, const struct link_route *route, struct err *err)
+int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err)
 {
-	return change(nl, rtnl_route_build_del_request, 0, ifindex, route, err) < 0 && err->sys != ESRCH ? -1 : 0;
+	return change(nl, rtnl_route_build_del_request, 0, route, err) < 0 && err->sys != ESRCH ? -1 : 0;
 }

@@ -9,6 +9,7 @@
 #include <netlink/attr.h>
 #include <netlink/errno.h>
 #include <netlink/route/rule.h>
+#include <string.h>
 
 #include "common/netdev/nl_internal.h"
 
@@ -16,6 +17,22 @@ void rule_list_fini(struct rule_list *list)
 {
 	free(list->v);
 	*list = (struct rule_list){0};
+}
+
+/* The kernel lists no subnet for one of length 0. */
+static bool is_same_subnet(const struct ip_prefix *a, const struct ip_prefix *b)
+{
+	return (a->length == 0 && b->length == 0) || ip_prefix_equal(a, b);
+}
+
+bool link_rule_equal(const struct link_rule *a, const struct link_rule *b)
+{
+	return a->family == b->family && a->priority == b->priority && a->table == b->table &&
+	       is_same_subnet(&a->source, &b->source) && is_same_subnet(&a->destination, &b->destination) &&
+	       a->mask == b->mask && (!a->mask || a->mark == b->mark) && strcmp(a->incoming, b->incoming) == 0 &&
+	       a->proto == b->proto && a->is_inverted == b->is_inverted && a->ip_proto == b->ip_proto &&
+	       a->suppressed_group == b->suppressed_group && a->least_length == b->least_length &&
+	       a->finds_source == b->finds_source;
 }
 
 static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
@@ -35,9 +52,14 @@ static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 		.table = attrs[FRA_TABLE] ? nl_u32_or_0(attrs[FRA_TABLE]) : body->table,
 		.proto = nl_u8_or_0(attrs[FRA_PROTOCOL]),
 		.is_inverted = body->flags & FIB_RULE_INVERT,
+		.source = nl_prefix_or_none(attrs[FRA_SRC], body->src_len),
+		.destination = nl_prefix_or_none(attrs[FRA_DST], body->dst_len),
+		.ip_proto = nl_u8_or_0(attrs[FRA_IP_PROTO]),
+		.suppressed_group = nl_u32_or_0(attrs[FRA_SUPPRESS_IFGROUP]),
+		.finds_source = body->flags & FIB_RULE_FIND_SADDR,
 	};
-	nl_format_address(ret->source, family, attrs[FRA_SRC], body->src_len);
-	nl_format_address(ret->destination, family, attrs[FRA_DST], body->dst_len);
+	if (attrs[FRA_SUPPRESS_PREFIXLEN]) /* -1 if it is not set */
+		ret->least_length = nl_u32_or_0(attrs[FRA_SUPPRESS_PREFIXLEN]) + 1;
 	if (attrs[FRA_IIFNAME])
 		(void)nla_strlcpy(ret->incoming, attrs[FRA_IIFNAME], sizeof(ret->incoming));
 	return true;
@@ -85,22 +107,12 @@ int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret
 	return 0;
 }
 
-static int set_subnet(struct rtnl_rule *to, int (*set)(struct rtnl_rule *, struct nl_addr *), const char *text,
-	int family, struct err *err)
+/* Returns an error of libnl if a subnet is not of the rule's family. */
+static int describe(struct rtnl_rule *to, const struct link_rule *r)
 {
-	cleanup_nl_addr struct nl_addr *subnet = NULL;
+	cleanup_nl_addr struct nl_addr *source = nl_address_of(&r->source);
+	cleanup_nl_addr struct nl_addr *destination = nl_address_of(&r->destination);
 
-	if (!*text)
-		return 0;
-	subnet = nl_address_of(text, family, err);
-	if (!subnet)
-		return -1;
-	(void)set(to, subnet); /* it has the rule's family */
-	return 0;
-}
-
-static int describe(struct rtnl_rule *to, const struct link_rule *r, struct err *err)
-{
 	rtnl_rule_set_family(to, r->family);
 	rtnl_rule_set_action(to, FR_ACT_TO_TBL);
 	rtnl_rule_set_prio(to, r->priority);
@@ -114,9 +126,9 @@ static int describe(struct rtnl_rule *to, const struct link_rule *r, struct err 
 	}
 	if (*r->incoming)
 		(void)rtnl_rule_set_iif(to, r->incoming);
-	if (set_subnet(to, rtnl_rule_set_src, r->source, r->family, err) < 0)
-		return -1;
-	return set_subnet(to, rtnl_rule_set_dst, r->destination, r->family, err);
+	if (source && rtnl_rule_set_src(to, source) < 0)
+		return -NLE_AF_MISMATCH;
+	return destination ? rtnl_rule_set_dst(to, destination) : 0;
 }
 
 static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl_msg **), int flags,
@@ -126,12 +138,12 @@ static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl
 	struct nl_msg *msg = NULL;
 	int rc;
 
-	rc = describe(object, rule, err);
-	if (rc == 0 && (rc = build(object, flags, &msg)) < 0)
-		(void)err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
+	rc = describe(object, rule);
+	if (rc == 0)
+		rc = build(object, flags, &msg);
 	rtnl_rule_put(object);
 	if (rc < 0)
-		return -1;
+		return err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
 	if (rule->finds_source)
 		((struct fib_rule_hdr *)nlmsg_data(nlmsg_hdr(msg)))->flags |= FIB_RULE_FIND_SADDR;
 	if (rule->least_length)

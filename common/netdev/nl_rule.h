@@ -8,18 +8,20 @@
 struct link_rule {
 	int family; /* AF_INET or AF_INET6 */
 	uint32_t priority;
-	char source[ADDRESS_SIZE], destination[ADDRESS_SIZE]; /* subnets; "": any */
+	struct ip_prefix source, destination; /* subnets; none or /0: any */
 	uint32_t mark, mask;     /* mask 0: any */
 	char incoming[IFNAMSIZ]; /* name of the link that a packet comes in by; "": any */
 	uint32_t table;          /* 0: that of the packet's VRF */
 	uint8_t proto;           /* RTPROT_* of the program that has added it */
 	bool is_inverted;        /* it applies to the packets that do not match; only listed */
-	/* these are not listed, and need not be named to delete a rule: */
 	uint8_t ip_proto;          /* IPPROTO_*; 0: any */
 	uint32_t suppressed_group; /* a route by a link of this IFLA_GROUP counts as none; 0: no group */
 	uint32_t least_length;     /* a route with a shorter prefix counts as none */
 	bool finds_source; /* IPv6: a lookup without a source matches if the route found would give it this source */
 };
+
+/* Also true for a rule as it was added and the same rule as it is listed. */
+bool link_rule_equal(const struct link_rule *a, const struct link_rule *b);
 
 struct rule_list {
 	struct link_rule *v;

@@ -9,7 +9,6 @@
 #include <linux/nexthop.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "common/netdev/nl_internal.h"
@@ -27,97 +26,51 @@ struct reader {
 
 /* --- messages ----------------------------------------------------------------------------- */
 
-/* The size of the attribute decides the family. */
-static void report(const struct reader *r, const struct nlattr *attr, int length, int ifindex)
+static bool is_loopback(const struct ip_prefix *ip)
 {
-	struct node_address a = {.kind = ifindex ? NODE_OWN : NODE_NEXT_HOP,
-		.ifindex = ifindex,
-		.is_removed = r->is_removed};
+	static const struct ip_prefix v6 = {.bytes[15] = 1, .bits = 128};
 
-	if (!attr || (nla_len(attr) != 4 && nla_len(attr) != 16))
-		return;
-	nl_format_address(a.text, nla_len(attr) == 4 ? AF_INET : AF_INET6, attr, length);
-	if (!address_is_link_local(a.text) && !str_has_prefix(a.text, "127.") &&
-		!str_has_prefix(a.text, "::1/"))
-		r->each(r->ctx, &a);
+	return ip_prefix_is_v6(ip) ? ip_address_equal(ip, &v6) : ip->bytes[0] == 127;
 }
 
-/* With a peer, the length is that of the peer's subnet: ip-address(8). */
+static void report(const struct reader *r, enum node_address_kind kind, struct ip_prefix prefix,
+	int ifindex)
+{
+	if (prefix.bits && !ip_prefix_is_link_local(&prefix) && !is_loopback(&prefix))
+		r->each(r->ctx, &(struct node_address){kind, prefix, ifindex, r->is_removed});
+}
+
 static void read_address(const struct reader *r, struct nlmsghdr *h)
 {
-	const struct ifaddrmsg *body = nlmsg_data(h);
-	struct nlattr *local, *peer;
+	struct link_address a;
+	const int ifindex = nl_address_read(h, &a);
 
-	if (!nlmsg_valid_hdr(h, sizeof(*body)) || (int)body->ifa_index <= 0)
+	if (!ifindex)
 		return;
-	local = nlmsg_find_attr(h, sizeof(*body), IFA_LOCAL);
-	peer = nlmsg_find_attr(h, sizeof(*body), IFA_ADDRESS);
-	if (local && peer && nla_memcmp(local, nla_data(peer), (size_t)nla_len(peer)) != 0) {
-		report(r, local, 8 * nla_len(local), (int)body->ifa_index);
-		report(r, peer, -1, 0);
-	} else {
-		report(r, local ? local : peer, body->ifa_prefixlen, (int)body->ifa_index);
-	}
+	report(r, NODE_OWN, a.local, ifindex);
+	report(r, NODE_NEXT_HOP, ip_prefix_host(&a.peer), 0);
 }
 
-/* RTA_VIA is a struct rtvia: a family of two bytes, and an address of IPv6 for a route of IPv4. */
-static void read_gateway(const struct reader *r, struct nlattr *attrs, int len)
+static void read_next_hop(const struct reader *r, const struct route_reader *hop)
 {
-	const struct nlattr *via = nla_find(attrs, len, RTA_VIA);
-	struct {
-		struct nlattr head;
-		uint8_t bytes[16];
-	} address = {.head.nla_len = sizeof(address)};
+	const struct link_route *route = &hop->route;
+	const struct ip_prefix *to = &route->destination;
 
-	report(r, nla_find(attrs, len, RTA_GATEWAY), -1, 0);
-	if (!via || nla_len(via) != sizeof(uint16_t) + sizeof(address.bytes))
+	report(r, NODE_NEXT_HOP, route->gateway, 0);
+	if (route->ifindex <= 0 || route->type != RTN_UNICAST || route->table == RT_TABLE_LOCAL)
 		return;
-	memcpy(address.bytes, (const char *)nla_data(via) + sizeof(uint16_t),
-		sizeof(address.bytes));
-	report(r, &address.head, -1, 0);
-}
-
-static void read_destination(
-	const struct reader *r, struct nlmsghdr *h, int ifindex, bool has_gateway)
-{
-	const struct rtmsg *body = nlmsg_data(h);
-	const bool v6 = body->rtm_family == AF_INET6;
-	struct node_address a = {
-		.kind = NODE_DEFAULT, .ifindex = ifindex, .is_removed = r->is_removed};
-
-	if (ifindex <= 0 || body->rtm_type != RTN_UNICAST || body->rtm_table == RT_TABLE_LOCAL)
-		return;
-	if (body->rtm_dst_len <= DEFAULT_ROUTE_MAX_LEN) {
-		(void)snprintf(a.text, sizeof(a.text), "%s/0", v6 ? "::" : "0.0.0.0");
-	} else if (!has_gateway && body->rtm_dst_len < (v6 ? 128 : 32)) {
-		a.kind = NODE_ON_LINK;
-		nl_format_address(a.text, v6 ? AF_INET6 : AF_INET,
-			nlmsg_find_attr(h, sizeof(*body), RTA_DST), body->rtm_dst_len);
-	}
-	if (*a.text && !address_is_link_local(a.text))
-		r->each(r->ctx, &a);
+	if (to->length <= DEFAULT_ROUTE_MAX_LEN)
+		report(r, NODE_DEFAULT, (struct ip_prefix){.bits = to->bits}, route->ifindex);
+	else if (!route->gateway.bits && !hop->is_multipath && to->length < to->bits)
+		report(r, NODE_ON_LINK, *to, route->ifindex);
 }
 
 static void read_route(const struct reader *r, struct nlmsghdr *h)
 {
-	const int size = sizeof(struct rtmsg), hop_size = sizeof(struct rtnexthop);
-	struct nlattr *hops;
+	struct route_reader hop;
 
-	if (!nlmsg_valid_hdr(h, size))
-		return;
-	read_gateway(r, nlmsg_attrdata(h, size), nlmsg_attrlen(h, size));
-	read_destination(r, h, (int)nl_u32_or_0(nlmsg_find_attr(h, size, RTA_OIF)),
-		nlmsg_find_attr(h, size, RTA_GATEWAY) || nlmsg_find_attr(h, size, RTA_VIA));
-	hops = nlmsg_find_attr(h, size, RTA_MULTIPATH);
-	for (int at = 0; hops && nla_len(hops) - at >= hop_size;) {
-		struct rtnexthop *hop = (void *)((char *)nla_data(hops) + at);
-
-		if (hop->rtnh_len < hop_size || hop->rtnh_len > nla_len(hops) - at)
-			return;
-		read_gateway(r, (void *)(hop + 1), hop->rtnh_len - hop_size);
-		read_destination(r, h, hop->rtnh_ifindex, true);
-		at += (hop->rtnh_len + 3) / 4 * 4;
-	}
+	for (bool more = route_reader_init(&hop, h); more; more = route_reader_next(&hop))
+		read_next_hop(r, &hop);
 }
 
 static void read_message(struct reader *r, struct nlmsghdr *h)
@@ -131,7 +84,9 @@ static void read_message(struct reader *r, struct nlmsghdr *h)
 		read_route(r, h);
 	else if ((type == RTM_NEWNEXTHOP || type == RTM_DELNEXTHOP) &&
 		 nlmsg_valid_hdr(h, sizeof(struct nhmsg)))
-		report(r, nlmsg_find_attr(h, sizeof(struct nhmsg), NHA_GATEWAY), -1, 0);
+		report(r, NODE_NEXT_HOP,
+			nl_ip_or_none(nlmsg_find_attr(h, sizeof(struct nhmsg), NHA_GATEWAY)),
+			0);
 }
 
 void node_addresses_parse(void *messages, size_t len, node_address_fn *each, void *ctx)

@@ -17,7 +17,7 @@ enum node_address_kind {
 
 struct node_address {
 	enum node_address_kind kind;
-	char text[ADDRESS_SIZE]; /* "10.0.0.2/24"; a next hop has no length */
+	struct ip_prefix prefix; /* a next hop is a single address */
 	int ifindex;             /* of the link that has it; 0 for a next hop */
 	bool is_removed;         /* in a report: its address or route was deleted */
 };

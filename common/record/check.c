@@ -9,7 +9,6 @@
  */
 #include "common/record/check.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -204,16 +203,6 @@ int check_sysctl_short(const char *text, const char *interface, struct err *err)
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
-#define PREFIX_SIZE (INET6_ADDRSTRLEN + 4) /* and a slash with three digits */
-
-/* Returns the bits of the address' family, 0 if it is none. */
-static unsigned parse_ip(const char *text, uint8_t bytes[static sizeof(struct in6_addr)])
-{
-	if (inet_pton(AF_INET, text, bytes) == 1)
-		return 32;
-	return inet_pton(AF_INET6, text, bytes) == 1 ? 128 : 0;
-}
-
 bool is_ipv6(const char *text)
 {
 	return text && strchr(text, ':');
@@ -221,30 +210,19 @@ bool is_ipv6(const char *text)
 
 int check_ip_address(const char *text, struct err *err)
 {
-	uint8_t bytes[sizeof(struct in6_addr)];
 	struct quote q;
 
-	if (parse_ip(text, bytes))
+	if (!strchr(text, '/') && ip_prefix_from(text).bits)
 		return 0;
 	return err_set(err, ERR_INVALID, "\"%s\" is no IP address", quote(text, &q));
 }
 
 static int parse_prefix(const char *text, const char *example, struct ip_prefix *ret, struct err *err)
 {
-	char address[PREFIX_SIZE] = "";
-	const size_t at = strcspn(text, "/");
 	struct quote q;
 
-	*ret = (struct ip_prefix){0};
-	if (at < sizeof(address))
-		memcpy(address, text, at);
-	ret->bits = parse_ip(address, ret->bytes);
-	if (ret->bits && text[at] == '/' && text[at + 1] && strlen(text + at + 1) <= 3 &&
-		text[at + 1 + strspn(text + at + 1, DIGIT)] == '\0') {
-		ret->length = (unsigned)strtoul(text + at + 1, NULL, 10);
-		if (ret->length <= ret->bits)
-			return 0;
-	}
+	if (ip_prefix_parse(text, ret) && strchr(text, '/'))
+		return 0;
 	return err_set(err, ERR_INVALID, "\"%s\" must be an IP address, a slash and the length of its subnet: %s",
 		quote(text, &q), example);
 }
@@ -256,44 +234,18 @@ int check_ip_prefix(const char *text, struct err *err)
 	return parse_prefix(text, "10.0.0.2/24", &prefix, err);
 }
 
-static unsigned bit_of(const struct ip_prefix *p, unsigned i)
-{
-	return p->bytes[i / 8] >> (7 - i % 8) & 1;
-}
-
 int check_ip_subnet(const char *text, struct err *err)
 {
-	struct ip_prefix subnet;
+	struct ip_prefix given, subnet;
 	struct quote q;
 
-	if (parse_prefix(text, "10.0.0.0/24", &subnet, err) < 0)
+	if (parse_prefix(text, "10.0.0.0/24", &given, err) < 0)
 		return -1;
-	for (unsigned i = subnet.length; i < subnet.bits; i++)
-		if (bit_of(&subnet, i))
-			return err_set(err, ERR_INVALID, "\"%s\" is an address in a subnet, not a subnet: bits behind /%u are set",
-				quote(text, &q), subnet.length);
+	subnet = ip_prefix_subnet(&given);
+	if (!ip_prefix_equal(&given, &subnet))
+		return err_set(err, ERR_INVALID, "\"%s\" is an address in a subnet, not a subnet: bits behind /%u are set",
+			quote(text, &q), subnet.length);
 	return 0;
-}
-
-bool ip_prefix_parse(const char *text, struct ip_prefix *ret)
-{
-	struct err err;
-
-	if (text && strchr(text, '/'))
-		return parse_prefix(text, "", ret, &err) == 0;
-	*ret = (struct ip_prefix){0};
-	ret->length = ret->bits = text ? parse_ip(text, ret->bytes) : 0;
-	return ret->bits > 0;
-}
-
-bool ip_prefix_has(const struct ip_prefix *subnet, const struct ip_prefix *address)
-{
-	if (subnet->bits != address->bits)
-		return false;
-	for (unsigned i = 0; i < subnet->length; i++)
-		if (bit_of(subnet, i) != bit_of(address, i))
-			return false;
-	return true;
 }
 
 int check_ip_destination(const char *text, struct err *err)

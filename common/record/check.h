@@ -10,6 +10,7 @@
 #include <stdint.h>
 
 #include "common/base/err.h"
+#include "common/base/ip.h"
 
 /* A Linux interface name that a user may choose: 1 to 15 bytes of [a-zA-Z0-9._-]; not "lo",
  * ".", "..", "all" or "default" (the kernel or its sysctl tree own these), nothing that
@@ -40,16 +41,6 @@ int check_ip_destination(const char *text, struct err *err);
 
 /* Of a text that passed one of these checks, or NULL. */
 bool is_ipv6(const char *text);
-
-struct ip_prefix {
-	uint8_t bytes[16];
-	unsigned bits;   /* 32 or 128, by its family */
-	unsigned length; /* of its subnet; that of an address alone is bits */
-};
-/* Parses "10.0.0.2/24" or "10.0.0.2". False for any other text, and for NULL. */
-bool ip_prefix_parse(const char *text, struct ip_prefix *ret);
-/* Whether the address, whatever its own subnet, is in this one. */
-bool ip_prefix_has(const struct ip_prefix *subnet, const struct ip_prefix *address);
 
 /* The MAC address of one Ethernet interface: "02:00:00:00:00:01". */
 int check_mac(const char *text, struct err *err);

@@ -1,19 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/record/ip_set.h"
 
-#include <arpa/inet.h>
 #include <endian.h>
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/record/check.h"
 
 #define IPV4_MARK                                                                              \
 	UINT64_C(0xffff) /* the 32 bits before an address of IPv4: RFC 4291, 2.5.5.2 */
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
-static struct ip ip_of(const struct ip_prefix *prefix)
+struct ip ip_of(const struct ip_prefix *prefix)
 {
 	uint64_t halves[2];
 
@@ -38,16 +36,22 @@ bool ip_is_v6(struct ip ip)
 	return ip.high != 0 || ip.low >> 32 != IPV4_MARK;
 }
 
+struct ip_prefix ip_to_prefix(struct ip ip)
+{
+	const bool v6 = ip_is_v6(ip);
+	const uint64_t halves[2] = {
+		htobe64(v6 ? ip.high : ip.low << 32), v6 ? htobe64(ip.low) : 0};
+	struct ip_prefix prefix = {.bits = v6 ? 128 : 32};
+
+	memcpy(prefix.bytes, halves, sizeof(halves));
+	return ip_prefix_host(&prefix);
+}
+
 char *ip_format(struct ip ip, char out[static IP_TEXT_SIZE])
 {
-	const uint64_t halves[2] = {htobe64(ip.high), htobe64(ip.low)};
-	const uint32_t v4 = htobe32((uint32_t)ip.low);
+	const struct ip_prefix prefix = ip_to_prefix(ip);
 
-	if (ip_is_v6(ip))
-		(void)inet_ntop(AF_INET6, halves, out, IP_TEXT_SIZE);
-	else
-		(void)inet_ntop(AF_INET, &v4, out, IP_TEXT_SIZE);
-	return out;
+	return memcpy(out, ip_address_text(&prefix).s, IP_TEXT_SIZE);
 }
 
 int ip_compare(struct ip a, struct ip b)
@@ -93,18 +97,23 @@ char *ip_span_format(const struct ip_span *span, char out[static IP_SPAN_TEXT_SI
 	return out;
 }
 
+struct ip_span ip_span_of(const struct ip_prefix *prefix)
+{
+	const struct ip_prefix first = ip_prefix_subnet(prefix);
+	struct ip_prefix last = first;
+
+	for (unsigned bit = last.length; bit < last.bits; bit++)
+		last.bytes[bit / 8] |= (uint8_t)(0x80u >> bit % 8);
+	return (struct ip_span){ip_of(&first), ip_of(&last)};
+}
+
 bool ip_span_of_subnet(const char *text, struct ip_span *ret)
 {
-	struct ip_prefix first, last;
+	struct ip_prefix prefix;
 
-	if (!ip_prefix_parse(text, &first))
+	if (!ip_prefix_parse(text, &prefix))
 		return false;
-	last = first;
-	for (unsigned bit = first.length; bit < first.bits; bit++) {
-		first.bytes[bit / 8] &= (uint8_t)~(0x80u >> bit % 8);
-		last.bytes[bit / 8] |= (uint8_t)(0x80u >> bit % 8);
-	}
-	*ret = (struct ip_span){ip_of(&first), ip_of(&last)};
+	*ret = ip_span_of(&prefix);
 	return true;
 }
 

@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "common/base/ip.h"
 #include "common/base/util.h"
 
 /* An address as a number. Those of IPv4 are in ::ffff:0:0/96. */
@@ -29,6 +30,11 @@ struct ip_set {
 
 #define IP_TEXT_SIZE      46 /* INET6_ADDRSTRLEN */
 #define IP_SPAN_TEXT_SIZE (2 * IP_TEXT_SIZE)
+
+/* The address of a prefix, all addresses in its subnet, and the prefix of a single address. */
+struct ip ip_of(const struct ip_prefix *prefix);
+struct ip_span ip_span_of(const struct ip_prefix *prefix);
+struct ip_prefix ip_to_prefix(struct ip ip);
 
 /* Parses "10.0.0.2", or "10.0.0.2/24" without its length. False for any other text, and for NULL. */
 bool ip_parse(const char *text, struct ip *ret);

@@ -13,7 +13,8 @@
 
 static void on_address(void *ctx UNUSED, const struct node_address *address)
 {
-	assert(*address->text && address->ifindex >= 0 && strlen(address->text) < ADDRESS_SIZE);
+	assert(address->prefix.bits && address->prefix.length <= address->prefix.bits);
+	assert(address->ifindex >= 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

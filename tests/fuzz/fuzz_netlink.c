@@ -54,11 +54,11 @@ static void list_all(const struct datagram *answer)
 	netlink_peer.next = answer;
 	(void)nl_address_list_all(&nl, 7, &addresses, &err);
 	for (size_t i = 0; i < addresses.n; i++)
-		check_text(addresses.v[i].local, sizeof(addresses.v[i].local));
+		assert(*ip_prefix_text(&addresses.v[i].local).s);
 	netlink_peer.next = answer;
 	(void)nl_route_list(&nl, 7, &routes, &err);
 	for (size_t i = 0; i < routes.n; i++)
-		check_text(routes.v[i].gateway, sizeof(routes.v[i].gateway));
+		assert(*ip_prefix_text(&routes.v[i].destination).s);
 	netlink_peer.next = answer;
 	(void)nl_neighbor_list(&nl, 7, &neighbors, &err);
 	for (size_t i = 0; i < neighbors.n; i++)

@@ -179,8 +179,8 @@ static void add_address(const char *local, const char *peer, uint32_t flags)
 	struct link_address a = {.flags = flags};
 
 	OK(nl_link_get(&t.host, LINK, &link, &t.err));
-	(void)snprintf(a.local, sizeof(a.local), "%s", local);
-	(void)snprintf(a.peer, sizeof(a.peer), "%s", peer);
+	a.local = ip_prefix_from(local);
+	a.peer = ip_prefix_from(peer);
 	OK(nl_address_add(&t.host, link.ifindex, &a, &t.err));
 }
 

@@ -14,6 +14,7 @@
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
 #include <netlink/socket.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -121,32 +122,33 @@ static void add_address(int ifindex, const char *local)
 {
 	struct link_address a = {.flags = 0};
 
-	(void)snprintf(a.local, sizeof(a.local), "%s", local);
+	a.local = ip_prefix_from(local);
 	OK(nl_address_add(&t.host, ifindex, &a, &t.err));
 }
 
 static void add_route(int ifindex, const char *destination, const char *gateway, const char *source)
 {
 	struct link_route route = {.table = RT_TABLE_MAIN,
+		.ifindex = ifindex,
 		.metric = 55,
 		.proto = RTPROT_STATIC,
 		.type = RTN_UNICAST,
 		.scope = *gateway || strchr(destination, ':') ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK};
 
 	route.metrics[RTAX_INITCWND] = 20;
-	(void)snprintf(route.destination, sizeof(route.destination), "%s", destination);
-	(void)snprintf(route.gateway, sizeof(route.gateway), "%s", gateway);
-	(void)snprintf(route.source, sizeof(route.source), "%s", source);
-	OK(nl_route_add(&t.host, ifindex, &route, &t.err));
+	route.destination = ip_prefix_from(destination);
+	route.gateway = ip_prefix_from(gateway);
+	route.source = ip_prefix_from(source);
+	OK(nl_route_add(&t.host, &route, &t.err));
 }
 
 /* The host's link has addresses, routes and neighbors. One end of the wire is down: there is no carrier. */
 static void set_up(void)
 {
-	static const struct link_neighbor neighbors[] = {
-		{.address = "10.1.0.7", .mac = "02:00:00:00:00:07"},
-		{.address = "fd01::7", .mac = "02:00:00:00:00:07", .flags = NTF_ROUTER},
-		{.address = "10.1.0.8", .flags = NTF_PROXY},
+	const struct link_neighbor neighbors[] = {
+		{.address = ip_prefix_from("10.1.0.7"), .mac = "02:00:00:00:00:07"},
+		{.address = ip_prefix_from("fd01::7"), .mac = "02:00:00:00:00:07", .flags = NTF_ROUTER},
+		{.address = ip_prefix_from("10.1.0.8"), .flags = NTF_PROXY},
 	};
 	cleanup_link_info struct link_info link = {0};
 
@@ -240,8 +242,8 @@ static void describe_rules(int family, struct buf *to)
 	for (size_t i = 0; i < list.n; i++) {
 		const struct link_rule *r = &list.v[i];
 
-		buf_printf(to, "rule %u from %s to %s mark %u/%u by %s table %u\n", r->priority, r->source,
-			r->destination, r->mark, r->mask, r->incoming, r->table);
+		buf_printf(to, "rule %u from %s to %s mark %u/%u by %s table %u\n", r->priority, ip_prefix_text(&r->source).s,
+			ip_prefix_text(&r->destination).s, r->mark, r->mask, r->incoming, r->table);
 	}
 }
 
@@ -252,11 +254,11 @@ static void describe_neighbors(int ifindex, struct buf *to)
 	OK(nl_neighbor_list(&t.pod, ifindex, &list, &t.err));
 	for (int v6 = 0; v6 < 2; v6++) /* their order is that of a hash */
 		for (size_t i = 0; i < list.n; i++)
-			if (*list.v[i].mac && !strchr(list.v[i].address, ':') == !v6)
-				buf_printf(to, "neighbor %s %s\n", list.v[i].address, list.v[i].mac);
+			if (*list.v[i].mac && ip_prefix_is_v6(&list.v[i].address) == v6)
+				buf_printf(to, "neighbor %s %s\n", ip_address_text(&list.v[i].address).s, list.v[i].mac);
 	for (size_t i = 0; i < list.n; i++)
 		if (!*list.v[i].mac)
-			buf_printf(to, "neighbor %s \n", list.v[i].address);
+			buf_printf(to, "neighbor %s \n", ip_address_text(&list.v[i].address).s);
 }
 
 /* The pod's link, with what a claim can ask for. */
@@ -277,7 +279,10 @@ static char *describe(void)
 	for (size_t i = 0; i < addresses.n; i++) {
 		const struct link_address *a = &addresses.v[i];
 
-		buf_printf(&to, "address %s%s%s", a->local, *a->peer ? " peer " : "", a->peer);
+		if (a->peer.bits)
+			buf_printf(&to, "address %s peer %s", ip_address_text(&a->local).s, ip_prefix_text(&a->peer).s);
+		else
+			buf_printf(&to, "address %s", ip_prefix_text(&a->local).s);
 		if (a->metric)
 			buf_printf(&to, " metric %u", a->metric);
 		buf_puts(&to, a->is_temporary ? " temporary\n" : "\n");
@@ -287,8 +292,9 @@ static char *describe(void)
 		const struct link_route *r = &routes.v[i];
 
 		if (!route_is_of_the_kernel(r))
-			buf_printf(&to, "route %s via %s from %s table %u metric %u mtu %u advmss %u\n", r->destination,
-				r->gateway, r->source, r->table, r->metric, r->metrics[RTAX_MTU], r->metrics[RTAX_ADVMSS]);
+			buf_printf(&to, "route %s via %s from %s table %u metric %u mtu %u advmss %u\n",
+				ip_prefix_text(&r->destination).s, ip_address_text(&r->gateway).s, ip_address_text(&r->source).s,
+				r->table, r->metric, r->metrics[RTAX_MTU], r->metrics[RTAX_ADVMSS]);
 	}
 	describe_rules(AF_INET, &to);
 	describe_rules(AF_INET6, &to);
@@ -459,14 +465,15 @@ static const struct {
 START_TEST(refusal_names_the_option)
 {
 	struct device_attach_result ret;
-	struct link_route route = {.destination = "10.99.0.0/16",
+	struct link_route route = {.destination = ip_prefix_from("10.99.0.0/16"),
 		.table = RT_TABLE_MAIN,
 		.scope = RT_SCOPE_LINK,
 		.type = RTN_UNICAST};
 	cleanup_link_info struct link_info lo = get(&t.pod, "lo");
 
 	OK(nl_link_set_up(&t.pod, lo.ifindex, true, &t.err));
-	OK(nl_route_add(&t.pod, lo.ifindex, &route, &t.err));
+	route.ifindex = lo.ifindex;
+	OK(nl_route_add(&t.pod, &route, &t.err));
 	ask_for(refused[_i].config);
 	ck_assert_int_eq(give(false, &ret), -1);
 	ck_assert_msg(strstr(t.err.message, refused[_i].message), "%s", t.err.message);
@@ -500,7 +507,7 @@ END_TEST
 /* Each has a priority of its own, in the order in which they are asked for, and before those that were there. */
 START_TEST(rules_of_others_are_left_alone)
 {
-	struct link_rule other = {.family = AF_INET, .priority = 32765, .source = "10.5.0.0/24", .table = 100};
+	struct link_rule other = {.family = AF_INET, .priority = 32765, .source = ip_prefix_from("10.5.0.0/24"), .table = 100};
 	cleanup_rule_list struct rule_list rules = {0};
 
 	OK(nl_rule_add(&t.pod, &other, &t.err));
@@ -509,13 +516,41 @@ START_TEST(rules_of_others_are_left_alone)
 	OK(nl_rule_list(&t.pod, AF_INET, 0, &rules, &t.err));
 	ck_assert_uint_eq(rules.n, 6);
 	ck_assert_uint_eq(rules.v[1].priority, 32763);
-	ck_assert_str_eq(rules.v[1].source, "10.5.0.0/24");
+	ck_assert(ip_prefix_equal(&rules.v[1].source, &other.source));
 	ck_assert_uint_eq(rules.v[2].priority, 32764);
 	OK(take());
 	rule_list_fini(&rules);
 	OK(nl_rule_list(&t.pod, AF_INET, 0, &rules, &t.err));
 	ck_assert_uint_eq(rules.n, 4);
 	ck_assert_uint_eq(rules.v[1].priority, 32765);
+}
+END_TEST
+
+START_TEST(rule_is_listed_as_it_was_added)
+{
+	const struct link_rule added[] = {
+		{.family = AF_INET, .source = ip_prefix_from("0.0.0.0/0"), .mark = 5},
+		{.family = AF_INET, .source = ip_prefix_from("0.0.0.0/32"), .ip_proto = IPPROTO_TCP},
+		{.family = AF_INET, .mark = 5, .mask = 7, .incoming = "lo", .suppressed_group = 9},
+		{.family = AF_INET, .destination = ip_prefix_from("10.5.0.0/24"), .least_length = 1},
+		{.family = AF_INET6, .source = ip_prefix_from("fd00::1"), .finds_source = true},
+	};
+
+	ARRAY_FOR_EACH (const struct link_rule, each, added, ARRAY_SIZE(added)) {
+		cleanup_rule_list struct rule_list rules = {0};
+		struct link_rule rule = *each;
+
+		rule.priority = 100;
+		rule.table = 2110000000;
+		rule.proto = LINK_PROTO;
+		OK(nl_rule_add(&t.pod, &rule, &t.err));
+		OK(nl_rule_list(&t.pod, rule.family, LINK_PROTO, &rules, &t.err));
+		ck_assert_uint_eq(rules.n, 1);
+		ck_assert(link_rule_equal(&rules.v[0], &rule));
+		rule.least_length++;
+		ck_assert(!link_rule_equal(&rules.v[0], &rule));
+		OK(nl_rule_del(&t.pod, &rules.v[0], &t.err));
+	}
 }
 END_TEST
 
@@ -534,6 +569,7 @@ static Suite *suite(void)
 	tcase_add_loop_test(c, refusal_names_the_option, 0, ARRAY_SIZE(refused));
 	tcase_add_test(c, link_inherits_what_it_has_on_the_host);
 	tcase_add_test(c, rules_of_others_are_left_alone);
+	tcase_add_test(c, rule_is_listed_as_it_was_added);
 	suite_add_tcase(s, c);
 	return s;
 }

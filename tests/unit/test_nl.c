@@ -386,10 +386,10 @@ static void add_elsewhere(const char *name, const char *address, int id)
 	OK(nl_init(&other, -1, &err));
 	OK(nl_link_add(&other, name, "veth", NULL, 0, &err));
 	OK(nl_link_get(&other, name, &link, &err));
-	(void)snprintf(a.local, sizeof(a.local), "%s", address);
+	a.local = ip_prefix_from(address);
 	OK(nl_address_add(&other, link.ifindex, &a, &err));
 	for (unsigned i = 0; i < MANY_ADDRESSES; i++) {
-		(void)snprintf(a.local, sizeof(a.local), "10.2.%u.%u/32", i / 256, i % 256);
+		a.local = (struct ip_prefix){{10, 2, (uint8_t)(i / 256), (uint8_t)i}, 32, 32};
 		OK(nl_address_add(&other, link.ifindex, &a, &err));
 	}
 	ck_assert_int_eq(setns(here, CLONE_NEWNET), 0);
@@ -409,7 +409,7 @@ START_TEST(socket_looks_into_another_namespace)
 	OK(nl_link_get(&nl, "eth9", &link, &err));
 	OK(nl_address_list_all(&nl, link.ifindex, &list, &err));
 	ck_assert_uint_gt(list.n, 1);
-	ck_assert_str_eq(list.v[0].local, "10.1.2.3/24");
+	ck_assert(str_equal(ip_prefix_text(&list.v[0].local).s, "10.1.2.3/24"));
 	nl_look_back(&nl);
 	FAIL(nl_link_get(&nl, "eth9", &link, &err));
 	ck_assert_int_eq(err.kind, ERR_NOT_FOUND);
