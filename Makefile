@@ -24,7 +24,7 @@
 #	make matrix     run tests with every version of Kubernetes, containerd and Linux (root, hours); MATRIX_ARGS
 #	make fuzz       fuzz the decoders, FUZZ_SECONDS=60 each
 #	make crashwalk  kill and stop every daemon at every message (root, an hour); CRASHWALK_ARGS
-#	make modelwalk  run random node events and compare the result with a model (root, ten minutes); MODELWALK_ARGS
+#	make modelwalk  run random node events and compare the result with a model and with new pods (root, 20 minutes); MODELWALK_ARGS
 #	make modelwalk-defects  put earlier defects back into a copy and see the model walk find each (root, up to 40 minutes)
 #	make attackwalk attack as a malicious client, a compromised daemon, a pod that is root (root, half an hour); ATTACKWALK_ARGS
 #	make bench      measure latency and memory (root); BENCH_ARGS=--help lists the options

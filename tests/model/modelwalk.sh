@@ -4,13 +4,25 @@
 # links, and with --manager rxqueue, it runs on this machine, a node a processor; with --manager sriov or leases in the
 # test VM, whose adapters have virtual functions or queues to lease. NETCLAIM_BUILD says which build; it has tests/bench/dmgr-standin for kernels without
 # dummy links.
+# With --pods, or --replay of a .twin file, the arguments are those of twin_walk.py. Without any, five minutes of
+# that walk follow for each kind of pod.
 set -euo pipefail
 tests=$(dirname "$(dirname "$(realpath "$0")")")
 # an absolute path stays one
 build=$(cd "$tests/.." && realpath "${NETCLAIM_BUILD:-build/release}")
 [[ " $*" != *" --manager"[=\ ]rdma* ]] || "$tests/vm/fetch-workloads.sh"
-walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3 "$tests/model/model_walk.py")
+python=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3)
+walk=("${python[@]}" "$tests/model/model_walk.py")
+twins=("${python[@]}" "$tests/model/twin_walk.py")
 
+if [[ " $* " == *@(" --pods"[=\ ]|".twin ")* ]]; then
+	exec "${twins[@]}" "$@"
+fi
+if (($# == 0)); then
+	"${walk[@]}" --jobs "$(nproc)"
+	"${twins[@]}" --pods macvlan --seconds 300
+	exec "${twins[@]}" --pods vf --seconds 300
+fi
 if [[ " $*" != *" --manager"[=\ ]@(sriov|nics|rdma|leases|bond)* ]]; then
 	exec "${walk[@]}" --jobs "$(nproc)" "$@"
 fi
