@@ -93,9 +93,9 @@ def fields_of(network, kind):
     return fields
 
 
-def has_field(fields, path):
+def value_of(fields, path):
     name, _, rest = path.partition(".")
-    return name in fields and (not rest or has_field(fields[name], rest))
+    return value_of(fields.get(name, {}), rest) if rest else fields.get(name)
 
 
 def choose_network(random, segment, kind):
@@ -174,11 +174,14 @@ class Chooser:
         own = fields_of(network, self.scene.kind)
         parameters = parameters_of(SEGMENTS[name], "ranges" in network)
         values = own | {f"parameters.{path}": each for path, each in parameters.items()}
-        weights = [(1 + (path in own)) * (1 + 2 * has_field(network, path)) for path in values]
+        present = {path: value_of(network, path) for path in values}
+        removable = {path for path in values if present[path] is not None} - {"range"}
+        weights = [(1 + (path in own)) * (1 + 2 * (path in removable)) for path in values]
         fields = {}
         for path in self.random.choices(list(values), weights, k=self.random.randint(1, 3)):
-            removes = has_field(network, path) and path != "range" and self.random.random() < 0.5
-            fields[path] = None if removes else self.random.choice(values[path])
+            others = [value for value in values[path] if value != present[path]]
+            removes = path in removable and self.random.random() < 0.5
+            fields[path] = None if removes else self.random.choice(others)
         return {"do": "configure", "network": name, "fields": fields}
 
     def interrupted(self, event, chance, parent):
