@@ -83,21 +83,21 @@ static void add_block(const struct ip_block *block, struct ip_set *to)
 		ip_set_append(to, own.v[i]);
 }
 
-static struct ip_set peers_of(const struct packet_rule *rule, bool is_v6)
+static struct nft_spans peers_of(const struct packet_rule *rule, bool is_v6)
 {
-	struct ip_set peers = {0};
+	struct nft_spans peers = {.type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4};
 
 	LIST_FOR_EACH (const struct packet_peer, peer, &rule->peers)
 		if (is_ipv6(peer->block->cidr) == is_v6)
-			add_block(peer->block, &peers);
-	ip_set_sort(&peers);
+			add_block(peer->block, &peers.keys);
+	ip_set_sort(&peers.keys);
 	return peers;
 }
 
 /* A set of addresses merges ranges of ports as well. */
-static struct ip_set ports_of(const struct packet_rule *rule, enum transport transport)
+static struct nft_spans ports_of(const struct packet_rule *rule, enum transport transport)
 {
-	struct ip_set ports = {0};
+	struct nft_spans ports = {.type = NFT_KEY_PORT};
 
 	LIST_FOR_EACH (const struct packet_port, port, &rule->ports) {
 		const int64_t last = port->last.set    ? port->last.v
@@ -105,62 +105,63 @@ static struct ip_set ports_of(const struct packet_rule *rule, enum transport tra
 						       : UINT16_MAX;
 
 		if (port->protocol.v == transport)
-			ip_set_append(&ports, (struct ip_span){{0, (uint64_t)port->first.v},
-						      {0, (uint64_t)last}});
+			ip_set_append(
+				&ports.keys, (struct ip_span){{0, (uint64_t)port->first.v},
+						     {0, (uint64_t)last}});
 	}
-	ip_set_sort(&ports);
+	ip_set_sort(&ports.keys);
 	return ports;
 }
 
-/* One rule of nftables. peers and ports are NULL if they are not compared. */
-struct allowed {
-	const struct ip_set *peers, *ports;
-	bool is_v6;
-	enum transport transport;
-};
+/* offsets: of the address in the headers of IPv4 and IPv6 */
+static void match_addresses(
+	struct nft *nft, const size_t offsets[2], struct nft_spans *addresses)
+{
+	const bool is_v6 = addresses->type == NFT_KEY_IPV6;
 
-static void allow(
-	struct nft *nft, const char *chain, const struct direction *d, const struct allowed *a)
+	match_family(nft, is_v6);
+	nft_load_payload(nft, NFT_PAYLOAD_NETWORK_HEADER, offsets[is_v6], is_v6 ? 16 : 4);
+	nft_in_spans(nft, addresses);
+}
+
+/* Adds one rule of nftables. peers and ports are NULL if they are not compared. */
+static void allow(struct nft *nft, const char *chain, const struct direction *d,
+	struct nft_spans *peers, enum transport transport, struct nft_spans *ports)
 {
 	static const unsigned protocols[TRANSPORT_MAX] = {[TRANSPORT_TCP] = IPPROTO_TCP,
 		[TRANSPORT_UDP] = IPPROTO_UDP,
 		[TRANSPORT_SCTP] = IPPROTO_SCTP};
 
-	if ((a->peers && a->peers->n == 0) || (a->ports && a->ports->n == 0))
+	if ((peers && peers->keys.n == 0) || (ports && ports->keys.n == 0))
 		return;
 	nft_rule(nft, chain);
-	if (a->ports) {
-		match_protocol(nft, protocols[a->transport]);
+	if (ports) {
+		match_protocol(nft, protocols[transport]);
 		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, DESTINATION_PORT, 2);
-		nft_in_spans(nft, NFT_KEY_PORT, a->ports);
+		nft_in_spans(nft, ports);
 	}
-	if (a->peers) {
-		match_family(nft, a->is_v6);
-		nft_load_payload(
-			nft, NFT_PAYLOAD_NETWORK_HEADER, d->peer[a->is_v6], a->is_v6 ? 16 : 4);
-		nft_in_spans(nft, a->is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, a->peers);
-	}
+	if (peers)
+		match_addresses(nft, d->peer, peers);
 	nft_verdict(nft, NFT_RETURN, NULL);
 }
 
 static void add_rule(struct nft *nft, const char *chain, const struct direction *d,
 	const struct packet_rule *rule)
 {
-	const int n_families = rule->peers.n ? 2 : 1,
-		  n_transports = rule->ports.n ? TRANSPORT_MAX : 1;
+	const int n_families = rule->peers.n ? 2 : 1;
+	const enum transport n_transports = rule->ports.n ? TRANSPORT_MAX : 1;
+	struct nft_spans peers[] = {peers_of(rule, false), peers_of(rule, true)};
 
-	for (int is_v6 = 0; is_v6 < n_families; is_v6++) {
-		cleanup_ip_set struct ip_set peers = peers_of(rule, is_v6);
+	for (enum transport transport = 0; transport < n_transports; transport++) {
+		struct nft_spans ports = ports_of(rule, transport);
 
-		for (int t = 0; t < n_transports; t++) {
-			cleanup_ip_set struct ip_set ports = ports_of(rule, (enum transport)t);
-
-			allow(nft, chain, d,
-				&(struct allowed){rule->peers.n ? &peers : NULL,
-					rule->ports.n ? &ports : NULL, is_v6,
-					(enum transport)t});
-		}
+		for (int is_v6 = 0; is_v6 < n_families; is_v6++)
+			allow(nft, chain, d, rule->peers.n ? &peers[is_v6] : NULL, transport,
+				rule->ports.n ? &ports : NULL);
+		ip_set_fini(&ports.keys);
 	}
+	ip_set_fini(&peers[0].keys);
+	ip_set_fini(&peers[1].keys);
 }
 
 static void add_filter(struct nft *nft, const struct direction *d,
@@ -248,10 +249,9 @@ static void add_own_addresses(
 			continue;
 		nft_rule(nft, d->base_chain);
 		match_link(nft, d, NFT_CMP_NEQ, "lo");
-		match_family(nft, is_v6);
-		nft_load_payload(
-			nft, NFT_PAYLOAD_NETWORK_HEADER, destination[is_v6], is_v6 ? 16 : 4);
-		nft_in_spans(nft, is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, &own);
+		match_addresses(nft, destination,
+			&(struct nft_spans){
+				.type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, .keys = own});
 		nft_verdict(nft, NFT_GOTO, drop_cause_names[d->cause]);
 	}
 }

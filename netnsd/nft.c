@@ -29,6 +29,7 @@
 #define MESSAGE_MAX      32768
 #define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */
 #define KEY_MAX          16
+#define COMPARED_MAX     32   /* spans without a set; a rule has room for two such lists */
 #define ANSWER_MAX       1024 /* a table or counter; a longer one is not netclaim's */
 
 /* --- messages ----------------------------------------------------------------------------- */
@@ -377,33 +378,57 @@ static void put_key(struct buf *keys, struct ip number, size_t size)
 	buf_put(keys, (const char *)halves + sizeof(halves) - size, size);
 }
 
-void nft_in_spans(struct nft *nft, enum nft_key type, const struct ip_set *spans)
+static void compare_span(
+	struct nft *nft, enum nft_range_ops op, struct ip_span span, size_t size)
+{
+	struct nftnl_expr *e = add_expression(nft, "range");
+	cleanup_buf struct buf ends = BUF_INIT;
+
+	put_key(&ends, span.first, size);
+	put_key(&ends, span.last, size);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_SREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_OP, op);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_RANGE_FROM_DATA, ends.data, (uint32_t)size);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_RANGE_TO_DATA, ends.data + size, (uint32_t)size);
+}
+
+static struct nft_set put_intervals(struct nft *nft, const struct nft_spans *spans, size_t size)
 {
 	static const uint8_t zeros[KEY_MAX];
-	const size_t size = type == NFT_KEY_PORT ? 2 : type == NFT_KEY_IPV4 ? 4 : KEY_MAX;
 	cleanup_buf struct buf keys = BUF_INIT;
-	struct nft_set set;
 
-	LIST_FOR_EACH (const struct ip_span, span, spans) {
+	LIST_FOR_EACH (const struct ip_span, span, &spans->keys) {
 		put_key(&keys, span->first, size);
-		put_key(&keys, ip_after(span->last, spans->n > 1), size);
-	}
-	if (spans->n == 1) {
-		struct nftnl_expr *e = add_expression(nft, "range");
-
-		nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_SREG, NFT_REG_1);
-		nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_OP, NFT_RANGE_EQ);
-		(void)nftnl_expr_set(e, NFTNL_EXPR_RANGE_FROM_DATA, keys.data, (uint32_t)size);
-		(void)nftnl_expr_set(
-			e, NFTNL_EXPR_RANGE_TO_DATA, keys.data + size, (uint32_t)size);
-		return;
+		put_key(&keys, ip_after(span->last, 1), size);
 	}
 	/* an interval up to the highest key has no end */
 	assert(keys.data);
 	if (memcmp(keys.data + keys.len - size, zeros, size) == 0)
 		keys.len -= size;
-	set = put_set(nft, type, size, &keys, NFT_SET_INTERVAL);
-	nft_in_set(nft, &set);
+	return put_set(nft, spans->type, size, &keys, NFT_SET_INTERVAL);
+}
+
+/* The kernel finds a set by walking all sets of the table, so thousands of them take seconds. A short
+ * list therefore gets no set: the value must be between its ends, and in none of its gaps. */
+void nft_in_spans(struct nft *nft, struct nft_spans *spans)
+{
+	const size_t size = spans->type == NFT_KEY_PORT   ? 2
+			    : spans->type == NFT_KEY_IPV4 ? 4
+							  : KEY_MAX;
+	const struct ip_span *v = spans->keys.v;
+	const size_t n = spans->keys.n;
+
+	if (n > COMPARED_MAX) {
+		if (!*spans->set.name)
+			spans->set = put_intervals(nft, spans, size);
+		nft_in_set(nft, &spans->set);
+		return;
+	}
+	compare_span(nft, NFT_RANGE_EQ, (struct ip_span){v[0].first, v[n - 1].last}, size);
+	for (size_t i = 1; i < n; i++)
+		compare_span(nft, NFT_RANGE_NEQ,
+			(struct ip_span){ip_after(v[i - 1].last, 1), ip_before(v[i].first)},
+			size);
 }
 
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst)

@@ -43,6 +43,13 @@ struct nft_set {
 	char name[NFT_NAME_SIZE];
 };
 
+/* Addresses or ports. The keys are the lowest bytes of the numbers. */
+struct nft_spans {
+	enum nft_key type;
+	struct ip_set keys;
+	struct nft_set set; /* nft_in_spans() adds it if it needs one; later rules share it */
+};
+
 /* Reads the counters of the table of this link into ret->drops. Returns 1 if there is such a table. */
 int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* The same; the transaction then begins by deleting that table. */
@@ -76,8 +83,8 @@ void nft_compare(struct nft *nft, enum nft_cmp_ops op, const void *value, size_t
 /* The same for a number of one or two bytes in network order. */
 void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, size_t size);
 void nft_in_set(struct nft *nft, const struct nft_set *set);
-/* spans is not empty, and its keys are the lowest bytes of its numbers. */
-void nft_in_spans(struct nft *nft, enum nft_key type, const struct ip_set *spans);
+/* spans must not be empty. */
+void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 /* burst is in packets, or in bytes beyond those of one second. */
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
 

@@ -184,6 +184,52 @@ def test_long_list_of_blocks(node):
         assert "and 9993 more" in node.statctl("explain", "lan-0")
 
 
+def most_rules(peers, ipv4, ipv6, *n_ports):
+    """256 rules with so many separate subnets of each family, and ports of each protocol."""
+    return [
+        {
+            peers: [block(f"10.{n}.{2 * i}.0/24") for i in range(ipv4)]
+            + [block(f"fd00:{n:x}:{2 * i:x}::/64") for i in range(ipv6)],
+            "ports": [
+                {"protocol": protocol, "port": 1000 + 128 * n + 2 * i}
+                for protocol, count in zip(("TCP", "UDP", "SCTP"), n_ports, strict=True)
+                for i in range(count)
+            ],
+        }
+        for n in range(256)
+    ]
+
+
+@pytest.mark.parametrize(
+    "counts",
+    [(2, 2, 2, 2, 2), (13, 13, 13, 13, 12), (32, 29, 1, 1, 1), (33, 1, 28, 1, 1), (1, 1, 60, 1, 1)],
+    ids=["short", "even", "most-comparisons", "sets-of-subnets", "sets-of-ports"],
+)
+@pytest.mark.slow
+def test_most_rules(node, counts):
+    """All but the first have the most entries, too. The peer is in the rule of 10.8.0.0/24."""
+    node.start_filtered(ingress=most_rules("from", *counts), egress=most_rules("to", *counts))
+    port = 1000 + 128 * 8
+    with node.use(0, at(5)) as use:
+        assert tables(use.pod) == ["inet netclaim-net1"]
+        for family in 0, 1:
+            assert node.accepts(use, own(5)[family], port) and node.opens(use, port, family)
+            assert not node.accepts(use, own(5)[family], port + 1)
+
+
+@pytest.mark.parametrize("count", [32, 33], ids=["compared", "in-sets"])
+def test_lists_around_the_size_that_gets_a_set(node, count):
+    """The kernel limits the size of a rule. An interval up to the highest port has no end."""
+    ports = [{"port": 65535 - 2 * i} for i in range(count)]
+    blocks = [block(f"fd00:{2 * i:x}::/64") for i in range(count)]
+    node.start_filtered(ingress=[{"from": blocks, "ports": ports}])
+    with node.use(0, at(5)) as use:
+        lowest = ports[-1]["port"]
+        for port in 65535, lowest:
+            assert node.accepts(use, own(5)[1], port)
+            assert not node.accepts(use, own(5)[1], port - 1)
+
+
 @pytest.mark.in_vm
 def test_port_of_a_vrf(node):
     node.start_filtered(ingress=WEB, egress=WEB)
