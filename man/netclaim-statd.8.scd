@@ -327,6 +327,10 @@ _dmgr-rxqueue.json_
 	RSS tables and header split of adapters as they were before *netclaim-dmgr-rxqueue*(8)
 	changed them.
 
+_filtered-offers.json_
+	Until when each device was offered in a pool with a packet filter. statd refuses an
+	older claim for a device that has left such a pool.
+
 _boot_
 	The kernel's boot ID; written when everything that was prepared in this boot is
 	recorded.

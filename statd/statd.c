@@ -389,6 +389,7 @@ void statd_start(struct statd *s)
 	status_queue_init(&s->status, s->loop, &s->store, on_settled, s);
 	s->status.gone = on_claim_gone;
 	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec);
+	filtered_offers_load(&s->publisher.filtered, s->records.dir_fd);
 	offer_init(s);
 	s->publisher.changed = on_devices_changed;
 	s->publisher.changed_ctx = s;

@@ -127,6 +127,7 @@ struct plan {
 struct plan_rules {
 	const char *driver_name;
 	const struct pool_list *pools; /* NULL: none */
+	const struct filtered_offers *filtered; /* NULL: none */
 	const char *node_name; /* also the name of the DRA pool; examine(): or NULL, any */
 	/* Warn about an unknown parameter and ignore it, instead of refusing the claim. */
 	bool warn_unknown;

@@ -20,6 +20,7 @@
 #include "statd/claims/claim_internal.h"
 #include "statd/claims/claim_limits.h"
 #include "statd/claims/claim_names.h"
+#include "statd/slices/filtered_offers.h"
 #include "statd/tables/overlap.h"
 
 struct making {
@@ -409,6 +410,20 @@ static const struct pool *find_pool(const struct making *m, const struct plan_it
 	return pool ? pool : pool_resolve(m->rules->pools, item->manager, device, NULL);
 }
 
+/* A claim that names its pool is checked by plan_fit(), and a command has got its device just now. */
+static int check_keeps_filter(const struct making *m, const struct plan_item *item, struct err *err)
+{
+	const char *earlier = m->rules->filtered && !item->config.pool && !m->rules->is_command
+		? filtered_offers_find(m->rules->filtered, item->result->device, item->logical_pool, m->claim->metadata->created)
+		: NULL;
+
+	if (!earlier)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"device %s has left pool %s, whose packet filter this claim may need: delete the pod, and its claim unless that is from a template",
+		item->result->device, earlier);
+}
+
 /* Gives the item its pool and its parameters. */
 static int settle_item(const struct making *m, struct plan_item *item, const struct device *device, struct err *err)
 {
@@ -417,12 +432,12 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 	cleanup_free char *subject = xasprintf("device %s", device->name);
 	struct candidate candidate = {.device = device, .subject = subject};
 
-	if (!pool && m->rules->pools && pools_have_limits(m->rules->pools))
+	if (!pool && m->rules->pools && pools_restrict_claims(m->rules->pools))
 		return err_set(err, ERR_INVALID,
-			"device %s is no longer in a pool, so it is unknown which limits apply: delete the pod to get another device",
+			"device %s is no longer in a pool, so it is unknown which limits and filters apply: delete the pod to get another device",
 			device->name);
 	item->logical_pool = xstrdup(pool ? pool->name : "");
-	if (own_configs_merge(&m->configs, pool, item, err) < 0)
+	if (own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)
 		return -1;
 	plan_number_name(m->tables, m->plan, item);
 	limits_bind_vlan(device, &item->config);

@@ -419,10 +419,15 @@ bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_li
 	return one.offers_physical.v == other.offers_physical.v && one.binds.v == other.binds.v;
 }
 
-bool pools_have_limits(const struct pool_list *pools)
+bool pool_has_packet_filter(const struct pool *pool)
+{
+	return pool_filter_field(pool) || (pool->parameters && packet_filter_field(&pool->parameters->packets));
+}
+
+bool pools_restrict_claims(const struct pool_list *pools)
 {
 	for (size_t i = 0; i < pools->pools.n; i++)
-		if (pools->pools.v[i].limits.n > 0)
+		if (pools->pools.v[i].limits.n > 0 || pool_has_packet_filter(&pools->pools.v[i]))
 			return true;
 	return false;
 }

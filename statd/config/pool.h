@@ -96,7 +96,10 @@ const char *pool_filter_field(const struct pool *pool);
 /* Stores in config->learnt whether it has one. Returns whether that has changed. */
 bool pool_learn_filter(const struct pool *pool, struct device_config *config);
 
-bool pools_have_limits(const struct pool_list *pools);
+/* Whether it has one of these fields, or a filter in its parameters. */
+bool pool_has_packet_filter(const struct pool *pool);
+/* Whether any pool has limits or a packet filter. */
+bool pools_restrict_claims(const struct pool_list *pools);
 bool pool_allows_driver(const struct pool *pool, const char *driver);
 /* memlock_limit in bytes, which must be set. */
 int64_t pool_memlock(const struct pool *pool);

@@ -211,6 +211,7 @@ static int make_plan(struct prepare *p, struct err *err)
 	const struct plan_rules rules = {
 		.driver_name = s->config.spec.driver_name,
 		.pools = &s->config.spec.pools,
+		.filtered = &s->publisher.filtered,
 		.node_name = s->config.node_name,
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
 		.cluster_id = cluster_id(&s->cluster),

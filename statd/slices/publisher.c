@@ -77,12 +77,21 @@ static bool on_no_counters(void *ctx)
 	return true;
 }
 
+static void on_published(void *ctx)
+{
+	struct publisher *p = ctx;
+
+	filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, true);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
 	struct publisher *p = timer->data;
 
 	/* may change the devices table, and so wake us once more */
 	annotate_touched(p);
+	if (p->sink)
+		filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, false);
 	if (!p->sink || p->sent == table_revision(p->tables->devices))
 		return;
 	p->sent = table_revision(p->tables->devices);
@@ -113,6 +122,7 @@ void publisher_open(struct publisher *p, struct slice_sink *sink)
 {
 	sink->refused = on_refused;
 	sink->no_counters = on_no_counters;
+	sink->published = on_published;
 	sink->refused_ctx = p;
 	p->sink = sink;
 	/* The registrations with kubelet and runtime come first. The moment may have passed over a large inventory. */
@@ -192,5 +202,6 @@ void publisher_close(struct publisher *p)
 {
 	uv_close((uv_handle_t *)&p->timer, NULL);
 	flaws_fini(&p->flaws);
+	json_decref(take_ptr(p->filtered.pools));
 	strlist_fini(&p->touched);
 }

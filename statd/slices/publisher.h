@@ -9,6 +9,7 @@
 
 #include <uv.h>
 
+#include "statd/slices/filtered_offers.h"
 #include "statd/slices/publish.h"
 #include "statd/slices/slice_sink.h"
 
@@ -22,6 +23,7 @@ struct publisher {
 	uint64_t sent; /* revision of the devices table when the sink was last notified; UINT64_MAX:
 		        * never */
 	struct flaws flaws;
+	struct filtered_offers filtered; /* the owner loads them after publisher_init() */
 	void (*changed)(void *ctx); /* the devices table has changed a moment ago; NULL: none */
 	void *changed_ctx;
 	/* Called when the API server does not keep the counters of devices, which are not offered then. May be NULL. */

@@ -23,6 +23,8 @@ void slice_sink_set(struct slice_sink *sink, enum slice_sink_state state, const 
 	const bool is_known = status->state == state && str_equal(status->reason, reason);
 
 	count_attempt(status, state);
+	if (state == SLICE_SINK_PUBLISHED && sink->published)
+		sink->published(sink->refused_ctx);
 	if (is_known || (state == SLICE_SINK_PUBLISHING && status->state == SLICE_SINK_FAILING))
 		return;
 	if (state == SLICE_SINK_FAILING)

@@ -59,7 +59,8 @@ struct slice_sink {
 	struct slice_sink_status status;
 	slice_refused_cb *refused; /* the owner's; NULL: none */
 	slice_no_counters_cb *no_counters; /* the same */
-	void *refused_ctx;                 /* of both */
+	void (*published)(void *ctx);      /* the same; the slices match the table now */
+	void *refused_ctx;                 /* of all three */
 };
 
 /* Notifies the sink that the tables may have changed. The first call starts publication: both

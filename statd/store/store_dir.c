@@ -20,6 +20,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <utlist.h>
 
 #include "common/base/file.h"
@@ -277,6 +278,18 @@ static void find_claim(struct search *search)
 		search->unreadable = err;
 }
 
+/* A claim without a creationTimestamp is as old as its file. */
+static void add_creation_time(const struct store_dir *s, const char *file, json_t *claim)
+{
+	char time[RFC3339_SIZE];
+	struct stat st;
+
+	if (*metadata_text(claim, "creationTimestamp") || fstatat(s->fd, file, &st, 0) < 0)
+		return;
+	(void)rfc3339_format((int64_t)st.st_mtim.tv_sec * 1000 + st.st_mtim.tv_nsec / 1000000, true, time);
+	(void)json_object_set_new(json_object_get(claim, "metadata"), "creationTimestamp", json_string(time));
+}
+
 static int load_claim(const struct store_dir *s, const char *namespace, const char *name,
 	char **ret_status_file, json_t **ret, struct err *err)
 {
@@ -304,6 +317,7 @@ static int load_claim(const struct store_dir *s, const char *namespace, const ch
 		free(search.status_file);
 		return -1;
 	}
+	add_creation_time(s, file, search.claim);
 	*ret_status_file = search.status_file;
 	*ret = search.claim;
 	return 0;

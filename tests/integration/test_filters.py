@@ -6,6 +6,7 @@ import json
 import shutil
 import socket
 import subprocess
+import time
 
 import pytest
 
@@ -358,6 +359,78 @@ def test_removed_pool_opens_nothing_for_a_pod_that_waited(node):
     wait_for(lambda: "poolFilters" in json.dumps(node.rows(nc.ALLOCATIONS)), 10, "the filter")
     node.change_spec(pools=[{"name": "other", "filter": {}, "ingress": []}])
     assert "pool lan had a filter" in refusal(use.attach)
+
+
+LAN, OTHER = {"name": "lan", "filter": {}}, {"name": "other", "filter": {}}
+EMPTY_LAN = {"name": "lan", "filter": {"parentIfNames": ["eth9"]}}
+FILTERS = {
+    "ingress": {"ingress": []},
+    "spoofing": {"antiSpoofing": True},
+    "parameters": {"parameters": {"ingress": []}},
+}
+
+
+def wait_offered(node, pool):
+    """Until the slices have the device in this pool, and the clock of files has passed that."""
+    slices, probe = node.claims_dir / "resourceslices.json", node.directory / "probe"
+    wait_for(lambda: slices.exists() and f'"{pool}"' in pools_in(slices), 10, "the slices")
+    node.statctl("status")  # statd has finished what follows the write
+    now = time.time()
+    wait_for(lambda: probe.touch() or probe.stat().st_mtime > now + 0.001, 10, "the clock")
+
+
+def pools_in(slices):
+    devices = [d for s in json.loads(slices.read_text())["items"] for d in s["spec"]["devices"]]
+    return json.dumps([d["attributes"]["pool"] for d in devices])
+
+
+@pytest.mark.parametrize("shut", FILTERS.values(), ids=FILTERS)
+def test_device_that_leaves_its_pool_before_the_prepare(node, shut):
+    """Each change is a restart of statd."""
+    node.start_filtered(**shut)
+    wait_offered(node, "lan")
+    use = node.use(0, at(5))  # the scheduler has chosen the device
+    node.change_spec(pools=[EMPTY_LAN | shut])
+    assert "is no longer in a pool" in refusal(use.prepare)
+    for pools in [], [EMPTY_LAN | shut, OTHER], [OTHER | {"egress": []}], [OTHER]:
+        node.change_spec(pools=pools)
+        message = refusal(use.prepare)
+        assert "has left pool lan" in message and "delete the pod" in message
+    node.change_spec(pools=[LAN | shut])
+    with use:
+        assert tables(use.pod)
+
+
+def test_device_that_has_left_its_pool_serves_later_claims(node):
+    node.start_filtered(ingress=[])
+    wait_offered(node, "lan")
+    old, named = node.use(0, at(5)), node.use(1, at(6, pool="other"))
+    node.change_spec(pools=[OTHER])
+    wait_offered(node, "other")
+    with named, node.use(0, at(7)) as later:
+        assert tables(named.pod) == tables(later.pod) == []
+    node.restart("statd")
+    assert "has left pool lan" in refusal(old.prepare)
+
+    node.change_spec(pools=[EMPTY_LAN, OTHER])  # the user removes the filter
+    wait_for(lambda: "lan" not in saved_offers(node), 10, "the pool to be forgotten")
+    with old:
+        assert tables(old.pod) == []
+
+
+def saved_offers(node):
+    return json.loads((node.state_dir / "filtered-offers.json").read_text())
+
+
+def test_device_may_leave_a_pool_without_a_filter(node):
+    node.start_filtered()
+    wait_offered(node, "lan")
+    moved, outside = node.use(0, at(5)), node.use(1, at(6))
+    node.change_spec(pools=[OTHER])
+    moved.prepare()
+    node.change_spec(pools=[EMPTY_LAN])
+    outside.prepare()
+    assert not (node.state_dir / "filtered-offers.json").exists()
 
 
 def test_lost_link_comes_back_with_its_filter(node):
