@@ -357,7 +357,7 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 				address_pool_check_safe(address_pool_find(&config.spec.address_pools, text_at(entry, "name")), &err) < 0)
 				warn_of_pool(doc, object, *list, i, ".ipam", xstrdup(err.message), warnings);
 	for (size_t i = 0; i < config.spec.networks.n; i++)
-		if (config_interface(config.spec.networks.v[i].parameters)->addresses.n > 0)
+		if (config_interface(config.spec.networks.v[i].pool.parameters)->addresses.n > 0)
 			warn_of_pool(doc, object, "networks", i, ".parameters",
 				xstrdup("every pod of this network gets the same static address, also two at once: write it as the network's \"address\", which one pod has at a time"),
 				warnings);

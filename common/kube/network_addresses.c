@@ -3,14 +3,23 @@
 
 #include <string.h>
 
-#include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 
-/* The fields of a network that make a range, and those that its address pool has as they are. */
-static const char *const of_range[] = {"subnet", "range", "gateway", "address", "exclude"};
-static const char *const of_pool[] = {"ranges", "ipam", "routes", "conflictDetection",
-	"nodeLocal", "addressesPerNode", "reconcilerDisabled"};
+/* The fields of a network that make its ranges. */
+static const char *const of_range[] = {
+	"subnet", "range", "gateway", "address", "exclude", "ranges"};
+
+RECORD(rec_shared_addresses, struct address_pool, "addresses", NULL,
+	"what a network and its address pool both have",
+	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ));
+
+void network_copy_fields(json_t *to, const json_t *network, const struct rec_desc *table)
+{
+	for (size_t i = 0; i < table->n_fields; i++)
+		if (!json_object_get(to, rec_field_at(table, i)->name))
+			json_copy_member(to, network, rec_field_at(table, i)->name);
+}
 
 /* --- ranges as people write them ---------------------------------------------------------- */
 
@@ -215,8 +224,8 @@ json_t *network_address_pool(const json_t *network)
 	if (!ranges)
 		return NULL;
 	json_copy_member(pool, network, "name");
-	for (size_t i = 0; i < ARRAY_SIZE(of_pool); i++)
-		json_copy_member(pool, network, of_pool[i]);
+	json_copy_member(pool, network, "ranges");
+	network_copy_fields(pool, network, &rec_shared_addresses);
 	if (json_array_size(ranges) > 0)
 		(void)json_object_set(pool, "ranges", ranges);
 	if (json_is_true(json_object_get(network, "dhcp")))
@@ -286,8 +295,9 @@ json_t *spec_with_address_pools(const json_t *spec)
 			continue;
 		for (size_t i = 0; i < ARRAY_SIZE(of_range); i++)
 			(void)json_object_del(rest, of_range[i]);
-		for (size_t i = 0; i < ARRAY_SIZE(of_pool); i++)
-			(void)json_object_del(rest, of_pool[i]);
+		for (size_t i = 0; i < rec_shared_addresses.n_fields; i++)
+			(void)json_object_del(
+				rest, rec_field_at(&rec_shared_addresses, i)->name);
 		(void)json_object_set(rest, "addressPool", json_object_get(pool, "name"));
 		(void)json_object_set_new(names, text_at(pool, "name"), json_true());
 		(void)json_array_append(pools, pool);

@@ -6,10 +6,11 @@
  * statd/config/networks.h expands the rest, which only a node needs to know.
  */
 
-#include <jansson.h>
+#include "common/kube/address_pool_fields.h"
 
-#include "common/base/err.h"
-#include "common/record/ip_set.h"
+extern const struct rec_desc rec_shared_addresses; /* ADDRESS_POOL_SHARED_FIELDS */
+/* Copies each field of the table that the network has, and `to` does not have yet. */
+void network_copy_fields(json_t *to, const json_t *network, const struct rec_desc *table);
 
 /* The ranges that a network's subnet, range, address, gateway, ranges and exclude stand for, as a new
  * list, which may be empty. NULL: err names the invalid field. */

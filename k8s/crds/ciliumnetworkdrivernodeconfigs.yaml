@@ -614,10 +614,11 @@ spec:
                       description: Addresses come from this entry of addressPools, or from this other network.
                       type: string
                     addressesPerNode:
-                      description: 'Addresses of each family for a node; unset: as many as it needs.'
+                      description: 'Addresses of each family for a node when the operator divides the ranges; unset:
+                        as many as it needs.'
                       type: integer
                     antiSpoofing:
-                      description: A pod sends only from its own MAC and IP addresses, and no router advertisements
+                      description: A device sends only from its own MAC and IP addresses, and no router advertisements
                         or DHCP offers; default false.
                       type: boolean
                     conflictDetection:
@@ -634,7 +635,7 @@ spec:
                       description: Addresses come from the network's DHCP server, which learns the pod's name.
                       type: boolean
                     egress:
-                      description: The same for the connections that its pods may open.
+                      description: The same for the connections that pods may open.
                       type: array
                       items:
                         type: object
@@ -691,8 +692,8 @@ spec:
                       description: The node reaches its macvlan pods by their addresses; default false.
                       type: boolean
                     ingress:
-                      description: 'The only connections that its pods accept, as in a NetworkPolicy; empty: none;
-                        unset: all. A claim can only narrow them.'
+                      description: 'The only connections that pods accept by these devices, as in a NetworkPolicy;
+                        empty: none; unset: all. A claim can only narrow them.'
                       type: array
                       items:
                         type: object
@@ -737,11 +738,14 @@ spec:
                                   - UDP
                                   - SCTP
                     ipam:
-                      description: 'Addresses come from an IPAM plugin of CNI: its type and settings.'
+                      description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
+                        of CNI. The node must run ipam-cni.'
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     limits:
-                      description: What claims may do with the devices, as in a pool.
+                      description: What claims may do with the devices. The entry that names a claim's namespace
+                        applies, or else the one that names none; without either the claim gets no device. In an
+                        entry an absent list allows everything.
                       type: array
                       items:
                         type: object
@@ -779,7 +783,8 @@ spec:
                               description: A VLAN or a range.
                               x-kubernetes-int-or-string: true
                     memlockLimit:
-                      description: 'RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi.'
+                      description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited, or
+                        a quantity like 2Gi.'
                       type: string
                     mode:
                       description: Mode of macvlan or ipvlan; default bridge or l2.
@@ -791,7 +796,8 @@ spec:
                       maxLength: 40
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     nodeLocal:
-                      description: Each node has a network of its own, so all nodes get the same ranges.
+                      description: Each node has a network of its own, so the operator gives all nodes the same
+                        ranges.
                       type: boolean
                     nodeSelector:
                       description: 'In a ClusterConfig, the nodes that get this entry: labels with their values,
@@ -835,10 +841,13 @@ spec:
                             description: The subnet, such as 10.20.0.0/24.
                             type: string
                     reconcilerDisabled:
-                      description: 'Required for the plugin whereabouts: its reconciler does not run.'
+                      description: 'Required for the plugin whereabouts: its reconciler, which would give away the
+                        addresses of running pods, does not run.'
                       type: boolean
                     resourceName:
-                      description: A resource like vendor.com/name, for the PCIDEVICE variables of containers.
+                      description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
+                        Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in its
+                        annotation k8s.v1.cni.cncf.io/resourceName.'
                       type: string
                     routes:
                       description: Routes for pods whose claims ask for no routes.
@@ -1128,8 +1137,8 @@ spec:
                               x-kubernetes-int-or-string: true
                       x-kubernetes-list-type: atomic
                     memlockLimit:
-                      description: 'RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited,
-                        or a quantity like 2Gi.'
+                      description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited, or
+                        a quantity like 2Gi.'
                       type: string
                     multusContract:
                       description: 'Where Multus reads a device''s ID: by default in attributes; with cdi, for 4.1
@@ -1167,8 +1176,8 @@ spec:
                       type: boolean
                     resourceName:
                       description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
-                        Required with "attach: multus": a NetworkAttachmentDefinition names it in its annotation
-                        k8s.v1.cni.cncf.io/resourceName.'
+                        Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in its
+                        annotation k8s.v1.cni.cncf.io/resourceName.'
                       type: string
                       maxLength: 64
                     vfioInterface:

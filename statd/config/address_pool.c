@@ -113,22 +113,11 @@ static const struct rec_field pool_fields[] = {
 		"unique name, at most 64 characters without a slash"),
 	REC_RECS(struct address_pool, ranges, "ranges", REC_OPTIONAL, MAX_RANGES, struct address_range, &rec_address_range,
 		"parts of subnets. A pod gets one address of each family, from the first range with a free one"),
-	REC_PACKED(struct address_pool, ipam, "ipam", REC_OPTIONAL,
-		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),
 	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct pool_dhcp, &rec_pool_dhcp,
 		"instead of ranges: {}, for a DHCP server in the device's network. The node must run ipam-dhcp"),
-	REC_RECS(struct address_pool, routes, "routes", REC_CLEARS, MAX_LINK_ROUTES, struct route_option,
-		&rec_route_option, "routes for pods whose claims ask for no routes"),
-	REC_BOOL(struct address_pool, conflict_detection, "conflictDetection", REC_OPTIONAL,
-		"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"),
-	REC_BOOL(struct address_pool, node_local, "nodeLocal", REC_OPTIONAL,
-		"each node has a network of its own, so the operator gives all nodes the same ranges"),
-	REC_INT(struct address_pool, per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,
-		"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),
+	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ),
 	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_RANGES, check_ip_subnet,
 		"set by the operator: subnets of which it has no part for this node"),
-	REC_BOOL(struct address_pool, reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,
-		"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run"),
 };
 
 char *address_pool_plugin(const struct address_pool *pool)

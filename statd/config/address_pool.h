@@ -4,31 +4,9 @@
 /* Pools of IP addresses for the interfaces of pods: ranges of subnets, as the host-local plugin of CNI has them, or
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
-#include "common/record/address_range.h"
+#include "common/kube/address_pool_fields.h"
 #include "common/wire/api.h"
-#include "common/parameters/link_options.h"
-#include "common/record/rec.h"
 
-#define MAX_PER_NODE 65536
-
-struct pool_dhcp {
-	struct rec_bool send_host_name;
-};
-
-struct address_pool {
-	char *name;
-	/* one of these */
-	struct REC_LIST(struct address_range) ranges;
-	struct packed *ipam; /* the "ipam" of a network configuration of CNI */
-	struct pool_dhcp *dhcp; /* a server in the device's network */
-	struct REC_LIST(struct route_option) routes; /* of pods whose claims ask for no routes */
-	struct rec_bool conflict_detection; /* unset: for ranges in a subnet of the node */
-	/* of ranges, for operatord and from it */
-	struct rec_bool node_local;
-	struct rec_int per_node;
-	struct strlist without_part; /* subnets of which it has none for this node */
-	struct rec_bool reconciler_disabled; /* of whereabouts */
-};
 extern const struct rec_desc rec_address_pool;
 
 struct address_pool_list {

@@ -5,7 +5,6 @@
 #include "common/kube/network_addresses.h"
 #include "common/record/check.h"
 #include "statd/config/networks.h"
-#include "statd/config/pool.h"
 
 #define MAX_NAME                                                                               \
 	40 /* with a number it is the name of a device, and with the driver's of a class */
@@ -37,11 +36,6 @@ static int check_addresses(const struct network *n, struct err *err)
 		   *source = NULL;
 	const char *const sources[] = {ranges, n->dhcp.v ? "dhcp" : NULL,
 		a->ipam ? "ipam" : NULL, n->address_pool ? "addressPool" : NULL};
-	const char *const settings[] = {a->routes.n ? "routes" : NULL,
-		a->conflict_detection.set ? "conflictDetection" : NULL,
-		a->node_local.set ? "nodeLocal" : NULL,
-		a->per_node.set ? "addressesPerNode" : NULL,
-		a->reconciler_disabled.set ? "reconcilerDisabled" : NULL};
 
 	for (size_t i = 0; i < ARRAY_SIZE(sources); i++) {
 		if (source && sources[i])
@@ -50,11 +44,17 @@ static int check_addresses(const struct network *n, struct err *err)
 				sources[i], source);
 		source = source ? source : sources[i];
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(settings) && (!source || n->address_pool); i++)
-		if (settings[i])
+	for (size_t i = 0; i < rec_shared_addresses.n_fields && (!source || n->address_pool);
+		i++) {
+		const struct rec_field *field = rec_field_at(&rec_shared_addresses, i);
+
+		if (rec_is_set(field, (const char *)a + field->offset))
 			return err_set(err, ERR_INVALID,
-				"%s: needs subnet, ranges, dhcp or ipam%s", settings[i],
-				i == 0 ? "; other routes belong into parameters" : "");
+				"%s: needs subnet, ranges, dhcp or ipam%s", field->name,
+				str_equal(field->name, "routes")
+					? "; other routes belong into parameters"
+					: "");
+	}
 	return check_ranges(n, err);
 }
 
@@ -64,7 +64,7 @@ static int check_parameters(const struct network *n, struct err *err)
 		[NETWORK_IPVLAN] = KIND_CHILD,
 		[NETWORK_SRIOV] = KIND_VF | KIND_VFIO_VF,
 		[NETWORK_NIC] = KIND_NIC | KIND_VFIO_NIC};
-	const struct device_config *c = n->parameters;
+	const struct device_config *c = n->pool.parameters;
 	cleanup_free char *subject =
 		xasprintf("a device of the type %s", type_names[n->type.v]);
 
@@ -140,40 +140,13 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"further ranges, such as one of IPv6 or one for a StatefulSet"),
 	REC_BOOL(struct network, dhcp, "dhcp", REC_OPTIONAL,
 		"addresses come from the network's DHCP server, which learns the pod's name"),
-	REC_PACKED(struct network, addresses.ipam, "ipam", REC_OPTIONAL,
-		"addresses come from an IPAM plugin of CNI: its type and settings"),
 	REC_STR(struct network, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
 		"addresses come from this entry of addressPools, or from this other network"),
-	REC_RECS(struct network, addresses.routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,
-		struct route_option, &rec_route_option,
-		"routes for pods whose claims ask for no routes"),
-	REC_BOOL(struct network, addresses.conflict_detection, "conflictDetection",
-		REC_OPTIONAL,
-		"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"),
-	REC_BOOL(struct network, addresses.node_local, "nodeLocal", REC_OPTIONAL,
-		"each node has a network of its own, so all nodes get the same ranges"),
-	REC_INT(struct network, addresses.per_node, "addressesPerNode", REC_OPTIONAL, 1,
-		MAX_PER_NODE,
-		"addresses of each family for a node; unset: as many as it needs"),
-	REC_BOOL(struct network, addresses.reconciler_disabled, "reconcilerDisabled",
-		REC_OPTIONAL,
-		"required for the plugin whereabouts: its reconciler does not run"),
+	ADDRESS_POOL_SHARED_FIELDS(struct network, addresses.),
 	REC_STR(struct network, mode, "mode", REC_OPTIONAL, 0, NULL,
 		"mode of macvlan or ipvlan; default bridge or l2"),
 	REC_BOOL(struct network, host_access, "hostAccess", REC_OPTIONAL,
 		"the node reaches its macvlan pods by their addresses; default false"),
-	REC_SUB(struct network, parameters, "parameters", REC_OPTIONAL, struct device_config,
-		&rec_parameters,
-		"parameters as a claim has them, for the claims and classes that do not set them"),
-	REC_RECS(struct network, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit,
-		&rec_limit, "what claims may do with the devices, as in a pool"),
-	REC_INGRESS(struct network,
-		"the only connections that its pods accept, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"),
-	REC_EGRESS(struct network, "the same for the connections that its pods may open"),
-	REC_BOOL(struct network, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
-		"a pod sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"),
-	REC_STR(struct network, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, NULL,
-		"RLIMIT_MEMLOCK of the containers: unlimited, or a quantity like 2Gi"),
-	REC_STR(struct network, resource_name, "resourceName", REC_OPTIONAL, 0,
-		check_resource_name,
-		"a resource like vendor.com/name, for the PCIDEVICE variables of containers"));
+	POOL_SHARED_FIELDS);
+_Static_assert(
+	offsetof(struct network, pool) == 0, "POOL_SHARED_FIELDS has the offsets of a pool");

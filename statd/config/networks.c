@@ -13,7 +13,6 @@
 #include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
 #include "common/record/pattern.h"
-#include "statd/config/pool.h"
 
 #define DEFAULT_CHILDREN 64
 #define NODE_CHILDREN    4096 /* the most that a node offers */
@@ -159,9 +158,7 @@ static int add_children(const struct expansion *x, json_t *section,
 			     : str_equal(n->mode, "passthru") ? 1
 							      : x->default_children));
 
-	json_copy_member(iface, x->written, "vlan");
-	json_copy_member(iface, x->written, "mode");
-	json_copy_member(iface, x->written, "hostAccess");
+	network_copy_fields(iface, x->written, table);
 	(void)json_object_set_new(filter, "groups", json_pack("[s]", n->name));
 	return add_part(x, section, "ifaces", table, iface);
 }
@@ -246,17 +243,17 @@ static bool has_stable_mac(const struct network *n)
 static json_t *parameters_of(const struct expansion *x, const char *address_pool)
 {
 	const struct network *n = x->network;
-	const struct interface_options *given = config_interface(n->parameters);
+	const struct interface_options *given = config_interface(n->pool.parameters);
 	json_auto_t *holder = json_object();
 	json_t *parameters, *interface;
 
 	json_copy_member(holder, x->written, "parameters");
 	parameters = own_member(holder, "parameters", json_object());
 	interface = own_member(parameters, "interface", json_object());
-	if (!n->parameters ||
-		(!n->parameters->pod_if_name && !given->name && !config_driver(n->parameters)))
+	if (!n->pool.parameters || (!n->pool.parameters->pod_if_name && !given->name &&
+					   !config_driver(n->pool.parameters)))
 		(void)json_object_set_new(parameters, "podIfName", json_string(NUMBERED));
-	if (has_stable_mac(n) && !config_mac(n->parameters) &&
+	if (has_stable_mac(n) && !config_mac(n->pool.parameters) &&
 		!json_object_get(interface, "stableMAC"))
 		(void)json_object_set_new(interface, "stableMAC", json_true());
 	if (address_pool && !given->address_pool)
@@ -270,17 +267,14 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 
 static int add_pool(const struct expansion *x, json_t *filter, const char *address_pool)
 {
-	static const char *const as_written[] = {
-		"limits", "memlockLimit", "resourceName", "ingress", "egress", "antiSpoofing"};
 	const struct network *n = x->network;
 	json_t *pool = json_pack("{ss sO sb so}", "name", n->name, "filter", filter,
 		"preferred", true, "parameters", parameters_of(x, address_pool));
 
-	for (size_t i = 0; i < ARRAY_SIZE(as_written); i++)
-		json_copy_member(pool, x->written, as_written[i]);
+	network_copy_fields(pool, x->written, &rec_pool);
 	if (n->type.v == NETWORK_NIC)
 		(void)json_object_set_new(pool, "offer", json_pack("[s]", "nics"));
-	if (config_driver(n->parameters))
+	if (config_driver(n->pool.parameters))
 		(void)json_object_set_new(
 			pool, "allowedDrivers", json_pack("[s]", DRIVER_VFIO));
 	return add_part(x, x->spec, "pools", &rec_pool, pool);
@@ -320,13 +314,13 @@ static int check_references(const struct expansion *x)
 {
 	const struct network *n = x->network;
 	const char *name = n->address_pool ? n->address_pool
-					   : config_interface(n->parameters)->address_pool;
+					   : config_interface(n->pool.parameters)->address_pool;
 
 	if (name && !json_object_get(x->address_pools, name))
 		return refuse(x, n->address_pool ? "addressPool" : "parameters",
 			"no address pool, and no network with addresses, has the name \"%s\"",
 			name);
-	LIST_FOR_EACH (const struct limit, limit, &n->limits)
+	LIST_FOR_EACH (const struct limit, limit, &n->pool.limits)
 		for (size_t i = 0; i < limit->address_pools.n; i++)
 			if (!json_object_get(x->address_pools, limit->address_pools.v[i]))
 				return refuse(x, "limits",

@@ -8,13 +8,14 @@
  */
 
 #include "statd/config/address_pool.h"
-#include "statd/config/limits.h"
+#include "statd/config/pool.h"
 
 #define MAX_NETWORKS 256
 
 enum network_type { NETWORK_MACVLAN, NETWORK_IPVLAN, NETWORK_SRIOV, NETWORK_NIC };
 
 struct network {
+	struct pool pool; /* only its POOL_SHARED_FIELDS are set */
 	char *name;
 	struct REC_ENUM_OF(enum network_type) type;
 	char *parent;
@@ -24,15 +25,10 @@ struct network {
 	struct strlist exclude;
 	struct rec_bool dhcp;
 	char *address_pool;
-	struct device_config *parameters;
 	/* Only their form is checked here; the long form gets them as they were written. */
 	char *mode;
 	struct rec_bool host_access;
 	struct address_pool addresses;
-	struct limits limits;
-	struct packet_filter packets;
-	struct rec_bool anti_spoofing;
-	char *memlock_limit, *resource_name;
 };
 extern const struct rec_desc rec_network;
 

@@ -93,7 +93,7 @@ static int parse_memlock(const char *text, int64_t *ret, struct err *err)
 	return 0;
 }
 
-static int check_memlock(const char *text, struct err *err)
+int check_memlock(const char *text, struct err *err)
 {
 	int64_t bytes;
 
@@ -107,9 +107,6 @@ static const struct rec_field pool_fields[] = {
 		&rec_pool_filter, "selects the devices that every non-empty list matches; absent: none; empty: all"),
 	REC_ENUM(struct pool, attach, "attach", REC_OPTIONAL, enum pool_attach, pool_attach_names,
 		"which program moves the devices into pods: netclaim, the default, or multus by a CNI plugin"),
-	REC_STR(struct pool, resource_name, "resourceName", REC_OPTIONAL, 0, check_resource_name,
-		"a resource like vendor.com/name, for the PCIDEVICE variables of containers. Required with \"attach: multus\": "
-		"a NetworkAttachmentDefinition names it in its annotation k8s.v1.cni.cncf.io/resourceName"),
 	REC_ENUM(struct pool, multus_contract, "multusContract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names,
 		"where Multus reads a device's ID: by default in attributes; with cdi, for 4.1 to 4.3, in CDI names"),
@@ -129,20 +126,9 @@ static const struct rec_field pool_fields[] = {
 		"whether containers get /dev/vhost-net and /dev/net/tun, unless their claim says otherwise"),
 	REC_BOOL(struct pool, rdma, "rdma", REC_OPTIONAL,
 		"whether pods get the RDMA device of their function, unless their claim says otherwise"),
-	REC_STR(struct pool, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, check_memlock,
-		"RLIMIT_MEMLOCK of the containers that have a device of the pool: unlimited, or a quantity like 2Gi"),
 	REC_BOOL(struct pool, is_preferred, "preferred", REC_OPTIONAL,
 		"it takes its devices before the pools without this; default false"),
-	REC_SUB(struct pool, parameters, "parameters", REC_OPTIONAL, struct device_config, &rec_parameters,
-		"parameters as a claim has them, for the claims and classes that do not set them"),
-	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit,
-		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; "
-		"without either the claim gets no device. In an entry an absent list allows everything"),
-	REC_INGRESS(struct pool,
-		"the only connections that pods accept by these devices, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"),
-	REC_EGRESS(struct pool, "the same for the connections that pods may open"),
-	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
-		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"),
+	POOL_SHARED_FIELDS,
 	REC_PACKED(struct pool, attributes, "attributes", REC_OPTIONAL,
 		"further attributes of the devices: at most 16 names, each with a text, a whole number or a boolean"),
 };

@@ -56,6 +56,25 @@ struct pool {
 #define POOL_NICS "nics" /* every pool takes them, so alone it excludes the others */
 extern const struct rec_desc rec_pool;
 
+/* The fields that a network has too, and passes on. Its struct begins with a pool. */
+#define POOL_SHARED_FIELDS \
+	REC_STR(struct pool, resource_name, "resourceName", REC_OPTIONAL, 0, check_resource_name, \
+		"a resource like vendor.com/name, for the PCIDEVICE variables of containers. Required in a pool with \"attach: multus\": " \
+		"a NetworkAttachmentDefinition names it in its annotation k8s.v1.cni.cncf.io/resourceName"), \
+	REC_STR(struct pool, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, check_memlock, \
+		"RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited, or a quantity like 2Gi"), \
+	REC_SUB(struct pool, parameters, "parameters", REC_OPTIONAL, struct device_config, &rec_parameters, \
+		"parameters as a claim has them, for the claims and classes that do not set them"), \
+	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit, \
+		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; " \
+		"without either the claim gets no device. In an entry an absent list allows everything"), \
+	REC_INGRESS(struct pool, \
+		"the only connections that pods accept by these devices, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"), \
+	REC_EGRESS(struct pool, "the same for the connections that pods may open"), \
+	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL, \
+		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false")
+int check_memlock(const char *text, struct err *err);
+
 /* Attributes for the devices that a filter matches, in whatever pool. */
 struct device_attributes {
 	struct pool_filter *filter;

@@ -474,6 +474,55 @@ START_TEST(file)
 }
 END_TEST
 
+/* A value for each field of a network, and the other fields that it needs. */
+static const char network_examples[] =
+	"{'name': ['other', {}], 'type': ['ipvlan', {}], 'parent': ['eth1', {}],"
+	" 'vlan': [5, {}], 'count': [3, {}], 'subnet': ['10.0.0.0/24', {}],"
+	" 'range': ['10.0.0.5-9', {'subnet': '10.0.0.0/24'}],"
+	" 'exclude': [['10.0.0.5'], {'subnet': '10.0.0.0/24'}],"
+	" 'address': ['10.0.0.5/24', {}], 'gateway': ['10.0.0.1', {'subnet': '10.0.0.0/24'}],"
+	" 'ranges': [[{'subnet': 'fd00::/64'}], {}], 'dhcp': [true, {}],"
+	" 'ipam': [{'type': 'static'}, {}], 'addressPool': ['given', {}],"
+	" 'routes': [[{'destination': '10.1.0.0/16'}], {'dhcp': true}],"
+	" 'conflictDetection': [false, {'subnet': '10.0.0.0/24'}],"
+	" 'nodeLocal': [true, {'subnet': '10.0.0.0/24'}],"
+	" 'addressesPerNode': [4, {'subnet': '10.0.0.0/24'}],"
+	" 'reconcilerDisabled': [true, {'ipam': {'type': 'whereabouts'}}],"
+	" 'mode': ['vepa', {}], 'hostAccess': [true, {}], 'resourceName': ['a.com/b', {}],"
+	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
+	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
+	" 'antiSpoofing': [true, {}]}";
+
+static json_t *long_form_of(json_t *network)
+{
+	json_auto_t *root = tree_of(
+		"{'apiVersion': '" CONFIG_API_VERSION "', 'kind': '" CONFIG_KIND "',"
+		" 'metadata': {'name': 'a'}, 'spec': {'addressPools': [{'name': 'given', 'dhcp': {}}]}}");
+
+	(void)json_object_set_new(
+		json_object_get(root, "spec"), "networks", json_pack("[o]", json_deep_copy(network)));
+	return config_long_form(root);
+}
+
+START_TEST(each_field_of_a_network_has_an_effect)
+{
+	const char *name = rec_field_at(&rec_network, (size_t)_i)->name;
+	json_auto_t *examples = tree_of(network_examples), *network = tree_of("{'name': 'lan'}");
+	json_auto_t *without = NULL, *with = NULL;
+	const json_t *example = json_object_get(examples, name);
+
+	if (str_equal(name, "nodeSelector")) /* the operator applies it, and a node refuses it */
+		return;
+	ck_assert_msg(example, "network_examples has no %s", name);
+	(void)json_object_update(network, json_array_get(example, 1));
+	without = long_form_of(network);
+	(void)json_object_set(network, name, json_array_get(example, 0));
+	with = long_form_of(network);
+	ck_assert_msg(without && with, "the example of %s is invalid", name);
+	ck_assert_msg(!json_equal(without, with), "%s has no effect", name);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("config");
@@ -489,6 +538,7 @@ int main(void)
 	tcase_add_test(tcase, of_another_node);
 	tcase_add_test(tcase, manager_types_by_name);
 	tcase_add_test(tcase, file);
+	tcase_add_loop_test(tcase, each_field_of_a_network_has_an_effect, 0, (int)rec_network.n_fields);
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "common/parameters/link_options.h"
+#include "common/record/address_range.h"
+
+#define MAX_PER_NODE 65536
+
+struct pool_dhcp {
+	struct rec_bool send_host_name;
+};
+
+struct address_pool {
+	char *name;
+	/* one of these */
+	struct REC_LIST(struct address_range) ranges;
+	struct packed *ipam;    /* the "ipam" of a network configuration of CNI */
+	struct pool_dhcp *dhcp; /* a server in the device's network */
+	struct REC_LIST(
+		struct route_option) routes; /* of pods whose claims ask for no routes */
+	struct rec_bool conflict_detection;  /* unset: for ranges in a subnet of the node */
+	/* of ranges, for operatord and from it */
+	struct rec_bool node_local;
+	struct rec_int per_node;
+	struct strlist without_part;         /* subnets of which it has none for this node */
+	struct rec_bool reconciler_disabled; /* of whereabouts */
+};
+
+/* The fields that a network has too, and passes on unchanged. in: the path to the address pool in s,
+ * with its dot. */
+#define ADDRESS_POOL_SHARED_FIELDS(s, in)                                                                                              \
+	REC_PACKED(s, in ipam, "ipam", REC_OPTIONAL,                                                                                   \
+		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),     \
+		REC_RECS(s, in routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,                                                          \
+			struct route_option, &rec_route_option,                                                                        \
+			"routes for pods whose claims ask for no routes"),                                                             \
+		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                                                  \
+			"whether other hosts are asked for an address before a pod gets it; unset: if it is in a subnet of the node"), \
+		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                                                  \
+			"each node has a network of its own, so the operator gives all nodes the same ranges"),                        \
+		REC_INT(s, in per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,                                             \
+			"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),       \
+		REC_BOOL(s, in reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,                                                \
+			"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run")
