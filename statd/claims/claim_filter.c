@@ -11,49 +11,35 @@ static const char *field_of_claim(const struct device_config *config)
 	return config ? packet_filter_field(&config->packets) : NULL;
 }
 
-/* NULL if the device can have it. In mode l3s the kernel takes incoming packets through the hooks of the
- * host's namespace (ipvlan_nf_input(), drivers/net/ipvlan/ipvlan_l3s.c). */
-static const char *why_bypassed(const struct pool *pool, const struct manager_type *manager,
-	const struct device *device, const struct device_config *config)
-{
-	const unsigned kind =
-		manager->kind_of ? manager->kind_of(device, config) : manager->kinds;
-	const struct ipvlan_options *ipvlan = config_interface(config)->ipvlan;
-	cleanup_free char *mode =
-		packed_text(device->attributes, ATTRIBUTE_IPVLAN_MODE, "string");
-
-	if (kind & KINDS_VFIO)
-		return "a driver in user space (VFIO) bypasses the kernel";
-	if (!(kind & KINDS_WITH_LINK))
-		return "the device has no interface of its own";
-	if (config && config->rdma.v)
-		return "RDMA bypasses the kernel";
-	if (str_equal(mode, "l3s") || (ipvlan && ipvlan->mode.v == IPVLAN_L3S))
-		return "an ipvlan in mode l3s bypasses the filters of its pod";
-	if (pool && pool->anti_spoofing.v && kind & KIND_IB_VF)
-		return "antiSpoofing is for Ethernet, and the device is of InfiniBand";
-	return NULL;
-}
-
-static int refuse(const struct pool *pool, const struct device_config *config, const char *why,
+int filter_fits(const struct pool *pool, const struct manager_type *manager,
+	const struct device *device, const struct device_config *config, bool is_by_multus,
 	struct err *err)
 {
+	const struct ipvlan_options *ipvlan = config_interface(config)->ipvlan;
+	cleanup_free char *mode = NULL;
+	const char *why;
+
+	if (!field_of_claim(config) && !pool_filter_field(pool))
+		return 0;
+	mode = packed_text(device->attributes, ATTRIBUTE_IPVLAN_MODE, "string");
+	why = packet_path_why_unfiltered(
+		&(struct packet_path){
+			.kind = manager->kind_of ? manager->kind_of(device, config)
+						 : manager->kinds,
+			.is_by_multus = is_by_multus,
+			.has_rdma = config && config->rdma.v,
+			.is_l3s = str_equal(mode, "l3s") ||
+				  (ipvlan && ipvlan->mode.v == IPVLAN_L3S),
+		},
+		pool);
+	if (!why)
+		return 0;
 	if (field_of_claim(config))
 		return err_set(err, ERR_INVALID,
 			"parameters.%s: cannot be enforced, because %s", field_of_claim(config),
 			why);
 	return err_set(err, ERR_INVALID, "pool %s has %s, which cannot be enforced, because %s",
 		pool->name, pool_filter_field(pool), why);
-}
-
-int filter_fits(const struct pool *pool, const struct manager_type *manager,
-	const struct device *device, const struct device_config *config, struct err *err)
-{
-	const char *why = field_of_claim(config) || pool_filter_field(pool)
-				  ? why_bypassed(pool, manager, device, config)
-				  : NULL;
-
-	return why ? refuse(pool, config, why, err) : 0;
 }
 
 static const struct pool *pool_of(const struct pool_list *pools, const struct alloc_row *row)
@@ -63,12 +49,8 @@ static const struct pool *pool_of(const struct pool_list *pools, const struct al
 
 int filter_fits_row(const struct pool_list *pools, const struct alloc_row *row, struct err *err)
 {
-	const struct pool *pool = pool_of(pools, row);
-
-	if (row->multus && pool_filter_field(pool))
-		return refuse(pool, NULL, "Multus has attached the device", err);
-	return filter_fits(
-		pool, manager_type_parse(row->manager), row->prepared, row->config, err);
+	return filter_fits(pool_of(pools, row), manager_type_parse(row->manager), row->prepared,
+		row->config, row->multus != NULL, err);
 }
 
 bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *row)

@@ -11,7 +11,8 @@
 
 /* Fails if the pool or the parameters ask for a filter that the device's packets would bypass. pool may be NULL. */
 int filter_fits(const struct pool *pool, const struct manager_type *manager,
-	const struct device *device, const struct device_config *config, struct err *err);
+	const struct device *device, const struct device_config *config, bool is_by_multus,
+	struct err *err);
 int filter_fits_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err);
 

@@ -33,8 +33,6 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 
 	rc = rc != 0 ? rc : plan_settle_access(pool, item, candidate->device, err);
 	rc = rc != 0 ? rc : manager_fit(item->manager, candidate, &item->config, err);
-	rc = rc != 0 ? rc
-		     : filter_fits(pool, item->manager, candidate->device, &item->config, err);
 	if (rc != 0)
 		return rc;
 	FOR_EACH_PARAMETER (at, &item->config)
@@ -42,7 +40,10 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 			check_sysctl_short(
 				at.path + strlen(at.outer->field.name) + 1, if_name, err) < 0)
 			return err_wrap(err, "parameters.%s", at.outer->field.name);
-	return plan_find_multus(pool, item, candidate->device, err);
+	if (plan_find_multus(pool, item, candidate->device, err) < 0)
+		return -1;
+	return filter_fits(pool, item->manager, candidate->device, &item->config,
+		item->multus != NULL, err);
 }
 
 int plan_check_size(const struct plan_item *item, const struct device *device, struct err *err)

@@ -160,18 +160,36 @@ bool pool_learn_filter(const struct pool *pool, struct device_config *config)
 	return true;
 }
 
+/* In mode l3s the kernel takes incoming packets through the hooks of the host's namespace
+ * (ipvlan_nf_input(), drivers/net/ipvlan/ipvlan_l3s.c). */
+const char *packet_path_why_unfiltered(const struct packet_path *path, const struct pool *pool)
+{
+	if (path->is_by_multus)
+		return "Multus attaches the device";
+	if (path->kind & KINDS_VFIO)
+		return "a driver in user space (VFIO) bypasses the kernel";
+	if (!(path->kind & KINDS_WITH_LINK))
+		return "the device has no interface of its own";
+	if (path->has_rdma)
+		return "RDMA bypasses the kernel";
+	if (path->is_l3s)
+		return "an ipvlan in mode l3s bypasses the filters of its pod";
+	if (pool && pool->anti_spoofing.v && path->kind & KIND_IB_VF)
+		return "antiSpoofing is for Ethernet, and the device is of InfiniBand";
+	return NULL;
+}
+
 static int check_packets(const struct pool *pool, struct err *err)
 {
-	const char *field = pool_filter_field(pool), *other = NULL;
+	const struct packet_path path = {
+		.kind = pool->driver || config_driver(pool->parameters) ? KINDS_VFIO : KIND_LINK,
+		.is_by_multus = pool->attach.v == POOL_ATTACH_MULTUS,
+		.has_rdma = pool->rdma.v || (pool->parameters && pool->parameters->rdma.v),
+	};
+	const char *field = pool_filter_field(pool), *why = packet_path_why_unfiltered(&path, pool);
 
-	if (pool->attach.v == POOL_ATTACH_MULTUS)
-		other = "\"attach: multus\", where a CNI plugin sets up the interface";
-	else if (pool->driver || config_driver(pool->parameters))
-		other = "the driver " DRIVER_VFIO ", which bypasses the kernel";
-	else if (pool->rdma.v || (pool->parameters && pool->parameters->rdma.v))
-		other = "RDMA, which bypasses the kernel";
-	if (field && other)
-		return err_set(err, ERR_INVALID, "%s: cannot be enforced with %s", field, other);
+	if (field && why)
+		return err_set(err, ERR_INVALID, "%s: cannot be enforced, because %s", field, why);
 	return packet_filter_check(&pool->packets, err);
 }
 

@@ -112,6 +112,13 @@ bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_li
 
 /* The first of "ingress", "egress" and "antiSpoofing" that the pool has; NULL: none, or no pool. */
 const char *pool_filter_field(const struct pool *pool);
+/* How a device's packets reach its pod, as far as that is known. */
+struct packet_path {
+	unsigned kind; /* enum device_kind */
+	bool is_by_multus, has_rdma, is_l3s;
+};
+/* Why such a device cannot have a packet filter; NULL: it can. pool may be NULL. */
+const char *packet_path_why_unfiltered(const struct packet_path *path, const struct pool *pool);
 /* Stores in config->learnt whether it has one. Returns whether that has changed. */
 bool pool_learn_filter(const struct pool *pool, struct device_config *config);
 

@@ -586,7 +586,7 @@ MISTAKES = [
     (rule(ports=[{"protocol": "ICMP"}]), "ports[0].protocol: "),
     ({"egress": [{}] * 257}, "egress: has 257 elements, at most 256"),
     ({"egress": [{"ports": [{}] * 9000}] * 2}, "egress: has 18000 subnets, exceptions and ports"),
-    ({"egress": [], "parameters": {"rdma": True}}, "egress: cannot be enforced with RDMA"),
+    ({"egress": [], "parameters": {"rdma": True}}, "egress: cannot be enforced, because RDMA"),
     (
         {
             "antiSpoofing": True,
@@ -594,7 +594,7 @@ MISTAKES = [
             "parent": "p",
             "parameters": {"driver": "vfio-pci"},
         },
-        "antiSpoofing: cannot be enforced with the driver vfio-pci",
+        "antiSpoofing: cannot be enforced, because a driver in user space",
     ),
 ]
 
