@@ -417,6 +417,7 @@ static void add_example(const struct macvlan_iface *iface, struct device_list *t
 		(void)json_object_set_new(attributes, ATTRIBUTE_IPVLAN_MODE,
 			json_pack("{ss}", "string", child_mode_names[s.mode.v]));
 	s.if_name = s.parent;
+	device->shares_mac.set = device->shares_mac.v = s.type.v == CHILD_IPVLAN;
 	device->state = rec_packed(&rec_child_state, &s);
 	device->attributes = packed_take(attributes);
 }

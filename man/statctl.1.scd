@@ -177,7 +177,11 @@ Control characters in names do not reach the terminal.
 	names the file, the line and the remedy. They go to standard error, or with *-o json* and
 	*-o yaml* into the object's list _warnings_; *--policy* alone leaves them out. The command warns of:
 
-	- a setting of a configuration that has no effect, and a pool that can take no device or whose own parameters fit none
+	- a setting of a configuration that has no effect, and a pool that can take no device
+	- a network, or a pool with _parameters_, that a pod without parameters cannot use. The command
+	  makes the node's plan for an example device, and holds routes and MTU against the first
+	  address of its ranges
+	- a network with _mode: source_, whose pods receive nothing
 	- address ranges that two NodeConfigs in the files share
 	- a DeviceClass that selects a pool which no configuration in the files has
 	- parameters that only a device bound to vfio-pci beforehand takes, if the pool does not ask for one

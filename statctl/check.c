@@ -350,7 +350,7 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 		warn_of_pool(doc, object, "pools", i, ": takes no device", pool_why_empty(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
 	for (size_t i = 0; i < config.spec.pools.pools.n; i++)
 		warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools,
-			": a claim without parameters is refused", pool_why_refusing(&examples, &config.spec.pools.pools.v[i]), warnings);
+			": a claim without parameters is refused", pool_why_refusing(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
 	for (const char *const *list = (const char *const[]){"addressPools", "networks", NULL}; *list; list++)
 		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list))
 			if (json_is_object(json_object_get(entry, "ipam")) &&
@@ -360,6 +360,11 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 		if (config_interface(config.spec.networks.v[i].pool.parameters)->addresses.n > 0)
 			warn_of_pool(doc, object, "networks", i, ".parameters",
 				xstrdup("every pod of this network gets the same static address, also two at once: write it as the network's \"address\", which one pod has at a time"),
+				warnings);
+	for (size_t i = 0; i < config.spec.networks.n; i++)
+		if (str_equal(config.spec.networks.v[i].mode, "source"))
+			warn_of_pool(doc, object, "networks", i, ".mode",
+				xstrdup("with source a pod receives only from sourceMACs, which a network does not have: use deviceManagerConfigs.macvlan"),
 				warnings);
 	examples_fini(&examples);
 	config_fini(&config);

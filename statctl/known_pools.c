@@ -8,7 +8,8 @@
 #include <string.h>
 
 #include "common/record/spelling.h"
-#include "statd/claims/claim_limits.h"
+#include "statd/claims/claim_addresses.h"
+#include "statd/claims/claim_identity.h"
 
 #define SPACE " \t\r\n"
 
@@ -129,45 +130,112 @@ char *pool_why_empty(const struct node_config *config, const struct examples *ex
 		"its filter matches nothing that deviceManagerConfigs offers: compare the names, and see that enabled and count are set");
 }
 
-/* Some tenants may be meant to set their own VLAN or addresses, but not all. */
-static int check_some_limit(const struct pool *pool, const struct examples *own,
-	const struct device_config *config, struct err *err)
-{
-	LIST_FOR_EACH (const struct limit, limit, &pool->limits) {
-		struct device_config bound = *config;
-		const struct limits_use use = {
-			limit->namespaces.n ? limit->namespaces.v[0] : "*", &bound,
-			&(struct strlist){0}, false, false};
+/* --- a claim without parameters ----------------------------------------------------------- */
 
-		limits_bind_example(limit, own, &bound);
-		if (limits_check(pool, &use, err) == 0)
-			return 0;
+/* The addresses of a plugin or a DHCP server are not known. A pool without a free one is no mistake. */
+static int try_addresses(const struct address_pool_list *pools, const struct tables *tables,
+	const struct plan *plan, struct err *err)
+{
+	struct device_config *config = &plan->items[0].config;
+	const struct interface_options *options = config_interface(config);
+	const struct address_pool *pool =
+		options->address_pool ? address_pool_find(pools, options->address_pool) : NULL;
+	cleanup_strlist struct strlist given = {0};
+	struct address_use use = {
+		.owner = plan_address_owner(plan, plan->items, false), .given = &given};
+	cleanup_free char *namespace = NULL, *pod = NULL;
+	struct address_turns turns = {0};
+	int rc;
+
+	/* the pool may have addresses only for the pods of a StatefulSet */
+	for (size_t i = 0; pool && !pod && i < pool->ranges.n; i++) {
+		const char *set = pool->ranges.v[i].stateful_set;
+
+		if (set) {
+			use.owner.namespace = namespace = xmemdup0(set, strcspn(set, "/"));
+			use.owner.pod_name = pod = xasprintf("%s-0", strchr(set, '/') + 1);
+		}
 	}
-	return pool->limits.n > 0 ? -1 : 0;
+	rc = claim_take_addresses(pools, tables, &use, &turns, config, err);
+	address_turns_fini(&turns);
+	if (rc < 0)
+		return err->kind == ERR_BUSY ? 0 : -1;
+	if ((pool && pool->ranges.n == 0) || options->addressing.v == ADDRESSING_DHCP ||
+		options->addresses.n == 0)
+		return 0;
+	return config_check_reachable(config, err);
 }
 
-char *pool_why_refusing(const struct examples *examples, const struct pool *pool)
+/* Makes the plan of a node that has only this pool and this device, or two such devices for a bond. */
+static int try_claim(const struct node_config_spec *spec, const struct pool *pool,
+	const struct example *example, char *namespace, struct err *err)
 {
-	struct device_config config = {0};
-	struct examples own = {0};
-	struct example_fit fit;
-	struct err err;
-	bool is_refused;
+	char name[] = "example";
+	struct pool taking_all = *pool;
+	const struct plan_rules rules = {.driver_name = name,
+		.cluster_id = name,
+		.pools = &(struct pool_list){.pools = {&taking_all, 1}}};
+	json_auto_t *results = json_array();
+	const struct claim claim = {.metadata = &(struct claim_metadata){.name = name,
+					    .namespace = namespace,
+					    .uid = name},
+		.status = &(struct claim_status){
+			.allocation = &(struct claim_allocation){&(
+				struct claim_allocation_devices){results, NULL}},
+			.reserved_for = {
+				&(struct claim_consumer){.name = name, .uid = name}, 1}}};
+	struct tables tables;
+	struct plan plan;
+	int rc;
 
-	for (size_t i = 0; pool->parameters && i < examples->n; i++)
-		if (pool_match_example(pool, examples->v[i].manager, &examples->v[i].device)) {
-			own.v = xrealloc(own.v, own.n + 1, sizeof(*own.v));
-			own.v[own.n++] = examples->v[i]; /* borrowed */
+	taking_all.filter = &(struct pool_filter){0};
+	tables_init(&tables);
+	for (int i = 0; i < (pool->parameters->bond ? 2 : 1); i++) {
+		struct device_row row = {.name = xasprintf("example-%d", i),
+			.manager = xstrdup(example->manager->name),
+			.device = xcalloc(1, sizeof(*row.device))};
+
+		rec_copy(&rec_device, row.device, &example->device);
+		(void)json_array_append_new(
+			results, json_pack("{ss ss ss ss}", "request", name, "driver", name,
+					 "pool", name, "device", row.name));
+		(void)table_insert(tables.devices, &row, err);
+	}
+	rc = plan_make(&tables, &rules, &claim, name, &plan, err) < 0
+		     ? -1
+		     : try_addresses(&spec->address_pools, &tables, &plan, err);
+	plan_fini(&plan);
+	tables_fini(&tables);
+	return rc;
+}
+
+/* One device and one entry of the limits are enough: some tenants may be meant to set their own VLAN or addresses. */
+char *pool_why_refusing(const struct node_config *config, const struct examples *examples,
+	const struct pool *pool)
+{
+	cleanup_free char *first = NULL;
+	char any[] = "*";
+	struct err err;
+
+	LIST_FOR_EACH (const struct example, example, examples) {
+		if (!pool->parameters ||
+			!pool_match_example(pool, example->manager, &example->device))
+			continue;
+		for (size_t i = 0; i < MAX(pool->limits.n, 1u); i++) {
+			const bool has_name =
+				pool->limits.n > 0 && pool->limits.v[i].namespaces.n > 0;
+
+			if (try_claim(&config->spec, pool, example,
+				    has_name ? pool->limits.v[i].namespaces.v[0] : any,
+				    &err) == 0)
+				return NULL;
+			if (!first) /* without the names of the example's request and device */
+				first = xstrdup(str_has_prefix(err.message, "request ")
+							? strchr(err.message, ':') + 2
+							: err.message);
 		}
-	is_refused =
-		own.n > 0 && (parameters_add_defaults(&config, pool->parameters, &err) < 0 ||
-				     parameters_settle(&config, &err) < 0 ||
-				     parameters_check(&config, &err) < 0 ||
-				     check_some_limit(pool, &own, &config, &err) < 0 ||
-				     examples_fit(&own, pool, &config, &fit, &err) != 0);
-	rec_fini(&rec_device_config, &config);
-	free(own.v);
-	return is_refused ? xstrdup(err.message) : NULL;
+	}
+	return take_ptr(first);
 }
 
 /* --- their classes ------------------------------------------------------------------------ */

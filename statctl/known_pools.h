@@ -30,5 +30,6 @@ void known_pools_fini(struct known_pools *all);
 /* Why a pool of the configuration takes no device on any node, the caller's; NULL: it may take some. */
 char *pool_why_empty(const struct node_config *config, const struct examples *examples,
 	const struct pool *pool);
-/* Why none of its devices takes the pool's own parameters, the caller's; NULL: one does, or it has none. */
-char *pool_why_refusing(const struct examples *examples, const struct pool *pool);
+/* Why a pod without parameters can use none of its devices, the caller's; NULL: it can, or the pool has no parameters. */
+char *pool_why_refusing(const struct node_config *config, const struct examples *examples,
+	const struct pool *pool);

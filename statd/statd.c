@@ -425,10 +425,7 @@ void statd_fini(struct statd *s)
 	strmap_fini(&s->unprepared);
 	strlist_fini(&s->broken);
 	strmap_fini(&s->broken_devices);
-	strmap_fini(&s->address_turns.last);
-	address_wants_fini(&s->address_turns.wants);
-	freed_fini(&s->address_turns.freed);
-	taken_addresses_fini(&s->address_turns.taken);
+	address_turns_fini(&s->address_turns);
 	service_subnets_fini(&s->service_subnets);
 	strlist_fini(&s->from_status);
 	free(s->waiting);

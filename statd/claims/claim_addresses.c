@@ -125,6 +125,14 @@ int config_learn(struct device_config *config, const struct address_result *resu
 
 /* --- ranges ------------------------------------------------------------------------------- */
 
+void address_turns_fini(struct address_turns *turns)
+{
+	strmap_fini(&turns->last);
+	address_wants_fini(&turns->wants);
+	freed_fini(&turns->freed);
+	taken_addresses_fini(&turns->taken);
+}
+
 static void add_address(struct ip_set *to, const char *text)
 {
 	struct ip ip;

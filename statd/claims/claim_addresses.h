@@ -21,6 +21,7 @@ struct address_turns {
 	struct taken_addresses taken;
 	struct freed_addresses freed;
 };
+void address_turns_fini(struct address_turns *turns);
 
 /* Who needs addresses, and what is in use beside the rows. */
 struct address_use {
