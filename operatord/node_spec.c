@@ -6,8 +6,6 @@
  */
 #include "operatord/node_spec.h"
 
-#include <string.h>
-
 #include "common/kube/network_addresses.h"
 #include "common/kube/network_nodes.h"
 #include "common/record/address_range.h"

@@ -261,23 +261,6 @@ void operatord_stop(void *ctx)
 
 /* --- starting ----------------------------------------------------------------------------- */
 
-static int find_server(struct operatord *o, struct err *err)
-{
-	const struct operator_options *options = o->options;
-	const int outcome =
-		options->kubeconfig
-			? kube_access_file(
-				  options->kubeconfig, options->kube_context, &o->access, err)
-			: kube_access_in_cluster(options->service_account_dir, &o->access, err);
-
-	if (outcome < 0 && !options->kubeconfig && err->kind == ERR_NOT_FOUND)
-		return err_set(err, ERR_INVALID,
-			"no API server: this is not a container of a cluster, and there is no --kubeconfig");
-	if (outcome < 0 || kube_access_start_reader(&o->access, err) < 0)
-		return err_wrap(err, "API server");
-	return kube_global_init(err);
-}
-
 int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_options *options,
 	struct err *err)
 {
@@ -289,7 +272,8 @@ int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_o
 	if (options->metrics_address &&
 		!(o->metrics = metrics_endpoint_open(options->metrics_address, (gid_t)-1, err)))
 		return -1;
-	return find_server(o, err);
+	return kube_open_access(options->kubeconfig, options->kube_context, options->service_account_dir, "",
+		&o->access, err);
 }
 
 void operatord_start(struct operatord *o)

@@ -10,19 +10,8 @@ struct scraping {
 	const struct operatord *o;
 	struct buf *out;
 	const struct metric *metric;
-	const struct process_figures *process;
 	json_t *networks; /* name of a ClusterConfig -> network_status_list() */
 };
-
-static void put_leader(const struct scraping *to)
-{
-	metric_put(to->out, to->metric, NULL, election_holds(&to->o->election));
-}
-
-static void put_synced(const struct scraping *to)
-{
-	metric_put(to->out, to->metric, NULL, world_is_synced(&to->o->world));
-}
 
 static void put_nodes(const struct scraping *to)
 {
@@ -157,67 +146,67 @@ static void put_writes(const struct scraping *to)
 	}
 }
 
-static void put_cpu(const struct scraping *to)
+static void put_rows(struct scraping *to, const struct process_figures *process)
 {
-	metric_put(to->out, to->metric, NULL, to->process->cpu_seconds);
-}
+	const struct {
+		struct metric metric;
+		void (*put)(const struct scraping *to);
+		double value; /* without put: the only sample */
+	} rows[] = {
+		{{"netclaim_operator_leader", METRIC_GAUGE, {0}, "Whether this operator is the one that writes."},
+			.value = election_holds(&to->o->election)},
+		{{"netclaim_operator_synced", METRIC_GAUGE, {0}, "Whether all nodes and configurations are known."},
+			.value = world_is_synced(&to->o->world)},
+		{{"netclaim_operator_nodes", METRIC_GAUGE, {"config", "state"}, "Nodes of a ClusterConfig."}, .put = put_nodes},
+		{{"netclaim_operator_conflicting", METRIC_GAUGE, {"config"},
+			 "Whether a ClusterConfig applies to no node, because an older one has one of its nodes."},
+			.put = put_conflicting},
+		{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
+			 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
+			.put = put_stopped},
+		{{"netclaim_operator_addresses_free", METRIC_GAUGE, {"config", "pool", "family"},
+			 "Addresses of an address pool that no node has."},
+			.put = put_free},
+		{{"netclaim_operator_addresses_retired", METRIC_GAUGE, {"config", "pool", "family"},
+			 "Addresses of an address pool that are in no node's part, and that pods may still have."},
+			.put = put_retired},
+		{{"netclaim_operator_addresses_exhausted_nodes", METRIC_GAUGE, {"config", "pool", "family"},
+			 "Nodes that lack addresses of an address pool, which has none left."},
+			.put = put_short},
+		{{"netclaim_operator_network_nodes", METRIC_GAUGE, {"config", "network", "state"},
+			 "Nodes that a network selects, and those of them that offer it."},
+			.put = put_network_nodes},
+		{{"netclaim_operator_network_addresses", METRIC_GAUGE, {"config", "network", "family", "state"},
+			 "Addresses in the ranges of a network."},
+			.put = put_network_addresses},
+		{{"netclaim_operator_network_pods_waiting", METRIC_GAUGE, {"config", "network"},
+			 "Pods that wait on their nodes for an address of a network."},
+			.put = put_network_waiting},
+		{{"netclaim_operator_writes_total", METRIC_COUNTER, {"object", "result"},
+			 "Writes to the API server that have ended."},
+			.put = put_writes},
+		{{"process_cpu_seconds_total", METRIC_COUNTER, {0}, "Processor time of operatord, of user and system."},
+			.value = process->cpu_seconds},
+		{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of operatord."}, .value = process->resident_bytes},
+	};
 
-static void put_resident(const struct scraping *to)
-{
-	metric_put(to->out, to->metric, NULL, to->process->resident_bytes);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		to->metric = &rows[i].metric;
+		metric_put_head(to->out, to->metric);
+		if (rows[i].put)
+			rows[i].put(to);
+		else
+			metric_put(to->out, to->metric, NULL, rows[i].value);
+	}
+	to->metric = NULL;
 }
-
-static const struct row_of_metric {
-	struct metric metric;
-	void (*put)(const struct scraping *to);
-} rows[] = {
-	{{"netclaim_operator_leader", METRIC_GAUGE, {0}, "Whether this operator is the one that writes."},
-		put_leader},
-	{{"netclaim_operator_synced", METRIC_GAUGE, {0}, "Whether all nodes and configurations are known."},
-		put_synced},
-	{{"netclaim_operator_nodes", METRIC_GAUGE, {"config", "state"}, "Nodes of a ClusterConfig."}, put_nodes},
-	{{"netclaim_operator_conflicting", METRIC_GAUGE, {"config"},
-		 "Whether a ClusterConfig applies to no node, because an older one has one of its nodes."},
-		put_conflicting},
-	{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
-		 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
-		put_stopped},
-	{{"netclaim_operator_addresses_free", METRIC_GAUGE, {"config", "pool", "family"},
-		 "Addresses of an address pool that no node has."},
-		put_free},
-	{{"netclaim_operator_addresses_retired", METRIC_GAUGE, {"config", "pool", "family"},
-		 "Addresses of an address pool that are in no node's part, and that pods may still have."},
-		put_retired},
-	{{"netclaim_operator_addresses_exhausted_nodes", METRIC_GAUGE, {"config", "pool", "family"},
-		 "Nodes that lack addresses of an address pool, which has none left."},
-		put_short},
-	{{"netclaim_operator_network_nodes", METRIC_GAUGE, {"config", "network", "state"},
-		 "Nodes that a network selects, and those of them that offer it."},
-		put_network_nodes},
-	{{"netclaim_operator_network_addresses", METRIC_GAUGE, {"config", "network", "family", "state"},
-		 "Addresses in the ranges of a network."},
-		put_network_addresses},
-	{{"netclaim_operator_network_pods_waiting", METRIC_GAUGE, {"config", "network"},
-		 "Pods that wait on their nodes for an address of a network."},
-		put_network_waiting},
-	{{"netclaim_operator_writes_total", METRIC_COUNTER, {"object", "result"},
-		 "Writes to the API server that have ended."},
-		put_writes},
-	{{"process_cpu_seconds_total", METRIC_COUNTER, {0}, "Processor time of operatord, of user and system."},
-		put_cpu},
-	{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of operatord."}, put_resident},
-};
 
 void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 {
 	json_auto_t *networks = json_object();
-	struct scraping to = {.o = ctx, .out = out, .process = process, .networks = networks};
+	struct scraping to = {.o = ctx, .out = out, .networks = networks};
 
 	for (const struct config *c = to.o->world.configs; c && world_is_synced(&to.o->world); c = c->hh.next)
 		(void)json_object_set_new(networks, c->name, network_status_list(&to.o->world, c));
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		to.metric = &rows[i].metric;
-		metric_put_head(out, to.metric);
-		rows[i].put(&to);
-	}
+	put_rows(&to, process);
 }

@@ -63,8 +63,7 @@ static struct row *row_get(struct world *w, const char *name)
 
 	if (row)
 		return row;
-	row = xcalloc(1, sizeof(*row));
-	row->name = xstrdup(name);
+	row = NEW(struct row, .name = xstrdup(name));
 	HASH_ADD_KEYPTR(hh, w->rows, row->name, strlen(row->name), row);
 	return row;
 }
@@ -229,8 +228,7 @@ static void object_event(struct row *row, const json_t *object)
 	str_replace(&row->uid, uid);
 	row->spec = spec;
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
-	free(row->shortages);
-	row->shortages = xstrdup_opt(find_annotation(object, ANNOTATION_SHORTAGES));
+	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
 }
 
 /* version: by which it does not exist; what we have written later may still come. */
@@ -266,11 +264,6 @@ static void config_free(struct world *w, struct config *c)
 	w->replan = w->has_new_specs = true;
 }
 
-static struct config *config_find(const struct world *w, const char *name)
-{
-	return HASH_GET(w->configs, name);
-}
-
 static void read_spec(struct config *c, const json_t *object)
 {
 	const json_t *spec = json_object_get(object, "spec");
@@ -291,12 +284,11 @@ static void read_spec(struct config *c, const json_t *object)
 
 static void config_event(struct world *w, const char *name, const json_t *object)
 {
-	struct config *c = config_find(w, name);
+	struct config *c = HASH_GET(w->configs, name);
 	const char *uid = text_at(metadata_of(object), "uid");
 
 	if (!c) {
-		c = xcalloc(1, sizeof(*c));
-		c->name = xstrdup(name);
+		c = NEW(struct config, .name = xstrdup(name));
 		HASH_ADD_KEYPTR(hh, w->configs, c->name, strlen(c->name), c);
 	}
 	/* another spec has the same generation if the API server's data was restored from a backup */
@@ -341,8 +333,7 @@ static void ledger_event(struct world *w, const json_t *object, uint64_t version
 			row->compared = 0;
 		holding_copy(&row->holding, &row->draft);
 	}
-	free(l->released);
-	l->released = xstrdup_opt(find_annotation(object, LEDGER_RELEASE));
+	str_replace(&l->released, find_annotation(object, LEDGER_RELEASE));
 	l->exists = l->seen = object != NULL;
 	l->version = version;
 	l->is_usable = w->synced[SOURCE_LEDGER] && !l->invalid;
@@ -412,8 +403,8 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
-		else if (config_find(w, name))
-			config_free(w, config_find(w, name));
+		else if (HASH_GET(w->configs, name))
+			config_free(w, HASH_GET(w->configs, name));
 		return;
 	}
 	row = row_get(w, name);
@@ -493,8 +484,7 @@ void world_cancel(struct world *w, struct write *write)
 {
 	if (!write->call)
 		return;
-	kube_cancel(write->call);
-	write->call = NULL;
+	kube_cancel(take_ptr(write->call));
 	w->n_writes--;
 }
 

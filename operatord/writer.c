@@ -6,8 +6,8 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "common/kube/kube_event.h"
 #include "operatord/division.h"
-#include "operatord/leader/event.h"
 #include "operatord/ledger.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
@@ -84,21 +84,15 @@ static void start(struct writer *w, struct write *write, const struct kube_reque
 
 /* --- what was not made by us -------------------------------------------------------------- */
 
-static void on_event_sent(void *ctx UNUSED, const struct kube_error *error,
-	const json_t *object UNUSED)
-{
-	if (error)
-		LOG(DEBUG, FIELDS(F("err", error->err.message)), "the API server did not accept an event");
-}
-
 static void send_event(struct writer *w, const struct row *row, const char *reason,
 	const char *note)
 {
 	const struct event event = {.api_version = CILIUM_VERSION, .kind = NODE_KIND, .name = row->name,
-		.uid = row->uid, .is_warning = true, .reason = reason, .note = note};
+		.uid = row->uid, .is_warning = true, .reason = reason, .action = "Reconcile", .note = note,
+		.controller = OPERATOR_FIELD_MANAGER, .instance = w->election->identity};
 
 	if (++w->n_events <= MAX_EVENTS)
-		(void)event_send(w->kube, &event, w->election->identity, on_event_sent, NULL);
+		(void)event_send(w->kube, &event, NULL, NULL);
 }
 
 static const char *note_of(const struct row *row)

@@ -269,8 +269,7 @@ static void on_address(void *ctx, const char *addresses, const struct err *err)
 		fail_waiting(kube, err);
 		kube_link_retire(link);
 	}
-	kube_name_free(link->name);
-	link->name = NULL;
+	kube_name_free(take_ptr(link->name));
 	kube_link_settle(link);
 	pump(kube);
 }
@@ -303,11 +302,6 @@ static bool has_newer_token(const struct kube_transfer *t)
 
 	return kube->token.path && kube_token_refresh(&kube->token, true, &err) == 0 &&
 	       kube->token.generation != t->token_generation;
-}
-
-static void remember_denial(struct kube *kube, const struct kube_error *error)
-{
-	str_replace(&kube->denied, error->err.message);
 }
 
 /* The certificates' files, which are read now, have others than it was sent with. The next
@@ -374,7 +368,7 @@ static void finish(struct kube_transfer *t, CURLcode code)
 		t->status, t->retry_after_ms, t->answer.data, t->answer.len, &error);
 	if (t->status == 401) {
 		kube_error_explain_401(kube->access, &error);
-		remember_denial(kube, &error);
+		str_replace(&kube->denied, error.err.message);
 		if (try_as_newer(t))
 			return;
 	}
@@ -443,6 +437,20 @@ int kube_global_init(struct err *err)
 		return 0;
 	return err_set(
 		err, ERR_INTERNAL, "libcurl cannot be used: %s", curl_easy_strerror(code));
+}
+
+int kube_open_access(const char *kubeconfig, const char *context, const char *service_account_dir,
+	const char *advice, struct kube_access *ret, struct err *err)
+{
+	const int outcome = kubeconfig ? kube_access_file(kubeconfig, context, ret, err)
+				       : kube_access_in_cluster(service_account_dir, ret, err);
+
+	if (outcome < 0 && !kubeconfig && err->kind == ERR_NOT_FOUND)
+		return err_set(err, ERR_INVALID,
+			"no API server: this is not a container of a cluster, and there is no --kubeconfig%s", advice);
+	if (outcome < 0 || kube_access_start_reader(ret, err) < 0)
+		return err_wrap(err, "API server");
+	return kube_global_init(err);
 }
 
 struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct err *err)

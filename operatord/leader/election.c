@@ -164,8 +164,7 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 			kube_log_retry(e->kube, error, "cannot write the lease; retrying");
 		/* an earlier write without an answer may have been done */
 		step_in(e, error->status == 409 ? 0 : STEP_PART(e->duration_ms));
-		json_decref(e->lease);
-		e->lease = NULL;
+		json_decref(take_ptr(e->lease));
 	}
 }
 
@@ -211,8 +210,7 @@ static void on_read(void *ctx, const struct kube_error *error, const json_t *lea
 		return;
 	}
 	if (error) {
-		json_decref(e->lease);
-		e->lease = NULL;
+		json_decref(take_ptr(e->lease));
 	}
 	write_lease(e);
 }
@@ -273,8 +271,7 @@ void election_resign(struct election *e)
 	const bool is_ours = e->held && e->lease;
 
 	(void)uv_timer_stop(&e->step);
-	kube_cancel(e->call);
-	e->call = NULL;
+	kube_cancel(take_ptr(e->call));
 	e->resigning = true;
 	lose(e, "");
 	if (is_ours)
@@ -285,8 +282,7 @@ void election_resign(struct election *e)
 
 void election_close(struct election *e)
 {
-	kube_cancel(e->call);
-	e->call = NULL;
+	kube_cancel(take_ptr(e->call));
 	uv_close((uv_handle_t *)&e->step, NULL);
 	uv_close((uv_handle_t *)&e->expiry, NULL);
 }

@@ -2,6 +2,7 @@
 #include "operatord/names/pod.h"
 
 #include "common/kube/json_hash.h"
+#include "common/kube/node_config.h"
 #include "common/record/json_member.h"
 
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
@@ -21,10 +22,7 @@ static char *copy_text(const json_t *object, const char *name)
 
 static bool has_condition(const json_t *status, const char *type)
 {
-	JSON_FOR_EACH (condition, json_object_get(status, "conditions"))
-		if (strcmp(text_at(condition, "type"), type) == 0)
-			return strcmp(text_at(condition, "status"), "True") == 0;
-	return false;
+	return str_equal(text_at(find_condition(status, type), "status"), "True");
 }
 
 /* --- pods --------------------------------------------------------------------------------- */
@@ -205,10 +203,7 @@ static void add_device(struct names_claim *claim, const json_t *device)
 /* A node reports a device a second after it has prepared it, if the sandbox takes longer. */
 static bool awaits_sandbox(const json_t *device)
 {
-	JSON_FOR_EACH (condition, json_object_get(device, "conditions"))
-		if (strcmp(text_at(condition, "type"), "NetworkReady") == 0)
-			return strcmp(text_at(condition, "status"), "True") != 0;
-	return false;
+	return find_condition(device, "NetworkReady") && !has_condition(device, "NetworkReady");
 }
 
 struct names_claim *names_claim_new(const json_t *object, const char *driver)

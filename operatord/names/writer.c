@@ -17,9 +17,9 @@
 #include <utlist.h>
 
 #include "common/base/log.h"
+#include "common/kube/kube_event.h"
 #include "common/kube/node_config.h"
 #include "common/record/json_member.h"
-#include "operatord/leader/event.h"
 
 #define MAX_CALLS       16 /* no round begins while so many are under way */
 #define MAX_ROUND_CALLS 32
@@ -222,13 +222,16 @@ static void send_report(struct names_writer *w, struct names_entry *entry, bool 
 		.name = entry->name,
 		.uid = entry->service->uid,
 		.is_warning = is_warning,
+		.controller = OPERATOR_FIELD_MANAGER,
+		.instance = w->election->identity,
 		.reason = reason,
+		.action = "Reconcile",
 		.note = note};
 	struct names_call *call = call_new(w, entry);
 
 	if (is_warning)
 		log_service(LOG_WARN, entry, "a Service has a problem", note);
-	call->call = event_send(w->kube, &event, w->election->identity, on_reported, call);
+	call->call = event_send(w->kube, &event, on_reported, call);
 }
 
 struct problem {

@@ -241,12 +241,8 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 }
 
 /* Reads only the UID, because any program can add annotations of any form. */
-static const struct json_mask_member node_metadata_members[] = {{"uid", NULL}};
-static const struct json_mask node_metadata_mask = {.members = node_metadata_members,
-	.n_members = ARRAY_SIZE(node_metadata_members)};
-static const struct json_mask_member node_members[] = {{"metadata", &node_metadata_mask}};
-static const struct json_mask node_mask = {
-	.members = node_members, .n_members = ARRAY_SIZE(node_members)};
+JSON_MASK(node_metadata_mask, {"uid", NULL});
+JSON_MASK(node_mask, {"metadata", &node_metadata_mask});
 
 static void ask_node(struct cluster *c)
 {
@@ -262,9 +258,6 @@ static void ask_node(struct cluster *c)
 int cluster_open(struct cluster *c, const struct statd_options *o, struct node_config *config,
 	struct err *err)
 {
-	struct kube_access *access = &c->access;
-	int outcome;
-
 	*c = (struct cluster){.options = o, .config = config};
 	if (o->config && o->claims_dir)
 		return 0;
@@ -273,16 +266,8 @@ int cluster_open(struct cluster *c, const struct statd_options *o, struct node_c
 	if (!o->config && !o->node_name)
 		return err_set(err, ERR_INVALID,
 			"the node is unknown: specify --node-name, or a configuration file with --config");
-	if (o->kubeconfig)
-		outcome = kube_access_file(o->kubeconfig, o->kube_context, access, err);
-	else
-		outcome = kube_access_in_cluster(o->service_account_dir, access, err);
-	if (outcome < 0 && !o->kubeconfig && err->kind == ERR_NOT_FOUND)
-		return err_set(err, ERR_INVALID,
-			"no API server: this is not a container of a cluster, and there is no --kubeconfig. Without a cluster, use --config and --claims-dir");
-	if (outcome < 0 || kube_access_start_reader(access, err) < 0)
-		return err_wrap(err, "API server");
-	return kube_global_init(err);
+	return kube_open_access(o->kubeconfig, o->kube_context, o->service_account_dir,
+		". Without a cluster, use --config and --claims-dir", &c->access, err);
 }
 
 void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
@@ -324,8 +309,7 @@ void cluster_stop(struct cluster *c)
 void cluster_close(struct cluster *c)
 {
 	uv_close((uv_handle_t *)&c->retry, NULL);
-	kube_free(c->kube);
-	c->kube = NULL;
+	kube_free(take_ptr(c->kube));
 }
 
 void cluster_fini(struct cluster *c)

@@ -8,9 +8,8 @@
 
 #include <string.h>
 
-#include "common/base/log.h"
 #include "common/base/util.h"
-#include "common/kube/kube.h"
+#include "common/kube/kube_event.h"
 #include "common/wire/api.h"
 
 /* events.k8s.io/v1: note may have 1024 bytes, reportingInstance 128. */
@@ -76,68 +75,38 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
 
 /* --- sending ------------------------------------------------------------------------------ */
 
-static void on_sent(
-	void *ctx UNUSED, const struct kube_error *error, const json_t *object UNUSED)
+/* event has only the members that name its object. */
+static void send_event(struct events *e, struct event event, enum event_reason reason, const char *text)
 {
-	if (error)
-		LOG(DEBUG, FIELDS(F("err", error->err.message)), "the API server did not accept an event");
-}
+	char note[NOTE_MAX + 1], instance[INSTANCE_MAX + 1];
 
-struct regarding {
-	const char *api_version, *kind, *namespace, *name, *uid;
-};
-
-static json_t *event_object(
-	const struct events *e, const struct regarding *r, enum event_reason reason, char *note)
-{
-	char time[RFC3339_SIZE], instance[INSTANCE_MAX + 1];
-	cleanup_free char *prefix = xasprintf("%s-", r->name), *micro = NULL;
-
-	if (strlen(note) > NOTE_MAX)
-		note[NOTE_MAX] = '\0';
-	str_sanitize(note); /* a character may have been cut in two */
-	(void)rfc3339_format(wall_ms(), true, time);
-	/* MicroTime wants six digits of a second */
-	micro = xasprintf("%.*s000Z", (int)strlen(time) - 1, time);
-	(void)snprintf(instance, sizeof(instance), "%s", e->node_name);
-	return json_pack("{ss ss s{ss ss} ss ss ss ss ss ss ss s{ss ss ss ss ss}}",
-		"apiVersion", "events.k8s.io/v1", "kind", "Event", "metadata", "generateName",
-		prefix, "namespace", r->namespace, "eventTime", micro, "type",
-		reasons[reason].type, "reason", reasons[reason].reason, "action",
-		reasons[reason].action, "note", note, "reportingController",
-		e->driver_name, "reportingInstance", instance, "regarding",
-		"apiVersion", r->api_version, "kind", r->kind, "namespace", r->namespace,
-		"name", r->name, "uid", r->uid);
-}
-
-static void send_event(
-	struct events *e, const struct regarding *r, enum event_reason reason, const char *text)
-{
-	cleanup_free char *path = NULL, *note = NULL;
-	json_auto_t *object = NULL;
-
-	if (!e->kube || !r->namespace || !r->name ||
-		!event_admit(e, r->uid, reason, now_ms()))
+	if (!e->kube || !event.namespace || !event.name || !event_admit(e, event.uid, reason, now_ms()))
 		return;
-	path = kube_path("events.k8s.io/v1", r->namespace, "events", NULL, NULL);
-	note = xstrdup(text);
-	object = event_object(e, r, reason, note);
-	(void)kube_create(e->kube, path, object, on_sent, NULL);
+	(void)snprintf(note, sizeof(note), "%s", text);
+	str_sanitize(note); /* a character may have been cut in two */
+	(void)snprintf(instance, sizeof(instance), "%s", e->node_name);
+	event.controller = e->driver_name;
+	event.instance = instance;
+	event.is_warning = str_equal(reasons[reason].type, "Warning");
+	event.reason = reasons[reason].reason;
+	event.action = reasons[reason].action;
+	event.note = note;
+	(void)event_send(e->kube, &event, NULL, NULL);
 }
 
 void event_claim(struct events *e, const struct claim_ref *claim, enum event_reason reason,
 	const char *note)
 {
-	const struct regarding r = {"resource.k8s.io/v1", "ResourceClaim", claim->namespace,
-		claim->name, claim->uid};
+	const struct event event = {.api_version = "resource.k8s.io/v1", .kind = "ResourceClaim",
+		.namespace = claim->namespace, .name = claim->name, .uid = claim->uid};
 
-	send_event(e, &r, reason, note);
+	send_event(e, event, reason, note);
 }
 
 void event_pod(struct events *e, const char *namespace, const char *name, const char *uid,
 	enum event_reason reason, const char *note)
 {
-	const struct regarding r = {"v1", "Pod", namespace, name, uid};
+	const struct event event = {.api_version = "v1", .kind = "Pod", .namespace = namespace, .name = name, .uid = uid};
 
-	send_event(e, &r, reason, note);
+	send_event(e, event, reason, note);
 }

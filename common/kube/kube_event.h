@@ -8,11 +8,12 @@
 struct event {
 	const char *api_version, *kind, *name, *uid; /* of the object */
 	const char *namespace; /* NULL: it has none, and the Event is in "default" */
+	const char *controller, *instance; /* the program that reports it, and which process */
 	bool is_warning;
-	const char *reason;
+	const char *reason, *action;
 	const char *note; /* UTF-8, at most 1 KiB */
 };
 
-/* instance: which operator reports it. */
-struct kube_call *event_send(struct kube *kube, const struct event *event, const char *instance,
-	kube_cb *cb, void *ctx);
+/* cb may be NULL: then a failure is only logged. */
+struct kube_call *event_send(
+	struct kube *kube, const struct event *event, kube_cb *cb, void *ctx);

@@ -1,11 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "operatord/leader/event.h"
+#include "common/kube/kube_event.h"
 
+#include "common/base/log.h"
 #include "common/base/util.h"
-#include "common/kube/node_config.h"
 
-struct kube_call *event_send(struct kube *kube, const struct event *event, const char *instance,
-	kube_cb *cb, void *ctx)
+static void on_event_sent(
+	void *ctx UNUSED, const struct kube_error *error, const json_t *object UNUSED)
+{
+	if (error)
+		LOG(DEBUG, FIELDS(F("err", error->err.message)),
+			"the API server did not accept an event");
+}
+
+struct kube_call *event_send(
+	struct kube *kube, const struct event *event, kube_cb *cb, void *ctx)
 {
 	const char *namespace = event->namespace ? event->namespace : "default";
 	cleanup_free char *path =
@@ -20,9 +28,9 @@ struct kube_call *event_send(struct kube *kube, const struct event *event, const
 		"apiVersion", "events.k8s.io/v1", "kind", "Event", "metadata", "generateName",
 		event->name, "-", "namespace", namespace, "eventTime", micro, "type",
 		event->is_warning ? "Warning" : "Normal", "reason", event->reason, "action",
-		"Reconcile", "note", event->note, "reportingController", OPERATOR_FIELD_MANAGER,
-		"reportingInstance", instance, "regarding", "apiVersion", event->api_version,
+		event->action, "note", event->note, "reportingController", event->controller,
+		"reportingInstance", event->instance, "regarding", "apiVersion", event->api_version,
 		"kind", event->kind, "namespace", event->namespace, "name", event->name, "uid",
 		event->uid);
-	return kube_create(kube, path, object, cb, ctx);
+	return kube_create(kube, path, object, cb ? cb : on_event_sent, ctx);
 }
