@@ -94,18 +94,16 @@ static const struct {
 
 static const struct {
 	enum file_access access;
-	const char *word;
 	uint64_t rights;
-} words[] = {
-	{FILE_READ, "read", LANDLOCK_ACCESS_FS_READ_FILE},
-	{FILE_LIST, "list", LANDLOCK_ACCESS_FS_READ_DIR},
-	{FILE_WRITE, "write", WRITE},
-	{FILE_REPLACE, "replace",
-		WRITE | LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_REMOVE_FILE},
-	{FILE_MKDIR, "mkdir", LANDLOCK_ACCESS_FS_MAKE_DIR | LANDLOCK_ACCESS_FS_REMOVE_DIR},
-	{FILE_BIND, "bind", LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_REMOVE_FILE},
-	{FILE_CONNECT, "connect", LANDLOCK_ACCESS_FS_RESOLVE_UNIX},
-	{FILE_EXECUTE, "execute", LANDLOCK_ACCESS_FS_EXECUTE},
+} rights_of_access[] = {
+	{FILE_READ, LANDLOCK_ACCESS_FS_READ_FILE},
+	{FILE_LIST, LANDLOCK_ACCESS_FS_READ_DIR},
+	{FILE_WRITE, WRITE},
+	{FILE_REPLACE, WRITE | LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_REMOVE_FILE},
+	{FILE_MKDIR, LANDLOCK_ACCESS_FS_MAKE_DIR | LANDLOCK_ACCESS_FS_REMOVE_DIR},
+	{FILE_BIND, LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_REMOVE_FILE},
+	{FILE_CONNECT, LANDLOCK_ACCESS_FS_RESOLVE_UNIX},
+	{FILE_EXECUTE, LANDLOCK_ACCESS_FS_EXECUTE},
 };
 
 /* The rights that a rule for a file, not a directory, can have. */
@@ -161,9 +159,9 @@ static uint64_t rights_of(unsigned access)
 {
 	uint64_t rights = 0;
 
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (access & words[i].access)
-			rights |= words[i].rights;
+	for (size_t i = 0; i < ARRAY_SIZE(rights_of_access); i++)
+		if (access & rights_of_access[i].access)
+			rights |= rights_of_access[i].rights;
 	return rights;
 }
 
@@ -326,24 +324,4 @@ void landlock_add_dirs_of(struct strlist *dirs, const char *file)
 	add_dir_of(dirs, file);
 	if (target)
 		add_dir_of(dirs, target);
-}
-
-char *landlock_describe(const struct file_rule *rules, size_t n_rules)
-{
-	struct buf text = BUF_INIT;
-
-	for (size_t i = 0; i < n_rules; i++) {
-		const char *separator = " (";
-
-		buf_printf(&text, "%s`%s`", i ? ", " : "", rules[i].path);
-		for (size_t w = 0; w < ARRAY_SIZE(words); w++)
-			if (rules[i].access & words[w].access) {
-				buf_printf(&text, "%s%s", separator, words[w].word);
-				separator = ", ";
-			}
-		buf_puts(&text, ")");
-	}
-	if (n_rules == 0)
-		buf_puts(&text, "none");
-	return buf_take(&text);
 }

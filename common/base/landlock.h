@@ -16,7 +16,7 @@
 #include "common/base/util.h"
 
 /* The operations that a rule permits below a directory, or on a file. The words are those in
- * the privilege tables of the READMEs: landlock_describe(). */
+ * the privilege tables of the READMEs. */
 enum file_access {
 	FILE_READ = 1 << 0,    /* "read": open files for reading */
 	FILE_LIST = 1 << 1,    /* "list": open directories and list them */
@@ -87,6 +87,3 @@ bool ruled_dir_is_replaced(const struct ruled_dir *dir, const char *path);
 /* Adds the directory of the file, and the directory of the file's link target: rules for these
  * remain valid when the file is replaced. */
 void landlock_add_dirs_of(struct strlist *dirs, const char *file);
-
-/* Returns "`<cdi-dir>` (read, list, replace), …", or "none", for the caller to free. */
-char *landlock_describe(const struct file_rule *rules, size_t n_rules);

@@ -267,11 +267,25 @@ static const struct program *find_program(const char *name)
 	exit(2);
 }
 
+/* Prints the rules as the READMEs have them: "`<cdi-dir>` (read, list, replace), …", or "none". */
 static int describe(const struct privileges *p)
 {
-	cleanup_free char *text = landlock_describe(p->files, p->n_files);
+	/* by the bit of enum file_access */
+	static const char *const words[] = {
+		"read", "list", "write", "replace", "mkdir", "bind", "connect", "execute"};
 
-	(void)printf("%s\n", text);
+	for (size_t i = 0; i < p->n_files; i++) {
+		const char *separator = " (";
+
+		(void)printf("%s`%s`", i ? ", " : "", p->files[i].path);
+		for (size_t w = 0; w < ARRAY_SIZE(words); w++)
+			if (p->files[i].access & 1u << w) {
+				(void)printf("%s%s", separator, words[w]);
+				separator = ", ";
+			}
+		(void)printf(")");
+	}
+	(void)printf("%s\n", p->n_files ? "" : "none");
 	return 0;
 }
 

@@ -212,16 +212,6 @@ END_TEST
 
 /* --- texts -------------------------------------------------------------------------------- */
 
-START_TEST(rules_are_described)
-{
-	cleanup_free char *text = landlock_describe(rules, 2);
-	cleanup_free char *none = landlock_describe(NULL, 0);
-
-	ck_assert_str_eq(text, "`<dir>/a` (read), `<made>` (read, replace)");
-	ck_assert_str_eq(none, "none");
-}
-END_TEST
-
 /* As the kubelet has a token: token -> ..data/token, ..data -> ..2026; and one that lies elsewhere. */
 START_TEST(directories_outlive_a_file)
 {
@@ -260,7 +250,6 @@ int main(void)
 	}
 	tcase_add_loop_test(
 		tcase, nothing_is_confined_without_landlock, 0, (int)ARRAY_SIZE(missing));
-	tcase_add_test(tcase, rules_are_described);
 	tcase_add_test(tcase, directories_outlive_a_file);
 	suite_add_tcase(suite, tcase);
 	return unit_run_forked(suite);
