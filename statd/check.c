@@ -73,14 +73,10 @@ static void check_claim(struct claims_check *c, const struct doc *doc, const cha
 	}
 	name = xasprintf("%s/%s", claim.metadata->namespace, claim.metadata->name);
 	other = strmap_get(&c->files, name);
-	if (other) {
-		cleanup_free char *text =
-			xasprintf("claim %s is also in %s: remove one of them", name, other);
-
-		add_mistake(c, path, text);
-	} else {
+	if (other)
+		strlist_printf(c->mistakes, "%s: claim %s is also in %s: remove one of them", path, name, other);
+	else
 		strmap_put(&c->files, name, path);
-	}
 	examine(doc, place, NULL, &c->rules, &examined);
 	examined_fini(&examined);
 	rec_fini(&rec_claim, &claim);
@@ -155,7 +151,6 @@ int check_files(const struct statd_options *options)
 {
 	cleanup_strlist struct strlist mistakes = {0};
 	struct names names = {0};
-	int status;
 
 	if (options->config)
 		check_config(options, &names, &mistakes);
@@ -167,8 +162,7 @@ int check_files(const struct statd_options *options)
 		strlist_add(&mistakes, "the claims are not checked, because the node's name is unknown");
 	for (size_t i = 0; i < mistakes.n; i++)
 		cli_print_error("%s", mistakes.v[i]);
-	status = mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 	free(names.driver);
 	free(names.node);
-	return status;
+	return mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -102,7 +102,7 @@ static void serve_manager_hello(
 	struct statd *s = ctx;
 	enum peer_role role = peer_role_of_manager(hello->type);
 	cleanup_free struct packed *record = NULL;
-	json_t *none = json_object(), *section;
+	json_auto_t *none = json_object();
 	struct err err;
 
 	if (role == PEER_NONE) {
@@ -112,7 +112,8 @@ static void serve_manager_hello(
 	} else if (peer_connected(&s->peers, role, rpc_call_conn(call), &err) < 0) {
 		rpc_reply_err(call, &err);
 	} else {
-		section = role < PEER_NETNSD ? config_given(&s->config, manager_types[role]) : NULL;
+		json_t *section = role < PEER_NETNSD ? config_given(&s->config, manager_types[role]) : NULL;
+
 		if (role < PEER_NETNSD) {
 			result = pools_for_managers(&s->config.spec.pools);
 			record = manager_record_read(&s->records, manager_types[role]);
@@ -136,7 +137,6 @@ static void serve_manager_hello(
 			retries_wake(&s->goals.retries, WAKE_PEER);
 		config_status_changed(&s->cluster.status);
 	}
-	json_decref(none);
 }
 
 static void serve_manager_devices(
@@ -409,30 +409,6 @@ static const struct rpc_service front_services[] = {
 
 /* --- query.sock --------------------------------------------------------------------------- */
 
-static void serve_table_list(
-	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
-{
-	query_list(ctx, call, request);
-}
-
-static void serve_table_watch(
-	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
-{
-	query_watch(ctx, call, request);
-}
-
-static void serve_status(
-	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
-{
-	query_status(ctx, call);
-}
-
-static void serve_pools(
-	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
-{
-	query_pools(ctx, call);
-}
-
 static void serve_history(
 	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
@@ -444,12 +420,6 @@ static void serve_history(
 	free(result.entries.v);
 }
 
-static void serve_monitors(
-	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
-{
-	query_monitors(ctx, call);
-}
-
 static void serve_traffic(
 	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
@@ -457,12 +427,12 @@ static void serve_traffic(
 }
 
 static const struct rpc_service query_services[] = {
-	{API_TABLE_LIST, serve_table_list},
-	{API_TABLE_WATCH, serve_table_watch},
-	{API_STATUS, serve_status},
-	{API_POOLS, serve_pools},
+	{API_TABLE_LIST, query_list},
+	{API_TABLE_WATCH, query_watch},
+	{API_STATUS, query_status},
+	{API_POOLS, query_pools},
 	{API_HISTORY, serve_history},
-	{API_MONITORS, serve_monitors},
+	{API_MONITORS, query_monitors},
 	{API_TRAFFIC, serve_traffic},
 };
 

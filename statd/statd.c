@@ -35,9 +35,6 @@
 
 #define RUNTIME_DIR_MODE 0755
 
-static const char *const socket_names[SOCKET_MAX] = {
-	"manager.sock", "front.sock", "query.sock"};
-
 static bool changes_pool_addresses(const struct table_commit *commit)
 {
 	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
@@ -122,9 +119,9 @@ static int open_socket(
 	struct statd *s, enum statd_socket which, const char *group, gid_t gid, struct err *err)
 {
 	cleanup_free char *path =
-		xasprintf("%s/%s", s->options->runtime_dir, socket_names[which]);
+		xasprintf("%s/%s", s->options->runtime_dir, statd_listen[which].name);
 
-	s->socket_fds[which] = daemon_inherited_fd(socket_names[which]);
+	s->socket_fds[which] = daemon_inherited_fd(statd_listen[which].name);
 	if (s->socket_fds[which] >= 0)
 		return 0;
 	if (group && group_parse(group, &gid, err) < 0)
@@ -340,7 +337,7 @@ static void admit_peers(struct statd *s)
 
 	for (int i = 0; i < SOCKET_MAX; i++)
 		if (rpc_admit(s->socket_fds[i], &err) < 0)
-			LOG(ERROR, FIELDS(F("socket", socket_names[i]), F("err", err.message)),
+			LOG(ERROR, FIELDS(F("socket", statd_listen[i].name), F("err", err.message)),
 				"cannot accept connections");
 }
 
@@ -350,21 +347,17 @@ static void close_all(struct statd *s)
 	table_unwatch(s->watches[1]);
 	traffic_close(s);
 	for (int i = 0; i < SOCKET_MAX; i++) {
-		rpc_server_free(s->servers[i]);
-		s->servers[i] = NULL;
+		rpc_server_free(take_ptr(s->servers[i]));
 		close_fd(&s->socket_fds[i]);
 	}
 	run_close(s);
-	metrics_endpoint_close(s->metrics_endpoint);
-	s->metrics_endpoint = NULL;
+	metrics_endpoint_close(take_ptr(s->metrics_endpoint));
 	queue_close(s);
 	status_queue_close(&s->status);
 	offer_close(s);
 	publisher_close(&s->publisher);
-	store_free(s->store);
-	s->store = NULL;
-	slice_sink_free(s->sink);
-	s->sink = NULL;
+	store_free(take_ptr(s->store));
+	slice_sink_free(take_ptr(s->sink));
 	cluster_close(&s->cluster);
 }
 

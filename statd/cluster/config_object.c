@@ -8,7 +8,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "common/base/file.h"
 #include "common/base/log.h"
@@ -72,10 +71,10 @@ static bool disable_managers(const json_t *saved)
 static int load_saved(const struct config_object *o, bool without_managers, struct node_config *ret,
 	struct err *err)
 {
-	json_t *saved, *long_form;
-	int r = read_saved(o, &saved, err);
+	json_auto_t *saved = NULL;
+	json_t *long_form;
 
-	if (r < 0)
+	if (read_saved(o, &saved, err) < 0)
 		return -1;
 	if (without_managers && (long_form = config_long_form(saved))) {
 		json_decref(saved);
@@ -83,9 +82,7 @@ static int load_saved(const struct config_object *o, bool without_managers, stru
 	}
 	if (without_managers && disable_managers(saved))
 		write_saved(o, saved);
-	r = config_decode(saved, NULL, o->node_name, ret, err);
-	json_decref(saved);
-	return r;
+	return config_decode(saved, NULL, o->node_name, ret, err);
 }
 
 /* --- accepting and refusing --------------------------------------------------------------- */
@@ -172,8 +169,7 @@ static void forget_object(struct config_object *o)
 	free(take_ptr(o->created));
 	json_decref(take_ptr(o->shortages));
 	free(take_ptr(o->refused));
-	json_decref(o->status);
-	o->status = NULL;
+	json_decref(take_ptr(o->status));
 	ip_set_fini(&o->ranges);
 }
 
@@ -320,8 +316,7 @@ void config_object_watch(struct config_object *o)
 
 void config_object_close(struct config_object *o)
 {
-	kube_watch_free(o->watch);
-	o->watch = NULL;
+	kube_watch_free(take_ptr(o->watch));
 }
 
 void config_object_fini(struct config_object *o)

@@ -152,8 +152,7 @@ void config_status_close(struct config_status *r)
 	if (!r->is_open)
 		return;
 	r->is_open = false;
-	kube_cancel(r->call);
-	r->call = NULL;
+	kube_cancel(take_ptr(r->call));
 	free(take_ptr(r->trouble));
 	uv_close((uv_handle_t *)&r->timer, NULL);
 }

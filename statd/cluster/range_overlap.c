@@ -9,15 +9,9 @@
 #define AGAIN_MS  30000
 #define PAGE_SIZE 500
 
-static const struct json_mask_member metadata_members[] = {{"name", NULL}};
-static const struct json_mask metadata_mask = {.members = metadata_members, .n_members = 1};
-static const struct json_mask_member spec_members[] = {
-	{"addressPools", NULL}, {"networks", NULL}};
-static const struct json_mask spec_mask = {
-	.members = spec_members, .n_members = ARRAY_SIZE(spec_members)};
-static const struct json_mask_member members[] = {
-	{"metadata", &metadata_mask}, {"spec", &spec_mask}};
-static const struct json_mask mask = {.members = members, .n_members = ARRAY_SIZE(members)};
+JSON_MASK(metadata_mask, {"name", NULL});
+JSON_MASK(spec_mask, {"addressPools", NULL}, {"networks", NULL});
+JSON_MASK(mask, {"metadata", &metadata_mask}, {"spec", &spec_mask});
 
 static void on_timer(uv_timer_t *timer);
 

@@ -12,7 +12,7 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 {
 	struct statd *s = ctx;
 	size_t asked[SLICE_FEATURE_MAX];
-	json_t *sample;
+	json_auto_t *sample = NULL;
 
 	if (!s->sink)
 		return;
@@ -24,7 +24,6 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 	sample = slice_features_sample(s->config.spec.driver_name, s->config.node_name);
 	slice_features_count(sample, asked);
 	(void)slice_features_note(s->sink->status.features, asked, object);
-	json_decref(sample);
 	if (s->sink->status.features[SLICE_TAINTS] == FEATURE_OFF)
 		LOG(WARN, NO_FIELDS, "%s", slice_features[SLICE_TAINTS].lost);
 	config_status_changed(&s->cluster.status);

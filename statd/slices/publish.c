@@ -67,10 +67,7 @@ static struct flaw *flaw_set(struct flaws *flaws, const char *device, char *note
 	struct flaw *flaw;
 
 	flaw_drop(flaws, flaw_of(flaws, device));
-	flaw = xcalloc(1, sizeof(*flaw));
-	flaw->device = xstrdup(device);
-	flaw->note = note;
-	flaw->hides = hides;
+	flaw = NEW(struct flaw, .device = xstrdup(device), .note = note, .hides = hides);
 	HASH_ADD_KEYPTR(hh, flaws->flaws, flaw->device, strlen(flaw->device), flaw);
 	return flaw;
 }
@@ -141,21 +138,18 @@ static void flaws_check(struct flaws *flaws, const struct device_row *row)
 {
 	struct flaw *flaw = flaw_of(flaws, row->name);
 	char *note = NULL;
-	json_t *device;
+	json_auto_t *device = NULL;
 	int outcome;
 
 	if (!flaw && slice_limits_pass(row->name, row->device->attributes, row->device->capacity, OWN_ATTRIBUTES))
 		return;
 	device = open_device(row, "", NULL, NULL);
-	if (flaw && flaw->refused && flaw->refused == slice_device_digest(device)) {
-		json_decref(device);
+	if (flaw && flaw->refused && flaw->refused == slice_device_digest(device))
 		return;
-	}
 	flaw_drop(flaws, flaw);
 	outcome = slice_limits_apply(device, &note);
 	if (outcome != 0)
 		(void)flaw_set(flaws, row->name, note, outcome < 0);
-	json_decref(device);
 }
 
 static void flaws_sweep(struct flaws *flaws, const struct tables *tables)
@@ -217,7 +211,7 @@ static void place_free(
 	const struct pool_list *pools, const struct device_row *row, struct placement *ret)
 {
 	const struct manager_type *manager = manager_type_parse(row->manager);
-	struct strlist names = {0};
+	cleanup_strlist struct strlist names = {0};
 	const struct pool *pool = pool_resolve(pools, manager, row->device, &names);
 	struct err err;
 
@@ -229,7 +223,6 @@ static void place_free(
 	}
 	if (pool_multus(pool, manager, row->device, &ret->multus, &err) < 0) {
 		ret->note = xstrdup(err.message);
-		strlist_fini(&names);
 		return;
 	}
 	ret->pool = pool->name;
@@ -237,7 +230,6 @@ static void place_free(
 		ret->note = note_pools("device matches multiple pools", &names);
 		ret->level = LOG_ERROR;
 	}
-	strlist_fini(&names);
 }
 
 static void hide(struct placement *p, char *why)
@@ -263,7 +255,7 @@ static void add_warning(const char *note, bool hides, struct placement *ret)
 
 static void warn_of_replaced(const struct device *device, struct placement *ret)
 {
-	json_t *configured = packed_open(ret->attributes), *reported = packed_open(device->attributes);
+	json_auto_t *configured = packed_open(ret->attributes), *reported = packed_open(device->attributes);
 
 	JSON_FOR_EACH_MEMBER (name, unused, configured) {
 		cleanup_free char *note = json_object_get(reported, name)
@@ -272,8 +264,6 @@ static void warn_of_replaced(const struct device *device, struct placement *ret)
 		if (note)
 			add_warning(note, false, ret);
 	}
-	json_decref(configured);
-	json_decref(reported);
 }
 
 /* With attributes of the configuration, what has no room depends on the pool, so it is not among the flaws. */
@@ -281,7 +271,7 @@ static void mind_attributes(const struct pool_list *pools, const struct flaw *fl
 	struct placement *ret)
 {
 	cleanup_free char *note = NULL;
-	json_t *device;
+	json_auto_t *device = NULL;
 
 	if (!ret->pool)
 		return;
@@ -296,7 +286,6 @@ static void mind_attributes(const struct pool_list *pools, const struct flaw *fl
 		case 1: add_warning(note, false, ret); break;
 		default: add_warning(note, true, ret);
 		}
-		json_decref(device);
 	}
 }
 
@@ -448,14 +437,11 @@ static void annotate(
 	if (p->note && !str_equal(row->note, p->note))
 		log_placement(row, p);
 	rec_copy(&rec_device_row, &noted, row);
-	free(noted.pool);
-	free(noted.note);
-	free(noted.counter_set);
-	noted.pool = xstrdup_opt(p->pool);
-	noted.note = xstrdup_opt(p->note);
+	str_replace(&noted.pool, p->pool);
+	str_replace(&noted.note, p->note);
 	multus_free(noted.multus);
 	noted.multus = multus_copy(p->multus);
-	noted.counter_set = xstrdup_opt(p->counter_set);
+	str_replace(&noted.counter_set, p->counter_set);
 	free(noted.own_attributes);
 	noted.own_attributes = packed_copy(p->attributes);
 	outcome = table_update(devices, &noted, &err);
@@ -547,11 +533,9 @@ struct packed *publish_metadata(const struct device *device, const char *pool, c
 {
 	json_auto_t *object = json_pack(
 		"{s:s, s:o}", "name", device->name, "attributes", all_attributes(device, pool, manager, multus, configured));
-	struct packed *attributes;
 
 	slice_limits_filter(object);
-	attributes = packed_new(json_object_get(object, "attributes"));
-	return attributes;
+	return packed_new(json_object_get(object, "attributes"));
 }
 
 static const struct table_row *offered(const struct table_row *row)
@@ -592,10 +576,7 @@ json_t *publish_counters(const struct device_row *row)
 json_t *publish_device(const struct device_row *row)
 {
 	cleanup_free char *note = NULL;
-	json_t *device = open_device(row, row->pool, row->multus, row->own_attributes);
+	json_auto_t *device = open_device(row, row->pool, row->multus, row->own_attributes);
 
-	if (slice_limits_apply(device, &note) >= 0)
-		return device;
-	json_decref(device);
-	return NULL;
+	return slice_limits_apply(device, &note) < 0 ? NULL : take_ptr(device);
 }

@@ -39,31 +39,17 @@ static size_t count_shares(const json_t *device)
 	return n;
 }
 
-static size_t count_taints(const json_t *device)
-{
-	return json_array_size(json_object_get(device, "taints"));
-}
-
-static size_t count_counters(const json_t *device)
-{
-	return json_array_size(json_object_get(device, "consumesCounters"));
-}
-
 void slice_features_count(const json_t *slice, size_t ret[static SLICE_FEATURE_MAX])
 {
-	static size_t (*const count[SLICE_FEATURE_MAX])(const json_t *device) = {
-		[SLICE_SHARES] = count_shares, [SLICE_TAINTS] = count_taints,
-		[SLICE_COUNTERS] = count_counters};
-	const json_t *devices = json_object_get(json_object_get(slice, "spec"), "devices");
-	const json_t *device;
-	size_t i;
+	const json_t *spec = json_object_get(slice, "spec");
 
-	for (size_t feature = 0; feature < SLICE_FEATURE_MAX; feature++) {
-		ret[feature] = 0;
-		json_array_foreach (devices, i, device)
-			ret[feature] += count[feature](device);
+	memset(ret, 0, SLICE_FEATURE_MAX * sizeof(*ret));
+	JSON_FOR_EACH (device, json_object_get(spec, "devices")) {
+		ret[SLICE_SHARES] += count_shares(device);
+		ret[SLICE_TAINTS] += json_array_size(json_object_get(device, "taints"));
+		ret[SLICE_COUNTERS] += json_array_size(json_object_get(device, "consumesCounters"));
 	}
-	ret[SLICE_COUNTERS] += json_array_size(json_object_get(json_object_get(slice, "spec"), "sharedCounters"));
+	ret[SLICE_COUNTERS] += json_array_size(json_object_get(spec, "sharedCounters"));
 }
 
 const char *slice_features_note(enum feature_state states[static SLICE_FEATURE_MAX],

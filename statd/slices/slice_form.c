@@ -38,7 +38,7 @@ static bool has_quantities(const char *member)
 /* A new reference; NULL if nothing is in it. */
 static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 {
-	json_t *form, *part;
+	json_auto_t *form = NULL;
 
 	if (!node || json_is_null(node))
 		return NULL;
@@ -52,20 +52,12 @@ static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
 	JSON_FOR_EACH_MEMBER (key, value, node) {
 		if (strcmp(key, "timeAdded") == 0)
 			continue; /* of a taint; the server sets it where it is missing */
-		part = normal_form(
-			value, quantities || has_quantities(key), depth + 1);
-		if (part)
-			(void)json_object_set_new(form, key, part);
+		/* Jansson adds nothing for NULL */
+		(void)json_object_set_new(form, key, normal_form(value, quantities || has_quantities(key), depth + 1));
 	}
-	JSON_FOR_EACH (value, node) {
-		part = normal_form(value, quantities, depth + 1);
-		if (part)
-			(void)json_array_append_new(form, part);
-	}
-	if (json_object_size(form) + json_array_size(form) > 0)
-		return form;
-	json_decref(form);
-	return NULL;
+	JSON_FOR_EACH (value, node)
+		(void)json_array_append_new(form, normal_form(value, quantities, depth + 1));
+	return json_object_size(form) + json_array_size(form) > 0 ? take_ptr(form) : NULL;
 }
 
 static uint64_t digest_of(const json_t *node)
@@ -88,7 +80,7 @@ static uint64_t add(uint64_t digest, const json_t *node)
 
 uint64_t slice_digest(const json_t *object)
 {
-	json_t *spec = json_copy(json_object_get(object, "spec"));
+	json_auto_t *spec = json_copy(json_object_get(object, "spec"));
 	const json_t *devices = json_object_get(json_object_get(object, "spec"), "devices");
 	uint64_t digest = digest_of(
 		json_object_get(json_object_get(object, "metadata"), "ownerReferences"));
@@ -96,7 +88,6 @@ uint64_t slice_digest(const json_t *object)
 	(void)json_object_del(spec, "pool");
 	(void)json_object_del(spec, "devices");
 	digest = add(digest, spec);
-	json_decref(spec);
 	JSON_FOR_EACH (device, devices)
 		digest = add(digest, device);
 	return digest;

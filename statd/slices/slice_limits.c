@@ -361,12 +361,6 @@ static void drop_policies(json_t *device)
 		(void)json_object_del(entry, "requestPolicy");
 }
 
-static int refuse(struct buf *text, char **ret_note)
-{
-	*ret_note = buf_take(text);
-	return -1;
-}
-
 static size_t count_entries(const json_t *device)
 {
 	return json_object_size(json_object_get(device, "attributes")) +
@@ -415,8 +409,8 @@ int slice_limits_apply(json_t *device, char **ret_note)
 	size_t n;
 
 	if (check_dns_label(name ? name : "", &err) < 0) {
-		buf_printf(&notes.text, "device cannot be published: %s", err.message);
-		return refuse(&notes.text, ret_note);
+		*ret_note = xasprintf("device cannot be published: %s", err.message);
+		return -1;
 	}
 	drop_policies(device);
 	filter(device, "attributes", "attribute", check_attribute, &notes);
@@ -425,10 +419,9 @@ int slice_limits_apply(json_t *device, char **ret_note)
 	n = count_entries(device);
 	if (n > SLICE_MAX_ENTRIES) {
 		buf_fini(&notes.text);
-		buf_printf(&notes.text,
-			"device has %zu attributes and capacities, at most %d can be published",
+		*ret_note = xasprintf("device has %zu attributes and capacities, at most %d can be published",
 			n, SLICE_MAX_ENTRIES);
-		return refuse(&notes.text, ret_note);
+		return -1;
 	}
 	if (notes.n == 0)
 		return 0;

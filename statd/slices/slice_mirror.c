@@ -85,20 +85,14 @@ static void read_members(struct slice_record *record, const json_t *devices)
 static char *read_attached(const json_t *metadata)
 {
 	static const char *const members[] = {"labels", "annotations", "finalizers"};
-	json_t *attached = json_object();
-	char *text = NULL;
+	json_auto_t *attached = json_object();
+	cleanup_free char *text = NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(members); i++)
-		if (json_object_get(metadata, members[i]))
-			(void)json_object_set(
-				attached, members[i], json_object_get(metadata, members[i]));
+		(void)json_object_set(attached, members[i], json_object_get(metadata, members[i]));
 	if (json_object_size(attached) > 0)
 		text = json_dumps(attached, JSON_COMPACT);
-	json_decref(attached);
-	if (!text || strlen(text) <= MAX_ATTACHED)
-		return text;
-	free(text);
-	return NULL;
+	return text && strlen(text) <= MAX_ATTACHED ? take_ptr(text) : NULL;
 }
 
 /* What of an object is looked at first. */
@@ -196,11 +190,6 @@ static struct slice_record *put(struct slice_mirror *mirror, const struct head *
 	return known;
 }
 
-static struct slice_record *find(const struct slice_mirror *mirror, const char *name)
-{
-	return HASH_GET(mirror->records, name);
-}
-
 /* --- the watch ---------------------------------------------------------------------------- */
 
 void slice_mirror_begin(struct slice_mirror *mirror)
@@ -256,7 +245,7 @@ enum slice_news slice_mirror_event(struct slice_mirror *mirror, enum kube_event 
 		return SLICE_NEWS_NONE;
 	if (!mirror->listing)
 		mirror->watched = MAX(mirror->watched, head.version);
-	known = find(mirror, head.name);
+	known = HASH_GET(mirror->records, head.name);
 	if (event != KUBE_DELETED)
 		return object_is(mirror, &head, object, known);
 	if (!known || strcmp(known->uid, head.uid) != 0)
@@ -295,7 +284,7 @@ struct slice_record *slice_mirror_written(
 	err_clear(err);
 	if (read_head(mirror, object, &head, err) < 0)
 		return NULL;
-	known = find(mirror, head.name);
+	known = HASH_GET(mirror->records, head.name);
 	if (is_old(&head, known))
 		return known->version == head.version ? known : NULL;
 	if (!known && head.version > 0 && head.version <= mirror->watched)
@@ -305,7 +294,7 @@ struct slice_record *slice_mirror_written(
 
 void slice_mirror_deleted(struct slice_mirror *mirror, const char *name)
 {
-	struct slice_record *record = find(mirror, name);
+	struct slice_record *record = HASH_GET(mirror->records, name);
 
 	if (record)
 		record->deleted = true;
@@ -313,7 +302,7 @@ void slice_mirror_deleted(struct slice_mirror *mirror, const char *name)
 
 void slice_mirror_doubt(struct slice_mirror *mirror, const char *name)
 {
-	struct slice_record *record = find(mirror, name);
+	struct slice_record *record = HASH_GET(mirror->records, name);
 
 	if (record)
 		record->version = 0;
@@ -321,7 +310,7 @@ void slice_mirror_doubt(struct slice_mirror *mirror, const char *name)
 
 struct slice_record *slice_mirror_get(const struct slice_mirror *mirror, const char *name)
 {
-	struct slice_record *record = find(mirror, name);
+	struct slice_record *record = HASH_GET(mirror->records, name);
 
 	return record && !record->deleted ? record : NULL;
 }

@@ -68,7 +68,8 @@ void slice_layout(const uint64_t *names, size_t n_devices, struct slice_hint *hi
 	size_t n_hints, size_t *ret_slice)
 {
 	const size_t n_slices = slice_count(n_devices);
-	size_t *filled = xcalloc(n_slices, sizeof(*filled)), free_slice = 0;
+	cleanup_free size_t *filled = xcalloc(n_slices, sizeof(*filled));
+	size_t free_slice = 0;
 
 	qsort(hints, n_hints, sizeof(*hints), compare_hints);
 	for (size_t i = 0; i < n_devices; i++) {
@@ -88,7 +89,6 @@ void slice_layout(const uint64_t *names, size_t n_devices, struct slice_hint *hi
 		ret_slice[i] = free_slice;
 		filled[free_slice]++;
 	}
-	free(filled);
 }
 
 /* --- names -------------------------------------------------------------------------------- */
@@ -248,12 +248,13 @@ void slice_plan_init(struct slice_plan *ret, const struct tables *tables,
 	struct slice_record *const *records, size_t n, struct slice_bump bump)
 {
 	const size_t max = table_count(tables->devices) + 1;
-	const struct table_row **rows = xcalloc(max, sizeof(*rows)), *row;
-	uint64_t *names = xcalloc(max, sizeof(*names));
-	size_t *slots = xcalloc(max, sizeof(*slots)), n_devices = 0, n_members = 0, n_hints, n_sets = 0;
-	struct slice_hint *hints;
+	cleanup_free const struct table_row **rows = xcalloc(max, sizeof(*rows));
+	cleanup_free uint64_t *names = xcalloc(max, sizeof(*names));
+	cleanup_free size_t *slots = xcalloc(max, sizeof(*slots));
+	cleanup_free struct slice_hint *hints = NULL;
+	size_t n_devices = 0, n_members = 0, n_hints, n_sets = 0;
 
-	for (row = publish_first(tables); row; row = publish_next(row)) {
+	for (const struct table_row *row = publish_first(tables); row; row = publish_next(row)) {
 		n_sets += publish_has_counters(device_row_of(row));
 		names[n_devices] = slice_name_digest(row->key);
 		rows[n_devices++] = row;
@@ -272,10 +273,6 @@ void slice_plan_init(struct slice_plan *ret, const struct tables *tables,
 		slot->rows[slot->n_rows++] = rows[i];
 	}
 	put_counters(ret, slice_count(n_devices), rows, n_devices);
-	free(hints);
-	free(slots);
-	free(names);
-	free(rows);
 }
 
 static bool is_right(const struct slice_plan *plan, const struct slice_slot *slot)

@@ -27,8 +27,10 @@ struct query_watch {
 /* --- rows --------------------------------------------------------------------------------- */
 
 static int find_table(
-	const struct statd *s, const char *name, const struct table **ret, struct err *err)
+	const struct statd *s, const struct table_list *request, const struct table **ret, struct err *err)
 {
+	const char *name = request->table;
+
 	*ret = NULL;
 	if (!name)
 		return 0;
@@ -70,19 +72,21 @@ static void reply_rows(struct statd *s, struct rpc_call *call, const struct tabl
 	free(r.allocations.v);
 }
 
-void query_list(struct statd *s, struct rpc_call *call, const struct table_list *request)
+void query_list(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
+	struct statd *s = ctx;
 	const struct table *table;
 	struct err err;
 
-	if (find_table(s, request->table, &table, &err) < 0)
+	if (find_table(s, request, &table, &err) < 0)
 		rpc_reply_err(call, &err);
 	else
 		reply_rows(s, call, table);
 }
 
-void query_monitors(struct statd *s, struct rpc_call *call)
+void query_monitors(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
+	struct statd *s = ctx;
 	struct monitors_result r = {0};
 
 	r.monitors.v = xcalloc(table_count(s->tables.monitors), sizeof(*r.monitors.v));
@@ -94,12 +98,13 @@ void query_monitors(struct statd *s, struct rpc_call *call)
 
 /* --- watching ----------------------------------------------------------------------------- */
 
-void query_watch(struct statd *s, struct rpc_call *call, const struct table_list *request)
+void query_watch(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
+	struct statd *s = ctx;
 	const struct table *table;
 	struct err err;
 
-	if (find_table(s, request->table, &table, &err) < 0) {
+	if (find_table(s, request, &table, &err) < 0) {
 		rpc_reply_err(call, &err);
 		return;
 	}
@@ -300,25 +305,15 @@ static void add_own_notes(const struct statd *s, struct strlist *notes)
 {
 	const size_t due = status_queue_count(&s->status);
 
-	if (due > 0 && s->status.trouble) {
-		cleanup_free char *text = xasprintf("the status of %zu claims is not written yet: %s",
-			due, s->status.trouble);
-
-		strlist_add(notes, text);
-	}
-	if (s->records.on_disk) {
-		cleanup_free char *text = xasprintf("the state directory %s is not on a tmpfs: each step of a claim waits for a disk",
+	if (due > 0 && s->status.trouble)
+		strlist_printf(notes, "the status of %zu claims is not written yet: %s", due, s->status.trouble);
+	if (s->records.on_disk)
+		strlist_printf(notes, "the state directory %s is not on a tmpfs: each step of a claim waits for a disk",
 			s->records.path);
-
-		strlist_add(notes, text);
-	}
-	for (size_t i = 0; i < s->broken.n; i++) {
-		cleanup_free char *text = xasprintf(
+	for (size_t i = 0; i < s->broken.n; i++)
+		strlist_printf(notes,
 			"the record of claim %s in %s cannot be read; its devices stay held until it is unprepared",
 			s->broken.v[i], s->records.path);
-
-		strlist_add(notes, text);
-	}
 	if (s->has_unreadable)
 		strlist_add(notes,
 			"a claim could not be read at startup; devices with the mark of an unknown claim stay held until a start reads all claims");
@@ -373,8 +368,9 @@ static char *describe_config(const struct statd *s)
 		CONFIG_KIND " %s of %s", s->options->node_name, s->cluster.access.description);
 }
 
-void query_status(struct statd *s, struct rpc_call *call)
+void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
+	struct statd *s = ctx;
 	cleanup_free char *config = describe_config(s), *slices = slice_sink_describe(s->sink);
 	cleanup_free char *note = config_object_note(&s->cluster.object);
 	struct status_result r = {
@@ -434,21 +430,16 @@ void query_status(struct statd *s, struct rpc_call *call)
 static void add_device(
 	const struct statd *s, const struct device_row *device, struct pools_result *r)
 {
-	for (size_t i = 0; device->pool && i < r->pools.n; i++) {
-		struct pool_status *p = &r->pools.v[i];
+	struct pool_status *p = device->pool ? LIST_FIND(&r->pools, name, device->pool) : NULL;
 
-		if (strcmp(p->name, device->pool) != 0)
-			continue;
-		strlist_add(&p->devices, device->name);
-		if (table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name))
-			strlist_add(&p->allocated, device->name);
-		return;
-	}
-	strlist_add(&r->unmatched, device->name);
+	strlist_add(p ? &p->devices : &r->unmatched, device->name);
+	if (p && table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name))
+		strlist_add(&p->allocated, device->name);
 }
 
-void query_pools(struct statd *s, struct rpc_call *call)
+void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
+	struct statd *s = ctx;
 	const struct pool_list *pools = &s->config.spec.pools;
 	struct pools_result r = {0};
 

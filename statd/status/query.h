@@ -8,13 +8,10 @@
 
 struct query_watch;
 
-void query_list(struct statd *s, struct rpc_call *call, const struct table_list *request);
-void query_watch(struct statd *s, struct rpc_call *call, const struct table_list *request);
-void query_status(struct statd *s, struct rpc_call *call);
+/* The methods of query.sock; ctx is statd. */
+rpc_handler query_list, query_watch, query_status, query_pools, query_monitors;
 /* Adds what keeps the node from serving, a sentence each. */
 void query_missing(const struct statd *s, struct strlist *missing);
-void query_pools(struct statd *s, struct rpc_call *call);
-void query_monitors(struct statd *s, struct rpc_call *call);
 /* Removes the watcher of a closed connection, if it has one. */
 void query_forget(struct statd *s, const struct rpc_conn *conn);
 void query_forget_all(struct statd *s);

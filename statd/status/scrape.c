@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * All metrics, each a row of the table at the end: its declaration, and the function that writes
- * its samples. The man page netclaim-metrics(7) has the same rows; a test compares them.
+ * All metrics, each a row of the table at the end: its declaration, and its value or the function
+ * that writes its samples. The man page netclaim-metrics(7) has the same rows; a test compares them.
  */
 #include "statd/status/scrape.h"
 
@@ -22,7 +22,6 @@ struct scraping {
 	const struct statd *s;
 	struct buf *out;
 	const struct metric *metric; /* that is being written */
-	const struct process_figures *process;
 	struct tally_row *tallies; /* by manager, then by pool */
 };
 
@@ -42,11 +41,6 @@ static void put_ready(const struct scraping *to)
 {
 	if (!to->s->cluster.object.is_idle)
 		put(to, NULL, to->s->ready);
-}
-
-static void put_flows(const struct scraping *to)
-{
-	put(to, NULL, (double)to->s->n_jobs);
 }
 
 static void put_operations(const struct scraping *to)
@@ -103,16 +97,6 @@ static void put_differences(const struct scraping *to)
 	for (int d = 0; d < DIFFERENCE_MAX; d++)
 		put(to, VALUES(metrics_difference_names[d]),
 			(double)to->s->metrics.differences[d]);
-}
-
-static void put_statuses_due(const struct scraping *to)
-{
-	put(to, NULL, (double)status_queue_count(&to->s->status));
-}
-
-static void put_bad_records(const struct scraping *to)
-{
-	put(to, NULL, (double)to->s->broken.n);
 }
 
 /* --- devices and allocations -------------------------------------------------------------- */
@@ -195,16 +179,6 @@ static const struct slice_sink_status *slices_of(const struct scraping *to)
 	static const struct slice_sink_status none;
 
 	return to->s->sink ? &to->s->sink->status : &none;
-}
-
-static void put_slices(const struct scraping *to)
-{
-	put(to, NULL, (double)slices_of(to)->n_slices);
-}
-
-static void put_slices_current(const struct scraping *to)
-{
-	put(to, NULL, slices_of(to)->state == SLICE_SINK_PUBLISHED);
 }
 
 static void put_publications(const struct scraping *to)
@@ -291,118 +265,94 @@ static void put_requests_in_flight(const struct scraping *to)
 	}
 }
 
-/* --- the process -------------------------------------------------------------------------- */
-
-static void put_known(const struct scraping *to, double value)
-{
-	if (value >= 0)
-		put(to, NULL, value);
-}
-
-static void put_cpu(const struct scraping *to)
-{
-	put_known(to, to->process->cpu_seconds);
-}
-
-static void put_resident(const struct scraping *to)
-{
-	put_known(to, to->process->resident_bytes);
-}
-
-static void put_virtual(const struct scraping *to)
-{
-	put_known(to, to->process->virtual_bytes);
-}
-
-static void put_open_fds(const struct scraping *to)
-{
-	put_known(to, to->process->open_fds);
-}
-
-static void put_max_fds(const struct scraping *to)
-{
-	put_known(to, to->process->max_fds);
-}
-
-static void put_start_time(const struct scraping *to)
-{
-	put(to, NULL, (double)to->s->started_ms / 1000);
-}
-
 /* --- the table ---------------------------------------------------------------------------- */
 
-static const struct row {
-	struct metric metric;
-	void (*put)(const struct scraping *to);
-} rows[] = {
-	{{"netclaim_build_info", METRIC_GAUGE, {"version"}, "The version of statd; always 1."},
-		put_build_info},
-	{{"netclaim_ready", METRIC_GAUGE, {0},
-		 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
-		put_ready},
-	{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
-		 "Calls of the kubelet and of the container runtime that were answered."},
-		put_operations},
-	{{"netclaim_operation_duration_seconds", METRIC_HISTOGRAM, {"operation"},
-		 "Time from such a call to its answer."},
-		put_durations},
-	{{"netclaim_flows_in_flight", METRIC_GAUGE, {0},
-		 "Operations that are running, including those that statd started itself."},
-		put_flows},
-	{{"netclaim_devices", METRIC_GAUGE, {"manager", "pool"},
-		 "Devices that the managers report."},
-		put_devices},
-	{{"netclaim_allocations", METRIC_GAUGE, {"manager", "pool"},
-		 "Allocations of devices to claims on this node."},
-		put_allocations},
-	{{"netclaim_allocation_problems", METRIC_GAUGE, {"manager", "pool"},
-		 "Allocations that have a problem, or whose last step is not completed."},
-		put_problems},
-	{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, put_problem_kinds},
-	{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with a fault."}, put_faults},
-	{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
-		 "Differences between the records of statd and the kernel, the managers or the runtime."},
-		put_differences},
-	{{"netclaim_bad_records", METRIC_GAUGE, {0},
-		 "Claims whose record cannot be read; their devices stay held."},
-		put_bad_records},
-	{{"netclaim_claim_statuses_due", METRIC_GAUGE, {0},
-		 "Claims whose status is not written yet."},
-		put_statuses_due},
-	{{"netclaim_slices", METRIC_GAUGE, {0}, "ResourceSlices of this node."}, put_slices},
-	{{"netclaim_slices_current", METRIC_GAUGE, {0},
-		 "Whether the ResourceSlices match the devices of the node."},
-		put_slices_current},
-	{{"netclaim_slice_publications_total", METRIC_COUNTER, {"result"},
-		 "Attempts to bring the ResourceSlices up to date."},
-		put_publications},
-	{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {0},
-		 "When the ResourceSlices last matched the devices after an attempt."},
-		put_last_publication},
-	{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
-		 "Whether the daemon is connected to statd."},
-		put_daemons},
-	{{"netclaim_daemon_connections_total", METRIC_COUNTER, {"daemon"},
-		 "Connections of the daemon to statd; all but the first are reconnects."},
-		put_connections},
-	{{"netclaim_kube_requests_total", METRIC_COUNTER, {"verb", "resource", "code"},
-		 "Requests to the API server that have ended."},
-		put_requests},
-	{{"netclaim_kube_requests_in_flight", METRIC_GAUGE, {"verb", "resource"},
-		 "Requests to the API server that are under way, including watches."},
-		put_requests_in_flight},
-	{{"process_cpu_seconds_total", METRIC_COUNTER, {0},
-		 "Processor time of statd, of user and system."},
-		put_cpu},
-	{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of statd."},
-		put_resident},
-	{{"process_virtual_memory_bytes", METRIC_GAUGE, {0}, "Virtual memory of statd."},
-		put_virtual},
-	{{"process_open_fds", METRIC_GAUGE, {0}, "Open descriptors of statd."}, put_open_fds},
-	{{"process_max_fds", METRIC_GAUGE, {0}, "Limit of open descriptors."}, put_max_fds},
-	{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, since 1970."},
-		put_start_time},
-};
+static void put_rows(struct scraping *to, const struct process_figures *process)
+{
+	const struct {
+		struct metric metric;
+		void (*put)(const struct scraping *to);
+		double value; /* without put: the only sample, or negative if it is unknown */
+	} rows[] = {
+		{{"netclaim_build_info", METRIC_GAUGE, {"version"}, "The version of statd; always 1."},
+			.put = put_build_info},
+		{{"netclaim_ready", METRIC_GAUGE, {0},
+			 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
+			.put = put_ready},
+		{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
+			 "Calls of the kubelet and of the container runtime that were answered."},
+			.put = put_operations},
+		{{"netclaim_operation_duration_seconds", METRIC_HISTOGRAM, {"operation"},
+			 "Time from such a call to its answer."},
+			.put = put_durations},
+		{{"netclaim_flows_in_flight", METRIC_GAUGE, {0},
+			 "Operations that are running, including those that statd started itself."},
+			.value = (double)to->s->n_jobs},
+		{{"netclaim_devices", METRIC_GAUGE, {"manager", "pool"},
+			 "Devices that the managers report."},
+			.put = put_devices},
+		{{"netclaim_allocations", METRIC_GAUGE, {"manager", "pool"},
+			 "Allocations of devices to claims on this node."},
+			.put = put_allocations},
+		{{"netclaim_allocation_problems", METRIC_GAUGE, {"manager", "pool"},
+			 "Allocations that have a problem, or whose last step is not completed."},
+			.put = put_problems},
+		{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, .put = put_problem_kinds},
+		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with a fault."}, .put = put_faults},
+		{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
+			 "Differences between the records of statd and the kernel, the managers or the runtime."},
+			.put = put_differences},
+		{{"netclaim_bad_records", METRIC_GAUGE, {0},
+			 "Claims whose record cannot be read; their devices stay held."},
+			.value = (double)to->s->broken.n},
+		{{"netclaim_claim_statuses_due", METRIC_GAUGE, {0},
+			 "Claims whose status is not written yet."},
+			.value = (double)status_queue_count(&to->s->status)},
+		{{"netclaim_slices", METRIC_GAUGE, {0}, "ResourceSlices of this node."}, .value = (double)slices_of(to)->n_slices},
+		{{"netclaim_slices_current", METRIC_GAUGE, {0},
+			 "Whether the ResourceSlices match the devices of the node."},
+			.value = slices_of(to)->state == SLICE_SINK_PUBLISHED},
+		{{"netclaim_slice_publications_total", METRIC_COUNTER, {"result"},
+			 "Attempts to bring the ResourceSlices up to date."},
+			.put = put_publications},
+		{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {0},
+			 "When the ResourceSlices last matched the devices after an attempt."},
+			.put = put_last_publication},
+		{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
+			 "Whether the daemon is connected to statd."},
+			.put = put_daemons},
+		{{"netclaim_daemon_connections_total", METRIC_COUNTER, {"daemon"},
+			 "Connections of the daemon to statd; all but the first are reconnects."},
+			.put = put_connections},
+		{{"netclaim_kube_requests_total", METRIC_COUNTER, {"verb", "resource", "code"},
+			 "Requests to the API server that have ended."},
+			.put = put_requests},
+		{{"netclaim_kube_requests_in_flight", METRIC_GAUGE, {"verb", "resource"},
+			 "Requests to the API server that are under way, including watches."},
+			.put = put_requests_in_flight},
+		{{"process_cpu_seconds_total", METRIC_COUNTER, {0},
+			 "Processor time of statd, of user and system."},
+			.value = process->cpu_seconds},
+		{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of statd."},
+			.value = process->resident_bytes},
+		{{"process_virtual_memory_bytes", METRIC_GAUGE, {0}, "Virtual memory of statd."},
+			.value = process->virtual_bytes},
+		{{"process_open_fds", METRIC_GAUGE, {0}, "Open descriptors of statd."}, .value = process->open_fds},
+		{{"process_max_fds", METRIC_GAUGE, {0}, "Limit of open descriptors."}, .value = process->max_fds},
+		{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, since 1970."},
+			.value = (double)to->s->started_ms / 1000},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		to->metric = &rows[i].metric;
+		metric_put_head(to->out, to->metric);
+		if (rows[i].put)
+			rows[i].put(to);
+		else if (rows[i].value >= 0)
+			put(to, NULL, rows[i].value);
+	}
+	to->metric = NULL;
+}
 
 void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 {
@@ -411,16 +361,11 @@ void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 	struct scraping to = {
 		.s = s,
 		.out = out,
-		.process = process,
 		.tallies = xcalloc((MANAGERS_MAX + 1) * n_pools, sizeof(*to.tallies)),
 	};
 
 	count_rows(&to);
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		to.metric = &rows[i].metric;
-		metric_put_head(out, to.metric);
-		rows[i].put(&to);
-	}
+	put_rows(&to, process);
 	free(to.tallies);
 	if (s->options->metrics_traffic)
 		scrape_traffic(traffic_result(s), out);

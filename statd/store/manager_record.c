@@ -63,7 +63,7 @@ int manager_record_write(const struct records *r, const struct manager_type *man
 {
 	const struct manager_file file = {{VERSION, true}, r->boot_id, record};
 	cleanup_free char *name = xasprintf("%s.json", manager->program), *text = NULL;
-	json_t *tree;
+	json_auto_t *tree = NULL;
 
 	if (!record && unlinkat(r->dir_fd, name, 0) < 0 && errno != ENOENT)
 		return err_errno(err, errno, "removing %s/%s", r->path, name);
@@ -71,7 +71,6 @@ int manager_record_write(const struct records *r, const struct manager_type *man
 		return 0;
 	tree = rec_encode(&rec_file, &file);
 	text = json_dumps(tree, JSON_COMPACT);
-	json_decref(tree);
 	if (!text)
 		return err_set(err, ERR_INVALID, "the record cannot be written as JSON");
 	if (file_write_unsynced(r->dir_fd, name, text, strlen(text), MODE, err) < 0)

@@ -283,14 +283,11 @@ static int parse_record(
 	const struct buf *text, const char *uid, struct claim_record *ret, struct err *err)
 {
 	json_error_t where;
-	json_t *tree = load_version(text, &where);
-	int rc;
+	json_auto_t *tree = load_version(text, &where);
 
 	if (!tree)
 		return err_set(err, ERR_INVALID, "its last line: %s", where.text);
-	rc = rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err);
-	json_decref(tree);
-	if (rc < 0)
+	if (rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err) < 0)
 		return -1;
 	unset_empty_shares(ret);
 	if (strcmp(ret->uid, uid) == 0)

@@ -196,7 +196,7 @@ static void call(struct status_entry *e)
 	struct store *store = *q->store;
 	const char *driver = store->driver_name;
 	struct mp_cursor packed = mp_cursor(e->devices);
-	json_t *devices = e->devices ? mp_tree(&packed) : NULL;
+	json_auto_t *devices = e->devices ? mp_tree(&packed) : NULL;
 
 	DL_DELETE(q->first, e);
 	e->under_way = true;
@@ -206,7 +206,6 @@ static void call(struct status_entry *e)
 			e->seen.version ? &e->seen : NULL, driver, devices, on_called, e);
 	else
 		store->ops->remove_status(store, &e->claim, driver, on_called, e);
-	json_decref(devices);
 	forget_seen(e);
 }
 

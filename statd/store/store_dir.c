@@ -16,7 +16,6 @@
  */
 #include "statd/store/store.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -66,16 +65,9 @@ struct answer {
 
 /* --- files -------------------------------------------------------------------------------- */
 
-static bool ends_in(const char *name, const char *suffix)
-{
-	size_t len = strlen(name), n = strlen(suffix);
-
-	return len > n && strcmp(name + len - n, suffix) == 0;
-}
-
 static bool is_status_file(const char *name)
 {
-	return name[0] != '.' && ends_in(name, STATUS_SUFFIX);
+	return name[0] != '.' && str_has_suffix(name, STATUS_SUFFIX);
 }
 
 /* The length of name without its suffix, or 0 if it is not a file of objects. */
@@ -84,7 +76,7 @@ static size_t stem_length(const char *name)
 	if (name[0] == '.' || strcmp(name, SLICES_FILE) == 0 || is_status_file(name))
 		return 0;
 	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
-		if (ends_in(name, suffixes[i]))
+		if (str_has_suffix(name, suffixes[i]))
 			return strlen(name) - strlen(suffixes[i]);
 	return 0;
 }
@@ -134,34 +126,32 @@ static int read_objects(const struct store_dir *s, const char *file, const struc
 {
 	cleanup_free char *path = xasprintf("%s/%s", s->path, file);
 	cleanup_manifest struct manifest m = {0};
+	json_auto_t *objects = json_array();
 
 	if (manifest_read(path, &m, err) < 0 || manifest_check(&m, err) < 0)
 		return -1;
-	*ret = json_array();
 	for (const struct manifest_object *o = m.objects; o < m.objects + m.n_objects; o++) {
 		struct doc *doc;
 
 		if (m.n_objects > 1 && strcmp(o->kind, "ResourceClaim") != 0 && strcmp(o->kind, "Pod") != 0)
 			continue;
-		if (manifest_open(&m, o, mask, s->base.driver_name, &doc, err) < 0) {
-			json_decref(*ret);
+		if (manifest_open(&m, o, mask, s->base.driver_name, &doc, err) < 0)
 			return -1;
-		}
-		(void)json_array_append(*ret, doc_root(doc));
+		(void)json_array_append(objects, doc_root(doc));
 		doc_free(doc);
 	}
+	*ret = take_ptr(objects);
 	return 0;
 }
 
 /* *ret: NULL if the file has no claim. */
 static int read_status(const struct store_dir *s, const char *file, json_t **ret, struct err *err)
 {
-	json_t *objects;
+	json_auto_t *objects = NULL;
 
 	if (read_objects(s, file, &claim_mask, &objects, err) < 0)
 		return -1;
 	*ret = json_incref(json_array_get(objects, 0));
-	json_decref(objects);
 	return 0;
 }
 
@@ -170,26 +160,20 @@ static int read_status(const struct store_dir *s, const char *file, json_t **ret
 static int merge_status(
 	const struct store_dir *s, const char *name, json_t *claim, struct err *err)
 {
-	json_t *written, *status, *devices, *entry;
-	size_t i;
+	json_t *status = json_object_get(claim, "status"), *devices;
+	json_auto_t *written = NULL;
 
 	if (read_status(s, name, &written, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
-	status = json_object_get(claim, "status");
-	if (strcmp(metadata_text(written, "uid"), metadata_text(claim, "uid")) !=
-			0 ||
-		!json_is_object(status)) {
-		json_decref(written);
+	if (strcmp(metadata_text(written, "uid"), metadata_text(claim, "uid")) != 0 ||
+		!json_is_object(status))
 		return 0;
-	}
 	devices = json_copy(json_object_get(json_object_get(written, "status"), "devices"));
-	json_array_foreach (json_object_get(status, "devices"), i, entry) {
+	JSON_FOR_EACH (entry, json_object_get(status, "devices"))
 		if (strcmp(text_at(entry, "driver"), s->base.driver_name) != 0)
-			(void)json_array_append(devices, entry);
-	}
+			(void)json_array_append_new(devices, json_shared(entry));
 	if (devices)
 		(void)json_object_set_new(status, "devices", devices);
-	json_decref(written);
 	return 0;
 }
 
@@ -197,22 +181,14 @@ static int merge_status(
 static int each_file(const struct store_dir *s, bool (*is)(const char *name),
 	bool (*each)(void *ctx, const char *file), void *ctx, struct err *err)
 {
-	int fd = openat(s->fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
-	const struct dirent *entry;
-	bool enough = false;
-	int failed;
+	cleanup_strlist struct strlist files = {0};
 
-	if (!dir) {
-		(void)err_errno(err, errno, "listing %s", s->path);
-		close_fd(&fd);
-		return -1;
-	}
-	while (!enough && (errno = 0, entry = readdir(dir)))
-		enough = is(entry->d_name) && each(ctx, entry->d_name);
-	failed = enough ? 0 : errno;
-	(void)closedir(dir);
-	return failed ? err_errno(err, failed, "listing %s", s->path) : 0;
+	if (file_list(s->fd, &files, err) < 0)
+		return err_errno(err, err->sys, "listing %s", s->path);
+	for (size_t i = 0; i < files.n; i++)
+		if (is(files.v[i]) && each(ctx, files.v[i]))
+			break;
+	return 0;
 }
 
 struct search {
@@ -227,9 +203,8 @@ struct search {
 static bool try_file(void *ctx, const char *file)
 {
 	struct search *search = ctx;
-	json_t *objects, *object;
+	json_auto_t *objects = NULL;
 	struct err err;
-	size_t i;
 
 	if (str_equal(search->file, file))
 		return false;
@@ -238,7 +213,7 @@ static bool try_file(void *ctx, const char *file)
 			search->unreadable = err;
 		return false;
 	}
-	json_array_foreach (objects, i, object) {
+	JSON_FOR_EACH (object, objects) {
 		if (search->twin || !is_object(object, "ResourceClaim", search->namespace, search->name))
 			continue;
 		if (search->file) {
@@ -246,10 +221,9 @@ static bool try_file(void *ctx, const char *file)
 		} else {
 			search->file = xstrdup(file);
 			search->status_file = status_name(file, count_claims(objects), object);
-			search->claim = json_incref(object);
+			search->claim = json_shared(object);
 		}
 	}
-	json_decref(objects);
 	return search->twin;
 }
 
@@ -341,27 +315,24 @@ static void answer_closed(uv_handle_t *handle)
 static void answer_claim(const struct answer *a)
 {
 	cleanup_free char *file = NULL;
-	json_t *claim = NULL;
+	json_auto_t *claim = NULL;
 	struct err err;
 	const int rc = load_claim(a->store, a->namespace, a->name, &file, &claim, &err);
 
 	a->claim_cb(a->ctx, rc < 0 ? &err : NULL, claim);
-	json_decref(claim);
 }
 
 static bool try_pod(void *ctx, const char *file)
 {
 	struct answer *a = ctx;
-	json_t *objects, *object;
+	json_auto_t *objects = NULL;
 	struct err ignored;
-	size_t i;
 
 	if (read_objects(a->store, file, &pod_ports_mask, &objects, &ignored) < 0)
 		return false;
-	json_array_foreach (objects, i, object)
+	JSON_FOR_EACH (object, objects)
 		if (!a->pod && is_object(object, "Pod", a->namespace, a->name))
-			a->pod = json_incref(object);
-	json_decref(objects);
+			a->pod = json_shared(object);
 	return a->pod;
 }
 
@@ -375,14 +346,11 @@ static void answer_pod(struct answer *a)
 
 static void answer_listing(const struct answer *a)
 {
-	const json_t *claim;
-	size_t i;
-
-	json_array_foreach (a->claims, i, claim)
+	JSON_FOR_EACH (claim, a->claims)
 		a->listing->claim(a->ctx, claim);
-	for (i = 0; i < a->unreadable.n; i++)
+	for (size_t i = 0; i < a->unreadable.n; i++)
 		a->listing->unreadable(a->ctx, a->unreadable.v[i]);
-	for (i = 0; i < a->problems.n; i++)
+	for (size_t i = 0; i < a->problems.n; i++)
 		a->listing->problem(a->ctx, a->problems.v[i]);
 	a->listing->done(a->ctx, a->failed ? &a->err : NULL);
 }
@@ -456,24 +424,17 @@ static int write_claim_status(struct store_dir *s, const struct claim_ref *ref,
 	const char *driver_name, const json_t *devices, struct err *err)
 {
 	cleanup_free char *name = NULL;
-	json_t *claim, *written;
-	int r;
+	json_auto_t *claim = NULL, *written = NULL;
 
 	if (load_claim(s, ref->namespace, ref->name, &name, &claim, err) < 0)
 		return -1;
-	if (strcmp(metadata_text(claim, "uid"), ref->uid) != 0) {
-		r = err_set(err, ERR_CONFLICT, "claim %s/%s was replaced meanwhile",
+	if (strcmp(metadata_text(claim, "uid"), ref->uid) != 0)
+		return err_set(err, ERR_CONFLICT, "claim %s/%s was replaced meanwhile",
 			ref->namespace, ref->name);
-		json_decref(claim);
-		return r;
-	}
-	json_decref(claim);
 	written = json_pack("{ss ss ss s{ss ss ss} s{sO}}", "apiVersion", "resource.k8s.io/v1",
 		"kind", "ResourceClaim", "driver", driver_name, "metadata", "name", ref->name,
 		"namespace", ref->namespace, "uid", ref->uid, "status", "devices", devices);
-	r = write_json(s, name, written, err);
-	json_decref(written);
-	return r;
+	return write_json(s, name, written, err);
 }
 
 static void dir_write_status(struct store *base, const struct claim_ref *claim,
@@ -504,18 +465,15 @@ static bool is_foreign(const struct err *err)
 static bool remove_status_file(void *ctx, const char *file)
 {
 	struct removal *r = ctx;
-	json_t *written;
+	json_auto_t *written = NULL;
 	struct err err;
-	bool is_it;
 
 	if (read_status(r->store, file, &written, &err) < 0) {
 		if (!is_foreign(&err))
 			r->err = err;
 		return false;
 	}
-	is_it = strcmp(metadata_text(written, "uid"), r->uid) == 0;
-	json_decref(written);
-	if (!is_it)
+	if (strcmp(metadata_text(written, "uid"), r->uid) != 0)
 		return false;
 	r->done = true;
 	if (unlinkat(r->store->fd, file, 0) < 0 && errno != ENOENT)
@@ -622,12 +580,10 @@ static void check_pod(struct answer *a, const json_t *pod)
 		(void)err_wrap(&err, "pod %s/%s", namespace, metadata_text(pod, "name"));
 		strlist_add(&a->unreadable, err.message);
 	}
-	for (size_t i = 0; i < names.n; i++) {
-		if (has_claim(a->claims, namespace, names.v[i]))
-			continue;
-		strlist_printf(&a->problems, "claim %s/%s not found in store", namespace,
-			names.v[i]);
-	}
+	for (size_t i = 0; i < names.n; i++)
+		if (!has_claim(a->claims, namespace, names.v[i]))
+			strlist_printf(&a->problems, "claim %s/%s not found in store", namespace,
+				names.v[i]);
 }
 
 static void dir_list(struct store *base, const struct store_listing *listing, void *ctx)

@@ -15,6 +15,7 @@
 #include "statd/store/store_kube.h"
 
 #include <string.h>
+#include <utlist.h>
 
 #include "common/base/hash.h"
 #include "common/base/log.h"
@@ -53,12 +54,7 @@ static void op_closed(uv_handle_t *handle)
 /* Answers, and is gone. */
 static void op_end(struct op *op, const struct err *err, const struct op_answer *answer)
 {
-	if (op->prev)
-		op->prev->next = op->next;
-	else
-		op->store->ops = op->next;
-	if (op->next)
-		op->next->prev = op->prev;
+	DL_DELETE(op->store->ops, op);
 	op->done(op, err, answer);
 	uv_close((uv_handle_t *)&op->timer, op_closed);
 }
@@ -150,17 +146,11 @@ void op_try(struct op *op)
 struct op *op_new(struct store_kube *s, const char *method, const char *namespace,
 	const char *name, const char *subresource)
 {
-	struct op *op = xcalloc(1, sizeof(*op));
+	struct op *op = NEW(struct op, .store = s, .method = method, .mask = &claim_mask);
 
-	op->store = s;
-	op->method = method;
 	op->path = kube_path(GROUP_VERSION, namespace, "resourceclaims", name, subresource);
-	op->mask = &claim_mask;
 	op->started_ms = now_ms();
-	op->next = s->ops;
-	if (op->next)
-		op->next->prev = op;
-	s->ops = op;
+	DL_PREPEND(s->ops, op);
 	(void)uv_timer_init(s->loop, &op->timer);
 	op->timer.data = op;
 	return op;
@@ -363,11 +353,8 @@ static void kube_list_claims(struct store *base, const struct store_listing *lis
 	cleanup_free char *selector =
 		xasprintf("spec.nodeName=%s,status.phase!=Succeeded,status.phase!=Failed", s->node_name);
 	cleanup_buf struct buf query = BUF_INIT;
-	struct listing *l = xcalloc(1, sizeof(*l));
+	struct listing *l = NEW(struct listing, .store = s, .to = listing, .ctx = ctx);
 
-	l->store = s;
-	l->to = listing;
-	l->ctx = ctx;
 	s->listing = l;
 	kube_query(&query, "fieldSelector", selector);
 	l->pods = kube_list_start(
@@ -387,8 +374,7 @@ static void kube_store_free(struct store *base)
 	if (s->listing)
 		s->listing->err = err;
 	if (s->listing && s->listing->pods) {
-		kube_list_cancel(s->listing->pods);
-		s->listing->pods = NULL;
+		kube_list_cancel(take_ptr(s->listing->pods));
 		listing_end(s->listing, &err);
 	}
 	while (s->ops) {
@@ -412,12 +398,10 @@ static const struct store_ops kube_ops = {
 
 struct store *store_kube_new(uv_loop_t *loop, struct kube *kube, const char *node_name)
 {
-	struct store_kube *s = xcalloc(1, sizeof(*s));
+	struct store_kube *s = NEW(struct store_kube, .loop = loop, .kube = kube);
 
 	s->base.ops = &kube_ops;
 	s->base.description = xasprintf("API server %s", kube_description(kube));
-	s->loop = loop;
-	s->kube = kube;
 	s->node_name = xstrdup(node_name);
 	return &s->base;
 }

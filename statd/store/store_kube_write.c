@@ -215,19 +215,17 @@ static void patch_test(json_t *patch, const char *path, const char *text)
 static json_t *status_patch(const struct write *w, const struct claim_seen *seen)
 {
 	json_t *patch = json_array();
-	const json_t *entry;
-	size_t i;
 
 	patch_test(patch, "/metadata/uid", w->ref.uid);
 	patch_test(patch, "/metadata/resourceVersion", seen->version);
 	/* places change with each removal: from the end */
-	for (i = seen->drivers.n; i-- > 0;)
+	for (size_t i = seen->drivers.n; i-- > 0;)
 		if (strcmp(seen->drivers.v[i], w->driver_name) == 0)
 			patch_add(patch, "remove", xasprintf("/status/devices/%zu", i), NULL);
 	if (seen->drivers.n == 0)
 		patch_add(patch, "add", xstrdup("/status/devices"), w->devices);
 	else
-		json_array_foreach (w->devices, i, entry)
+		JSON_FOR_EACH (entry, w->devices)
 			patch_add(patch, "add", xstrdup("/status/devices/-"), entry);
 	return patch;
 }
@@ -261,12 +259,9 @@ static json_t *without_times(const json_t *entry)
 
 static bool same_entry(const json_t *a, const json_t *b)
 {
-	json_t *x = without_times(a), *y = without_times(b);
-	const bool same = json_equal(x, y);
+	json_auto_t *x = without_times(a), *y = without_times(b);
 
-	json_decref(x);
-	json_decref(y);
-	return same;
+	return json_equal(x, y);
 }
 
 /* Whether our entries are what they are to be. */

@@ -172,15 +172,12 @@ static void tell_table(struct table *table, uint64_t revision)
 		.n_changes = table->reported.n_changes,
 		.initialized = table->reported.initialized,
 	};
-	struct table_watch *watch;
 
 	if (commit.n_changes == 0 && !commit.initialized)
 		return;
-	LL_FOREACH(table->watches, watch)
-	{
+	for (const struct table_watch *watch = table->watches; watch; watch = watch->next)
 		if (watch->cb && watch->after < revision)
 			watch->cb(watch->ctx, &commit);
-	}
 }
 
 static void sweep_watches(struct table *table)
@@ -200,20 +197,15 @@ static void sweep_watches(struct table *table)
 static void tell_round(struct db *db)
 {
 	const uint64_t revision = db->revision;
-	struct table *table;
 
 	db->changed = false;
-	LL_FOREACH(db->tables, table)
-	{
+	for (struct table *table = db->tables; table; table = table->next) {
 		table->reported = table->open;
 		table->open = (struct batch){0};
 	}
-	LL_FOREACH(db->tables, table)
-	{
+	for (struct table *table = db->tables; table; table = table->next)
 		tell_table(table, revision);
-	}
-	LL_FOREACH(db->tables, table)
-	{
+	for (struct table *table = db->tables; table; table = table->next) {
 		batch_fini(&table->reported);
 		sweep_watches(table);
 	}
@@ -287,11 +279,9 @@ uint64_t db_revision(const struct db *db)
 
 struct table *table_new(struct db *db, const struct table_def *def)
 {
-	struct table *table = xcalloc(1, sizeof(*table));
+	struct table *table = NEW(struct table, .db = db, .def = def);
 
 	assert(def->n_indexes <= TABLE_MAX_INDEXES);
-	table->db = db;
-	table->def = def;
 	for (size_t i = 0; i < def->n_indexes; i++)
 		table->indexes[i].value = def->indexes[i].value;
 	LL_APPEND(db->tables, table);
