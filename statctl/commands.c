@@ -123,11 +123,10 @@ void commands_with(unsigned options, struct buf *out)
 int run_version(struct statctl *s, const struct request *request UNUSED, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_STATUS)->result;
-	const struct empty none = {0};
 	struct status_result status = {0};
 
 	output_line(TINT_NONE, "statctl %s", NETCLAIM_VERSION);
-	if (statctl_call(s, API_STATUS, &none, &status, err) < 0)
+	if (statctl_call(s, API_STATUS, NULL, &status, err) < 0)
 		output_line(TINT_NONE, "statd   unknown: %s", err->message);
 	else
 		output_line(TINT_NONE, "statd   %s", status.version);

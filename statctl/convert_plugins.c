@@ -39,15 +39,14 @@ static char *read_spelled(struct section *s, const char *name, char *(*spelling)
 	int (*check)(const char *, struct err *))
 {
 	const char *given = section_text(s, name);
-	char *text = given ? spelling(given) : NULL;
+	cleanup_free char *text = given ? spelling(given) : NULL;
 	struct err err;
 
 	if (!text)
 		text = xstrdup_opt(given);
 	if (!text || check(text, &err) == 0)
-		return text;
+		return take_ptr(text);
 	section_remark(s, name, REMARK_ERROR, "%s", err.message);
-	free(text);
 	return NULL;
 }
 

@@ -507,8 +507,7 @@ void policies_read(struct policies *all, const char *file, unsigned line, const 
 	const json_t *first;
 
 	conversion_init(c, file, line);
-	free(c->object);
-	c->object = xstrdup(POLICY_KIND);
+	str_replace(&c->object, POLICY_KIND);
 	c->doc = doc;
 	c->has_exact_names = true;
 	top = section_open(c, doc_root(doc), "");

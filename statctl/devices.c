@@ -2,6 +2,7 @@
 /* The command "devices": the inventory, with the state of each device. */
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "statctl/commands.h"
 
 #define MAX_NAMED 4 /* devices of a manager in no pool that are named */
@@ -47,16 +48,12 @@ static void format_use(const struct use *use, struct buf *out)
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static void put(struct buf *out, const char *text)
-{
-	buf_puts(out, text ? text : "");
-}
-
 static enum tint cell_interface(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	const struct device_row *d = row;
 
-	put(out, d->device ? d->device->kernel_if_name : NULL);
+	if (d->device && d->device->kernel_if_name)
+		buf_puts(out, d->device->kernel_if_name);
 	return TINT_NONE;
 }
 
@@ -80,7 +77,7 @@ void device_attribute(const struct device_row *d, const char *name, struct buf *
 	if (number)
 		buf_printf(out, "%lld", (long long)json_integer_value(number));
 	else
-		put(out, json_string_value(json_object_get(attribute, "string")));
+		buf_puts(out, text_at(attribute, "string"));
 }
 
 #define ATTRIBUTE_CELL(function, name)                                                         \
@@ -176,7 +173,7 @@ static void show_folded(const struct table_list_result *rows, const struct devic
 /* Prints the table without the idle devices in no pool, which can be hundreds of virtual functions. */
 static void show_short(const struct output_table *table, const struct table_list_result *rows)
 {
-	struct device_row *shown = xcalloc(rows->devices.n, sizeof(*shown));
+	cleanup_free struct device_row *shown = xcalloc(rows->devices.n, sizeof(*shown));
 	size_t n = 0;
 
 	for (size_t i = 0; i < rows->devices.n; i++)
@@ -189,7 +186,6 @@ static void show_short(const struct output_table *table, const struct table_list
 		else if (rows->devices.v[i].note)
 			output_line(TINT_BAD, "%s: %s", rows->devices.v[i].name,
 				rows->devices.v[i].note);
-	free(shown);
 }
 
 /* Notes are printed below the table, because long texts would leave no space for the other

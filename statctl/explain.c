@@ -346,14 +346,11 @@ static bool find_missing(const struct facts *f, const char *name, struct device_
 
 static size_t explain_device(const struct request *r, const struct facts *f)
 {
-	const struct device_row *d = NULL;
+	const struct device_row *d = LIST_FIND(&f->rows.devices, name, r->operands[0]);
 	struct device_row missing;
 	bool not_clean = false;
 	size_t users = 0;
 
-	for (size_t i = 0; i < f->rows.devices.n && !d; i++)
-		if (strcmp(f->rows.devices.v[i].name, r->operands[0]) == 0)
-			d = &f->rows.devices.v[i];
 	if (!d && find_missing(f, r->operands[0], &missing, &not_clean))
 		d = &missing;
 	if (!d)
@@ -410,7 +407,6 @@ static int explain(const struct request *request, const struct facts *f, struct 
 int run_explain(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct table_list both = {0};
-	const struct empty none = {0};
 	struct facts f = {.now = wall_ms()};
 	struct err ignored;
 	int status = -1;
@@ -420,11 +416,11 @@ int run_explain(struct statctl *s, const struct request *request, struct err *er
 		return RUN_USAGE;
 	}
 	if (statctl_call(s, API_TABLE_LIST, &both, &f.rows, err) == 0 &&
-		statctl_call(s, API_STATUS, &none, &f.status, err) == 0 &&
-		statctl_call(s, API_HISTORY, &none, &f.history, err) == 0) {
-		(void)statctl_call(s, API_POOLS, &none, &f.pools, &ignored);
+		statctl_call(s, API_STATUS, NULL, &f.status, err) == 0 &&
+		statctl_call(s, API_HISTORY, NULL, &f.history, err) == 0) {
+		(void)statctl_call(s, API_POOLS, NULL, &f.pools, &ignored);
 		/* an older statd has none */
-		(void)statctl_call(s, API_MONITORS, &none, &f.monitors, &ignored);
+		(void)statctl_call(s, API_MONITORS, NULL, &f.monitors, &ignored);
 		status = explain(request, &f, err);
 	}
 	rec_fini(api_method_info(API_TABLE_LIST)->result, &f.rows);

@@ -49,12 +49,11 @@ static void choose(const struct request *request, struct monitors_result *r)
 int run_monitors(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_MONITORS)->result;
-	const struct empty none = {0};
 	struct monitors_result r = {0};
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;
-	if (statctl_call(s, API_MONITORS, &none, &r, err) < 0)
+	if (statctl_call(s, API_MONITORS, NULL, &r, err) < 0)
 		return -1;
 	choose(request, &r);
 	(void)output_table_sort(&table, r.monitors.v, r.monitors.n, request->sort, err);

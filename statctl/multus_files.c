@@ -16,34 +16,22 @@
 #include "statctl/multus/claims.h"
 
 /* What concerns the command, of each kind. */
-#define MASK(name_, members_) static const struct json_mask name_ = {.members = members_, .n_members = ARRAY_SIZE(members_)}
+JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL}, {"annotations", NULL});
 
-static const struct json_mask_member metadata_members[] = {
-	{"name", NULL}, {"namespace", NULL}, {"uid", NULL}, {"annotations", NULL}};
-MASK(metadata_mask, metadata_members);
+JSON_MASK(container_mask, {"name", NULL}, {"restartPolicy", NULL});
 
-static const struct json_mask_member container_members[] = {{"name", NULL}, {"restartPolicy", NULL}};
-MASK(container_mask, container_members);
-
-static const struct json_mask_member spec_members[] = {
-	{"nodeName", NULL},
+JSON_MASK(spec_mask, {"nodeName", NULL},
 	{"initContainers", &container_mask},
 	{"containers", &container_mask},
 	{"resourceClaims", NULL},
 	{"config", NULL},
 	{"driver", NULL},
 	{"pool", NULL},
-	{"devices", NULL},
-};
-MASK(spec_mask, spec_members);
+	{"devices", NULL});
 
-static const struct json_mask_member status_members[] = {
-	{"resourceClaimStatuses", NULL}, {"extendedResourceClaimStatus", NULL}, {"allocation", NULL}};
-MASK(status_mask, status_members);
+JSON_MASK(status_mask, {"resourceClaimStatuses", NULL}, {"extendedResourceClaimStatus", NULL}, {"allocation", NULL});
 
-static const struct json_mask_member object_members[] = {
-	{"kind", NULL}, {"metadata", &metadata_mask}, {"spec", &spec_mask}, {"status", &status_mask}};
-MASK(object_mask, object_members);
+JSON_MASK(object_mask, {"kind", NULL}, {"metadata", &metadata_mask}, {"spec", &spec_mask}, {"status", &status_mask});
 
 /* --- objects ---------------------------------------------------------------------------------- */
 
@@ -179,13 +167,10 @@ int multus_read_files(const struct request *request, struct multus_sources *ret,
 {
 	const struct multus_options *o = request->multus;
 	json_auto_t *pods = json_array();
-	int outcome = read_objects(request->pod, pods, ret, err);
 
-	if (outcome == 0 &&
-		(read_all(&o->definitions, pods, ret, err) < 0 || read_all(&o->claims, pods, ret, err) < 0 ||
-			read_all(&o->slices, pods, ret, err) < 0))
-		outcome = -1;
-	if (outcome == 0)
-		outcome = choose_pod(request, pods, ret, err);
-	return outcome == 0 ? multus_read_kubelet(o, ret, err) : -1;
+	if (read_objects(request->pod, pods, ret, err) < 0 || read_all(&o->definitions, pods, ret, err) < 0 ||
+		read_all(&o->claims, pods, ret, err) < 0 || read_all(&o->slices, pods, ret, err) < 0 ||
+		choose_pod(request, pods, ret, err) < 0)
+		return -1;
+	return multus_read_kubelet(o, ret, err);
 }

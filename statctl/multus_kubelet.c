@@ -128,13 +128,12 @@ int multus_use_answer(const void *bytes, size_t len, struct multus_sources *ret,
 {
 	const json_t *metadata = json_object_get(ret->pod, "metadata");
 	const char *namespace = text_at(metadata, "namespace"), *name = text_at(metadata, "name");
-	json_t *pods = answer_decode(bytes, len, err);
+	json_auto_t *pods = answer_decode(bytes, len, err);
 	int outcome;
 
 	if (!pods)
 		return -1;
 	outcome = grants_of_answer(pods, *namespace ? namespace : "default", name, ret->release, &ret->kubelet, err);
-	json_decref(pods);
 	if (outcome > 0)
 		(void)findings_add(&ret->findings, FINDING_NOTE, NULL, "use the answer of the kubelet on the pod's node",
 			"is not among those that the kubelet reports");

@@ -34,16 +34,23 @@ static int finish(struct cluster *c, json_t **ret)
 	return c->outcome;
 }
 
-static void on_answer(void *ctx, const struct kube_error *error, const json_t *object)
+static void on_done(void *ctx, const struct kube_error *error, const char *resource_version UNUSED)
 {
 	struct cluster *c = ctx;
 
 	c->came = true;
 	if (error)
 		*c->err = error->err;
-	else
-		c->answer = json_incref((json_t *)(uintptr_t)object);
 	c->outcome = error ? -1 : 0;
+}
+
+static void on_answer(void *ctx, const struct kube_error *error, const json_t *object)
+{
+	struct cluster *c = ctx;
+
+	if (!error)
+		c->answer = json_shared(object);
+	on_done(c, error, NULL);
 }
 
 static int get(struct cluster *c, const char *group, const char *resource, const char *namespace, const char *name,
@@ -75,16 +82,6 @@ static void on_slice(void *ctx, const json_t *slice)
 	(void)json_array_append(c->answer, (json_t *)(uintptr_t)slice);
 }
 
-static void on_slices(void *ctx, const struct kube_error *error, const char *resource_version UNUSED)
-{
-	struct cluster *c = ctx;
-
-	c->came = true;
-	if (error)
-		*c->err = error->err;
-	c->outcome = error ? -1 : 0;
-}
-
 static int list_slices(struct cluster *c, const char *node, json_t **ret, struct err *err)
 {
 	cleanup_free char *path = kube_path(SLICES, NULL, "resourceslices", NULL, NULL);
@@ -95,7 +92,7 @@ static int list_slices(struct cluster *c, const char *node, json_t **ret, struct
 	c->came = false;
 	c->err = err;
 	c->answer = json_array();
-	(void)kube_list_start(c->kube, path, query.data, 50, on_slice, on_slices, c);
+	(void)kube_list_start(c->kube, path, query.data, 50, on_slice, on_done, c);
 	return finish(c, ret);
 }
 

@@ -29,11 +29,10 @@
 /* A string of JSON is one of CEL. */
 static void put_string(struct buf *to, const char *text)
 {
-	json_t *string = json_string(text);
+	json_auto_t *string = json_string(text);
 	cleanup_free char *quoted = json_dumps(string, JSON_ENCODE_ANY);
 
 	buf_puts(to, quoted);
-	json_decref(string);
 }
 
 /* The policy compares paths in lower case. Returns text. */
@@ -286,7 +285,7 @@ static void put_outside_classes(
 /* The caller's. */
 static char *format_entry(const struct writing *w, const struct limit *limit)
 {
-	struct strlist allowed = {0}, final = {0};
+	cleanup_strlist struct strlist allowed = {0}, final = {0};
 	struct buf text = BUF_INIT;
 	unsigned first, last;
 
@@ -305,8 +304,6 @@ static char *format_entry(const struct writing *w, const struct limit *limit)
 	buf_puts(&text, ";/");
 	for (size_t i = 0; i < limit->address_pools.n; i++)
 		buf_printf(&text, "%s/", limit->address_pools.v[i]);
-	strlist_fini(&allowed);
-	strlist_fini(&final);
 	return buf_take(&text);
 }
 
@@ -346,7 +343,7 @@ static void add_part(struct writing *w, const char *first, const char *end,
 {
 	cleanup_buf struct buf part = BUF_INIT;
 	cleanup_free char *name = NULL;
-	json_t *text;
+	json_auto_t *text = NULL;
 	size_t bytes;
 
 	buf_puts(&part, "{'pool': [");
@@ -363,7 +360,6 @@ static void add_part(struct writing *w, const char *first, const char *end,
 	buf_puts(&part, ").split(';', " CEL_ENTRY_FIELDS ") : []}");
 	text = json_string(part.data);
 	bytes = json_dumpb(text, NULL, 0, JSON_ENCODE_ANY) + 100; /* with its name */
-	json_decref(text);
 	if (w->policy.n_parts > 0 && w->policy.bytes + bytes > POLICY_BYTES)
 		end_policy(w);
 	if (w->policy.n_parts == 0)

@@ -6,7 +6,7 @@
 /* Formats the filter on one line: "deviceManagers=dummy ifNames=dummy0,dummy1". */
 static void format_filter(const struct packed *packed, struct buf *out)
 {
-	json_t *filter = packed_open(packed);
+	json_auto_t *filter = packed_open(packed);
 
 	if (!filter) {
 		buf_puts(out, "none: matches no device");
@@ -19,7 +19,6 @@ static void format_filter(const struct packed *packed, struct buf *out)
 		JSON_FOR_EACH_AT (i, value, values)
 			buf_printf(out, "%s%s", i ? "," : "", json_string_value(value));
 	}
-	json_decref(filter);
 }
 
 #define MAX_NAMED 8 /* devices in no pool that are named without -o wide */
@@ -133,13 +132,12 @@ static void show(const struct request *request, struct pools_result *r)
 
 int run_pools(struct statctl *s, const struct request *request, struct err *err)
 {
-	const struct empty none = {0};
 	struct pools_result r = {0};
 	int status;
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;
-	if (statctl_call(s, API_POOLS, &none, &r, err) < 0)
+	if (statctl_call(s, API_POOLS, NULL, &r, err) < 0)
 		return -1;
 	status = choose(request, &r, err);
 	if (status == 0)

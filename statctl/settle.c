@@ -22,11 +22,10 @@ static bool can_prepare(const struct status_result *r)
 /* 0: settled, which a node without statd is, too. 1: not yet, err has the reason. */
 static int check_settled(struct statctl *s, struct err *err)
 {
-	const struct empty none = {0};
 	struct status_result r = {0};
 
 	err_clear(err);
-	if (statctl_call(s, API_STATUS, &none, &r, err) < 0)
+	if (statctl_call(s, API_STATUS, NULL, &r, err) < 0)
 		return statctl_is_away(err) ? 0 : -1;
 	if (can_prepare(&r))
 		(void)err_set(err, ERR_BUSY, "draplugind still runs, so the kubelet can prepare more claims");

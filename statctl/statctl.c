@@ -150,12 +150,13 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,
 	struct err *err)
 {
+	const struct empty none = {0};
 	struct answer a = {
 		.desc = api_method_info(method)->result, .result = result, .err = err};
 
 	if (ensure_connection(s, err) < 0)
 		return -1;
-	(void)rpc_start(&s->loop, s->conn, method, request, NULL, 0, on_answer, &a);
+	(void)rpc_start(&s->loop, s->conn, method, request ? request : &none, NULL, 0, on_answer, &a);
 	while (!a.came)
 		(void)uv_run(&s->loop, UV_RUN_ONCE);
 	return a.failed ? -1 : 0;

@@ -17,7 +17,7 @@ struct statctl {
 
 /* Does not connect yet. runtime_dir is borrowed. */
 void statctl_init(struct statctl *s, const char *runtime_dir);
-/* Sends a request and waits for the answer. result is a zeroed record of the method's type; on
+/* Sends a request and waits for the answer; request NULL: the method has no parameters. result is a zeroed record of the method's type; on
  * success the caller must fini it, on failure it is unchanged. Without a connection it tries once to
  * connect; the error includes advice for the user. */
 int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,

@@ -7,30 +7,17 @@
 
 #include "statctl/commands.h"
 
-static void put_row(const struct rec_desc *desc, const void *row, bool last)
+static void put_table(const char *name, const struct rec_desc *desc, const void *rows, size_t n, bool last)
 {
-	json_auto_t *tree = rec_encode(desc, row);
+	printf("  \"%s\": [\n", name);
+	for (size_t i = 0; i < n; i++) {
+		json_auto_t *tree = rec_encode(desc, (const char *)rows + i * desc->size);
 
-	printf("    ");
-	(void)json_dumpf(tree, stdout, JSON_COMPACT);
-	printf("%s\n", last ? "" : ",");
-}
-
-static void put_devices(const struct table_list_result *rows, bool last)
-{
-	printf("  \"%s\": [\n", TABLE_DEVICES);
-	for (size_t i = 0; i < rows->devices.n; i++)
-		put_row(&rec_device_row_statedb, &rows->devices.v[i], i + 1 == rows->devices.n);
+		printf("    ");
+		(void)json_dumpf(tree, stdout, JSON_COMPACT);
+		printf("%s\n", i + 1 == n ? "" : ",");
+	}
 	printf("  ]%s\n", last ? "" : ",");
-}
-
-static void put_allocations(const struct table_list_result *rows)
-{
-	printf("  \"%s\": [\n", TABLE_ALLOCATIONS);
-	for (size_t i = 0; i < rows->allocations.n; i++)
-		put_row(&rec_alloc_row_statedb, &rows->allocations.v[i],
-			i + 1 == rows->allocations.n);
-	printf("  ]\n");
 }
 
 int run_statedb(struct statctl *s, const struct request *request, struct err *err)
@@ -47,9 +34,9 @@ int run_statedb(struct statctl *s, const struct request *request, struct err *er
 		return -1;
 	printf("{\n");
 	if (all || strcmp(list.table, TABLE_DEVICES) == 0)
-		put_devices(&rows, !all);
+		put_table(TABLE_DEVICES, &rec_device_row_statedb, rows.devices.v, rows.devices.n, !all);
 	if (all || strcmp(list.table, TABLE_ALLOCATIONS) == 0)
-		put_allocations(&rows);
+		put_table(TABLE_ALLOCATIONS, &rec_alloc_row_statedb, rows.allocations.v, rows.allocations.n, true);
 	printf("}\n");
 	rec_fini(desc, &rows);
 	return 0;

@@ -159,14 +159,13 @@ static int ask(
 {
 	const uint64_t end = now_ms() + (uint64_t)request->wait_s * 1000;
 	const struct rec_desc *desc = api_method_info(API_STATUS)->result;
-	const struct empty none = {0};
 	int status;
 
 	for (;;) {
 		const uint64_t now = now_ms();
 
 		err_clear(err);
-		status = statctl_call(s, API_STATUS, &none, r, err);
+		status = statctl_call(s, API_STATUS, NULL, r, err);
 		if (now >= end || (status < 0 && !statctl_is_away(err)) ||
 			(status == 0 && is_awaited(request, r)))
 			break;

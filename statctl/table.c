@@ -37,11 +37,10 @@ struct grid {
 static size_t width_of(const char *text)
 {
 	const size_t len = strlen(text);
-	wchar_t *wide = xcalloc(len + 1, sizeof(*wide));
+	cleanup_free wchar_t *wide = xcalloc(len + 1, sizeof(*wide));
 	const size_t n = mbstowcs(wide, text, len);
 	int width = n == (size_t)-1 ? -1 : wcswidth(wide, n);
 
-	free(wide);
 	return width < 0 ? len : (size_t)width;
 }
 
@@ -364,7 +363,7 @@ static int compare_keys(const void *a, const void *b)
 static void sort_by(
 	const struct output_table *t, const struct output_column *column, char *rows, size_t n)
 {
-	struct sort_key *keys = xcalloc(n, sizeof(*keys));
+	cleanup_free struct sort_key *keys = xcalloc(n, sizeof(*keys));
 	cleanup_free char *sorted = xcalloc(n, t->row_size);
 
 	for (size_t i = 0; i < n; i++) {
@@ -382,7 +381,6 @@ static void sort_by(
 		free(keys[i].text);
 	}
 	memcpy(rows, sorted, n * t->row_size);
-	free(keys);
 }
 
 int output_table_sort(const struct output_table *t, void *rows, size_t n, const char *column,

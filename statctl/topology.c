@@ -134,7 +134,7 @@ static void print_leaf(const struct leaf *leaves, size_t n, size_t at,
 static void show(const struct table_list_result *rows, struct svg *svg)
 {
 	const size_t n = rows->devices.n;
-	struct leaf *leaves = xcalloc(n, sizeof(*leaves));
+	cleanup_free struct leaf *leaves = xcalloc(n, sizeof(*leaves));
 
 	for (size_t i = 0; i < n; i++) {
 		const struct device_row *d = &rows->devices.v[i];
@@ -149,7 +149,6 @@ static void show(const struct table_list_result *rows, struct svg *svg)
 	for (size_t i = 0; i < n; i++)
 		for (int level = 0; level < LEVEL_MAX; level++)
 			free(leaves[i].names[level]);
-	free(leaves);
 }
 
 int run_topology(struct statctl *s, const struct request *request, struct err *err)

@@ -143,10 +143,9 @@ static void result_fini(struct traffic_result *r)
 static int read_rows(struct statctl *s, const struct request *request,
 	struct traffic_result *ret, struct err *err)
 {
-	const struct empty none = {0};
 	size_t n = 0;
 
-	if (statctl_call(s, API_TRAFFIC, &none, ret, err) < 0)
+	if (statctl_call(s, API_TRAFFIC, NULL, ret, err) < 0)
 		return -1;
 	for (size_t i = 0; i < ret->allocations.n; i++) {
 		const struct alloc_row allocation = allocation_of(&ret->allocations.v[i]);

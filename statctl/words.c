@@ -2,7 +2,6 @@
 /* The phrases are those of the rows of parameters, in their order. */
 #include "statctl/words.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "common/parameters/parameter.h"
@@ -73,12 +72,10 @@ static void say_record(const struct rec_desc *desc, const json_t *record, struct
 
 void words_of_config(const struct device_config *config, struct buf *out)
 {
-	json_t *tree = rec_encode(&rec_device_config, config);
-	struct buf words = BUF_INIT;
+	json_auto_t *tree = rec_encode(&rec_device_config, config);
+	cleanup_buf struct buf words = BUF_INIT;
 
 	say_record(&rec_device_config, tree, &words);
 	if (words.len)
 		buf_put(out, words.data, words.len);
-	buf_fini(&words);
-	json_decref(tree);
 }

@@ -92,7 +92,7 @@ static bool decode_field(pb_istream_t *in, const struct field *f, json_t *object
 /* NULL: it is invalid. */
 static json_t *decode_message(pb_istream_t *in, const struct field *fields)
 {
-	json_t *object = json_object();
+	json_auto_t *object = json_object();
 	pb_wire_type_t type;
 	uint32_t tag;
 	bool eof;
@@ -100,15 +100,10 @@ static json_t *decode_message(pb_istream_t *in, const struct field *fields)
 	while (pb_decode_tag(in, &type, &tag, &eof)) {
 		const struct field *f = find_field(fields, tag);
 
-		if (f && type == PB_WT_STRING ? decode_field(in, f, object) : pb_skip_field(in, type))
-			continue;
-		eof = false;
-		break;
+		if (!(f && type == PB_WT_STRING ? decode_field(in, f, object) : pb_skip_field(in, type)))
+			return NULL;
 	}
-	if (eof)
-		return object;
-	json_decref(object);
-	return NULL;
+	return eof ? take_ptr(object) : NULL;
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */
@@ -149,7 +144,8 @@ static json_t *decode_json(const char *text, size_t len, struct err *err)
 
 json_t *answer_decode(const void *bytes, size_t len, struct err *err)
 {
-	json_t *tree, *pods;
+	json_auto_t *tree = NULL;
+	json_t *pods;
 
 	if (len > ANSWER_MAX_BYTES + GRPC_PREFIX) {
 		(void)err_set(err, ERR_INVALID,
@@ -161,7 +157,5 @@ json_t *answer_decode(const void *bytes, size_t len, struct err *err)
 		return NULL;
 	pods = json_object_get(tree, "podResources");
 	/* that of Get is one pod and no list */
-	pods = json_is_object(pods) ? json_pack("[O]", pods) : pods ? json_incref(pods) : json_array();
-	json_decref(tree);
-	return pods;
+	return json_is_object(pods) ? json_pack("[O]", pods) : pods ? json_incref(pods) : json_array();
 }

@@ -9,22 +9,19 @@ struct finding *findings_add(struct findings *f, enum finding_level level, const
 	const char *fmt, ...)
 {
 	struct buf text = BUF_INIT;
-	struct finding *added;
 	va_list ap;
 
 	va_start(ap, fmt);
 	buf_vprintf(&text, fmt, ap);
 	va_end(ap);
 	str_sanitize(text.data); /* a quotation may end inside a character, which JSON cannot hold */
-	f->v = xrealloc(f->v, f->n + 1, sizeof(*f->v));
-	added = &f->v[f->n++];
-	*added = (struct finding){
+	LIST_ADD(f, (struct finding){
 		.level = level,
 		.about = xstrdup_opt(about),
 		.text = buf_take(&text),
 		.remedy = remedy,
-	};
-	return added;
+	});
+	return &f->v[f->n - 1];
 }
 
 void findings_move(struct findings *to, struct finding *from)

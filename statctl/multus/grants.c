@@ -235,7 +235,7 @@ static json_t *load_checkpoint(const char *text, size_t len, struct err *err)
 int grants_of_checkpoint(const char *text, size_t len, const char *uid, enum multus_release release, struct grants *ret,
 	struct err *err)
 {
-	json_t *tree = load_checkpoint(text, len, err);
+	json_auto_t *tree = load_checkpoint(text, len, err);
 	int outcome = 1;
 
 	if (!tree)
@@ -247,7 +247,6 @@ int grants_of_checkpoint(const char *text, size_t len, const char *uid, enum mul
 		if (outcome < 0)
 			break;
 	}
-	json_decref(tree);
 	sort(ret, release);
 	return outcome;
 }
