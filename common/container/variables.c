@@ -25,8 +25,7 @@ static const char *path_of(const struct device_files *files, enum device_file wh
 
 static char *info_of(const struct device_access *access, const struct device_files *files)
 {
-	json_t *info = json_pack("{s:{s:s}}", "generic", "deviceID", access->pci_addr);
-	char *text;
+	json_auto_t *info = json_pack("{s:{s:s}}", "generic", "deviceID", access->pci_addr);
 
 	if (access->rdma)
 		(void)json_object_set_new(info, "rdma",
@@ -43,9 +42,7 @@ static char *info_of(const struct device_access *access, const struct device_fil
 		(void)json_object_set_new(info, "vhost",
 			json_pack("{s:s, s:s}", "net-mount", path_of(files, DEVICE_FILE_VHOST),
 				"tun-mount", path_of(files, DEVICE_FILE_TUN)));
-	text = allocated(json_dumps(info, JSON_COMPACT));
-	json_decref(info);
-	return text;
+	return allocated(json_dumps(info, JSON_COMPACT));
 }
 
 char *variable_of_device(const struct device_access *access, const struct device_files *files)

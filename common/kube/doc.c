@@ -14,6 +14,7 @@
 #include "common/kube/json_mask.h"
 #include "common/kube/json_text.h"
 #include "common/kube/yaml_json.h"
+#include "common/record/json_member.h"
 
 struct node_line {
 	uintptr_t node;
@@ -77,13 +78,10 @@ static void skip_punctuation(struct json_text *left)
 
 /* Members have the same order in text and tree. Jansson has accepted the text. */
 static void index_node(
-	struct buf *index, struct json_text_lines *lines, struct json_text *left, json_t *tree)
+	struct buf *index, struct json_text_lines *lines, struct json_text *left, const json_t *tree)
 {
 	struct node_line entry = {.node = (uintptr_t)tree};
 	struct json_text unused;
-	const char *key;
-	json_t *item;
-	size_t i;
 
 	skip_punctuation(left);
 	entry.line = json_text_line(lines, left->at);
@@ -93,9 +91,9 @@ static void index_node(
 		return;
 	}
 	*left = (struct json_text){left->at + 1, left->len - 1};
-	json_array_foreach (tree, i, item)
+	JSON_FOR_EACH (item, tree)
 		index_node(index, lines, left, item);
-	json_object_foreach (tree, key, item) {
+	JSON_FOR_EACH_MEMBER (key, item, tree) {
 		skip_punctuation(left);
 		(void)json_text_value(left, &unused);
 		index_node(index, lines, left, item);
@@ -140,19 +138,17 @@ static unsigned source_line(const struct rec_source *source, const json_t *node)
 /* --- parsing ------------------------------------------------------------------------------ */
 
 /* The first list or object that is too deep, or NULL. */
-static json_t *find_too_deep(json_t *node, unsigned depth)
+static const json_t *find_too_deep(const json_t *node, unsigned depth)
 {
-	json_t *item, *found = NULL;
-	const char *key;
-	size_t i;
+	const json_t *found = NULL;
 
 	if (!json_is_array(node) && !json_is_object(node))
 		return NULL;
 	if (depth == DOC_MAX_DEPTH)
 		return node;
-	json_array_foreach (node, i, item)
+	JSON_FOR_EACH (item, node)
 		found = found ? found : find_too_deep(item, depth + 1);
-	json_object_foreach (node, key, item)
+	JSON_FOR_EACH_MEMBER (key, item, node)
 		found = found ? found : find_too_deep(item, depth + 1);
 	return found;
 }
@@ -195,12 +191,10 @@ static int parse_text(struct doc *doc, bool was_repaired, struct err *err)
 int doc_parse(const struct doc_text *in, const struct json_mask *mask, const char *owner,
 	struct doc **ret, struct err *err)
 {
-	struct doc *doc = xcalloc(1, sizeof(*doc));
+	struct doc *doc = NEW(struct doc, .name = xstrdup(in->name), .lines_before = in->lines_before);
 	struct err not_json; /* Jansson says where */
 
-	doc->name = xstrdup(in->name);
 	doc->source = (struct rec_source){.name = doc->name, .line = source_line};
-	doc->lines_before = in->lines_before;
 	if (!mask || json_mask_text(mask, owner, in->text, in->len, &doc->text, &not_json) < 0)
 		buf_put(&doc->text, in->len ? in->text : "", in->len);
 	if (parse_text(doc, in->was_repaired, err) < 0) {

@@ -133,7 +133,8 @@ static int base64_digit(char c)
  * it, which PEM has not. */
 static char *base64_decode(const char *text)
 {
-	char *out = xcalloc(strlen(text) / 4 + 1, 3), *at = out;
+	cleanup_free char *out = xcalloc(strlen(text) / 4 + 1, 3);
+	char *at = out;
 	unsigned bits = 0, n = 0, padding = 0;
 	int digit;
 
@@ -142,7 +143,7 @@ static char *base64_decode(const char *text)
 			continue;
 		digit = *text == '=' ? 0 : base64_digit(*text);
 		if (digit < 0 || (padding > 0 && *text != '='))
-			goto wrong;
+			return NULL;
 		padding += *text == '=';
 		bits = bits << 6 | (unsigned)digit;
 		if (++n % 4)
@@ -152,15 +153,10 @@ static char *base64_decode(const char *text)
 		*at++ = (char)bits;
 	}
 	if (n % 4 || padding > 2)
-		goto wrong;
+		return NULL;
 	at -= padding;
 	*at = '\0';
-	if (memchr(out, '\0', (size_t)(at - out)))
-		goto wrong;
-	return out;
-wrong:
-	free(out);
-	return NULL;
+	return memchr(out, '\0', (size_t)(at - out)) ? NULL : take_ptr(out);
 }
 
 static bool is_pem(const char *text)
@@ -548,11 +544,6 @@ int kube_access_merged(const char *paths, struct kube_access *ret, struct err *e
 
 /* --- in a container ----------------------------------------------------------------------- */
 
-static char *in_cluster_server(const char *host, const char *port)
-{
-	return xasprintf(strchr(host, ':') ? "https://[%s]:%s" : "https://%s:%s", host, port);
-}
-
 int kube_access_in_cluster(const char *directory, struct kube_access *ret, struct err *err)
 {
 	const char *host = getenv("KUBERNETES_SERVICE_HOST");
@@ -569,7 +560,7 @@ int kube_access_in_cluster(const char *directory, struct kube_access *ret, struc
 	if (!directory)
 		directory = KUBE_SERVICE_ACCOUNT_DIR;
 	ca_file = xasprintf("%s/ca.crt", directory);
-	server = in_cluster_server(host, port);
+	server = xasprintf(strchr(host, ':') ? "https://[%s]:%s" : "https://%s:%s", host, port);
 	access.server = parse_server(server, &wrong);
 	if (!access.server)
 		return err_set(err, ERR_INVALID,

@@ -9,11 +9,6 @@ struct kube_call {
 	void *ctx;
 };
 
-static struct kube_call *call_of(struct kube_transfer *t)
-{
-	return container_of(t, struct kube_call, t);
-}
-
 static void call_free(struct kube_call *call)
 {
 	kube_transfer_fini(&call->t);
@@ -22,9 +17,9 @@ static void call_free(struct kube_call *call)
 
 static void call_done(struct kube_transfer *t, const struct kube_error *error)
 {
-	struct kube_call *call = call_of(t);
+	struct kube_call *call = container_of(t, struct kube_call, t);
 	struct kube_error no_json;
-	json_t *object = NULL;
+	json_auto_t *object = NULL;
 
 	if (call->bytes_cb) {
 		call->bytes_cb(call->ctx, error, t->answer.data, error ? 0 : t->answer.len);
@@ -37,7 +32,6 @@ static void call_done(struct kube_transfer *t, const struct kube_error *error)
 			error = &no_json;
 	}
 	call->cb(call->ctx, error, object);
-	json_decref(object);
 	call_free(call);
 }
 
@@ -46,10 +40,9 @@ static const struct kube_transfer_ops call_ops = {.done = call_done};
 static struct kube_call *call_new(
 	struct kube *kube, const struct kube_request *request, void *ctx)
 {
-	struct kube_call *call = xcalloc(1, sizeof(*call));
+	struct kube_call *call = NEW(struct kube_call, .ctx = ctx);
 
 	kube_transfer_init(&call->t, kube, &call_ops, request, NULL);
-	call->ctx = ctx;
 	return call;
 }
 
@@ -101,27 +94,11 @@ struct kube_call *kube_replace(
 		&(struct kube_request){.method = "PUT", .path = path, .body = object}, cb, ctx);
 }
 
-/* DeleteOptions */
-static json_t *delete_options(const char *uid, const char *resource_version)
-{
-	json_t *preconditions = json_object();
-
-	if (uid)
-		(void)json_object_set_new(preconditions, "uid", json_string(uid));
-	if (resource_version)
-		(void)json_object_set_new(
-			preconditions, "resourceVersion", json_string(resource_version));
-	return json_pack("{s:s, s:s, s:o}", "apiVersion", "v1", "kind", "DeleteOptions",
-		"preconditions", preconditions);
-}
-
 struct kube_call *kube_delete(struct kube *kube, const char *path, const char *uid,
 	const char *resource_version, kube_cb *cb, void *ctx)
 {
-	json_auto_t *options = delete_options(uid, resource_version);
-	struct kube_call *call = kube_start(kube,
-		&(struct kube_request){.method = "DELETE", .path = path, .body = options}, cb,
-		ctx);
+	json_auto_t *options = json_pack("{s:s, s:s, s:{s:s*, s:s*}}", "apiVersion", "v1", "kind", "DeleteOptions",
+		"preconditions", "uid", uid, "resourceVersion", resource_version);
 
-	return call;
+	return kube_start(kube, &(struct kube_request){.method = "DELETE", .path = path, .body = options}, cb, ctx);
 }

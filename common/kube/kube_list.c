@@ -67,13 +67,7 @@ struct page {
 	json_t *item_kind;
 };
 
-static const struct json_mask_member head_members[] = {
-	{"kind", NULL},
-	{"apiVersion", NULL},
-	{"metadata", NULL},
-};
-static const struct json_mask head_mask = {
-	.members = head_members, .n_members = ARRAY_SIZE(head_members)};
+JSON_MASK(head_mask, {"kind", NULL}, {"apiVersion", NULL}, {"metadata", NULL});
 
 static void page_fini(struct page *page)
 {
@@ -149,10 +143,8 @@ static void report_object(struct kube_list *list, const struct page *page, json_
 /* For people. */
 static char *object_name(struct json_text object)
 {
-	static const struct json_mask_member names[] = {{"namespace", NULL}, {"name", NULL}};
-	static const struct json_mask metadata = {.members = names, .n_members = 2};
-	static const struct json_mask_member top[] = {{"metadata", &metadata}};
-	static const struct json_mask mask = {.members = top, .n_members = 1};
+	JSON_MASK(metadata, {"namespace", NULL}, {"name", NULL});
+	JSON_MASK(mask, {"metadata", &metadata});
 	struct err ignored;
 	json_auto_t *tree = kube_decode(object, &mask, &ignored);
 	const json_t *meta = json_object_get(tree, "metadata");

@@ -62,16 +62,13 @@ struct files {
 static int confine(const struct files *files, struct err *err)
 {
 	cleanup_strlist struct strlist dirs = {0};
-	int r;
 
 	for (size_t i = 0; i < files->n_paths; i++)
 		if (files->paths[i])
 			landlock_add_dirs_of(&dirs, files->paths[i]);
-	r = privileges_drop(&kube_reader_privileges, NULL, err);
-	if (r == 0)
-		r = privileges_confine(&kube_reader_privileges,
-			PLACES({.name = "access-dir", .paths = &dirs}), err);
-	return r;
+	if (privileges_drop(&kube_reader_privileges, NULL, err) < 0)
+		return -1;
+	return privileges_confine(&kube_reader_privileges, PLACES({.name = "access-dir", .paths = &dirs}), err);
 }
 
 static int run_child(int fd, void *ctx)
@@ -92,13 +89,8 @@ struct kube_reader *kube_reader_start(
 	const char *const *paths, size_t n_paths, struct err *err)
 {
 	const int fd = child_start(run_child, &(struct files){paths, n_paths}, err);
-	struct kube_reader *reader;
 
-	if (fd < 0)
-		return NULL;
-	reader = xcalloc(1, sizeof(*reader));
-	reader->fd = fd;
-	return reader;
+	return fd < 0 ? NULL : NEW(struct kube_reader, .fd = fd);
 }
 
 /* --- asking it ---------------------------------------------------------------------------- */

@@ -386,8 +386,7 @@ void kube_watch_abandon(struct kube_watch *w)
 {
 	DL_DELETE(w->kube->watches, w);
 	(void)uv_timer_stop(&w->timer);
-	kube_list_cancel(w->list);
-	w->list = NULL;
+	kube_list_cancel(take_ptr(w->list));
 	stream_stop(w);
 	w->kube = NULL;
 }

@@ -340,8 +340,7 @@ void kube_wire_detach(struct kube_transfer *t)
 	free(take_ptr(t->curl_says));
 	for (struct curl_slist *h = t->headers; h; h = h->next)
 		explicit_bzero(h->data, strlen(h->data));
-	curl_slist_free_all(t->headers);
-	t->headers = NULL;
+	curl_slist_free_all(take_ptr(t->headers));
 	t->link->n_transfers--;
 	t->link = NULL;
 }

@@ -201,12 +201,11 @@ static int read_header(struct json_text object, struct header *ret, struct err *
 /* The caller's; "" for what is not a text. */
 static char *text_of(struct json_text value)
 {
-	json_t *tree = json_text_is(value, '"')
+	json_auto_t *tree = json_text_is(value, '"')
 			       ? json_loadb(value.at, value.len, JSON_DECODE_ANY, NULL)
 			       : NULL;
 	char *text = xasprintf("%.253s", tree ? json_string_value(tree) : "");
 
-	json_decref(tree);
 	str_sanitize(text);
 	return text;
 }

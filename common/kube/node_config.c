@@ -9,11 +9,7 @@ bool is_written_by_operator(const json_t *object)
 	const json_t *entries =
 		json_object_get(json_object_get(object, "metadata"), "managedFields");
 
-	JSON_FOR_EACH (entry, entries)
-		if (str_equal(json_string_value(json_object_get(entry, "manager")),
-			    OPERATOR_FIELD_MANAGER))
-			return true;
-	return false;
+	return json_find_by(entries, "manager", OPERATOR_FIELD_MANAGER) != NULL;
 }
 
 const json_t *find_condition(const json_t *status, const char *type)

@@ -127,7 +127,7 @@ int selector_add(struct selector *s, const char *key, enum selector_operator ope
 	return 0;
 }
 
-static int add_label(struct selector *s, const char *key, json_t *value, struct err *err)
+static int add_label(struct selector *s, const char *key, const json_t *value, struct err *err)
 {
 	json_auto_t *values = json_pack("[O]", value);
 
@@ -155,14 +155,10 @@ static int add_expression(struct selector *s, const json_t *expression, struct e
 static int add_all(struct selector *s, const json_t *labels, const json_t *expressions,
 	struct err *err)
 {
-	const char *key;
-	json_t *value;
-	size_t i;
-
-	json_object_foreach((json_t *)(uintptr_t)labels, key, value)
+	JSON_FOR_EACH_MEMBER (key, value, labels)
 		if (add_label(s, key, value, err) < 0)
 			return err_wrap(err, "matchLabels");
-	json_array_foreach(expressions, i, value)
+	JSON_FOR_EACH_AT (i, value, expressions)
 		if (add_expression(s, value, err) < 0)
 			return err_wrap(err, "matchExpressions[%zu]", i);
 	return 0;

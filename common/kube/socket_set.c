@@ -31,10 +31,8 @@ static void on_ready(uv_poll_t *poll, int status UNUSED, int events UNUSED)
 
 struct socket_set *socket_set_new(uv_loop_t *loop, socket_ready_cb *ready, void *ctx)
 {
-	struct socket_set *set = xcalloc(1, sizeof(*set));
+	struct socket_set *set = NEW(struct socket_set, .fd = epoll_create1(EPOLL_CLOEXEC), .ready = ready, .ctx = ctx);
 
-	*set = (struct socket_set){
-		.fd = epoll_create1(EPOLL_CLOEXEC), .ready = ready, .ctx = ctx};
 	if (set->fd < 0 || uv_poll_init(loop, &set->poll, set->fd) < 0) {
 		close_fd(&set->fd);
 		free(set);

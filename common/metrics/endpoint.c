@@ -62,8 +62,7 @@ struct metrics_endpoint *metrics_endpoint_open(const char *address, gid_t group,
 		(void)err_wrap(err, "--metrics-address");
 		return NULL;
 	}
-	e = xcalloc(1, sizeof(*e));
-	e->fd = fd;
+	e = NEW(struct metrics_endpoint, .fd = fd);
 	process_files_open(&e->process);
 	return e;
 }

@@ -220,12 +220,10 @@ static void on_event(uv_poll_t *poll, int status, int events UNUSED)
 static void on_accepted(void *ctx, int *fd)
 {
 	struct http_server *s = ctx;
-	struct http_conn *c = xcalloc(1, sizeof(*c));
+	struct http_conn *c = NEW(struct http_conn, .server = s, .open_handles = 2);
 
 	if (s->n_conns == HTTP_MAX_CONNS)
 		conn_close(s->conns);
-	c->server = s;
-	c->open_handles = 2;
 	c->fd = take_fd(fd);
 	c->poll.data = c->deadline.data = c;
 	if (uv_poll_init(s->loop, &c->poll, c->fd) < 0)

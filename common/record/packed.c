@@ -54,8 +54,7 @@ json_t *packed_open(const struct packed *p)
 /* Members may be in another order, and a peer may have encoded a value in more bytes than it needs. */
 bool packed_equal(const struct packed *a, const struct packed *b)
 {
-	json_t *ta, *tb;
-	bool equal;
+	json_auto_t *ta = NULL, *tb = NULL;
 
 	if (!a || !b)
 		return a == b;
@@ -63,10 +62,7 @@ bool packed_equal(const struct packed *a, const struct packed *b)
 		return true;
 	ta = packed_open(a);
 	tb = packed_open(b);
-	equal = json_equal(ta, tb);
-	json_decref(ta);
-	json_decref(tb);
-	return equal;
+	return json_equal(ta, tb);
 }
 
 char *packed_text(const struct packed *p, const char *outer, const char *inner)

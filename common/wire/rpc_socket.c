@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
+#include <utlist.h>
 
 #include "common/base/listener.h"
 #include "common/base/log.h"
@@ -154,12 +155,7 @@ struct rpc_server {
 
 static void server_conn_free(struct server_conn *c)
 {
-	if (c->prev)
-		c->prev->next = c->next;
-	else
-		c->server->conns = c->next;
-	if (c->next)
-		c->next->prev = c->prev;
+	DL_DELETE(c->server->conns, c);
 	c->server->n_conns--;
 	free(c);
 }
@@ -214,12 +210,8 @@ static void on_accepted(void *ctx, int *fd)
 		refuse(s, &peer, "its user has reached the limit of connections");
 		return;
 	}
-	c = xcalloc(1, sizeof(*c));
-	c->server = s;
-	c->next = s->conns;
-	if (c->next)
-		c->next->prev = c;
-	s->conns = c;
+	c = NEW(struct server_conn, .server = s);
+	DL_PREPEND(s->conns, c);
 	s->n_conns++;
 	c->conn = rpc_conn_new(s->loop, fd, s->def, s->ctx, on_conn_end, c);
 	(void)snprintf(uid, sizeof(uid), "%u", (unsigned)peer.uid);
@@ -234,11 +226,10 @@ static void on_accepted(void *ctx, int *fd)
 struct rpc_server *rpc_server_new(
 	uv_loop_t *loop, int *fd, const struct rpc_listen *def, void *ctx)
 {
-	struct rpc_server *s = xcalloc(1, sizeof(*s));
+	struct rpc_server *s = NEW(struct rpc_server, .loop = loop, .def = def, .ctx = ctx);
 
 	if (!rpc_takes_fds(def))
 		rpc_refuse_fds(*fd);
-	*s = (struct rpc_server){.loop = loop, .def = def, .ctx = ctx};
 	s->listener = listener_new(loop, fd, def->name, on_accepted, s);
 	return s;
 }
