@@ -13,6 +13,7 @@
 #include <sys/epoll.h>
 
 #include "common/netdev/link_reports.h"
+#include "common/record/json_member.h"
 #include "dmgr-rxqueue/inventory.h"
 #include "dmgr-rxqueue/lease.h"
 #include "dmgr-rxqueue/reservations.h"
@@ -114,8 +115,6 @@ static int choose(struct rxqueue *r, const struct manager_device *d, const struc
 	cleanup_queue_list struct queue_list queues = {0};
 	cleanup_traffic struct traffic traffic = {0};
 	struct err why = ERR_INIT;
-	json_t *queue;
-	size_t i;
 
 	if (own) {
 		*ret = own->queue;
@@ -124,8 +123,7 @@ static int choose(struct rxqueue *r, const struct manager_device *d, const struc
 	if (queues_list(&r->queues, link->ifindex, &queues, err) < 0 ||
 		traffic_read(&r->host.nl, link->name, &traffic, err) < 0)
 		return err_wrap(err, "RX queue interface %s", s->if_name);
-	json_array_foreach(s->reserved, i, queue)
-	{
+	JSON_FOR_EACH (queue, s->reserved) {
 		const json_int_t id = json_integer_value(queue);
 
 		if (id < 0 || id >= queues.n || queues.leases[id].ifindex ||

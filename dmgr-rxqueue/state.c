@@ -5,17 +5,13 @@
 #include <string.h>
 
 #include "common/manager/attributes.h"
+#include "common/record/json_member.h"
 
 static bool is_reserved(const struct rxqueue_state *s, int64_t queue)
 {
-	json_t *id;
-	size_t i;
-
-	json_array_foreach(s->reserved, i, id)
-	{
+	JSON_FOR_EACH (id, s->reserved)
 		if (json_is_integer(id) && json_integer_value(id) == queue)
 			return true;
-	}
 	return false;
 }
 
@@ -57,7 +53,7 @@ RECORD(rec_rxqueue_state, struct rxqueue_state, "RX queue device", check_state_f
 /* A DNS label for the interface. Most names are one; another gets a hash, so that no two are equal. */
 static char *device_name(const char *if_name)
 {
-	char *name = xstrdup(if_name);
+	cleanup_free char *name = xstrdup(if_name);
 	bool is_label = true;
 	uint32_t hash = 5381;
 
@@ -70,13 +66,7 @@ static char *device_name(const char *if_name)
 		*c = *c >= 'A' && *c <= 'Z' ? (char)(*c - 'A' + 'a') : 'x';
 		is_label = false;
 	}
-	if (!is_label) {
-		char *unique = xasprintf("%s-%08x", name, hash);
-
-		free(name);
-		return unique;
-	}
-	return name;
+	return is_label ? take_ptr(name) : xasprintf("%s-%08x", name, hash);
 }
 
 int rxqueue_check_state(const void *state, const char *device, struct err *err)

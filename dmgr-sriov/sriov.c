@@ -51,10 +51,9 @@ static int check_root(const struct sriov *s, const struct sriov_config *c, struc
 
 static bool makes_functions(const struct sriov_config *c, const char *if_name)
 {
-	for (size_t i = 0; i < c->ifaces.n; i++)
-		if (strcmp(c->ifaces.v[i].if_name, if_name) == 0)
-			return c->ifaces.v[i].vf_count.v > 0;
-	return false;
+	const struct sriov_iface *iface = LIST_FIND(&c->ifaces, if_name, if_name);
+
+	return iface && iface->vf_count.v > 0;
 }
 
 /* Whether it has work for the child that the present configuration had not. */

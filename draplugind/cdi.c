@@ -127,15 +127,12 @@ static char *format_spec(const struct cdi *cdi, const char *claim_uid, const cha
 	cleanup_free char *kind = xasprintf("%s/" CDI_CLASS, cdi->driver);
 	cleanup_free char *device = xasprintf("%s_%s", claim_uid, request);
 	json_auto_t *spec = json_pack("{s:s, s:s, s:[]}", "cdiVersion", CDI_VERSION, "kind", kind, "devices");
-	char *text;
 
 	if (device_ids->n == 0)
 		add_device(spec, device, edits);
 	for (size_t i = 0; i < device_ids->n; i++)
 		add_device(spec, device_ids->v[i], edits);
-	text = json_dumps(spec, JSON_INDENT(2));
-
-	return text;
+	return json_dumps(spec, JSON_INDENT(2));
 }
 
 int cdi_write(const struct cdi *cdi, const char *claim_uid, const char *request, const struct cdi_content *content,
@@ -215,17 +212,13 @@ static int remove_matching(int dir, bool (*matches)(const char *entry, const cha
 	const char *prefix, struct err *err)
 {
 	cleanup_strlist struct strlist entries = {0};
-	int r = file_list(dir, &entries, err);
 
-	for (size_t i = 0; r == 0 && i < entries.n; i++) {
-		const char *entry = entries.v[i];
-
-		if (!matches(entry, prefix))
-			continue;
-		if (unlinkat(dir, entry, 0) < 0 && errno != ENOENT)
-			r = err_errno(err, errno, "removing %s", entry);
-	}
-	return r;
+	if (file_list(dir, &entries, err) < 0)
+		return -1;
+	for (size_t i = 0; i < entries.n; i++)
+		if (matches(entries.v[i], prefix) && unlinkat(dir, entries.v[i], 0) < 0 && errno != ENOENT)
+			return err_errno(err, errno, "removing %s", entries.v[i]);
+	return 0;
 }
 
 /* 1: at least one was missing. */

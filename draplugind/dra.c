@@ -460,11 +460,7 @@ static void take_batch(struct dra *dra, struct grpc_call *call, const struct tas
 		grpc_reply_error(call, GRPC_INVALID_ARGUMENT, err.message);
 		return;
 	}
-	batch = xcalloc(1, sizeof(*batch));
-	batch->dra = dra;
-	batch->call = call;
-	batch->task = task;
-	batch->share_ids = share_ids;
+	batch = NEW(struct batch, .dra = dra, .call = call, .task = task, .share_ids = share_ids);
 	batch->works = xcalloc(n, sizeof(*batch->works));
 	for (size_t i = 0; i < n; i++)
 		batch_add(batch, &claims[i]);

@@ -130,21 +130,19 @@ static void on_expected(
 
 static void on_changed(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
-	const struct claim_changed *changed = request;
 	const struct empty none = {0};
 	struct draplugind *d = ctx;
 	struct err err;
 
-	if (!d->configured)
+	if (!d->configured) {
 		(void)err_set(&err, ERR_UNAVAILABLE, "the driver has no name yet");
-	else if (dra_rewrite(&d->dra, changed, &err) == 0)
-		err_clear(&err);
-	if (err.kind == ERR_NONE)
-		rpc_reply(call, &none, NULL);
-	else
 		rpc_reply_err(call, &err);
-	if (err.kind != ERR_NONE && d->configured)
+	} else if (dra_rewrite(&d->dra, request, &err) < 0) {
+		rpc_reply_err(call, &err);
 		on_files_failed(d);
+	} else {
+		rpc_reply(call, &none, NULL);
+	}
 }
 
 static void on_health(

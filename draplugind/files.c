@@ -234,13 +234,18 @@ void files_unlink(struct files *f, enum files_socket which)
 	(void)ask_done(f, &(struct buf){.data = bytes, .len = sizeof(bytes)}, &ignored);
 }
 
+static void put_claim(struct buf *request, enum writer_request what, const struct claim_ref *claim)
+{
+	buf_printf(request, "%c", (int)what);
+	rec_pack(writer_claim_desc(), claim, request);
+}
+
 static int ask_write(struct files *f, enum writer_request what, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	cleanup_buf struct buf request = BUF_INIT;
 
-	buf_printf(&request, "%c", (int)what);
-	rec_pack(writer_claim_desc(), claim, &request);
+	put_claim(&request, what, claim);
 	rec_pack(writer_prepared_desc(), prepared, &request);
 	return ask_done(f, &request, err);
 }
@@ -255,12 +260,6 @@ int files_write_first(struct files *f, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	return ask_write(f, WRITE_FIRST, claim, prepared, err);
-}
-
-static void put_claim(struct buf *request, enum writer_request what, const struct claim_ref *claim)
-{
-	buf_printf(request, "%c", (int)what);
-	rec_pack(writer_claim_desc(), claim, request);
 }
 
 void files_expect(const struct files *f, const struct claim_ref *claim)

@@ -264,10 +264,9 @@ static void on_written(uv_write_t *req, int status)
 static void conn_write(struct grpc_conn *conn, struct buf *bytes)
 {
 	uv_buf_t chunk = uv_buf_init(NULL, (unsigned)bytes->len);
-	struct output *output = xcalloc(1, sizeof(*output));
+	struct output *output = NEW(struct output, .conn = conn);
 
 	output->req.data = output;
-	output->conn = conn;
 	output->data = chunk.base = buf_take(bytes);
 	if (uv_write(&output->req, (uv_stream_t *)&conn->pipe, &chunk, 1, on_written) < 0) {
 		free(output->data);
@@ -411,11 +410,8 @@ static void conn_leave(struct grpc_conn *conn)
 struct grpc_server *grpc_server_new(
 	uv_loop_t *loop, int *fd, const struct grpc_service *service, void *ctx)
 {
-	struct grpc_server *server = xcalloc(1, sizeof(*server));
+	struct grpc_server *server = NEW(struct grpc_server, .loop = loop, .service = service, .ctx = ctx);
 
-	server->loop = loop;
-	server->service = service;
-	server->ctx = ctx;
 	server->listener = listener_new(loop, fd, service->name, on_accepted, server);
 	(void)uv_timer_init(loop, &server->drain);
 	server->drain.data = server;

@@ -28,10 +28,8 @@
 
 struct grpc_call *grpc_call_new(struct grpc_conn *conn, int32_t stream_id)
 {
-	struct grpc_call *call = xcalloc(1, sizeof(*call));
+	struct grpc_call *call = NEW(struct grpc_call, .conn = conn, .stream_id = stream_id);
 
-	call->conn = conn;
-	call->stream_id = stream_id;
 	call->began_ms = now_ms();
 	call->deadline_ms = UINT64_MAX;
 	DL_APPEND(conn->calls, call);

@@ -40,7 +40,7 @@ static void fill(const struct health *h, const struct device_health *from, healt
 /* Returns whether the watcher takes messages. */
 static bool send_all(const struct health *h, const struct devices_health *known, struct grpc_call *call)
 {
-	health_device_health_t *devices = xcalloc(MAX_DEVICES, sizeof(*devices));
+	cleanup_free health_device_health_t *devices = xcalloc(MAX_DEVICES, sizeof(*devices));
 	const bool is_ready = grpc_has_read(call);
 
 	for (size_t at = 0; is_ready && at < known->devices.n; at += MAX_DEVICES) {
@@ -52,7 +52,6 @@ static bool send_all(const struct health *h, const struct devices_health *known,
 			fill(h, &known->devices.v[at + i], &devices[i]);
 		grpc_send(call, &response);
 	}
-	free(devices);
 	if (is_ready)
 		grpc_flush(call);
 	return is_ready;

@@ -183,12 +183,11 @@ static int put_text(struct buf *to, const struct metadata *m, const struct claim
 	const struct claim_prepare_result *prepared, const char *request, int64_t generation,
 	struct err *err)
 {
-	json_t *rest = json_pack("{s:{s:s, s:s, s:s, s:I}, s:s*, s:o}", "metadata", "name", claim->name,
+	json_auto_t *rest = json_pack("{s:{s:s, s:s, s:s, s:I}, s:s*, s:o}", "metadata", "name", claim->name,
 		"namespace", claim->namespace, "uid", claim->uid, "generation", (json_int_t)generation,
 		"podClaimName", prepared->pod_claim_name, "requests", requests_array(m, prepared, request));
 	cleanup_free char *members = json_dumps(rest, JSON_INDENT(2) | JSON_EMBED);
 
-	json_decref(rest);
 	/* whatever Jansson will not encode it should not have let in */
 	if (!members)
 		return err_set(err, ERR_INTERNAL, "metadata cannot be formatted");
@@ -517,17 +516,14 @@ static bool remove_file_and_dir(int of_claim, const char *request)
  * to it before this claim did, and its specification is found by that. */
 static int remove_request(int of_claim, const char *request, bool keep_dir, struct err *err)
 {
-	int fd;
+	cleanup_close int fd = -1;
 
 	if (!remove_file_and_dir(of_claim, request) && tree_remove(of_claim, request, err) < 0)
 		return -1;
 	if (!keep_dir)
 		return 0;
 	fd = tree_make(of_claim, request, DIR_MODE, err);
-	if (fd < 0)
-		return -1;
-	close_fd(&fd);
-	return 0;
+	return fd < 0 ? -1 : 0;
 }
 
 static int remove_requests(int of_claim, const struct claim_ref *claim,

@@ -123,15 +123,11 @@ static void call_send(struct dra_rpc_call *call)
 void dra_rpc_call(struct dra_rpc *rpc, enum api_method method, const struct claim_ref *claim,
 	uint64_t wanted_ms, rpc_done_cb *cb, void *ctx)
 {
-	struct dra_rpc_call *call = xcalloc(1, sizeof(*call));
+	struct dra_rpc_call *call = NEW(struct dra_rpc_call, .rpc = rpc, .method = method, .cb = cb, .ctx = ctx);
 	uint64_t now = now_ms();
 
-	call->rpc = rpc;
-	call->method = method;
 	rec_copy(claim_desc(call), &call->claim, claim);
 	call->deadline_ms = wanted_ms > UINT64_MAX - now ? UINT64_MAX : now + wanted_ms;
-	call->cb = cb;
-	call->ctx = ctx;
 	(void)uv_timer_init(rpc->statd.loop, &call->waiting);
 	call->waiting.data = call;
 	DL_APPEND(rpc->calls, call);

@@ -79,7 +79,7 @@ bool tree_holds(int at, const char *name, const char *data, size_t len)
 
 static int remove_nested(int at, const char *name, unsigned depth, struct err *err)
 {
-	struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {0};
 	cleanup_close int fd = -1;
 	int r;
 
@@ -95,7 +95,6 @@ static int remove_nested(int at, const char *name, unsigned depth, struct err *e
 	r = file_list(fd, &entries, err);
 	for (size_t i = 0; r == 0 && i < entries.n; i++)
 		r = remove_nested(fd, entries.v[i], depth - 1, err);
-	strlist_fini(&entries);
 	if (r < 0)
 		return err_wrap(err, "%s", name);
 	if (unlinkat(at, name, AT_REMOVEDIR) < 0)

@@ -152,19 +152,18 @@ static int add_access(const struct writer *w, const struct device_access *access
 {
 	cleanup_close int sys_fd = -1;
 	cleanup_free char *variable = NULL;
-	struct device_files *files;
+	struct device_files files;
 
 	if (access->is_lost.v)
 		return err_set(err, ERR_CONFLICT, "function %s is lost", access->pci_addr ? access->pci_addr : "");
 	if ((access->vfio.set || access->rdma) && (sys_fd = open(w->sysfs_root, O_PATH | O_DIRECTORY | O_CLOEXEC)) < 0)
 		return err_errno(err, errno, "--sysfs-root %s", w->sysfs_root);
-	to->files.v = xrealloc(to->files.v, to->files.n + 1, sizeof(*files));
-	files = &to->files.v[to->files.n++];
-	if (device_files_find(sys_fd, access, files, err) < 0)
+	if (device_files_find(sys_fd, access, &files, err) < 0)
 		return -1;
+	LIST_ADD(&to->files, files);
 	to->memlock = MAX(to->memlock, access->memlock.v);
 	if (access->resource_name) {
-		variable = variable_of_device(access, files);
+		variable = variable_of_device(access, &files);
 		strlist_add(&to->variables, variable);
 	}
 	return 0;
@@ -281,9 +280,8 @@ static void list_devinfo(
 static int write_again(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	struct strlist requests = {0}, stale = {0}, kept = {0};
+	cleanup_strlist struct strlist requests = {0}, stale = {0}, kept = {0};
 	struct err ignored; /* a directory that cannot be read cannot be written either */
-	int r;
 
 	(void)metadata_requests(&w->metadata, claim, &requests, &ignored);
 	list_devinfo(w, claim, &requests, &stale);
@@ -295,31 +293,21 @@ static int write_again(struct writer *w, const struct claim_ref *claim,
 	}
 	for (size_t i = 0; i < kept.n; i++)
 		strlist_remove(&stale, kept.v[i]);
-	strlist_fini(&kept);
-	r = devinfo_remove(w->devinfo_dir, &stale, err);
-	if (r == 0)
-		r = write_files(w, claim, prepared, err);
-	strlist_fini(&stale);
-	strlist_fini(&requests);
-	return r;
+	if (devinfo_remove(w->devinfo_dir, &stale, err) < 0)
+		return -1;
+	return write_files(w, claim, prepared, err);
 }
 
 static int remove_files(struct writer *w, const struct claim_ref *claim, struct err *err)
 {
-	struct strlist requests = {0}, devinfo = {0};
-	int r = metadata_requests(&w->metadata, claim, &requests, err);
+	cleanup_strlist struct strlist requests = {0}, devinfo = {0};
 
-	if (r == 0) {
-		list_devinfo(w, claim, &requests, &devinfo);
-		r = devinfo_remove(w->devinfo_dir, &devinfo, err);
-	}
-	if (r == 0)
-		r = cdi_remove(&w->cdi, claim->uid, &requests, err);
-	if (r == 0)
-		r = metadata_remove(&w->metadata, claim, &requests, err);
-	strlist_fini(&devinfo);
-	strlist_fini(&requests);
-	return r;
+	if (metadata_requests(&w->metadata, claim, &requests, err) < 0)
+		return -1;
+	list_devinfo(w, claim, &requests, &devinfo);
+	if (devinfo_remove(w->devinfo_dir, &devinfo, err) < 0 || cdi_remove(&w->cdi, claim->uid, &requests, err) < 0)
+		return -1;
+	return metadata_remove(&w->metadata, claim, &requests, err);
 }
 
 static int write_first(struct writer *w, const struct claim_ref *claim,

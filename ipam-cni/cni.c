@@ -121,14 +121,11 @@ static int report(struct cni_answer *answer, struct err *err)
 static int parse(const struct buf *output, struct cni_answer *ret, struct err *err)
 {
 	json_error_t where;
-	json_t *tree = json_loadb(output->data, output->len, JSON_REJECT_DUPLICATES, &where);
-	int rc;
+	json_auto_t *tree = json_loadb(output->data, output->len, JSON_REJECT_DUPLICATES, &where);
 
 	if (!tree)
 		return err_set(err, ERR_INTERNAL, "its answer is no JSON: %s", where.text);
-	rc = rec_decode(&rec_answer, tree, REC_LENIENT, "", NULL, ret, err);
-	json_decref(tree);
-	if (rc < 0) {
+	if (rec_decode(&rec_answer, tree, REC_LENIENT, "", NULL, ret, err) < 0) {
 		err->kind = ERR_INTERNAL;
 		return err_wrap(err, "its answer");
 	}

@@ -66,12 +66,10 @@ static char *file_of(const struct grant *grant)
 static int grant_save(const struct grant *grant, struct err *err)
 {
 	cleanup_free char *file = file_of(grant);
-	json_t *tree = rec_encode(&rec_grant, &grant->record);
+	json_auto_t *tree = rec_encode(&rec_grant, &grant->record);
 	cleanup_free char *text = json_dumps(tree, JSON_INDENT(2));
-	int rc;
+	const int rc = file_write_atomic(grant->all->dir_fd, file, text, strlen(text), 0600, err);
 
-	json_decref(tree);
-	rc = file_write_atomic(grant->all->dir_fd, file, text, strlen(text), 0600, err);
 	return rc < 0 ? err_wrap(err, "records directory") : 0;
 }
 
@@ -114,13 +112,9 @@ static void grant_free(struct grant *grant)
 
 static struct grant *find(const struct grants *g, const char *id)
 {
-	struct grant *grant;
-
-	DL_FOREACH(g->list, grant)
-	{
+	for (struct grant *grant = g->list; grant; grant = grant->next)
 		if (strcmp(grant->record.take->id, id) == 0)
 			return grant;
-	}
 	return NULL;
 }
 
@@ -169,12 +163,9 @@ static void wait_for_end(struct grant *grant, const struct address_take *take, s
 static void on_retry(uv_timer_t *timer)
 {
 	struct grants *g = timer->data;
-	struct grant *grant;
 
-	DL_FOREACH(g->list, grant)
-	{
+	for (struct grant *grant = g->list; grant; grant = grant->next)
 		grant->is_due |= grant->is_ending;
-	}
 	call_plugins(g);
 }
 
@@ -221,13 +212,11 @@ static void deleted(struct grant *grant, const struct err *failure, const struct
 /* The file is complete before statd gets the answer. */
 static int read_result(struct grant *grant, const struct buf *output, struct err *err)
 {
-	struct address_result *result = xcalloc(1, sizeof(*result));
+	cleanup_free struct address_result *result = xcalloc(1, sizeof(*result));
 
-	if (cni_parse_result(output, result, err) < 0) {
-		free(result);
+	if (cni_parse_result(output, result, err) < 0)
 		return -1;
-	}
-	grant->record.result = result;
+	grant->record.result = take_ptr(result);
 	return grant_save(grant, err);
 }
 
@@ -273,7 +262,7 @@ static void start(struct grant *grant)
 	const struct address_take *take = grant->record.take;
 	cleanup_free char *type = cni_type(take);
 	cleanup_buf struct buf input = BUF_INIT;
-	struct strlist environment = {0};
+	cleanup_strlist struct strlist environment = {0};
 	struct grants *g = grant->all;
 	struct err err;
 
@@ -282,7 +271,6 @@ static void start(struct grant *grant)
 	cni_add_environment(command, take, g->path, &environment);
 	g->n_running++;
 	grant->running = plugin_start(g->loop, g->launcher, type, &environment, &input, on_ended, grant, &err);
-	strlist_fini(&environment);
 	if (!grant->running)
 		ended(grant, &err, NULL);
 }
@@ -300,16 +288,13 @@ static size_t count_pool(const char *const *pools, size_t n, const char *pool)
 static struct grant *next_due(const struct grants *g)
 {
 	const char *running[MAX_RUNNING];
-	struct grant *grant, *found = NULL;
+	struct grant *found = NULL;
 	size_t n = 0;
 
-	DL_FOREACH(g->list, grant)
-	{
+	for (const struct grant *grant = g->list; grant; grant = grant->next)
 		if (grant->running && n < MAX_RUNNING)
 			running[n++] = grant->record.take->pool;
-	}
-	DL_FOREACH(g->list, grant)
-	{
+	for (struct grant *grant = g->list; grant; grant = grant->next) {
 		if (!grant->is_due || grant->running || count_pool(running, n, grant->record.take->pool) >= MAX_OF_POOL)
 			continue;
 		if (grant->call || grant->next_call)
@@ -368,10 +353,7 @@ static bool is_in_use(const struct address_keep *keep, const char *id)
 
 void grants_keep(struct grants *g, const struct address_keep *keep)
 {
-	struct grant *grant;
-
-	DL_FOREACH(g->list, grant)
-	{
+	for (struct grant *grant = g->list; grant; grant = grant->next) {
 		if (is_in_use(keep, grant->record.take->id))
 			continue;
 		drop_next(grant, NULL);

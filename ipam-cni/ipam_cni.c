@@ -39,12 +39,9 @@ static void on_plugins(void *ctx, struct rpc_call *call, const void *request, in
 	struct address_plugins_result result = {0};
 	const struct ipam_cni *c = ctx;
 
-	for (size_t i = 0; i < types->n && result.lacks.n < DEVICE_LIST_MAX_NOTES; i++) {
-		cleanup_free char *text = xasprintf("the plugin %s of an address pool is no program in %.1024s", types->v[i], c->path);
-
+	for (size_t i = 0; i < types->n && result.lacks.n < DEVICE_LIST_MAX_NOTES; i++)
 		if (!is_installed(c, types->v[i]))
-			strlist_add(&result.lacks, text);
-	}
+			strlist_printf(&result.lacks, "the plugin %s of an address pool is no program in %.1024s", types->v[i], c->path);
 	rpc_reply(call, &result, NULL);
 	strlist_fini(&result.lacks);
 }

@@ -41,13 +41,9 @@ static const struct session_events session_events = {.leased = on_leased, .lost 
 
 static struct device_lease *find(const struct leases *l, const char *id)
 {
-	struct device_lease *d;
-
-	DL_FOREACH(l->list, d)
-	{
+	for (struct device_lease *d = l->list; d; d = d->next)
 		if (strcmp(d->id, id) == 0)
 			return d;
-	}
 	return NULL;
 }
 
@@ -257,10 +253,7 @@ void leases_keep(struct leases *l, const struct address_keep *keep)
 
 void leases_pause(struct leases *l)
 {
-	struct device_lease *d;
-
-	DL_FOREACH(l->list, d)
-	{
+	for (struct device_lease *d = l->list; d; d = d->next) {
 		if (d->call)
 			refuse(d);
 		session_close(d->session);

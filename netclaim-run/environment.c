@@ -48,7 +48,7 @@ static bool is_further_member(const struct run_result *devices, size_t at)
 
 int environment_of(const struct run_result *devices, struct buf *to, struct err *err)
 {
-	struct strlist of_devices = {0}, of_resources = {0};
+	cleanup_strlist struct strlist of_devices = {0}, of_resources = {0};
 	const char *space = "";
 	int rc = 0;
 
@@ -67,8 +67,6 @@ int environment_of(const struct run_result *devices, struct buf *to, struct err 
 	variables_of_resources(&of_devices, &of_resources);
 	put_all(to, &of_devices);
 	put_all(to, &of_resources);
-	strlist_fini(&of_devices);
-	strlist_fini(&of_resources);
 	return rc;
 }
 

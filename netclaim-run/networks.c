@@ -58,14 +58,6 @@ struct run_claim networks_claim(const char *name, const struct strlist *networks
 	return (struct run_claim){xstrdup("--network"), text};
 }
 
-static const struct pool_status *find_pool(const struct pools_result *pools, const char *name)
-{
-	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
-		if (strcmp(pool->name, name) == 0)
-			return pool;
-	return NULL;
-}
-
 void networks_explain(
 	const struct strlist *networks, const struct pools_result *pools, struct err *err)
 {
@@ -74,7 +66,7 @@ void networks_explain(
 	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
 		buf_printf(&names, "%s%s", names.len ? ", " : "", pool->name);
 	for (size_t i = 0; i < networks->n; i++) {
-		const struct pool_status *pool = find_pool(pools, networks->v[i]);
+		const struct pool_status *pool = LIST_FIND(&pools->pools, name, networks->v[i]);
 
 		if (!pool)
 			(void)err_set(err, ERR_NOT_FOUND,

@@ -6,9 +6,7 @@
  */
 #include "netclaim-run/run.h"
 
-#include <errno.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/random.h>
 #include <sys/wait.h>
 #include <unistd.h>

@@ -83,14 +83,6 @@ void claims_add(struct strlist *to, const struct strlist *claims)
 		strlist_add_once(to, claims->v[i]);
 }
 
-bool claims_has(const struct strlist *in, const struct strlist *claims)
-{
-	for (size_t i = 0; i < claims->n; i++)
-		if (!strlist_has(in, claims->v[i]))
-			return false;
-	return true;
-}
-
 char *claims_format(const struct strlist *claims)
 {
 	struct buf text = BUF_INIT;

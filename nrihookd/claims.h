@@ -23,7 +23,5 @@ char *claims_of_mount(const char *kubelet_dir, const char *driver, const char *s
 bool claims_is_file(const char *kubelet_dir, const char *driver, const char *source);
 /* Adds those that are not in it, as long as there are not too many. */
 void claims_add(struct strlist *to, const struct strlist *claims);
-/* Whether all of claims are in it. */
-bool claims_has(const struct strlist *in, const struct strlist *claims);
 /* For messages: "claim default/c1", "claims default/c1, default/c2"; the caller's. */
 char *claims_format(const struct strlist *claims);

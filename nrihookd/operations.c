@@ -82,9 +82,7 @@ static void run_queue(struct operations *o, struct pod_op *first)
 /* Whether another sandbox of the pod has started since: the devices are that one's. */
 static bool is_overtaken(const struct pod_op *op)
 {
-	const struct pod *other;
-
-	for (other = op->pod->twin; other != op->pod; other = other->twin)
+	for (const struct pod *other = op->pod->twin; other != op->pod; other = other->twin)
 		if (other->live && other->started > op->begun)
 			return true;
 	return false;
@@ -206,7 +204,7 @@ static bool is_known_done(const struct operations *o, const struct pod_op *op)
 {
 	struct pod *pod = op->pod;
 
-	if (op->kind == POD_OP_LATE || !claims_has(&pod->claims, &op->claims))
+	if (op->kind == POD_OP_LATE || !strlist_has_all(&pod->claims, &op->claims))
 		return false;
 	if (op->kind == POD_OP_CREATE && pod->devices == DEVICES_IN_PLACE)
 		return true;
@@ -221,7 +219,7 @@ static bool host_network_matters(const struct operations *o, const struct pod_op
 {
 	if (!is_attach(op->kind) && !op->pod->lacks_netns)
 		return false;
-	return !claims_has(&op->pod->claims, &op->claims) || record_find(o->record, op->pod->uid) == RECORD_HAS;
+	return !strlist_has_all(&op->pod->claims, &op->claims) || record_find(o->record, op->pod->uid) == RECORD_HAS;
 }
 
 /* Positive when nothing is to be done, 0 when statd is needed; negative and err when there is
@@ -461,7 +459,6 @@ static void on_clock(uv_timer_t *timer)
 	struct operations *o = timer->data;
 	const uint64_t now = now_ms();
 	struct pod *pod, *tmp;
-	struct pod_op *op;
 
 	while (may_unpark(o)) {
 		pod = o->pods.parked;
@@ -474,10 +471,8 @@ static void on_clock(uv_timer_t *timer)
 	}
 	DL_FOREACH_SAFE(o->pods.busy, pod, tmp)
 	{
-		DL_FOREACH(pod->ops, op)
-		{
+		for (struct pod_op *op = pod->ops; op; op = op->next)
 			answer_when_due(&o->answers, op, now);
-		}
 		/* statd completes the call alone */
 		if (pod->ops->call && is_left_to_statd(o, pod->ops)) {
 			rpc_cancel(pod->ops->call);
@@ -495,16 +490,11 @@ static void arm(struct operations *o)
 {
 	const uint64_t now = now_ms();
 	uint64_t next = (is_stopping(o) && !o->pods.busy) || may_unpark(o) ? now : UINT64_MAX;
-	const struct pod *pod;
-	const struct pod_op *op;
 
-	DL_FOREACH(o->pods.busy, pod)
-	{
-		DL_FOREACH(pod->ops, op)
-		{
+	for (const struct pod *pod = o->pods.busy; pod; pod = pod->next) {
+		for (const struct pod_op *op = pod->ops; op; op = op->next)
 			if (op->answer_by_ms)
 				next = MIN(next, op->answer_by_ms);
-		}
 		if (!pod->ops->call)
 			next = MIN(next, pod->ops->retry_ms);
 		else if (is_left_to_statd(o, pod->ops))

@@ -86,18 +86,15 @@ static struct pod *pod_new(struct pods *pods, const char *sandbox_id, struct err
 		(void)err_set(err, ERR_BUSY, "%d sandboxes are known already", PODS_MAX);
 		return NULL;
 	}
-	pod = xcalloc(1, sizeof(*pod));
-	pod->sandbox_id = xstrdup(sandbox_id);
+	pod = NEW(struct pod, .sandbox_id = xstrdup(sandbox_id));
 	HASH_ADD_KEYPTR(hh, pods->by_id, pod->sandbox_id, strlen(pod->sandbox_id), pod);
 	return pod;
 }
 
 static void update(char **field, const char *reported)
 {
-	if (!reported || !*reported || str_equal(*field, reported))
-		return;
-	free(*field);
-	*field = xstrdup(reported);
+	if (reported && *reported && !str_equal(*field, reported))
+		str_replace(field, reported);
 }
 
 /* One text is kept, because a list takes several times the memory, for each pod of the node. */
@@ -201,9 +198,7 @@ struct pod_op *pods_op_add(
 		(void)err_set(err, ERR_BUSY, "%d operations are under way already", PODS_MAX);
 		return NULL;
 	}
-	op = xcalloc(1, sizeof(*op));
-	op->pod = pod;
-	op->kind = kind;
+	op = NEW(struct pod_op, .pod = pod, .kind = kind);
 	pod->asked = false;
 	op->begun = pod->begun = ++pods->begun;
 	if (kind == POD_OP_RUN)

@@ -33,7 +33,7 @@ static bool has_ended(const struct sync *s, const struct pod *pod)
 void sync_pods(struct sync *s)
 {
 	const struct operations *o = s->operations;
-	struct pod_ref *refs;
+	cleanup_free struct pod_ref *refs = NULL;
 	struct pod_sync request = {0};
 
 	if (!o->pods.listed || !statd_client_conn(o->statd))
@@ -58,7 +58,6 @@ void sync_pods(struct sync *s)
 	}
 	s->call = rpc_start(
 		o->loop, statd_client_conn(o->statd), API_POD_SYNC, &request, NULL, 0, on_synced, s);
-	free(refs);
 	strlist_fini(&request.host_pods);
 }
 
@@ -79,9 +78,7 @@ static void sync_later(void *ctx)
  * from it. */
 static bool is_replaced(const struct sync *s, const struct pod *pod, uint64_t begun)
 {
-	const struct pod *other;
-
-	for (other = pod->twin; other != pod; other = other->twin)
+	for (const struct pod *other = pod->twin; other != pod; other = other->twin)
 		if (other->live && other->begun <= begun && (other->ops || other->begun > s->begun))
 			return true;
 	return false;

@@ -12,8 +12,6 @@
  */
 #include "dmgr-sriov/inventory/discover.h"
 
-#include <string.h>
-
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
 #include "common/record/check.h"

@@ -6,14 +6,9 @@
 #include "dmgr-sriov/inventory/seen.h"
 #include "dmgr-sriov/inventory/uplinks.h"
 
-static struct pci_error *find_pci_error(const struct sriov *s, const char *addr)
-{
-	return LIST_FIND(&s->pci_errors, addr, addr);
-}
-
 const char *pci_errors_describe(const struct sriov *s, const char *addr)
 {
-	const struct pci_error *e = find_pci_error(s, addr);
+	const struct pci_error *e = LIST_FIND(&s->pci_errors, addr, addr);
 	const struct seen_pf *pf = uplinks_find(s, addr);
 	const bool is_reported = e && e->damper.is_bad;
 
@@ -26,13 +21,11 @@ const char *pci_errors_describe(const struct sriov *s, const char *addr)
 
 static struct pci_error *add_pci_error(struct sriov *s, const char *addr)
 {
-	struct pci_error *e;
+	struct pci_error e = {0};
 
-	s->pci_errors.v = xrealloc(s->pci_errors.v, s->pci_errors.n + 1, sizeof(*e));
-	e = &s->pci_errors.v[s->pci_errors.n++];
-	*e = (struct pci_error){0};
-	(void)snprintf(e->addr, sizeof(e->addr), "%s", addr);
-	return e;
+	(void)snprintf(e.addr, sizeof(e.addr), "%s", addr);
+	LIST_ADD(&s->pci_errors, e);
+	return &s->pci_errors.v[s->pci_errors.n - 1];
 }
 
 /* Whether a driver starts the function again, or another function may have its address from now on. */
@@ -51,7 +44,7 @@ bool pci_errors_add_event(struct sriov *s, const struct uevent *event)
 
 	if ((!*event->error && !is_good) || !uevent_pci_addr(event, addr))
 		return false;
-	e = find_pci_error(s, addr);
+	e = LIST_FIND(&s->pci_errors, addr, addr);
 	if (!e && !is_good && (seen_find(s, addr) || uplinks_find(s, addr)))
 		e = add_pci_error(s, addr);
 	if (!e)

@@ -32,13 +32,8 @@ struct provisioner {
 struct provisioner *provisioner_start(int sys_fd, const struct privileges *privileges, struct err *err)
 {
 	const int fd = child_start(provision_child_main, &(struct provision_child){sys_fd, privileges}, err);
-	struct provisioner *p;
 
-	if (fd < 0)
-		return NULL;
-	p = xcalloc(1, sizeof(*p));
-	p->fd = fd;
-	return p;
+	return fd < 0 ? NULL : NEW(struct provisioner, .fd = fd);
 }
 
 void provisioner_end(struct provisioner *p)

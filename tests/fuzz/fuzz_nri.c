@@ -45,7 +45,7 @@ static void use_claims(enum nri_event event, const struct strlist *claims)
 	assert(claims->n <= CLAIMS_MAX);
 	claims_add(&all, claims);
 	claims_add(&all, claims);
-	assert(all.n == claims->n && claims_has(&all, claims));
+	assert(all.n == claims->n && strlist_has_all(&all, claims));
 	for (size_t i = 0; i < claims->n; i++)
 		assert(*claims->v[i] && !strchr(claims->v[i], '/'));
 	strlist_fini(&all);

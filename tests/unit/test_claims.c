@@ -76,14 +76,14 @@ START_TEST(lists_are_joined)
 
 	strlist_add(&claims, "default_c1");
 	strlist_add(&claims, UID);
-	ck_assert(claims_has(&all, &none));
-	ck_assert(!claims_has(&all, &claims));
+	ck_assert(strlist_has_all(&all, &none));
+	ck_assert(!strlist_has_all(&all, &claims));
 	for (int i = 0; i < 2; i++)
 		claims_add(&all, &claims);
 	ck_assert_uint_eq(all.n, 2);
-	ck_assert(claims_has(&all, &claims));
+	ck_assert(strlist_has_all(&all, &claims));
 	strlist_remove(&all, UID);
-	ck_assert(!claims_has(&all, &claims));
+	ck_assert(!strlist_has_all(&all, &claims));
 	strlist_fini(&claims);
 	strlist_fini(&all);
 }
