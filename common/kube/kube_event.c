@@ -29,8 +29,8 @@ struct kube_call *event_send(
 		event->name, "-", "namespace", namespace, "eventTime", micro, "type",
 		event->is_warning ? "Warning" : "Normal", "reason", event->reason, "action",
 		event->action, "note", event->note, "reportingController", event->controller,
-		"reportingInstance", event->instance, "regarding", "apiVersion", event->api_version,
-		"kind", event->kind, "namespace", event->namespace, "name", event->name, "uid",
-		event->uid);
+		"reportingInstance", event->instance, "regarding", "apiVersion",
+		event->api_version, "kind", event->kind, "namespace", event->namespace, "name",
+		event->name, "uid", event->uid);
 	return kube_create(kube, path, object, cb ? cb : on_event_sent, ctx);
 }

@@ -202,8 +202,8 @@ static int read_header(struct json_text object, struct header *ret, struct err *
 static char *text_of(struct json_text value)
 {
 	json_auto_t *tree = json_text_is(value, '"')
-			       ? json_loadb(value.at, value.len, JSON_DECODE_ANY, NULL)
-			       : NULL;
+				    ? json_loadb(value.at, value.len, JSON_DECODE_ANY, NULL)
+				    : NULL;
 	char *text = xasprintf("%.253s", tree ? json_string_value(tree) : "");
 
 	str_sanitize(text);
