@@ -17,6 +17,7 @@
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/siblings.h"
 #include "dmgr-macvlan/vlan_link.h"
 
@@ -33,7 +34,8 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	if (!c) {
 		m->children.v = xrealloc(m->children.v, m->children.n + 1, sizeof(*c));
 		c = &m->children.v[m->children.n++];
-		*c = (struct child){.mark = xstrdup(d->mark)};
+		*c = (struct child){.mark = xstrdup(d->mark),
+			.has_note = d->alloc->has_note.v && !s->rate.set};
 	}
 	c->type = s->type.v;
 	c->mode = s->mode.v;
@@ -82,6 +84,35 @@ static int free_index(const struct macvlan *m)
 }
 
 /* --- what the child will be --------------------------------------------------------------- */
+
+void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent)
+{
+	struct child_state *s = d->state;
+	const struct parent *seen;
+
+	if (strcmp(s->parent, parent) == 0)
+		return;
+	seen = parent_find(m, parent);
+	str_replace(&s->parent, parent);
+	str_replace(&s->parent_device, seen && *seen->device ? seen->device : NULL);
+}
+
+int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err)
+{
+	const struct child_state *s = d->state;
+	struct child *c = child_find(m, d->mark);
+	char parent[IFNAMSIZ];
+
+	if (!parent_of_group(m, s->group, parent))
+		return 0;
+	if (!*parent)
+		return err_set(
+			err, ERR_CONFLICT, "group %s has no parent on this node now", s->group);
+	child_move_to(m, d, parent);
+	if (c)
+		memcpy(c->parent, parent, sizeof(parent));
+	return 0;
+}
 
 /* What neither the configuration nor the claim has chosen is as the node's own ipvlan interfaces have it. */
 static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
@@ -214,14 +245,15 @@ int macvlan_restore(
 	return 0;
 }
 
-/* A child that is prepared again, as after a boot, stays what it was. */
+/* A child that is prepared again, as after a boot, stays what it was, on the present parent of its group. */
 int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {0};
 	struct child_state *s = d->state;
 	const bool is_new = !s->ifindex.set;
 
-	if ((is_new && choose(ctx, d, err) < 0) || siblings_check(ctx, s, d->mark, err) < 0 ||
+	if ((is_new ? choose : child_choose_parent)(ctx, d, err) < 0 ||
+		siblings_check(ctx, s, d->mark, err) < 0 ||
 		child_rdma_choose(ctx, d, err) < 0 || lower_open(ctx, s, &parent, err) < 0 ||
 		check_options(d->alloc->config, s, &parent, err) < 0 ||
 		node_links_check(d->host, &parent, s, err) < 0)

@@ -98,9 +98,10 @@ static int read_parent(
 }
 
 /* An address that never had a route is in the note of the attach. */
-static void see_lost_routes(struct macvlan *m, const char *parent, const struct child *attached,
-	const struct host_routes *routes)
+static void see_lost_routes(struct macvlan *m, const char *parent, const struct access *a)
 {
+	const uint64_t of_mac = hash_bytes_64(a->link.mac, strlen(a->link.mac));
+	const struct host_routes *routes = &a->routes;
 	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
 	cleanup_free uint64_t *sources = xcalloc(m->children.n + 1, sizeof(*sources));
 
@@ -108,8 +109,8 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 		const size_t at = (size_t)(routes->v[i].child - m->children.v);
 
 		if (!routes->v[i].refusal)
-			sources[at] +=
-				hash_bytes_64(&routes->v[i].source, sizeof(struct ip_prefix));
+			sources[at] += of_mac ^ hash_bytes_64(&routes->v[i].source,
+							sizeof(struct ip_prefix));
 		if (routes->v[i].refusal || !refusals[at])
 			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";
 	}
@@ -126,7 +127,8 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 		if (!c->had_route || !*why)
 			why = NULL;
 		if (c->place == PLACE_POD &&
-			(why != c->lost_route || (sources[i] != c->sources && c != attached)))
+			(why != c->lost_route ||
+				(sources[i] != c->sources && c != a->attached)))
 			child_suspect(m, c);
 		c->sources = sources[i];
 		c->lost_route = why;
@@ -147,7 +149,7 @@ static int update_routes(
 	if (host_routes_apply(
 		    &m->host.nl, a->parent.ifindex, a->link.ifindex, &a->routes, err) < 0)
 		return -1;
-	see_lost_routes(m, parent, a->attached, &a->routes);
+	see_lost_routes(m, parent, a);
 	return 0;
 }
 
@@ -160,7 +162,7 @@ static int open_access(
 	if (read_parent(m, parent, &ret->parent, err) < 0)
 		return -1;
 	host_reports_watch(&m->host_reports, ret->parent.ifindex, 0);
-	rc = host_link_open(&m->host.nl, &ret->parent, &ret->link, err);
+	rc = host_link_open(&m->host.nl, &ret->parent, !ret->attached, &ret->link, err);
 	host_reports_watch(&m->host_reports, ret->parent.ifindex, ret->link.ifindex);
 	return rc;
 }
@@ -179,22 +181,18 @@ static bool has_own_neighbor(
 	return false;
 }
 
-static int add_pod_neighbors(const struct access *a, const struct child *child,
-	const struct device_config *config, struct nl *pod, int ifindex, struct err *err)
+static void add_pod_neighbors(const struct access *a, const struct child *child,
+	const struct device_config *config, struct neighbor_list *to)
 {
 	struct link_neighbor node = {.proto = LINK_PROTO};
 
 	memcpy(node.mac, a->link.mac, sizeof(node.mac));
 	LIST_FOR_EACH (const struct host_route, route, &a->routes) {
-		if (route->child != child || route->refusal ||
-			has_own_neighbor(config, &route->source))
-			continue;
 		node.address = route->source;
-		if (nl_neighbor_set(pod, ifindex, &node, err) < 0)
-			return err_wrap(err, "adding the neighbor %s in the pod",
-				ip_address_text(&node.address).s);
+		if (route->child == child && !route->refusal &&
+			!has_own_neighbor(config, &route->source))
+			LIST_ADD(to, node);
 	}
-	return 0;
 }
 
 static int check_routed(
@@ -214,29 +212,11 @@ static int check_routed(
 	return 0;
 }
 
-struct ip_set host_access_sources(
-	struct macvlan *m, struct child *child, const struct device_config *config, int parent)
-{
-	cleanup_address_list struct address_list own = {0};
-	cleanup_host_routes struct host_routes routes = {0};
-	struct ip_set sources = {0};
-	struct err err; /* host_access_attach() reports it */
-
-	if (!child->has_access || nl_address_list_all(&m->host.nl, parent, &own, &err) < 0)
-		return sources;
-	host_access_take_addresses(child, config);
-	host_routes_add(&routes, child, &own);
-	for (size_t i = 0; i < routes.n; i++)
-		ip_set_append(&sources, ip_span_of(&routes.v[i].source));
-	ip_set_sort(&sources);
-	return sources;
-}
-
 char *host_access_attach(struct macvlan *m, struct child *child,
-	const struct device_config *config, struct nl *pod, int ifindex)
+	const struct device_config *config, struct neighbor_list *to)
 {
 	cleanup_access struct access a = {.attached = child};
-	struct err err, in_pod;
+	struct err err;
 	int rc;
 
 	if (!child->attach_number || child->place != PLACE_POD)
@@ -249,10 +229,8 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 		     ? -1
 		     : update_routes(m, child->parent, &a, &err);
 	m->host.is_changed |= rc < 0;
-	child->pod_neighbors = child->sources;
-	if (add_pod_neighbors(&a, child, config, pod, ifindex, &in_pod) < 0)
-		err = in_pod;
-	else if (rc == 0 && check_routed(&a.routes, child, &err) == 0)
+	add_pod_neighbors(&a, child, config, to);
+	if (rc == 0 && check_routed(&a.routes, child, &err) == 0)
 		return NULL;
 	return xasprintf("hostAccess: %s", err.message);
 }

@@ -3,6 +3,7 @@
 
 /* hostAccess: the node reaches the macvlan children of a parent by their addresses. */
 
+#include "common/netdev/nl_neighbor.h"
 #include "dmgr-macvlan/macvlan.h"
 
 /* Sets has_access of the child, by its entry in the present configuration. */
@@ -10,13 +11,10 @@ void host_access_choose(const struct macvlan *m, struct child *child);
 /* Gives the child the addresses of its allocation. Those of its link are the pod's to change. */
 void host_access_take_addresses(struct child *child, const struct device_config *config);
 
-/* The addresses of the parent that the child will reach by the host's macvlan. */
-struct ip_set host_access_sources(
-	struct macvlan *m, struct child *child, const struct device_config *config, int parent);
-/* The child's link is up in its pod. Returns a note, which the caller frees, if the node cannot
- * reach it; the pod starts anyway. */
+/* The child's link is up in its pod, or will be. Gives the node its routes, and adds the neighbors that
+ * the pod needs. Returns a note, which the caller frees, if the node cannot reach it; the pod starts anyway. */
 char *host_access_attach(struct macvlan *m, struct child *child,
-	const struct device_config *config, struct nl *pod, int ifindex);
+	const struct device_config *config, struct neighbor_list *to);
 /* Removes the routes to the child. A failure is logged, and the next inventory repeats it. */
 void host_access_detach(struct macvlan *m, struct child *child);
 /* Whether a prepared child needs the host's macvlan on this parent. */

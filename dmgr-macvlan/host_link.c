@@ -5,8 +5,9 @@
  * advertisements, and a network manager may start DHCP on it. A filter therefore lets only unicast
  * IP pass, in both directions.
  *
- * The group, which the kernel sets when it creates the link, shows that the link is ours. It is set
- * up last, so one that a kill has left incomplete is down.
+ * The group, which the kernel sets when it creates the link, shows that the link is ours. A
+ * network manager may set it up at any time. So NOARP, which is set after the filter, shows that the
+ * link is complete.
  */
 #include "dmgr-macvlan/host_link.h"
 
@@ -85,27 +86,34 @@ static int create_host_link(struct nl *host, const struct link_info *parent, str
 	return nl_child_add(host, &child, err);
 }
 
+static int set_filter(struct nl *host, const struct link_info *link, struct err *err)
+{
+	return nl_filter_set(
+		host, link->ifindex, only_unicast_ip, ARRAY_SIZE(only_unicast_ip), err);
+}
+
 static int complete_host_link(struct nl *host, const struct link_info *link, struct err *err)
 {
 	const bool has_ipv6 = link->addr_gen_mode >= 0;
 
 	if ((has_ipv6 && nl_link_set_addr_gen_mode(
 				 host, link->ifindex, IN6_ADDR_GEN_MODE_NONE, err) < 0) ||
-		nl_link_set_flags(host, link->ifindex, IFF_NOARP, err) < 0 ||
-		nl_filter_set(host, link->ifindex, only_unicast_ip, ARRAY_SIZE(only_unicast_ip),
-			err) < 0)
+		set_filter(host, link, err) < 0 ||
+		nl_link_set_flags(host, link->ifindex, IFF_NOARP, err) < 0)
 		return -1;
 	return nl_link_set_up(host, link->ifindex, true, err);
 }
 
-int host_link_open(
-	struct nl *host, const struct link_info *parent, struct link_info *ret, struct err *err)
+int host_link_open(struct nl *host, const struct link_info *parent, bool renews_filter,
+	struct link_info *ret, struct err *err)
 {
 	if (host_link_get(host, parent->ifindex, ret, err) < 0 &&
 		(err->kind != ERR_NOT_FOUND || create_host_link(host, parent, err) < 0 ||
 			host_link_get(host, parent->ifindex, ret, err) < 0))
 		return -1;
-	return ret->up ? 0 : complete_host_link(host, ret, err);
+	if (!ret->up || !(ret->flags & IFF_NOARP))
+		return complete_host_link(host, ret, err);
+	return renews_filter ? set_filter(host, ret, err) : 0;
 }
 
 int host_links_delete_others(struct nl *host, const struct strlist *names, struct err *err)

@@ -150,7 +150,7 @@ static void delete_in_pod(struct nl *pod, const struct manager_device *d, int if
 			"its link stays in the pod");
 }
 
-static int create(struct macvlan *m, const struct manager_device *d, const char *if_name,
+static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct link_info *ret, struct err *err)
 {
 	static const uint16_t flags[] = {[IPVLAN_BRIDGE] = 0,
@@ -170,7 +170,7 @@ static int create(struct macvlan *m, const struct manager_device *d, const char 
 		.sources = &s->sources,
 	};
 
-	if (lower_open(m, s, &parent, err) < 0 ||
+	if (child_choose_parent(m, d, err) < 0 || lower_open(m, s, &parent, err) < 0 ||
 		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;
@@ -213,32 +213,54 @@ static char *limit_rate(
 		err.message);
 }
 
-static int complete(struct macvlan *m, const struct manager_device *d,
+/* Adds the cause to *note if the node cannot reach the child. With the device in the answer, statd
+ * drops an earlier note. Returns whether it has to. */
+static bool add_host_access(struct macvlan *m, const struct manager_device *d,
+	struct child *child, struct neighbor_list *to, char **note)
+{
+	cleanup_free char *own = host_access_attach(m, child, d->alloc->config, to);
+	cleanup_free char *earlier = own ? take_ptr(*note) : NULL;
+	const bool had_note = child->has_note;
+
+	child->has_note = own != NULL;
+	if (own)
+		*note = earlier ? xasprintf("%s; %s", earlier, own) : take_ptr(own);
+	return had_note && !child->has_note;
+}
+
+static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
 	const struct device_attach *a, struct link_ends ends, struct link_info *link,
 	struct device_attach_result *ret, struct err *err)
 {
-	struct link_parent parent = {.ifindex = (int)link->far_lower};
-	const struct link_origin origin = origin_of(d);
-	struct child *child = child_find(m, d->mark);
-	int rc;
+	cleanup_free char *note = limit_rate(ends.pod, d->state, link);
+	cleanup_neighbor_list struct neighbor_list of_node = {0};
+	struct link_origin origin = origin_of(d);
+	const struct child_state *s = d->state;
+	cleanup_free struct packed *state = NULL;
+	bool drops_note = false;
 
-	if (child)
-		parent.reached =
-			host_access_sources(m, child, d->alloc->config, parent.ifindex);
-	ends.parent = &parent;
-	if (child && child->was_down &&
-		nl_link_set_up(ends.pod, link->ifindex, false, err) == 0)
-		link->up = false;
-	rc = child && child->was_down && link->up
-		     ? -1
-		     : link_complete(&ends, d->mark, &origin, a, link, ret, err);
-	if (rc == 0 && child && !*child->mac)
+	if (child->was_down && nl_link_set_up(ends.pod, link->ifindex, false, err) < 0)
+		return -1;
+	link->up &= !child->was_down;
+	if (link->up || !a->keep_down.v)
+		drops_note = add_host_access(m, d, child, &of_node, &note);
+	ends.of_node = &of_node;
+	child_set_parent(m, child, (int)link->far_lower);
+	if (a->change && strlist_has(&a->change->paths, "interface.mtu"))
+		(void)macvlan_view(m, d, &origin.numbers[LINK_MTU]);
+	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0)
+		return -1;
+	if (!*child->mac)
 		(void)snprintf(
 			child->parent_mac, sizeof(child->parent_mac), "%.17s", link->mac);
-	if (rc == 0 && child)
-		child_set_parent(m, child, parent.ifindex);
-	ip_set_fini(&parent.reached);
-	return rc;
+	child_move_to(m, d, child->parent);
+	state = rec_packed(&rec_child_state, s);
+	if (drops_note || !packed_equal(state, d->alloc->device->state)) {
+		ret->device = xcalloc(1, sizeof(*ret->device));
+		child_make_device(d->name, s, parent_find(m, s->parent), ret->device);
+	}
+	ret->note = take_ptr(note);
+	return 0;
 }
 
 static void undo(struct nl *pod, const struct manager_device *d, const struct device_attach *a,
@@ -246,25 +268,6 @@ static void undo(struct nl *pod, const struct manager_device *d, const struct de
 {
 	delete_in_pod(pod, d, link->ifindex);
 	link_setup_clean(pod, d->alloc->config, a->if_name);
-}
-
-/* Adds to *note. With the device in the answer, statd drops an earlier note. */
-static void add_host_access(struct macvlan *m, const struct manager_device *d, struct nl *pod,
-	int ifindex, char **note, struct device_attach_result *ret)
-{
-	struct child *child = child_find(m, d->mark);
-	cleanup_free char *own =
-		child ? host_access_attach(m, child, d->alloc->config, pod, ifindex) : NULL;
-	cleanup_free char *earlier = own ? take_ptr(*note) : NULL;
-
-	if (child && child->has_note && !own) {
-		ret->device = xcalloc(1, sizeof(*ret->device));
-		rec_copy(&rec_device, ret->device, d->alloc->device);
-	}
-	if (child)
-		child->has_note = own != NULL;
-	if (own)
-		*note = earlier ? xasprintf("%s; %s", earlier, own) : take_ptr(own);
 }
 
 static void leave_pod(struct macvlan *m, const struct manager_device *d)
@@ -285,24 +288,20 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 	cleanup_link_info struct link_info link = {0};
 	const struct link_origin origin = origin_of(d);
 	const struct child_state *s = d->state;
-	cleanup_free char *note = NULL;
+	struct child *child = child_find(ctx, d->mark);
 	const int found = (a->may_be_there.v ? link_find_made : link_find)(
 		ends->pod, d->mark, &origin, a->if_name, &link, err);
 
-	if (!s->ifindex.set)
+	if (!s->ifindex.set || !child)
 		return err_set(err, ERR_NOT_FOUND, "it is not prepared");
-	if (found < 0 && (err->kind != ERR_NOT_FOUND ||
+	if (child->was_down && attach_only_updates(a))
+		return err_set(err, ERR_NOT_FOUND, "its link has been down with its parent");
+	if (found < 0 && (err->kind != ERR_NOT_FOUND || a->in_place.v ||
 				 create(ctx, d, a->if_name, ends, &link, err) < 0))
 		return -1;
-	if (mark(ends->pod, d, &link, err) == 0) {
-		note = limit_rate(ends->pod, s, &link);
-		if (complete(ctx, d, a, *ends, &link, ret, err) == 0) {
-			if (!a->keep_down.v)
-				add_host_access(ctx, d, ends->pod, link.ifindex, &note, ret);
-			ret->note = take_ptr(note);
-			return 0;
-		}
-	}
+	if (mark(ends->pod, d, &link, err) == 0 &&
+		complete(ctx, d, child, a, *ends, &link, ret, err) == 0)
+		return 0;
 	/* in a pod that runs already it stays, however the pod has changed it */
 	if (found < 0 || !a->may_be_there.v) {
 		leave_pod(ctx, d);

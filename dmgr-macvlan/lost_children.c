@@ -8,8 +8,11 @@
  */
 #include <string.h>
 
+#include "common/base/hash.h"
 #include "common/manager/link_count.h"
+#include "common/record/check.h"
 #include "dmgr-macvlan/macvlan.h"
+#include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/vlan_link.h"
 
 struct child *child_find(const struct macvlan *m, const char *mark)
@@ -93,13 +96,62 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 				      (!is_up && c->type == CHILD_VLAN && !c->was_down))) {
 			c->was_down = c->type == CHILD_VLAN;
 			child_suspect(m, c);
-		} else if (is_own && has_other_mac(c, report->mac)) {
+		} else if (is_own && (has_other_mac(c, report->mac) ||
+					     (c->parent_mtu && report->mtu != c->parent_mtu))) {
 			child_suspect(m, c);
 		} else if (c->waits_for_parent && is_up && is_parent_of(c, report)) {
 			c->waits_for_parent = false;
 			child_suspect(m, c);
 		}
 	}
+}
+
+static int read_parent_of_link(
+	struct macvlan *m, const struct child *c, struct link_info *ret, struct err *err)
+{
+	int ifindex = c->parent_ifindex;
+
+	if (c->is_on_vlan && nl_link_get_by_index(&m->host.nl, ifindex, ret, err) == 0)
+		ifindex = (int)ret->lower;
+	link_info_fini(ret);
+	return nl_link_get_by_index(&m->host.nl, ifindex, ret, err);
+}
+
+static void follow_name(struct macvlan *m, struct child *c)
+{
+	cleanup_link_info struct link_info parent = {0};
+	struct err gone;
+
+	if (!*c->group || !c->parent_ifindex || read_parent_of_link(m, c, &parent, &gone) < 0 ||
+		strcmp(parent.name, c->parent) == 0 ||
+		strlist_has(&parent.altnames, c->parent) ||
+		check_if_name(parent.name, &gone) < 0)
+		return;
+	memcpy(c->parent, parent.name, sizeof(c->parent));
+	child_suspect(m, c);
+}
+
+void children_follow_names(struct macvlan *m)
+{
+	LIST_FOR_EACH (struct child, c, &m->children)
+		follow_name(m, c);
+}
+
+uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int *ret_mtu)
+{
+	cleanup_link_info struct link_info lower = {0};
+	struct child *c = child_find(ctx, d->mark);
+	struct macvlan *m = ctx;
+	struct err gone;
+
+	if (!c)
+		return 0;
+	if (c->parent_ifindex &&
+		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0)
+		*ret_mtu = (struct rec_int){lower.numbers[LINK_MTU], true};
+	c->parent_mtu = ret_mtu->v;
+	return hash_bytes_64(c->parent, strlen(c->parent)) +
+	       (c->has_access ? 1 + c->sources : 0);
 }
 
 static int explain_loss(const struct child_state *s, const struct link_info *parent,
@@ -122,13 +174,15 @@ static int explain_loss(const struct child_state *s, const struct link_info *par
 }
 
 /* Reads the link that the child is made on. The parent stands for a VLAN interface that the next attach creates. */
-static int read_lower(
-	struct macvlan *m, const struct child *c, struct link_info *ret, struct err *err)
+static int read_lower(struct macvlan *m, const struct child *c, const char *parent,
+	struct link_info *ret, struct err *err)
 {
 	cleanup_link_info struct link_info vlan = {0};
 	int rc;
 
-	if (nl_link_get(&m->host.nl, c->parent, ret, err) < 0)
+	if (!*parent)
+		return err_set(err, ERR_NOT_FOUND, "no interface matches");
+	if (nl_link_get(&m->host.nl, parent, ret, err) < 0)
 		return -1;
 	if (!c->is_on_vlan || !ret->up)
 		return 0;
@@ -142,16 +196,20 @@ static int read_lower(
 }
 
 /* The reports begin before a second read, so that its return is not missed. */
-static int read_parent(
-	struct macvlan *m, struct child *c, struct link_info *ret, struct err *err)
+static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct link_info *ret,
+	struct err *err)
 {
+	char parent[IFNAMSIZ];
+
+	if (has_link || !parent_of_group(m, c->group, parent))
+		memcpy(parent, c->parent, sizeof(parent));
 	c->waits_for_parent = false;
-	if (read_lower(m, c, ret, err) == 0 && ret->up)
+	if (read_lower(m, c, parent, ret, err) == 0 && ret->up)
 		return 0;
 	link_info_fini(ret);
 	*ret = (struct link_info){0};
 	link_reports_watch_all(m->links_fd);
-	if (read_lower(m, c, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
+	if (read_lower(m, c, parent, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
 		return -1;
 	c->waits_for_parent = !ret->up;
 	return 0;
@@ -173,21 +231,18 @@ int macvlan_verify(
 	if (d->alloc->link && !is_there && err->kind != ERR_NOT_FOUND)
 		return -1;
 	c->parent_ifindex = is_there ? (int)link.far_lower : c->parent_ifindex;
+	if (is_there)
+		follow_name(m, c);
 	if (is_there && !c->was_down && (link.up || c->type != CHILD_VLAN)) {
 		if (!*c->mac && !*c->parent_mac) /* another process has attached it */
 			(void)snprintf(c->parent_mac, sizeof(c->parent_mac), "%.17s", link.mac);
-		/* the pod needs neighbors for the node's present addresses */
-		ret->is_back =
-			(struct rec_bool){(c->sources && c->sources != c->pod_neighbors) ||
-						  has_other_mac(c, link.mac),
-				true};
-		ret->impaired =
-			c->lost_route ? xasprintf("hostAccess: the node has no route to it: %s",
-						c->lost_route)
-				      : NULL;
+		ret->is_back = (struct rec_bool){has_other_mac(c, link.mac), true};
+		if (c->has_access && c->lost_route)
+			ret->impaired = xasprintf(
+				"hostAccess: the node has no route to it: %s", c->lost_route);
 		return 0;
 	}
-	if (read_parent(m, c, &parent, err) < 0)
+	if (read_parent(m, c, is_there, &parent, err) < 0)
 		return -1;
 	/* the pod has set its link down, or nothing shows that one at an unknown place was lost */
 	if (parent.up && !c->was_down &&

@@ -44,8 +44,13 @@ static int configure(void *ctx, const void *config, struct err *err)
 	m->choices.n = 0;
 	rec_fini(manager_macvlan.config, &m->config);
 	rec_copy(manager_macvlan.config, &m->config, config);
-	LIST_FOR_EACH (struct child, c, &m->children)
+	LIST_FOR_EACH (struct child, c, &m->children) {
+		const bool had_access = c->has_access;
+
 		host_access_choose(m, c);
+		if (c->has_access != had_access)
+			child_suspect(m, c);
+	}
 	return 0;
 }
 
@@ -80,6 +85,7 @@ static int discover(void *ctx, struct device_list *ret, struct err *err)
 
 	if (m->config.ifaces.n)
 		link_reports_watch_all(m->links_fd);
+	children_follow_names(m);
 	rc = parent_choices_update(m, ret, err);
 	if (rc < 0)
 		return -1;
@@ -134,5 +140,6 @@ const struct manager_ops macvlan_ops = {
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,
 	.verify = macvlan_verify,
+	.view = macvlan_view,
 	.uplink = uplink,
 };

@@ -38,7 +38,7 @@ struct parent {
 struct parent_choice {
 	const struct macvlan_iface *iface;
 	char name[IFNAMSIZ]; /* "": there is none */
-	int ifindex;         /* of a pattern or an address: the link that was chosen */
+	int ifindex;         /* the link that was chosen, unless the entry names it */
 	bool is_ambiguous;
 };
 
@@ -66,14 +66,14 @@ struct child {
 	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
+	int64_t parent_mtu;    /* of that link, in the child's last view */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac
 		[VF_MAC_SIZE]; /* at its attach, if it has none of its own; "": unknown */
 	/* for host_access.h */
-	uint64_t sources,
-		pod_neighbors; /* hashes of the node's addresses for it: now, and at its attach */
-	bool has_access; /* its entry has hostAccess, and it is a child that can have that */
+	uint64_t sources; /* hash of the node's addresses and MAC address for it */
+	bool has_access;  /* its entry has hostAccess, and it is a child that can have that */
 	bool had_route, has_note;
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
@@ -119,6 +119,10 @@ int lower_open(
 /* children.c */
 manager_device_op macvlan_restore, macvlan_setup;
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
+/* For a child whose link is to be made: sets its parent to the present one of its group. */
+int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);
+/* Sets the parent in the state of a child. */
+void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent);
 void macvlan_forget(void *ctx);
 
 /* lost_children.c */
@@ -130,6 +134,9 @@ void child_suspect(struct macvlan *m, const struct child *child);
 /* The child has been attached, or with ifindex 0 detached. */
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex);
 void lost_children_see(struct macvlan *m, const struct link_report *report);
+/* Gives the children of groups the present names of their parents. */
+void children_follow_names(struct macvlan *m);
+uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int *ret_mtu);
 int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 

@@ -119,15 +119,15 @@ static int choose_match(
 
 /* --- the default route -------------------------------------------------------------------- */
 
-/* For a process that starts while the route is away. */
-static void recall_default(struct macvlan *m)
+/* For a process that starts while the route is away, or on another link than its running pods are.
+ * After a boot the name of a child's parent may belong to another adapter. */
+static void recall_default(struct macvlan *m, bool has_route)
 {
 	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
-		const struct child *c =
-			is_default(iface) ? LIST_FIND(&m->children, group, iface->group) : NULL;
-
-		if (c)
-			memcpy(m->default_parent.name, c->parent, sizeof(c->parent));
+		LIST_FOR_EACH (const struct child, c, &m->children)
+			if (is_default(iface) && str_equal(c->group, iface->group) &&
+				(c->parent_ifindex || !has_route))
+				memcpy(m->default_parent.name, c->parent, sizeof(c->parent));
 	}
 }
 
@@ -145,6 +145,23 @@ static bool node_is_on(struct macvlan *m, const struct link_info *link)
 	return false;
 }
 
+/* Finds the earlier parent, also under another name. A new link with its name counts only while the
+ * route is on no other Ethernet interface. */
+static bool find_former(
+	struct macvlan *m, const struct link_info *routed, struct link_info *ret)
+{
+	struct default_parent *p = &m->default_parent;
+	struct err none;
+
+	if (p->ifindex && nl_link_get_by_index(&m->host.nl, p->ifindex, ret, &none) == 0)
+		memcpy(p->name, ret->name, sizeof(p->name));
+	else if (!*p->name || (p->ifindex && link_is_ethernet(routed)) ||
+		 nl_link_get(&m->host.nl, p->name, ret, &none) < 0)
+		return false;
+	p->ifindex = ret->ifindex;
+	return link_is_ethernet(ret);
+}
+
 /* Returns 1 if the route has moved a moment ago. */
 static int follow_default(struct macvlan *m, struct device_list *inventory, struct err *err)
 {
@@ -152,7 +169,6 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 	struct default_parent *p = &m->default_parent;
 	cleanup_free char *note = NULL;
 	bool can_stay;
-	struct err none;
 	int ifindex;
 
 	if (nl_route_find_default(&m->host.nl, &ifindex, err) < 0 ||
@@ -162,10 +178,8 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 		p->route_since_ms = now_ms();
 	p->route_ifindex = ifindex;
 	if (!*p->name)
-		recall_default(m);
-	can_stay = *p->name && nl_link_get(&m->host.nl, p->name, &former, &none) == 0 &&
-		   link_is_ethernet(&former);
-	p->ifindex = former.ifindex;
+		recall_default(m, ifindex != 0);
+	can_stay = find_former(m, &link, &former);
 	if (can_stay && former.ifindex == ifindex && strcmp(former.name, p->name) == 0)
 		return 0;
 	if (can_stay && !link_is_ethernet(&link)) {
@@ -184,6 +198,7 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 		return 1;
 	} else if (ifindex) {
 		memcpy(p->name, link.name, sizeof(p->name));
+		p->ifindex = ifindex;
 	}
 	m->watches_all |= can_stay && ifindex &&
 			  !link_is_ethernet(&link); /* its routes go with it, unreported */
@@ -202,6 +217,8 @@ static int choose_parent(const struct macvlan *m, const struct link_list *links,
 	if (!has_pattern(iface))
 		(void)snprintf(choice->name, sizeof(choice->name), "%s",
 			is_default(iface) ? m->default_parent.name : iface->parent);
+	if (is_default(iface))
+		choice->ifindex = m->default_parent.ifindex;
 	if (!*choice->name)
 		return err_set(err, ERR_CONFLICT, "the node has no default route");
 	if (check_if_name(choice->name, err) == 0)
@@ -252,6 +269,52 @@ int parent_choices_update(struct macvlan *m, struct device_list *inventory, stru
 		LIST_ADD(&m->choices, choice);
 	}
 	return rc;
+}
+
+static const struct parent_choice *find_choice(
+	const struct macvlan *m, const struct macvlan_iface *iface)
+{
+	LIST_FOR_EACH (const struct parent_choice, choice, &m->choices)
+		if (choice->iface == iface)
+			return choice;
+	return NULL;
+}
+
+/* The inventory follows the kernel after a pause, in which another link may have got the name. */
+static bool is_current(struct macvlan *m, const struct parent_choice *choice)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err none;
+
+	return choice && *choice->name &&
+	       nl_link_get(&m->host.nl, choice->name, &link, &none) == 0 &&
+	       link.ifindex == choice->ifindex &&
+	       (is_default(choice->iface) || pattern_matches_link(choice->iface->parent,
+						     link.name, &link.altnames, link.mac));
+}
+
+bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAMSIZ])
+{
+	const struct macvlan_iface *iface =
+		group ? LIST_FIND(&m->config.ifaces, group, group) : NULL;
+	const struct parent_choice *choice = find_choice(m, iface);
+	struct device_list notes = {0};
+	struct err err;
+
+	if (!iface)
+		return false;
+	if (!iface_names_parent(iface) && !is_current(m, choice)) {
+		choice = parent_choices_update(m, &notes, &err) < 0 ? NULL
+								    : find_choice(m, iface);
+		for (size_t i = 0; i < notes.notes.n; i++) /* they are logged now */
+			strlist_add_once(&m->host.noted, notes.notes.v[i]);
+		rec_fini(&rec_device_list, &notes);
+	}
+	(void)snprintf(out, IFNAMSIZ, "%s",
+		iface_names_parent(iface) ? iface->parent
+		: choice                  ? choice->name
+					  : "");
+	return true;
 }
 
 static bool changes_default(const struct default_parent *p, const struct link_report *report)

@@ -66,6 +66,7 @@ rules:
       - servicecidrs
     verbs:
       - list
+      - watch
   # publish: a list and a watch of the node's slices, POST of a new one, PUT of a changed one, DELETE
   # of a superfluous one; admission.yaml restricts this to slices of the node
   - apiGroups:

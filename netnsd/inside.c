@@ -243,8 +243,8 @@ static const struct {
 	[SYSCTL_NEIGH_IPV6] = {"ipv6/neigh", "ipv6.neigh"},
 };
 
-static int open_setting(const struct sysctl_job *job, const struct sysctl_setting *s, int flags,
-	struct err *err)
+static int open_setting(const struct sysctl_job *job, const char *if_name, const struct sysctl_setting *s,
+	int flags, struct err *err)
 {
 	struct open_how how = {
 		.flags = (unsigned)flags | O_CLOEXEC,
@@ -255,7 +255,7 @@ static int open_setting(const struct sysctl_job *job, const struct sysctl_settin
 	long fd;
 
 	prefix = snprintf(
-		path, sizeof(path), "%s/%s/", folders[s->family.v].path, job->sysctls->if_name);
+		path, sizeof(path), "%s/%s/", folders[s->family.v].path, if_name);
 	n = snprintf(path + prefix, sizeof(path) - (size_t)prefix, "%s", s->leaf);
 	if (n < 0 || n >= (int)sizeof(path) - prefix)
 		return err_set(err, ERR_INVALID, "its name is too long");
@@ -287,35 +287,39 @@ static bool equal_trimmed(const char *a, const char *b)
 	return a_len == b_len && memcmp(a, b, a_len) == 0;
 }
 
-/* Returns 1 if the setting already has the value. */
-static int compare(
-	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
-{
-	cleanup_close int fd = open_setting(job, s, O_RDONLY, err);
-	char value[REC_MAX_TEXT + 1]; /* a longer value differs from any that a request can have */
-	ssize_t n;
+/* A longer value differs from any that a request can have. */
+#define VALUE_SIZE (REC_MAX_TEXT + 1)
 
-	if (fd < 0)
-		return -1;
-	n = read(fd, value, sizeof(value) - 1);
-	if (n < 0) /* EIO: stable_secret, while it has no value */
-		return errno == EIO ? 0 : err_errno(err, errno, "reading it");
-	value[n] = '\0';
-	return equal_trimmed(value, s->value);
+static int read_setting(const struct sysctl_job *job, const char *if_name, const struct sysctl_setting *s,
+	char out[static VALUE_SIZE], struct err *err)
+{
+	cleanup_close int fd = open_setting(job, if_name, s, O_RDONLY, err);
+	const ssize_t n = fd < 0 ? 0 : read(fd, out, VALUE_SIZE - 1);
+
+	if (n < 0 && errno != EIO) /* EIO: stable_secret, while it has no value */
+		return err_errno(err, errno, "reading it");
+	out[MAX(n, 0)] = '\0';
+	return fd < 0 ? -1 : 0;
 }
 
+/* Only the node's first namespace has neigh/default. The loopback interface got its values from there. */
 static int write_setting(
 	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
 {
+	const char *model = s->family.v >= SYSCTL_NEIGH_IPV4 ? "lo" : "default";
+	char present[VALUE_SIZE], initial[VALUE_SIZE];
+	const char *value = s->value ? s->value : initial;
 	cleanup_close int fd = -1;
-	int rc = compare(job, s, err);
 
-	if (rc != 0)
-		return rc < 0 ? -1 : 0;
-	fd = open_setting(job, s, O_WRONLY, err);
+	if (read_setting(job, job->sysctls->if_name, s, present, err) < 0 ||
+		(!s->value && read_setting(job, model, s, initial, err) < 0))
+		return -1;
+	if (equal_trimmed(present, value))
+		return 0;
+	fd = open_setting(job, job->sysctls->if_name, s, O_WRONLY, err);
 	if (fd < 0)
 		return -1;
-	if (write(fd, s->value, strlen(s->value)) < 0)
+	if (write(fd, value, strlen(value)) < 0)
 		return err_errno(err, errno, "writing it");
 	return 0;
 }
@@ -327,7 +331,7 @@ static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *
 	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
 		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
 			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
-				job->sysctls->if_name, s->leaf, s->value);
+				job->sysctls->if_name, s->leaf, s->value ? s->value : "(default)");
 	return 0;
 }
 

@@ -91,7 +91,7 @@ static void check_ready(struct statd *s)
 	rpc_notify(peer_conn(&s->peers, PEER_IPAM_DHCP), API_FRONT_READY, &none);
 	offer_update(s);
 	outside_limits_report(s);
-	settle_filters(s);
+	settle_descriptions(s);
 	run_adopt(s);
 }
 
@@ -402,6 +402,7 @@ void statd_stop(void *ctx)
 
 	s->stopping = true;
 	retries_stop(&s->goals.retries);
+	service_subnets_stop(&s->service_subnets);
 	cluster_stop(&s->cluster);
 	publisher_stop(&s->publisher);
 	s->events.kube = NULL;

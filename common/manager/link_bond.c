@@ -239,11 +239,13 @@ int bond_member_attach(void *ctx, struct manager_device *d, const struct device_
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	struct device_attach_result own = {0};
+	struct link_ends without_cluster = *ends;
 	struct member_request member;
 	int rc;
 
 	member_request_init(a, &member);
-	rc = d->ops->attach(ctx, d, &member.request, ends, &own, err);
+	without_cluster.node = NULL;
+	rc = d->ops->attach(ctx, d, &member.request, &without_cluster, &own, err);
 	if (rc == 0 && (rc = add_to_bond(d, a, ends, &own, ret, err)) < 0) {
 		if (err->kind == ERR_NOT_FOUND) /* statd would take the device for missing */
 			err->kind = ERR_BUSY;
@@ -256,6 +258,8 @@ int bond_member_attach(void *ctx, struct manager_device *d, const struct device_
 	ret->member = take_ptr(own.if_name);
 	ret->device = take_ptr(own.device);
 	ret->note = take_ptr(own.note);
+	if (!ret->outdated)
+		ret->outdated = take_ptr(own.outdated);
 	rec_fini(api_method_info(API_DEVICE_ATTACH)->result, &own);
 	return rc < 0 ? err_wrap(err, "bond '%s'", a->if_name) : 0;
 }

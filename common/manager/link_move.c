@@ -332,7 +332,7 @@ struct giving {
 static void answer(const struct giving *g, const struct link_info *link, const char *if_name)
 {
 	g->ret->if_name = xstrdup(if_name);
-	if (link_setup_has_options(g->config) && (link->up || !g->a->keep_down.v))
+	if (link_setup_has_options(g->config) && (link->up || !g->a->keep_down.v || g->a->in_place.v))
 		link_setup_read(g->ends->pod, link, g->config, &g->ret->mac, &g->ret->addresses);
 	else if (*link->mac)
 		g->ret->mac = xstrdup(link->mac);
@@ -356,20 +356,24 @@ static int set_up_patiently(const struct giving *g, const struct link_setup *set
 }
 
 /* A link that is up in the pod and has all that its claim asks for is the pod's to change: if it has another name by now,
- * the pod has given it that; which may be no text, and then it is called by the name that it was given. 1 if nothing had to
- * be done. */
+ * the pod has given it that; which may be no text, and then it is called by the name that it was given. 1 if it was
+ * such a link, which gets only what has changed. */
 static int finish(const struct giving *g, struct link_info *link, struct err *err)
 {
 	const struct link_setup setup = {.pod = g->ends->pod,
 		.config = g->config,
 		.origin = g->origin,
 		.mark = g->mark,
-		.if_name = g->a->if_name,
-		.cluster = {g->ends->node, g->ends->host, g->ends->parent, &g->a->cluster_subnets, g->a->guess_pods.v}};
+		.a = g->a,
+		.of_node = g->ends->of_node,
+		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v}};
 
-	if (link_setup_is_complete(link)) {
+	if (link_setup_is_complete(link) || (!link->up && attach_only_updates(g->a))) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));
+		struct err failure;
 
+		if (link_update(&setup, link, &failure) < 0)
+			g->ret->outdated = xstrdup(failure.message);
 		answer(g, link, is_text ? link->name : g->a->if_name);
 		return 1;
 	}
@@ -552,6 +556,8 @@ int link_give(const struct link_ends *ends, const char *mark, const struct link_
 		/* in a pod that runs already it stays, however the pod has changed it */
 		if (rc < 0 && !a->may_be_there.v)
 			undo(&g, origin);
+	} else if (rc == 0 && a->in_place.v) {
+		rc = err_set(err, ERR_NOT_FOUND, "its link is on the host again");
 	} else if (rc == 0) {
 		rc = give_from_host(&g, &link, err);
 	}

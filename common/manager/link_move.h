@@ -11,7 +11,7 @@
 #include "common/manager/link_mark.h"
 #include "common/manager/link_origin.h"
 
-struct link_parent;
+struct neighbor_list;
 struct node_net;
 
 /* The two network namespaces of a move. All borrowed. */
@@ -19,7 +19,7 @@ struct link_ends {
 	struct nl *host, *pod;
 	int host_netns_fd, pod_netns_fd;
 	const struct node_net *node; /* up to date, for an attach with addresses or routes; else NULL */
-	const struct link_parent *parent; /* of a child; else NULL */
+	const struct neighbor_list *of_node; /* by which a child reaches its node; NULL: it is no child */
 };
 
 /* Finds the link in the pod that has this mark and is the device that origin describes. A device on
@@ -35,7 +35,7 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 
 /* Moves the marked link from the host into the pod, renames it to a->if_name and, unless
  * a->keep_down, brings it up. If it is already in the pod only the missing steps are done;
- * ret->was_there means that it was up and nothing was changed. ret->if_name is its name. Call
+ * ret->was_there means that it was up, and has got only a->change. ret->if_name is its name. Call
  * rec_fini() for *ret. ERR_NOT_FOUND: neither namespace has the link. After any failure the link is
  * on the host, with the settings in origin. */
 int link_give(const struct link_ends *ends, const char *mark, const struct link_origin *origin,

@@ -21,7 +21,6 @@
 
 /* The table of interface.sourceRouting is this plus the link's index: above those of VRFs. */
 #define SOURCE_TABLES    10000
-#define SOURCE_PROTO     (LINK_PROTO + 1) /* of its rules */
 #define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
 
 struct routing {
@@ -230,8 +229,8 @@ static int route_by_source(const struct routing *r, struct err *err)
 	return fill_table(r, err);
 }
 
-/* The routes of a link have left with it. */
-static int remove_source_rules(struct nl *pod, int family, struct err *err)
+/* Removes the rules for this table, and for empty ones: the routes of a link have left with it. */
+static int remove_source_rules(struct nl *pod, int family, uint32_t table, struct err *err)
 {
 	cleanup_rule_list struct rule_list rules = {0};
 
@@ -241,7 +240,8 @@ static int remove_source_rules(struct nl *pod, int family, struct err *err)
 		bool is_empty;
 
 		if (nl_route_table_is_empty(pod, rules.v[i].table, &is_empty, err) < 0 ||
-			(is_empty && nl_rule_del(pod, &rules.v[i], err) < 0))
+			((is_empty || rules.v[i].table == table) &&
+				nl_rule_del(pod, &rules.v[i], err) < 0))
 			return -1;
 	}
 	return 0;
@@ -251,9 +251,56 @@ int link_routes_clean(struct nl *pod, const struct device_config *config, struct
 {
 	if (!config_interface(config)->source_routing.v)
 		return 0;
-	if (remove_source_rules(pod, AF_INET, err) < 0 ||
-		remove_source_rules(pod, AF_INET6, err) < 0)
+	if (remove_source_rules(pod, AF_INET, 0, err) < 0 ||
+		remove_source_rules(pod, AF_INET6, 0, err) < 0)
 		return err_wrap(err, "interface.sourceRouting");
+	return 0;
+}
+
+static bool is_dropped(const struct routing *r, const struct link_change *change,
+	const struct link_route *route)
+{
+	const bool is_default = route->destination.length <= 1; /* or one of its halves */
+	const bool inherits = config_interface(r->config)->addressing.v == ADDRESSING_INHERIT;
+	struct link_route dropped;
+
+	if (route->proto != LINK_PROTO && (!inherits || route_is_of_the_kernel(route)))
+		return false;
+	if (route->table == SOURCE_TABLES + (uint32_t)r->ifindex &&
+		!config_interface(r->config)->source_routing.v)
+		return true;
+	if (is_default && strlist_has(&change->paths, "interface.defaultRoute"))
+		return true;
+	LIST_FOR_EACH (const struct route_option, option, &change->routes) {
+		route_of(r, option, &dropped);
+		if (ip_prefix_equal(&dropped.gateway, &route->gateway) &&
+			(ip_prefix_equal(&dropped.destination, &route->destination) ||
+				(is_default &&
+					ip_prefix_has(
+						&dropped.destination, &route->destination) &&
+					ip_prefix_is_default(&dropped.destination))))
+			return true;
+	}
+	return false;
+}
+
+int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_change *change, struct err *err)
+{
+	const struct routing r = {.pod = pod, .ifindex = ifindex, .config = config};
+	const uint32_t table = SOURCE_TABLES + (uint32_t)ifindex;
+	cleanup_route_list struct route_list routes = {0};
+
+	if (change_has_rules(change) &&
+		(remove_source_rules(pod, AF_INET, table, err) < 0 ||
+			remove_source_rules(pod, AF_INET6, table, err) < 0))
+		return err_wrap(err, "interface.sourceRouting");
+	if (nl_route_list(pod, ifindex, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (is_dropped(&r, change, route) && nl_route_del(pod, route, err) < 0)
+			return err_wrap(err, "removing the route to %s",
+				ip_prefix_text(&route->destination).s);
 	return 0;
 }
 

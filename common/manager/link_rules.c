@@ -38,13 +38,13 @@ static const struct link_rule *find(const struct rule_list *list, const struct l
 	return NULL;
 }
 
-/* The next free one before that of the main table. */
+/* The next free one before that of the main table. The rules for the cluster make room. */
 static uint32_t free_priority(const struct rule_list *list)
 {
 	uint32_t priority = PRIORITY_MAIN - 1;
 
 	for (size_t i = 0; i < list->n; i++)
-		if (list->v[i].priority == priority && priority > 1) {
+		if (list->v[i].priority == priority && list->v[i].proto != CLUSTER_PROTO && priority > 1) {
 			priority--;
 			i = SIZE_MAX; /* from the first one again */
 		}
@@ -77,14 +77,14 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
 	return 0;
 }
 
-int link_rules_remove(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err)
+int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err)
 {
-	for (size_t i = 0; i < config->rules.n; i++) {
+	for (size_t i = 0; i < n; i++) {
 		cleanup_rule_list struct rule_list there = {0};
 		const struct link_rule *rule;
 		struct link_rule want;
 
-		rule_of(&config->rules.v[i], if_name, &want);
+		rule_of(&rules[i], if_name, &want);
 		if (nl_rule_list(pod, want.family, LINK_PROTO, &there, err) < 0)
 			return err_wrap(err, "rules[%zu]", i);
 		rule = find(&there, &want);

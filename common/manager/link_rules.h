@@ -7,7 +7,9 @@
 #include "common/parameters/link_options.h"
 
 /* Of the routes and rules that are added for a claim: RTPROT_* of a number that iproute2's rt_protos does not name. */
-#define LINK_PROTO 110
+#define LINK_PROTO    110
+#define SOURCE_PROTO  (LINK_PROTO + 1) /* of the rules of interface.sourceRouting */
+#define CLUSTER_PROTO (LINK_PROTO + 2) /* cluster_plan.h */
 
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
 
@@ -15,5 +17,5 @@
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */
 int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
-/* Removes those that link_rules_add() has added for this configuration. */
-int link_rules_remove(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
+/* Removes those that link_rules_add() has added for these parameters. */
+int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err);

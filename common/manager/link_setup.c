@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  *	link down:  MAC, MTU and other numbers, flags ─▶ VRF ─▶ (sysctls, by netnsd) ─▶ addrgenmode ─▶ addresses ─▶ up
- *	link up:    routes ─▶ rules ─▶ what keeps the cluster on the pod's own interface ─▶ neighbors
+ *	link up:    routes ─▶ rules ─▶ neighbors ─▶ what keeps the cluster on the pod's own interface
  *
  * The order is the kernel's: a port of a VRF loses its routes and its addresses of IPv6 when it becomes one; a MAC address
  * decides on those that are made from it; a link that is down has neither routes nor neighbors.
  *
  * After a kill a link that is down is set up from the beginning, and each setting that exists is taken for set. Before a
  * link with routes, rules or neighbors is up its mark says that it is unfinished. So one that is up and has no such mark
- * is whole, and is the pod's to change.
+ * is whole, and is the pod's to change. It gets the same steps, but only for the settings that have changed since.
  */
 #include "common/manager/link_setup.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <linux/if_addr.h>
 #include <string.h>
 #include <strings.h>
@@ -88,19 +89,27 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 
 /* --- the interface ------------------------------------------------------------------------ */
 
+#define NUMBER(name, member, which, usual) {"interface." name, offsetof(struct interface_options, member), which, usual}
+
 /* In the order in which they must be set: enum link_number. */
 static const struct {
-	const char *name;
+	const char *path;
 	size_t offset; /* of a struct rec_int in struct interface_options */
 	enum link_number which;
+	uint32_t usual; /* of a new Ethernet link */
 } numbers[] = {
-	{"mtu", offsetof(struct interface_options, mtu), LINK_MTU},
-	{"txQueueLen", offsetof(struct interface_options, tx_queue_len), LINK_TX_QUEUE_LEN},
-	{"gsoMaxSize", offsetof(struct interface_options, gso_max_size), LINK_GSO_MAX_SIZE},
-	{"groMaxSize", offsetof(struct interface_options, gro_max_size), LINK_GRO_MAX_SIZE},
-	{"gsoIPv4MaxSize", offsetof(struct interface_options, gso_ipv4_max_size), LINK_GSO_IPV4_MAX_SIZE},
-	{"groIPv4MaxSize", offsetof(struct interface_options, gro_ipv4_max_size), LINK_GRO_IPV4_MAX_SIZE},
+	NUMBER("mtu", mtu, LINK_MTU, 1500),
+	NUMBER("txQueueLen", tx_queue_len, LINK_TX_QUEUE_LEN, 1000),
+	NUMBER("gsoMaxSize", gso_max_size, LINK_GSO_MAX_SIZE, 65536),
+	NUMBER("groMaxSize", gro_max_size, LINK_GRO_MAX_SIZE, 65536),
+	NUMBER("gsoIPv4MaxSize", gso_ipv4_max_size, LINK_GSO_IPV4_MAX_SIZE, 65536),
+	NUMBER("groIPv4MaxSize", gro_ipv4_max_size, LINK_GRO_IPV4_MAX_SIZE, 65536),
 };
+
+static bool has_changed(const struct link_setup *s, const char *path)
+{
+	return s->a->change && strlist_has(&s->a->change->paths, path);
+}
 
 static const struct rec_int *number_of(const struct interface_options *options, size_t i)
 {
@@ -115,38 +124,48 @@ static bool has_numbers(const struct interface_options *options)
 	return false;
 }
 
-/* Also one that it has already: it may change with another one. */
-static int set_numbers(
-	struct nl *pod, const struct link_info *link, const struct interface_options *options, struct err *err)
+/* Without its parameter a link has the number that it had on the host. For a child that is its parent's MTU. */
+static int set_number(const struct link_setup *s, const struct link_info *link, size_t i, struct err *err)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++) {
-		const struct rec_int *value = number_of(options, i);
+	const struct rec_int *value = number_of(config_interface(s->config), i), *own = &s->origin->numbers[numbers[i].which];
+	const int64_t number = value->set ? value->v : own->set ? own->v : numbers[i].usual;
 
-		if (!value->set)
-			continue;
-		/* an older kernel ignores it without an error */
-		if (!(link->known >> numbers[i].which & 1))
-			return err_set(err, ERR_UNAVAILABLE, "interface.%s: this kernel does not have it", numbers[i].name);
-		if (nl_link_set_number(pod, link->ifindex, numbers[i].which, (uint32_t)value->v, err) < 0)
-			return err_wrap(err, "interface.%s", numbers[i].name);
-	}
+	/* an older kernel ignores it without an error */
+	if (!(link->known >> numbers[i].which & 1))
+		return value->set ? err_set(err, ERR_UNAVAILABLE, "%s: this kernel does not have it", numbers[i].path) : 0;
+	if (nl_link_set_number(s->pod, link->ifindex, numbers[i].which, (uint32_t)number, err) == 0)
+		return 0;
+	if (link->far_lower && own->set && number > own->v)
+		(void)err_set(err, err->kind, "%" PRId64 " is more than the %" PRId64 " of its parent", number, own->v);
+	return err_wrap(err, "%s", numbers[i].path);
+}
+
+/* Also one that it has already: it may change with another one. */
+static int set_numbers(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if ((number_of(config_interface(s->config), i)->set || has_changed(s, numbers[i].path)) &&
+			set_number(s, link, i, err) < 0)
+			return -1;
 	return 0;
 }
 
-static unsigned with_flag(unsigned flags, unsigned flag, const struct rec_bool *wanted)
+static unsigned with_flag(unsigned flags, unsigned flag, const struct rec_bool *wanted, bool is_new, bool is_changed)
 {
-	if (!wanted->set)
+	if (!is_changed && !(is_new && wanted->set))
 		return flags;
 	return wanted->v ? flags | flag : flags & ~flag;
 }
 
-static int set_flags(
-	struct nl *pod, const struct link_info *link, const struct interface_options *options, struct err *err)
+static int set_flags(const struct link_setup *s, const struct link_info *link, bool is_new, struct err *err)
 {
-	const unsigned promiscuous = with_flag(link->flags, IFF_PROMISC, &options->promiscuous);
-	const unsigned flags = with_flag(promiscuous, IFF_ALLMULTI, &options->all_multicast);
+	const struct interface_options *options = config_interface(s->config);
+	const unsigned promiscuous =
+		with_flag(link->flags, IFF_PROMISC, &options->promiscuous, is_new, has_changed(s, "interface.promiscuous"));
+	const unsigned flags =
+		with_flag(promiscuous, IFF_ALLMULTI, &options->all_multicast, is_new, has_changed(s, "interface.allMulticast"));
 
-	if (flags == link->flags || nl_link_set_flags(pod, link->ifindex, flags, err) == 0)
+	if (flags == link->flags || nl_link_set_flags(s->pod, link->ifindex, flags, err) == 0)
 		return 0;
 	return err_wrap(err, options->promiscuous.set ? "interface.promiscuous" : "interface.allMulticast");
 }
@@ -157,9 +176,9 @@ static void try_learnt_mtu(const struct link_setup *s, const struct link_info *l
 	const struct learnt *learnt = s->config->learnt;
 	struct err err;
 
-	if (learnt && learnt->mtu.set &&
+	if (learnt && learnt->mtu.set && !config_interface(s->config)->mtu.set &&
 		nl_link_set_number(s->pod, link->ifindex, LINK_MTU, (uint32_t)learnt->mtu.v, &err) < 0)
-		LOG(WARN, FIELDS(F("link", s->if_name), F("err", err.message)),
+		LOG(WARN, FIELDS(F("link", s->a->if_name), F("err", err.message)),
 			"the link keeps its MTU instead of that of the DHCP server");
 }
 
@@ -170,9 +189,9 @@ static int set_interface(const struct link_setup *s, const struct link_info *lin
 	if (options->mac && strcasecmp(options->mac, link->mac) != 0 &&
 		nl_link_set_mac(s->pod, link->ifindex, options->mac, err) < 0)
 		return err_wrap(err, "interface.hardwareAddr");
-	try_learnt_mtu(s, link);
-	if (set_numbers(s->pod, link, options, err) < 0 || set_flags(s->pod, link, options, err) < 0)
+	if (set_numbers(s, link, err) < 0 || set_flags(s, link, true, err) < 0)
 		return -1;
+	try_learnt_mtu(s, link);
 	if (options->vrf && link_vrf_join(s->pod, link, options->vrf, err) < 0)
 		return err_wrap(err, "interface.vrf");
 	return 0;
@@ -281,6 +300,29 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 	return 0;
 }
 
+/* Gives a child the neighbors by which it reaches its node, and removes earlier ones. */
+static int set_node_neighbors(const struct link_setup *s, int ifindex, bool is_new, struct err *err)
+{
+	cleanup_neighbor_list struct neighbor_list present = {0};
+
+	if (!s->of_node)
+		return 0;
+	if (!is_new && nl_neighbor_list(s->pod, ifindex, &present, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_neighbor, old, &present) {
+		bool is_wanted = old->proto != LINK_PROTO;
+
+		LIST_FOR_EACH (const struct link_neighbor, wanted, s->of_node)
+			is_wanted |= ip_address_equal(&wanted->address, &old->address);
+		if (!is_wanted && nl_neighbor_remove(s->pod, ifindex, old, err) < 0)
+			return err_wrap(err, "hostAccess: removing the neighbor %s", ip_address_text(&old->address).s);
+	}
+	LIST_FOR_EACH (const struct link_neighbor, wanted, s->of_node)
+		if (nl_neighbor_set(s->pod, ifindex, wanted, err) < 0)
+			return err_wrap(err, "hostAccess: adding the neighbor %s", ip_address_text(&wanted->address).s);
+	return 0;
+}
+
 /* --- all options -------------------------------------------------------------------------- */
 
 bool link_setup_has_options(const struct device_config *config)
@@ -301,12 +343,45 @@ bool link_setup_is_complete(const struct link_info *link)
 	return link->up && !(end && strcmp(end, LINK_MARK_UNFINISHED) == 0);
 }
 
-/* Whether there are settings that only a link has which is up. */
+/* Whether there are settings that only a link has which is up. A link that was lost may have left rules. */
 static bool has_routing(const struct link_setup *s)
 {
 	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
 	       config_interface(s->config)->source_routing.v || link_cluster_is_touched(&s->cluster, s->config) ||
+	       (s->of_node && s->of_node->n > 0) || (s->cluster.node && s->a->allocation->view) ||
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
+}
+
+static bool changes_routes(const struct link_setup *s)
+{
+	return has_changed(s, "routes") || has_changed(s, "interface.defaultRoute") ||
+	       has_changed(s, "interface.sourceRouting") ||
+	       (has_changed(s, "rules") && config_interface(s->config)->source_routing.v);
+}
+
+/* Removes what the link's earlier parameters have added. Rules outlast a link, so this is also for a new one. */
+static int drop_changed(const struct link_setup *s, int ifindex, struct err *err)
+{
+	const struct link_change *change = s->a->change;
+	struct link_neighbor neighbor;
+
+	if (!change)
+		return 0;
+	LIST_FOR_EACH (const struct neighbor_option, option, &change->neighbors) {
+		neighbor_of(option, &neighbor);
+		if (nl_neighbor_remove(s->pod, ifindex, &neighbor, err) < 0)
+			return err_wrap(err, "removing the neighbor %s", option->destination);
+	}
+	if (changes_routes(s) && link_routes_drop(s->pod, ifindex, s->config, change, err) < 0)
+		return -1;
+	return link_rules_remove(s->pod, change->rules.v, change->rules.n, s->a->if_name, err);
+}
+
+static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	const struct claimed_link own = {link, s->config, s->of_node ? *s->of_node : (struct neighbor_list){0}};
+
+	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, err) : 0;
 }
 
 /* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan has its
@@ -335,13 +410,15 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
 		return -1;
 	/* also if it needs no rule now: the pod may have some from before the link was lost */
-	if (s->cluster.node && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
+	if (s->cluster.node && config_has_routing(s->config) && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
 		return -1;
 	return bring_up(s, link, has_routing(s) ? unfinished : NULL, err);
 }
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
 {
+	if (drop_changed(s, link->ifindex, err) < 0)
+		return -1;
 	if (!link_setup_has_options(s->config))
 		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
 	if (!link->up && set_interface(s, link, err) < 0)
@@ -353,11 +430,62 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 	if (!has_routing(s))
 		return 0;
 	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, err) < 0 ||
-		link_rules_add(s->pod, s->config, s->if_name, err) < 0 ||
-		link_cluster_keep(s->pod, link->ifindex, &s->cluster, s->config, err) < 0 ||
-		set_neighbors(s, link->ifindex, err) < 0)
+		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
+		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
+		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
+}
+
+bool attach_only_updates(const struct device_attach *a)
+{
+	return a->in_place.v && a->keep_down.v;
+}
+
+/* Saves the first failure of several steps. */
+static void keep_first(int rc, const struct err *failure, struct err *first)
+{
+	if (rc < 0 && first->kind == ERR_NONE)
+		*first = *failure;
+}
+
+static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
+	struct err err;
+
+	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
+		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
+	if (link->up && changes_routes(s))
+		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &err), &err, first);
+	if (change_has_rules(s->a->change))
+		keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
+	if (link->up && has_changed(s, "neighbors"))
+		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
+	if (link->up) {
+		keep_first(set_node_neighbors(s, link->ifindex, false, &err), &err, first);
+		keep_first(keep_cluster(s, link, &err), &err, first);
+	}
+	return first->kind == ERR_NONE ? 0 : -1;
+}
+
+int link_update(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	struct err err;
+
+	err_clear(first);
+	if (!s->config || !s->a->change || s->a->change->paths.n == 0)
+		return 0;
+	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
+			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
+			keep_first(set_number(s, link, i, &err), &err, first);
+	if (has_changed(s, "interface.mtu"))
+		try_learnt_mtu(s, link);
+	keep_first(set_flags(s, link, false, &err), &err, first);
+	keep_first(drop_changed(s, link->ifindex, &err), &err, first);
+	return update_routing(s, link, first);
 }
 
 void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name)
@@ -365,7 +493,7 @@ void link_setup_clean(struct nl *pod, const struct device_config *config, const 
 	const struct vrf_option *vrf = config_interface(config)->vrf;
 	struct err err = ERR_INIT;
 
-	if ((config && link_rules_remove(pod, config, if_name, &err) < 0) || link_routes_clean(pod, config, &err) < 0 ||
+	if ((config && link_rules_remove(pod, config->rules.v, config->rules.n, if_name, &err) < 0) || link_routes_clean(pod, config, &err) < 0 ||
 		link_cluster_clean(pod, &err) < 0 || (vrf && link_vrf_drop(pod, vrf, &err) < 0))
 		LOG(WARN, FIELDS(F("link", if_name), F("err", err.message)),
 			"what was set beside the link stays in the pod's network namespace");

@@ -15,7 +15,9 @@ struct link_setup {
 	struct nl *pod;
 	const struct device_config *config; /* NULL: no options */
 	const struct link_origin *origin;   /* has the addresses and routes that the link inherits */
-	const char *mark, *if_name;         /* of the link in the pod */
+	const char *mark;
+	const struct device_attach *a;       /* has its name in the pod, and what has changed */
+	const struct neighbor_list *of_node; /* as in struct link_ends */
 	struct link_cluster cluster;
 };
 
@@ -35,6 +37,11 @@ bool link_setup_is_complete(const struct link_info *link);
  * link stays down; the next call completes it. A call can be repeated, and completes what an earlier one has left
  * incomplete. */
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err);
+
+/* Gives a link that its pod uses what s->a->change names. After a failure the other changes are still made. */
+int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
+/* Whether the request is only for that, and leaves a link down that the pod has set down. */
+bool attach_only_updates(const struct device_attach *a);
 
 /* Reads the addresses that the link has in the pod. link: as it was before it was set up with config. *mac is NULL if it has
  * none. */

@@ -17,6 +17,7 @@
  */
 #include "common/manager/link_count.h"
 #include "common/manager/link_setup.h"
+#include "common/manager/link_view.h"
 #include "common/manager/manager_internal.h"
 
 #include <string.h>
@@ -296,7 +297,7 @@ static void verify_restored(struct manager *m, const struct device_alloc *a, str
 	struct err err;
 
 	if (manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.wants_watch.v ||
-		device_has_files(ret->device))
+		verdict.is_outdated.v || device_has_files(ret->device))
 		suspects_add(&m->host->suspects, a->device->name);
 	else
 		look_at_link(m, a, ret);
@@ -457,6 +458,8 @@ static void stop(void *ctx)
 	uv_close((uv_handle_t *)&m->tidy, NULL);
 	if (m->watch.data)
 		uv_close((uv_handle_t *)&m->watch, NULL);
+	if (m->node_watch.data)
+		uv_close((uv_handle_t *)&m->node_watch, NULL);
 }
 
 static int open_all(struct manager *m, const struct statd_client_role *role,
@@ -464,7 +467,7 @@ static int open_all(struct manager *m, const struct statd_client_role *role,
 {
 	if (statd_client_open(&m->statd, role, &o->statd, err) < 0)
 		return -1;
-	m->host->net.reports_fd = -1;
+	m->host->net.reports_fd = m->host->net.wake_fd = -1;
 	m->host->netns_fd = netns_open_own(err);
 	if (m->host->netns_fd < 0 || nl_init(&m->host->nl, -1, err) < 0 ||
 		(m->ops->type->moves_link &&
@@ -475,14 +478,12 @@ static int open_all(struct manager *m, const struct statd_client_role *role,
 	return m->ops->open(m->ctx, m->ops->reads_sysfs ? o->sysfs_root : NULL, err);
 }
 
-static void start_watch(struct manager *m)
+static void start_watch(struct manager *m, uv_poll_t *poll, int fd, uv_poll_cb on_readable)
 {
-	const int fd = m->ops->watch ? m->ops->watch(m->ctx) : -1;
-
-	if (fd < 0 || uv_poll_init(&m->loop, &m->watch, fd) < 0)
+	if (fd < 0 || uv_poll_init(&m->loop, poll, fd) < 0)
 		return;
-	m->watch.data = m;
-	(void)uv_poll_start(&m->watch, UV_READABLE, on_watch);
+	poll->data = m;
+	(void)uv_poll_start(poll, UV_READABLE, on_readable);
 }
 
 static int run(struct manager *m)
@@ -498,7 +499,8 @@ static int run(struct manager *m)
 	(void)uv_timer_init(&m->loop, &m->tidy);
 	m->tidy.data = m;
 	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
-	start_watch(m);
+	start_watch(m, &m->watch, m->ops->watch ? m->ops->watch(m->ctx) : -1, on_watch);
+	start_watch(m, &m->node_watch, m->host->net.wake_fd, link_view_on_wake);
 	statd_client_start(&m->statd, &m->loop);
 	daemon_status("waiting for statd");
 	daemon_ready(&m->daemon);
@@ -553,6 +555,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 		return daemon_cannot_start(&err);
 	status = run(&m);
 	buf_fini(&m.names);
+	strlist_fini(&m.routed);
 	strlist_fini(&host->noted);
 	suspects_fini(&host->suspects);
 	free(host->record);

@@ -159,6 +159,9 @@ struct manager_ops {
 	/* NULL if no device can be lost. Compares an allocation with the kernel, and changes nothing there. Called for the devices in
 	 * host->suspects, and after restore(). A read that fails is a failure, not a verdict. */
 	int (*verify)(void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
+	/* NULL, or returns a hash of what else the device's link in its pod depends on, and sets the MTU of its parent. The
+	 * manager suspects the device when these change: link_view.h. */
+	uint64_t (*view)(void *ctx, const struct manager_device *d, struct rec_int *ret_mtu);
 	/* NULL if the manager marks no links. Called for a link on the host with the mark of an unknown claim. Returns whether it is a
 	 * device of this manager; then *ret, which is zeroed, is a device that free() can free. */
 	bool (*leftover)(void *ctx, const struct link_info *link, const char *device,

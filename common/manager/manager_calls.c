@@ -3,6 +3,7 @@
  * What statd calls: each is carried out as it comes, to its end, and answered. Each method is an operation in
  * the table at the end, which serve() runs.
  */
+#include "common/manager/link_view.h"
 #include "common/manager/manager_internal.h"
 
 #include <linux/netlink.h>
@@ -64,6 +65,8 @@ static int free_device(struct manager *m, const struct device_alloc *a, struct e
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
 
 	link_watch_stop(&m->host->watches, a->device->name);
+	if (!a->share_id)
+		strlist_remove(&m->routed, a->device->name);
 	if (rc == 0)
 		rc = m->ops->free(m->ctx, &d, err);
 	settle(m, &d);
@@ -298,24 +301,60 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 	return mv->pod.sock && config_is_member(a->allocation->config);
 }
 
+/* What follows the attach of a link that is up, or that its pod has set down. */
+static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
+	struct device_attach_result *r, struct err *err)
+{
+	struct link_view view;
+
+	if (link_view_read(m, &mv->device, &view, err) < 0)
+		return -1;
+	if (view.hash.set)
+		r->view = xmemdup(&view, sizeof(view));
+	if (!a->probe)
+		return 0;
+	r->probed = xcalloc(1, sizeof(*r->probed));
+	return link_probe(&mv->pod, a->probe, r->probed, err);
+}
+
+/* change: a copy of the request's, to which the node's changes are added. */
+static int attach_moving(struct manager *m, struct moving *mv, struct device_attach a, struct link_change *change,
+	struct device_attach_result *r, struct err *err)
+{
+	const bool brings_up = a.in_place.v && !a.keep_down.v;
+
+	if (a.check && link_check_names(&mv->pod, a.check, err) < 0)
+		return without_not_found(err_wrap(err, NAMES_ARE_INVALID), err);
+	if (a.may_be_there.v && !brings_up && link_view_compare(m, &mv->device, &change->paths, err) < 0)
+		return without_not_found(-1, err);
+	if (config_has_routing(a.allocation->config) || strlist_has(&change->paths, "routes")) {
+		if (update_node_net(m, err) < 0)
+			return without_not_found(-1, err);
+		mv->ends.node = &m->host->net;
+	}
+	a.change = change;
+	if ((is_member(mv, &a) ? bond_member_attach : m->ops->attach)(m->ctx, &mv->device, &a, &mv->ends, r, err) < 0)
+		return -1;
+	if (!brings_up)
+		r->link = link_place_of(&mv->ends, r->member ? r->member : r->if_name);
+	return a.keep_down.v && !r->was_there.v ? 0 : without_not_found(describe_attached(m, mv, &a, r, err), err);
+}
+
 static int serve_attach(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	const struct device_attach *a = request;
-	struct device_attach_result *r = result;
 	cleanup_moving struct moving mv = {0};
+	struct link_change change = {0};
 	int rc;
 
 	if (moving_init(m, a, fds, &mv, err) < 0)
 		return -1;
-	if (mv.pod.sock && config_has_routing(a->allocation->config)) {
-		if (update_node_net(m, err) < 0)
-			return without_not_found(-1, err);
-		mv.ends.node = &m->host->net;
-	}
-	rc = (is_member(&mv, a) ? bond_member_attach : m->ops->attach)(m->ctx, &mv.device, a, &mv.ends, r, err);
-	if (rc == 0 && mv.pod.sock)
-		r->link = link_place_of(&mv.ends, r->member ? r->member : r->if_name);
+	if (a->change)
+		rec_copy(&rec_link_change, &change, a->change);
+	rc = mv.pod.sock ? attach_moving(m, &mv, *a, &change, result, err)
+			 : m->ops->attach(m->ctx, &mv.device, a, &mv.ends, result, err);
+	rec_fini(&rec_link_change, &change);
 	settle(m, &mv.device);
 	return rc;
 }
@@ -389,11 +428,13 @@ static void fit_verdict(char *text)
 int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
+	cleanup_strlist struct strlist changes = {0};
 
-	if (!m->ops->verify)
-		return 0;
-	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 || m->ops->verify(m->ctx, &d, ret, err) < 0)
+	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 ||
+		(m->ops->verify && m->ops->verify(m->ctx, &d, ret, err) < 0) ||
+		(a->in_sandbox.v && !ret->lost && link_view_compare(m, &d, &changes, err) < 0))
 		return -1;
+	ret->is_outdated = (struct rec_bool){changes.n > 0, changes.n > 0};
 	fit_verdict(ret->lost);
 	fit_verdict(ret->impaired);
 	if (ret->lost)

@@ -22,6 +22,10 @@ struct manager {
 	bool is_due;        /* an event has changed devices since */
 	uv_timer_t tidy; /* active while tidy() must be called */
 	uv_poll_t watch;
+	/* for link_view.c */
+	uv_poll_t node_watch;
+	struct strlist routed; /* devices whose links in pods depend on the node's addresses */
+	uint64_t node_hash;    /* of those addresses when the devices were last suspected */
 
 	struct buf names;   /* of the inventory's devices, each with its NUL */
 	size_t n_names;

@@ -12,7 +12,8 @@ int node_net_open(struct node_net *net, struct err *err)
 {
 	*net = (struct node_net){
 		.reports_fd = reports_open(NETLINK_ROUTE, "reports of addresses", err)};
-	return net->reports_fd < 0 ? -1 : 0;
+	net->wake_fd = reports_open(NETLINK_ROUTE, "reports of addresses", err);
+	return net->reports_fd < 0 || net->wake_fd < 0 ? -1 : 0;
 }
 
 static void forget_network(struct node_net *net)
@@ -28,6 +29,7 @@ void node_net_fini(struct node_net *net)
 {
 	forget_network(net);
 	close_fd(&net->reports_fd);
+	close_fd(&net->wake_fd);
 }
 
 bool own_address_has_subnet(const struct own_address *a)
@@ -160,7 +162,8 @@ static void on_changed(void *ctx, const struct node_address *address)
 
 int node_net_update(struct node_net *net, struct nl *host, struct err *err)
 {
-	if (!net->is_watched && node_addresses_watch(net->reports_fd, err) < 0)
+	if (!net->is_watched && (node_addresses_watch(net->reports_fd, err) < 0 ||
+					node_addresses_watch_own(net->wake_fd, err) < 0))
 		return -1;
 	net->is_watched = true;
 	if (!node_addresses_drain(net->reports_fd, on_changed, net))

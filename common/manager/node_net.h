@@ -5,8 +5,8 @@
  * What the node knows of its networks: its addresses, their subnets, and its next hops.
  *
  * It is read when a claim with addresses first needs it. From then on the kernel reports changes,
- * but no event loop waits for them: they are read at the next use. So the view is never out of
- * date when it is used, and a node whose routes change does not wake the manager.
+ * which are read at the next use, so the view is never out of date when it is used. The manager
+ * wakes only for the node's addresses and default routes, on which running pods depend.
  */
 
 #include "common/netdev/nl.h"
@@ -23,6 +23,7 @@ struct own_address {
 
 struct node_net {
 	int reports_fd;
+	int wake_fd; /* readable after a change of an address or a default route */
 	bool is_watched, is_current;
 	struct {
 		struct own_address *v;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/node_reach.h"
 
+#include "common/manager/link_rules.h"
+
 /* Administrators give a node such a link, often with a /32, to reach the children. */
 static bool is_sibling(struct nl *host, int ifindex)
 {
@@ -11,11 +13,22 @@ static bool is_sibling(struct nl *host, int ifindex)
 	       (str_equal(link.kind, "macvlan") || str_equal(link.kind, "ipvlan"));
 }
 
-enum node_reach node_reach_of(
-	struct nl *host, const struct link_parent *parent, const struct own_address *address)
+static bool has_neighbor(const struct neighbor_list *neighbors, struct ip address)
 {
-	if (parent && address->ifindex == parent->ifindex)
-		return ip_set_has(&parent->reached, address->ip) ? REACH_LIKELY : REACH_NONE;
+	LIST_FOR_EACH (const struct link_neighbor, neighbor, neighbors)
+		if (neighbor->proto == LINK_PROTO &&
+			ip_compare(ip_of(&neighbor->address), address) == 0)
+			return true;
+	return false;
+}
+
+enum node_reach node_reach_of(struct nl *host, const struct link_info *link,
+	const struct neighbor_list *neighbors, const struct own_address *address)
+{
+	const int parent = (int)link->far_lower;
+
+	if (parent && address->ifindex == parent)
+		return has_neighbor(neighbors, address->ip) ? REACH_LIKELY : REACH_NONE;
 	if (own_address_has_subnet(address))
 		return address->is_on_uplink ? REACH_LIKELY : REACH_DIRECT;
 	return !parent || is_sibling(host, address->ifindex) ? REACH_LIKELY : REACH_NONE;

@@ -4,12 +4,7 @@
 /* Whether a claimed link reaches an address of the node that is in one of the link's subnets. */
 
 #include "common/manager/node_net.h"
-
-/* The kernel passes no frames between a child and its parent. */
-struct link_parent {
-	int ifindex;
-	struct ip_set reached; /* its addresses to which the child has a path nevertheless */
-};
+#include "common/netdev/nl_neighbor.h"
 
 enum node_reach {
 	REACH_NONE,
@@ -19,6 +14,7 @@ enum node_reach {
 	REACH_DIRECT,
 };
 
-/* parent is NULL unless the link is a child. */
-enum node_reach node_reach_of(
-	struct nl *host, const struct link_parent *parent, const struct own_address *address);
+/* link is in a pod. The kernel passes no frames between a child and its parent, so a child reaches
+ * its parent's addresses only by the neighbors of hostAccess, which have LINK_PROTO. */
+enum node_reach node_reach_of(struct nl *host, const struct link_info *link,
+	const struct neighbor_list *neighbors, const struct own_address *address);

@@ -117,6 +117,19 @@ int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neig
 	return nl_talk(nl, msg, &a, err);
 }
 
+int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
+{
+	const struct ndmsg body = {
+		.ndm_family = (uint8_t)ip_prefix_family(&neighbor->address),
+		.ndm_ifindex = ifindex,
+		.ndm_flags = neighbor->flags & NTF_PROXY,
+	};
+	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_DELNEIGH, 0, &body, sizeof(body));
+
+	nl_put_ip(msg, NDA_DST, &neighbor->address);
+	return nl_talk(nl, msg, &(struct nl_answer){0}, err) < 0 && err->sys != ENOENT ? -1 : 0;
+}
+
 /* --- neighbors that the kernel resolves --------------------------------------------------- */
 
 static int on_entry(struct nl_msg *msg, void *ctx)

@@ -27,6 +27,8 @@ int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, stru
 int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+/* Deletes such an entry. It is no error if there is none. */
+int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 
 /* What the neighbor table has for one address. */
 struct neighbor_entry {

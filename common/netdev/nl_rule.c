@@ -158,6 +158,11 @@ int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err)
 	return change(nl, rtnl_rule_build_add_request, NLM_F_EXCL, rule, err);
 }
 
+int nl_rule_append(struct nl *nl, const struct link_rule *rule, struct err *err)
+{
+	return change(nl, rtnl_rule_build_add_request, 0, rule, err);
+}
+
 int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err)
 {
 	return change(nl, rtnl_rule_build_delete_request, 0, rule, err);

@@ -39,4 +39,7 @@ int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret
 bool nl_lacks_rules(const struct err *err);
 /* ERR_CONFLICT: there is the same rule. */
 int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err);
+/* Adds it behind all rules of its priority, also if there is the same rule. */
+int nl_rule_append(struct nl *nl, const struct link_rule *rule, struct err *err);
+/* Deletes the first rule that has all that this one sets. */
 int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err);

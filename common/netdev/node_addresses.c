@@ -5,6 +5,9 @@
  */
 #include "common/netdev/node_addresses.h"
 
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
 #include <linux/if_addr.h>
 #include <linux/nexthop.h>
 #include <linux/rtnetlink.h>
@@ -149,6 +152,30 @@ int node_addresses_watch(int fd, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
 		all |= 1u << (groups[i] - 1);
 	return reports_join(fd, all, "reports of addresses", err);
+}
+
+int node_addresses_watch_own(int fd, struct err *err)
+{
+	struct sock_filter program[] = {
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWADDR), 5, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELADDR), 4, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWROUTE), 1, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_DELROUTE), 0, 5),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
+			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_dst_len)),
+		BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, DEFAULT_ROUTE_MAX_LEN, 3, 2),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
+			NLMSG_HDRLEN + offsetof(struct ifaddrmsg, ifa_scope)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RT_SCOPE_LINK, 1, 0),
+		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
+		BPF_STMT(BPF_RET | BPF_K, 0),
+	};
+	const struct sock_fprog filter = {ARRAY_SIZE(program), program};
+
+	if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) < 0)
+		return err_errno(err, errno, "filtering the reports of addresses");
+	return node_addresses_watch(fd, err);
 }
 
 static void on_report(void *reader, size_t len)

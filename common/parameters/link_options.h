@@ -186,6 +186,9 @@ struct learnt {
 	struct rec_int memlock;
 	struct rec_bool vfio_cdev, no_iommu;
 	struct rec_bool pool_filters; /* it has ingress, egress or antiSpoofing */
+	struct rec_bool no_autoconf;  /* its limits let the link take no address from a router */
+	struct strlist of_pool; /* paths of the parameters that are the pool's, and change with it */
+	struct strlist pinned;  /* paths for which the claim or its class overrides the pool */
 	/* of traffic that is steered to a receive queue */
 	struct rec_int port; /* of an endpoint that has a name */
 	struct REC_ENUM_OF(enum port_protocol) protocol;

@@ -146,6 +146,60 @@ void parameters_list(const struct device_config *config, struct strlist *to)
 			add_main(to, at.row, at.path);
 }
 
+/* --- one parameter ------------------------------------------------------------------------ */
+
+/* A table with only this row. Its size is 0, so that rec_fini() leaves the other members. */
+static struct rec_desc table_of_row(const struct parameter *row)
+{
+	return (struct rec_desc){.rows = row, .n_fields = 1, .row_size = sizeof(*row)};
+}
+
+static bool is_in_interface(const struct parameter *outer, const struct parameter *row)
+{
+	return row && row != outer && outer->field.sub == &rec_interface_options;
+}
+
+bool parameter_is_equal(
+	const struct device_config *a, const struct device_config *b, const char *path)
+{
+	const struct parameter *outer, *row = parameter_find(path, &outer);
+	const struct rec_desc one = table_of_row(row);
+	const char *key = strchr(path, '.');
+
+	if (outer && key && outer->field.type == REC_TYPE_STRMAP)
+		return str_equal(strmap_get(rec_below(&outer->field, a), key + 1),
+			strmap_get(rec_below(&outer->field, b), key + 1));
+	if (is_in_interface(outer, row))
+		return rec_equal(&one, config_interface(a), config_interface(b));
+	return !row || row != outer || rec_equal(&one, a, b);
+}
+
+static void drop_key(struct strmap *map, const char *key)
+{
+	struct strmap rest = {0};
+
+	LIST_FOR_EACH (const struct strmap_entry, entry, map)
+		if (strcmp(entry->key, key) != 0)
+			strmap_put(&rest, entry->key, entry->value);
+	strmap_fini(map);
+	*map = rest;
+}
+
+void parameter_drop(struct device_config *config, const char *path)
+{
+	const struct parameter *outer, *row = parameter_find(path, &outer);
+	const struct rec_desc one = table_of_row(row);
+	void *rec = is_in_interface(outer, row) ? (void *)config->interface : config;
+	const char *key = strchr(path, '.');
+
+	if (outer && key && outer->field.type == REC_TYPE_STRMAP) {
+		drop_key((void *)((char *)config + outer->field.offset), key + 1);
+	} else if (rec && row && (row == outer || rec != config)) {
+		rec_fini(&one, rec);
+		rec_forget(&row->field, rec);
+	}
+}
+
 /* --- scopes ------------------------------------------------------------------------------- */
 
 /* Only `interface` has rows of several scopes, so only it is copied. */

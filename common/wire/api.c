@@ -23,6 +23,7 @@ const char *const ability_names[] = {
 	[ABILITY_DRIVERS] = "drivers",
 	[ABILITY_SURVEY] = "survey",
 	[ABILITY_VERIFY] = "verify",
+	[ABILITY_UPDATE] = "update",
 	NULL,
 };
 
@@ -121,52 +122,6 @@ static RECORD(rec_device_appeared, struct device_appeared, "device", NULL,
 	REC_STR(struct device_appeared, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"of the device"));
 
-static RECORD(rec_device_attach, struct device_attach, "attachment", NULL,
-	"a device and a sandbox",
-	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
-		struct device_alloc, &rec_device_alloc, "what is attached"),
-	/* what the claim asks for was checked as such; without a wish it is the device's own */
-	REC_STR(struct device_attach, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
-		"its name in the pod"),
-	REC_STR(struct device_attach, sandbox_id, "sandboxID", REC_REQUIRED, 0,
-		check_sandbox_id, "the pod's sandbox"),
-	REC_BOOL(struct device_attach, keep_down, "keepDown", REC_OPTIONAL,
-		"it is not brought up yet"),
-	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
-		"it was attached to this sandbox before"),
-	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL, 2 * MAX_CLUSTER_SUBNETS,
-		check_ip_subnet, "which the pod keeps reaching by its own interface"),
-	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
-		"the subnet of the pods is derived from the pod's own address"));
-
-static RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
-	"answer to attach",
-	REC_STR(struct device_attach_result, if_name, "ifName", REC_REQUIRED, MAX_IF_NAME,
-		check_kernel_if_name, "its name in the pod"),
-	REC_BOOL(struct device_attach_result, was_there, "wasThere", REC_OPTIONAL,
-		"nothing had to be changed"),
-	REC_SUB(struct device_attach_result, device, "device", REC_OPTIONAL, struct device, &rec_device,
-		"the prepared device, if some of it is known only now"),
-	REC_STR(struct device_attach_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
-		"what the pod's user should know"),
-	REC_STR(struct device_attach_result, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
-		"of the interface as it is now"),
-	REC_STRLIST(struct device_attach_result, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
-		"of the interface as it is now"),
-	REC_STR(struct device_attach_result, member, "member", REC_OPTIONAL, MAX_IF_NAME, check_kernel_if_name,
-		"name of its own link, if ifName is a bond"),
-	REC_SUB(struct device_attach_result, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
-		"for device.count"));
-
-static RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
-	"an RDMA device and its interface",
-	REC_SUB(struct device_rdma, allocation, "allocation", REC_REQUIRED, struct device_alloc,
-		&rec_device_alloc, "whose RDMA device it is"),
-	REC_STR(struct device_rdma, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
-		"its interface in the pod"),
-	REC_STRLIST(struct device_rdma, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
-		"of that interface"));
-
 static RECORD(rec_device_probe, struct device_probe, "probe", NULL,
 	"an interface, and what it needs",
 	REC_STR(struct device_probe, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
@@ -187,11 +142,80 @@ static RECORD(rec_device_probe_result, struct device_probe_result, "probed devic
 	REC_STRLIST(struct device_probe_result, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
 		"of the interface as it is now"));
 
+static RECORD(rec_other_link, struct other_link, "link", NULL, "another claimed link of the pod",
+	REC_STR(struct other_link, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name, "its name in the pod"),
+	REC_SUB(struct other_link, config, "config", REC_REQUIRED, struct device_config, &rec_device_config,
+		"its parameters"));
+
+static RECORD(rec_device_attach, struct device_attach, "attachment", NULL,
+	"a device and a sandbox",
+	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
+		struct device_alloc, &rec_device_alloc, "what is attached"),
+	/* what the claim asks for was checked as such; without a wish it is the device's own */
+	REC_STR(struct device_attach, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its name in the pod"),
+	REC_STR(struct device_attach, sandbox_id, "sandboxID", REC_REQUIRED, 0,
+		check_sandbox_id, "the pod's sandbox"),
+	REC_BOOL(struct device_attach, keep_down, "keepDown", REC_OPTIONAL,
+		"it is not brought up yet"),
+	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
+		"it was attached to this sandbox before"),
+	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL, 2 * MAX_CLUSTER_SUBNETS,
+		check_ip_subnet, "which the pod keeps reaching by its own interface"),
+	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
+		"the subnet of the pods is derived from the pod's own address"),
+	REC_BOOL(struct device_attach, lacks_services, "lacksServices", REC_OPTIONAL,
+		"the subnets of Services are not known yet, so no rule is removed"),
+	REC_BOOL(struct device_attach, in_place, "inPlace", REC_OPTIONAL, "the link is neither created nor moved"),
+	REC_SUB(struct device_attach, change, "change", REC_OPTIONAL, struct link_change, &rec_link_change,
+		"what a link that is up already is to get"),
+	REC_RECS(struct device_attach, others, "others", REC_OPTIONAL, 0, struct other_link, &rec_other_link,
+		"the links with which it shares the rules for the cluster"),
+	REC_SUB(struct device_attach, check, "check", REC_OPTIONAL, struct name_list, &rec_name_list,
+		"a device.check to do first"),
+	REC_SUB(struct device_attach, probe, "probe", REC_OPTIONAL, struct device_probe, &rec_device_probe,
+		"a device.probe to do afterwards"));
+
+static RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
+	"answer to attach",
+	REC_STR(struct device_attach_result, if_name, "ifName", REC_REQUIRED, MAX_IF_NAME,
+		check_kernel_if_name, "its name in the pod"),
+	REC_BOOL(struct device_attach_result, was_there, "wasThere", REC_OPTIONAL,
+		"nothing had to be changed"),
+	REC_SUB(struct device_attach_result, device, "device", REC_OPTIONAL, struct device, &rec_device,
+		"the prepared device, if some of it is known only now"),
+	REC_STR(struct device_attach_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
+		"what the pod's user should know"),
+	REC_STR(struct device_attach_result, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
+		"of the interface as it is now"),
+	REC_STRLIST(struct device_attach_result, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
+		"of the interface as it is now"),
+	REC_STR(struct device_attach_result, member, "member", REC_OPTIONAL, MAX_IF_NAME, check_kernel_if_name,
+		"name of its own link, if ifName is a bond"),
+	REC_SUB(struct device_attach_result, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
+		"for device.count"),
+	REC_SUB(struct device_attach_result, view, "view", REC_OPTIONAL, struct link_view, &rec_link_view,
+		"for which the link is set up now"),
+	REC_STR(struct device_attach_result, outdated, "outdated", REC_OPTIONAL, MAX_ERROR, NULL,
+		"why the link lacks a part of the change"),
+	REC_SUB(struct device_attach_result, probed, "probed", REC_OPTIONAL, struct device_probe_result,
+		&rec_device_probe_result, "the answer to the request's probe"));
+
+static RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
+	"an RDMA device and its interface",
+	REC_SUB(struct device_rdma, allocation, "allocation", REC_REQUIRED, struct device_alloc,
+		&rec_device_alloc, "whose RDMA device it is"),
+	REC_STR(struct device_rdma, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its interface in the pod"),
+	REC_STRLIST(struct device_rdma, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
+		"of that interface"));
+
 static RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to verify",
 	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL, "how the claim has lost it"),
 	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is to be recovered or attached again now"),
 	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL, "what it lacks although the pod has it"),
-	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"));
+	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"),
+	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL, "the node has changed since its last attach"));
 
 static RECORD(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device", NULL,
 	"answer to reclaim",
@@ -239,13 +263,13 @@ static RECORD(rec_netns_rdma, struct netns_rdma, "RDMA device", NULL,
 	"an RDMA device in a namespace",
 	REC_INT(struct netns_rdma, index, "index", REC_REQUIRED, 0, UINT32_MAX, "of the RDMA device"));
 
-static RECORD(rec_sysctl_setting, struct sysctl_setting, "setting", NULL,
+RECORD(rec_sysctl_setting, struct sysctl_setting, "setting", NULL,
 	"one sysctl of an interface",
 	REC_ENUM(struct sysctl_setting, family, "family", REC_REQUIRED, enum sysctl_family,
 		sysctl_family_names, "below net.<family>.conf, or net.<family>.neigh"),
 	REC_STR(struct sysctl_setting, leaf, "leaf", REC_REQUIRED, MAX_TEXT, check_sysctl_leaf,
 		"below the interface"),
-	REC_STR(struct sysctl_setting, value, "value", REC_REQUIRED, 0, NULL, "to be written"),
+	REC_STR(struct sysctl_setting, value, "value", REC_OPTIONAL, 0, NULL, "to be written; unset: that of a new interface"),
 	REC_BOOL(struct sysctl_setting, if_present, "ifPresent", REC_OPTIONAL,
 		"skipped if the kernel does not have it for the interface"));
 
@@ -253,7 +277,7 @@ static RECORD(rec_netns_sysctl, struct netns_sysctl, "settings", NULL,
 	"sysctls of one interface",
 	REC_STR(struct netns_sysctl, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the namespace"),
-	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 5 * MAX_SYSCTLS,
+	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 0,
 		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"));
 
 static RECORD(rec_front_hello, struct front_hello, "hello", NULL, "a process that connects",

@@ -102,8 +102,41 @@ struct device_alloc {
 	struct rec_bool in_sandbox; /* it has been attached, and not detached since */
 	struct link_place *link;    /* there; NULL: none, or unknown */
 	struct rec_bool has_note;   /* of its manager, on what it lacks there */
+	struct link_view *view;     /* of the last attach, which gets it too; NULL: unknown */
 };
 extern const struct rec_desc rec_device_alloc;
+
+/* What the settings of a link in a pod depend on, as its manager sees the node. */
+struct link_view {
+	struct rec_int hash; /* of the node's addresses, and of what the manager adds */
+	struct rec_int mtu;  /* the most that the link's parent allows; unset: it has no parent */
+};
+extern const struct rec_desc rec_link_view;
+
+enum sysctl_family { SYSCTL_IPV4, SYSCTL_IPV6, SYSCTL_NEIGH_IPV4, SYSCTL_NEIGH_IPV6 };
+extern const char *const sysctl_family_names[];
+struct sysctl_setting {
+	struct REC_ENUM_OF(enum sysctl_family) family;
+	const char *leaf;
+	const char *value;          /* NULL: that of a new interface */
+	struct rec_bool if_present; /* it is no error if the kernel does not have it for the interface */
+};
+extern const struct rec_desc rec_sysctl_setting;
+
+/* What has changed in the description of a link, and may not be in force in its pod yet. */
+#define CHANGE_NODE    "node"
+#define CHANGE_CLUSTER "clusterSubnets"
+struct link_change {
+	struct strlist paths; /* of parameters that a manager applies, or CHANGE_* */
+	struct REC_LIST(struct sysctl_setting) sysctls;
+	/* to be removed */
+	struct REC_LIST(struct route_option) routes;
+	struct REC_LIST(struct rule_option) rules;
+	struct REC_LIST(struct neighbor_option) neighbors;
+};
+extern const struct rec_desc rec_link_change;
+/* The order of rules matters, so a link's rules are replaced together, with those of sourceRouting. */
+bool change_has_rules(const struct link_change *change);
 
 /* A link in a pod, as a manager finds it again from the host. */
 struct link_place {
@@ -221,6 +254,11 @@ struct alloc_row {
 	char *leased;    /* its address from a DHCP server, with the length of the subnet; one of config, too */
 	struct link_place *link; /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
+	/* for statd/claims/claim_follow.h */
+	struct address_result *offer; /* routes and gateways from its plugin or DHCP server; NULL: it has neither */
+	struct link_change *change;   /* NULL: its pod has all that config says */
+	struct link_view *view;
+	struct rec_int cluster_hash; /* of the cluster's subnets */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
@@ -248,7 +286,7 @@ struct empty {
 extern const struct rec_desc rec_empty;
 
 /* What a device manager can do beyond that of release 0.2.0. */
-enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_MAX };
+enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_MAX };
 extern const char *const ability_names[];
 
 struct manager_hello {
@@ -311,6 +349,7 @@ struct device_appeared {
 	const char *name;
 };
 
+#define NAMES_ARE_INVALID "pod interface allocations is invalid"
 struct name_list {
 	struct strlist names;
 	struct strlist claim_uids; /* links that carry the mark of one of these do not count */
@@ -326,9 +365,15 @@ struct device_audit_result {
 
 #define MAX_CLUSTER_SUBNETS 32 /* of the configuration, and as many of Services */
 
+/* Another claimed link of the same pod. */
+struct other_link {
+	const char *if_name;
+	struct device_config *config;
+};
+
 /* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
  * namespace already), moves it in, names it and brings it up. One that was kept down is brought
- * up by a second call. Detach takes the same. */
+ * up by a second call. One that is up already gets what has changed. Detach takes the same. */
 struct device_attach {
 	struct device_alloc *allocation;
 	const char *if_name; /* final name in the pod */
@@ -337,6 +382,13 @@ struct device_attach {
 	struct rec_bool may_be_there; /* it was attached to this sandbox before */
 	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
 	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
+	/* only for a manager with ABILITY_UPDATE */
+	struct rec_bool lacks_services; /* cluster_subnets is incomplete, so no rule is removed */
+	struct rec_bool in_place; /* the link is neither created nor moved: ERR_NOT_FOUND if the pod lacks it */
+	struct link_change *change;
+	struct REC_LIST(struct other_link) others;
+	struct name_list *check;    /* the request of a device.check to do first, or NULL */
+	struct device_probe *probe; /* the request of a device.probe to do afterwards, or NULL */
 };
 struct device_attach_result {
 	char *if_name;
@@ -349,6 +401,9 @@ struct device_attach_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
 	char *member;            /* of a member of a bond: the name of its own link; if_name is the bond's */
 	struct link_place *link; /* NULL: it has none, or unknown */
+	struct link_view *view;  /* NULL: the link does not depend on the node */
+	char *outdated;          /* why a link that was there lacks a part of the change; NULL: it has all */
+	struct device_probe_result *probed;
 };
 
 /* The RDMA device of an attached link follows it. */
@@ -435,8 +490,9 @@ struct device_count_result {
 struct device_verdict {
 	char *lost;                  /* what has happened to it; NULL: nothing */
 	struct rec_bool is_back;     /* a recover or an attach would give it something that it lacks, also if it is not lost */
-	char *impaired;              /* what it lacks and cannot get again; NULL: nothing */
+	char *impaired;              /* why the device is impaired, or NULL */
 	struct rec_bool wants_watch; /* device.watch is to follow */
+	struct rec_bool is_outdated; /* the manager's view differs from that of the allocation */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */
@@ -461,13 +517,6 @@ struct netns_rdma {
 	struct rec_int index; /* of the RDMA device */
 };
 /* Directories with settings for each interface: conf and neigh of a family. */
-enum sysctl_family { SYSCTL_IPV4, SYSCTL_IPV6, SYSCTL_NEIGH_IPV4, SYSCTL_NEIGH_IPV6 };
-extern const char *const sysctl_family_names[];
-struct sysctl_setting {
-	struct REC_ENUM_OF(enum sysctl_family) family;
-	const char *leaf, *value;
-	struct rec_bool if_present; /* it is no error if the kernel does not have it for the interface */
-};
 struct netns_sysctl {
 	const char *if_name;
 	struct REC_LIST(struct sysctl_setting) settings;

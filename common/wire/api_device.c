@@ -73,6 +73,27 @@ RECORD(rec_multus_device, struct multus_device, "device of Multus", NULL,
 	REC_ENUM(struct multus_device, contract, "contract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names, "where Multus reads the ID; unset: attributes"));
 
+RECORD(rec_link_view, struct link_view, "view", NULL, "what a link's settings depend on",
+	REC_INT(struct link_view, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the node's addresses, and of hostAccess"),
+	REC_INT(struct link_view, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "the most that the link's parent allows"));
+
+RECORD(rec_link_change, struct link_change, "change", NULL, "what a link in a pod is still to get",
+	REC_STRLIST(struct link_change, paths, "paths", REC_OPTIONAL, 0, NULL,
+		"of parameters that have changed, or " CHANGE_NODE " or " CHANGE_CLUSTER),
+	REC_RECS(struct link_change, sysctls, "sysctls", REC_OPTIONAL, 0, struct sysctl_setting, &rec_sysctl_setting,
+		"to be written"),
+	REC_RECS(struct link_change, routes, "routes", REC_OPTIONAL, 0, struct route_option, &rec_route_option,
+		"to be removed"),
+	REC_RECS(struct link_change, rules, "rules", REC_OPTIONAL, 0, struct rule_option, &rec_rule_option,
+		"to be removed"),
+	REC_RECS(struct link_change, neighbors, "neighbors", REC_OPTIONAL, 0, struct neighbor_option,
+		&rec_neighbor_option, "to be removed"));
+
+bool change_has_rules(const struct link_change *change)
+{
+	return strlist_has(&change->paths, "rules") || strlist_has(&change->paths, "interface.sourceRouting");
+}
+
 RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
 	"one allocation as a manager sees it",
 	REC_SUB(struct device_alloc, device, "device", REC_REQUIRED, struct device, &rec_device,
@@ -91,6 +112,8 @@ RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
 		"it has been attached (restore, verify, watch)"),
 	REC_SUB(struct device_alloc, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"as device.attach has returned it (restore, verify, watch)"),
+	REC_SUB(struct device_alloc, view, "view", REC_OPTIONAL, struct link_view, &rec_link_view,
+		"for which its link was last set up"),
 	REC_BOOL(struct device_alloc, has_note, "hasNote", REC_OPTIONAL,
 		"it was attached with a note of its manager (restore, verify, watch)"));
 
@@ -209,6 +232,14 @@ FIELDS_OF(alloc_row_fields){
 		"where its counters are read"),
 	REC_SUB(struct alloc_row, filter, "Filter", REC_OPTIONAL, struct row_filter, &rec_row_filter,
 		"the packet filter that is in force in its sandbox"),
+	REC_SUB(struct alloc_row, offer, "Offer", REC_OPTIONAL, struct address_result, &rec_address_result,
+		"what its plugin or DHCP server has given"),
+	REC_SUB(struct alloc_row, change, "Change", REC_OPTIONAL, struct link_change, &rec_link_change,
+		"what its pod is still to get"),
+	REC_SUB(struct alloc_row, view, "View", REC_OPTIONAL, struct link_view, &rec_link_view,
+		"for which its link was last set up"),
+	REC_INT(struct alloc_row, cluster_hash, "ClusterHash", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"of the cluster's subnets that its pod is to reach by eth0"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

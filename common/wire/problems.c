@@ -14,6 +14,7 @@ const char *const problem_names[] = {
 	[PROBLEM_NOT_CLEAN] = "not-clean",
 	[PROBLEM_IMPAIRED] = "impaired",
 	[PROBLEM_FILTER] = "filter",
+	[PROBLEM_OUTDATED] = "outdated",
 	[PROBLEM_NO_LEASE] = "no-lease",
 	[PROBLEM_INCOMPLETE] = "incomplete",
 	NULL,

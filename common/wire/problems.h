@@ -5,7 +5,7 @@
  * All that is wrong with an allocation: one list in its row, with one entry at most of each kind.
  *
  * The columns Problem, NotRestored, NotClean, Note and LeaseLost follow from the list, and only they
- * are in the record. A restart finds again what is lost or impaired, and an outdated filter.
+ * are in the record. A restart finds again what is lost, impaired or outdated.
  */
 
 #include "common/record/rec.h"
@@ -18,6 +18,7 @@ enum problem_kind {
 	PROBLEM_NOT_CLEAN,    /* it could not be freed, so it has a taint */
 	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
 	PROBLEM_FILTER,       /* its packet filter is not that of the configuration */
+	PROBLEM_OUTDATED,     /* its link lacks a change that a new pod would have */
 	PROBLEM_NO_LEASE,
 	PROBLEM_INCOMPLETE, /* what its manager said when it set it up */
 	PROBLEM_MAX

@@ -226,7 +226,10 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 			failures ? failures : "The device is held, and not set up again yet", &row->state_ms, now);
 	else
 		add_row_condition(list, row, "Ready", true,
-			problem_find(row, PROBLEM_IMPAIRED) ? "Impaired" : problem_find(row, PROBLEM_FILTER) ? "FilterOutdated" : "Ready",
+			problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"
+			: problem_find(row, PROBLEM_FILTER)   ? "FilterOutdated"
+			: problem_find(row, PROBLEM_OUTDATED) ? "DeviceOutdated"
+							      : "Ready",
 			notes         ? notes
 			: row->multus ? "Device is ready, and attached by Multus"
 				      : "Device is ready",

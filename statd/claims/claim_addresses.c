@@ -350,11 +350,11 @@ static int take_of_family(const struct pool_request *r, bool v6, struct address_
 	return 0;
 }
 
-/* That of the range which has given the address; NULL: it has none. A StatefulSet's range without one has
- * that of a range around it. */
-static char *gateway_of(const struct address_pool *pool, const char *address)
+/* The range whose gateway an address has; NULL: the pool lacks its subnet. A StatefulSet's range without a gateway has
+ * that of a range around it. A running pod may have an address that is no longer in any range of its subnet. */
+static const struct address_range *range_of(const struct address_pool *pool, const char *address)
 {
-	const struct address_range *found = NULL;
+	const struct address_range *found = NULL, *of_subnet = NULL;
 	struct ip ip = {0};
 
 	(void)ip_parse(address, &ip);
@@ -363,8 +363,10 @@ static char *gateway_of(const struct address_pool *pool, const char *address)
 
 		if (ip_set_has(&set, ip) && (range->stateful_set ? range->gateway != NULL : !found))
 			found = range;
+		if (ip_set_has(&set, ip) || (!of_subnet && subnet_has(range->subnet, address)))
+			of_subnet = range;
 	}
-	return found ? found->gateway : NULL;
+	return found ? found : of_subnet;
 }
 
 /* Replaces the routes that have come with the device's addresses. The pool's are the last ones, from first on. */
@@ -382,13 +384,44 @@ static void take_routes(const struct address_pool *pool, size_t first, struct de
 	for (size_t i = 0; i < pool->routes.n; i++)
 		add_route(config, &pool->routes.v[i]);
 	for (size_t i = first; i < options->addresses.n; i++) {
-		const char *gateway = gateway_of(pool, options->addresses.v[i].address);
+		const struct address_range *range = range_of(pool, options->addresses.v[i].address);
 
-		if (gateway)
-			strlist_add(&result.gateways, gateway);
+		if (range && range->gateway)
+			strlist_add(&result.gateways, range->gateway);
 	}
 	learn_routes(config, &result);
 	strlist_fini(&result.gateways);
+}
+
+/* The addresses of a pool's ranges come last, that of IPv4 before that of IPv6. */
+static size_t count_static(const struct address_pool *pool, const struct interface_options *options)
+{
+	size_t n = options->addresses.n;
+
+	for (int v6 = 1; v6 >= 0; v6--)
+		if (n > 0 && is_ipv6(options->addresses.v[n - 1].address) == v6 &&
+			range_of(pool, options->addresses.v[n - 1].address))
+			n--;
+	return n;
+}
+
+bool claim_fits_source(const struct address_pool *pool, const struct address_result *offer, const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	if (!pool)
+		return !options->address_pool && (offer || options->addressing.v != ADDRESSING_DHCP);
+	if (config->learnt && config->learnt->lease)
+		return offer && pool->dhcp;
+	return pool->ipam ? offer != NULL : count_static(pool, options) < options->addresses.n;
+}
+
+void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, struct device_config *config)
+{
+	if (pool)
+		take_routes(pool, count_static(pool, config->interface), config);
+	if (offer && (!pool || pool->ranges.n == 0))
+		learn_routes(config, offer);
 }
 
 /* Whether the interface can have n more. */

@@ -13,6 +13,7 @@
  * result in a later API, or a misspelt parameter.
  */
 #include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_follow.h"
 #include "statd/claims/claim_internal.h"
 
 int plan_item_error(const struct plan_item *item, struct err *err)
@@ -331,6 +332,7 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 
 	if (merge_source(configs, true, request, &item->config, err) < 0 ||
 		merge_source(configs, false, request, &item->config, err) < 0 ||
+		follow_take_defaults(pool, &item->config, err) < 0 ||
 		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;

@@ -97,16 +97,14 @@ static void add_map(
 			add(to, family, map->v[i].key, map->v[i].value, false);
 }
 
-void link_sysctls(const struct device_config *c, bool with_defaults, bool refuses_routers,
-	struct netns_sysctl *ret)
+void link_sysctls(const struct device_config *c, struct netns_sysctl *ret)
 {
 	const char *last;
 
 	if (!c)
 		return;
-	if (with_defaults)
-		add_defaults(ret, c);
-	if (with_defaults && refuses_routers)
+	add_defaults(ret, c);
+	if (c->learnt && c->learnt->no_autoconf.v)
 		add_default(ret, c, SYSCTL_IPV6, "autoconf", "0");
 	add_map(ret, SYSCTL_IPV4, &c->sysctl_ipv4);
 	add_map(ret, SYSCTL_IPV6, &c->sysctl_ipv6);
@@ -115,6 +113,6 @@ void link_sysctls(const struct device_config *c, bool with_defaults, bool refuse
 	last = strmap_get(&c->sysctl_ipv6, LAST_SYSCTL);
 	if (last)
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, last, false);
-	else if (with_defaults && link_needs_ipv6(c))
+	else if (link_needs_ipv6(c))
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
 }

@@ -9,7 +9,5 @@
 bool link_needs_ipv6(const struct device_config *c);
 
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
- * texts are borrowed. with_defaults: also those that the addresses need, unless the claim sets them.
- * refuses_routers: by default the link takes no address from a router. */
-void link_sysctls(const struct device_config *c, bool with_defaults, bool refuses_routers,
-	struct netns_sysctl *ret);
+ * texts are borrowed. */
+void link_sysctls(const struct device_config *c, struct netns_sysctl *ret);

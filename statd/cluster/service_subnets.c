@@ -3,67 +3,104 @@
 
 #include "common/base/log.h"
 #include "common/kube/kube.h"
+#include "common/record/json_member.h"
 #include "common/record/check.h"
 #include "common/wire/api.h"
 
-#define TIMEOUT_MS 1000   /* the container runtime waits 2 s for an attach */
-#define VALID_MS   600000 /* an administrator adds a subnet rarely */
-#define RETRY_MS   10000
+#define AWAIT_MS        1000 /* the container runtime waits 2 s for an attach */
+#define PAGE_SIZE_CIDRS 100
 
-struct reading {
-	struct service_subnets *all;
-	void (*done)(void *ctx);
-	void *ctx;
-};
-
-bool service_subnets_are_due(const struct service_subnets *all, const struct kube *kube)
+static void collect_subnets(struct service_subnets *all)
 {
-	return kube && now_ms() >= all->due_ms;
-}
-
-static void add_subnets(struct strlist *to, const json_t *object)
-{
-	const json_t *cidrs = json_object_get(json_object_get(object, "spec"), "cidrs");
+	struct strlist subnets = {0};
+	const char *name;
 	struct err ignored;
+	json_t *cidrs;
+	bool is_same;
 
-	for (size_t i = 0; i < json_array_size(cidrs) && to->n < MAX_CLUSTER_SUBNETS; i++) {
-		const char *text = json_string_value(json_array_get(cidrs, i));
-
-		if (text && check_ip_subnet(text, &ignored) == 0 && !strlist_has(to, text))
-			strlist_add(to, text);
-	}
+	json_object_foreach (all->objects, name, cidrs)
+		JSON_FOR_EACH (cidr, cidrs)
+			if (json_is_string(cidr) && subnets.n < MAX_CLUSTER_SUBNETS &&
+				check_ip_subnet(json_string_value(cidr), &ignored) == 0)
+				strlist_add_once(&subnets, json_string_value(cidr));
+	if (subnets.n > 0)
+		qsort((void *)subnets.v, subnets.n, sizeof(*subnets.v), str_compare_p);
+	is_same = all->is_known && strlist_has_same(&subnets, &all->subnets);
+	strlist_fini(&all->subnets);
+	all->subnets = subnets;
+	all->is_known = true;
+	if (!is_same)
+		all->changed(all->ctx);
 }
 
-static void on_services_listed(void *ctx, const struct kube_error *error, const json_t *list)
+static void on_services_begin(void *ctx)
 {
-	cleanup_free struct reading *r = ctx;
-	const json_t *items = json_object_get(list, "items");
-	struct service_subnets *all = r->all;
+	struct service_subnets *all = ctx;
 
-	if (error && !all->has_failed)
+	all->is_listing = true;
+	(void)json_object_clear(all->objects);
+}
+
+static void on_services_event(void *ctx, enum kube_event event, const json_t *object)
+{
+	const char *name = text_at(json_object_get(object, "metadata"), "name");
+	struct service_subnets *all = ctx;
+
+	if (event == KUBE_DELETED)
+		(void)json_object_del(all->objects, name);
+	else
+		(void)json_object_set(all->objects, name,
+			json_object_get(json_object_get(object, "spec"), "cidrs"));
+	if (!all->is_listing)
+		collect_subnets(all);
+}
+
+static void on_services_synced(void *ctx, const char *resource_version UNUSED)
+{
+	struct service_subnets *all = ctx;
+
+	all->is_listing = false;
+	collect_subnets(all);
+}
+
+static void on_services_failed(
+	void *ctx, const struct kube_error *error, uint64_t retry_ms UNUSED)
+{
+	struct service_subnets *all = ctx;
+
+	if (!all->has_failed)
 		LOG(WARN, FIELDS(F("err", error->err.message)),
 			"cannot read the subnets of Services; unless they are in clusterSubnets, the routes of a claim may cover them");
-	if (!error)
-		strlist_fini(&all->subnets);
-	for (size_t i = 0; i < json_array_size(items); i++)
-		add_subnets(&all->subnets, json_array_get(items, i));
-	all->has_failed = error != NULL;
-	all->due_ms = now_ms() + (error ? RETRY_MS : VALID_MS);
-	r->done(r->ctx);
+	all->has_failed = true;
 }
 
-void service_subnets_read(
-	struct service_subnets *all, struct kube *kube, void (*done)(void *ctx), void *ctx)
+void service_subnets_watch(
+	struct service_subnets *all, struct kube *kube, void (*changed)(void *ctx), void *ctx)
 {
-	const struct kube_request request = {.method = "GET",
-		.path = "/apis/networking.k8s.io/v1/servicecidrs",
-		.timeout_ms = TIMEOUT_MS};
-	struct reading *r = NEW(struct reading, all, done, ctx);
+	static const struct kube_watch_ops ops = {
+		on_services_begin, on_services_event, on_services_synced, on_services_failed};
 
-	(void)kube_start(kube, &request, on_services_listed, r);
+	if (all->objects)
+		return;
+	*all = (struct service_subnets){
+		.since_ms = now_ms(), .objects = json_object(), .changed = changed, .ctx = ctx};
+	all->watch = kube_watch_new(kube, "/apis/networking.k8s.io/v1/servicecidrs", NULL,
+		PAGE_SIZE_CIDRS, &ops, all);
+}
+
+bool service_subnets_are_awaited(const struct service_subnets *all)
+{
+	return all->watch && !all->is_known && !all->has_failed &&
+	       now_ms() - all->since_ms < AWAIT_MS;
+}
+
+void service_subnets_stop(struct service_subnets *all)
+{
+	kube_watch_free(take_ptr(all->watch));
 }
 
 void service_subnets_fini(struct service_subnets *all)
 {
+	json_decref(all->objects);
 	strlist_fini(&all->subnets);
 }

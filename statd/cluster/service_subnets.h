@@ -1,22 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The subnets of the cluster's Services, from its ServiceCIDR objects. They are read only when a pod
- * gets routes that may cover them. */
+/* The subnets of the cluster's Services, from its ServiceCIDR objects. They are watched only after a
+ * pod has got routes that may cover them. */
 
-#include "common/base/util.h"
+#include "common/record/rec.h"
 
 struct kube;
 
 struct service_subnets {
-	struct strlist subnets; /* as they were last read */
-	uint64_t due_ms;        /* now_ms() from which they are read again */
-	bool has_failed;        /* the last read, which was logged */
+	struct kube_watch *watch; /* NULL: no pod has needed them */
+	uint64_t since_ms;        /* now_ms() when the watch began */
+	json_t *objects;          /* name -> spec.cidrs */
+	struct strlist subnets;   /* sorted */
+	bool is_listing, is_known;
+	bool has_failed; /* which was logged */
+	void (*changed)(void *ctx);
+	void *ctx;
 };
 
-/* kube: NULL if there is no API server. */
-bool service_subnets_are_due(const struct service_subnets *all, const struct kube *kube);
-/* Calls done() later, within a second, also after a failure. */
-void service_subnets_read(
-	struct service_subnets *all, struct kube *kube, void (*done)(void *ctx), void *ctx);
+/* Begins to watch them, unless that has begun. changed() is called when they are known, and after
+ * each change. */
+void service_subnets_watch(
+	struct service_subnets *all, struct kube *kube, void (*changed)(void *ctx), void *ctx);
+/* Whether the first answer is worth waiting for. That is true for a second at most. */
+bool service_subnets_are_awaited(const struct service_subnets *all);
+void service_subnets_stop(struct service_subnets *all);
 void service_subnets_fini(struct service_subnets *all);

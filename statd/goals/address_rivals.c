@@ -75,5 +75,9 @@ int row_learn(const struct statd *s, struct alloc_row *row, const struct address
 	for (size_t i = 0; i < result->addresses.n; i++)
 		if (check_unique(s, row, result->addresses.v[i], err) < 0)
 			return -1;
+	if (row->offer)
+		rec_fini(&rec_address_result, row->offer);
+	row->offer = xrealloc(row->offer, 1, sizeof(*row->offer));
+	rec_copy(&rec_address_result, row->offer, result);
 	return config_learn(row->config, result, err);
 }

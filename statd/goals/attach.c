@@ -27,10 +27,12 @@
 #include "common/base/log.h"
 #include "common/wire/claim_files.h"
 #include "statd/goals/attach_rows.h"
+#include "statd/goals/follow.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
-#define MAX_CLAIMS 256 /* in a reply: api.c */
+#define MAX_CLAIMS        256 /* in a reply: api.c */
+#define SERVICES_PAUSE_MS 2
 
 struct attach {
 	struct goal goal;
@@ -76,35 +78,18 @@ static void enter_queues(struct attach *at)
 	queue_enter(&at->goal);
 }
 
-/* Whether a device that is not in the sandbox yet gets routes, which may cover the Services. */
-static bool gets_routes(const struct attach *at)
-{
-	FOR_EACH_ROW (row_at, at->goal.s, ALLOC_BY_POD, at->pod.uid) {
-		const struct alloc_row *row = alloc_row_of(row_at);
-		const enum addressing addressing = config_interface(row->config)->addressing.v;
-
-		if (row->config && !str_equal(row->sandbox_id, at->pod.sandbox_id) &&
-			(row->config->routes.n > 0 || addressing == ADDRESSING_SLAAC ||
-				addressing == ADDRESSING_INHERIT))
-			return true;
-	}
-	return false;
-}
-
-static void on_services_read(void *goal)
-{
-	goal_resume(goal);
-}
-
+/* The first pod whose routes may cover the Services waits for their subnets. */
 static void read_services(struct goal *g)
 {
-	struct statd *s = g->s;
+	bool is_needed = false;
 
-	if (s->stopping || !service_subnets_are_due(&s->service_subnets, s->cluster.kube) ||
-		!gets_routes(attach_of(g)))
-		return;
-	goal_wait(g);
-	service_subnets_read(&s->service_subnets, s->cluster.kube, on_services_read, g);
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, attach_of(g)->pod.uid)
+		is_needed |= row_needs_services(g->s, alloc_row_of(at)) &&
+			     !str_equal(alloc_row_of(at)->sandbox_id, g->sandbox->id);
+	if (is_needed && service_subnets_are_awaited(&g->s->service_subnets)) {
+		goal_repeat_step(g);
+		goal_pause(g, SERVICES_PAUSE_MS);
+	}
 }
 
 static void choose(struct goal *g)
@@ -113,7 +98,7 @@ static void choose(struct goal *g)
 	struct err err;
 
 	if (!has_all_claims(at)) {
-		g->due |= DUE(STEP_CHOOSE);
+		goal_repeat_step(g);
 		goal_wait(g);
 		queue_leave(g);
 		enter_queues(at);

@@ -11,7 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/goals/follow.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -161,17 +161,13 @@ static bool is_attached(const struct goal *g, const struct alloc_row *row)
 static bool is_in_place(const struct goal *g, const char *key, const struct alloc_row *row)
 {
 	const enum addressing addressing = config_interface(row->config)->addressing.v;
-	struct netns_sysctl sysctls = {0};
 
 	if (!strlist_has(&g->sandbox->in_place, key) || row->state.v != STATE_ATTACHED ||
 		!str_equal(row->sandbox_id, g->sandbox->id) || row->problems.n > 0 ||
 		row->files_due.v)
 		return false;
-	link_sysctls(row->config, false, false, &sysctls);
-	free(sysctls.settings.v);
-	return sysctls.settings.n == 0 && !row->leased && !row_has_rdma(row) &&
-	       !config_is_member(row->config) && addressing != ADDRESSING_SLAAC &&
-	       !filter_steps(g->s, row);
+	return !row->leased && !row_has_rdma(row) && !config_is_member(row->config) &&
+	       addressing != ADDRESSING_SLAAC && !row_is_behind(g->s, row);
 }
 
 /* An unprepare that failed may have freed some members. */
@@ -194,14 +190,10 @@ static int check_members(const struct statd *s, const struct alloc_row *row, str
 struct allocation *attach_rows_add(struct goal *g, const char *key)
 {
 	struct allocation *a = goal_add(g, key, AIM_ATTACHED);
-	const struct alloc_row *row = allocation_row(g, a);
 
-	a->was_there = str_equal(row->sandbox_id, g->sandbox->id);
-	a->due = DUE(STEP_ATTACH) | (moves_link(row) && !a->was_there ? DUE(STEP_CHECK) : 0);
-	if (a->was_there) /* else STEP_BEGIN_ATTACH decides */
-		a->due |= filter_steps(g->s, row) & DUE(STEP_FILTER);
-	if (row_has_rdma(row))
-		a->due |= DUE(STEP_RDMA);
+	a->was_there = str_equal(allocation_row(g, a)->sandbox_id, g->sandbox->id);
+	link_describe(g, a);
+	link_reach(g, a, LINK_UNSEEN);
 	return a;
 }
 
@@ -226,9 +218,10 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			row->device_name);
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
-	if (!attach_rows_add(g, key)->was_there && row_is_in_a_sandbox(row))
+	if (row_is_in_a_sandbox(row) && strcmp(row->sandbox_id, g->sandbox->id) != 0)
 		LOG(INFO, FIELDS(F("pod", row->pod_uid), F("sandbox", row->sandbox_id)),
 			"a new sandbox replaces this one; detaching its devices first");
+	(void)attach_rows_add(g, key);
 	return 0;
 }
 

@@ -63,6 +63,12 @@ void goal_request(struct goal *g, const char *claim_uid)
 
 /* --- allocations -------------------------------------------------------------------------- */
 
+/* A held device lacks its VLAN, so no server would hear of the release. */
+static bool releases_lease(const struct statd *s, const struct alloc_row *row)
+{
+	return row->leased && row->state.v != STATE_HELD && !row_keeps_lease(s, row);
+}
+
 struct allocation *goal_add(struct goal *g, const char *key, enum aim aim)
 {
 	const struct alloc_row *row = table_get(g->s->tables.allocations, key);
@@ -79,11 +85,7 @@ struct allocation *goal_add(struct goal *g, const char *key, enum aim aim)
 	};
 	assert(a->claim);
 	if (aim == AIM_FREE)
-		a->due = DUE(STEP_FREE);
-	/* a held device lacks its VLAN, so no server would hear of the release */
-	if (aim == AIM_FREE && row->leased && row->state.v != STATE_HELD &&
-		!row_keeps_lease(g->s, row))
-		a->due |= DUE(STEP_VISIT);
+		a->due = DUE(STEP_FREE) | DUE_IF(releases_lease(g->s, row), STEP_VISIT);
 	return a;
 }
 
@@ -212,6 +214,13 @@ int goal_record(struct goal *g, struct err *err)
 static struct allocation *allocation_of_step(const struct goal *g)
 {
 	return g->now.step < FIRST_STEP_OF_GOAL ? &g->allocations.v[g->now.at] : NULL;
+}
+
+void goal_repeat_step(struct goal *g)
+{
+	struct allocation *a = allocation_of_step(g);
+
+	*(a ? &a->due : &g->due) |= DUE(g->now.step);
 }
 
 static void on_called(void *ctx, const struct err *err, const void *result, int *fds)

@@ -59,6 +59,8 @@ struct err *goal_error(struct goal *g);
 /* Writes the records that are due. */
 int goal_record(struct goal *g, struct err *err);
 
+/* Makes the running step due again. */
+void goal_repeat_step(struct goal *g);
 /* Ends a step with a call. on_answer is called once, later; then the runner goes on. */
 void goal_call(struct goal *g, enum peer_role peer, enum api_method method, const void *request,
 	const int *fds, step_answer_fn *on_answer);

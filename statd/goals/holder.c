@@ -111,7 +111,7 @@ void holders_check(struct goal *g, struct strlist *keys)
 	struct reading *reading;
 
 	if (keys->n > 0)
-		g->due |= DUE(STEP_HOLDER);
+		goal_repeat_step(g);
 	if (!row)
 		return;
 	reading = NEW(struct reading, g, xstrdup(row->claim_uid));

@@ -144,8 +144,12 @@ static struct wish toward_free(const struct goal_view *goal, const struct alloca
 	return (struct wish){PHASE_DELETE, STEP_DELETE};
 }
 
+/* A device that turns out to be lost gets its changes and its lease by its repair. */
 static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
 {
+	const struct wish change = first_due(a->due, PHASE_SETUP, STEP_FILTER, STEP_GUARD);
+	const bool is_lost = a->state == STATE_ATTACHING || a->state == STATE_HELD;
+
 	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY)))
 		return first_due(a->due, PHASE_LEAVE, STEP_VERIFY, STEP_LOOK_FOR);
 	if (a->due & DUE(STEP_WATCH))
@@ -154,9 +158,11 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return repeated(a, PHASE_SETUP, STEP_RECOVER);
 	if (a->due & DUE(STEP_RESUME))
 		return (struct wish){PHASE_SETUP, STEP_RESUME};
-	if (a->due & (DUE(STEP_FILTER) | DUE(STEP_GUARD)))
-		return first_due(a->due, PHASE_SETUP, STEP_FILTER, STEP_GUARD);
-	if (a->due & DUE(STEP_RENEW))
+	if (!is_lost && change.step == STEP_UPDATE && !a->has_socket)
+		return (struct wish){PHASE_SETUP, STEP_SOCKET};
+	if (!is_lost && change.phase != PHASE_NONE)
+		return change;
+	if (!is_lost && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
 }
@@ -199,6 +205,26 @@ struct next next_step(const struct goal_view *goal)
 	if (best.phase != PHASE_NONE)
 		return (struct next){best.step, at};
 	return (struct next){step_of_goal(goal), 0};
+}
+
+uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
+{
+	const uint64_t filter = DUE_IF(f->lacks_filter, STEP_FILTER);
+	const uint64_t once_there = filter | DUE_IF(f->lacks_guard, STEP_GUARD);
+
+	switch (stage) {
+	case LINK_UNSEEN:
+		return DUE_IF(f->enters, STEP_CHECK) | filter | DUE(STEP_ATTACH) |
+		       DUE_IF(f->has_rdma, STEP_RDMA);
+	case LINK_DOWN:
+		return once_there | DUE_IF(f->has_sysctls || f->lacks_sysctls, STEP_SYSCTL) |
+		       DUE_IF(f->has_bandwidth, STEP_GUARD) | DUE(STEP_UP);
+	case LINK_UP: return once_there | DUE_IF(f->needs_probe, STEP_PROBE);
+	case LINK_IN_USE: break;
+	}
+	return once_there | DUE_IF(f->lacks_settings, STEP_UPDATE) |
+	       DUE_IF(f->lacks_sysctls, STEP_SYSCTL) |
+	       DUE_IF(f->has_problem && !f->lacks_guard, STEP_FILTER);
 }
 
 #define TO(state) (1u << STATE_##state)

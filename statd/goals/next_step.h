@@ -58,6 +58,7 @@ enum goal_step {
 	STEP_BEGIN_ATTACH,
 	STEP_FILTER, /* set the rules for its connections */
 	STEP_ATTACH,
+	STEP_UPDATE, /* give the link of a running pod what has changed */
 	STEP_SYSCTL,
 	STEP_GUARD, /* set the rules for its sources and its bandwidth */
 	STEP_UP,
@@ -84,7 +85,8 @@ enum goal_step {
 #define FIRST_STEP_OF_GOAL STEP_READ
 
 /* A set of steps. */
-#define DUE(step) (UINT64_C(1) << (step))
+#define DUE(step)               (UINT64_C(1) << (step))
+#define DUE_IF(condition, step) ((condition) ? DUE(step) : 0)
 
 struct allocation_view {
 	enum allocation_state state;
@@ -111,6 +113,26 @@ struct next {
 };
 
 struct next next_step(const struct goal_view *goal);
+
+/* What a goal knows of an allocation's link. */
+enum link_stage {
+	LINK_UNSEEN, /* the link may be anywhere, or missing */
+	LINK_DOWN, /* it is new in its pod, and waits for the settings that must precede traffic */
+	LINK_UP,     /* it is new in its pod, and up */
+	LINK_IN_USE, /* its pod may be using it */
+};
+
+/* What the link's description asks for, and where its row says that the pod lacks that. */
+struct link_facts {
+	bool enters; /* the link needs a free name in a sandbox that has not had it */
+	bool has_sysctls, has_bandwidth, has_rdma;
+	bool needs_probe; /* it has addresses, and no call has probed it */
+	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls;
+	bool has_problem; /* with a filter, which may be over */
+};
+
+/* The steps that bring a link from this stage nearer to its description. */
+uint64_t steps_of_link(enum link_stage stage, const struct link_facts *facts);
 
 /* Whether an allocation may change from one state to another one. */
 bool state_may_follow(enum allocation_state from, enum allocation_state to);

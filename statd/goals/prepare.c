@@ -38,7 +38,9 @@
 #include "statd/goals/prepare_rows.h"
 #include "statd/goals/steps.h"
 
-#define FIRST_STEPS (DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_UNDO))
+#define FIRST_STEPS                                                                            \
+	(DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_HOLDER) |             \
+		DUE(STEP_UNDO))
 
 /* A plugin that has given a taken address is asked again for so long, also for a command. */
 #define SKIP_MS       5000
@@ -288,24 +290,24 @@ static void choose(struct goal *g)
 	goal_drop_allocations(g);
 	if (choose_stale(p)) {
 		try->has_stale = true;
-		g->due |= DUE(STEP_CHOOSE);
+		goal_repeat_step(g);
 		return;
 	}
 	try->is_planned = true;
 	if (rc == 0 && must_wait(p)) {
 		p->is_behind = true;
-		g->due |= DUE(STEP_CHOOSE);
+		goal_repeat_step(g);
 		goal_wait(g);
 		return;
 	}
 	if (try->plan.lacks_cluster_id) {
-		g->due |= DUE(STEP_CHOOSE);
+		goal_repeat_step(g);
 		goal_wait(g);
 		cluster_id_read(&g->s->cluster, on_cluster_id_read, g);
 		return;
 	}
 	if (rc == 0 && !try->pod && plan_names_ports(&try->plan)) {
-		g->due |= DUE(STEP_CHOOSE);
+		goal_repeat_step(g);
 		goal_wait(g);
 		g->s->store->ops->get_pod(
 			g->s->store, p->ref.namespace, try->plan.pod_name, on_pod_read, p);
@@ -317,19 +319,17 @@ static void choose(struct goal *g)
 		if ((err.kind == ERR_BUSY || err.kind == ERR_CONFLICT) &&
 			str_equal(try->claim.metadata->uid, p->ref.uid))
 			holders_find(g->s, &try->claim, &try->holders);
-		if (try->holders.n > 0)
-			g->due |= DUE(STEP_HOLDER);
 		return;
 	}
 	try->n_new = prepare_rows_put(g, &try->plan);
 	try->has_rows = true;
 	wake_later_ones(p);
-	g->due |= DUE(STEP_COMMIT);
 }
 
 static void check_holders(struct goal *g)
 {
-	holders_check(g, &prepare_of(g)->try.holders);
+	if (prepare_of(g)->try.holders.n > 0)
+		holders_check(g, &prepare_of(g)->try.holders);
 }
 
 /* Whether the setups will not change the answer. A manager may choose a link's MAC address only then. */
@@ -460,10 +460,10 @@ static void set_prepared(struct goal *g, struct allocation *a)
 static void commit(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
-	const bool is_due = !status_is_complete(p);
+	const bool owes_status = !status_is_complete(p);
 	struct err err;
 
-	if ((is_due && check_status(p, &err) < 0) ||
+	if ((owes_status && check_status(p, &err) < 0) ||
 		(!p->try.is_marked && record_mark_pods(g->s, p->ref.uid, &err) < 0)) {
 		goal_fail(g, &err);
 		return;
@@ -474,16 +474,16 @@ static void commit(struct goal *g)
 			set_prepared(g, a);
 	db_commit(g->s->tables.db);
 	monitors_put(g->s, &p->try.plan);
-	if (is_due)
+	if (owes_status)
 		queue_status(p);
 	if (goal_record(g, &err) < 0) {
-		if (is_due)
+		if (owes_status)
 			status_queue_forget(&g->s->status, p->ref.uid);
 		goal_fail(g, &err);
-	} else if (is_due && g->s->options->wait_for_status) {
+	} else if (owes_status && g->s->options->wait_for_status) {
 		g->due |= DUE(STEP_STATUS);
 	} else {
-		p->try.owes_status = is_due;
+		p->try.owes_status = owes_status;
 	}
 }
 
@@ -539,9 +539,8 @@ static void undo_allocation(struct goal *g, struct allocation *a)
 	}
 	allocation_set_state(g, a, STATE_RELEASING);
 	a->aim = AIM_FREE;
-	a->due = a->is_touched || !a->is_new ? DUE(STEP_FREE) : 0;
-	if (allocation_row(g, a)->leased)
-		a->due |= DUE(STEP_VISIT);
+	a->due = DUE_IF(a->is_touched || !a->is_new, STEP_FREE) |
+		 DUE_IF(allocation_row(g, a)->leased, STEP_VISIT);
 }
 
 static void undo(struct goal *g)

@@ -96,6 +96,17 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 	return rc;
 }
 
+static uint64_t steps_of_setup(
+	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
+{
+	const bool has_source = row_address_pool(g->s, row);
+	const bool has_link = item->manager->moves_link && row_needs_attach(row);
+
+	return DUE_IF(has_source, STEP_ADDRESS) |
+	       DUE_IF(has_link && (has_source || item->n_static > 0), STEP_SURVEY) |
+	       DUE_IF(row->prepared->observe.v, STEP_OBSERVE) | DUE(STEP_SETUP);
+}
+
 /* A device that an earlier goal has left unfinished is set up again, under its present key. */
 static void insert_row(struct goal *g, const struct plan *plan, const struct plan_item *item,
 	struct strlist *ret_pods)
@@ -105,7 +116,6 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	struct allocation *a;
 	struct alloc_row row;
 	struct err err;
-	uint64_t due = DUE(STEP_SETUP);
 	int rc;
 
 	if (item->unfinished) {
@@ -115,19 +125,12 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	}
 	plan_row(plan, item, &row);
 	row_enter_state(&row, STATE_PREPARING);
-	if (row_address_pool(g->s, &row))
-		due |= DUE(STEP_ADDRESS);
-	if ((item->n_static > 0 || row_address_pool(g->s, &row)) && item->manager->moves_link &&
-		row_needs_attach(&row))
-		due |= DUE(STEP_SURVEY);
-	if (row.prepared->observe.v)
-		due |= DUE(STEP_OBSERVE);
 	(void)row_key(&row, &key);
 	rc = table_insert(table, &row, &err);
 	assert(rc == 0); /* the plan has checked that no claim holds the device */
 	(void)rc;
 	a = goal_add(g, key.data, AIM_PREPARED);
-	a->due = due;
+	a->due = steps_of_setup(g, allocation_row(g, a), item);
 	a->search = (struct address_search){.since_ms = now_ms(), .n_static = item->n_static};
 	a->is_new = !item->unfinished;
 	a->claim->is_record_due = true;

@@ -26,6 +26,7 @@ struct device_alloc row_alloc_with_place(const struct alloc_row *row)
 		alloc.in_sandbox = (struct rec_bool){true, true};
 		alloc.has_note = (struct rec_bool){has_note, has_note};
 		alloc.link = row->link;
+		alloc.view = row->view;
 	}
 	return alloc;
 }
@@ -173,6 +174,11 @@ void row_set_not_clean(struct alloc_row *row, const struct err *err)
 		(void)problem_set(row, PROBLEM_NOT_CLEAN, err->message);
 }
 
+void row_outdate_files(struct alloc_row *row)
+{
+	row->files_due = (struct rec_bool){true, true};
+}
+
 void row_set_prepared(struct alloc_row *row, const struct device *device)
 {
 	rec_fini(&rec_device, row->prepared);
@@ -210,6 +216,7 @@ void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *
 	if (!str_equal(id, row->sandbox_id)) {
 		row_set_link(row, NULL);
 		(void)problem_set(row, PROBLEM_FILTER, NULL);
+		free(take_ptr(row->view));
 	}
 	/* the tables stay in a sandbox, which the device may enter again */
 	if (row->filter && !str_equal(id, row->sandbox_id))

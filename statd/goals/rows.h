@@ -55,6 +55,8 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state);
 void row_set_problem(struct alloc_row *row, const char *problem); /* NULL: none */
 /* The device could not be detached or freed. Ignores what passes by itself. */
 void row_set_not_clean(struct alloc_row *row, const struct err *err);
+/* The files of the claim's containers lack something of this row. */
+void row_outdate_files(struct alloc_row *row);
 /* Sets the row's device to a copy of what its manager returned. */
 void row_set_prepared(struct alloc_row *row, const struct device *device);
 void row_set_pod(

@@ -74,6 +74,7 @@ static const struct {
 	[STEP_BEGIN_ATTACH] = {step_begin_attach, 0},
 	[STEP_FILTER] = {step_filter, NEEDS_LANE},
 	[STEP_ATTACH] = {step_attach, NEEDS_RECORD | NEEDS_LANE},
+	[STEP_UPDATE] = {step_update, NEEDS_LANE},
 	[STEP_SYSCTL] = {step_sysctl, 0},
 	[STEP_GUARD] = {step_guard, NEEDS_LANE},
 	[STEP_UP] = {step_up, NEEDS_LANE},

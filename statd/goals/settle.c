@@ -8,7 +8,7 @@
  *	its manager suspects a change     verify it (step_verify.c)
  *	no longer in the claim's object   free it, for the claim that needs it (holder.c) or if its pod has ended
  *
- * Files, leases and filters are chores for the allocations that have some. A free is tried until it succeeds.
+ * Files, leases and changes of the description are chores for the allocations that have some. A free is tried until it succeeds.
  * Everything else is tried again if a peer has not answered; a refusal is left to the claim's next
  * call. Chores are not recorded: after a restart the hellos and the runtime's list set them again.
  */
@@ -16,6 +16,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/follow.h"
 #include "statd/goals/steps.h"
 
 #define DHCP_PAUSES 3
@@ -64,7 +65,7 @@ static bool lacks_files(const struct statd *s, const struct alloc_row *row)
 }
 
 /* A device that needs no attach can only be found unfit for its pool's filter. */
-static bool can_be_filtered(const struct statd *s, const struct alloc_row *row)
+static bool can_be_updated(const struct statd *s, const struct alloc_row *row)
 {
 	return row_needs_attach(row) ? row_is_attached(s, row, row->sandbox_id)
 				     : row->state.v == STATE_PREPARED;
@@ -123,19 +124,22 @@ static bool is_orphan(const struct goal *g, const struct table_row *at)
 					     (goal_claim(g)->is_gone && has_ended));
 }
 
-static uint64_t checks_of(const struct goal *g, const struct table_row *at)
+/* Of an allocation that stays where it is. */
+static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 {
 	const struct alloc_row *row = alloc_row_of(at);
+	const struct node_claim *claim = goal_claim(g);
 	const bool has_appeared =
-		row_was_attached(row) && strlist_has(&goal_claim(g)->appeared, at->key);
+		row_was_attached(row) && strlist_has(&claim->appeared, at->key);
 	const bool is_set_up = row_was_attached(row) || row->state.v == STATE_PREPARED ||
 			       row_needs_repair(row);
-	uint64_t due = has_appeared ? DUE(STEP_LOOK_FOR) : 0;
+	const bool is_suspected =
+		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key)) &&
+		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
 
-	if (is_set_up && (has_appeared || strlist_has(&goal_claim(g)->suspects, at->key)) &&
-		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY))
-		due |= DUE(STEP_VERIFY);
-	return due;
+	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
+	       (claim->chores & (DUE_IF(can_renew(g->s, row), STEP_RENEW) |
+					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 
 static void choose_row(struct settle *st, const struct table_row *at)
@@ -144,7 +148,6 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	const struct node_claim *claim = goal_claim(g);
 	const struct alloc_row *row = alloc_row_of(at);
 	struct allocation *a;
-	uint64_t due = 0;
 
 	if (row->unfinished.v && waits_for_dhcp(g, row))
 		return;
@@ -168,15 +171,13 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		}
 		(void)goal_add(g, at->key, AIM_HOST);
 	} else {
-		due |= checks_of(g, at);
-		due |= can_renew(g->s, row) ? claim->chores & DUE(STEP_RENEW) : 0;
-		due |= lacks_files(g->s, row) ? claim->chores & DUE(STEP_FILES) : 0;
-		if (claim->chores & DUE(STEP_FILTER) && can_be_filtered(g->s, row))
-			due |= filter_steps(g->s, row);
 		a = goal_add(g, at->key, AIM_KEEP);
-		a->due = due;
-		if (claim->chores & DUE(STEP_FILTER))
-			filter_learn(g, a);
+		a->due = chores_of(g, at);
+		if (claim->chores & DUE(STEP_UPDATE))
+			link_describe(g, a);
+		if (claim->chores & DUE(STEP_UPDATE) &&
+			can_be_updated(g->s, allocation_row(g, a)))
+			link_reach(g, a, LINK_IN_USE);
 	}
 }
 
@@ -295,7 +296,7 @@ void settle_after(struct goal *g)
 			next->retry.attempts = g->retry.attempts;
 		/* a filter must not wait for the peer of another chore */
 		retry_later(&g->s->goals.retries, &next->retry,
-			turn->claim->chores & DUE(STEP_FILTER) ? PEER_NETNSD : g->silent,
+			turn->claim->chores & DUE(STEP_UPDATE) ? PEER_NETNSD : g->silent,
 			RETRY_NO_LIMIT);
 	}
 }
@@ -318,14 +319,11 @@ void settle_leases(struct statd *s)
 	add_chore(s, STEP_RENEW, can_renew);
 }
 
-static bool lacks_filter(const struct statd *s, const struct alloc_row *row)
+void settle_descriptions(struct statd *s)
 {
-	return filter_steps(s, row) != 0;
-}
-
-void settle_filters(struct statd *s)
-{
-	add_chore(s, STEP_FILTER, lacks_filter);
+	TABLE_FOR_EACH (at, s->tables.allocations)
+		if (row_is_behind(s, alloc_row_of(at)))
+			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(STEP_UPDATE);
 }
 
 /* A link also appears when statd has just detached it. Then its row names no sandbox any more when

@@ -14,8 +14,8 @@ void settle_after(struct goal *g);
 void settle_files(struct statd *s);
 /* ipam-dhcp or its netnsd has connected: has the leases of all pods renewed. */
 void settle_leases(struct statd *s);
-/* The configuration has changed, or statd has started: brings the packet filters of all pods up to date. */
-void settle_filters(struct statd *s);
+/* An input of the descriptions has changed, or statd has started: brings all pods up to date (follow.h). */
+void settle_descriptions(struct statd *s);
 /* The link of this row's device has appeared on the host. */
 void settle_appeared(struct statd *s, const struct table_row *at);
 /* Has the row of this key verified. */

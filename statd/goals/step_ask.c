@@ -100,7 +100,7 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 	}
 	if (has_new) {
 		a->search.round = 0;
-		a->due |= DUE(g->now.step);
+		goal_repeat_step(g);
 	} else if (a->search.asked && a->search.round < ARRAY_SIZE(rounds_ms)) {
 		a->due |= DUE(STEP_LISTEN) | DUE(g->now.step);
 	} else {

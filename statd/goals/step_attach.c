@@ -11,7 +11,10 @@
  * with the mark of the pod's own claims are ignored, because an interrupted attach may have moved
  * them already. A device without sysctls is up when it is attached. A device with sysctls stays
  * down until they are set, so that it is never active with other settings. Each link with addresses has some.
+ * UP therefore never creates a link: if the link is gone by then, the goal fails and is tried again as a whole.
  * step_filter.c adds the steps for packet filters.
+ *
+ * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL.
  */
 #include "statd/goals/steps.h"
 
@@ -19,8 +22,9 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/claim_limits.h"
+#include "statd/claims/claim_filter.h"
 #include "statd/claims/link_sysctls.h"
+#include "statd/goals/follow.h"
 
 /* --- CHECK, BEGIN ------------------------------------------------------------------------- */
 
@@ -54,6 +58,16 @@ static void add_names(const struct goal *g, const struct alloc_row *row, struct 
 	strlist_add(to, name);
 }
 
+/* A pod's only child is created under its name, so the attach itself can check that name. A
+ * filter would be set before, for whatever link has the name. */
+static bool is_checked_by_attach(const struct goal *g, const struct allocation *a)
+{
+	return g->allocations.n == 1 && !(a->due & DUE(STEP_FILTER)) && !a->was_there &&
+	       !filter_present(allocation_row(g, a)).rules.set &&
+	       manager_type_parse(allocation_row(g, a)->manager)->kinds == KIND_CHILD &&
+	       manager_can(g, a, ABILITY_UPDATE);
+}
+
 /* One call checks all devices of the same manager. */
 void step_check(struct goal *g, struct allocation *first)
 {
@@ -61,6 +75,8 @@ void step_check(struct goal *g, struct allocation *first)
 	struct name_list request = {0};
 	int fds[2];
 
+	if (is_checked_by_attach(g, first))
+		return;
 	FOR_EACH_ALLOCATION (a, g) {
 		const struct alloc_row *row = allocation_row(g, a);
 
@@ -100,29 +116,9 @@ void step_begin_attach(struct goal *g, struct allocation *a)
 		row_set_sandbox(&row, g->sandbox->id, plan_if_name(row.config, row.prepared));
 	row.state.v = STATE_ATTACHING;
 	(void)allocation_put(g, a, &row);
-	a->due |= filter_steps(g->s, allocation_row(g, a)) & DUE(STEP_FILTER);
 }
 
 /* --- ATTACH, UP --------------------------------------------------------------------------- */
-
-/* A pod that runs already may have changed what its claim does not set. The caller frees the array. */
-static struct netns_sysctl sysctls_of(const struct goal *g, const struct allocation *a)
-{
-	const struct alloc_row *row = allocation_row(g, a);
-	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
-
-	link_sysctls(row->config, a->before != STATE_ATTACHED || !a->was_there,
-		limits_refuse_routers(&g->s->config.spec.pools, row), &sysctls);
-	return sysctls;
-}
-
-static bool has_sysctls(const struct goal *g, const struct allocation *a)
-{
-	const struct netns_sysctl sysctls = sysctls_of(g, a);
-
-	free(sysctls.settings.v);
-	return sysctls.settings.n > 0;
-}
 
 /* Takes the addresses of the interface. Returns whether the claim's status changes. */
 static bool take_network(struct alloc_row *row, const struct device_attach_result *r)
@@ -141,7 +137,7 @@ static bool take_network(struct alloc_row *row, const struct device_attach_resul
 	now = row_network(row);
 	/* the files may have what was in an earlier sandbox */
 	if (row->has_left.v || strcmp(before, now) != 0)
-		row->files_due = (struct rec_bool){true, true};
+		row_outdate_files(row);
 	return true;
 }
 
@@ -155,7 +151,7 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 		(r->device || r->note) && problem_set(row, PROBLEM_INCOMPLETE, r->note);
 
 	if (is_other)
-		row->files_due = (struct rec_bool){true, true};
+		row_outdate_files(row);
 	if (r->device)
 		row_set_prepared(row, r->device);
 	return is_other || has_news;
@@ -169,16 +165,18 @@ static void take_link(struct alloc_row *row, const struct device_attach_result *
 	row_set_link(row, r->link);
 }
 
-/* is_down: the link gets its addresses by a later call. */
+/* Puts the manager's answer into the row, and goes on from this stage. A link that is down gets its
+ * addresses by a later call. */
 static void take_answer(struct goal *g, struct allocation *a,
-	const struct device_attach_result *r, bool is_down)
+	const struct device_attach_result *r, enum link_stage stage)
 {
+	const bool is_down = stage == LINK_DOWN && !r->was_there.v;
 	struct alloc_row row;
 	bool is_other;
 
-	filter_follow_addresses(g, a, &r->addresses);
 	allocation_take(g, a, &row);
-	row_set_sandbox(&row, g->sandbox->id, r->if_name);
+	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
+	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
 	take_link(&row, r);
 	is_other = take_device(&row, r);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
@@ -186,9 +184,13 @@ static void take_answer(struct goal *g, struct allocation *a,
 	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
 	if (row.attached_ms.set)
 		row.has_left = (struct rec_bool){0};
-	if (row.files_due.v && !row_is_of_command(g->s, &row))
-		a->due |= DUE(STEP_FILES);
+	if (r->view && !r->outdated && !is_down) {
+		free(row.view);
+		row.view = xmemdup(r->view, sizeof(*r->view));
+	}
 	(void)allocation_put(g, a, &row);
+	link_reach(g, a, stage);
+	files_write_soon(g, a);
 }
 
 void attach_take_addresses(
@@ -197,46 +199,68 @@ void attach_take_addresses(
 	const struct alloc_row *row = allocation_row(g, a);
 	cleanup_free char *if_name = xstrdup(row->pod_if_name), *mac = xstrdup_opt(row->mac);
 
-	if (!strlist_has_all(&row->addresses, addresses) && row_checks_sources(g->s, row))
-		a->due |= DUE(STEP_GUARD);
 	take_answer(g, a,
 		&(struct device_attach_result){
 			.if_name = if_name, .mac = mac, .addresses = *addresses},
-		false);
+		LINK_UP);
+}
+
+/* For the answer about a link that is up. */
+static void take_change(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	struct err err;
+
+	if (!r->outdated) {
+		link_change_done(g, a);
+		return;
+	}
+	(void)err_set(&err, ERR_CONFLICT, "%s", r->outdated);
+	link_step_failed(g, a, &err, NULL, true);
 }
 
 /* No object of the API has the subnet of all pods. */
-static void add_cluster(const struct statd *s, struct device_attach *to)
+static void add_cluster(
+	const struct goal *g, const struct alloc_row *row, struct device_attach *to)
 {
-	const struct strlist *configured = &s->config.spec.cluster_subnets;
-	const struct strlist *services = &s->service_subnets.subnets;
+	const struct strlist *configured = &g->s->config.spec.cluster_subnets;
+	const bool lacks_services = services_are_unknown(g->s);
 
 	strlist_add_all(&to->cluster_subnets, configured);
-	strlist_add_all(&to->cluster_subnets, services);
+	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
+	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_SANDBOX, row->sandbox_id) {
+		const struct alloc_row *other = alloc_row_of(at);
+
+		if (other != row && other->attached_ms.set && config_has_routing(other->config))
+			LIST_ADD(&to->others,
+				(struct other_link){other->pod_if_name, other->config});
+	}
 }
 
-static void call_attach(
-	struct goal *g, struct allocation *a, bool keep_down, step_answer_fn *on_answer)
+/* request has what differs between the steps. */
+static void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
+	step_answer_fn *on_answer)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	/* its manager then finds the link there, even if the pod has changed its name and mark */
-	const bool may_be_there = a->was_there || a->is_there;
+	const bool may_be_there = a->was_there || request.in_place.v || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
-	struct device_attach request = {
-		.allocation = &alloc,
-		.if_name = plan_if_name(row->config, row->prepared),
-		.sandbox_id = g->sandbox->id,
-		.keep_down = {keep_down, keep_down},
-		.may_be_there = {may_be_there, may_be_there},
-	};
 	int fds[2];
 
-	if (config_has_routing(row->config))
-		add_cluster(g->s, &request);
+	alloc.view = row->view;
+	request.allocation = &alloc;
+	request.if_name = plan_if_name(row->config, row->prepared);
+	request.sandbox_id = allocation_sandbox(g, a);
+	request.may_be_there = (struct rec_bool){may_be_there, may_be_there};
+	request.change = row->change;
+	if (config_has_routing(row->config) || row->change)
+		add_cluster(g, row, &request);
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
 	strlist_fini(&request.cluster_subnets);
+	free(request.others.v);
 }
 
 static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)
@@ -268,44 +292,93 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 		attach_failed(g, a, err, NULL);
 		return;
 	}
-	if (!str_equal(allocation_row(g, a)->mac, r->mac) &&
-		row_checks_sources(g->s, allocation_row(g, a)))
-		a->due |= DUE(STEP_GUARD);
-	take_answer(g, a, r, a->is_kept_down && !r->was_there.v);
 	/* an interrupted attach may have left it down */
-	a->is_new_link = !r->was_there.v || a->before != STATE_ATTACHED;
-	a->due |= filter_steps(g->s, allocation_row(g, a)) & DUE(STEP_GUARD);
-	if (has_sysctls(g, a))
-		a->due |= DUE(STEP_SYSCTL);
-	if (a->is_new_link && row_has_guard(g->s, allocation_row(g, a)))
-		a->due |= DUE(STEP_GUARD);
-	if (a->is_new_link && a->is_kept_down)
-		a->due |= DUE(STEP_UP);
+	take_answer(g, a, r,
+		r->was_there.v && a->before == STATE_ATTACHED ? LINK_IN_USE
+		: a->is_kept_down                             ? LINK_DOWN
+							      : LINK_UP);
+	if (a->stage != LINK_DOWN)
+		take_change(g, a, r);
 }
 
 void step_attach(struct goal *g, struct allocation *a)
 {
-	a->is_kept_down = has_sysctls(g, a) || row_has_guard(g->s, allocation_row(g, a));
-	call_attach(g, a, a->is_kept_down, on_attached);
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct link_facts facts = link_facts_of(g->s, row);
+	struct device_attach request = {0};
+	struct name_list names = {0};
+
+	a->is_kept_down =
+		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
+		filter_wanted(&g->s->config.spec.pools, &g->s->tables, row).anti_spoofing.set;
+	request.keep_down = (struct rec_bool){a->is_kept_down, a->is_kept_down};
+	if (is_checked_by_attach(g, a)) {
+		strlist_add(&names.names, plan_if_name(row->config, row->prepared));
+		strlist_add(&names.claim_uids, row->claim_uid);
+		request.check = &names;
+	}
+	call_attach(g, a, request, on_attached);
+	strlist_fini(&names.names);
+	strlist_fini(&names.claim_uids);
 }
 
 static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
+	const struct device_attach_result *r = result;
+
 	if (err) {
-		attach_failed(g, a, err, NULL);
+		attach_failed(g, a, err,
+			err->kind == ERR_NOT_FOUND ? "its link was deleted before it was up"
+						   : NULL);
 		return;
 	}
-	take_answer(g, a, result, false);
-	if (row_checks_sources(g->s, allocation_row(g, a)))
-		a->due |= DUE(STEP_GUARD);
-	if (config_has_addresses(allocation_row(g, a)->config))
-		probe_begin(g, a);
+	a->wait_ms = now_ms();
+	take_answer(g, a, r, LINK_UP);
+	take_change(g, a, r);
+	if (r->probed)
+		probe_take_result(g, a, r->probed);
 }
 
 void step_up(struct goal *g, struct allocation *a)
 {
-	call_attach(g, a, false, on_up);
+	struct device_probe probe = probe_request(g, a);
+	const bool has_addresses = config_has_addresses(allocation_row(g, a)->config);
+
+	call_attach(g, a,
+		(struct device_attach){
+			.in_place = {true, true}, .probe = has_addresses ? &probe : NULL},
+		on_up);
+}
+
+/* --- UPDATE ------------------------------------------------------------------------------- */
+
+static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	a->is_there = true;
+	if (err && err->kind == ERR_NOT_FOUND)
+		strlist_add_once(&a->claim->suspects, a->key);
+	if (err) {
+		link_step_failed(g, a, err, NULL, true);
+		return;
+	}
+	take_answer(g, a, result, LINK_IN_USE);
+	take_change(g, a, result);
+}
+
+/* A link that the pod has set down stays down. */
+void step_update(struct goal *g, struct allocation *a)
+{
+	struct err err;
+
+	if (goal_record(g, &err) < 0)
+		link_step_failed(g, a, &err, NULL, true);
+	else
+		call_attach(g, a,
+			(struct device_attach){
+				.in_place = {true, true}, .keep_down = {true, true}},
+			on_updated);
 }
 
 /* --- SYSCTL ------------------------------------------------------------------------------- */
@@ -314,14 +387,24 @@ static void on_sysctls_set(struct goal *g, struct allocation *a, const struct er
 	const void *result UNUSED, int *fds UNUSED)
 {
 	if (err)
-		attach_failed(g, a, err, "failed to apply sysctl settings");
+		link_step_failed(g, a, err, "failed to apply sysctl settings", true);
+	else
+		link_change_done(g, a);
 }
 
 void step_sysctl(struct goal *g, struct allocation *a)
 {
-	const struct netns_sysctl request = sysctls_of(g, a);
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool is_new = a->stage != LINK_IN_USE;
+	struct netns_sysctl request = {.if_name = row->pod_if_name};
+	int fds[2];
 
-	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, &g->sandbox->netns_fd,
-		on_sysctls_set);
+	for (size_t i = 0; row->change && i < row->change->sysctls.n; i++)
+		if (!is_new || !row->change->sysctls.v[i].value)
+			LIST_ADD(&request.settings, row->change->sysctls.v[i]);
+	if (is_new)
+		link_sysctls(row->config, &request);
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, fds, on_sysctls_set);
 	free(request.settings.v);
 }

@@ -114,6 +114,9 @@ static int enter(struct goal *g, struct allocation *a, int netns_fd, struct err 
 static void on_namespace(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result UNUSED, int *fds)
 {
+	const enum goal_step purpose = a->due & DUE(STEP_ASK_ALONE) ? STEP_ASK_ALONE
+				       : a->aim == AIM_FREE         ? STEP_RELEASE
+								    : STEP_LEASE;
 	struct err failure;
 
 	if (err && err->kind == ERR_NOT_FOUND) {
@@ -124,11 +127,8 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 		dhcp_failed(g, a, err);
 	else if (enter(g, a, fds[0], &failure) < 0)
 		dhcp_failed(g, a, &failure);
-	else if (a->due & DUE(STEP_ASK_ALONE))
-		a->due |= DUE(STEP_VISIT_ATTACH);
 	else
-		a->due |= DUE(STEP_VISIT_ATTACH) |
-			  DUE(a->aim == AIM_FREE ? STEP_RELEASE : STEP_LEASE);
+		a->due |= DUE(STEP_VISIT_ATTACH) | DUE(purpose);
 }
 
 void step_visit(struct goal *g, struct allocation *a)
@@ -157,7 +157,9 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, row.sandbox_id, attached->if_name);
 	(void)allocation_put(g, a, &row);
-	probe_begin(g, a);
+	if (manager_can(g, a, ABILITY_PROBE))
+		a->due |= DUE(STEP_PROBE);
+	a->wait_ms = now_ms();
 }
 
 /* The earlier pod of a StatefulSet may still have this MAC address, and would neither see the

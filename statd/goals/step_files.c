@@ -24,6 +24,16 @@ static bool needs_files(const struct goal *g, const struct allocation *a)
 		       row_has_rdma(allocation_row(g, a)));
 }
 
+/* A goal that only keeps a device leaves the files to draplugind's next hello, if that is away. */
+void files_write_soon(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (row->files_due.v && !row_is_of_command(g->s, row) &&
+		(a->aim != AIM_KEEP || peer_conn(&g->s->peers, PEER_DRAPLUGIND)))
+		a->due |= DUE(STEP_FILES);
+}
+
 static void set_written(struct goal *g, const struct node_claim *claim)
 {
 	FOR_EACH_ALLOCATION (a, g) {
@@ -31,7 +41,6 @@ static void set_written(struct goal *g, const struct node_claim *claim)
 
 		if (a->claim != claim || a->aim == AIM_NONE)
 			continue;
-		a->due &= ~DUE(STEP_FILES);
 		allocation_take(g, a, &row);
 		row.files_due = (struct rec_bool){0};
 		(void)allocation_put(g, a, &row);
@@ -72,6 +81,9 @@ void step_files(struct goal *g, struct allocation *a)
 	struct claim_prepare_result prepared;
 	const struct claim_changed request = {&claim, &prepared};
 
+	if (!allocation_row(g, a)
+			->files_due.v) /* the call for another device has written them */
+		return;
 	rows_result(&g->s->tables, claim.uid, &prepared);
 	goal_call(g, PEER_DRAPLUGIND, API_CLAIM_CHANGED, &request, NULL, on_written);
 	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &prepared);

@@ -21,8 +21,8 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_filter.h"
-#include "statd/claims/claim_limits.h"
 #include "statd/claims/link_sysctls.h"
+#include "statd/goals/follow.h"
 
 static const struct rec_int uncertain = {0, true};
 
@@ -36,86 +36,25 @@ static bool differs(struct rec_int a, struct rec_int b)
 	return a.set != b.set || a.v != b.v;
 }
 
-uint64_t filter_steps(const struct statd *s, const struct alloc_row *row)
-{
-	const struct row_filter wanted = wanted_of(s, row), present = filter_present(row);
-	uint64_t due = 0;
+#define SETTING_FILTER "setting its filter"
 
-	if (differs(wanted.rules, present.rules))
-		due |= DUE(STEP_FILTER);
-	if (differs(wanted.anti_spoofing, present.anti_spoofing))
-		due |= DUE(STEP_GUARD);
-	return !due && problem_find(row, PROBLEM_FILTER) ? DUE(STEP_FILTER) : due;
-}
-
-void filter_follow_addresses(
-	struct goal *g, struct allocation *a, const struct strlist *addresses)
+/* The table for sources hangs on one link, and has its MAC address. */
+void filter_see_link(
+	struct alloc_row *row, const struct device_attach_result *link, bool is_new)
 {
-	const struct alloc_row *row = allocation_row(g, a);
 	const struct interface_options *options = config_interface(row->config);
 
-	for (size_t i = 0; filter_present(row).rules.set && i < addresses->n; i++)
-		if (!strlist_has(&row->addresses, addresses->v[i]) &&
-			!LIST_FIND(&options->addresses, address, addresses->v[i])) {
-			a->has_new_address = true;
-			a->due |= DUE(STEP_FILTER);
-		}
-}
-
-void filter_learn(struct goal *g, struct allocation *a)
-{
-	struct alloc_row row;
-	const struct pool *pool;
-
-	allocation_take(g, a, &row);
-	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
-	if (pool && row.config && pool_learn_filter(pool, row.config))
-		allocation_changes_status(a, STATUS_DELAY_MS);
-	(void)allocation_put(g, a, &row);
-}
-
-bool row_checks_sources(const struct statd *s, const struct alloc_row *row)
-{
-	return wanted_of(s, row).anti_spoofing.set;
-}
-
-bool row_has_guard(const struct statd *s, const struct alloc_row *row)
-{
-	return row_checks_sources(s, row) || filter_bandwidth(row).set;
+	if (!row->filter)
+		return;
+	if (is_new || !str_equal(row->mac, link->mac))
+		row->filter->anti_spoofing.v = 0;
+	for (size_t i = 0; i < link->addresses.n; i++)
+		if (!strlist_has(&row->addresses, link->addresses.v[i]) &&
+			!LIST_FIND(&options->addresses, address, link->addresses.v[i]))
+			row->filter->rules.v = row->filter->anti_spoofing.v = 0;
 }
 
 /* --- results ------------------------------------------------------------------------------ */
-
-static void show_problem(struct goal *g, struct allocation *a, const struct err *err)
-{
-	cleanup_free char *text = xasprintf("its filter is not up to date: %s", err->message);
-	struct alloc_row row;
-
-	allocation_take(g, a, &row);
-	if (problem_set(&row, PROBLEM_FILTER, text)) {
-		cleanup_free char *note = xasprintf("device %s: %s", row.device_name, text);
-
-		LOG(WARN, FIELDS(F("claim", row.claim_uid), F("pod", row.pod_uid)), "%s", note);
-		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
-			EVENT_FILTER_FAILED, note);
-		allocation_changes_status(a, STATUS_DELAY_MS);
-	}
-	(void)allocation_put(g, a, &row);
-}
-
-static void filter_failed(
-	struct goal *g, struct allocation *a, const struct err *err, bool is_worth_a_retry)
-{
-	const bool is_running = a->was_there && a->before == STATE_ATTACHED && !a->is_new_link;
-
-	if (a->aim == AIM_ATTACHED && !is_running) {
-		attach_failed(g, a, err, "setting its filter");
-		return;
-	}
-	show_problem(g, a, err);
-	if (is_worth_a_retry)
-		a->claim->chores |= DUE(STEP_FILTER);
-}
 
 /* Gives the part of row->filter that the running step sets this value. */
 static void set_present(struct goal *g, struct allocation *a, struct rec_int value)
@@ -123,7 +62,6 @@ static void set_present(struct goal *g, struct allocation *a, struct rec_int val
 	struct row_filter present;
 	struct alloc_row row;
 
-	filter_learn(g, a);
 	allocation_take(g, a, &row);
 	present = filter_present(&row);
 	*(g->now.step == STEP_FILTER ? &present.rules : &present.anti_spoofing) = value;
@@ -154,7 +92,7 @@ static void on_set(struct goal *g, struct allocation *a, const struct err *err,
 	const bool was_due = a->claim->is_record_due;
 
 	if (err) {
-		filter_failed(g, a, &better, true);
+		link_step_failed(g, a, &better, SETTING_FILTER, true);
 		return;
 	}
 	set_present(g, a, a->filter_value);
@@ -169,14 +107,14 @@ static bool begin_change(struct goal *g, struct allocation *a, struct rec_int va
 	struct err err;
 
 	if (filter_fits_row(&g->s->config.spec.pools, allocation_row(g, a), &err) < 0) {
-		filter_failed(g, a, &err, false);
+		link_step_failed(g, a, &err, SETTING_FILTER, false);
 		return false;
 	}
 	a->filter_value = value;
 	set_present(g, a, uncertain);
 	if (goal_record(g, &err) == 0)
 		return true;
-	filter_failed(g, a, &err, true);
+	link_step_failed(g, a, &err, SETTING_FILTER, true);
 	return false;
 }
 
@@ -254,14 +192,13 @@ void step_filter(struct goal *g, struct allocation *a)
 	const struct rec_int wanted = wanted_of(g->s, row).rules;
 	struct err err;
 
-	if (!differs(wanted, filter_present(row).rules) &&
-		!a->has_new_address) { /* only its problem is over */
+	if (!differs(wanted, filter_present(row).rules)) { /* only its problem is over */
 		set_present(g, a, wanted);
 	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
 		(void)err_set(&err, ERR_INVALID,
 			"pool %s had a filter, and is no longer in the configuration: restore the pool, or delete the pod",
 			row->logical_pool);
-		filter_failed(g, a, &err, false);
+		link_step_failed(g, a, &err, SETTING_FILTER, false);
 	} else if (begin_change(g, a, wanted)) {
 		call_filter(g, a);
 	}
@@ -269,13 +206,12 @@ void step_filter(struct goal *g, struct allocation *a)
 
 /* --- GUARD -------------------------------------------------------------------------------- */
 
-static bool has_autoconf(const struct statd *s, const struct alloc_row *row)
+static bool has_autoconf(const struct alloc_row *row)
 {
 	struct netns_sysctl sysctls = {0};
 	bool is_on = true;
 
-	link_sysctls(
-		row->config, true, limits_refuse_routers(&s->config.spec.pools, row), &sysctls);
+	link_sysctls(row->config, &sysctls);
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &sysctls.settings)
 		if (setting->family.v == SYSCTL_IPV6 && strcmp(setting->value, "0") == 0 &&
 			(strcmp(setting->leaf, "autoconf") == 0 ||
@@ -290,8 +226,8 @@ static void call_guard(struct goal *g, const struct allocation *a, step_answer_f
 	const struct alloc_row *own = allocation_row(g, a), *row = row_of_interface(g->s, own);
 	struct netns_guard request = {
 		.if_name = plan_if_name(row->config, row->prepared),
-		.anti_spoofing = {row_checks_sources(g->s, own), true},
-		.autoconf = {has_autoconf(g->s, row), true},
+		.anti_spoofing = {wanted_of(g->s, own).anti_spoofing.set, true},
+		.autoconf = {has_autoconf(row), true},
 		.bits_per_s = filter_bandwidth(own),
 	};
 
@@ -338,7 +274,7 @@ void step_guard(struct goal *g, struct allocation *a)
 	if (wanted.set || filter_present(row).anti_spoofing.set) {
 		if (begin_change(g, a, wanted))
 			call_guard(g, a, on_set);
-	} else if (a->is_new_link && filter_bandwidth(row).set) {
+	} else if (a->stage == LINK_DOWN && filter_bandwidth(row).set) {
 		call_guard(g, a, on_bandwidth_set);
 	}
 }

@@ -79,26 +79,37 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 	a->waits_for = wait;
 }
 
+void probe_take_result(
+	struct goal *g, struct allocation *a, const struct device_probe_result *result)
+{
+	if (result->waits_for.v != LINK_WAIT_NOTHING)
+		go_on(g, a, result->waits_for.v);
+	else if (!is_visit(g, a))
+		attach_take_addresses(g, a, &result->addresses);
+}
+
 static void on_probed(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
-	const struct device_probe_result *r = result;
-
 	if (err)
 		probe_failed(g, a, err);
-	else if (r->waits_for.v != LINK_WAIT_NOTHING)
-		go_on(g, a, r->waits_for.v);
-	else if (!is_visit(g, a))
-		attach_take_addresses(g, a, &r->addresses);
+	else
+		probe_take_result(g, a, result);
 }
 
-void step_probe(struct goal *g, struct allocation *a)
+struct device_probe probe_request(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool ipv6 = !is_visit(g, a) && link_needs_ipv6(row->config);
 	const bool slaac =
 		ipv6 && config_interface(row->config)->addressing.v == ADDRESSING_SLAAC;
-	const struct device_probe request = {row->pod_if_name, {ipv6, ipv6}, {slaac, slaac}};
+
+	return (struct device_probe){row->pod_if_name, {ipv6, ipv6}, {slaac, slaac}};
+}
+
+void step_probe(struct goal *g, struct allocation *a)
+{
+	const struct device_probe request = probe_request(g, a);
 	int fds[2];
 
 	allocation_fds(g, a, fds);

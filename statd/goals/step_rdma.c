@@ -26,11 +26,10 @@ static void on_given(struct goal *g, struct allocation *a, const struct err *err
 	}
 	allocation_take(g, a, &row);
 	row_set_prepared(&row, r->device);
-	if (!row_is_of_command(g->s, &row)) {
-		row.files_due = (struct rec_bool){true, true};
-		a->due |= DUE(STEP_FILES);
-	}
+	if (!row_is_of_command(g->s, &row))
+		row_outdate_files(&row);
 	(void)allocation_put(g, a, &row);
+	files_write_soon(g, a);
 	if (step_repeat(g, a, r->unfinished, &late) < 0)
 		attach_failed(g, a, &late, "RDMA");
 }

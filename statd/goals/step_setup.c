@@ -102,7 +102,8 @@ static void on_recovered(struct goal *g, struct allocation *a, const struct err 
 	(void)err_wrap(&wrapped, "device %s: failed to re-create it on demand",
 		allocation_row(g, a)->device_name);
 	a->has_failed = true;
-	a->due &= ~DUE(STEP_RESUME);
+	if (a->aim == AIM_KEEP) /* its steps do not end with a failure */
+		a->aim = AIM_NONE;
 	goal_fail(g, &wrapped);
 }
 

@@ -3,6 +3,7 @@
  * A manager works in a sandbox through a netlink socket that netnsd has opened there. A goal keeps
  * the sockets of one sandbox, one of each family, so that the namespace is entered once.
  */
+#include "statd/goals/follow.h"
 #include "statd/goals/steps.h"
 
 static enum pod_socket family_of(const struct goal *g, const struct allocation *a)
@@ -17,8 +18,14 @@ static void socket_failed(struct goal *g, struct allocation *failed, const struc
 	const enum place place = allocation_place(g, failed);
 	struct err wrapped = *err;
 
-	if (failed->due & DUE(STEP_WATCH)) {
-		watch_failed(g, failed, err);
+	if (failed->aim == AIM_KEEP) {
+		const bool is_for_watch = failed->due & DUE(STEP_WATCH);
+
+		failed->due &= ~DUE(is_for_watch ? STEP_WATCH : STEP_UPDATE);
+		if (is_for_watch)
+			watch_failed(g, failed, err);
+		else
+			link_step_failed(g, failed, err, NULL, true);
 	} else if (place == PLACE_VISIT && failed->due & DUE(STEP_VISIT_ATTACH)) {
 		dhcp_failed(g, failed, err);
 	} else if (place == PLACE_SANDBOX ? failed->aim == AIM_ATTACHED : place == PLACE_HOST) {

@@ -166,7 +166,7 @@ static void choose_questions(
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
-	bool has_far = false;
+	bool has_far = false, asks_alone;
 	struct err err;
 
 	for (size_t i = 0; i < count_addresses(g, a); i++) {
@@ -185,11 +185,10 @@ static void choose_questions(
 	}
 	/* The answer to a child that shares its MAC address would go to the parent. Before its setup
 	 * the device shows only the type that the configuration gives it. */
-	if (has_far && !row->prepared->shares_mac.v &&
-		config_interface_type(row->config) != INTERFACE_IPVLAN)
-		a->due |= DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE);
-	else if (a->search.asked)
-		a->due |= DUE(STEP_ASK);
+	asks_alone = has_far && !row->prepared->shares_mac.v &&
+		     config_interface_type(row->config) != INTERFACE_IPVLAN;
+	a->due |= asks_alone ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
+			     : DUE_IF(a->search.asked, STEP_ASK);
 }
 
 static void on_surveyed(struct goal *g, struct allocation *a, const struct err *err,
@@ -208,7 +207,7 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 	/* another manager may have reported another state since the request */
 	rc = survey->hash.v == taken->hash.v ? skip_those_of_node(g, a) : 1;
 	if (rc > 0)
-		a->due |= DUE(STEP_SURVEY);
+		goal_repeat_step(g);
 	else if (rc == 0)
 		choose_questions(g, a, survey);
 }

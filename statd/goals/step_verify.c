@@ -13,6 +13,8 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "statd/claims/claim_follow.h"
+#include "statd/goals/follow.h"
 
 static void tell(
 	struct goal *g, const struct alloc_row *row, enum event_reason reason, const char *note)
@@ -39,13 +41,15 @@ void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row)
 }
 
 /* The numbers in the names of device files change with the driver. */
-static void renew_files(const struct goal *g, struct allocation *a, struct alloc_row *row)
+static void put_with_files(struct goal *g, struct allocation *a, struct alloc_row *row)
 {
-	if (!device_has_files(row->prepared) || row_is_of_command(g->s, row))
-		return;
-	row->files_due = (struct rec_bool){true, true};
-	if (peer_conn(&g->s->peers, PEER_DRAPLUGIND))
-		a->due |= DUE(STEP_FILES);
+	const bool has_files = device_has_files(row->prepared) && !row_is_of_command(g->s, row);
+
+	if (has_files)
+		row_outdate_files(row);
+	(void)allocation_put(g, a, row);
+	if (has_files)
+		files_write_soon(g, a);
 }
 
 /* The addresses of a member are those of its bond, which goes on with the others. */
@@ -64,11 +68,11 @@ void allocation_set_lost(struct goal *g, struct allocation *a, const char *why)
 	if (problem_set(&row, PROBLEM_LOST, why))
 		(void)problem_set(&row, PROBLEM_FAILED, NULL);
 	(void)problem_set(&row, PROBLEM_IMPAIRED, NULL);
+	(void)problem_set(&row, PROBLEM_OUTDATED, NULL);
 	row.state.v = a->before = row_is_in_a_sandbox(&row) ? STATE_ATTACHING : STATE_HELD;
 	row.attached_ms = (struct rec_int){0};
 	if (!config_is_member(row.config))
 		strlist_fini(&row.addresses);
-	a->due &= ~DUE(STEP_RENEW);
 	if (allocation_put(g, a, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 }
@@ -85,8 +89,7 @@ static void set_impaired(struct goal *g, struct allocation *a, const char *why)
 	}
 	if (problem_set(&row, PROBLEM_IMPAIRED, why))
 		allocation_changes_status(a, STATUS_DELAY_MS);
-	renew_files(g, a, &row);
-	(void)allocation_put(g, a, &row);
+	put_with_files(g, a, &row);
 }
 
 /* A question without an answer is asked again. A manager that has ended suspects anew when it starts. */
@@ -126,6 +129,18 @@ void step_look_for(struct goal *g, struct allocation *a)
 	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL, on_looked_for);
 }
 
+/* Without the sandbox's namespace, as after a restart, the runtime's attach applies the change. */
+static void follow_node(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+	(void)allocation_put(g, a, &row);
+	if (row_is_attached(g->s, allocation_row(g, a), allocation_sandbox(g, a)))
+		link_reach(g, a, LINK_IN_USE);
+}
+
 static void on_verified(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
@@ -148,6 +163,8 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 	set_impaired(g, a, verdict->lost ? NULL : verdict->impaired);
 	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
 		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
+	else if (verdict->is_outdated.v)
+		follow_node(g, a);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&
 		sandbox_netns(&g->s->sandboxes, sandbox_id) >= 0)
@@ -163,14 +180,13 @@ void step_verify(struct goal *g, struct allocation *a)
 
 void watch_failed(struct goal *g, struct allocation *a, const struct err *err)
 {
-	a->due &= ~DUE(STEP_WATCH);
 	if (g->silent != PEER_NONE)
 		strlist_add(&a->claim->suspects, a->key);
 	else
 		LOG(WARN,
 			FIELDS(F("device", allocation_row(g, a)->device_name),
 				F("err", err->message)),
-			"the loss of its carrier would not be noticed");
+			"cannot watch the device's carrier");
 }
 
 static void on_watched(struct goal *g, struct allocation *a, const struct err *err,
@@ -201,6 +217,5 @@ void step_resume(struct goal *g, struct allocation *a)
 		row_set_problem(&row, NULL);
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	row_end_loss(g, a, &row);
-	renew_files(g, a, &row);
-	(void)allocation_put(g, a, &row);
+	put_with_files(g, a, &row);
 }

@@ -15,29 +15,24 @@ step_fn step_begin_free, step_delete; /* for all */
 int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
 
 /* step_attach.c: into a sandbox */
-step_fn step_check, step_begin_attach, step_attach, step_sysctl, step_up;
+step_fn step_check, step_begin_attach, step_attach, step_update, step_sysctl, step_up;
 /* The attached link has these addresses now. */
 void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);
-#define NAMES_ARE_INVALID "pod interface allocations is invalid"
 
 /* step_filter.c: packet filters */
 step_fn step_filter, step_guard;
-/* The link has these now. Has its filter set again if that lacks one. */
-void filter_follow_addresses(
-	struct goal *g, struct allocation *a, const struct strlist *addresses);
-/* Records whether its pool has a filter, for the case that the pool is removed. */
-void filter_learn(struct goal *g, struct allocation *a);
+/* Marks those tables in the copy of a row as uncertain that depend on what is new in its link. */
+void filter_see_link(
+	struct alloc_row *row, const struct device_attach_result *link, bool is_new);
 /* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
 void filter_remove(struct goal *g, const struct alloc_row *row);
-/* Those of the two steps that bring the row's tables, and its problem with them, up to date. */
-uint64_t filter_steps(const struct statd *s, const struct alloc_row *row);
-/* Whether its link needs STEP_GUARD before it is up, and whether again for each new address. */
-bool row_has_guard(const struct statd *s, const struct alloc_row *row);
-bool row_checks_sources(const struct statd *s, const struct alloc_row *row);
 
 /* step_probe.c: until a link can be used */
 step_fn step_probe, step_pause;
+struct device_probe probe_request(const struct goal *g, const struct allocation *a);
+void probe_take_result(
+	struct goal *g, struct allocation *a, const struct device_probe_result *result);
 
 /* step_detach.c: out of a sandbox */
 step_fn step_detach, step_reclaim;
@@ -63,6 +58,8 @@ step_fn step_socket;
 
 /* step_files.c */
 step_fn step_files;
+/* Makes the step due if the allocation's row says that its files are out of date. */
+void files_write_soon(struct goal *g, struct allocation *a);
 
 /* step_address.c: pools whose addresses come from a plugin */
 step_fn step_address;
@@ -105,14 +102,6 @@ static inline enum place allocation_place(const struct goal *g, const struct all
 		return PLACE_VISIT;
 	return g->sandbox && str_equal(row->sandbox_id, g->sandbox->id) ? PLACE_SANDBOX
 									: PLACE_OTHER;
-}
-
-/* The allocation's link is up: has it probed. */
-static inline void probe_begin(struct goal *g, struct allocation *a)
-{
-	if (manager_can(g, a, ABILITY_PROBE))
-		a->due |= DUE(STEP_PROBE);
-	a->wait_ms = now_ms();
 }
 
 /* The sandbox in which the device may be, or else the goal's; NULL: neither. */

@@ -63,6 +63,7 @@ struct allocation {
 	struct node_claim *claim;
 	enum aim aim;
 	uint64_t due;
+	enum link_stage stage;
 	enum allocation_state before; /* to which it returns if nothing was changed */
 	uint64_t wait_ms;         /* since when it waits: for its link, or an unfinished call */
 	enum link_wait waits_for; /* by the last probe */
@@ -75,14 +76,12 @@ struct allocation {
 	bool was_there;  /* it may have been in the goal's sandbox before */
 	bool is_there;   /* its manager has attached it, or may still do so */
 	bool is_moved;   /* by this goal, so an undo detaches it */
-	bool is_new_link;     /* its link has not been up with all its settings */
-	bool has_new_address; /* that its filter does not know */
-	bool is_kept_down;    /* by its attach, until STEP_UP */
-	bool is_recovered;    /* that is tried once */
-	bool is_repeating;    /* the last answer was unfinished */
-	bool has_rdma;        /* this goal may have moved its RDMA device into the sandbox */
-	bool is_rdma_back;    /* from the sandbox that it is leaving */
-	bool is_incomplete;   /* its manager has a new note for the pod's user */
+	bool is_kept_down;  /* by its attach, until STEP_UP */
+	bool is_recovered;  /* that is tried once */
+	bool is_repeating;  /* the last answer was unfinished */
+	bool has_rdma;      /* this goal may have moved its RDMA device into the sandbox */
+	bool is_rdma_back;  /* from the sandbox that it is leaving */
+	bool is_incomplete; /* its manager has a new note for the pod's user */
 };
 
 /* Netlink sockets in one sandbox's namespace, and a packet socket of one link there. */

@@ -99,7 +99,7 @@ static void undo(struct goal *g)
 			continue;
 		}
 		allocation_take(g, a, &row);
-		row.files_due = (struct rec_bool){true, true};
+		row_outdate_files(&row);
 		(void)allocation_put(g, a, &row);
 		settle_soon(g->s, a->claim->uid)->chores |= DUE(STEP_FILES);
 	}

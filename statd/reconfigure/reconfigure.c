@@ -237,7 +237,7 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 	publisher_spec_changed(&s->publisher);
 	empty_pools_update(s);
 	outside_limits_report(s);
-	settle_filters(s);
+	settle_descriptions(s);
 	for (int m = 0; manager_types[m]; m++)
 		change_manager(s, (enum peer_role)m, &before);
 	expect_address_peers(s);

@@ -35,6 +35,8 @@ static const struct {
 	[EVENT_DEVICE_REPAIRED] = {"DeviceRepaired", "Normal", "Attach"},
 	[EVENT_DEVICE_IMPAIRED] = {"DeviceImpaired", "Warning", "Verify"},
 	[EVENT_FILTER_FAILED] = {"FilterOutdated", "Warning", "Configure"},
+	[EVENT_DEVICE_UPDATED] = {"DeviceUpdated", "Normal", "Configure"},
+	[EVENT_DEVICE_OUTDATED] = {"DeviceOutdated", "Warning", "Configure"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

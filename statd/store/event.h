@@ -29,6 +29,8 @@ enum event_reason {
 	EVENT_DEVICE_REPAIRED,  /* pod: it has that again */
 	EVENT_DEVICE_IMPAIRED,  /* pod: its device lacks something that it had */
 	EVENT_FILTER_FAILED,    /* pod: it runs without the filter that it is to have */
+	EVENT_DEVICE_UPDATED,   /* pod: its device has got a change of the configuration */
+	EVENT_DEVICE_OUTDATED,  /* pod: its device cannot get a change */
 	EVENT_REASON_MAX
 };
 

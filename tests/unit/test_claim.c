@@ -373,7 +373,7 @@ static const struct acceptance {
 	/* none of the class's, and the device takes no steps for an interface without options */
 	{{.configs = CLASS("'routes': [{'destination': 'default'}], 'interface': {'addresses': ['10.0.0.2/24']}") ", "
 			CONFIG("", "'routes': [], 'interface': {'addresses': []}")},
-		"{}"},
+		"{'learnt': {'pinned': ['routes']}}"},
 	{{.configs = CLASS("'interface': {'addresses': ['10.0.0.2/24'], 'mtu': 1400}") ", "
 			CONFIG("", "'interface': {'addressing': 'Inherit', 'addresses': []}")},
 		"{'interface': {'addressing': 'Inherit', 'mtu': 1400}}"},

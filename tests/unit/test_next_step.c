@@ -53,6 +53,11 @@ static const struct single {
 } singles[] = {
 	ROW(NONE, ATTACHED, OTHER, D(FREE), SOCKET, END),
 
+	ROW(KEEP, ATTACHED, OTHER, D(UPDATE) | D(SYSCTL), NETNS, SOCKET),
+	ROW(KEEP, ATTACHED, OTHER, D(UPDATE) | D(SYSCTL), SOCKET, UPDATE),
+	ROW(KEEP, ATTACHED, OTHER, D(VERIFY) | D(UPDATE), SOCKET, VERIFY),
+	ROW(KEEP, ATTACHING, OTHER, D(UPDATE) | D(GUARD), SOCKET, END),
+
 	ROW(PREPARED, PREPARING, HOST, D(ADDRESS) | D(OBSERVE) | D(SETUP), 0, ADDRESS),
 	ROW(PREPARED, PREPARING, HOST, D(OBSERVE) | D(SETUP) | D(VISIT), 0, OBSERVE),
 	ROW(PREPARED, PREPARING, HOST, D(SETUP) | D(VISIT), 0, SETUP),
@@ -267,6 +272,46 @@ START_TEST(test_old_row)
 }
 END_TEST
 
+/* --- the steps that bring a link to its description ---------------------------------------- */
+
+static const struct link_case {
+	enum link_stage stage;
+	uint64_t steps;
+	struct link_facts facts;
+} link_cases[] = {
+	{LINK_UNSEEN, D(ATTACH), {0}},
+	{LINK_UNSEEN, D(CHECK) | D(ATTACH) | D(RDMA), {.enters = true, .has_rdma = true}},
+	/* the filter is in force before the link is there; a guard needs the link */
+	{LINK_UNSEEN, D(FILTER) | D(ATTACH), {.lacks_filter = true, .lacks_guard = true}},
+	{LINK_UNSEEN, D(ATTACH), {.has_sysctls = true, .lacks_settings = true}},
+
+	/* a new link has lost its sysctls and its qdisc, whatever its row says */
+	{LINK_DOWN, D(UP), {0}},
+	{LINK_DOWN, D(SYSCTL) | D(UP), {.has_sysctls = true}},
+	{LINK_DOWN, D(SYSCTL) | D(UP), {.lacks_sysctls = true}},
+	{LINK_DOWN, D(GUARD) | D(UP), {.has_bandwidth = true}},
+	{LINK_DOWN, D(FILTER) | D(GUARD) | D(UP), {.lacks_filter = true, .lacks_guard = true}},
+
+	{LINK_UP, 0, {.has_sysctls = true, .has_bandwidth = true}},
+	{LINK_UP, D(GUARD) | D(PROBE), {.lacks_guard = true, .needs_probe = true}},
+
+	/* a running pod gets what has changed, and nothing else */
+	{LINK_IN_USE, 0, {.has_sysctls = true, .has_bandwidth = true, .has_rdma = true}},
+	{LINK_IN_USE, D(UPDATE), {.has_sysctls = true, .lacks_settings = true}},
+	{LINK_IN_USE, D(SYSCTL), {.lacks_sysctls = true}},
+	{LINK_IN_USE, D(FILTER) | D(GUARD), {.lacks_filter = true, .lacks_guard = true}},
+	{LINK_IN_USE, D(FILTER), {.has_problem = true}},
+	{LINK_IN_USE, D(GUARD), {.has_problem = true, .lacks_guard = true}},
+};
+
+START_TEST(test_steps_of_link)
+{
+	const struct link_case *c = &link_cases[_i];
+
+	ck_assert_uint_eq(steps_of_link(c->stage, &c->facts), c->steps);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("next_step");
@@ -277,6 +322,7 @@ int main(void)
 	tcase_add_loop_test(tcase, test_pair, 0, ARRAY_SIZE(pairs));
 	tcase_add_loop_test(tcase, test_whole, 0, ARRAY_SIZE(wholes));
 	tcase_add_loop_test(tcase, test_old_row, 0, ARRAY_SIZE(old_rows));
+	tcase_add_loop_test(tcase, test_steps_of_link, 0, ARRAY_SIZE(link_cases));
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Notices that the node has changed under a running pod. statd stores the view with which a link
+ * was last set up. If the present view differs, device.verify says so, and the next attach updates
+ * the link. So a change is not missed while either process is down.
+ */
+
+#include "common/manager/manager_internal.h"
+
+/* Sets *ret to the present view of a device that is in a pod. From then on a change of the node's
+ * addresses makes the device a suspect. */
+int link_view_read(struct manager *m, const struct manager_device *d, struct link_view *ret,
+	struct err *err);
+/* Adds the paths of what differs between the allocation's view and the present one. */
+int link_view_compare(
+	struct manager *m, const struct manager_device *d, struct strlist *to, struct err *err);
+/* For the readable wake_fd of struct node_net. */
+void link_view_on_wake(uv_poll_t *poll, int status, int events);

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The description of a device in its pod: the parameters that a new pod with the same claim would
+ * get now, apart from those that a running pod keeps. These are pure functions of an allocation and
+ * the configuration. The device's manager adds what depends on the node.
+ */
+
+#include "common/wire/api.h"
+#include "statd/config/config.h"
+
+/* Whether a change of this parameter in a pool reaches its running pods. */
+bool parameter_follows(const struct parameter_at *at);
+
+/* Adds those parameters of the pool that follow it and that config does not set, and notes their
+ * source in config->learnt. pool may be NULL. */
+int follow_take_defaults(
+	const struct pool *pool, struct device_config *config, struct err *err);
+
+/* Completes a row that an earlier release has written, or that was restored from a claim's status. */
+void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row);
+
+/* Writes the description to *ret, for rec_fini(). After a failure err names what the device cannot
+ * get, and *ret has as much of the configuration as is possible. */
+int follow_describe(const struct node_config_spec *spec, const struct alloc_row *row,
+	struct device_config *ret, struct err *err);
+
+/* Makes these the row's parameters and takes them. Adds the differences to row->change, and marks
+ * the filters that depend on them as uncertain. */
+void follow_change(struct alloc_row *row, struct device_config *config);
+/* row->change, which is created if there is none. */
+struct link_change *row_change(struct alloc_row *row);

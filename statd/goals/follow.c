@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/goals/follow.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_filter.h"
+#include "statd/claims/claim_follow.h"
+#include "statd/claims/link_sysctls.h"
+#include "statd/goals/settle.h"
+#include "statd/goals/steps.h"
+
+/* --- the subnets of the cluster ----------------------------------------------------------- */
+
+static void on_services_changed(void *statd)
+{
+	settle_descriptions(statd);
+}
+
+bool row_needs_services(struct statd *s, const struct alloc_row *row)
+{
+	const enum addressing addressing = config_interface(row->config)->addressing.v;
+
+	if (!s->cluster.kube || !row->config ||
+		(row->config->routes.n == 0 && addressing != ADDRESSING_SLAAC &&
+			addressing != ADDRESSING_INHERIT))
+		return false;
+	if (!s->stopping)
+		service_subnets_watch(
+			&s->service_subnets, s->cluster.kube, on_services_changed, s);
+	return true;
+}
+
+bool services_are_unknown(const struct statd *s)
+{
+	return s->service_subnets.watch && !s->service_subnets.is_known;
+}
+
+/* While the Services are unknown, they count as unchanged. */
+static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
+{
+	const bool needs_services = row_needs_services(s, row);
+	cleanup_free char *configured = strlist_join(&s->config.spec.cluster_subnets, " ");
+	cleanup_free char *services = strlist_join(&s->service_subnets.subnets, " ");
+	cleanup_free char *all = xasprintf("%s;%s", configured ? configured : "",
+		needs_services && services ? services : "");
+
+	if (!config_has_routing(row->config) || (needs_services && services_are_unknown(s)))
+		return row->cluster_hash;
+	return (struct rec_int){(int64_t)(hash_bytes_64(all, strlen(all)) >> 1), true};
+}
+
+/* --- the description ---------------------------------------------------------------------- */
+
+static bool can_follow(const struct statd *s, const struct alloc_row *row)
+{
+	return row->config && !row->unfinished.v && row_needs_attach(row) &&
+	       manager_type_parse(row->manager)->moves_link &&
+	       peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_UPDATE);
+}
+
+/* Sets the problem in the copy of a row. err NULL: the problem is over. */
+static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *row,
+	enum problem_kind kind, const struct err *err)
+{
+	const char *subject = kind == PROBLEM_FILTER ? "its filter is" : "its settings are";
+	cleanup_free char *text =
+		err ? xasprintf("%s not up to date: %s", subject, err->message) : NULL;
+	cleanup_free char *note =
+		err ? xasprintf("device %s: %s", row->device_name, text) : NULL;
+
+	if (!problem_set(row, kind, text))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (!err)
+		return;
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		kind == PROBLEM_FILTER ? EVENT_FILTER_FAILED : EVENT_DEVICE_OUTDATED, note);
+}
+
+static void follow_parameters(struct goal *g, struct allocation *a, struct alloc_row *row)
+{
+	struct device_config config;
+	struct rec_int hash;
+	struct err err;
+	const int rc = follow_describe(&g->s->config.spec, row, &config, &err);
+
+	if (!rec_equal(&rec_device_config, &config, row->config)) {
+		follow_change(row, &config);
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
+	rec_fini(&rec_device_config, &config);
+	hash = cluster_hash_of(g->s, row);
+	if (hash.v != row->cluster_hash.v)
+		strlist_add_once(&row_change(row)->paths, CHANGE_CLUSTER);
+	row->cluster_hash = hash;
+	/* the failure of a step stays until that step succeeds */
+	if (!row->change || !problem_find(row, PROBLEM_OUTDATED))
+		set_problem(g, a, row, PROBLEM_OUTDATED, rc < 0 ? &err : NULL);
+}
+
+void link_describe(struct goal *g, struct allocation *a)
+{
+	const struct pool *pool;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
+	if (pool && row.config && pool_learn_filter(pool, row.config))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (can_follow(g->s, &row))
+		follow_parameters(g, a, &row);
+	(void)allocation_put(g, a, &row);
+}
+
+bool row_is_behind(struct statd *s, const struct alloc_row *row)
+{
+	const struct link_facts facts = link_facts_of(s, row);
+	struct device_config config;
+	struct err err;
+	bool differs;
+
+	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
+		return true;
+	if (!can_follow(s, row))
+		return false;
+	differs = follow_describe(&s->config.spec, row, &config, &err) < 0 ||
+		  !rec_equal(&rec_device_config, &config, row->config);
+	rec_fini(&rec_device_config, &config);
+	return differs || cluster_hash_of(s, row).v != row->cluster_hash.v;
+}
+
+/* --- the steps ---------------------------------------------------------------------------- */
+
+struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row)
+{
+	const struct row_filter wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
+	const struct row_filter present = filter_present(row);
+	struct netns_sysctl sysctls = {0};
+
+	link_sysctls(row->config, &sysctls);
+	free(sysctls.settings.v);
+	return (struct link_facts){
+		.has_sysctls = sysctls.settings.n > 0,
+		.has_bandwidth = filter_bandwidth(row).set,
+		.has_rdma = row_has_rdma(row),
+		.lacks_filter = wanted.rules.set != present.rules.set ||
+				wanted.rules.v != present.rules.v,
+		.lacks_guard = wanted.anti_spoofing.set != present.anti_spoofing.set ||
+			       wanted.anti_spoofing.v != present.anti_spoofing.v,
+		.lacks_settings = row->change && row->change->paths.n > 0,
+		.lacks_sysctls = row->change && row->change->sysctls.n > 0,
+		.has_problem = problem_find(row, PROBLEM_FILTER),
+	};
+}
+
+void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	struct link_facts facts = link_facts_of(g->s, row);
+	const bool is_elsewhere = stage == LINK_UNSEEN && !a->was_there;
+
+	facts.enters = is_elsewhere && manager_type_parse(row->manager)->moves_link;
+	facts.lacks_filter |= is_elsewhere && filter_present(row).rules.set;
+	/* a manager that can update a link also probes it in STEP_UP */
+	facts.needs_probe = a->stage == LINK_DOWN && config_has_addresses(row->config) &&
+			    manager_can(g, a, ABILITY_PROBE) &&
+			    !manager_can(g, a, ABILITY_UPDATE);
+	facts.lacks_settings &= !a->is_there; /* the manager has had the change in this goal */
+	a->stage = stage;
+	a->due |= steps_of_link(stage, &facts);
+}
+
+static void report_update(struct goal *g, const struct alloc_row *row)
+{
+	cleanup_strlist struct strlist names = {0};
+	cleanup_free char *list = NULL, *note = NULL;
+
+	for (size_t i = 0; g->now.step == STEP_SYSCTL && i < row->change->sysctls.n; i++)
+		strlist_add_once(&names, row->change->sysctls.v[i].leaf);
+	if (g->now.step != STEP_SYSCTL)
+		strlist_add_all(&names, &row->change->paths);
+	strlist_remove(&names, CHANGE_NODE);
+	strlist_remove(&names, CHANGE_CLUSTER);
+	if (names.n == 0)
+		return;
+	list = strlist_join(&names, ", ");
+	note = xasprintf("device %s has the changed settings of pool %s: %s", row->device_name,
+		row->logical_pool, list);
+	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_DEVICE_UPDATED, note);
+}
+
+void link_change_done(struct goal *g, struct allocation *a)
+{
+	const bool had_problem = problem_find(allocation_row(g, a), PROBLEM_OUTDATED);
+	struct link_change done, rest = {0};
+	struct alloc_row row;
+
+	if (!allocation_row(g, a)->change)
+		return;
+	allocation_take(g, a, &row);
+	if (a->stage == LINK_IN_USE)
+		report_update(g, &row);
+	done = *row.change;
+	rest.sysctls = done.sysctls;
+	done.sysctls = (struct link_change){0}.sysctls;
+	*row.change = g->now.step == STEP_SYSCTL ? done : rest;
+	rec_fini(&rec_link_change, g->now.step == STEP_SYSCTL ? &rest : &done);
+	if (row.change->paths.n + row.change->sysctls.n == 0) {
+		rec_fini(&rec_link_change, row.change);
+		free(take_ptr(row.change));
+	}
+	(void)allocation_put(g, a, &row);
+	if (had_problem) /* the next description shows whether any is left */
+		settle_soon(g->s, a->claim->uid)->chores |= DUE(STEP_UPDATE);
+}
+
+void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
+	const char *what, bool is_worth_a_retry)
+{
+	const bool is_of_filter = g->now.step == STEP_FILTER || g->now.step == STEP_GUARD;
+	const bool is_running =
+		a->stage == LINK_IN_USE ||
+		(a->stage == LINK_UNSEEN && a->was_there && a->before == STATE_ATTACHED);
+	struct alloc_row row;
+
+	if (a->aim == AIM_ATTACHED && !is_running) {
+		attach_failed(g, a, err, what);
+		return;
+	}
+	allocation_take(g, a, &row);
+	set_problem(g, a, &row, is_of_filter ? PROBLEM_FILTER : PROBLEM_OUTDATED, err);
+	(void)allocation_put(g, a, &row);
+	if (is_worth_a_retry)
+		a->claim->chores |= DUE(STEP_UPDATE);
+}

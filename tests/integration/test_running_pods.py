@@ -1,0 +1,164 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A running pod follows changes of its network's configuration."""
+
+import json
+
+import pytest
+
+import netclaim as nc
+from child_node import link_in
+from lan_node import LanNode
+from node_builder import Use
+from procs import wait_for
+from world import LAN, LAN_SUBNETS, NODE, ROUTER, UPLINK, reaches
+
+pytestmark = pytest.mark.needs_root
+
+NETWORK = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.250"}
+FIRST = "192.0.2.200"
+FAR = [{"destination": f"198.51.100.{at}/26", "gateway": ROUTER[0]} for at in (0, 64, 128)]
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+def start(node, **fields):
+    node.configure(nc.config({}, []) | {"spec": {"networks": [NETWORK | fields]}})
+    node.start_daemons("netnsd", "dmgr-macvlan")
+
+
+def change(use, **fields):
+    """statd restarts to read its file. nrihookd then gives it each sandbox again."""
+    use.node.change_spec(networks=[NETWORK | fields])
+    use.attach()
+
+
+def problems(node):
+    return [problem for row in node.rows() for problem in row.get("Problems", ())]
+
+
+def kinds(node):
+    return [problem["kind"] for problem in problems(node)]
+
+
+def far_routes(pod):
+    routes = json.loads(pod.ip("-json route show dev net1"))
+    return {route["dst"] for route in routes if route["dst"].startswith("198.")}
+
+
+def sysctl(pod, name):
+    return pod.run("cat", f"/proc/sys/net/ipv4/conf/net1/{name}").strip()
+
+
+def test_routes_are_added_and_removed(node):
+    start(node, routes=FAR[:2])
+    with Use(node, "lan-0", None) as use:
+        use.pod.ip(f"route add 198.18.0.0/24 via {ROUTER[0]}")
+        change(use, routes=FAR[1:])
+        wanted = {"198.18.0.0/24", *(route["destination"] for route in FAR[1:])}
+        wait_for(lambda: far_routes(use.pod) == wanted, 10, lambda: far_routes(use.pod))
+        assert not problems(node)
+
+
+def test_settings_return_to_those_of_a_new_pod(node):
+    start(node)
+    with Use(node, "lan-0", None) as use:
+
+        def settings():
+            link = link_in(use.pod)
+            return link["mtu"], "PROMISC" in link["flags"], sysctl(use.pod, "arp_ignore")
+
+        before = settings()
+        interface = {"mtu": 1400, "promiscuous": True}
+        change(use, parameters={"interface": interface, "interfaceSysctlIPv4": {"arp_ignore": "2"}})
+        wait_for(lambda: settings() == (1400, True, "2"), 10, settings)
+        change(use)
+        wait_for(lambda: settings() == before, 10, settings)
+
+
+def test_claims_own_parameter_stays(node):
+    start(node, parameters={"interface": {"mtu": 1400}})
+    with Use(node, "lan-0", {"interface": {"mtu": 1400}}) as use:
+        change(use, parameters={"interface": {"mtu": 1300, "txQueueLen": 77}})
+        wait_for(lambda: link_in(use.pod).get("txqlen") == 77)
+        assert link_in(use.pod)["mtu"] == 1400
+
+
+def test_what_the_pod_has_changed_stays(node):
+    parameters = {"interface": {"mtu": 1400}, "interfaceSysctlIPv4": {"arp_ignore": "2"}}
+    start(node, routes=FAR[:1], parameters=parameters)
+    with Use(node, "lan-0", None) as use:
+        use.pod.ip("link set net1 mtu 1300")
+        use.pod.ip(f"route del {FAR[0]['destination']}")
+        use.pod.run("sysctl", "-w", "net.ipv4.conf.net1.arp_ignore=1")
+        parameters["interfaceSysctlIPv4"]["arp_announce"] = "2"
+        change(use, routes=FAR[:1], parameters=parameters)
+        wait_for(lambda: sysctl(use.pod, "arp_announce") == "2")
+        assert (link_in(use.pod)["mtu"], sysctl(use.pod, "arp_ignore")) == (1300, "1")
+        assert not far_routes(use.pod)
+
+
+def test_name_address_and_mac_address_stay(node):
+    start(node)
+    with Use(node, "lan-0", None) as use:
+        mac = link_in(use.pod)["address"]
+        parameters = {"interface": {"txQueueLen": 77, "stableMAC": True}}
+        change(use, range="192.0.2.100-192.0.2.120", parameters=parameters)
+        wait_for(lambda: link_in(use.pod).get("txqlen") == 77)
+        assert link_in(use.pod)["address"] == mac
+        assert FIRST in use.pod.ip("address show net1")
+
+
+def test_setting_that_cannot_be_given_is_reported_until_it_can(node, world):
+    start(node)
+    with Use(node, "lan-0", None) as use:
+        change(use, routes=FAR[:1], parameters={"interface": {"mtu": 4000}})
+        wait_for(lambda: kinds(node) == ["outdated"])
+        assert "4000 is more than the 1500 of its parent" in str(problems(node))
+        assert far_routes(use.pod) == {FAR[0]["destination"]}
+        assert reaches(use.pod, ROUTER[0])
+        world.node.ip(f"link set {UPLINK} mtu 9000")
+        wait_for(lambda: link_in(use.pod)["mtu"] == 4000)
+        wait_for(lambda: not problems(node))
+
+
+def test_routes_stay_if_the_network_leaves_the_pods_subnet(node):
+    start(node, routes=FAR[:1])
+    with Use(node, "lan-0", None) as use:
+        elsewhere = [FAR[1] | {"gateway": "10.9.0.1"}]
+        parameters = {"interface": {"txQueueLen": 77}}
+        change(
+            use, subnet="10.9.0.0/24", range="10.9.0.8/29", routes=elsewhere, parameters=parameters
+        )
+        wait_for(lambda: link_in(use.pod).get("txqlen") == 77)
+        assert far_routes(use.pod) == {FAR[0]["destination"]}
+
+
+def test_host_access_is_turned_on_beside_anti_spoofing(node, world):
+    start(node, antiSpoofing=True)
+    with Use(node, "lan-0", None) as use:
+        change(use, antiSpoofing=True, hostAccess=True)
+        wait_for(lambda: reaches(world.node, FIRST), 10, "an answer")
+
+
+def test_parent_gets_its_address_after_the_repair(node, world):
+    start(node, antiSpoofing=True, hostAccess=True)
+    with Use(node, "lan-0", None):
+        world.node.ip(f"link delete {UPLINK}")
+        wait_for(lambda: "lost" in kinds(node))
+        world.cable(UPLINK, LAN)
+        world.node.ip(f"link set {UPLINK} up")
+        wait_for(lambda: "lost" not in kinds(node))
+        world.node.ip(f"address add {NODE[0]}/24 dev {UPLINK}")
+        wait_for(lambda: reaches(world.node, FIRST), 10, "an answer")
+
+
+def test_host_access_turned_off_leaves_udp_to_the_node(node, world):
+    start(node, hostAccess=True)
+    with Use(node, "lan-0", None) as use:
+        change(use)
+        wait_for(lambda: "nchost" not in world.node.ip("link"))
+        lookup = f"route get {NODE[0]} ipproto udp"
+        wait_for(lambda: "dev eth0" in use.pod.ip(lookup), 10, "the way by eth0")
