@@ -233,6 +233,13 @@ bool cli_is_near(const char *typed, size_t len, const char *name, size_t *ret_di
 	return *ret_distance <= name_len / 2;
 }
 
+bool cli_is_typo_of(const char *typed, size_t len, const char *name)
+{
+	size_t distance;
+
+	return strlen(name) <= CLI_NEAR_MAX && cli_is_near(typed, len, name, &distance) && distance <= 2;
+}
+
 /* The option with the most similar name; NULL if none is similar enough. */
 static const struct cli_option *nearest(const struct cli *cli, const char *typed, size_t len)
 {

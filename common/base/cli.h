@@ -60,6 +60,8 @@ void cli_help(const struct cli *cli, const void *defaults, FILE *to);
  * CLI_NEAR_MAX bytes. */
 #define CLI_NEAR_MAX 32 /* longer than any option's, field's or command's name */
 bool cli_is_near(const char *typed, size_t len, const char *name, size_t *ret_distance);
+/* Whether it is near, and differs by at most two characters. False for a longer name. */
+bool cli_is_typo_of(const char *typed, size_t len, const char *name);
 
 /* Prints a line to standard error, without characters that a terminal would act on. */
 void cli_print_error(const char *fmt, ...) __attribute__((format(printf, 1, 2)));

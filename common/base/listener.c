@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include "common/base/log.h"
 #include "common/base/util.h"
@@ -102,4 +103,33 @@ void listener_free(struct listener *l)
 	close_fd(&l->fd);
 	uv_close((uv_handle_t *)&l->poll, on_handle_closed);
 	uv_close((uv_handle_t *)&l->pause, on_handle_closed);
+}
+
+int socket_address(const char *path, struct sockaddr_un *ret, struct err *err)
+{
+	*ret = (struct sockaddr_un){.sun_family = AF_UNIX};
+	if (strlen(path) >= sizeof(ret->sun_path))
+		return err_set(err, ERR_INVALID, "%s: a socket's path may have at most %zu bytes",
+			path, sizeof(ret->sun_path) - 1);
+	memcpy(ret->sun_path, path, strlen(path));
+	return 0;
+}
+
+int socket_remove_stale(const struct sockaddr_un *address, int *ret_fd, struct err *err)
+{
+	const char *path = address->sun_path;
+	struct stat st;
+
+	if (lstat(path, &st) < 0)
+		return errno == ENOENT ? 0 : err_errno(err, errno, "%s", path);
+	if (!S_ISSOCK(st.st_mode))
+		return err_set(err, ERR_CONFLICT, "%s: exists and is not a socket", path);
+	*ret_fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (*ret_fd < 0)
+		return err_errno(err, errno, "%s: making a socket", path);
+	if (connect(*ret_fd, (const struct sockaddr *)address, sizeof(*address)) == 0 ||
+		errno == EAGAIN) /* its backlog is full */
+		return 1;
+	close_fd(ret_fd);
+	return unlink(path) < 0 ? err_errno(err, errno, "%s: removing the old socket", path) : 0;
 }

@@ -9,7 +9,10 @@
  * between.
  */
 
+#include <sys/un.h>
 #include <uv.h>
+
+#include "common/base/err.h"
 
 struct listener;
 
@@ -22,3 +25,8 @@ struct listener *listener_new(
 	uv_loop_t *loop, int *fd, const char *name, listener_cb *accepted, void *ctx);
 /* Closes the socket; the callback is not called any more. listener may be NULL. */
 void listener_free(struct listener *listener);
+
+int socket_address(const char *path, struct sockaddr_un *ret, struct err *err);
+/* Removes a socket whose process has ended, to make room for a new one. One that is served stays: then it
+ * returns 1, and *ret_fd, which the caller closes, is the socket that has reached it. */
+int socket_remove_stale(const struct sockaddr_un *address, int *ret_fd, struct err *err);

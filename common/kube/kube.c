@@ -455,10 +455,8 @@ int kube_open_access(const char *kubeconfig, const char *context, const char *se
 
 struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct err *err)
 {
-	struct kube *kube = xcalloc(1, sizeof(*kube));
+	struct kube *kube = NEW(struct kube, .loop = loop, .access = access);
 
-	kube->loop = loop;
-	kube->access = access;
 	if (kube_wire_init(kube, err) < 0) {
 		free(kube);
 		return NULL;

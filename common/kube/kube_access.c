@@ -334,33 +334,18 @@ static bool is_set(const json_t *node)
 	return node && !json_is_null(node);
 }
 
-static int refuse_foreign(const struct place *at, struct err *err)
+static int take_user(
+	const struct place *at, const struct user *u, struct kube_access *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(foreign); i++)
 		if (is_set(json_object_get(at->node, foreign[i].field)))
 			return refuse(at, foreign[i].field, err, "%s", foreign[i].why);
-	return 0;
-}
-
-static int check_token(const struct place *at, const char *token, struct err *err)
-{
-	for (; *token; token++)
-		if (*token <= ' ' || *token > '~')
+	for (const char *c = u->token; c && *c; c++)
+		if (*c <= ' ' || *c > '~')
 			return refuse(at, "token", err,
 				"has a character that no token has: a space or a line break");
-	return 0;
-}
-
-static int take_user(
-	const struct place *at, const struct user *u, struct kube_access *ret, struct err *err)
-{
-	if (refuse_foreign(at, err) < 0)
-		return -1;
-	if (u->token && *u->token) {
-		if (check_token(at, u->token, err) < 0)
-			return -1;
+	if (u->token && *u->token)
 		ret->token = xstrdup(u->token);
-	}
 	if (u->token_file && *u->token_file)
 		ret->token_file = resolve(at->doc, u->token_file);
 	if (load_pem(at, "client-certificate", u->cert_file, u->cert_data, &ret->cert,

@@ -45,14 +45,12 @@ static int open_directly(const char *path, struct err *err)
 }
 
 /* Takes an answer that was not waited for, if it has come. */
-static void take_late(struct kube_files *f)
+static void take_late(struct kube_files *f, struct err *err)
 {
-	struct err err;
-	int fd = -1;
+	cleanup_close int fd = -1;
 
-	if (f->is_late && kube_reader_take(f->access->reader, &fd, &err) <= 0)
+	if (kube_reader_take(f->access->reader, &fd, err) <= 0)
 		f->is_late = false;
-	close_fd(&fd);
 }
 
 /* One request at a time: which of several has no answer would not be known. */
@@ -61,8 +59,10 @@ static int open_by_reader(struct kube_files *f, unsigned file, struct err *err)
 	struct kube_reader *reader = f->access->reader;
 	struct pollfd answer = {.fd = kube_reader_fd(reader), .events = POLLIN};
 	int fd = -1, r = 1;
+	struct err ignored;
 
-	take_late(f);
+	if (f->is_late)
+		take_late(f, &ignored);
 	if (f->is_late)
 		return err_set(err, ERR_DEADLINE, "another file is still being opened");
 	if (kube_reader_ask(reader, file, err) < 0)
@@ -81,11 +81,8 @@ static void on_reader_ready(
 {
 	struct kube_files *f = ctx;
 	struct err err = ERR_INIT;
-	int fd = -1;
 
-	if (kube_reader_take(f->access->reader, &fd, &err) <= 0)
-		f->is_late = false;
-	close_fd(&fd);
+	take_late(f, &err);
 	if (kube_reader_fd(f->access->reader) >= 0)
 		return;
 	LOG(ERROR, FIELDS(F("err", err.message)),
@@ -104,15 +101,6 @@ static int read_file(struct kube_files *f, unsigned file, char **ret, struct err
 
 /* --- all ---------------------------------------------------------------------------------- */
 
-static void complain(const struct kube_files *f, unsigned file, struct err *err)
-{
-	(void)err_wrap(err, "%s", f->access->files[file]);
-	if (!f->complained)
-		LOG(WARN, FIELDS(F("err", err->message)),
-			"a certificate or key of the API server's access cannot be read again, "
-			"the old one is used");
-}
-
 void kube_files_refresh(struct kube_files *f)
 {
 	bool changed = false, failed = false;
@@ -124,7 +112,11 @@ void kube_files_refresh(struct kube_files *f)
 		if (!f->access->files[i])
 			continue;
 		if (read_file(f, i, &text, &err) < 0) {
-			complain(f, i, &err);
+			(void)err_wrap(&err, "%s", f->access->files[i]);
+			if (!f->complained)
+				LOG(WARN, FIELDS(F("err", err.message)),
+					"a certificate or key of the API server's access cannot be read again, "
+					"the old one is used");
 			failed = f->complained = true;
 			continue;
 		}

@@ -16,8 +16,7 @@ struct kube_link *kube_link_get(
 
 	if (link)
 		return link;
-	link = xcalloc(1, sizeof(*link));
-	link->kube = kube;
+	link = NEW(struct kube_link, .kube = kube);
 	link->curl = curl_uv_new(kube->loop, on_progress, link);
 	code = curl_multi_setopt(
 		curl_uv_multi(link->curl), CURLMOPT_MAX_HOST_CONNECTIONS, MAX_CONNECTIONS);
@@ -32,8 +31,10 @@ struct kube_link *kube_link_get(
 	return link;
 }
 
-static void link_free(struct kube_link *link)
+void kube_link_settle(struct kube_link *link)
 {
+	if (link->holds > 0 || link->n_transfers > 0 || link->kube->link == link)
+		return;
 	DL_DELETE(link->kube->links, link);
 	kube_name_free(link->name);
 	kube_wire_end(link);
@@ -41,12 +42,6 @@ static void link_free(struct kube_link *link)
 	curl_slist_free_all(link->resolve);
 	kube_credentials_fini(&link->credentials);
 	free(link);
-}
-
-void kube_link_settle(struct kube_link *link)
-{
-	if (link->holds == 0 && link->n_transfers == 0 && link->kube->link != link)
-		link_free(link);
 }
 
 void kube_link_retire(struct kube_link *link)

@@ -15,6 +15,8 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
+
 struct kube_list {
 	struct kube *kube;
 	struct kube_transfer t;
@@ -96,12 +98,10 @@ static bool find_items(struct json_text text, struct json_text *ret)
 /* "PodList" is a list of objects of the kind "Pod". */
 static json_t *item_kind(const json_t *head)
 {
-	const char *kind = json_string_value(json_object_get(head, "kind"));
-	size_t len = kind ? strlen(kind) : 0;
+	const char *kind = text_at(head, "kind");
+	const size_t len = strlen(kind);
 
-	if (len <= 4 || strcmp(kind + len - 4, "List") != 0)
-		return NULL;
-	return json_stringn(kind, len - 4);
+	return len > 4 && str_has_suffix(kind, "List") ? json_stringn(kind, len - 4) : NULL;
 }
 
 /* Takes the answer out of the transfer. */
@@ -223,8 +223,7 @@ static void finish(
 static void page_came(struct kube_list *list, const struct page *page)
 {
 	const json_t *metadata = json_object_get(page->head, "metadata");
-	const char *next = json_string_value(json_object_get(metadata, "continue"));
-	const char *version = json_string_value(json_object_get(metadata, "resourceVersion"));
+	const char *next = text_at(metadata, "continue");
 	struct kube_error error;
 	int outcome = report(list, page, &error);
 
@@ -232,8 +231,8 @@ static void page_came(struct kube_list *list, const struct page *page)
 		list_free(list);
 	} else if (outcome < 0) {
 		finish(list, &error, NULL);
-	} else if (!next || !*next) {
-		finish(list, NULL, version ? version : "");
+	} else if (!*next) {
+		finish(list, NULL, text_at(metadata, "resourceVersion"));
 	} else {
 		str_replace(&list->next, next);
 		ask(list);

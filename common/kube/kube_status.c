@@ -214,34 +214,21 @@ static char *warning_text(const char *value)
 	return buf_take(&text);
 }
 
-/* Whether it is to be logged: 1 yes, 2 the last one. */
-static int is_new_warning(const char *text)
+void kube_warning(const char *value)
 {
 	static unsigned known[MAX_WARNINGS];
 	static size_t n_known;
-	unsigned hash = hash_bytes(text, strlen(text));
+	cleanup_free char *text = warning_text(value);
+	const unsigned hash = text ? hash_bytes(text, strlen(text)) : 0;
 
+	if (!text || n_known == MAX_WARNINGS)
+		return;
 	for (size_t i = 0; i < n_known; i++)
 		if (known[i] == hash)
-			return 0;
-	if (n_known == MAX_WARNINGS)
-		return 0;
+			return;
 	known[n_known++] = hash;
-	return n_known == MAX_WARNINGS ? 2 : 1;
-}
-
-void kube_warning(const char *value)
-{
-	cleanup_free char *text = warning_text(value);
-	int is_new;
-
-	if (!text)
-		return;
-	is_new = is_new_warning(text);
-	if (!is_new)
-		return;
 	str_sanitize(text);
 	LOG(WARN, NO_FIELDS, "the API server warns: %.400s", text);
-	if (is_new == 2)
+	if (n_known == MAX_WARNINGS)
 		LOG(WARN, NO_FIELDS, "further warnings of the API server are not logged");
 }

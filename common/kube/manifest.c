@@ -226,9 +226,8 @@ static void inherit_kind(struct manifest_object *item, const struct manifest_obj
 		return;
 	free(item->kind);
 	item->kind = xmemdup0(list->kind, len - suffix);
-	if (*item->api_version)
-		return;
-	str_replace(&item->api_version, list->api_version);
+	if (!*item->api_version)
+		str_replace(&item->api_version, list->api_version);
 }
 
 static void add_value(struct reading *r, struct json_text value,
@@ -275,10 +274,8 @@ static void add_value(struct reading *r, struct json_text value,
 	if (json_text_is(header.items, '[')) {
 		add_items(r, &object, header.items, depth);
 	} else if (has_room(r)) {
-		if (m->n_objects == r->capacity) {
-			r->capacity = MAX(2 * r->capacity, 1u);
-			m->objects = xrealloc(m->objects, r->capacity, sizeof(object));
-		}
+		m->objects =
+			array_grown(m->objects, m->n_objects, &r->capacity, sizeof(object));
 		m->objects[m->n_objects++] = object;
 		return;
 	}

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/kube/node_config.h"
 
-#include "common/base/util.h"
 #include "common/record/json_member.h"
 
 bool is_written_by_operator(const json_t *object)

@@ -93,8 +93,6 @@ static void sort_pairs(struct requirement *r)
 {
 	size_t n = 0;
 
-	if (r->n_pairs == 0)
-		return;
 	qsort(r->pairs, r->n_pairs, sizeof(*r->pairs), compare_numbers);
 	for (size_t i = 0; i < r->n_pairs; i++)
 		if (i == 0 || r->pairs[i] != r->pairs[i - 1])
@@ -152,13 +150,12 @@ static int add_expression(struct selector *s, const json_t *expression, struct e
 	return err_set(err, ERR_INVALID, "\"%s\" is not an operator", name ? name : "");
 }
 
-static int add_all(struct selector *s, const json_t *labels, const json_t *expressions,
-	struct err *err)
+static int add_all(struct selector *s, const json_t *object, struct err *err)
 {
-	JSON_FOR_EACH_MEMBER (key, value, labels)
+	JSON_FOR_EACH_MEMBER (key, value, json_object_get(object, "matchLabels"))
 		if (add_label(s, key, value, err) < 0)
 			return err_wrap(err, "matchLabels");
-	JSON_FOR_EACH_AT (i, value, expressions)
+	JSON_FOR_EACH_AT (i, value, json_object_get(object, "matchExpressions"))
 		if (add_expression(s, value, err) < 0)
 			return err_wrap(err, "matchExpressions[%zu]", i);
 	return 0;
@@ -166,11 +163,8 @@ static int add_all(struct selector *s, const json_t *labels, const json_t *expre
 
 int selector_init(struct selector *ret, const json_t *object, struct err *err)
 {
-	const json_t *labels = json_object_get(object, "matchLabels");
-	const json_t *expressions = json_object_get(object, "matchExpressions");
-
 	*ret = (struct selector){0};
-	if (add_all(ret, labels, expressions, err) == 0)
+	if (add_all(ret, object, err) == 0)
 		return 0;
 	selector_fini(ret);
 	return -1;

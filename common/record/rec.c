@@ -28,8 +28,7 @@ void strmap_set(struct strmap *m, const char *key, const char *value)
 {
 	for (size_t i = 0; i < m->n; i++)
 		if (strcmp(m->v[i].key, key) == 0) {
-			free(m->v[i].value);
-			m->v[i].value = xstrdup(value);
+			str_replace(&m->v[i].value, value);
 			return;
 		}
 	strmap_put(m, key, value);
@@ -182,10 +181,7 @@ static size_t place(struct block *b, const void *data, size_t size, size_t align
 			if (b->pieces[i].size == size && b->pieces[i].at % align == 0 &&
 				memcmp(b->pieces[i].data, data, size) == 0)
 				return b->pieces[i].at;
-		if (b->n_pieces == b->max_pieces) {
-			b->max_pieces += 32;
-			b->pieces = xrealloc(b->pieces, b->max_pieces, sizeof(*b->pieces));
-		}
+		b->pieces = array_grown(b->pieces, b->n_pieces, &b->max_pieces, sizeof(*b->pieces));
 		b->pieces[b->n_pieces++] = (struct piece){data, size, at};
 	}
 	b->used = at + size;

@@ -13,8 +13,7 @@ int manager_fit(const struct manager_type *manager, struct candidate *candidate,
 
 struct device *manager_add_example(struct device_list *to)
 {
-	to->devices.v = xrealloc(to->devices.v, to->devices.n + 1, sizeof(*to->devices.v));
-	to->devices.v[to->devices.n] = (struct device){
-		.name = xstrdup("example"), .kernel_if_name = xstrdup("example")};
-	return &to->devices.v[to->devices.n++];
+	LIST_ADD(&to->devices, (struct device){.name = xstrdup("example"),
+				       .kernel_if_name = xstrdup("example")});
+	return &to->devices.v[to->devices.n - 1];
 }

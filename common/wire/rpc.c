@@ -198,8 +198,7 @@ static uint32_t new_id(struct rpc_conn *conn)
 
 static struct rpc_pending *refuse_later(struct rpc_pending *p, const struct err *why)
 {
-	p->refused = xcalloc(1, sizeof(*why));
-	*p->refused = *why;
+	p->refused = xmemdup(why, sizeof(*why));
 	(void)uv_timer_start(&p->timer, on_pending_timer, 0, 0);
 	return p;
 }
@@ -208,11 +207,10 @@ struct rpc_pending *rpc_start(uv_loop_t *loop, struct rpc_conn *conn, enum api_m
 	const void *request, const int *fds, uint64_t deadline_ms, rpc_done_cb *cb, void *ctx)
 {
 	const struct api_method_info *info = api_method_info(method);
-	struct rpc_pending *p = xcalloc(1, sizeof(*p));
+	struct rpc_pending *p = NEW(struct rpc_pending, .method = method, .cb = cb, .ctx = ctx);
 	cleanup_buf struct buf message = BUF_INIT;
 	struct err err;
 
-	*p = (struct rpc_pending){.method = method, .cb = cb, .ctx = ctx};
 	(void)uv_timer_init(loop, &p->timer);
 	if (!conn || conn->stream.broken || HASH_COUNT(conn->pending) >= RPC_MAX_CALLS) {
 		(void)err_set(&err, ERR_UNAVAILABLE, "no process that serves %s is connected", info->name);
@@ -340,10 +338,8 @@ static void *read_request(const struct rpc_message *m, struct err *err)
 /* It has no request if that is not valid, and err says why. */
 static struct rpc_call *call_new(struct rpc_conn *conn, const struct rpc_message *m, struct err *err)
 {
-	struct rpc_call *call = xcalloc(1, sizeof(*call));
-
 	/* what the caller says, and never longer than the method's own time */
-	*call = (struct rpc_call){.conn = conn,
+	struct rpc_call *call = NEW(struct rpc_call, .conn = conn,
 		.def = conn->def,
 		.ctx = conn->ctx,
 		.begun_ns = now_ns(),
@@ -351,7 +347,8 @@ static struct rpc_call *call_new(struct rpc_conn *conn, const struct rpc_message
 		.id = m->id,
 		.method = m->method,
 		.deadline_ms = MIN(m->deadline_ms, now_ms() + api_method_info(m->method)->deadline_ms),
-		.request = read_request(m, err)};
+		.request = read_request(m, err));
+
 	if (conn->calls)
 		conn->calls->prev = call;
 	conn->calls = call;

@@ -47,51 +47,21 @@ static bool may_connect(const struct rpc_listen *def, const struct rpc_peer *pee
 	return peer->uid == 0 || peer->uid == getuid() || is_listed(def, peer);
 }
 
-static int address_of(const char *path, struct sockaddr_un *ret, struct err *err)
-{
-	*ret = (struct sockaddr_un){.sun_family = AF_UNIX};
-	if (strlen(path) >= sizeof(ret->sun_path))
-		return err_set(err, ERR_INVALID,
-			"%s: a socket's path may have at most %zu bytes", path,
-			sizeof(ret->sun_path) - 1);
-	memcpy(ret->sun_path, path, strlen(path));
-	return 0;
-}
-
 /* --- listening ---------------------------------------------------------------------------- */
 
-/* A socket whose process has ended refuses connections; another one's is not taken away. */
-static int check_unserved(const char *path, const struct sockaddr_un *address, struct err *err)
+static int remove_stale(const struct sockaddr_un *address, struct err *err)
 {
-	cleanup_close int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	cleanup_close int fd = -1;
+	const int is_served = socket_remove_stale(address, &fd, err);
 	struct rpc_peer peer;
 
-	if (fd < 0)
-		return err_errno(err, errno, "%s: making a socket", path);
-	if (connect(fd, (const struct sockaddr *)address, sizeof(*address)) < 0 &&
-		errno != EAGAIN) /* its backlog is full */
-		return 0;
+	if (is_served <= 0)
+		return is_served;
 	if (rpc_peer_of(fd, &peer, err) < 0)
 		return -1;
 	return err_set(err, ERR_CONFLICT,
-		"%s: process %d serves it; end that, or use another directory", path,
-		(int)peer.pid);
-}
-
-static int remove_stale(
-	const char *path, const struct sockaddr_un *address, struct err *err)
-{
-	struct stat st;
-
-	if (lstat(path, &st) < 0)
-		return errno == ENOENT ? 0 : err_errno(err, errno, "%s", path);
-	if (!S_ISSOCK(st.st_mode))
-		return err_set(err, ERR_CONFLICT, "%s: exists and is not a socket", path);
-	if (check_unserved(path, address, err) < 0)
-		return -1;
-	if (unlink(path) < 0)
-		return err_errno(err, errno, "%s: removing the old socket", path);
-	return 0;
+		"%s: process %d serves it; end that, or use another directory",
+		address->sun_path, (int)peer.pid);
 }
 
 /* Root without CAP_CHOWN, as under systemd, can create a file in any group, but not change the
@@ -114,7 +84,7 @@ int rpc_bind(const char *path, gid_t group, struct err *err)
 	mode_t mask;
 	int r;
 
-	if (address_of(path, &address, err) < 0 || remove_stale(path, &address, err) < 0)
+	if (socket_address(path, &address, err) < 0 || remove_stale(&address, err) < 0)
 		return -1;
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd < 0)
@@ -267,7 +237,7 @@ static int client_connect(const char *path, const struct rpc_listen *def, struct
 	struct sockaddr_un address;
 	struct rpc_peer peer = {0};
 
-	if (address_of(path, &address, err) < 0)
+	if (socket_address(path, &address, err) < 0)
 		return -1;
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd < 0)
