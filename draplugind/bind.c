@@ -11,66 +11,31 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "common/base/listener.h"
 #include "common/base/util.h"
 #include "draplugind/tree.h"
 
 #define BACKLOG  16   /* the kubelet has a few connections */
 #define DIR_MODE 0750 /* as the kubelet makes them */
 
-static int open_socket(void)
-{
-	return socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-}
-
-static int check_unserved(const struct sockaddr_un *address, struct err *err)
-{
-	const char *path = address->sun_path;
-	cleanup_close int fd = open_socket();
-
-	if (fd < 0)
-		return err_errno(err, errno, "%s: making a socket", path);
-	if (connect(fd, (const struct sockaddr *)address, sizeof(*address)) == 0 ||
-		errno == EAGAIN) /* its backlog is full */
-		return err_set(err, ERR_CONFLICT, "%s: another process serves it", path);
-	return 0;
-}
-
-static int remove_old(const struct sockaddr_un *address, struct err *err)
-{
-	const char *path = address->sun_path;
-	struct stat st;
-
-	if (lstat(path, &st) < 0)
-		return errno == ENOENT ? 0 : err_errno(err, errno, "%s", path);
-	if (!S_ISSOCK(st.st_mode))
-		return err_set(err, ERR_CONFLICT, "%s: exists and is not a socket", path);
-	if (check_unserved(address, err) < 0)
-		return -1;
-	if (unlink(path) < 0)
-		return err_errno(err, errno, "%s: removing the old socket", path);
-	return 0;
-}
-
 static int bind_at(const char *path, struct err *err)
 {
-	struct sockaddr_un address = {.sun_family = AF_UNIX};
-	cleanup_close int fd = -1;
+	cleanup_close int fd = -1, to_other = -1;
+	struct sockaddr_un address;
 	mode_t mask;
 	int r;
 
-	if (strlen(path) >= sizeof(address.sun_path))
-		return err_set(err, ERR_INVALID, "%s: a socket's path may have at most %zu bytes",
-			path, sizeof(address.sun_path) - 1);
-	memcpy(address.sun_path, path, strlen(path));
-	if (remove_old(&address, err) < 0)
+	if (socket_address(path, &address, err) < 0)
 		return -1;
-	fd = open_socket();
+	r = socket_remove_stale(&address, &to_other, err);
+	if (r != 0)
+		return r < 0 ? -1 : err_set(err, ERR_CONFLICT, "%s: another process serves it", path);
+	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (fd < 0)
 		return err_errno(err, errno, "%s: making a socket", path);
 	mask = umask(0117);

@@ -82,11 +82,6 @@ struct batch {
 	size_t n_works, n_open;
 };
 
-static const struct rec_desc *prepared_desc(void)
-{
-	return api_method_info(API_CLAIM_PREPARE)->result;
-}
-
 /* --- files ----------------------------------------------------------------------------------- */
 
 static bool is_first_of_request(const struct work *work, size_t index)
@@ -127,30 +122,25 @@ static void make_answers(const struct dra *dra, struct work *work)
 
 /* --- answers --------------------------------------------------------------------------------- */
 
-static void fill_device(const struct batch *batch, const struct prepared_device *device,
-	struct answer *answer, dra_device_t *to)
-{
-	*to = (dra_device_t){
-		.request_names_count = answer->is_for_all ? 0 : 1,
-		.request_names = &answer->request,
-		.pool_name = device->pool,
-		.device_name = device->device,
-		.cdi_device_ids_count = (pb_size_t)answer->cdi_ids.n,
-		.cdi_device_ids = answer->cdi_ids.v,
-		.share_id = batch->share_ids ? device->share_id : NULL,
-	};
-}
-
 static void fill_devices(const struct batch *batch, const struct work *work,
 	dra_node_prepare_resource_response_t *to)
 {
-	size_t n = work->prepared.devices.n;
+	to->devices = xcalloc(work->prepared.devices.n, sizeof(*to->devices));
+	to->devices_count = (pb_size_t)work->prepared.devices.n;
+	for (size_t i = 0; i < work->prepared.devices.n; i++) {
+		const struct prepared_device *device = &work->prepared.devices.v[i];
+		struct answer *answer = &work->answers[i];
 
-	to->devices = xcalloc(n, sizeof(*to->devices));
-	to->devices_count = (pb_size_t)n;
-	for (size_t i = 0; i < n; i++)
-		fill_device(batch, &work->prepared.devices.v[i], &work->answers[i],
-			&to->devices[i]);
+		to->devices[i] = (dra_device_t){
+			.request_names_count = answer->is_for_all ? 0 : 1,
+			.request_names = &answer->request,
+			.pool_name = device->pool,
+			.device_name = device->device,
+			.cdi_device_ids_count = (pb_size_t)answer->cdi_ids.n,
+			.cdi_device_ids = answer->cdi_ids.v,
+			.share_id = batch->share_ids ? device->share_id : NULL,
+		};
+	}
 }
 
 static void reply_prepared(const struct batch *batch)
@@ -202,8 +192,8 @@ static void work_fini(struct work *work)
 		strlist_fini(&work->answers[i].cdi_ids);
 	}
 	free(work->answers);
-	rec_fini(prepared_desc(), &work->prepared);
-	rec_fini(api_method_info(API_CLAIM_PREPARE)->request, &work->claim);
+	rec_fini(writer_prepared_desc(), &work->prepared);
+	rec_fini(writer_claim_desc(), &work->claim);
 	free(work->error);
 }
 
@@ -276,7 +266,7 @@ void dra_expect(struct dra *dra, const struct claim_expected *expected)
 	if (!work || work->batch->task->method != API_CLAIM_PREPARE || work->ahead ||
 		files_write_first(dra->files, &work->claim, expected->prepared, &ignored) < 0)
 		return;
-	rec_copy(prepared_desc(), &work->prepared, expected->prepared);
+	rec_copy(writer_prepared_desc(), &work->prepared, expected->prepared);
 	work->ahead = true;
 }
 
@@ -292,13 +282,13 @@ int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err
 static int write_files(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
-	if (work->ahead && rec_equal(prepared_desc(), &work->prepared, result))
+	if (work->ahead && rec_equal(writer_prepared_desc(), &work->prepared, result))
 		return 0;
 	/* the kubelet does not know these */
 	if (work->ahead && files_remove(dra->files, &work->claim, err) < 0)
 		return -1;
-	rec_fini(prepared_desc(), &work->prepared);
-	rec_copy(prepared_desc(), &work->prepared, result);
+	rec_fini(writer_prepared_desc(), &work->prepared);
+	rec_copy(writer_prepared_desc(), &work->prepared, result);
 	/* a new claim has a draft, which is quicker */
 	if (!work->ahead && files_write_first(dra->files, &work->claim, &work->prepared, err) == 0)
 		return 0;
@@ -400,7 +390,7 @@ static void batch_add(struct batch *batch, const dra_claim_t *wanted)
 				&err, ERR_INVALID, "the request names two claims of this UID");
 			work_fail(work, &err);
 		}
-		rec_fini(api_method_info(API_CLAIM_PREPARE)->request, &claim);
+		rec_fini(writer_claim_desc(), &claim);
 		return;
 	}
 	work = &batch->works[batch->n_works++];

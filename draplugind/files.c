@@ -16,6 +16,8 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 
+#define CHILD_WORK "writes files" /* in errors */
+
 struct answer {
 	struct err err; /* ERR_NONE: done */
 	bool over;
@@ -167,11 +169,6 @@ void files_fini(struct files *f)
 	close_fd(&f->fd);
 }
 
-static int has_failed(int sys, struct err *err)
-{
-	return child_failed(sys, "writes files", err);
-}
-
 static int ask(struct files *f, const struct buf *request, int *ret_fd, struct err *err)
 {
 	struct answer answer;
@@ -182,12 +179,12 @@ static int ask(struct files *f, const struct buf *request, int *ret_fd, struct e
 		f->over = errno == EPIPE;
 		return errno == EMSGSIZE ? err_set(err, ERR_INVALID,
 						   "the claim's devices have too many attributes")
-					 : has_failed(errno, err);
+					 : child_failed(errno, CHILD_WORK, err);
 	}
 	n = child_receive(f->fd, &answer, sizeof(answer), 0, ret_fd);
 	if (n != sizeof(answer)) {
 		f->over = true; /* an answer that is left would be taken for the next one */
-		return has_failed(n < 0 ? errno : EPIPE, err);
+		return child_failed(n < 0 ? errno : EPIPE, CHILD_WORK, err);
 	}
 	f->over = answer.over;
 	*err = answer.err;
@@ -240,26 +237,27 @@ static void put_claim(struct buf *request, enum writer_request what, const struc
 	rec_pack(writer_claim_desc(), claim, request);
 }
 
-static int ask_write(struct files *f, enum writer_request what, const struct claim_ref *claim,
+static int ask_of_claim(struct files *f, enum writer_request what, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	cleanup_buf struct buf request = BUF_INIT;
 
 	put_claim(&request, what, claim);
-	rec_pack(writer_prepared_desc(), prepared, &request);
+	if (prepared)
+		rec_pack(writer_prepared_desc(), prepared, &request);
 	return ask_done(f, &request, err);
 }
 
 int files_write(struct files *f, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	return ask_write(f, WRITE, claim, prepared, err);
+	return ask_of_claim(f, WRITE, claim, prepared, err);
 }
 
 int files_write_first(struct files *f, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	return ask_write(f, WRITE_FIRST, claim, prepared, err);
+	return ask_of_claim(f, WRITE_FIRST, claim, prepared, err);
 }
 
 void files_expect(const struct files *f, const struct claim_ref *claim)
@@ -271,21 +269,12 @@ void files_expect(const struct files *f, const struct claim_ref *claim)
 	(void)child_send(f->fd, request.data, request.len, -1);
 }
 
-static int ask_of_claim(
-	struct files *f, enum writer_request what, const struct claim_ref *claim, struct err *err)
-{
-	cleanup_buf struct buf request = BUF_INIT;
-
-	put_claim(&request, what, claim);
-	return ask_done(f, &request, err);
-}
-
 int files_cancel(struct files *f, const struct claim_ref *claim, struct err *err)
 {
-	return ask_of_claim(f, CANCEL, claim, err);
+	return ask_of_claim(f, CANCEL, claim, NULL, err);
 }
 
 int files_remove(struct files *f, const struct claim_ref *claim, struct err *err)
 {
-	return ask_of_claim(f, REMOVE, claim, err);
+	return ask_of_claim(f, REMOVE, claim, NULL, err);
 }

@@ -367,8 +367,7 @@ static void on_accepted(void *ctx, int *fd)
 			"more than %d connections with calls, the newest is closed", MAX_CONNS);
 		return;
 	}
-	conn = xcalloc(1, sizeof(*conn));
-	conn->server = server;
+	conn = NEW(struct grpc_conn, .server = server);
 	(void)uv_pipe_init(server->loop, &conn->pipe, 0);
 	conn->pipe.data = conn;
 	DL_APPEND(server->conns, conn);

@@ -131,30 +131,9 @@ static void call_refuse(struct grpc_call *call, const char *http_status,
 	submit(call, headers, ARRAY_SIZE(headers), NULL);
 }
 
-/* Hands out the reply. The trailers may be submitted only when its last byte is taken: before, they
- * would overtake it. */
+/* Hands out the reply, or the messages of a stream. The trailers may be submitted only when the last
+ * byte is taken: before, they would overtake it. */
 static ssize_t on_reply_wanted(nghttp2_session *session, int32_t stream_id, uint8_t *to,
-	size_t len, uint32_t *flags, nghttp2_data_source *source, void *user UNUSED)
-{
-	struct grpc_call *call = source->ptr;
-	size_t n = MIN(len, call->reply.len - call->sent);
-
-	memcpy(to, call->reply.data + call->sent, n);
-	call->sent += n;
-	if (call->sent == call->reply.len) {
-		const nghttp2_nv trailers[] = {header("grpc-status", "0")};
-
-		*flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
-		if (nghttp2_submit_trailer(session, stream_id, trailers, ARRAY_SIZE(trailers)) <
-			0)
-			return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-	}
-	return (ssize_t)n;
-}
-
-/* --- streams --------------------------------------------------------------------------------- */
-
-static ssize_t on_stream_wanted(nghttp2_session *session, int32_t stream_id, uint8_t *to,
 	size_t len, uint32_t *flags, nghttp2_data_source *source, void *user UNUSED)
 {
 	struct grpc_call *call = source->ptr;
@@ -179,6 +158,8 @@ static ssize_t on_stream_wanted(nghttp2_session *session, int32_t stream_id, uin
 	return (ssize_t)n;
 }
 
+/* --- streams --------------------------------------------------------------------------------- */
+
 static void stream_begin(struct grpc_call *call)
 {
 	const nghttp2_nv headers[] = {
@@ -187,7 +168,7 @@ static void stream_begin(struct grpc_call *call)
 	};
 	const nghttp2_data_provider data = {
 		.source.ptr = call,
-		.read_callback = on_stream_wanted,
+		.read_callback = on_reply_wanted,
 	};
 
 	call->streams = true;

@@ -48,7 +48,7 @@ struct grpc_call {
 	struct buf reply;
 	size_t sent; /* bytes of reply */
 	bool streams;  /* the headers of a stream are submitted, and its trailers are not */
-	enum grpc_status end_status; /* of a stream, once it is to end */
+	enum grpc_status end_status; /* for the trailers; GRPC_OK unless a stream ends with another */
 };
 
 /* --- grpc.c ---------------------------------------------------------------------------------- */

@@ -21,7 +21,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <string.h>
 
 #include "common/base/file.h"
@@ -409,42 +408,34 @@ void metadata_draft_cancel(const struct metadata *m, struct metadata_draft *draf
 
 /* --- what a claim has ------------------------------------------------------------------------ */
 
-/* The claim's directory, in the open store. 1: there is none. */
-static int open_claim(int store, const struct claim_ref *claim, int *ret, struct err *err)
+/* The claim's directory, in the open store. */
+static int open_claim(int store, const struct claim_ref *claim, struct err *err)
 {
 	cleanup_free char *name = claim_dir(claim);
 
-	*ret = tree_open(store, name, err);
-	if (*ret >= 0)
-		return 0;
-	return err->sys == ENOENT ? 1 : -1;
-}
-
-static int list_requests(
-	int store, const struct claim_ref *claim, struct strlist *ret, struct err *err)
-{
-	cleanup_close int of_claim = -1;
-	int r = open_claim(store, claim, &of_claim, err);
-
-	return r == 0 ? file_list(of_claim, ret, err) : MIN(r, 0);
+	return tree_open(store, name, err);
 }
 
 bool metadata_has(const struct metadata *m, const struct claim_ref *claim)
 {
 	struct err ignored;
-	cleanup_close int store = open_store(m, &ignored), of_claim = -1;
+	cleanup_close int store = open_store(m, &ignored);
+	cleanup_close int of_claim = store < 0 ? -1 : open_claim(store, claim, &ignored);
 
-	return store >= 0 && open_claim(store, claim, &of_claim, &ignored) == 0;
+	return of_claim >= 0;
 }
 
 int metadata_requests(const struct metadata *m, const struct claim_ref *claim,
 	struct strlist *ret, struct err *err)
 {
 	cleanup_close int store = open_store(m, err);
+	cleanup_close int of_claim = store < 0 ? -1 : open_claim(store, claim, err);
 
+	if (of_claim < 0 && err->sys == ENOENT)
+		return 0;
 	if (store < 0)
-		return err->sys == ENOENT ? 0 : -1;
-	if (list_requests(store, claim, ret, err) < 0)
+		return -1;
+	if (of_claim < 0 || file_list(of_claim, ret, err) < 0)
 		return err_wrap(err, "metadata of the claim");
 	return 0;
 }
@@ -473,9 +464,10 @@ void metadata_visit_multus(const struct metadata *m, const struct claim_ref *cla
 	const struct strlist *requests, metadata_multus_cb *each, void *ctx)
 {
 	struct err ignored;
-	cleanup_close int store = open_store(m, &ignored), of_claim = -1;
+	cleanup_close int store = open_store(m, &ignored);
+	cleanup_close int of_claim = store < 0 ? -1 : open_claim(store, claim, &ignored);
 
-	if (store < 0 || open_claim(store, claim, &of_claim, &ignored) != 0)
+	if (of_claim < 0)
 		return;
 	for (size_t i = 0; i < requests->n; i++) {
 		cleanup_found struct found f = {0};
@@ -549,12 +541,11 @@ static int remove_claim(int store, const struct claim_ref *claim,
 	const struct strlist *requests, struct err *err)
 {
 	cleanup_free char *name = claim_dir(claim);
-	cleanup_close int of_claim = -1;
+	cleanup_close int of_claim = tree_open(store, name, err);
 	bool is_shared;
-	int r = open_claim(store, claim, &of_claim, err);
 
-	if (r != 0)
-		return MIN(r, 0);
+	if (of_claim < 0)
+		return err->sys == ENOENT ? 0 : -1;
 	if (remove_requests(of_claim, claim, requests, &is_shared, err) < 0)
 		return -1;
 	if (is_shared || unlinkat(store, name, AT_REMOVEDIR) == 0)

@@ -30,18 +30,13 @@ struct dra_rpc_call {
 	unsigned epoch; /* that it was sent in */
 };
 
-static const struct rec_desc *claim_desc(const struct dra_rpc_call *call)
-{
-	return api_method_info(call->method)->request;
-}
-
 /* --- calls ----------------------------------------------------------------------------------- */
 
 static void on_call_closed(uv_handle_t *handle)
 {
 	struct dra_rpc_call *call = handle->data;
 
-	rec_fini(claim_desc(call), &call->claim);
+	rec_fini(api_method_info(call->method)->request, &call->claim);
 	free(call);
 }
 
@@ -126,7 +121,7 @@ void dra_rpc_call(struct dra_rpc *rpc, enum api_method method, const struct clai
 	struct dra_rpc_call *call = NEW(struct dra_rpc_call, .rpc = rpc, .method = method, .cb = cb, .ctx = ctx);
 	uint64_t now = now_ms();
 
-	rec_copy(claim_desc(call), &call->claim, claim);
+	rec_copy(api_method_info(method)->request, &call->claim, claim);
 	call->deadline_ms = wanted_ms > UINT64_MAX - now ? UINT64_MAX : now + wanted_ms;
 	(void)uv_timer_init(rpc->statd.loop, &call->waiting);
 	call->waiting.data = call;

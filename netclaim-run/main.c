@@ -134,18 +134,6 @@ static int make_request(
 	return 0;
 }
 
-static int usage(const char *what)
-{
-	fprintf(stderr, "netclaim-run: %s\nTry 'netclaim-run --help'.\n", what);
-	return 2;
-}
-
-static int failure(const struct err *err)
-{
-	cli_print_error("netclaim-run: %s", err->message);
-	return RUN_FAILED;
-}
-
 /* What is wrong with the command line, or NULL. */
 static const char *mistake(const struct run_options *options, char *const *command)
 {
@@ -168,9 +156,11 @@ int main(int argc, char **argv)
 	log_init("netclaim-run", LOG_ERROR);
 	cli_parse(&cli, argc, argv, &options, &first);
 	if (mistake(&options, argv + first)) {
-		status = usage(mistake(&options, argv + first));
+		fprintf(stderr, "netclaim-run: %s\nTry 'netclaim-run --help'.\n", mistake(&options, argv + first));
+		status = 2;
 	} else if (make_request(&options, argv[first], &request, &err) < 0) {
-		status = failure(&err);
+		cli_print_error("netclaim-run: %s", err.message);
+		status = RUN_FAILED;
 	} else {
 		daemon_find_systemd();
 		status = run(&options, &request, argv + first);

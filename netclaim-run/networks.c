@@ -39,7 +39,6 @@ struct run_claim networks_claim(const char *name, const struct strlist *networks
 	cleanup_strlist struct strlist names = {0};
 	json_t *requests = json_array();
 	json_auto_t *claim = NULL;
-	char *text;
 
 	for (size_t i = 0; i < networks->n; i++) {
 		cleanup_free char *class = xstrdup(networks->v[i]);
@@ -52,10 +51,8 @@ struct run_claim networks_claim(const char *name, const struct strlist *networks
 	claim = json_pack("{ss ss s{ss} s{s{so}}}", "apiVersion", "resource.k8s.io/v1", "kind",
 		"ResourceClaim", "metadata", "name", name, "spec", "devices", "requests",
 		requests);
-	text = json_dumps(claim, JSON_COMPACT);
-	if (!text)
-		out_of_memory();
-	return (struct run_claim){xstrdup("--network"), text};
+	return (struct run_claim){
+		xstrdup("--network"), allocated(json_dumps(claim, JSON_COMPACT))};
 }
 
 void networks_explain(

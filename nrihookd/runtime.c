@@ -184,8 +184,7 @@ static void flush(struct runtime *r)
 	/* before it is connected, what waits is the registration */
 	if (!r->pipe || !uv_is_writable((uv_stream_t *)r->pipe) || len == 0)
 		return;
-	write = xcalloc(1, sizeof(*write));
-	write->data = buf_take(&r->nri.out);
+	write = NEW(struct write, .data = buf_take(&r->nri.out));
 	bytes = uv_buf_init(write->data, (unsigned)len);
 	if (uv_write(&write->req, (uv_stream_t *)r->pipe, &bytes, 1, on_written) == 0)
 		return;
