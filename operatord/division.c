@@ -44,11 +44,6 @@ struct division {
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
 
-static int64_t settle_s(const struct division *d)
-{
-	return MIN(d->hold_s, SETTLE_S);
-}
-
 static uint64_t sum(uint64_t a, uint64_t b)
 {
 	return a + b < a ? UINT64_MAX : a + b;
@@ -451,14 +446,12 @@ static void give_to_all_needy(struct giving *g, bool only_waiting)
 {
 	const uint64_t first_part = MAX(MIN(g->n_free / 4 / g->n_rows, MAX_FIRST_PART), 1u);
 	size_t n_needy = 0;
-	struct row *row;
 
-	LL_FOREACH2(g->rows, row, next_of_supply)
-	{
+	for (struct row *row = g->rows; row; row = row->next_of_supply) {
 		trim(row, g->supply, UINT64_MAX);
 		n_needy += stock_of(row, g->supply).n_unused == 0;
 	}
-	for (row = g->rows; row && n_needy > 0; row = row->next_of_supply) {
+	for (struct row *row = g->rows; row && n_needy > 0; row = row->next_of_supply) {
 		if ((only_waiting && !pod_waits(row, g->supply)) ||
 			stock_of(row, g->supply).n_unused > 0)
 			continue;
@@ -470,11 +463,8 @@ static void give_to_all_needy(struct giving *g, bool only_waiting)
 
 static void give_as_needed(struct giving *g)
 {
-	struct row *row;
-
 	give_to_all_needy(g, false);
-	LL_FOREACH2(g->rows, row, next_of_supply)
-	{
+	for (struct row *row = g->rows; row; row = row->next_of_supply) {
 		const struct stock stock = stock_of(row, g->supply);
 
 		if (stock.n_unused <= stock.n / 4)
@@ -674,7 +664,8 @@ static void set_times(const struct division *d, struct row *row)
 	draft->is_gone = !row->is_node;
 	draft->generation = row->exists ? row->generation : 0;
 	draft->until_s =
-		d->now_s + (draft->is_gone && may_have_pods(row) ? d->hold_s : settle_s(d));
+		d->now_s +
+		(draft->is_gone && may_have_pods(row) ? d->hold_s : MIN(d->hold_s, SETTLE_S));
 }
 
 static void divide(struct division *d)

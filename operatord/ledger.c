@@ -33,25 +33,23 @@ int ledger_decode(const char *text,
 	void (*each)(void *ctx, const char *node, struct holding *holding), void *ctx,
 	struct err *err)
 {
-	json_t *tree, *nodes;
+	json_auto_t *tree = NULL;
 	json_error_t where;
-	int rc;
 
 	if (!text || !*text)
 		return 0;
 	tree = json_loads(text, JSON_REJECT_DUPLICATES, &where);
 	if (!tree)
 		return err_set(err, ERR_INVALID, "line %d: %s", where.line, where.text);
-	rc = check_tree(tree, err);
-	nodes = rc == 0 ? json_object_get(tree, "nodes") : NULL;
-	JSON_FOR_EACH_MEMBER (name, object, nodes) {
+	if (check_tree(tree, err) < 0)
+		return -1;
+	JSON_FOR_EACH_MEMBER (name, object, json_object_get(tree, "nodes")) {
 		struct holding holding = {0};
 
 		(void)holding_decode(object, &holding, err);
 		each(ctx, name, &holding);
 	}
-	json_decref(tree);
-	return rc;
+	return 0;
 }
 
 static void put_head(struct buf *text)

@@ -124,15 +124,11 @@ int main(int argc, char **argv)
 	int status;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
-	if (check_options(&options, &err) < 0)
-		return daemon_cannot_start(&err);
-	if (options.then_status && applied_fork_status(&err) < 0)
-		return daemon_cannot_start(&err);
-	if (geteuid() == 0 && identity_parse(options.user, &who, &err) < 0)
-		return daemon_cannot_start(&err);
-	if (operatord_open(&o, &loop, &options, &err) < 0)
-		return daemon_cannot_start(&err);
-	if (privileges_drop(&operatord_privileges, &who, &err) < 0 || confine(&o, &err) < 0)
+	if (check_options(&options, &err) < 0 ||
+		(options.then_status && applied_fork_status(&err) < 0) ||
+		(geteuid() == 0 && identity_parse(options.user, &who, &err) < 0) ||
+		operatord_open(&o, &loop, &options, &err) < 0 ||
+		privileges_drop(&operatord_privileges, &who, &err) < 0 || confine(&o, &err) < 0)
 		return daemon_cannot_start(&err);
 	(void)uv_loop_init(&loop);
 	if (options.wait_applied_s)

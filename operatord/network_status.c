@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/network_status.h"
 
-#include "common/record/json_member.h"
 #include "operatord/usage.h"
 
 #define MAX_NAMED_NODES 5

@@ -117,10 +117,7 @@ static void add_hit(struct index *index, uint64_t hash, size_t node, struct hits
 
 	if (!term)
 		return;
-	if (hits->n == hits->room) {
-		hits->room = 2 * hits->room + 64;
-		hits->v = xrealloc(hits->v, hits->room, sizeof(*hits->v));
-	}
+	hits->v = array_grown(hits->v, hits->n, &hits->room, sizeof(*hits->v));
 	hits->v[hits->n++] = (struct hit){.term = (size_t)(term - index->terms), .node = node};
 	term->n++;
 }
@@ -153,12 +150,6 @@ static void index_init(struct index *index, const struct plan_node *nodes, size_
 		index->nodes[term->begin + term->n++] = hits.v[i].node;
 	}
 	free(hits.v);
-}
-
-static void index_fini(struct index *index)
-{
-	free(index->terms);
-	free(index->nodes);
 }
 
 /* --- one configuration -------------------------------------------------------------------- */
@@ -251,7 +242,7 @@ static int compare_age(const void *a, const void *b)
 void plan_owners(struct plan_node *nodes, size_t n_nodes, struct plan_config *configs,
 	size_t n_configs)
 {
-	struct plan_config **order = xcalloc(n_configs + 1, sizeof(struct plan_config *));
+	cleanup_free struct plan_config **order = xcalloc(n_configs + 1, sizeof(struct plan_config *));
 	struct turn turn = {.nodes = nodes, .found = xcalloc(n_nodes + 1, sizeof(size_t))};
 	struct index index;
 
@@ -269,7 +260,7 @@ void plan_owners(struct plan_node *nodes, size_t n_nodes, struct plan_config *co
 		if (turn.config->selector)
 			take_turn(&turn, &index, n_nodes, (size_t)(turn.config - configs));
 	}
-	index_fini(&index);
+	free(index.terms);
+	free(index.nodes);
 	free(turn.found);
-	free(order);
 }

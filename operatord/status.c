@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status.h"
 
+#include "common/record/json_member.h"
 #include "operatord/network_status.h"
 #include "operatord/rollout.h"
 
@@ -13,11 +14,10 @@ struct wanted {
 
 static size_t find_place(const json_t *conditions, const char *type)
 {
-	size_t i;
+	size_t i = 0;
 
-	for (i = 0; i < json_array_size(conditions); i++)
-		if (str_equal(json_string_value(json_object_get(json_array_get(conditions, i), "type")), type))
-			break;
+	while (i < json_array_size(conditions) && !str_equal(text_at(json_array_get(conditions, i), "type"), type))
+		i++;
 	return i;
 }
 

@@ -13,7 +13,6 @@
 
 #include "common/base/log.h"
 #include "common/kube/network_addresses.h"
-#include "common/record/address_range.h"
 #include "common/record/json_member.h"
 #include "operatord/ledger.h"
 

@@ -9,8 +9,6 @@
  */
 #include "operatord/names/endpoints.h"
 
-#include <arpa/inet.h>
-
 #include "common/record/json_member.h"
 
 #define MAX_CHOICES 8 /* names that a message offers */
@@ -47,8 +45,7 @@ static void add_endpoint(
 	for (size_t i = to->n; i > 0 && to->v[i - 1].pod == pod; i--) {
 		struct endpoint *same = &to->v[i - 1];
 
-		if (same->ip.bits == address->ip.bits &&
-			memcmp(same->ip.bytes, address->ip.bytes, address->ip.bits / 8) == 0) {
+		if (ip_address_equal(&same->ip, &address->ip)) {
 			same->is_serving |= is_serving;
 			return;
 		}
@@ -182,11 +179,9 @@ json_t *endpoint_encode(const struct endpoint *endpoint, const struct names_serv
 	const struct names_pod *pod = endpoint->pod;
 	const bool is_ready =
 		service->publishes_not_ready || (endpoint->is_serving && !pod->is_terminating);
-	char address[INET6_ADDRSTRLEN];
+	const struct ip_text address = ip_address_text(&endpoint->ip);
 
-	(void)inet_ntop(endpoint->ip.bits == 32 ? AF_INET : AF_INET6, endpoint->ip.bytes,
-		address, sizeof(address));
-	return json_pack("{s[s] s{sb sb sb} ss* ss* s{ss ss ss ss}}", "addresses", address,
+	return json_pack("{s[s] s{sb sb sb} ss* ss* s{ss ss ss ss}}", "addresses", address.s,
 		"conditions", "ready", is_ready, "serving", endpoint->is_serving, "terminating",
 		pod->is_terminating, "hostname",
 		str_equal(pod->subdomain, service->name) ? pod->hostname : NULL, "nodeName",

@@ -11,9 +11,8 @@
 #include "common/record/json_member.h"
 #include "operatord/names/selector_text.h"
 
-#define PODS            "pods"
-#define NETWORK         "network"
-#define MAX_PREFIX_SLIP 2 /* characters by which a misspelt prefix differs */
+#define PODS    "pods"
+#define NETWORK "network"
 
 JSON_MASK(metadata_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
 	{"resourceVersion", NULL}, {"deletionTimestamp", NULL}, {"labels", NULL},
@@ -33,14 +32,6 @@ struct annotations {
 	const char *unknown; /* the first key that is meant for the driver, and is neither */
 };
 
-static bool is_misspelt_prefix(const char *key, size_t len, const char *driver)
-{
-	size_t distance;
-
-	return strlen(driver) <= CLI_NEAR_MAX && cli_is_near(key, len, driver, &distance) &&
-	       distance <= MAX_PREFIX_SLIP;
-}
-
 static void add_annotation(
 	struct annotations *to, const char *key, const json_t *value, const char *driver)
 {
@@ -54,7 +45,7 @@ static void add_annotation(
 	else if (is_own && is_network)
 		to->network = value;
 	else if (!to->unknown &&
-		 (is_own || ((is_pods || is_network) && is_misspelt_prefix(key, len, driver))))
+		 (is_own || ((is_pods || is_network) && cli_is_typo_of(key, len, driver))))
 		to->unknown = key;
 }
 

@@ -345,11 +345,8 @@ uint64_t names_writer_run(struct names_writer *w)
 
 void names_writer_cancel(struct names_writer *w)
 {
-	struct names_call *call, *following;
-
-	DL_FOREACH_SAFE(w->calls, call, following)
-	{
-		kube_cancel(call->call);
-		call_free(call);
+	while (w->calls) {
+		kube_cancel(w->calls->call);
+		call_free(w->calls);
 	}
 }
