@@ -95,41 +95,37 @@ void alloc_addresses(const struct alloc_row *a, struct strlist *ret)
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_device(const void *row, struct buf *out)
 {
 	alloc_device(row, out);
-	return TINT_NONE;
 }
 
-static enum tint cell_claim(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_claim(const void *row, struct buf *out)
 {
 	alloc_claim(row, out);
-	return TINT_NONE;
 }
 
 /* The pod's cell has the namespace. */
-static enum tint cell_claim_brief(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_claim_brief(const void *row, struct buf *out)
 {
 	const struct alloc_row *a = row;
 	cleanup_buf struct buf whole = BUF_INIT;
 
 	alloc_claim(a, &whole);
 	buf_puts(out, a->claim_namespace && a->claim_name && a->pod_name ? strchr(whole.data, '/') + 1 : whole.len ? whole.data : "");
-	return TINT_NONE;
 }
 
-static enum tint cell_addresses(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_addresses(const void *row, struct buf *out)
 {
 	cleanup_strlist struct strlist all = {0};
 
 	alloc_addresses(row, &all);
 	for (size_t i = 0; i < all.n; i++)
 		buf_printf(out, "%s%s", i ? "," : "", all.v[i]);
-	return TINT_NONE;
 }
 
 /* The first address, of IPv4 if there is one, and the number of others: "10.0.0.2+1". */
-static enum tint cell_addresses_brief(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_addresses_brief(const void *row, struct buf *out)
 {
 	cleanup_strlist struct strlist all = {0};
 	const char *first = NULL;
@@ -142,7 +138,6 @@ static enum tint cell_addresses_brief(const void *row, const void *ctx UNUSED, s
 		buf_put(out, first, strcspn(first, "/"));
 	if (all.n > 1)
 		buf_printf(out, "+%zu", all.n - 1);
-	return TINT_NONE;
 }
 
 /* ctx: the time, in milliseconds of the wall clock. */
@@ -174,10 +169,9 @@ static enum tint key_age(const void *row, const void *ctx, struct buf *out)
 	return TINT_NONE;
 }
 
-static enum tint cell_pod(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_pod(const void *row, struct buf *out)
 {
 	alloc_pod(row, out);
-	return TINT_NONE;
 }
 
 static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf *out)
@@ -186,14 +180,13 @@ static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf 
 	return alloc_tint(row);
 }
 
-static enum tint cell_since(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_since(const void *row, struct buf *out)
 {
 	const struct alloc_row *a = row;
 	char time[RFC3339_SIZE];
 
 	if (a->state_ms.set)
 		buf_puts(out, rfc3339_format(a->state_ms.v, false, time));
-	return TINT_NONE;
 }
 
 /* Appends each value with its path: "interface.mtu=9000". A list is one value. */
@@ -213,29 +206,28 @@ static void put_parameter(const char *path, const json_t *value, struct buf *out
 	buf_printf(out, "%s%s=%s", out->len ? " " : "", path, text ? text : json_string_value(value));
 }
 
-static enum tint cell_parameters(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_parameters(const void *row, struct buf *out)
 {
 	const struct alloc_row *a = row;
 	json_auto_t *tree = a->config ? rec_encode(&rec_device_config, a->config) : json_object();
 
 	put_parameter("", tree, out);
-	return TINT_NONE;
 }
 
 static const struct output_column columns[] = {
-	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
+	{.heading = "DEVICE", .text = cell_device, .is_name = true},
 	{.heading = "POOL", COLUMN_TEXT(struct alloc_row, logical_pool), .is_name = true, .spare = 3},
-	{.heading = "CLAIM", .cell = cell_claim, .brief = cell_claim_brief, .is_name = true, .spare = 2},
-	{.heading = "POD", .cell = cell_pod, .is_name = true},
+	{.heading = "CLAIM", .text = cell_claim, .brief = cell_claim_brief, .is_name = true, .spare = 2},
+	{.heading = "POD", .text = cell_pod, .is_name = true},
 	{.heading = "STATE", .cell = cell_state, .spare = 1},
 	{.heading = "IN-POD", COLUMN_TEXT(struct alloc_row, pod_if_name), .spare = 4},
-	{.heading = "ADDRESS", .cell = cell_addresses, .brief = cell_addresses_brief},
+	{.heading = "ADDRESS", .text = cell_addresses, .brief = cell_addresses_brief},
 	{.heading = "AGE", .cell = cell_age, .sort_key = key_age},
-	{.heading = "SINCE", .cell = cell_since, .wide = true},
+	{.heading = "SINCE", .text = cell_since, .wide = true},
 	{.heading = "MANAGER", COLUMN_TEXT(struct alloc_row, manager), .wide = true},
 	{.heading = "CLAIM-UID", COLUMN_TEXT(struct alloc_row, claim_uid), .is_name = true, .wide = true},
 	{.heading = "POD-UID", COLUMN_TEXT(struct alloc_row, pod_uid), .is_name = true, .wide = true},
-	{.heading = "PARAMETERS", .cell = cell_parameters, .wide = true},
+	{.heading = "PARAMETERS", .text = cell_parameters, .wide = true},
 };
 
 /* --- the command ------------------------------------------------------------------------------ */

@@ -143,7 +143,7 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 {
 	struct err later; /* it is reported when the configuration is checked */
 	struct doc *doc;
-	json_t *of_node;
+	json_auto_t *of_node = NULL;
 
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
@@ -152,7 +152,6 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 		add_node_groups(c, o, doc, of_node);
 	else if (of_node && add_node_config(c, of_node) && c->request->expand)
 		(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) ? of_node : doc_root(doc), of_node));
-	json_decref(of_node);
 	doc_free(doc);
 }
 
@@ -167,8 +166,7 @@ static void read_file(struct checking *c, const char *path)
 		manifest_fini(&m);
 		return;
 	}
-	for (size_t i = 0; i < m.mistakes.n; i++)
-		strlist_add(&c->mistakes, m.mistakes.v[i]);
+	strlist_add_all(&c->mistakes, &m.mistakes);
 	for (const struct manifest_object *o = m.objects; o < m.objects + m.n_objects; o++) {
 		if (claim_form_applies(o) && strcmp(o->kind, "DeviceClass") == 0)
 			add_class(c, &m, o);
@@ -289,8 +287,7 @@ static void report(struct checking *c, const struct doc *doc, const struct manif
 				"warnings", warnings->n > 0 ? encode_mistakes(doc_name(doc), warnings, true) : NULL));
 		return;
 	}
-	for (size_t i = 0; i < warnings->n; i++)
-		strlist_add(&c->warnings, warnings->v[i]);
+	strlist_add_all(&c->warnings, warnings);
 	if (prints_objects(c))
 		return;
 	output_line(is_accepted ? TINT_GOOD : TINT_BAD, "%s:%u: %s%s%s: %s", doc_name(doc), line, kind, *object->kind ? " " : "", name,
@@ -325,10 +322,9 @@ static void complete_places(
 static void warn_of_pool(const struct doc *doc, const json_t *object, const char *list, size_t at, const char *what, char *why, struct strlist *to)
 {
 	const json_t *pool = json_array_get(json_object_get(json_object_get(object, "spec"), list), at);
-	cleanup_free char *text = why ? xasprintf("%s:%u: spec.%s[%zu]%s: %s", doc_name(doc), doc_line(doc, pool), list, at, what, why) : NULL;
 
-	if (text)
-		strlist_add(to, text);
+	if (why)
+		strlist_printf(to, "%s:%u: spec.%s[%zu]%s: %s", doc_name(doc), doc_line(doc, pool), list, at, what, why);
 	free(why);
 }
 
@@ -343,8 +339,7 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 
 	if (config_decode(object, doc, NULL, &config, &err) < 0)
 		return;
-	for (size_t i = 0; i < config.doubts.n; i++)
-		strlist_add(warnings, config.doubts.v[i]);
+	strlist_add_all(warnings, &config.doubts);
 	examples_list(&config, &examples);
 	for (size_t i = 0; config.doubts.n == 0 && i < n_pools; i++)
 		warn_of_pool(doc, object, "pools", i, ": takes no device", pool_why_empty(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
@@ -392,14 +387,12 @@ static void report_overlap(const struct checking *c, const struct doc *doc, cons
 {
 	for (size_t i = 0; i < c->n_nodes; i++) {
 		cleanup_ip_set struct ip_set both = ip_set_common(&node->ranges, &c->nodes[i].ranges);
-		cleanup_free char *text = NULL;
 		char span[IP_SPAN_TEXT_SIZE];
 
 		if (both.n == 0 || strcmp(node->name, c->nodes[i].name) == 0)
 			continue;
-		text = xasprintf("%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
+		strlist_printf(warnings, "%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
 			doc_name(doc), c->nodes[i].name, ip_span_format(&both.v[0], span));
-		strlist_add(warnings, text);
 		return;
 	}
 }
@@ -432,7 +425,7 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 static void check_node_or_group(struct checking *c, const struct doc *doc, const struct manifest_object *o, struct strlist *warnings)
 {
 	const bool is_group = strcmp(o->kind, GROUP_KIND) == 0;
-	json_t *of_node = node_of(o, doc);
+	json_auto_t *of_node = node_of(o, doc);
 
 	if (has_node_groups(o, of_node))
 		check_node_groups(doc, of_node, warnings);
@@ -442,7 +435,6 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 		check_overlap(c, doc, of_node, warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
-	json_decref(of_node);
 }
 
 /* The configuration of the nodes that have the pool may be in other files. */
@@ -492,21 +484,20 @@ static void check_claim(struct checking *c, const struct doc *doc, const char *p
 static void check_kind(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	static const char *const kinds[] = {"ResourceClaim", "ResourceClaimTemplate", "DeviceClass", CONFIG_KIND, GROUP_KIND};
-	cleanup_free char *text = NULL;
-	size_t distance;
 
 	if (!str_has_prefix(o->api_version, "resource.k8s.io/") && !str_has_prefix(o->api_version, "cilium.io/"))
 		return;
-	if (!isupper((unsigned char)*o->kind))
-		text = xasprintf("%s:%u: %skind: %s", m->name, o->line, o->path,
+	if (!isupper((unsigned char)*o->kind)) {
+		strlist_printf(&c->mistakes, "%s:%u: %skind: %s", m->name, o->line, o->path,
 			*o->kind ? "must begin with a capital letter of ASCII, like ResourceClaim" : "is required");
-	for (size_t i = 0; !text && i < ARRAY_SIZE(kinds); i++)
-		if (strcasecmp(o->kind, kinds[i]) == 0 ||
-			(cli_is_near(o->kind, strlen(o->kind), kinds[i], &distance) && distance <= 2))
-			text = xasprintf("%s:%u: %skind: there is no %s in %s; did you mean %s?", m->name, o->line, o->path,
+		return;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (strcasecmp(o->kind, kinds[i]) == 0 || cli_is_typo_of(o->kind, strlen(o->kind), kinds[i])) {
+			strlist_printf(&c->mistakes, "%s:%u: %skind: there is no %s in %s; did you mean %s?", m->name, o->line, o->path,
 				o->kind, o->api_version, kinds[i]);
-	if (text)
-		strlist_add(&c->mistakes, text);
+			return;
+		}
 }
 
 static bool has_networks(const struct manifest *m, const struct manifest_object *o)
@@ -525,7 +516,7 @@ static bool has_networks(const struct manifest *m, const struct manifest_object 
 static void check_object(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	const bool is_claim = claim_form_applies(o), is_node = strcmp(o->kind, CONFIG_KIND) == 0;
-	struct strlist mistakes = {0}, warnings = {0};
+	cleanup_strlist struct strlist mistakes = {0}, warnings = {0};
 	struct examined examined = {0};
 	struct doc *doc;
 	struct err err;
@@ -545,16 +536,13 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 		check_node_or_group(c, doc, o, &warnings);
 	if (strcmp(o->kind, "DeviceClass") == 0)
 		check_class_pool(c, doc, o->path, &warnings);
-	for (size_t i = 0; i < examined.warnings.n; i++)
-		strlist_add(&warnings, examined.warnings.v[i]);
+	strlist_add_all(&warnings, &examined.warnings);
 	if (is_claim && mistakes.n == 0)
 		address_warnings_find(&c->addresses, doc, default_namespace(c), &examined, &warnings);
 	report(c, doc, o, &mistakes, &warnings, &examined);
 	c->is_refused |= mistakes.n > 0;
-	for (size_t i = 0; (c->request->format == OUTPUT_TABLE || prints_objects(c)) && i < mistakes.n; i++)
-		strlist_add(&c->mistakes, mistakes.v[i]);
-	strlist_fini(&mistakes);
-	strlist_fini(&warnings);
+	if (c->request->format == OUTPUT_TABLE || prints_objects(c))
+		strlist_add_all(&c->mistakes, &mistakes);
 	examined_fini(&examined);
 	doc_free(doc);
 }
@@ -564,10 +552,9 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 static void print_result(const struct checking *c)
 {
 	cleanup_buf struct buf others = BUF_INIT;
-	json_t *drivers = json_array(), *unused;
-	const char *name;
+	json_auto_t *drivers = json_array();
 
-	json_object_foreach (c->others, name, unused) {
+	JSON_FOR_EACH_MEMBER (name, unused, c->others) {
 		(void)json_array_append_new(drivers, json_string(name));
 		buf_printf(&others, "%s%s", others.len ? ", " : "", name);
 	}
@@ -575,7 +562,6 @@ static void print_result(const struct checking *c)
 		output_tree(c->request->format, json_pack("{sO sO}", "objects", c->objects, "otherDrivers", drivers));
 	else if (others.len > 0)
 		output_line(TINT_NONE, "Not checked: parameters for %s", others.data);
-	json_decref(drivers);
 }
 
 static void print_expansion(const struct checking *c)

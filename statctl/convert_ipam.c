@@ -355,13 +355,10 @@ static void read_excluded(struct section *s, struct ip_set *ret)
 
 	JSON_FOR_EACH_AT (i, element, list.value) {
 		cleanup_free char *name = xasprintf("[%zu]", i);
-		const char *text = json_string_value(element);
 		struct ip_span span;
 
-		if (text && strchr(text, '/') && ip_span_of_subnet(text, &span))
+		if (ip_span_of_subnet(json_string_value(element), &span))
 			ip_set_append(ret, span);
-		else if (text && !strchr(text, '/') && ip_parse(text, &span.first))
-			ip_set_append(ret, (struct ip_span){span.first, span.first});
 		else
 			section_remark(&list, name, REMARK_ERROR,
 				"must be a subnet, like 10.0.0.8/30");

@@ -13,7 +13,6 @@
  */
 #include "statctl/convert_policy.h"
 
-#include <arpa/inet.h>
 #include <strings.h>
 
 #include "common/record/ip_set.h"
@@ -71,41 +70,24 @@ static bool close_strictly(struct section *s, const char *what)
 	return s->c->remarks.n == before;
 }
 
-static json_t *subnet_text(const struct ip_prefix *subnet)
-{
-	char address[IP_TEXT_SIZE] = "";
-
-	(void)inet_ntop(subnet->bits == 32 ? AF_INET : AF_INET6, subnet->bytes, address,
-		sizeof(address));
-	return json_sprintf("%s/%u", address, subnet->length);
-}
-
 /* Like iptables, takes an address for a subnet of its own, and ignores the bits behind the length. */
 static bool read_subnet(
 	const struct section *s, const char *name, const json_t *value, struct ip_prefix *ret)
 {
 	const char *text = json_string_value(value);
-	bool has_host_bits = false;
+	struct ip_prefix given;
 
-	if (!ip_prefix_parse(text, ret)) {
+	if (!ip_prefix_parse(text, &given)) {
 		section_remark(s, name, REMARK_ERROR,
 			"\"%.64s\" is not a subnet like 10.0.0.0/24, so the ipBlock is left out: correct it",
 			text ? text : "");
 		return false;
 	}
-	for (unsigned i = ret->length; i < ret->bits; i++) {
-		const uint8_t bit = (uint8_t)(0x80u >> i % 8);
-
-		has_host_bits = has_host_bits || ret->bytes[i / 8] & bit;
-		ret->bytes[i / 8] &= (uint8_t)~bit;
-	}
-	if (has_host_bits) {
-		json_auto_t *subnet = subnet_text(ret);
-
+	*ret = ip_prefix_subnet(&given);
+	if (!ip_prefix_equal(ret, &given))
 		section_remark(s, name, REMARK_NOTE,
 			"%s stands for all of %s: write /%u if one host is meant", text,
-			json_string_value(subnet), ret->bits);
-	}
+			ip_prefix_text(ret).s, ret->bits);
 	return true;
 }
 
@@ -126,7 +108,7 @@ static bool read_exceptions(
 				"covers all of cidr, so the ipBlock allows nothing and is left out");
 			is_kept = false;
 		} else if (ip_prefix_has(subnet, &except)) {
-			(void)json_array_append_new(to, subnet_text(&except));
+			(void)json_array_append_new(to, json_string(ip_prefix_text(&except).s));
 		} else {
 			section_remark(list, name, REMARK_INCOMPLETE,
 				"is not within cidr, and left out: move it to each ipBlock that has these addresses");
@@ -149,7 +131,7 @@ static json_t *read_block(struct section *s)
 		!read_subnet(s, "cidr", cidr, &subnet) ||
 		!read_exceptions(&list, &subnet, exceptions))
 		return NULL;
-	return json_pack("{s{sosO*}}", "ipBlock", "cidr", subnet_text(&subnet), "except",
+	return json_pack("{s{sssO*}}", "ipBlock", "cidr", ip_prefix_text(&subnet).s, "except",
 		json_array_size(exceptions) > 0 ? exceptions : NULL);
 }
 
@@ -364,7 +346,6 @@ static bool read_selector(struct section *spec, struct policy *p)
 	struct section labels = section_object(&s, "matchLabels");
 	const struct section list = section_list(&s, "matchExpressions");
 	cleanup_strlist struct strlist terms = {0};
-	cleanup_buf struct buf text = BUF_INIT;
 	bool is_valid;
 
 	JSON_FOR_EACH_MEMBER (key, value, labels.value) {
@@ -388,9 +369,7 @@ static bool read_selector(struct section *spec, struct policy *p)
 			"is invalid, so the policy isolates all pods of its namespace and allows nothing: correct it");
 	if (terms.n > 1)
 		qsort(terms.v, terms.n, sizeof(*terms.v), str_compare_p);
-	for (size_t i = 0; is_valid && i < terms.n; i++)
-		buf_printf(&text, "%s%s", i ? "," : "", terms.v[i]);
-	p->selector = xstrdup(text.len ? text.data : "");
+	p->selector = is_valid ? strlist_join(&terms, ",") : xstrdup("");
 	p->selector_line = section_line(spec, "podSelector");
 	return is_valid;
 }
@@ -736,8 +715,7 @@ static void add_peer_addresses(struct peer_addresses *to, const json_t *peer)
 	}
 	ip_set_sort(&holes);
 	ip_set_remove(&block, &holes);
-	LIST_FOR_EACH (const struct ip_span, span, &block)
-		ip_set_append(&to->allowed[is_ipv6(cidr)], *span);
+	ip_set_append_all(&to->allowed[is_ipv6(cidr)], &block);
 }
 
 static bool allows_exception(const struct rule_list *list, enum direction d)

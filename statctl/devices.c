@@ -48,13 +48,12 @@ static void format_use(const struct use *use, struct buf *out)
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_interface(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_interface(const void *row, struct buf *out)
 {
 	const struct device_row *d = row;
 
 	if (d->device && d->device->kernel_if_name)
 		buf_puts(out, d->device->kernel_if_name);
-	return TINT_NONE;
 }
 
 static enum tint cell_state(const void *row, const void *ctx, struct buf *out)
@@ -81,10 +80,9 @@ void device_attribute(const struct device_row *d, const char *name, struct buf *
 }
 
 #define ATTRIBUTE_CELL(function, name)                                                         \
-	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
+	static void function(const void *row, struct buf *out)                                 \
 	{                                                                                      \
 		device_attribute(row, name, out);                                              \
-		return TINT_NONE;                                                              \
 	}
 ATTRIBUTE_CELL(cell_pf, "pfName")
 ATTRIBUTE_CELL(cell_pci, "resource.kubernetes.io/pciBusID")
@@ -130,12 +128,12 @@ static const struct output_column columns[] = {
 	{.heading = "DEVICE", COLUMN_TEXT(struct device_row, name), .is_name = true},
 	{.heading = "MANAGER", COLUMN_TEXT(struct device_row, manager), .spare = 2},
 	{.heading = "POOL", COLUMN_TEXT(struct device_row, pool), .is_name = true},
-	{.heading = "INTERFACE", .cell = cell_interface, .spare = 1},
+	{.heading = "INTERFACE", .text = cell_interface, .spare = 1},
 	{.heading = "STATE", .cell = cell_state},
-	{.heading = "PF", .cell = cell_pf, .wide = true},
-	{.heading = "PCI", .cell = cell_pci, .wide = true},
-	{.heading = "DRIVER", .cell = cell_driver, .wide = true},
-	{.heading = "NUMA", .cell = cell_numa, .wide = true},
+	{.heading = "PF", .text = cell_pf, .wide = true},
+	{.heading = "PCI", .text = cell_pci, .wide = true},
+	{.heading = "DRIVER", .text = cell_driver, .wide = true},
+	{.heading = "NUMA", .text = cell_numa, .wide = true},
 	{.heading = "HEALTH", .cell = cell_health, .wide = true},
 	{.heading = "CLAIM", .cell = cell_claim, .wide = true, .is_name = true},
 	{.heading = "POD", .cell = cell_pod, .wide = true, .is_name = true},
@@ -176,16 +174,15 @@ static void show_short(const struct output_table *table, const struct table_list
 	cleanup_free struct device_row *shown = xcalloc(rows->devices.n, sizeof(*shown));
 	size_t n = 0;
 
-	for (size_t i = 0; i < rows->devices.n; i++)
-		if (!is_idle(&rows->devices.v[i], rows))
-			shown[n++] = rows->devices.v[i];
+	LIST_FOR_EACH (const struct device_row, d, &rows->devices)
+		if (!is_idle(d, rows))
+			shown[n++] = *d;
 	output_table_print(table, shown, n, OUTPUT_TABLE);
-	for (size_t i = 0; i < rows->devices.n; i++)
-		if (is_idle(&rows->devices.v[i], rows))
-			show_folded(rows, &rows->devices.v[i]);
-		else if (rows->devices.v[i].note)
-			output_line(TINT_BAD, "%s: %s", rows->devices.v[i].name,
-				rows->devices.v[i].note);
+	LIST_FOR_EACH (const struct device_row, d, &rows->devices)
+		if (is_idle(d, rows))
+			show_folded(rows, d);
+		else if (d->note)
+			output_line(TINT_BAD, "%s: %s", d->name, d->note);
 }
 
 /* Notes are printed below the table, because long texts would leave no space for the other
@@ -194,10 +191,9 @@ static void show_long(const struct output_table *table, const struct table_list_
 	enum output_format format)
 {
 	output_table_print(table, rows->devices.v, rows->devices.n, format);
-	for (size_t i = 0; i < rows->devices.n && format != OUTPUT_NAME; i++)
-		if (rows->devices.v[i].note)
-			output_line(TINT_BAD, "%s: %s", rows->devices.v[i].name,
-				rows->devices.v[i].note);
+	LIST_FOR_EACH (const struct device_row, d, &rows->devices)
+		if (d->note && format != OUTPUT_NAME)
+			output_line(TINT_BAD, "%s: %s", d->name, d->note);
 }
 
 /* --- the command ------------------------------------------------------------------------------ */

@@ -46,12 +46,9 @@ static void show_time(const char *label, int64_t then, const struct facts *f)
 
 static const struct history_entry *find_history(const struct facts *f, const char *uid)
 {
-	for (size_t i = 0; uid && i < f->history.entries.n; i++) {
-		const struct history_entry *e = &f->history.entries.v[i];
-
-		if (str_equal(e->claim_uid ? e->claim_uid : e->pod_uid, uid))
+	LIST_FOR_EACH (const struct history_entry, e, &f->history.entries)
+		if (uid && str_equal(e->claim_uid ? e->claim_uid : e->pod_uid, uid))
 			return e;
-	}
 	return NULL;
 }
 
@@ -271,18 +268,17 @@ static size_t explain_pod(const struct request *r, const struct facts *f)
 
 static size_t explain_pool(const struct request *r, const struct facts *f)
 {
-	LIST_FOR_EACH (const struct pool_status, p, &f->pools.pools) {
-		if (strcmp(p->name, r->operands[0]) != 0)
-			continue;
-		output_line(TINT_HEAD, "pool %s", p->name);
-		output_field("devices", TINT_NONE, "%zu, of which %zu are taken", p->devices.n, p->allocated.n);
-		if (p->why_empty)
-			output_field("empty", TINT_BAD, "%s", p->why_empty);
-		explain_filter_of_pool(p);
-		output_field("see also", TINT_NONE, "statctl devices");
-		return 1;
-	}
-	return 0;
+	const struct pool_status *p = LIST_FIND(&f->pools.pools, name, r->operands[0]);
+
+	if (!p)
+		return 0;
+	output_line(TINT_HEAD, "pool %s", p->name);
+	output_field("devices", TINT_NONE, "%zu, of which %zu are taken", p->devices.n, p->allocated.n);
+	if (p->why_empty)
+		output_field("empty", TINT_BAD, "%s", p->why_empty);
+	explain_filter_of_pool(p);
+	output_field("see also", TINT_NONE, "statctl devices");
+	return 1;
 }
 
 static void show_refusal(const struct pool_status *status, const struct device_row *d)
@@ -329,30 +325,19 @@ static void show_rescue(const struct device_row *d, const struct facts *f)
 			"correct the cause: the kubelet has the device restored within two minutes");
 }
 
-/* Of a device that a claim has, and its manager does not report any more. False: no claim has it. */
-static bool find_missing(const struct facts *f, const char *name, struct device_row *ret, bool *ret_not_clean)
-{
-	static char note[] = "its manager does not report the device any more: no other claim can get it";
-
-	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations) {
-		if (strcmp(a->device_name, name) != 0)
-			continue;
-		*ret = (struct device_row){.name = a->device_name, .manager = a->manager, .note = note};
-		*ret_not_clean = a->not_clean != NULL;
-		return true;
-	}
-	return false;
-}
-
 static size_t explain_device(const struct request *r, const struct facts *f)
 {
+	static char note[] = "its manager does not report the device any more: no other claim can get it";
 	const struct device_row *d = LIST_FIND(&f->rows.devices, name, r->operands[0]);
+	const struct alloc_row *user = LIST_FIND(&f->rows.allocations, device_name, r->operands[0]);
+	const bool not_clean = !d && user && user->not_clean;
 	struct device_row missing;
-	bool not_clean = false;
-	size_t users = 0;
 
-	if (!d && find_missing(f, r->operands[0], &missing, &not_clean))
+	/* a device that a claim has, and its manager does not report any more */
+	if (!d && user) {
+		missing = (struct device_row){.name = user->device_name, .manager = user->manager, .note = note};
 		d = &missing;
+	}
 	if (!d)
 		return 0;
 	output_line(TINT_HEAD, "device %s", d->name);
@@ -366,12 +351,10 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 		show_fault(&d->faults.v[i], f);
 	if (not_clean || (d->faults.n > 0 && d->faults.v[d->faults.n - 1].fault.v == FAULT_NOT_CLEAN))
 		show_rescue(d, f);
-	for (size_t i = 0; i < f->rows.allocations.n; i++)
-		if (strcmp(f->rows.allocations.v[i].device_name, d->name) == 0) {
-			explain_claim(&f->rows.allocations.v[i], f);
-			users++;
-		}
-	if (users > 0)
+	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations)
+		if (strcmp(a->device_name, d->name) == 0)
+			explain_claim(a, f);
+	if (user)
 		return 1;
 	output_field("step", TINT_NONE, "free");
 	if (d->pool)

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "common/record/spelling.h"
 #include "statd/claims/claim_addresses.h"
 #include "statd/claims/claim_identity.h"
@@ -42,11 +43,10 @@ static struct known_pool *find_or_add(struct known_pools *all, const struct pool
 		return &all->v[json_integer_value(at)];
 	(void)json_object_setn_new_nocheck(
 		all->index, key.data, key.len, json_integer((json_int_t)all->n));
-	all->v = xrealloc(all->v, all->n + 1, sizeof(*all->v));
-	all->v[all->n] = (struct known_pool){.address_pools = json_object()};
-	rec_copy(&rec_pool, &all->v[all->n].pool, &rest);
+	LIST_ADD(all, (struct known_pool){.address_pools = json_object()});
+	rec_copy(&rec_pool, &all->v[all->n - 1].pool, &rest);
 	all->has_limits |= pool->limits.n > 0;
-	return &all->v[all->n++];
+	return &all->v[all->n - 1];
 }
 
 static void add_example(
@@ -89,22 +89,17 @@ static void add_with_drivers(struct known_pools *all, struct known_pool *to,
 
 void known_pools_add(struct known_pools *all, const struct node_config *config)
 {
-	const struct pool_list *pools = &config->spec.pools;
 	struct examples examples = {0};
 
 	examples_list(config, &examples);
-	for (size_t i = 0; i < pools->pools.n; i++) {
-		const struct pool *pool = &pools->pools.v[i];
+	LIST_FOR_EACH (const struct pool, pool, &config->spec.pools.pools) {
 		struct known_pool *known = find_or_add(all, pool);
 
-		for (size_t k = 0; k < config->spec.address_pools.pools.n; k++)
-			(void)json_object_set_new(known->address_pools,
-				config->spec.address_pools.pools.v[k].name, json_null());
-		for (size_t k = 0; k < examples.n; k++)
-			if (pool_match_example(
-				    pool, examples.v[k].manager, &examples.v[k].device))
-				add_with_drivers(
-					all, known, &pool->filter->drivers, &examples.v[k]);
+		LIST_FOR_EACH (const struct address_pool, a, &config->spec.address_pools.pools)
+			(void)json_object_set_new(known->address_pools, a->name, json_null());
+		LIST_FOR_EACH (struct example, example, &examples)
+			if (pool_match_example(pool, example->manager, &example->device))
+				add_with_drivers(all, known, &pool->filter->drivers, example);
 	}
 	examples_fini(&examples);
 }
@@ -264,13 +259,10 @@ static char *pool_of_expression(const char *expression)
 /* *ret_is_ours: a selector names the driver. */
 static char *pool_of_class(const json_t *class, const char *driver, bool *ret_is_ours)
 {
-	const json_t *selector;
 	char *pool = NULL;
-	size_t i;
 
 	*ret_is_ours = false;
-	json_array_foreach (
-		json_object_get(json_object_get(class, "spec"), "selectors"), i, selector) {
+	JSON_FOR_EACH (selector, json_object_get(json_object_get(class, "spec"), "selectors")) {
 		const char *expression = json_string_value(
 			json_object_get(json_object_get(selector, "cel"), "expression"));
 
@@ -300,12 +292,10 @@ static void add_class(struct known_pools *all, size_t at, const char *class)
 void known_pools_find_classes(
 	struct known_pools *all, const json_t *classes, const char *driver)
 {
-	json_t *selecting = json_object(), *selected = json_object(),
-	       *class; /* pool -> [class, ...]; class -> pool */
-	const char *name;
-	size_t k;
+	json_auto_t *selecting = json_object(); /* pool -> [class, ...] */
+	json_auto_t *selected = json_object();  /* class -> pool */
 
-	json_object_foreach ((json_t *)(uintptr_t)classes, name, class) {
+	JSON_FOR_EACH_MEMBER (name, class, classes) {
 		bool is_ours;
 		cleanup_free char *pool = pool_of_class(class, driver, &is_ours);
 
@@ -322,16 +312,14 @@ void known_pools_find_classes(
 		cleanup_free char *long_name = xasprintf("%s.%s", all->v[i].pool.name, driver);
 		const char *const by_name[] = {all->v[i].pool.name, long_name};
 
-		for (k = 0; k < ARRAY_SIZE(by_name); k++)
+		for (size_t k = 0; k < ARRAY_SIZE(by_name); k++)
 			if (!json_object_get(selected, by_name[k])) {
 				add_class(all, i, by_name[k]);
 				strlist_remove(&all->unknown, by_name[k]);
 			}
-		json_array_foreach (json_object_get(selecting, all->v[i].pool.name), k, class)
+		JSON_FOR_EACH (class, json_object_get(selecting, all->v[i].pool.name))
 			add_class(all, i, json_string_value(class));
 	}
-	json_decref(selecting);
-	json_decref(selected);
 }
 
 void known_pools_fini(struct known_pools *all)

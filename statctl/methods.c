@@ -7,24 +7,22 @@
 #include "statctl/table.h"
 
 #define NUMBER_CELL(function, member)                                                          \
-	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
+	static void function(const void *row, struct buf *out)                                 \
 	{                                                                                      \
 		const struct api_method_info *m = row;                                         \
                                                                                                \
 		buf_printf(out, "%u", m->member);                                              \
-		return TINT_NONE;                                                              \
 	}
 NUMBER_CELL(cell_fds_in, request_fds)
 NUMBER_CELL(cell_fds_out, result_fds)
 
 /* A notification has none. */
-static enum tint cell_deadline(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_deadline(const void *row, struct buf *out)
 {
 	const struct api_method_info *m = row;
 
 	if (m->result)
 		buf_printf(out, "%u", m->deadline_ms);
-	return TINT_NONE;
 }
 
 static void show(void)
@@ -33,9 +31,9 @@ static void show(void)
 		{.heading = "METHOD", COLUMN_TEXT(struct api_method_info, name)},
 		{.heading = "FROM", COLUMN_TEXT(struct api_method_info, from)},
 		{.heading = "TO", COLUMN_TEXT(struct api_method_info, to)},
-		{.heading = "DEADLINE-MS", .cell = cell_deadline, .number = true},
-		{.heading = "FDS-IN", .cell = cell_fds_in, .number = true, .spare = 1},
-		{.heading = "FDS-OUT", .cell = cell_fds_out, .number = true, .spare = 1},
+		{.heading = "DEADLINE-MS", .text = cell_deadline, .number = true},
+		{.heading = "FDS-IN", .text = cell_fds_in, .number = true, .spare = 1},
+		{.heading = "FDS-OUT", .text = cell_fds_out, .number = true, .spare = 1},
 		{.heading = "WHAT", COLUMN_TEXT(struct api_method_info, doc), .is_prose = true},
 	};
 	const struct output_table table = {

@@ -4,27 +4,25 @@
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_claim(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_claim(const void *row, struct buf *out)
 {
 	const struct monitor_row *m = row;
 
 	buf_printf(out, "%s/%s", m->claim_namespace, m->claim_name);
-	return TINT_NONE;
 }
 
-static enum tint cell_pod(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_pod(const void *row, struct buf *out)
 {
 	const struct monitor_row *m = row;
 
 	if (m->pod_name)
 		buf_printf(out, "%s/%s", m->claim_namespace, m->pod_name);
-	return TINT_NONE;
 }
 
 static const struct output_column columns[] = {
 	{.heading = "DEVICE", COLUMN_TEXT(struct monitor_row, device_name), .is_name = true},
-	{.heading = "CLAIM", .cell = cell_claim, .is_name = true},
-	{.heading = "POD", .cell = cell_pod, .is_name = true},
+	{.heading = "CLAIM", .text = cell_claim, .is_name = true},
+	{.heading = "POD", .text = cell_pod, .is_name = true},
 	{.heading = "REQUEST", COLUMN_TEXT(struct monitor_row, request), .is_name = true, .spare = 1},
 	{.heading = "CLAIM-UID", COLUMN_TEXT(struct monitor_row, claim_uid), .is_name = true, .wide = true},
 };

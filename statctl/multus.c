@@ -21,12 +21,11 @@ static const enum tint level_tints[] = {
 
 /* --- the table -------------------------------------------------------------------------------- */
 
-static enum tint cell_network(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_network(const void *row, struct buf *out)
 {
 	const struct assigned *a = row;
 
 	buf_printf(out, "%s/%s", a->network->namespace, a->network->name);
-	return TINT_NONE;
 }
 
 static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf *out)
@@ -37,7 +36,7 @@ static enum tint cell_device(const void *row, const void *ctx UNUSED, struct buf
 	return a->device ? TINT_GOOD : a->resource ? TINT_BAD : TINT_NONE;
 }
 
-static enum tint cell_from(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_from(const void *row, struct buf *out)
 {
 	const struct grant *g = ((const struct assigned *)row)->device;
 
@@ -47,15 +46,14 @@ static enum tint cell_from(const void *row, const void *ctx UNUSED, struct buf *
 		buf_printf(out, "claim %s", g->claim);
 	if (g && g->request)
 		buf_printf(out, ", request %s", g->request);
-	return TINT_NONE;
 }
 
 static const struct output_column columns[] = {
-	{.heading = "NETWORK", .cell = cell_network, .is_name = true},
+	{.heading = "NETWORK", .text = cell_network, .is_name = true},
 	{.heading = "INTERFACE", COLUMN_TEXT(struct assigned, interface)},
 	{.heading = "RESOURCE", COLUMN_TEXT(struct assigned, resource), .is_name = true},
 	{.heading = "DEVICE", .cell = cell_device},
-	{.heading = "FROM", .cell = cell_from, .is_prose = true},
+	{.heading = "FROM", .text = cell_from, .is_prose = true},
 };
 
 /* --- text ------------------------------------------------------------------------------------- */

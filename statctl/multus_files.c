@@ -38,20 +38,13 @@ JSON_MASK(object_mask, {"kind", NULL}, {"metadata", &metadata_mask}, {"spec", &s
 /* NULL: objects of this kind do not concern the command. */
 static json_t *list_for(const char *kind, json_t *pods, const struct multus_sources *to)
 {
-	const struct {
-		const char *kind;
-		json_t *list;
-	} lists[] = {
-		{"Pod", pods},
-		{"NetworkAttachmentDefinition", to->definitions},
-		{"ResourceClaim", to->claims},
-		{"ResourceSlice", to->slices},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
-		if (strcmp(kind, lists[i].kind) == 0)
-			return lists[i].list;
-	return NULL;
+	if (strcmp(kind, "Pod") == 0)
+		return pods;
+	if (strcmp(kind, "NetworkAttachmentDefinition") == 0)
+		return to->definitions;
+	if (strcmp(kind, "ResourceClaim") == 0)
+		return to->claims;
+	return strcmp(kind, "ResourceSlice") == 0 ? to->slices : NULL;
 }
 
 static int read_objects(const char *path, json_t *pods, struct multus_sources *to, struct err *err)

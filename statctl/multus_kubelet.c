@@ -156,31 +156,21 @@ static size_t encode_get(const json_t *pod, pb_byte_t *to, size_t size)
 	return out.bytes_written;
 }
 
-static int get_pod(const char *socket, struct multus_sources *ret, struct err *err)
-{
-	pb_byte_t request[2 * NAME_MAX_BYTES];
-	const size_t len = encode_get(ret->pod, request, sizeof(request));
-	struct reply reply = {0};
-	int outcome = call(socket, "Get", request, len, &reply, err);
-
-	if (outcome == 0)
-		outcome = multus_use_answer(reply.body.data, reply.body.len, ret, err);
-	buf_fini(&reply.body);
-	return outcome;
-}
-
 int multus_ask_kubelet(const char *socket, struct multus_sources *ret, struct err *err)
 {
+	pb_byte_t request[2 * NAME_MAX_BYTES];
 	struct reply reply = {0};
 	int outcome = call(socket, "List", "", 0, &reply, err);
 
 	if (reply.is_too_large) {
 		(void)findings_add(&ret->findings, FINDING_FATAL, socket, "run fewer pods or containers on this node",
 			"answers with more than 16 MiB, which Multus does not accept");
-		outcome = get_pod(socket, ret, err);
-	} else if (outcome == 0) {
-		outcome = multus_use_answer(reply.body.data, reply.body.len, ret, err);
+		buf_fini(&reply.body);
+		reply = (struct reply){0};
+		outcome = call(socket, "Get", request, encode_get(ret->pod, request, sizeof(request)), &reply, err);
 	}
+	if (outcome == 0)
+		outcome = multus_use_answer(reply.body.data, reply.body.len, ret, err);
 	buf_fini(&reply.body);
 	return outcome < 0 ? err_wrap(err, "pod-resources API at %s", socket) : 0;
 }

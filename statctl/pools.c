@@ -3,24 +3,6 @@
 #include "common/record/json_member.h"
 #include "statctl/commands.h"
 
-/* Formats the filter on one line: "deviceManagers=dummy ifNames=dummy0,dummy1". */
-static void format_filter(const struct packed *packed, struct buf *out)
-{
-	json_auto_t *filter = packed_open(packed);
-
-	if (!filter) {
-		buf_puts(out, "none: matches no device");
-		return;
-	}
-	if (json_object_size(filter) == 0)
-		buf_puts(out, "empty: matches every device");
-	JSON_FOR_EACH_MEMBER (field, values, filter) {
-		buf_printf(out, "%s%s=", out->len ? " " : "", field);
-		JSON_FOR_EACH_AT (i, value, values)
-			buf_printf(out, "%s%s", i ? "," : "", json_string_value(value));
-	}
-}
-
 #define MAX_NAMED 8 /* devices in no pool that are named without -o wide */
 
 static void show_unmatched(const struct strlist *names, enum output_format format)
@@ -54,44 +36,50 @@ static void show_empty(const struct pools_result *r)
 
 /* --- columns ---------------------------------------------------------------------------------- */
 
-static enum tint cell_devices(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_devices(const void *row, struct buf *out)
 {
 	const struct pool_status *p = row;
 
 	buf_printf(out, "%zu", p->devices.n);
-	return TINT_NONE;
 }
 
-static enum tint cell_taken(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_taken(const void *row, struct buf *out)
 {
 	const struct pool_status *p = row;
 
 	buf_printf(out, "%zu", p->allocated.n);
-	return TINT_NONE;
 }
 
-static enum tint cell_free(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_free(const void *row, struct buf *out)
 {
 	const struct pool_status *p = row;
 
 	buf_printf(out, "%zu", p->devices.n - p->allocated.n);
-	return TINT_NONE;
 }
 
-static enum tint cell_filter(const void *row, const void *ctx UNUSED, struct buf *out)
+/* The filter on one line: "deviceManagers=dummy ifNames=dummy0,dummy1". */
+static void cell_filter(const void *row, struct buf *out)
 {
 	const struct pool_status *p = row;
+	json_auto_t *filter = packed_open(p->filter);
 
-	format_filter(p->filter, out);
-	return TINT_NONE;
+	if (!filter)
+		buf_puts(out, "none: matches no device");
+	else if (json_object_size(filter) == 0)
+		buf_puts(out, "empty: matches every device");
+	JSON_FOR_EACH_MEMBER (field, values, filter) {
+		buf_printf(out, "%s%s=", out->len ? " " : "", field);
+		JSON_FOR_EACH_AT (i, value, values)
+			buf_printf(out, "%s%s", i ? "," : "", json_string_value(value));
+	}
 }
 
 static const struct output_column columns[] = {
 	{.heading = "POOL", COLUMN_TEXT(struct pool_status, name), .is_name = true},
-	{.heading = "DEVICES", .cell = cell_devices, .number = true},
-	{.heading = "TAKEN", .cell = cell_taken, .number = true},
-	{.heading = "FREE", .cell = cell_free, .number = true},
-	{.heading = "FILTER", .cell = cell_filter, .is_prose = true},
+	{.heading = "DEVICES", .text = cell_devices, .number = true},
+	{.heading = "TAKEN", .text = cell_taken, .number = true},
+	{.heading = "FREE", .text = cell_free, .number = true},
+	{.heading = "FILTER", .text = cell_filter, .is_prose = true},
 };
 static const struct output_table table = {
 	columns, ARRAY_SIZE(columns), sizeof(struct pool_status), NULL};

@@ -105,7 +105,8 @@ static json_t *of_value(const struct rec_field *f)
 
 static json_t *of_record(const struct rec_desc *desc)
 {
-	json_t *properties = json_object(), *required = json_array();
+	json_auto_t *required = json_array();
+	json_t *properties = json_object();
 	json_t *schema = json_pack(
 		"{ss sb so}", "type", "object", "additionalProperties", 0, "properties", properties);
 
@@ -119,9 +120,7 @@ static json_t *of_record(const struct rec_desc *desc)
 			(void)json_array_append_new(required, json_string(f->name));
 	}
 	if (json_array_size(required) > 0)
-		put(schema, "required", required);
-	else
-		json_decref(required);
+		put(schema, "required", take_ptr(required));
 	return schema;
 }
 

@@ -64,24 +64,18 @@ static void show_sentences(const char *heading, enum tint tint, const struct str
 		output_line(tint, "  %s", sentences->v[i]);
 }
 
-static enum tint state_tint(const char *state)
+static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	static const char *const bad[] = {"missing", "failed"};
 	static const char *const good[] = {"connected", "published", "registered"};
-
-	if (state && str_is_one_of(state, bad, ARRAY_SIZE(bad)))
-		return TINT_BAD;
-	if (state && str_is_one_of(state, good, ARRAY_SIZE(good)))
-		return TINT_GOOD;
-	return TINT_NONE; /* still starting */
-}
-
-static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf *out)
-{
 	const struct status_peer *p = row;
 
 	buf_puts(out, p->state);
-	return state_tint(p->state);
+	if (str_is_one_of(p->state, bad, ARRAY_SIZE(bad)))
+		return TINT_BAD;
+	if (str_is_one_of(p->state, good, ARRAY_SIZE(good)))
+		return TINT_GOOD;
+	return TINT_NONE; /* still starting */
 }
 
 static enum tint cell_since(const void *row, const void *ctx, struct buf *out)

@@ -105,7 +105,9 @@ static enum tint put_cell(
 
 	if (column->cell)
 		return column->cell(row, ctx, out);
-	if (!column->number)
+	if (column->text)
+		column->text(row, out);
+	else if (!column->number)
 		buf_puts(out, *text ? *text : "");
 	else if (number->set)
 		buf_printf(out, "%" PRId64, number->v);
@@ -117,7 +119,11 @@ static void make_cell(const struct output_column *column, const void *row, const
 {
 	struct buf text = BUF_INIT;
 
-	cell->tint = brief && column->brief ? column->brief(row, ctx, &text) : put_cell(column, row, ctx, &text);
+	cell->tint = TINT_NONE;
+	if (brief && column->brief)
+		column->brief(row, &text);
+	else
+		cell->tint = put_cell(column, row, ctx, &text);
 	if (text.len == 0)
 		buf_puts(&text, "-");
 	cell->text = buf_take(&text);
@@ -316,12 +322,6 @@ static void print_grid(const struct grid *g)
 		print_cell(g, i % g->n_columns, g->cells[i].text, g->cells[i].width, g->cells[i].tint);
 }
 
-static void print_names(const struct grid *g)
-{
-	for (size_t r = 0; r < g->n_rows; r++)
-		(void)puts(g->cells[r * g->n_columns].text);
-}
-
 void output_table_print(
 	const struct output_table *t, const void *rows, size_t n, enum output_format format)
 {
@@ -331,7 +331,8 @@ void output_table_print(
 
 	grid_init(&g, t, rows, n, wide, false);
 	if (format == OUTPUT_NAME) {
-		print_names(&g);
+		for (size_t r = 0; r < n; r++)
+			(void)puts(g.cells[r * g.n_columns].text);
 	} else if (n == 0) {
 		(void)fputs(output_settings()->no_headers ? "" : "(none)\n", stdout);
 	} else {

@@ -15,6 +15,8 @@
 
 /* Appends the cell's text to out; without a text "-" is printed. */
 typedef enum tint output_cell(const void *row, const void *ctx, struct buf *out);
+/* The same for a cell that has no tint and needs only its row. */
+typedef void output_text_cell(const void *row, struct buf *out);
 
 struct output_column {
 	const char *heading;
@@ -26,9 +28,10 @@ struct output_column {
 	 * of this number, and those with the same number together. */
 	unsigned char spare;
 	output_cell *cell;
-	output_cell *brief;    /* replaces cell on a narrow terminal; may be NULL */
-	output_cell *sort_key; /* replaces cell for sorting; may be NULL */
-	size_t offset; /* without cell: where the row has a string or a number, which may be unset */
+	output_text_cell *text;  /* instead of cell */
+	output_text_cell *brief; /* replaces both on a narrow terminal; may be NULL */
+	output_cell *sort_key;   /* replaces both for sorting; may be NULL */
+	size_t offset; /* with neither: where the row has a string or a number, which may be unset */
 };
 #define COLUMN_TEXT(s, member) .offset = REC_POINTER_(s, member, char)
 #define COLUMN_INT(s, member)  .offset = REC_MEMBER_(s, member, struct rec_int), .number = true

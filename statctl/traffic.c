@@ -27,23 +27,21 @@ static struct alloc_row allocation_of(const struct traffic_row *row)
 /* --- columns ------------------------------------------------------------------------------ */
 
 #define ALLOCATION_CELL(function, put)                                                         \
-	static enum tint function(const void *row, const void *ctx UNUSED, struct buf *out)    \
+	static void function(const void *row, struct buf *out)                                 \
 	{                                                                                      \
 		const struct alloc_row allocation = allocation_of(row);                        \
                                                                                                \
 		put(&allocation, out);                                                         \
-		return TINT_NONE;                                                              \
 	}
 ALLOCATION_CELL(cell_device, alloc_device)
 ALLOCATION_CELL(cell_claim, alloc_claim)
 ALLOCATION_CELL(cell_pod, alloc_pod)
 
-static enum tint cell_in_pod(const void *row, const void *ctx UNUSED, struct buf *out)
+static void cell_in_pod(const void *row, struct buf *out)
 {
 	const struct traffic_row *t = row;
 
 	buf_puts(out, t->of_port.v ? "(port)" : t->if_name ? t->if_name : "");
-	return TINT_NONE;
 }
 
 static enum tint cell_link(const void *row, const void *ctx UNUSED, struct buf *out)
@@ -109,9 +107,9 @@ static enum tint cell_tx_filtered(const void *row, const void *ctx, struct buf *
 #define FILTER_COLUMNS 2 /* the last ones, which are shown if a device has a filter */
 
 static const struct output_column columns[] = {
-	{.heading = "DEVICE", .cell = cell_device, .is_name = true},
-	{.heading = "POD", .cell = cell_pod, .is_name = true},
-	{.heading = "IN-POD", .cell = cell_in_pod, .spare = 4},
+	{.heading = "DEVICE", .text = cell_device, .is_name = true},
+	{.heading = "POD", .text = cell_pod, .is_name = true},
+	{.heading = "IN-POD", .text = cell_in_pod, .spare = 4},
 	{.heading = "LINK", .cell = cell_link, .spare = 1},
 	{.heading = "RX-BYTES", .cell = cell_rx_bytes, .number = true},
 	{.heading = "RX-PKTS", .cell = cell_rx_packets, .number = true, .spare = 3},
@@ -121,7 +119,7 @@ static const struct output_column columns[] = {
 	{.heading = "TX-PKTS", .cell = cell_tx_packets, .number = true, .spare = 3},
 	{.heading = "TX-DROP", .cell = cell_tx_drops, .number = true, .spare = 2},
 	{.heading = "TX-ERR", .cell = cell_tx_errors, .number = true, .spare = 2},
-	{.heading = "CLAIM", .cell = cell_claim, .is_name = true, .wide = true},
+	{.heading = "CLAIM", .text = cell_claim, .is_name = true, .wide = true},
 	{.heading = "RX-FILTERED", .cell = cell_rx_filtered, .number = true, .spare = 1},
 	{.heading = "TX-FILTERED", .cell = cell_tx_filtered, .number = true, .spare = 1},
 };

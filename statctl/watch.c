@@ -13,14 +13,6 @@ struct watch_output {
 	struct table_list_result rows; /* borrowed until the first event: for the filter */
 };
 
-/* The lines of one moment have the same time, in UTC like the logs. */
-static void print_time(void)
-{
-	char time[RFC3339_SIZE];
-
-	printf("%s ", rfc3339_format(wall_ms(), true, time));
-}
-
 static void print_device(const struct table_event *e)
 {
 	const struct device_row *d = e->device;
@@ -64,13 +56,15 @@ static bool is_wanted(const struct watch_output *w, const struct table_event *e)
 static void print_event(const struct table_event *e, void *ctx)
 {
 	const struct watch_output *w = ctx;
+	char time[RFC3339_SIZE];
 
 	if (!is_wanted(w, e))
 		return;
 	if (w->request->format == OUTPUT_JSON) {
 		output_json_line(rec_encode(api_method_info(API_TABLE_EVENT)->request, e));
 	} else {
-		print_time();
+		/* The lines of one moment have the same time, in UTC like the logs. */
+		printf("%s ", rfc3339_format(wall_ms(), true, time));
 		if (e->device)
 			print_device(e);
 		else

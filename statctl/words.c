@@ -38,7 +38,7 @@ static void say(const char *text, const char *name, const json_t *value, struct 
 static void say_record(const struct rec_desc *desc, const json_t *record, struct buf *out);
 
 /* Of a field's value, or of one element of it. */
-static void say_value(const struct rec_field *field, json_t *value, struct buf *out)
+static void say_value(const struct rec_field *field, const json_t *value, struct buf *out)
 {
 	const char *phrase = parameter_phrase(field);
 
@@ -56,10 +56,9 @@ static void say_record(const struct rec_desc *desc, const json_t *record, struct
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {
 		const struct rec_field *field = rec_field_at(desc, i);
-		json_t *value = json_object_get(record, field->name), *element;
-		size_t k;
+		const json_t *value = json_object_get(record, field->name);
 
-		json_array_foreach (value, k, element)
+		JSON_FOR_EACH (element, value)
 			say_value(field, element, out);
 		if (field->flags & REC_KEEPS_EMPTY && value && json_array_size(value) == 0) {
 			say(parameter_phrase(field), "", value, out);

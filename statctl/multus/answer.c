@@ -69,24 +69,19 @@ static json_t *decode_text(pb_istream_t *in)
 
 static bool decode_field(pb_istream_t *in, const struct field *f, json_t *object)
 {
-	json_t *value, *list;
+	json_auto_t *value = NULL;
 	pb_istream_t inner;
 
 	if (!pb_make_string_substream(in, &inner))
 		return false;
 	value = f->fields ? decode_message(&inner, f->fields) : decode_text(&inner);
-	if (!value || !pb_close_string_substream(in, &inner)) {
-		json_decref(value);
+	if (!value || !pb_close_string_substream(in, &inner))
 		return false;
-	}
 	if (!f->is_list)
-		return json_object_set_new(object, f->name, value) == 0;
-	list = json_object_get(object, f->name);
-	if (!list) {
-		list = json_array();
-		(void)json_object_set_new(object, f->name, list);
-	}
-	return json_array_append_new(list, value) == 0;
+		return json_object_set(object, f->name, value) == 0;
+	if (!json_object_get(object, f->name))
+		(void)json_object_set_new(object, f->name, json_array());
+	return json_array_append(json_object_get(object, f->name), value) == 0;
 }
 
 /* NULL: it is invalid. */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/record/ip_set.h"
 #include "statctl/multus/shape.h"
 
 static void selection_fini(struct selection *s)
@@ -216,13 +217,12 @@ static int count_gateways(struct json_text list, struct selection *s, struct err
 	walk = json_text_walk(list);
 	while (json_text_next(&walk, &none, &item)) {
 		cleanup_free char *text = shape_text(item);
-		struct in6_addr parsed = IN6ADDR_ANY_INIT;
-		const bool is_v4 = inet_pton(AF_INET, text, &parsed) == 1;
+		const struct ip_prefix gateway = ip_prefix_from(text);
 
-		if (*text && !is_v4 && inet_pton(AF_INET6, text, &parsed) != 1)
+		if (*text && (!gateway.bits || strchr(text, '/')))
 			return err_set(err, ERR_INVALID, "default-route: \"%.64s\" is not an IP address without a prefix length",
 				text);
-		if (is_v4 || IN6_IS_ADDR_V4MAPPED(&parsed))
+		if (!ip_is_v6(ip_of(&gateway)))
 			s->v4_gateway_count++;
 		else
 			s->v6_gateway_count++;

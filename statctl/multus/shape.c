@@ -42,15 +42,13 @@ int shape_parse(const char *text, struct json_text *ret, struct err *err)
 char *shape_text(struct json_text value)
 {
 	json_auto_t *decoded = NULL;
-	char *text;
 
 	if (!json_text_is(value, '"'))
 		return xstrdup("");
 	decoded = json_loadb(value.at, value.len, JSON_DECODE_ANY, NULL);
 	/* A text with a NUL or half a surrogate pair keeps its escapes. */
-	text = decoded ? xstrdup(json_string_value(decoded))
+	return decoded ? xstrdup(json_string_value(decoded))
 		       : xmemdup0(value.at + 1, value.len - 2);
-	return text;
 }
 
 static bool key_matches(struct json_text key, const char *name)
