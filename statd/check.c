@@ -54,11 +54,6 @@ struct claims_check {
 	struct strlist *mistakes;
 };
 
-static void add_mistake(struct claims_check *c, const char *path, const char *text)
-{
-	strlist_printf(c->mistakes, "%s: %s", path, text);
-}
-
 static void check_claim(struct claims_check *c, const struct doc *doc, const char *place)
 {
 	const char *path = doc_name(doc), *other;
@@ -68,7 +63,7 @@ static void check_claim(struct claims_check *c, const struct doc *doc, const cha
 	struct err err;
 
 	if (claim_decode(doc_root(doc), &claim, &err) < 0) {
-		add_mistake(c, path, err.message);
+		strlist_printf(c->mistakes, "%s: %s", path, err.message);
 		return;
 	}
 	name = xasprintf("%s/%s", claim.metadata->namespace, claim.metadata->name);
@@ -109,7 +104,7 @@ static void check_claim_file(struct claims_check *c, const char *path)
 		doc_free(doc);
 	}
 	if (!is_read)
-		add_mistake(c, path, "kind: must be ResourceClaim or Pod");
+		strlist_printf(c->mistakes, "%s: kind: must be ResourceClaim or Pod", path);
 }
 
 static int is_object(const struct dirent *entry)

@@ -116,9 +116,7 @@ int main(int argc, char **argv)
 		cluster_id_of_host(&statd.cluster, statd.config.node_name);
 	privileges =
 		statd.cluster.access.server ? &statd_cluster_privileges : &statd_privileges;
-	if (privileges_drop(privileges, &who, &err) < 0)
-		return daemon_cannot_start(&err);
-	if (confine(&statd, privileges, &err) < 0)
+	if (privileges_drop(privileges, &who, &err) < 0 || confine(&statd, privileges, &err) < 0)
 		return daemon_cannot_start(&err);
 	(void)uv_loop_init(&loop);
 	daemon_init(&statd.daemon, &loop, statd_stop, &statd);

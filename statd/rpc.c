@@ -271,6 +271,17 @@ static void serve_front_state(
 	offer_update(s);
 }
 
+/* Ends the call if it returns false. */
+static bool is_serving(const struct statd *s, struct rpc_call *call)
+{
+	if (s->stopping)
+		rpc_call_drop(call); /* the peer repeats it to the next statd */
+	else if (!s->ready)
+		refuse(call, ERR_UNAVAILABLE,
+			"statd is not ready yet; 'statctl status' shows what is missing");
+	return !s->stopping && s->ready;
+}
+
 /* Whether to serve a call that changes something: it must come from the process that the method
  * is declared for, and both tables must be initialised. Before, an unknown device could be
  * given out twice, or be missed. */
@@ -283,16 +294,7 @@ static bool working(const struct statd *s, struct rpc_call *call, enum api_metho
 		rpc_reply_err(call, &err);
 		return false;
 	}
-	if (s->stopping) {
-		rpc_call_drop(call); /* the peer repeats it to the next statd */
-		return false;
-	}
-	if (!s->ready) {
-		refuse(call, ERR_UNAVAILABLE,
-			"statd is not ready yet; 'statctl status' shows what is missing");
-		return false;
-	}
-	return true;
+	return is_serving(s, call);
 }
 
 static void serve_claim_prepare(
@@ -357,19 +359,11 @@ static bool may_run(const struct statd *s, struct rpc_call *call)
 {
 	const struct rpc_peer *who = rpc_conn_peer(rpc_call_conn(call));
 
-	if (s->stopping) {
-		rpc_call_drop(call);
+	if (!s->stopping && who->uid != geteuid() && (who->uid != 0 || who->gid != 0)) {
+		refuse(call, ERR_CONFLICT, "only root can run a command with devices");
 		return false;
 	}
-	if (who->uid == geteuid() || (who->uid == 0 && who->gid == 0)) {
-		if (s->ready)
-			return true;
-		refuse(call, ERR_UNAVAILABLE,
-			"statd is not ready yet; 'statctl status' shows what is missing");
-		return false;
-	}
-	refuse(call, ERR_CONFLICT, "only root can run a command with devices");
-	return false;
+	return is_serving(s, call);
 }
 
 static void serve_run_start(void *ctx, struct rpc_call *call, const void *request, int *fds)

@@ -252,19 +252,6 @@ int statd_open(struct statd *s, uv_loop_t *loop, const struct statd_options *opt
 
 /* --- configured --------------------------------------------------------------------------- */
 
-static int open_sink(struct statd *s, struct err *err)
-{
-	const char *driver = s->config.spec.driver_name, *node = s->config.node_name;
-
-	if (s->options->claims_dir)
-		s->sink = slice_sink_dir_new(
-			s->loop, s->options->claims_dir, &s->tables, driver, node, err);
-	else
-		s->sink = slice_sink_kube_new(s->loop, s->cluster.kube, &s->tables, driver,
-			node, s->cluster.node_uid);
-	return s->sink ? 0 : -1;
-}
-
 static void on_complete(void *ctx)
 {
 	struct statd *s = ctx;
@@ -285,11 +272,18 @@ static void on_complete(void *ctx)
 static void on_connected(void *ctx)
 {
 	struct statd *s = ctx;
+	const char *driver = s->config.spec.driver_name, *node = s->config.node_name;
 	struct err err;
 
 	if (s->stopping)
 		return;
-	if (open_sink(s, &err) < 0) {
+	if (s->options->claims_dir)
+		s->sink = slice_sink_dir_new(
+			s->loop, s->options->claims_dir, &s->tables, driver, node, &err);
+	else
+		s->sink = slice_sink_kube_new(s->loop, s->cluster.kube, &s->tables, driver,
+			node, s->cluster.node_uid);
+	if (!s->sink) {
 		LOG(ERROR, FIELDS(F("err", err.message)), "cannot publish ResourceSlices");
 		daemon_fail(&s->daemon);
 		return;
@@ -385,9 +379,8 @@ void statd_start(struct statd *s)
 	filtered_offers_load(&s->publisher.filtered, s->records.dir_fd);
 	offer_init(s);
 	s->publisher.changed = on_devices_changed;
-	s->publisher.changed_ctx = s;
 	s->publisher.limited = on_limited;
-	s->publisher.limited_ctx = s;
+	s->publisher.ctx = s;
 	s->watches[0] = table_watch(s->tables.devices, on_table_changed, s);
 	s->watches[1] = table_watch(s->tables.allocations, on_table_changed, s);
 	serve(s, SOCKET_QUERY);

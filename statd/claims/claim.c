@@ -166,13 +166,9 @@ const char *claim_pod_claim_name(const struct claim *claim)
 static const struct alloc_row *row_of(
 	const struct tables *tables, const char *claim_uid, const struct claim_result *result)
 {
-	const struct table_row *at =
-		table_index_first(tables->allocations, ALLOC_BY_CLAIM, claim_uid);
-
-	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM))
-		if (strcmp(alloc_row_of(at)->device_name, result->device) == 0 &&
-			same_share(alloc_row_of(at)->share_id, result->share_id))
-			return alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_CLAIM, claim_uid)
+		if (is_row_of(row, result))
+			return row;
 	return NULL;
 }
 
@@ -296,7 +292,7 @@ static int add_entry(const struct alloc_row *row, const struct alloc_row *shown,
 int claim_status_entries(const struct alloc_row *const *rows, size_t n, const char *driver_name,
 	int64_t now, json_t **ret, struct err *err)
 {
-	json_t *list = json_array();
+	json_auto_t *list = json_array();
 
 	for (size_t i = 0; i < n; i++) {
 		const struct alloc_row *shown = rows[i];
@@ -304,12 +300,10 @@ int claim_status_entries(const struct alloc_row *const *rows, size_t n, const ch
 		for (size_t k = 0; k < n; k++)
 			if (has_bond_of(rows[k], rows[i]))
 				shown = rows[k];
-		if (add_entry(rows[i], shown, driver_name, now, list, err) < 0) {
-			json_decref(list);
+		if (add_entry(rows[i], shown, driver_name, now, list, err) < 0)
 			return -1;
-		}
 	}
-	*ret = list;
+	*ret = take_ptr(list);
 	return 0;
 }
 
@@ -449,7 +443,7 @@ static struct prepared_device monitored_device(const struct monitor_row *row)
 void plan_result(const struct plan *plan, const struct tables *tables,
 	struct claim_prepare_result *ret)
 {
-	const struct alloc_row **rows = plan_rows(plan, tables);
+	cleanup_free const struct alloc_row **rows = plan_rows(plan, tables);
 
 	*ret = (struct claim_prepare_result){
 		.pod_claim_name = xstrdup_opt(claim_pod_claim_name(plan->claim))};
@@ -459,18 +453,12 @@ void plan_result(const struct plan *plan, const struct tables *tables,
 			plan->items[i].result->request, plan->items[i].result->pool);
 	for (size_t i = 0; i < plan->n_monitors; i++)
 		ret->devices.v[ret->devices.n++] = monitored_device(&plan->monitors[i]);
-	free(rows);
 }
 
 void rows_result(const struct tables *tables, const char *claim_uid, struct claim_prepare_result *ret)
 {
-	const struct table_row *at =
-		table_index_first(tables->allocations, ALLOC_BY_CLAIM, claim_uid);
-
 	*ret = (struct claim_prepare_result){0};
-	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM)) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_CLAIM, claim_uid) {
 		if (row->unfinished.v || !row->request || !row->dra_pool)
 			continue;
 		if (!ret->pod_claim_name)
@@ -481,13 +469,6 @@ void rows_result(const struct tables *tables, const char *claim_uid, struct clai
 }
 
 /* --- restoring ---------------------------------------------------------------------------- */
-
-static bool is_result_of(const json_t *result, const struct claim_device_status *d)
-{
-	return strcmp(text_at(result, "driver"), d->driver) == 0 &&
-	       strcmp(text_at(result, "device"), d->device) == 0 &&
-	       same_share(text_at(result, "shareID"), d->share_id);
-}
 
 static const char *request_of(const struct claim *claim, const struct claim_device_status *d)
 {
@@ -500,8 +481,10 @@ static const char *request_of(const struct claim *claim, const struct claim_devi
 /* Checks the limits of a row: a larger record could not be read back, and a manager would
  * refuse all of its allocations because of one. */
 static int check_restored(const struct claim_device_status *d, const struct claim_data *data,
-	const char *request, struct err *err)
+	const char *request, const struct node_config *config, struct err *err)
 {
+	const struct manager_type *manager = manager_type_parse(data->manager);
+
 	if (check_dns_label(d->device, err) < 0)
 		return err_wrap(err, "device");
 	if (d->share_id && *d->share_id && check_uid(d->share_id, err) < 0)
@@ -511,6 +494,10 @@ static int check_restored(const struct claim_device_status *d, const struct clai
 		return err_wrap(err, "data.LogicalPool");
 	if (request && check_request_ref(request, err) < 0)
 		return err_wrap(err, "request");
+	if (!manager || !config_section(config, manager))
+		return err_set(err, ERR_INVALID,
+			"unknown device manager type %s: it is not enabled in the configuration",
+			data->manager);
 	return 0;
 }
 
@@ -518,28 +505,19 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 	const struct node_config *config, struct alloc_row *ret, struct err *err)
 {
 	struct claim_data data = {0};
-	const struct manager_type *manager;
 
 	if (!d->data)
 		return err_set(
 			err, ERR_INVALID, "failed to deserialize device: it has no data");
 	if (rec_decode(&rec_claim_data, d->data, REC_LENIENT, "data", NULL, &data, err) < 0)
 		return err_wrap(err, "failed to deserialize device");
-	if (check_restored(d, &data, request_of(claim, d), err) < 0) {
-		rec_fini(&rec_claim_data, &data);
-		return -1;
-	}
-	manager = manager_type_parse(data.manager);
-	if (!manager || !config_section(config, manager)) {
-		(void)err_set(err, ERR_INVALID,
-			"unknown device manager type %s: it is not enabled in the configuration",
-			data.manager);
+	if (check_restored(d, &data, request_of(claim, d), config, err) < 0) {
 		rec_fini(&rec_claim_data, &data);
 		return -1;
 	}
 	*ret = (struct alloc_row){
 		.device_name = xstrdup(d->device),
-		.manager = xstrdup(manager->name),
+		.manager = xstrdup(manager_type_parse(data.manager)->name),
 		.prepared_device = take_ptr(data.dev),
 		.logical_pool = take_ptr(data.logical_pool),
 		.multus = take_ptr(data.multus),

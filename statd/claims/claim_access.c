@@ -14,8 +14,7 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 	cleanup_free char *present = packed_text(device->attributes, "driver", "string");
 
 	if (pool && pool->driver && !config_driver(c)) {
-		free(c->driver);
-		c->driver = xstrdup(pool->driver);
+		str_replace(&c->driver, pool->driver);
 	}
 	if (!config_driver(c) || str_equal(c->driver, present) ||
 		(pool && pool_allows_driver(pool, c->driver)))

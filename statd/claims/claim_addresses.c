@@ -174,9 +174,9 @@ static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 static void list_in_use(const struct tables *tables, const struct address_use *use,
 	const struct device_config *own, struct ip_set *ret)
 {
-	TABLE_FOR_EACH (row, tables->allocations)
-		if (!is_same_row(alloc_row_of(row), use->replaced))
-			add_addresses(ret, alloc_row_of(row)->config);
+	FOR_EACH_ALLOC_ROW (row, tables)
+		if (!is_same_row(row, use->replaced))
+			add_addresses(ret, row->config);
 	for (size_t i = 0; i < use->given->n; i++)
 		add_address(ret, use->given->v[i]);
 	add_addresses(ret, own);
@@ -512,18 +512,12 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 static int refuse_taken(const struct address_pool *pool, const char *tried, const struct ip_set *of_rows,
 	const struct taken_addresses *taken, uint64_t search_ms, struct err *err)
 {
-	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = {0}, node = {0}, of_pods = {0}, of_node = {0};
+	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = ip_set_of_family(&all, is_ipv6(tried));
+	cleanup_ip_set struct ip_set node = {0}, of_pods = {0}, of_node = {0};
 	cleanup_free char *answers = NULL, *needed = NULL;
 	char first[IP_TEXT_SIZE];
-	struct ip_span ipv4, own;
+	struct ip_span own;
 
-	(void)ip_span_of_subnet("0.0.0.0/0", &ipv4);
-	ranges = ip_set_common(&all, &(struct ip_set){&ipv4, 1});
-	if (is_ipv6(tried)) {
-		ip_set_remove(&all, &ranges);
-		ip_set_fini(&ranges);
-		ip_set_add(&ranges, &all);
-	}
 	(void)ip_parse(tried, &own.first);
 	own.last = own.first;
 	of_pods = ip_set_common(&ranges, of_rows);
@@ -571,8 +565,7 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 {
 	struct ip_set all = {0};
 
-	TABLE_FOR_EACH (at, tables->allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, tables) {
 		const char *name = config_interface(row->config)->address_pool;
 		const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
 

@@ -142,11 +142,11 @@ static int read_class(const struct allocate_rules *rules, const struct doc *doc,
 	const char *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
 	const json_t *spec = json_object_get(doc_root(doc), "spec");
 	cleanup_free char *path = xasprintf("%sspec", object->path);
-	size_t i = 0;
+	bool is_requested = false;
 
-	while (i < ret->devices.requests.n && strcmp(ret->devices.requests.v[i].exactly->class, name) != 0)
-		i++;
-	if (i == ret->devices.requests.n)
+	LIST_FOR_EACH (const struct request, r, &ret->devices.requests)
+		is_requested |= strcmp(r->exactly->class, name) == 0;
+	if (!is_requested)
 		return 0;
 	if (check_form(rules, doc, object->path, err) < 0 || check_parameters(rules, doc, path, spec, err) < 0)
 		return -1;
@@ -247,7 +247,7 @@ struct choice {
 static json_t *take(const struct choice *c, const struct request *r, const struct device *device)
 {
 	const struct strmap none = {0}, *requests = r->exactly->capacity ? &r->exactly->capacity->requests : &none;
-	json_t *consumed = NULL, *result;
+	json_t *consumed = NULL;
 	cleanup_free char *share_id = NULL;
 
 	if ((device->allow_multiple.v || requests->n) && !(consumed = capacity_book(c->rules->tables, device, requests)))
@@ -259,11 +259,8 @@ static json_t *take(const struct choice *c, const struct request *r, const struc
 	}
 	if (consumed)
 		share_id = xasprintf("%s-%zu", c->claim_uid, json_array_size(c->results));
-	result = json_pack("{ss ss ss ss ss* so*}", "request", r->name, "driver", c->rules->driver_name, "pool", c->rules->node_name,
-		"device", device->name, "shareID", share_id, "consumedCapacity", consumed);
-	if (!result)
-		out_of_memory();
-	return result;
+	return allocated(json_pack("{ss ss ss ss ss* so*}", "request", r->name, "driver", c->rules->driver_name, "pool", c->rules->node_name,
+		"device", device->name, "shareID", share_id, "consumedCapacity", consumed));
 }
 
 static int choose(struct choice *c, const struct request *r, struct err *err)

@@ -12,7 +12,6 @@
  * Unknown input is refused, because it may change the meaning of the rest: a new field of a
  * result in a later API, or a misspelt parameter.
  */
-#include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/claim_internal.h"
 
@@ -172,22 +171,17 @@ static bool may_be_alternative(
 int allocation_check_requests(
 	const struct claim *claim, const struct strlist *requests, struct err *err)
 {
-	cleanup_buf struct buf text = BUF_INIT;
-	struct strlist known = {0};
-	size_t bad = 0;
+	cleanup_strlist struct strlist known = {0};
+	cleanup_free char *names = NULL;
 
 	list_requests(claim, &known);
-	while (bad < requests->n && (strlist_has(&known, requests->v[bad]) ||
-					    may_be_alternative(claim, &known, requests->v[bad])))
-		bad++;
-	for (size_t i = 0; i < known.n; i++)
-		buf_printf(&text, "%s%s", i ? ", " : "", known.v[i]);
-	strlist_fini(&known);
-	if (bad == requests->n)
-		return 0;
-	return err_set(err, ERR_INVALID,
-		"requests[%zu]: \"%.128s\" is not a request of the claim; its requests are: %s", bad,
-		requests->v[bad], text.data ? text.data : "none");
+	names = known.n > 0 ? strlist_join(&known, ", ") : xstrdup("none");
+	for (size_t i = 0; i < requests->n; i++)
+		if (!strlist_has(&known, requests->v[i]) && !may_be_alternative(claim, &known, requests->v[i]))
+			return err_set(err, ERR_INVALID,
+				"requests[%zu]: \"%.128s\" is not a request of the claim; its requests are: %s", i,
+				requests->v[i], names);
+	return 0;
 }
 
 /* --- configurations ----------------------------------------------------------------------- */

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/claims/claim_bond.h"
 
-#include <string.h>
-
 bool bond_is_same(const struct device_config *a, const struct device_config *b)
 {
 	return a && b && a->bond && b->bond && str_equal(a->pod_if_name, b->pod_if_name);
@@ -21,21 +19,18 @@ static json_t *encode_shared(const struct device_config *c)
 int bond_check_pair(const struct device_config *config, const struct device_config *other,
 	const char *other_name, struct err *err)
 {
-	json_t *a = encode_shared(config), *b = encode_shared(other);
-	int rc = 0;
+	json_auto_t *a = encode_shared(config), *b = encode_shared(other);
 
-	for (size_t i = 0; rc == 0 && i < rec_parameters.n_fields; i++) {
+	for (size_t i = 0; i < rec_parameters.n_fields; i++) {
 		const char *name = rec_field_at(&rec_parameters, i)->name;
 		const json_t *of_a = json_object_get(a, name), *of_b = json_object_get(b, name);
 
 		if ((of_a || of_b) && !json_equal(of_a, of_b))
-			rc = err_set(err, ERR_INVALID,
+			return err_set(err, ERR_INVALID,
 				"parameters.%s: belongs to bond %s, and is another for its member %s: set it in one entry for all their requests",
 				name, config->pod_if_name, other_name);
 	}
-	json_decref(a);
-	json_decref(b);
-	return rc;
+	return 0;
 }
 
 int bond_refuse_single(const struct device_config *config, struct err *err)
@@ -67,8 +62,7 @@ void plan_drop_changed_bonds(struct plan *plan)
 		if (!row || !config_is_member(row->config) || !has_changed(plan, row->config))
 			continue;
 		schema_alloc_key(row->logical_pool, row->device_name, row->share_id, &key);
-		if (!strlist_has(&plan->stale, key.data))
-			strlist_add(&plan->stale, key.data);
+		strlist_add_once(&plan->stale, key.data);
 	}
 }
 

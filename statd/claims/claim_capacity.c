@@ -81,14 +81,9 @@ static void subtract_share(
 static struct quantity rest_beside(const struct tables *tables, const char *device, const char *share_id,
 	const char *capacity, struct quantity total)
 {
-	const struct table_row *row = table_index_first(tables->allocations, ALLOC_BY_DEVICE, device);
-
-	for (; row; row = table_index_next(row, ALLOC_BY_DEVICE)) {
-		const struct alloc_row *a = alloc_row_of(row);
-
-		if (!same_share(a->share_id, share_id))
-			subtract_share(&total, &a->consumed_capacity, capacity);
-	}
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_DEVICE, device)
+		if (!same_share(row->share_id, share_id))
+			subtract_share(&total, &row->consumed_capacity, capacity);
 	return total;
 }
 
@@ -129,14 +124,12 @@ static int check_one(const struct tables *tables, const struct plan *plan, size_
 int capacity_check(const struct tables *tables, const struct plan *plan, size_t at,
 	const struct device *device, struct err *err)
 {
-	const struct strmap *all = &plan->items[at].result->consumed_capacity;
-	json_auto_t *capacities = device->capacity ? packed_open(device->capacity) : json_object();
-	int rc = 0;
+	json_auto_t *capacities = packed_open(device->capacity);
 
-	for (size_t i = 0; rc == 0 && i < all->n; i++)
-		if (check_one(tables, plan, at, capacities, &all->v[i], err) < 0)
-			rc = err_wrap(err, "consumedCapacity.%s", all->v[i].key);
-	return rc;
+	LIST_FOR_EACH (const struct strmap_entry, consumed, &plan->items[at].result->consumed_capacity)
+		if (check_one(tables, plan, at, capacities, consumed, err) < 0)
+			return err_wrap(err, "consumedCapacity.%s", consumed->key);
+	return 0;
 }
 
 static bool has_room(const struct tables *tables, const char *device, const char *name, const json_t *capacity, const char *text)
@@ -150,23 +143,20 @@ static bool has_room(const struct tables *tables, const char *device, const char
 
 json_t *capacity_book(const struct tables *tables, const struct device *device, const struct strmap *requests)
 {
-	json_t *capacities = device->capacity ? packed_open(device->capacity) : json_object();
-	json_t *consumed = json_object();
-	bool fits = true;
+	json_auto_t *capacities = packed_open(device->capacity), *consumed = json_object();
 
 	for (size_t i = 0; i < requests->n; i++)
-		fits &= json_object_get(capacities, requests->v[i].key) != NULL;
+		if (!json_object_get(capacities, requests->v[i].key))
+			return NULL;
 	JSON_FOR_EACH_MEMBER (name, capacity, capacities) {
 		const json_t *preset = json_object_get(json_object_get(capacity, "requestPolicy"), "default");
 		const char *text = strmap_get(requests, name);
 
 		if (!text)
 			text = json_string_value(preset ? preset : json_object_get(capacity, "value"));
-		fits = fits && has_room(tables, device->name, name, capacity, text);
+		if (!has_room(tables, device->name, name, capacity, text))
+			return NULL;
 		(void)json_object_set_new(consumed, name, json_string(text));
 	}
-	json_decref(capacities);
-	if (!fits)
-		json_decref(take_ptr(consumed));
-	return consumed;
+	return take_ptr(consumed);
 }

@@ -40,29 +40,24 @@ int claim_data_check(const struct alloc_row *row, struct err *err)
 {
 	const struct claim_data data = data_of(row);
 	cleanup_buf struct buf packed = BUF_INIT;
-	json_t *tree;
+	json_auto_t *tree = NULL;
 
 	rec_pack(&rec_claim_data, &data, &packed);
 	if (packed.len <= CLAIM_DATA_MAX / JSON_OF_A_BYTE)
 		return 0;
-	if (claim_data_encode(row, &tree, err) < 0)
-		return -1;
-	json_decref(tree);
-	return 0;
+	return claim_data_encode(row, &tree, err);
 }
 
 int claim_data_encode(const struct alloc_row *row, json_t **ret, struct err *err)
 {
 	const struct claim_data data = data_of(row);
-	json_t *tree = rec_encode(&rec_claim_data, &data);
+	json_auto_t *tree = rec_encode(&rec_claim_data, &data);
 	size_t bytes = json_dumpb(tree, NULL, 0, JSON_COMPACT);
 
-	if (bytes > CLAIM_DATA_MAX) {
-		json_decref(tree);
+	if (bytes > CLAIM_DATA_MAX)
 		return err_set(err, ERR_INVALID,
 			"device %s: its state and parameters take %zu bytes of the claim's status, at most %d are allowed",
 			row->device_name, bytes, CLAIM_DATA_MAX);
-	}
-	*ret = tree;
+	*ret = take_ptr(tree);
 	return 0;
 }

@@ -108,10 +108,8 @@ void examples_list(const struct node_config *config, struct examples *ret)
 				config ? config->spec.managers->sections[i] : NULL, &list);
 		else
 			(void)manager_add_example(&list);
-		ret->v = xrealloc(ret->v, ret->n + list.devices.n + 1, sizeof(*ret->v));
-		for (size_t k = 0; k < list.devices.n; k++)
-			ret->v[ret->n++] = (struct example){
-				.manager = manager, .device = list.devices.v[k]};
+		LIST_FOR_EACH (const struct device, device, &list.devices)
+			LIST_ADD(ret, (struct example){.manager = manager, .device = *device});
 		free(list.devices.v);
 	}
 }
@@ -179,11 +177,10 @@ int parameters_check_any_device(const struct device_config *config, struct err *
 	static struct examples all; /* they are the same for the life of the process */
 	char *drivers[] = {vfio};
 	const struct pool allowing = {.name = no_name, .allowed_drivers = {drivers, 1}};
-	json_t *tree = rec_encode(&rec_device_config, config);
+	json_auto_t *tree = rec_encode(&rec_device_config, config);
 	const size_t bytes = json_dumpb(tree, NULL, 0, JSON_COMPACT);
 	struct example_fit fit;
 
-	json_decref(tree);
 	if (bytes + STATE_BYTES > CLAIM_DATA_MAX)
 		return err_set(err, ERR_INVALID,
 			"parameters: take %zu bytes of the claim's status, which has %d for them and up to %d of the device's own state: use fewer addresses, routes, rules or neighbors, and put a long filter into the pool",

@@ -19,7 +19,6 @@
 #define MAX_TOLERATIONS  16
 #define MAX_TEXT         10240 /* of an expression */
 #define MAX_NAME         253
-#define MAX_TYPOS        2 /* in a name that was meant to be another */
 
 /* --- what is read ------------------------------------------------------------------------- */
 
@@ -452,21 +451,13 @@ static bool descend(struct checking *c, const char *name)
 	return true;
 }
 
-static bool is_typo_of(const char *typed, size_t len, const char *name)
-{
-	size_t distance;
-
-	return strlen(name) <= CLI_NEAR_MAX && cli_is_near(typed, len, name, &distance) &&
-	       distance <= MAX_TYPOS;
-}
-
 static void check_opaque(struct checking *c, size_t i, const struct claim_opaque *opaque)
 {
 	const char *ours = c->rules->driver_name;
 
 	if (strcmp(opaque->driver, ours) != 0) {
 		if (strcmp(opaque->driver, "netclaim") == 0 ||
-			is_typo_of(opaque->driver, strlen(opaque->driver), ours))
+			cli_is_typo_of(opaque->driver, strlen(opaque->driver), ours))
 			refuse(c,
 				"config[%zu].opaque.driver: parameters for \"%s\" would be ignored: this driver's name is %s",
 				i, opaque->driver, ours);
@@ -484,19 +475,15 @@ static void list_names(const struct level *devices, struct strlist *ret)
 {
 	LIST_FOR_EACH (const struct request, r, &devices->requests) {
 		strlist_add(ret, r->name);
-		for (size_t k = 0; k < r->alternatives.n; k++) {
-			cleanup_free char *name =
-				xasprintf("%s/%s", r->name, r->alternatives.v[k].name);
-
-			strlist_add(ret, name);
-		}
+		for (size_t k = 0; k < r->alternatives.n; k++)
+			strlist_printf(ret, "%s/%s", r->name, r->alternatives.v[k].name);
 	}
 }
 
 static void check_references(struct checking *c, const struct strlist *names, const char *list,
 	size_t at, const struct strlist *requests)
 {
-	cleanup_buf struct buf all = BUF_INIT;
+	cleanup_free char *all = strlist_join(names, ", ");
 
 	for (size_t i = 0; i < requests->n; i++) {
 		const struct strlist before = {requests->v, i};
@@ -504,14 +491,10 @@ static void check_references(struct checking *c, const struct strlist *names, co
 		if (strlist_has(&before, requests->v[i]))
 			refuse(c, "%s[%zu].requests[%zu]: \"%s\" is there twice", list, at, i,
 				requests->v[i]);
-		if (strlist_has(names, requests->v[i]))
-			continue;
-		all.len = 0;
-		for (size_t k = 0; k < names->n; k++)
-			buf_printf(&all, "%s%s", k ? ", " : "", names->v[k]);
-		refuse(c,
-			"%s[%zu].requests[%zu]: \"%s\" is not a request of the claim; its requests are: %s",
-			list, at, i, requests->v[i], all.len ? all.data : "none");
+		if (!strlist_has(names, requests->v[i]))
+			refuse(c,
+				"%s[%zu].requests[%zu]: \"%s\" is not a request of the claim; its requests are: %s",
+				list, at, i, requests->v[i], *all ? all : "none");
 	}
 }
 
@@ -590,5 +573,5 @@ bool claim_form_applies(const struct manifest_object *o)
 		strcmp(o->kind, "ResourceClaimTemplate") != 0 &&
 		strcmp(o->kind, "DeviceClass") != 0)
 		return false;
-	return !o->api_version[group] || is_typo_of(o->api_version, group, GROUP);
+	return !o->api_version[group] || cli_is_typo_of(o->api_version, group, GROUP);
 }

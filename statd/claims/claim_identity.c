@@ -45,21 +45,16 @@ static const struct plan_item *first_member(
 static size_t position_of(
 	const struct plan *plan, const struct tables *tables, const struct plan_item *item)
 {
-	const struct table_row *at =
-		table_index_first(tables->allocations, ALLOC_BY_POD, plan->pod_uid);
 	const char *name = claim_pod_claim_name(plan->claim);
 	size_t n = 0;
 
 	for (const struct plan_item *other = plan->items; other < item; other++)
 		n += str_equal(other->reuse ? other->reuse->logical_pool : other->logical_pool,
 			item->logical_pool);
-	for (; at && name; at = table_index_next(at, ALLOC_BY_POD)) {
-		const struct alloc_row *row = alloc_row_of(at);
-
-		n += strcmp(row->claim_uid, plan->claim->metadata->uid) != 0 &&
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_POD, plan->pod_uid)
+		n += name && strcmp(row->claim_uid, plan->claim->metadata->uid) != 0 &&
 		     str_equal(row->pod_claim_name, name) &&
 		     str_equal(row->logical_pool, item->logical_pool);
-	}
 	return n;
 }
 
@@ -86,8 +81,7 @@ static char *derive_mac(const struct plan *plan, const struct plan_rules *rules,
 static int check_mac_is_free(
 	const struct plan *plan, const struct tables *tables, const char *mac, struct err *err)
 {
-	TABLE_FOR_EACH (at, tables->allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, tables) {
 		const struct learnt *learnt = row->config ? row->config->learnt : NULL;
 
 		if ((str_equal(config_mac(row->config), mac) ||

@@ -40,6 +40,19 @@ static inline bool same_share(const char *a, const char *b)
 	return strcmp(a ? a : "", b ? b : "") == 0;
 }
 
+static inline bool is_row_of(const struct alloc_row *row, const struct claim_result *result)
+{
+	return strcmp(row->device_name, result->device) == 0 &&
+	       same_share(row->share_id, result->share_id);
+}
+
+static inline bool is_result_of(const json_t *result, const struct claim_device_status *d)
+{
+	return strcmp(text_at(result, "driver"), d->driver) == 0 &&
+	       strcmp(text_at(result, "device"), d->device) == 0 &&
+	       same_share(text_at(result, "shareID"), d->share_id);
+}
+
 /* The line of the innermost node on a path below this one, with which a message begins:
  * ".routes[0].gateway: ...". 0: unknown. */
 unsigned line_at_path(const struct doc *doc, const json_t *node, const char *path);

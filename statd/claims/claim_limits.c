@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/record/check.h"
 #include "common/record/mp.h"
 #include "statd/claims/claim_internal.h"
 
@@ -163,24 +162,21 @@ static int name_limit(const struct pool *pool, const struct limit *limit, const 
 static int check_own(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
-	struct strlist allowed = {0}, final = {0};
-	int r = 0;
+	cleanup_strlist struct strlist allowed = {0}, final = {0};
 
 	limit_allowed(limit, &allowed);
 	limit_final(limit, &final);
-	for (size_t i = 0; r == 0 && i < use->own->n; i++) {
+	for (size_t i = 0; i < use->own->n; i++) {
 		const char *path = use->own->v[i];
 		const bool is_final = parameter_is_in(&final, path);
 
 		if (!is_final && (!limit->parameters.v || parameter_is_in(&allowed, path)))
 			continue;
 		(void)err_set(err, ERR_INVALID, "parameters.%s: setting it in a claim", path);
-		r = name_limit(
+		return name_limit(
 			pool, limit, use->namespace, is_final ? "final" : "parameters", err);
 	}
-	strlist_fini(&allowed);
-	strlist_fini(&final);
-	return r;
+	return 0;
 }
 
 /* With the hardware address of another host, an interface takes that host's traffic. */
@@ -256,20 +252,14 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 int plan_check_limits(const struct pool *pool, const char *namespace,
 	const struct own_configs *configs, struct plan_item *item, struct err *err)
 {
-	struct strlist own = {0};
+	cleanup_strlist struct strlist own = {0};
 	const struct limits_use use = {
 		namespace, &item->config, &own, false, item->manager->kinds == KIND_CHILD};
-	struct buf text = BUF_INIT;
-	int r;
 
 	own_configs_list(configs, item->result->request, &own);
-	r = limits_check(pool, &use, err);
-	for (size_t i = 0; i < own.n; i++)
-		buf_printf(&text, "%s%s", i ? " " : "", own.v[i]);
 	free(item->own_parameters);
-	item->own_parameters = text.data;
-	strlist_fini(&own);
-	return r;
+	item->own_parameters = own.n > 0 ? strlist_join(&own, " ") : NULL;
+	return limits_check(pool, &use, err);
 }
 
 /* Addresses of a pool or a DHCP server were appended to the static ones. If the claim has set static ones, the first is
@@ -280,12 +270,11 @@ int limits_check_row(
 	const struct pool *pool = pool_find(pools, row->logical_pool ? row->logical_pool : "");
 	struct interface_options interface = *config_interface(row->config);
 	struct device_config config = row->config ? *row->config : (struct device_config){0};
-	struct strlist own = {0};
+	cleanup_strlist struct strlist own = {0};
 	const struct limits_use use = {row->claim_namespace, &config, &own, false,
 		manager_type_parse(row->manager)->kinds == KIND_CHILD};
 	cleanup_free char *words = NULL;
 	char *rest = NULL;
-	int r;
 
 	if (!pool || pool->limits.n == 0 || !row->claim_namespace)
 		return 0;
@@ -297,9 +286,7 @@ int limits_check_row(
 		interface.addresses.n =
 			strlist_has(&own, "interface.addresses") && interface.addresses.n > 1;
 	config.interface = &interface;
-	r = limits_check(pool, &use, err);
-	strlist_fini(&own);
-	return r;
+	return limits_check(pool, &use, err);
 }
 
 void limits_bind_port(const struct pool *pool, const char *namespace,

@@ -5,19 +5,13 @@
  */
 #include "statd/claims/claim_mask.h"
 
-#define MASK(name_, members_)                                                                  \
-	static const struct json_mask name_ = {                                                \
-		.members = members_, .n_members = ARRAY_SIZE(members_)}
-
 /* --- metadata ----------------------------------------------------------------------------- */
 
-static const struct json_mask_member annotations_members[] = {
+JSON_MASK(annotations_mask,
 	{"resource.kubernetes.io/pod-claim-name", NULL},
-	{"resource.kubernetes.io/extended-resource-claim", NULL},
-};
-MASK(annotations_mask, annotations_members);
+	{"resource.kubernetes.io/extended-resource-claim", NULL});
 
-static const struct json_mask_member metadata_members[] = {
+JSON_MASK(metadata_mask,
 	{"name", NULL},
 	{"namespace", NULL},
 	{"uid", NULL},
@@ -25,30 +19,20 @@ static const struct json_mask_member metadata_members[] = {
 	{"generation", NULL},
 	{"creationTimestamp", NULL},
 	{"deletionTimestamp", NULL},
-	{"annotations", &annotations_mask},
-};
-MASK(metadata_mask, metadata_members);
+	{"annotations", &annotations_mask});
 
 /* --- a claim's spec ----------------------------------------------------------------------- */
 
-static const struct json_mask_member subrequest_members[] = {{"name", NULL}};
-MASK(subrequest_mask, subrequest_members);
+JSON_MASK(subrequest_mask, {"name", NULL});
 
-static const struct json_mask_member exactly_members[] = {
-	{"deviceClassName", NULL},
-	{"adminAccess", NULL},
-};
-MASK(exactly_mask, exactly_members);
+JSON_MASK(exactly_mask, {"deviceClassName", NULL}, {"adminAccess", NULL});
 
-static const struct json_mask_member request_members[] = {
+JSON_MASK(request_mask,
 	{"name", NULL},
 	{"exactly", &exactly_mask},
-	{"firstAvailable", &subrequest_mask},
-};
-MASK(request_mask, request_members);
+	{"firstAvailable", &subrequest_mask});
 
-static const struct json_mask_member spec_devices_members[] = {{"requests", &request_mask}};
-MASK(spec_devices_mask, spec_devices_members);
+JSON_MASK(spec_devices_mask, {"requests", &request_mask});
 
 /* --- a claim's status --------------------------------------------------------------------- */
 
@@ -61,24 +45,11 @@ static const struct json_mask result_mask = {
 
 static const struct json_mask config_mask = {.owner = {"opaque", "driver"}};
 
-static const struct json_mask_member allocation_devices_members[] = {
-	{"results", &result_mask},
-	{"config", &config_mask},
-};
-MASK(allocation_devices_mask, allocation_devices_members);
+JSON_MASK(allocation_devices_mask, {"results", &result_mask}, {"config", &config_mask});
 
-static const struct json_mask_member allocation_members[] = {
-	{"devices", &allocation_devices_mask},
-};
-MASK(allocation_mask, allocation_members);
+JSON_MASK(allocation_mask, {"devices", &allocation_devices_mask});
 
-static const struct json_mask_member consumer_members[] = {
-	{"apiGroup", NULL},
-	{"resource", NULL},
-	{"name", NULL},
-	{"uid", NULL},
-};
-MASK(consumer_mask, consumer_members);
+JSON_MASK(consumer_mask, {"apiGroup", NULL}, {"resource", NULL}, {"name", NULL}, {"uid", NULL});
 
 static const char *const entry_stub[] = {"driver", "pool", "device"};
 static const struct json_mask entry_mask = {
@@ -89,34 +60,25 @@ static const struct json_mask entry_mask = {
 
 /* --- a pod -------------------------------------------------------------------------------- */
 
-static const struct json_mask_member pod_claim_members[] = {
+JSON_MASK(pod_claim_mask,
 	{"name", NULL},
 	{"resourceClaimName", NULL},
-	{"resourceClaimTemplateName", NULL},
-};
-MASK(pod_claim_mask, pod_claim_members);
+	{"resourceClaimTemplateName", NULL});
 
-static const struct json_mask_member extended_members[] = {{"resourceClaimName", NULL}};
-MASK(extended_mask, extended_members);
+JSON_MASK(extended_mask, {"resourceClaimName", NULL});
 
 /* --- both --------------------------------------------------------------------------------- */
 
 #define POD_SPEC   {"resourceClaims", &pod_claim_mask}
 #define POD_STATUS {"resourceClaimStatuses", &pod_claim_mask}, {"extendedResourceClaimStatus", &extended_mask}
 
-static const struct json_mask_member spec_members[] = {
-	{"devices", &spec_devices_mask},
-	POD_SPEC,
-};
-MASK(spec_mask, spec_members);
+JSON_MASK(spec_mask, {"devices", &spec_devices_mask}, POD_SPEC);
 
-static const struct json_mask_member status_members[] = {
+JSON_MASK(status_mask,
 	{"allocation", &allocation_mask},
 	{"reservedFor", &consumer_mask},
 	{"devices", &entry_mask},
-	POD_STATUS,
-};
-MASK(status_mask, status_members);
+	POD_STATUS);
 
 static const struct json_mask_member claim_members[] = {
 	{"apiVersion", NULL},

@@ -35,9 +35,7 @@ bool claim_only_monitors(const struct claim *claim, const char *driver_name)
 bool claim_monitors(const struct claim *claim, const struct claim_device_status *d)
 {
 	JSON_FOR_EACH (result, results_of(claim))
-		if (is_monitored(result) && strcmp(text_at(result, "driver"), d->driver) == 0 &&
-			strcmp(text_at(result, "device"), d->device) == 0 &&
-			same_share(text_at(result, "shareID"), d->share_id))
+		if (is_monitored(result) && is_result_of(result, d))
 			return !d->data;
 	return false;
 }
@@ -125,23 +123,20 @@ const char *config_only_monitors(
 
 int plan_check_monitor_configs(const struct plan *plan, const struct own_configs *configs, struct err *err)
 {
-	struct strlist held = {0}, monitored = {0};
-	int r = 0;
+	cleanup_strlist struct strlist held = {0}, monitored = {0};
 
 	for (size_t i = 0; i < plan->n_items; i++)
 		strlist_add(&held, plan->items[i].result->request);
 	for (size_t i = 0; i < plan->n_monitors; i++)
 		strlist_add(&monitored, plan->monitors[i].request);
-	for (size_t i = 0; r == 0 && i < configs->n; i++) {
+	for (size_t i = 0; i < configs->n; i++) {
 		const char *request = config_only_monitors(&configs->v[i].config, &held, &monitored);
 
 		if (request)
-			r = err_set(err, ERR_INVALID, "status.allocation.devices.config[%zu]: " ONLY_MONITORS,
+			return err_set(err, ERR_INVALID, "status.allocation.devices.config[%zu]: " ONLY_MONITORS,
 				configs->v[i].index, request);
 	}
-	strlist_fini(&held);
-	strlist_fini(&monitored);
-	return r;
+	return 0;
 }
 
 /* --- status ------------------------------------------------------------------------------- */

@@ -19,14 +19,9 @@ int plan_find_multus(const struct pool *pool, struct plan_item *item, const stru
 	return 0;
 }
 
-static const struct multus_device *multus_of(const struct plan_item *item)
-{
-	return item->reuse ? item->reuse->multus : item->multus;
-}
-
 static bool is_found_by_cdi(const struct plan_item *item)
 {
-	const struct multus_device *multus = multus_of(item);
+	const struct multus_device *multus = item->reuse ? item->reuse->multus : item->multus;
 
 	return multus && multus->contract.v == MULTUS_CDI;
 }

@@ -8,12 +8,9 @@
 /* Later items of the claim have no parameters yet. */
 static bool is_taken(const struct tables *tables, const struct plan *plan, const char *name)
 {
-	const struct table_row *row =
-		table_index_first(tables->allocations, ALLOC_BY_POD, plan->pod_uid);
-
-	for (; row; row = table_index_next(row, ALLOC_BY_POD))
-		if (strcmp(alloc_row_of(row)->claim_uid, plan->claim->metadata->uid) != 0 &&
-			str_equal(row_if_name(alloc_row_of(row)), name))
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_POD, plan->pod_uid)
+		if (strcmp(row->claim_uid, plan->claim->metadata->uid) != 0 &&
+			str_equal(row_if_name(row), name))
 			return true;
 	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
 		if (str_equal(item->reuse ? row_if_name(item->reuse) : item->config.pod_if_name,

@@ -120,12 +120,6 @@ static int check_claim(const struct making *m, const char *uid, struct err *err)
 
 /* --- devices that are already prepared ---------------------------------------------------- */
 
-static bool is_row_of(const struct alloc_row *row, const struct claim_result *result)
-{
-	return strcmp(row->device_name, result->device) == 0 &&
-	       same_share(row->share_id, result->share_id);
-}
-
 static struct plan_item *item_of_row(const struct plan *plan, const struct alloc_row *row)
 {
 	for (size_t i = 0; i < plan->n_items; i++)
@@ -159,27 +153,14 @@ static void take_row(struct plan *plan, const struct alloc_row *row)
 	}
 }
 
-static void take_rows(const struct making *m)
-{
-	const struct table_row *row = table_index_first(
-		m->tables->allocations, ALLOC_BY_CLAIM, m->claim->metadata->uid);
-
-	for (; row; row = table_index_next(row, ALLOC_BY_CLAIM))
-		take_row(m->plan, alloc_row_of(row));
-	plan_drop_changed_bonds(m->plan);
-}
-
 static bool in_status(
 	const struct claim *claim, const char *driver_name, const struct claim_result *result)
 {
-	for (size_t i = 0; i < claim->status->devices.n; i++) {
-		const struct claim_device_status *d = &claim->status->devices.v[i];
-
+	LIST_FOR_EACH (const struct claim_device_status, d, &claim->status->devices)
 		if (strcmp(d->driver, driver_name) == 0 && strcmp(d->pool, result->pool) == 0 &&
 			strcmp(d->device, result->device) == 0 &&
 			same_share(d->share_id, result->share_id))
 			return true;
-	}
 	return false;
 }
 
@@ -197,11 +178,7 @@ static bool is_all_prepared(const struct plan *plan)
 static int check_not_taken(
 	const struct making *m, const struct claim_result *result, struct err *err)
 {
-	const struct table_row *row =
-		table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, result->device);
-
-	for (; row; row = table_index_next(row, ALLOC_BY_DEVICE)) {
-		const struct alloc_row *a = alloc_row_of(row);
+	FOR_EACH_ALLOC_ROW_WITH (a, m->tables, ALLOC_BY_DEVICE, result->device) {
 		bool a_shared = a->share_id && *a->share_id,
 		     r_shared = result->share_id != NULL;
 
@@ -337,18 +314,12 @@ static int check_name_in_claim(
 
 static int check_name_in_pod(const struct making *m, const char *name, struct err *err)
 {
-	const struct table_row *row =
-		table_index_first(m->tables->allocations, ALLOC_BY_POD, m->plan->pod_uid);
-
-	for (; row; row = table_index_next(row, ALLOC_BY_POD)) {
-		const struct alloc_row *a = alloc_row_of(row);
-
-		if (strcmp(a->claim_uid, m->claim->metadata->uid) != 0 &&
-			str_equal(row_if_name(a), name))
+	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, m->plan->pod_uid)
+		if (strcmp(row->claim_uid, m->claim->metadata->uid) != 0 &&
+			str_equal(row_if_name(row), name))
 			return err_set(err, ERR_CONFLICT,
 				"parameters.podIfName: \"%s\" is already the name of device %s in the same pod (claim %s): rename one of them",
-				name, a->device_name, a->claim_uid);
-	}
+				name, row->device_name, row->claim_uid);
 	return 0;
 }
 
@@ -370,8 +341,6 @@ static int check_beside(const struct making *m, size_t at, struct err *err)
 {
 	const struct plan *plan = m->plan;
 	const struct device_config *config = &plan->items[at].config;
-	const struct table_row *row =
-		table_index_first(m->tables->allocations, ALLOC_BY_POD, plan->pod_uid);
 
 	for (size_t i = 0; i < plan->n_items; i++) {
 		const struct plan_item *other = &plan->items[i];
@@ -384,13 +353,10 @@ static int check_beside(const struct making *m, size_t at, struct err *err)
 				: parameters_check_pair(config, of_other, other->result->device, err) < 0)
 			return -1;
 	}
-	for (; row; row = table_index_next(row, ALLOC_BY_POD)) {
-		const struct alloc_row *a = alloc_row_of(row);
-
-		if (strcmp(a->claim_uid, m->claim->metadata->uid) != 0 && a->config &&
-			parameters_check_pair(config, a->config, a->device_name, err) < 0)
+	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, plan->pod_uid)
+		if (strcmp(row->claim_uid, m->claim->metadata->uid) != 0 && row->config &&
+			parameters_check_pair(config, row->config, row->device_name, err) < 0)
 			return -1;
-	}
 	return 0;
 }
 
@@ -476,14 +442,12 @@ static int check_item(const struct making *m, size_t at, struct err *err)
 
 	item->in_status = in_status(m->claim, m->rules->driver_name, item->result);
 	if (check_named_once(m->plan, at, err) < 0)
-		return plan_item_error(item, err);
-	if (!item->reuse && check_fresh(m, at, err) < 0)
-		return plan_item_error(item, err);
-	if (item->reuse && item->reuse->state.set && item->reuse->state.v == STATE_HELD &&
-		!device_row_get(m->tables, item->result->device)) {
-		(void)refuse_missing(item, err);
-		return plan_item_error(item, err);
-	}
+		return -1;
+	if (!item->reuse)
+		return check_fresh(m, at, err);
+	if (item->reuse->state.set && item->reuse->state.v == STATE_HELD &&
+		!device_row_get(m->tables, item->result->device))
+		return refuse_missing(item, err);
 	return 0;
 }
 
@@ -493,7 +457,9 @@ static int make(struct making *m, struct err *err)
 
 	if (allocation_read_results(plan, m->rules, err) < 0)
 		return -1;
-	take_rows(m);
+	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_CLAIM, m->claim->metadata->uid)
+		take_row(plan, row);
+	plan_drop_changed_bonds(plan);
 	if ((!is_all_prepared(plan) || plan_has_new_monitor(plan, m->tables)) &&
 		allocation_read_configs(plan, m->rules, &m->configs, err) < 0)
 		return -1;
@@ -502,7 +468,7 @@ static int make(struct making *m, struct err *err)
 		return -1;
 	for (size_t i = 0; i < plan->n_items; i++)
 		if (check_item(m, i, err) < 0)
-			return -1;
+			return plan_item_error(&plan->items[i], err);
 	return plan_check_multus(plan, err) < 0 ? -1 : plan_settle_bonds(plan, m->tables, err);
 }
 

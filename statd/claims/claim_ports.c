@@ -5,14 +5,9 @@
 
 #include "common/record/json_member.h"
 
-#define MASK(name_, ...)                                                                       \
-	static const struct json_mask_member name_##_members[] = {__VA_ARGS__};                \
-	static const struct json_mask name_ = {                                                \
-		.members = name_##_members, .n_members = ARRAY_SIZE(name_##_members)}
-
-MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL});
-MASK(container_mask, {"ports", NULL});
-MASK(spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask});
+JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL});
+JSON_MASK(container_mask, {"ports", NULL});
+JSON_MASK(spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask});
 
 static const struct json_mask_member pod_members[] = {
 	{"kind", NULL},
@@ -43,12 +38,10 @@ bool plan_names_ports(const struct plan *plan)
 static const json_t *find_port(const json_t *pod, const char *wanted, struct buf *others)
 {
 	static const char *const lists[] = {"containers", "initContainers"};
-	const json_t *container;
-	size_t c;
 
 	for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
-		json_array_foreach (
-			json_object_get(json_object_get(pod, "spec"), lists[l]), c, container)
+		JSON_FOR_EACH (
+			container, json_object_get(json_object_get(pod, "spec"), lists[l]))
 			JSON_FOR_EACH (port, json_object_get(container, "ports")) {
 				const char *name =
 					json_string_value(json_object_get(port, "name"));

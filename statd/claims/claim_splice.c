@@ -202,25 +202,33 @@ static int splice_status(struct bytes status, const struct splice_owner *owner, 
 	return 0;
 }
 
+/* Appends the message, with this value in place of its field with this tag. */
+static int replace_field(
+	struct bytes message, uint32_t tag, const struct buf *value, struct buf *ret, struct err *err)
+{
+	struct field f;
+	int outcome;
+
+	while ((outcome = next_field(&message, &f)) > 0)
+		if (f.tag != tag)
+			buf_put(ret, f.whole.data, f.whole.len);
+	if (outcome < 0)
+		return broken(err);
+	put_field(ret, tag, value->data, value->len);
+	return 0;
+}
+
 static int splice_claim(struct bytes claim, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err)
 {
 	cleanup_buf struct buf status = BUF_INIT;
-	struct field f;
-	int outcome;
 
 	if (!is_text(find_field(find_field(claim, CLAIM_METADATA), META_UID), uid))
 		return err_set(err, ERR_CONFLICT, "it was replaced meanwhile");
 	if (splice_status(find_field(claim, CLAIM_STATUS), owner, devices, &status, err) <
 		0)
 		return -1;
-	while ((outcome = next_field(&claim, &f)) > 0)
-		if (f.tag != CLAIM_STATUS)
-			buf_put(ret, f.whole.data, f.whole.len);
-	if (outcome < 0)
-		return broken(err);
-	put_field(ret, CLAIM_STATUS, status.data, status.len);
-	return 0;
+	return replace_field(claim, CLAIM_STATUS, &status, ret, err);
 }
 
 int claim_splice(const void *object, size_t len, const char *uid, const struct splice_owner *owner,
@@ -228,8 +236,6 @@ int claim_splice(const void *object, size_t len, const char *uid, const struct s
 {
 	struct bytes envelope = {(const uint8_t *)object + sizeof(magic), len - sizeof(magic)};
 	cleanup_buf struct buf claim = BUF_INIT;
-	struct field f;
-	int outcome;
 
 	if (len < sizeof(magic) || memcmp(object, magic, sizeof(magic)) != 0)
 		return broken(err);
@@ -237,11 +243,5 @@ int claim_splice(const void *object, size_t len, const char *uid, const struct s
 		    err) < 0)
 		return -1;
 	buf_put(ret, magic, sizeof(magic));
-	while ((outcome = next_field(&envelope, &f)) > 0)
-		if (f.tag != UNKNOWN_RAW)
-			buf_put(ret, f.whole.data, f.whole.len);
-	if (outcome < 0)
-		return broken(err);
-	put_field(ret, UNKNOWN_RAW, claim.data, claim.len);
-	return 0;
+	return replace_field(envelope, UNKNOWN_RAW, &claim, ret, err);
 }

@@ -37,8 +37,7 @@ static void add_mistake(
 	cleanup_free char *text = line ? xasprintf("%s:%u: %s%s", doc_name(x->doc), line, path, found)
 				       : xasprintf("%s: %s%s", doc_name(x->doc), path, found);
 
-	if (!strlist_has(x->found, text))
-		strlist_add(x->found, text);
+	strlist_add_once(x->found, text);
 }
 
 /* --- the parameters --------------------------------------------------------------------------- */
@@ -95,8 +94,8 @@ static void read_configs(struct examining *x, const json_t *list, const char *pa
 
 		if (strcmp(driver, x->rules->driver_name) == 0)
 			read_config(x, node, at, i);
-		else if (*driver && !strlist_has(&x->ret->others, driver))
-			strlist_add(&x->ret->others, driver);
+		else if (*driver)
+			strlist_add_once(&x->ret->others, driver);
 	}
 	x->is_wrong = doc_source(x->doc)->mistakes->n > x->n_mistakes;
 }
@@ -120,8 +119,7 @@ static void add_class(const char *driver_name, const json_t *class, struct own_c
 			rec_decode(&rec_claim_config, node, REC_LENIENT, "", NULL, &own->config, &err) < 0)
 			continue;
 		to->n++;
-		free(own->config.source);
-		own->config.source = xstrdup("FromClass");
+		str_replace(&own->config.source, "FromClass");
 		if (own->config.opaque->parameters &&
 			json_dumpb(own->config.opaque->parameters, NULL, 0, JSON_COMPACT) <= CLAIM_PARAMETERS_MAX)
 			(void)parameters_read(own->config.opaque->parameters, &own->parameters, &err);
@@ -375,8 +373,8 @@ static void examine_result(struct examining *x, const json_t *node, const char *
 	}
 	if (result.admin_access.v)
 		strlist_add(&x->monitored, result.request);
-	else if (!strlist_has(&x->held, result.request))
-		strlist_add(&x->held, result.request);
+	else
+		strlist_add_once(&x->held, result.request);
 	rec_fini(&rec_claim_result, &result);
 }
 
@@ -391,22 +389,19 @@ static size_t count_results(const json_t *results, const char *request)
 
 static void examine_allocation(struct examining *x, const json_t *results, const char *path)
 {
-	const json_t *node;
-	size_t i;
-
 	if (json_array_size(results) > CLAIM_MAX_RESULTS) {
 		add_mistake(x, results, path, ".results: has more than 32 elements");
 		return;
 	}
-	json_array_foreach (results, i, node) {
+	JSON_FOR_EACH_AT (i, node, results) {
 		cleanup_free char *at = xasprintf("%s.results[%zu]", path, i);
 
 		if (strcmp(text_at(node, "driver"), x->rules->driver_name) == 0)
 			examine_result(x, node, at);
 	}
-	for (i = 0; i < x->held.n; i++)
+	for (size_t i = 0; i < x->held.n; i++)
 		examine_request(x, x->held.v[i], "");
-	for (i = 0; i < x->ret->n; i++)
+	for (size_t i = 0; i < x->ret->n; i++)
 		x->ret->v[i].has_several = count_results(results, x->ret->v[i].name) > 1;
 }
 

@@ -45,14 +45,12 @@ static const struct foreign_field {
 static bool has_path(const json_t *tree, const char *path)
 {
 	const size_t len = strcspn(path, ".");
+	const json_t *member = member_of(tree, path, len);
 
 	JSON_FOR_EACH (value, tree)
 		if (json_is_object(value) && has_path(value, path))
 			return true;
-	JSON_FOR_EACH_MEMBER (name, value, tree)
-		if (strlen(name) == len && strncasecmp(name, path, len) == 0)
-			return path[len] == '\0' || has_path(value, path + len + 1);
-	return false;
+	return member && (path[len] == '\0' || has_path(member, path + len + 1));
 }
 
 /* Replaces the message about an unknown field if there is a better one. */
@@ -163,12 +161,11 @@ static const struct form *find_form(const json_t *api_version, const json_t *kin
 
 static json_t *without_form(const json_t *object)
 {
-	json_t *rest = json_object(), *value;
-	const char *key;
+	json_t *rest = json_object();
 
-	json_object_foreach ((json_t *)(uintptr_t)object, key, value)
+	JSON_FOR_EACH_MEMBER (key, value, object)
 		if (strcasecmp(key, "apiVersion") != 0 && strcasecmp(key, "kind") != 0)
-			(void)json_object_set(rest, key, value);
+			(void)json_object_set_new(rest, key, json_shared(value));
 	return rest;
 }
 
@@ -187,8 +184,7 @@ int parameters_read(const json_t *object, struct device_config *ret, struct err 
 {
 	const json_t *api_version = member_of(object, "apiVersion", strlen("apiVersion")), *kind = member_of(object, "kind", strlen("kind"));
 	const struct form *form;
-	json_t *fields;
-	int r;
+	json_auto_t *fields = NULL;
 
 	*ret = (struct device_config){0};
 	if (!api_version && !kind)
@@ -197,9 +193,7 @@ int parameters_read(const json_t *object, struct device_config *ret, struct err 
 	if (!form)
 		return -1;
 	fields = without_form(object);
-	r = read_fields(form, fields, ret, err);
-	json_decref(fields);
-	return r;
+	return read_fields(form, fields, ret, err);
 }
 
 /* --- all mistakes ------------------------------------------------------------------------------------------------- */
@@ -253,15 +247,13 @@ void parameters_mistakes(const json_t *object, const char *path, const struct re
 	const size_t n = source->mistakes->n;
 	struct err err;
 	const struct form *form = api_version || kind ? find_form(api_version, kind, &err) : &forms[0];
-	json_t *fields = json_is_object(object) ? without_form(object) : NULL;
+	json_auto_t *fields = json_is_object(object) ? without_form(object) : NULL;
 	const struct copy_source copy = {
 		{source->name, copy_line, source->mistakes}, source, fields, object};
-	void *rec = form && fields ? xcalloc(1, form->desc->size) : NULL;
+	cleanup_free void *rec = form && fields ? xcalloc(1, form->desc->size) : NULL;
 
 	if (rec && rec_decode(form->desc, fields, REC_STRICT_CASE, path, &copy.source, rec, &err) == 0)
 		rec_fini(form->desc, rec);
 	for (size_t i = n; i < source->mistakes->n; i++)
 		improve(&source->mistakes->v[i], path);
-	free(rec);
-	json_decref(fields);
 }

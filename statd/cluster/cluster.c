@@ -19,6 +19,7 @@
 #include "statd/cluster/cluster.h"
 
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 
 #define NEEDS_MAJOR      1
 #define NEEDS_MINOR      34
@@ -46,9 +47,7 @@ static void retry_in(struct cluster *c, uint64_t delay_ms)
 		(void)uv_timer_start(&c->retry, on_retry, delay_ms, 0);
 }
 
-static void wait_for(struct cluster *c, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-
-static void wait_for(struct cluster *c, const char *fmt, ...)
+__attribute__((format(printf, 2, 3))) static void wait_for(struct cluster *c, const char *fmt, ...)
 {
 	cleanup_buf struct buf text = BUF_INIT;
 	va_list ap;
@@ -105,9 +104,7 @@ static void failed(struct cluster *c, const char *what, const struct kube_error 
 /* Parses "34" or, as some providers have it, "34+". */
 static long version_part(const json_t *version, const char *name)
 {
-	const char *text = json_string_value(json_object_get(version, name));
-
-	return text ? strtol(text, NULL, 10) : 0;
+	return strtol(text_at(version, name), NULL, 10);
 }
 
 static bool is_new_enough(const json_t *version)
@@ -215,7 +212,6 @@ static const char *node_name(const struct cluster *c)
 static void on_node(void *ctx, const struct kube_error *error, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
-	const char *uid = json_string_value(json_object_get(meta, "uid"));
 	struct cluster *c = ctx;
 
 	if (error && error->status == 404) {
@@ -231,7 +227,7 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 		return;
 	}
 	c->attempts = 0;
-	c->node_uid = xstrdup(uid ? uid : "");
+	c->node_uid = xstrdup(text_at(meta, "uid"));
 	if (!c->options->config) {
 		watch_config(c);
 		return;

@@ -176,7 +176,6 @@ static void forget_object(struct config_object *o)
 static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
-	const char *uid = json_string_value(json_object_get(meta, "uid"));
 	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	char *spec = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
 
@@ -184,7 +183,7 @@ static void take_object(struct config_object *o, const json_t *object)
 		spec = xstrdup("");
 	o->is_idle = false;
 	o->is_read = true;
-	str_replace(&o->uid, uid ? uid : "");
+	str_replace(&o->uid, text_at(meta, "uid"));
 	o->generation = json_integer_value(json_object_get(meta, "generation"));
 	o->is_operators = is_written_by_operator(object);
 	ip_set_fini(&o->ranges);

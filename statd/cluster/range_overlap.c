@@ -3,7 +3,6 @@
 
 #include "common/base/log.h"
 #include "common/kube/network_addresses.h"
-#include "common/record/address_range.h"
 #include "statd/cluster/config_object.h"
 
 #define AGAIN_MS  30000

@@ -13,12 +13,10 @@
 static void collect_subnets(struct service_subnets *all)
 {
 	struct strlist subnets = {0};
-	const char *name;
 	struct err ignored;
-	json_t *cidrs;
 	bool is_same;
 
-	json_object_foreach (all->objects, name, cidrs)
+	JSON_FOR_EACH_MEMBER (name, cidrs, all->objects)
 		JSON_FOR_EACH (cidr, cidrs)
 			if (json_is_string(cidr) && subnets.n < MAX_CLUSTER_SUBNETS &&
 				check_ip_subnet(json_string_value(cidr), &ignored) == 0)

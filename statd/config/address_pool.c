@@ -122,27 +122,24 @@ static const struct rec_field pool_fields[] = {
 
 char *address_pool_plugin(const struct address_pool *pool)
 {
-	json_t *ipam = pool->ipam ? packed_open(pool->ipam) : NULL;
-	char *type = xstrdup_opt(json_string_value(json_object_get(ipam, "type")));
+	json_auto_t *ipam = packed_open(pool->ipam);
 
-	json_decref(ipam);
-	return type;
+	return xstrdup_opt(json_string_value(json_object_get(ipam, "type")));
 }
 
 /* The plugin's type becomes a file's name, and the pool's name may become one in the plugin. */
 static int check_plugin(const struct address_pool *pool, struct err *err)
 {
 	cleanup_free char *type = address_pool_plugin(pool);
-	int rc = 0;
 
 	if (!type)
-		rc = err_set(err, ERR_INVALID, "ipam.type: is missing: the name of the plugin");
-	else if (check_sandbox_id(type, err) < 0 || *type == '.')
-		rc = err_set(err, ERR_INVALID, "ipam.type: is no name of a plugin");
-	else if (check_sandbox_id(pool->name, err) < 0 || !isalnum((unsigned char)*pool->name))
-		rc = err_set(err, ERR_INVALID,
+		return err_set(err, ERR_INVALID, "ipam.type: is missing: the name of the plugin");
+	if (check_sandbox_id(type, err) < 0 || *type == '.')
+		return err_set(err, ERR_INVALID, "ipam.type: is no name of a plugin");
+	if (check_sandbox_id(pool->name, err) < 0 || !isalnum((unsigned char)*pool->name))
+		return err_set(err, ERR_INVALID,
 			"name: with ipam it has letters, digits, '.', '_' and '-', and begins with a letter or digit");
-	return rc;
+	return 0;
 }
 
 static int check_pool(const void *rec, struct err *err)
@@ -196,20 +193,4 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err)
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name)
 {
 	return LIST_FIND(&pools->pools, name, name);
-}
-
-bool address_pools_have_plugin(const struct address_pool_list *pools)
-{
-	for (size_t i = 0; i < pools->pools.n; i++)
-		if (pools->pools.v[i].ipam)
-			return true;
-	return false;
-}
-
-bool address_pools_have_dhcp(const struct address_pool_list *pools)
-{
-	for (size_t i = 0; i < pools->pools.n; i++)
-		if (pools->pools.v[i].dhcp)
-			return true;
-	return false;
 }

@@ -14,9 +14,6 @@ struct address_pool_list {
 };
 /* NULL: there is none of this name. */
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name);
-/* Whether any of them has a plugin, or DHCP. */
-bool address_pools_have_plugin(const struct address_pool_list *pools);
-bool address_pools_have_dhcp(const struct address_pool_list *pools);
 
 /* Fails with the reason if no claim may use this valid pool. */
 int address_pool_check_safe(const struct address_pool *pool, struct err *err);

@@ -222,10 +222,9 @@ struct mentions {
 
 static void mentions_add(struct mentions *m, const char *text, size_t owner, char *path)
 {
-	m->v = xrealloc(m->v, m->n + 1, sizeof(*m->v));
-	m->v[m->n] =
-		(struct mention){.text = text, .owner = owner, .order = m->n, .path = path};
-	m->n++;
+	const struct mention mention = {.text = text, .owner = owner, .order = m->n, .path = path};
+
+	LIST_ADD(m, mention);
 }
 
 static void mentions_fini(struct mentions *m)
@@ -418,18 +417,16 @@ static int fill_sections(const struct source *src, struct node_config *config, s
 	for (size_t i = 0; manager_types[i]; i++) {
 		const struct manager_type *manager = manager_types[i];
 		void *given = config->spec.managers->sections[i];
-		json_t *section;
+		json_auto_t *section = NULL;
 
 		if (!given)
 			continue;
 		if (manager->set_defaults)
 			manager->set_defaults(given);
 		section = rec_encode(manager->config, given);
-		if (manager->iface && check_ifaces(src, manager, section, err) < 0) {
-			json_decref(section);
+		if (manager->iface && check_ifaces(src, manager, section, err) < 0)
 			return -1;
-		}
-		(void)json_object_set_new(config->sections, manager->name, section);
+		(void)json_object_set(config->sections, manager->name, section);
 	}
 	return 0;
 }

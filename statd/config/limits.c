@@ -115,8 +115,7 @@ const struct strlist *limit_list(const struct limit *limit, const char *name)
 static int check_limit(const void *rec, struct err *err)
 {
 	const struct limit *limit = rec;
-	struct strlist allowed = {0}, final = {0};
-	int r = 0;
+	cleanup_strlist struct strlist allowed = {0}, final = {0};
 
 	if (limit->namespaces.v && limit->namespaces.n == 0)
 		return err_set(err, ERR_INVALID,
@@ -126,14 +125,12 @@ static int check_limit(const void *rec, struct err *err)
 			"vlans: is empty, so no claim could have a device: 0 allows one without a VLAN");
 	limit_allowed(limit, &allowed);
 	limit_final(limit, &final);
-	for (size_t i = 0; r == 0 && i < allowed.n; i++)
+	for (size_t i = 0; i < allowed.n; i++)
 		if (parameter_is_in(&final, allowed.v[i]))
-			r = err_set(err, ERR_INVALID,
+			return err_set(err, ERR_INVALID,
 				"parameters: allows %s, which is also final: remove it from one of the lists",
 				allowed.v[i]);
-	strlist_fini(&allowed);
-	strlist_fini(&final);
-	return r;
+	return 0;
 }
 REC_DESC(rec_limit, struct limit, "a limit", limit_fields, check_limit,
 	"what claims may do with a pool's devices");
@@ -142,26 +139,24 @@ REC_DESC(rec_limit, struct limit, "a limit", limit_fields, check_limit,
 
 int limits_check_unique(const struct limits *limits, struct err *err)
 {
-	json_t *seen = json_object(); /* namespace, or "" for all others -> index */
-	int r = 0;
+	json_auto_t *seen = json_object(); /* namespace, or "" for all others -> index */
 
-	for (size_t i = 0; r == 0 && i < limits->n; i++) {
+	for (size_t i = 0; i < limits->n; i++) {
 		const struct strlist *names = &limits->v[i].namespaces;
 
-		for (size_t k = 0; r == 0 && k < MAX(names->n, 1u); k++) {
+		for (size_t k = 0; k < MAX(names->n, 1u); k++) {
 			const char *name = names->n ? names->v[k] : "";
 			const json_t *first = json_object_get(seen, name);
 
 			if (first && (size_t)json_integer_value(first) != i)
-				r = err_set(err, ERR_INVALID,
+				return err_set(err, ERR_INVALID,
 					"limits[%zu]: is for %s%s, and so is limits[%zu]: join them",
 					i, *name ? "namespace " : "all other namespaces", name,
 					(size_t)json_integer_value(first));
 			(void)json_object_set_new(seen, name, json_integer((json_int_t)i));
 		}
 	}
-	json_decref(seen);
-	return r;
+	return 0;
 }
 
 const struct limit *limits_find(const struct limits *limits, const char *namespace)

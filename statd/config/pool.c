@@ -500,8 +500,7 @@ struct packed *pool_attributes(const struct pool_list *pools, const char *pool_n
 	const struct device *device)
 {
 	const struct pool *pool = pool_find(pools, pool_name);
-	struct packed *packed;
-	json_t *all;
+	json_auto_t *all = NULL;
 
 	if (!pool || (!pool->attributes && pools->attributes.n == 0))
 		return NULL;
@@ -510,9 +509,7 @@ struct packed *pool_attributes(const struct pool_list *pools, const char *pool_n
 	for (size_t i = 0; i < pools->attributes.n; i++)
 		if (refusing_field(pools->attributes.v[i].filter, manager, device) == FILTER_MAX)
 			attributes_put(all, pools->attributes.v[i].attributes);
-	packed = json_object_size(all) > 0 ? packed_new(all) : NULL;
-	json_decref(all);
-	return packed;
+	return json_object_size(all) > 0 ? packed_new(all) : NULL;
 }
 
 /* --- explaining --------------------------------------------------------------------------- */
@@ -585,11 +582,9 @@ void pool_doubts(const struct pool *pool, struct strlist *to)
 
 		for (size_t i = 0; i < list->n; i++) {
 			const char *why = why_never(field, list->v[i]);
-			cleanup_free char *text = why ? xasprintf("filter.%s[%zu]: \"%.64s\" %s",
-				pool_filter_fields[field].name, i, list->v[i], why) : NULL;
 
-			if (text)
-				strlist_add(to, text);
+			if (why)
+				strlist_printf(to, "filter.%s[%zu]: \"%.64s\" %s", pool_filter_fields[field].name, i, list->v[i], why);
 		}
 	}
 }
@@ -615,7 +610,7 @@ void multus_free(struct multus_device *multus)
 int pool_multus(const struct pool *pool, const struct manager_type *manager, const struct device *device,
 	struct multus_device **ret, struct err *err)
 {
-	char *id;
+	cleanup_free char *id = NULL;
 
 	*ret = NULL;
 	if (!pool || pool->attach.v != POOL_ATTACH_MULTUS)
@@ -625,19 +620,13 @@ int pool_multus(const struct pool *pool, const struct manager_type *manager, con
 			"Multus attaches the devices of pool %s, and those of manager %s have no interface to move",
 			pool->name, manager->name);
 	id = attribute_text(device, attributes[FILTER_PCI_ADDRS]);
-	if (!*id) {
-		free(id);
-		id = xstrdup(device->kernel_if_name ? device->kernel_if_name : "");
-	}
-	if (check_multus_id(id, err) < 0) {
-		free(id);
+	if (!*id && device->kernel_if_name)
+		str_replace(&id, device->kernel_if_name);
+	if (check_multus_id(id, err) < 0)
 		return err_wrap(err, "Multus cannot attach it");
-	}
-	*ret = xcalloc(1, sizeof(**ret));
-	**ret = (struct multus_device){
+	*ret = NEW(struct multus_device,
 		.resource_name = xstrdup(pool->resource_name),
-		.device_id = id,
-		.contract = {pool->multus_contract.v, pool->multus_contract.set},
-	};
+		.device_id = xstrdup(id),
+		.contract = {pool->multus_contract.v, pool->multus_contract.set});
 	return 0;
 }

@@ -44,23 +44,20 @@ static int check_value(const json_t *value, struct err *err)
 
 int attributes_check(const struct packed *given, struct err *err)
 {
-	json_t *tree = packed_open(given);
-	int r = 0;
+	json_auto_t *tree = packed_open(given);
 
 	if (json_object_size(tree) > CONFIG_MAX_ATTRIBUTES)
-		r = err_set(err, ERR_INVALID, "attributes: has %zu, at most %d are allowed",
+		return err_set(err, ERR_INVALID, "attributes: has %zu, at most %d are allowed",
 			json_object_size(tree), CONFIG_MAX_ATTRIBUTES);
 	JSON_FOR_EACH_MEMBER (name, value, tree)
-		if (r == 0 &&
-			(check_attribute_name(name, err) < 0 || check_value(value, err) < 0))
-			r = err_wrap(err, "attributes.%.100s", name);
-	json_decref(tree);
-	return r;
+		if (check_attribute_name(name, err) < 0 || check_value(value, err) < 0)
+			return err_wrap(err, "attributes.%.100s", name);
+	return 0;
 }
 
 void attributes_put(json_t *to, const struct packed *given)
 {
-	json_t *tree = packed_open(given);
+	json_auto_t *tree = packed_open(given);
 
 	JSON_FOR_EACH_MEMBER (name, value, tree) {
 		const char *type = json_is_string(value)    ? "string"
@@ -69,5 +66,4 @@ void attributes_put(json_t *to, const struct packed *given)
 
 		(void)json_object_set_new(to, name, json_pack("{sO}", type, value));
 	}
-	json_decref(tree);
 }

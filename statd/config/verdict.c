@@ -134,29 +134,26 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 	const char *reason = v->refused ? VERDICT_NOT_ACCEPTED : v->reason;
 	const char *message = v->refused ? "the node continues with the last accepted configuration, if it has one"
 					 : v->message;
-	json_t *status = json_pack("{sI s[oo]}", "observedGeneration", (json_int_t)v->generation,
+	json_auto_t *status = json_pack("{sI s[oo]}", "observedGeneration", (json_int_t)v->generation,
 		"conditions",
 		make_condition(v, present, "Accepted", "Valid", v->refused ? "Invalid" : NULL,
 			v->refused, now_ms),
 		make_condition(v, present, "Applied", "Applied", reason, message, now_ms));
+	json_t *conditions = json_object_get(status, "conditions");
 
 	if (v->overlap)
-		(void)json_array_append_new(json_object_get(status, "conditions"),
+		(void)json_array_append_new(conditions,
 			make_condition(v, present, "AddressesUnique", NULL, "RangesOverlap", v->overlap, now_ms));
 	if (v->empty_pools)
-		(void)json_array_append_new(json_object_get(status, "conditions"),
+		(void)json_array_append_new(conditions,
 			make_condition(v, present, "PoolsHaveDevices", NULL, "EmptyPool", v->empty_pools, now_ms));
 	if (v->wanted)
-		(void)json_array_append_new(
-			json_object_get(status, "conditions"), make_addresses_condition(v, present, now_ms));
+		(void)json_array_append_new(conditions, make_addresses_condition(v, present, now_ms));
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
-	(void)json_array_append_new(json_object_get(status, "conditions"), make_networks_condition(v, present, now_ms));
+	(void)json_array_append_new(conditions, make_networks_condition(v, present, now_ms));
 	for (size_t i = 0; i < ARRAY_SIZE(optional_members); i++)
 		if (v->omitted & 1u << i)
 			(void)json_object_del((json_t *)(uintptr_t)owner_of_member(status, i), optional_members[i].name);
-	if (!json_equal(status, present))
-		return status;
-	json_decref(status);
-	return NULL;
+	return json_equal(status, present) ? NULL : take_ptr(status);
 }

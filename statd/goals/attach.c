@@ -69,12 +69,11 @@ static bool has_all_claims(struct attach *at)
 
 static void enter_queues(struct attach *at)
 {
-	struct strlist claims = {0};
+	cleanup_strlist struct strlist claims = {0};
 
 	attach_rows_claims(at->goal.s, &at->pod, &claims);
 	for (size_t i = 0; i < claims.n; i++)
 		(void)queue_add_claim(&at->goal, claims.v[i]);
-	strlist_fini(&claims);
 	queue_enter(&at->goal);
 }
 
@@ -185,13 +184,12 @@ static void refuse(struct attach *at, const struct err *err)
  * with such a claim. */
 static void list_claims(const struct attach *at, struct strlist *ret)
 {
-	FOR_EACH_ROW (row_at, at->goal.s, ALLOC_BY_POD, at->pod.uid) {
-		const struct alloc_row *row = alloc_row_of(row_at);
+	FOR_EACH_ALLOC_ROW_WITH (row, &at->goal.s->tables, ALLOC_BY_POD, at->pod.uid) {
 		cleanup_free char *claim =
 			claim_files_dir(row->claim_namespace, row->claim_name, row->claim_uid);
 
-		if (ret->n < MAX_CLAIMS && !strlist_has(ret, claim))
-			strlist_add(ret, claim);
+		if (ret->n < MAX_CLAIMS)
+			strlist_add_once(ret, claim);
 	}
 }
 

@@ -233,14 +233,11 @@ static int check_is_own(const struct statd *s, const struct attach_pod *pod, str
 
 	if (!other)
 		return 0;
-	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, other) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, other)
 		if (*row->pod_uid && strcmp(row->pod_uid, pod->uid) != 0)
 			return err_set(err, ERR_CONFLICT,
 				"the sandbox has the network namespace of pod %s, which contains its device %s",
 				row->pod_uid, row->device_name);
-	}
 	return 0;
 }
 
@@ -263,13 +260,12 @@ static int check_is_open(struct goal *g, const struct attach_pod *pod, struct er
 int attach_rows_choose(
 	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err)
 {
-	struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {0};
 	int rc = take_claims(g, pod, err);
 
 	find_own(g->s, pod->uid, &keys);
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = add_row(g, keys.v[i], ret_there, err);
-	strlist_fini(&keys);
 	strlist_fini(&g->sandbox->in_place);
 	if (rc < 0 ||
 		(g->allocations.n == 0 && (*ret_there == 0 || g->sandbox->netns_fd >= 0))) {

@@ -31,12 +31,7 @@ static bool is_known(const struct statd *s, const char *claim_uid)
 /* A mark is no evidence against a row: the pod that has the device may have written it. */
 static bool is_held_by_another(struct statd *s, const struct device_alloc *leftover)
 {
-	const struct table_row *at = table_index_first(
-		s->tables.allocations, ALLOC_BY_DEVICE, leftover->device->name);
-
-	for (; at; at = table_index_next(at, ALLOC_BY_DEVICE)) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_DEVICE, leftover->device->name) {
 		if (strcmp(row->claim_uid, leftover->claim_uid) == 0 ||
 			!str_equal(row->share_id ? row->share_id : "",
 				leftover->share_id ? leftover->share_id : ""))

@@ -112,11 +112,9 @@ static void on_handed_over(
 
 void handover_start(struct statd *s, enum peer_role manager)
 {
-	struct handover *h = xcalloc(1, sizeof(*h));
+	struct handover *h = NEW(struct handover, .s = s, .manager = manager);
 	struct alloc_list list = {0};
 
-	h->s = s;
-	h->manager = manager;
 	list.allocations.v =
 		xcalloc(table_count(s->tables.allocations), sizeof(*list.allocations.v));
 	TABLE_FOR_EACH (row, s->tables.allocations) {

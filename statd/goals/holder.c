@@ -38,13 +38,10 @@ static void consider_namesakes(struct search *search, const struct claim *claim)
 {
 	const struct claim_consumer *pod = claim->status->reserved_for.v;
 
-	TABLE_FOR_EACH (at, search->s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW (row, &search->s->tables)
 		if (str_equal(row->pod_name, pod->name) && !str_equal(row->pod_uid, pod->uid) &&
 			str_equal(row->claim_namespace, claim->metadata->namespace))
 			consider(search, row);
-	}
 }
 
 void holders_find(const struct statd *s, const struct claim *claim, struct strlist *ret)

@@ -47,11 +47,8 @@ void monitors_drop(struct statd *s, const char *claim_uid)
 {
 	const struct table_row *row;
 
-	while ((row = table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid))) {
-		cleanup_free char *key = xstrdup(row->key);
-
-		(void)table_delete(s->tables.monitors, key);
-	}
+	while ((row = table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid)))
+		(void)table_delete(s->tables.monitors, row->key);
 }
 
 bool claim_has_monitors(const struct statd *s, const char *claim_uid)

@@ -12,16 +12,15 @@
 static void collect_rows(const struct statd *s, const char *claim_uid, struct claim_record *ret)
 {
 	const struct table_row *at =
-		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim_uid);
+		table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid);
 
-	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM)) {
-		ret->devices.v =
-			xrealloc(ret->devices.v, ret->devices.n + 1, sizeof(*ret->devices.v));
-		ret->devices.v[ret->devices.n] = *alloc_row_of(at);
-		ret->devices.v[ret->devices.n].problems.v = NULL;
-		ret->devices.v[ret->devices.n++].problems.n = 0;
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
+		struct alloc_row saved = *row;
+
+		saved.problems.v = NULL;
+		saved.problems.n = 0;
+		LIST_ADD(&ret->devices, saved);
 	}
-	at = table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid);
 	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM))
 		LIST_ADD(&ret->monitors, *monitor_row_of(at));
 }
@@ -88,12 +87,7 @@ void record_write_or_log(struct statd *s, const char *claim_uid)
  * without statd. */
 int record_mark_pods(struct statd *s, const char *claim_uid, struct err *err)
 {
-	const struct table_row *at =
-		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim_uid);
-
-	for (; at; at = table_index_next(at, ALLOC_BY_CLAIM)) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
 		if (row->multus)
 			continue;
 		if (*row->pod_uid && records_pod_add(&s->records, row->pod_uid, err) < 0)
@@ -109,15 +103,11 @@ int record_mark_pods(struct statd *s, const char *claim_uid, struct err *err)
  * consumers. */
 static bool pod_has_marking_rows(const struct statd *s, const char *pod_uid)
 {
-	const struct table *table = s->tables.allocations;
-	const struct table_row *at = table_index_first(table, ALLOC_BY_POD, pod_uid);
-
-	for (; at; at = table_index_next(at, ALLOC_BY_POD))
-		if (!alloc_row_of(at)->multus)
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod_uid)
+		if (!row->multus)
 			return true;
-	at = table_index_first(table, ALLOC_BY_POD, POD_UNKNOWN);
-	for (; at; at = table_index_next(at, ALLOC_BY_POD))
-		if (!alloc_row_of(at)->multus && strlist_has(&alloc_row_of(at)->pods, pod_uid))
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, POD_UNKNOWN)
+		if (!row->multus && strlist_has(&row->pods, pod_uid))
 			return true;
 	return false;
 }

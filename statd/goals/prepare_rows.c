@@ -79,13 +79,12 @@ static int check_manager(const struct goal *g, const struct plan_item *item, str
 
 int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err)
 {
-	struct strlist given = {0};
+	cleanup_strlist struct strlist given = {0};
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
 		if (!plan->items[i].reuse)
 			rc = resolve_item(g, plan, &plan->items[i], &given, err);
-	strlist_fini(&given);
 	if (g->s->address_turns.wants.has_changed)
 		config_status_changed(&g->s->cluster.status);
 	g->s->address_turns.wants.has_changed = false;

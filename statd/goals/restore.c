@@ -196,11 +196,7 @@ static void restore_claim(struct statd *s, const json_t *object)
 		on_unreadable(s, err.message);
 		return;
 	}
-	if (!is_to_be_restored(s, claim.metadata->uid)) {
-		rec_fini(&rec_claim, &claim);
-		return;
-	}
-	if (claim_restore(
+	if (is_to_be_restored(s, claim.metadata->uid) && claim_restore(
 		    &claim, s->config.spec.driver_name, &s->config, add_row, log_failure, s)) {
 		cleanup_free char *name =
 			xasprintf("%s/%s", claim.metadata->namespace, claim.metadata->name);
@@ -279,11 +275,8 @@ static void forget_rows(struct statd *s)
 		const struct table_row *row;
 
 		while ((row = table_index_first(
-				s->tables.allocations, ALLOC_BY_CLAIM, s->from_status.v[i]))) {
-			cleanup_free char *key = xstrdup(row->key);
-
-			(void)table_delete(s->tables.allocations, key);
-		}
+				s->tables.allocations, ALLOC_BY_CLAIM, s->from_status.v[i])))
+			(void)table_delete(s->tables.allocations, row->key);
 	}
 	db_commit(s->tables.db);
 	strlist_fini(&s->from_status);

@@ -192,10 +192,8 @@ void row_set_prepared(struct alloc_row *row, const struct device *device)
 
 void row_set_pod(struct alloc_row *row, const char *uid, const char *name)
 {
-	free(row->pod_uid);
-	free(row->pod_name);
-	row->pod_uid = xstrdup(uid);
-	row->pod_name = xstrdup_opt(name);
+	str_replace(&row->pod_uid, uid);
+	str_replace(&row->pod_name, name);
 }
 
 void row_set_link(struct alloc_row *row, const struct link_place *link)

@@ -89,25 +89,17 @@ static void run_free(struct run *run)
 
 static struct run *find_run(const struct statd *s, const char *uid)
 {
-	struct run *run;
-
-	DL_FOREACH(s->runs, run)
-	{
+	for (struct run *run = s->runs; run; run = run->next)
 		if (strcmp(run->uid, uid) == 0)
 			return run;
-	}
 	return NULL;
 }
 
 static struct run *run_of_conn(const struct statd *s, const struct rpc_conn *conn)
 {
-	struct run *run;
-
-	DL_FOREACH(s->runs, run)
-	{
+	for (struct run *run = s->runs; run; run = run->next)
 		if (conn && run->conn == conn)
 			return run;
-	}
 	return NULL;
 }
 
@@ -284,10 +276,8 @@ static void take_devices(struct run *run, const struct claim_prepare_result *pre
 	struct claim_prepare_result copy;
 
 	rec_copy(api_method_info(API_CLAIM_PREPARE)->result, &copy, prepared);
-	run->result.devices.v = xrealloc(run->result.devices.v,
-		run->result.devices.n + copy.devices.n, sizeof(*copy.devices.v));
 	for (size_t i = 0; i < copy.devices.n; i++)
-		run->result.devices.v[run->result.devices.n++] = copy.devices.v[i];
+		LIST_ADD(&run->result.devices, copy.devices.v[i]);
 	free(copy.devices.v); /* its elements have moved */
 	free(copy.pod_claim_name);
 }
@@ -320,23 +310,6 @@ static void prepare_next(struct run *run)
 		&claim);
 }
 
-static void collect_chosen(const struct statd *s, struct strlist *ret)
-{
-	struct run *run;
-
-	DL_FOREACH(s->runs, run)
-	{
-		strlist_add_all(ret, &run->devices);
-	}
-}
-
-static void collect_other_names(const struct run *run, struct strlist *ret)
-{
-	for (const struct run *other = run->s->runs; other; other = other->next)
-		if (other != run)
-			strlist_add_all(ret, &other->names);
-}
-
 /* Devices of claims whose records cannot be read. */
 static void collect_broken(const struct statd *s, struct strlist *ret)
 {
@@ -359,14 +332,17 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 	};
 	int r = 0;
 
-	collect_chosen(s, &taken);
+	for (const struct run *other = s->runs; other; other = other->next) {
+		strlist_add_all(&taken, &other->devices);
+		if (other != run)
+			strlist_add_all(&names, &other->names);
+	}
 	collect_broken(s, &taken);
-	collect_other_names(run, &names);
 	for (size_t i = 0; r == 0 && i < request->claims.n; i++) {
 		cleanup_free char *name = xasprintf("%s-%zu", run->uid, i);
 		const struct allocate_owner owner = {
 			RUN_NAMESPACE, run->name, run->uid, name, &names};
-		json_t *claim;
+		json_auto_t *claim = NULL;
 
 		strlist_add_once(&run->claims, name);
 		if (table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, name))
@@ -377,7 +353,6 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 			break;
 		strlist_add_once(&run->names, claim_allocated_name(claim));
 		r = s->store->ops->add_claim(s->store, claim, err);
-		json_decref(claim);
 		strlist_add_all(&taken, &run->devices);
 	}
 	return r;
@@ -467,8 +442,7 @@ void run_adopt(struct statd *s)
 {
 	if (!serves_runs(s))
 		return;
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		struct run *run = find_run(s, row->pod_uid);
 
 		if (!row_is_of_command(s, row))
@@ -496,10 +470,6 @@ void run_adopt(struct statd *s)
 
 void run_close(struct statd *s)
 {
-	struct run *run, *tmp;
-
-	DL_FOREACH_SAFE(s->runs, run, tmp)
-	{
-		run_free(run);
-	}
+	while (s->runs)
+		run_free(s->runs);
 }

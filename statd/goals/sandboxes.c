@@ -117,13 +117,10 @@ static bool lacks_devices(
 {
 	struct pod_check_result devices;
 
-	FOR_EACH_ROW (at, s, ALLOC_BY_POD, pod->pod_uid) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod->pod_uid)
 		if (row_is_in_a_sandbox(row) && strcmp(row->sandbox_id, pod->sandbox_id) != 0 &&
 			names_have(listed, row->sandbox_id))
 			return false;
-	}
 	pod_check(s, pod, &devices);
 	return devices.there.v < devices.wanted.v;
 }

@@ -13,7 +13,6 @@
 #include "statd/goals/steps.h"
 
 #include "statd/claims/claim.h"
-#include "statd/goals/addresses.h"
 #include "statd/goals/settle.h"
 
 /* The namespace of a DHCP exchange leaves no trace in the row. */

@@ -72,10 +72,10 @@ bool peer_is_registered(const struct peer *peer)
 
 static void keep_failure(struct peer *p, const char *state, const char *detail)
 {
-	if (strcmp(state, "failed") != 0 && strcmp(state, "registered") != 0)
-		return;
-	free(p->failure);
-	p->failure = strcmp(state, "failed") == 0 ? xstrdup_opt(detail) : NULL;
+	if (strcmp(state, "failed") == 0)
+		str_replace(&p->failure, detail);
+	else if (strcmp(state, "registered") == 0)
+		free(take_ptr(p->failure));
 }
 
 char *peer_describe(const struct peer *peer)
@@ -105,19 +105,15 @@ void peers_init(struct peers *peers)
 		peer_set_state(peers, (enum peer_role)r, "missing", "it has not connected yet");
 }
 
-static void peer_fini(struct peer *p)
-{
-	free(p->detail);
-	free(p->failure);
-	free(p->left_open);
-	strlist_fini(&p->notes);
-	strlist_fini(&p->lacks);
-}
-
 void peers_fini(struct peers *peers)
 {
-	for (int r = 0; r < PEER_ROLE_MAX; r++)
-		peer_fini(&peers->peer[r]);
+	for (struct peer *p = peers->peer; p < peers->peer + PEER_ROLE_MAX; p++) {
+		free(p->detail);
+		free(p->failure);
+		free(p->left_open);
+		strlist_fini(&p->notes);
+		strlist_fini(&p->lacks);
+	}
 	*peers = (struct peers){0};
 }
 
@@ -148,6 +144,13 @@ static int wrong_user(const struct peer *p, const struct rpc_peer *who, const ch
 		who->gid);
 }
 
+static int log_refusal(enum peer_role role, const struct rpc_conn *conn, const struct err *err)
+{
+	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", err->message)),
+		"process %d is refused", (int)rpc_conn_peer(conn)->pid);
+	return -1;
+}
+
 int peer_check_user(const struct peers *peers, enum peer_role role, const struct rpc_conn *conn,
 	struct err *err)
 {
@@ -158,27 +161,13 @@ int peer_check_user(const struct peers *peers, enum peer_role role, const struct
 		(p->has_user && who->uid == p->uid))
 		return 0;
 	(void)wrong_user(p, who, peer_role_name(role), err);
-	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", err->message)),
-		"process %d is refused", (int)who->pid);
-	return -1;
+	return log_refusal(role, conn, err);
 }
 
 /* Whether a process has a new connection while the end of its old one is not read yet. */
 static bool is_same_process(const struct rpc_conn *a, const struct rpc_conn *b)
 {
 	return rpc_conn_peer(a)->pid > 0 && rpc_conn_peer(a)->pid == rpc_conn_peer(b)->pid;
-}
-
-static int refuse_second(
-	enum peer_role role, const struct rpc_conn *first, struct rpc_conn *conn, struct err *err)
-{
-	const int pid = (int)rpc_conn_peer(first)->pid, second = (int)rpc_conn_peer(conn)->pid;
-
-	(void)err_set(err, ERR_CONFLICT,
-		"process %d already is this node's %s: stop one of them", pid, peer_role_name(role));
-	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", err->message)),
-		"process %d is refused", second);
-	return -1;
 }
 
 int peer_connected(
@@ -189,8 +178,11 @@ int peer_connected(
 
 	if (peer_check_user(peers, role, conn, err) < 0)
 		return -1;
-	if (old && old != conn && !is_same_process(old, conn) && rpc_conn_is_alive(old))
-		return refuse_second(role, old, conn, err);
+	if (old && old != conn && !is_same_process(old, conn) && rpc_conn_is_alive(old)) {
+		(void)err_set(err, ERR_CONFLICT, "process %d already is this node's %s: stop one of them",
+			(int)rpc_conn_peer(old)->pid, peer_role_name(role));
+		return log_refusal(role, conn, err);
+	}
 	rpc_conn_set_name(conn, peer_role_name(role));
 	p->n_connections += old != conn;
 	p->conn = conn;

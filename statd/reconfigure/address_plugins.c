@@ -33,8 +33,8 @@ void addresses_check_plugins(struct statd *s)
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		cleanup_free char *type = address_pool_plugin(&pools->pools.v[i]);
 
-		if (type && !strlist_has(&request.types, type))
-			strlist_add(&request.types, type);
+		if (type)
+			strlist_add_once(&request.types, type);
 	}
 	(void)rpc_start(
 		s->loop, conn, API_ADDRESS_PLUGINS, &request, NULL, 0, on_plugins_checked, s);

@@ -89,11 +89,9 @@ void empty_pools_describe(const struct statd *s, struct strlist *to)
 {
 	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools) {
 		cleanup_free char *why = empty_pool_reason(s, pool);
-		cleanup_free char *text =
-			why ? xasprintf("pool %s is empty: %s", pool->name, why) : NULL;
 
-		if (text)
-			strlist_add(to, text);
+		if (why)
+			strlist_printf(to, "pool %s is empty: %s", pool->name, why);
 	}
 }
 

@@ -37,8 +37,7 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 
 void outside_limits_report(struct statd *s)
 {
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		cleanup_free char *text = describe(s, row);
 
 		if (!text)

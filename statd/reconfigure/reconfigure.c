@@ -142,15 +142,13 @@ static void on_configured(
 static void configure_manager(struct statd *s, enum peer_role manager)
 {
 	struct manager_hello_result request = pools_for_managers(&s->config.spec.pools);
-	struct change *change = xcalloc(1, sizeof(*change));
-	json_t *section = config_section(&s->config, manager_types[manager]), *none = json_object();
+	json_t *section = config_section(&s->config, manager_types[manager]);
+	json_auto_t *none = json_object();
 
 	request.config = section ? section : none;
 	s->n_configuring++;
-	*change = (struct change){s, manager};
 	(void)rpc_start(s->loop, peer_conn(&s->peers, manager), API_MANAGER_CONFIGURE, &request,
-		NULL, 0, on_configured, change);
-	json_decref(none);
+		NULL, 0, on_configured, NEW(struct change, s, manager));
 }
 
 static void enable_manager(struct statd *s, enum peer_role manager)
@@ -213,9 +211,13 @@ static bool same_registration(const struct node_config_spec *a, const struct nod
 
 void expect_address_peers(struct statd *s)
 {
-	const bool dhcp = address_pools_have_dhcp(&s->config.spec.address_pools);
+	bool plugin = false, dhcp = false;
 
-	s->peers.peer[PEER_IPAM_CNI].expected = address_pools_have_plugin(&s->config.spec.address_pools);
+	LIST_FOR_EACH (const struct address_pool, pool, &s->config.spec.address_pools.pools) {
+		plugin |= pool->ipam != NULL;
+		dhcp |= pool->dhcp != NULL;
+	}
+	s->peers.peer[PEER_IPAM_CNI].expected = plugin;
 	s->peers.peer[PEER_IPAM_DHCP].expected = dhcp;
 	s->peers.peer[PEER_NETNSD_DHCP].expected = dhcp;
 }
@@ -259,24 +261,23 @@ void reconfigure_fini(struct statd *s)
 
 /* --- what is not applied ------------------------------------------------------------------ */
 
-static char *describe_driver(const struct statd *s)
+static void add_driver(const struct statd *s, struct strlist *to)
 {
 	if (table_count(s->tables.allocations) > 0)
-		return xasprintf("spec.driverName: %s needs a restart of netclaim on this node, but devices are prepared under the name %s: drain the node first",
+		strlist_printf(to, "spec.driverName: %s needs a restart of netclaim on this node, but devices are prepared under the name %s: drain the node first",
 			s->wanted_driver, s->config.spec.driver_name);
-	return xasprintf("spec.driverName: %s needs a restart of netclaim on this node; it still has the name %s",
-		s->wanted_driver, s->config.spec.driver_name);
+	else
+		strlist_printf(to, "spec.driverName: %s needs a restart of netclaim on this node; it still has the name %s",
+			s->wanted_driver, s->config.spec.driver_name);
 }
 
 static void add_refusals(const struct statd *s, struct strlist *to)
 {
-	for (int m = 0; manager_types[m]; m++) {
-		if (!s->refusals[m])
-			continue;
-		strlist_printf(to,
-			"%s continues with its earlier configuration, because it refuses the new one: %s",
-			peer_role_name((enum peer_role)m), s->refusals[m]);
-	}
+	for (int m = 0; manager_types[m]; m++)
+		if (s->refusals[m])
+			strlist_printf(to,
+				"%s continues with its earlier configuration, because it refuses the new one: %s",
+				peer_role_name((enum peer_role)m), s->refusals[m]);
 }
 
 static void add_unsafe_pools(const struct statd *s, struct strlist *to)
@@ -301,10 +302,8 @@ static bool lacks_eviction(const struct statd *s)
 
 void reconfigure_notes(const struct statd *s, struct strlist *to)
 {
-	cleanup_free char *driver = s->wanted_driver ? describe_driver(s) : NULL;
-
-	if (driver)
-		strlist_add(to, driver);
+	if (s->wanted_driver)
+		add_driver(s, to);
 	add_refusals(s, to);
 	if (s->publisher.flaws.no_counters)
 		strlist_add(to, "spec.pools: physical functions are not offered: " PUBLISH_NO_COUNTERS);

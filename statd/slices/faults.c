@@ -37,12 +37,10 @@ static void add(struct found *to, const struct device_row *row, enum fault fault
 /* The allocation of the device that could not be freed; NULL: there is none. */
 static const struct alloc_row *find_not_clean(const struct tables *tables, const char *device)
 {
-	const struct table_row *at =
-		table_index_first(tables->allocations, ALLOC_BY_DEVICE, device);
-
-	while (at && !alloc_row_of(at)->not_clean)
-		at = table_index_next(at, ALLOC_BY_DEVICE);
-	return alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_DEVICE, device)
+		if (row->not_clean)
+			return row;
+	return NULL;
 }
 
 static void find_faults(const struct tables *tables, const struct device_row *row, struct found *ret)

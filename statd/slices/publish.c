@@ -179,19 +179,13 @@ static char *note_pools(const char *text, const struct strlist *names)
 /* first is the first allocation of the device, which has at least one. A pod for which Multus has yet to attach it
  * must find it as it was prepared. */
 static void place_allocated(
-	const struct pool_list *pools, const struct table_row *first, struct placement *ret)
+	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *first, struct placement *ret)
 {
-	const struct table_row *at = first;
 	cleanup_strlist struct strlist names = {0};
 	const struct pool *pool;
 
-	for (; at; at = table_index_next(at, ALLOC_BY_DEVICE)) {
-		const char *name = alloc_row_of(at)->logical_pool;
-
-		if (!name)
-			name = "";
-		strlist_add_once(&names, name);
-	}
+	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_DEVICE, first->device_name)
+		strlist_add_once(&names, row->logical_pool ? row->logical_pool : "");
 	pool = names.n == 1 ? pool_find(pools, names.v[0]) : NULL;
 	if (strlist_has(&names, "")) {
 		ret->note = xstrdup("device has an allocation from no pool");
@@ -203,7 +197,7 @@ static void place_allocated(
 			"device has an allocation from a pool that is not configured", &names);
 	} else {
 		ret->pool = pool->name;
-		ret->multus = multus_copy(alloc_row_of(first)->multus);
+		ret->multus = multus_copy(first->multus);
 	}
 }
 
@@ -272,6 +266,7 @@ static void mind_attributes(const struct pool_list *pools, const struct flaw *fl
 {
 	cleanup_free char *note = NULL;
 	json_auto_t *device = NULL;
+	int outcome;
 
 	if (!ret->pool)
 		return;
@@ -281,11 +276,9 @@ static void mind_attributes(const struct pool_list *pools, const struct flaw *fl
 	} else if (ret->attributes) {
 		warn_of_replaced(row->device, ret);
 		device = open_device(row, ret->pool, ret->multus, ret->attributes);
-		switch (slice_limits_apply(device, &note)) {
-		case 0: break;
-		case 1: add_warning(note, false, ret); break;
-		default: add_warning(note, true, ret);
-		}
+		outcome = slice_limits_apply(device, &note);
+		if (outcome != 0)
+			add_warning(note, outcome < 0, ret);
 	}
 }
 
@@ -328,7 +321,7 @@ static void place_alone(const struct tables *tables, const struct pool_list *poo
 
 	*ret = (struct placement){.level = LOG_INFO};
 	if (allocation)
-		place_allocated(pools, allocation, ret);
+		place_allocated(pools, tables, alloc_row_of(allocation), ret);
 	else
 		place_free(pools, row, ret);
 	mind_attributes(pools, flaw_of(flaws, row->name), row, ret);
@@ -353,8 +346,7 @@ static bool is_hidden(const struct tables *tables, const struct pool_list *pools
 static const char *find_hidden_part(const struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const struct device_row *whole)
 {
-	TABLE_FOR_EACH (at, tables->allocations) {
-		const struct alloc_row *a = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (a, tables) {
 		const struct device_row *part = device_row_get(tables, a->device_name);
 		const struct device *device = part ? part->device : a->prepared;
 
@@ -411,13 +403,6 @@ void placement_fini(struct placement *placement)
 	*placement = (struct placement){0};
 }
 
-static void log_placement(const struct device_row *row, const struct placement *p)
-{
-	log_record(p->level,
-		FIELDS(F("device", row->name), F("manager", row->manager), F("pool", p->pool)),
-		"%s", p->note);
-}
-
 static bool is_same_multus(const struct multus_device *a, const struct multus_device *b)
 {
 	return a && b ? rec_equal(&rec_multus_device, a, b) : a == b;
@@ -435,7 +420,9 @@ static void annotate(
 		packed_equal(row->own_attributes, p->attributes))
 		return;
 	if (p->note && !str_equal(row->note, p->note))
-		log_placement(row, p);
+		log_record(p->level,
+			FIELDS(F("device", row->name), F("manager", row->manager), F("pool", p->pool)),
+			"%s", p->note);
 	rec_copy(&rec_device_row, &noted, row);
 	str_replace(&noted.pool, p->pool);
 	str_replace(&noted.note, p->note);

@@ -33,7 +33,7 @@ static bool is_any_missing(const struct tables *tables, const struct strlist *na
 
 static void annotate_touched(struct publisher *p)
 {
-	struct strlist names = p->touched;
+	cleanup_strlist struct strlist names = p->touched;
 
 	p->touched = (struct strlist){0};
 	if (names.n > MAX_TOUCHED || is_any_missing(p->tables, &names)) {
@@ -46,7 +46,6 @@ static void annotate_touched(struct publisher *p)
 		}
 		db_commit(p->tables->db);
 	}
-	strlist_fini(&names);
 }
 
 /* The API server refuses a device: the others are published without it. */
@@ -73,7 +72,7 @@ static bool on_no_counters(void *ctx)
 	p->flaws.no_counters = true;
 	annotate_all(p);
 	if (p->limited)
-		p->limited(p->limited_ctx);
+		p->limited(p->ctx);
 	return true;
 }
 
@@ -97,7 +96,7 @@ static void on_timer(uv_timer_t *timer)
 	p->sent = table_revision(p->tables->devices);
 	slice_sink_update(p->sink);
 	if (p->changed)
-		p->changed(p->changed_ctx);
+		p->changed(p->ctx);
 }
 
 static void wake(struct publisher *p)

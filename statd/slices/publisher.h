@@ -25,10 +25,9 @@ struct publisher {
 	struct flaws flaws;
 	struct filtered_offers filtered; /* the owner loads them after publisher_init() */
 	void (*changed)(void *ctx); /* the devices table has changed a moment ago; NULL: none */
-	void *changed_ctx;
 	/* Called when the API server does not keep the counters of devices, which are not offered then. May be NULL. */
 	void (*limited)(void *ctx);
-	void *limited_ctx;
+	void *ctx; /* of both */
 };
 
 /* All pointers are borrowed. */

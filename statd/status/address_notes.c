@@ -45,8 +45,7 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 	size_t n = 0, max = 0, n_notes = 0;
 	char text[IP_TEXT_SIZE];
 
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		const struct interface_options *options = config_interface(row->config);
 
 		for (size_t i = 0; i < options->addresses.n; i++) {

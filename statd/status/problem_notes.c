@@ -8,8 +8,7 @@ void problem_notes(const struct statd *s, struct strlist *to)
 {
 	size_t n = 0;
 
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		cleanup_free char *problems =
 			problems_describe(row, PROBLEM_LOST, PROBLEM_NO_LEASE);
 
@@ -20,9 +19,8 @@ void problem_notes(const struct statd *s, struct strlist *to)
 			row->pod_name ? row->pod_name : row->claim_name,
 			problem_find(row, PROBLEM_LOST) ? " is lost" : "", problems);
 	}
-	if (n <= MAX_NOTES)
-		return;
-	strlist_printf(to,
-		"%zu more allocations have problems: 'statctl allocations' shows them",
-		n - MAX_NOTES);
+	if (n > MAX_NOTES)
+		strlist_printf(to,
+			"%zu more allocations have problems: 'statctl allocations' shows them",
+			n - MAX_NOTES);
 }

@@ -352,11 +352,8 @@ static int64_t count_attach_due(const struct statd *s)
 {
 	int64_t n = 0;
 
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
 		n += row->state.v != STATE_ATTACHED && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
-	}
 	return n;
 }
 

@@ -128,8 +128,7 @@ static void count_rows(const struct scraping *to)
 	TABLE_FOR_EACH (at, to->s->tables.devices)
 		find_tally(to, device_row_of(at)->manager, device_row_of(at)->pool)
 			->n[TALLY_DEVICES]++;
-	TABLE_FOR_EACH (at, to->s->tables.allocations) {
-		const struct alloc_row *row = alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (row, &to->s->tables) {
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 
 		tally->n[TALLY_ALLOCATIONS]++;
@@ -230,26 +229,19 @@ static const struct kube_counts *counts_of(const struct scraping *to)
 	return to->s->cluster.kube ? kube_counts(to->s->cluster.kube) : &none;
 }
 
-static void put_answers(const struct scraping *to, const struct kube_count *count)
-{
-	char verb[KUBE_COUNT_TEXT], code[16];
-	const char *resource = split_request(count, verb);
-
-	ARRAY_FOR_EACH (const struct kube_answers, a, count->answers, count->n_answers) {
-		(void)snprintf(code, sizeof(code), "%d", a->status);
-		put(to,
-			VALUES(verb, resource,
-				a->status == KUBE_STATUS_OTHER ? "other"
-				: a->status == 0               ? "none"
-							       : code),
-			(double)a->n);
-	}
-}
-
 static void put_requests(const struct scraping *to)
 {
-	for (size_t i = 0; i < counts_of(to)->n; i++)
-		put_answers(to, &counts_of(to)->v[i]);
+	LIST_FOR_EACH (const struct kube_count, count, counts_of(to)) {
+		char verb[KUBE_COUNT_TEXT], code[16];
+		const char *resource = split_request(count, verb);
+
+		ARRAY_FOR_EACH (const struct kube_answers, a, count->answers, count->n_answers) {
+			const char *name = a->status == 0 ? "none" : a->status == KUBE_STATUS_OTHER ? "other" : code;
+
+			(void)snprintf(code, sizeof(code), "%d", a->status);
+			put(to, VALUES(verb, resource, name), (double)a->n);
+		}
+	}
 }
 
 static void put_requests_in_flight(const struct scraping *to)

@@ -120,8 +120,7 @@ static void take_counters(
 	row->carrier = from->carrier;
 	if (!from->counters)
 		return;
-	row->counters = xcalloc(1, sizeof(*row->counters));
-	*row->counters = *from->counters;
+	row->counters = xmemdup(from->counters, sizeof(*row->counters));
 	row->read_ms = (struct rec_int){wall_ms(), true};
 }
 
@@ -334,9 +333,7 @@ static struct traffic *traffic_get(struct statd *s)
 
 	if (t)
 		return t;
-	t = s->traffic = xcalloc(1, sizeof(*t));
-	t->s = s;
-	t->end_ms = now_ms() + READING_MS;
+	t = s->traffic = NEW(struct traffic, .s = s, .end_ms = now_ms() + READING_MS);
 	TABLE_FOR_EACH (at, s->tables.allocations)
 		strlist_add(&t->keys, at->key);
 	t->result.allocations.v = xcalloc(t->keys.n, sizeof(*t->result.allocations.v));

@@ -215,9 +215,7 @@ int records_open(struct records *r, const char *path, const struct identity *own
 	rc = (needs_owner(path) ? open_dirs_as_owner : open_dirs)(r, path, owner, reader, err);
 	if (rc < 0)
 		return -1;
-	if (fstat(r->dir_fd, &st) < 0)
-		return err_errno(err, errno, "state directory %s", path);
-	if (fstatfs(r->dir_fd, &fs) < 0)
+	if (fstat(r->dir_fd, &st) < 0 || fstatfs(r->dir_fd, &fs) < 0)
 		return err_errno(err, errno, "state directory %s", path);
 	r->on_disk = fs.f_type != TMPFS_MAGIC && fs.f_type != RAMFS_MAGIC;
 	r->dev = (int64_t)st.st_dev;
@@ -372,15 +370,6 @@ static void remove_entry(void *ctx UNUSED, int dir, const char *entry)
 	(void)unlinkat(dir, entry, 0);
 }
 
-/* What another boot has left says nothing of this one's kernel. */
-static int empty(struct records *r, struct err *err)
-{
-	if (for_each_entry(r->claims_fd, remove_entry, NULL, err) < 0 ||
-		for_each_entry(r->pods_fd, remove_entry, NULL, err) < 0)
-		return -1;
-	return 0;
-}
-
 /* Whether the directory's records are of this boot: 1 or 0; one without the file has none that count: it is
  * new, or its first restore was not completed. Then *ret_other says whether they are another's. */
 static int is_of_this_boot(struct records *r, bool *ret_other, struct err *err)
@@ -414,8 +403,10 @@ int records_read(struct records *r, const struct records_visitor *v, void *ctx, 
 	if (other) {
 		LOG(INFO, NO_FIELDS, "the records in %s are of an earlier boot; removing them",
 			r->path);
-		/* the file last: without it what is left would be taken for this boot's */
-		if (empty(r, err) < 0)
+		/* What another boot has left says nothing of this one's kernel. The file last: without it
+		 * what is left would be taken for this boot's. */
+		if (for_each_entry(r->claims_fd, remove_entry, NULL, err) < 0 ||
+			for_each_entry(r->pods_fd, remove_entry, NULL, err) < 0)
 			return err_wrap(err, "state directory %s", r->path);
 		(void)unlinkat(r->dir_fd, BOOT_FILE, 0);
 	}

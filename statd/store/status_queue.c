@@ -61,21 +61,17 @@ static void forget_seen(struct status_entry *e)
 	strlist_fini(&e->seen.drivers);
 }
 
-static void entry_free(struct status_entry *e)
+static void entry_remove(struct status_entry *e)
 {
+	if (!e->under_way)
+		DL_DELETE(e->queue->first, e);
+	HASH_DEL(e->queue->by_uid, e);
 	free(e->devices);
 	forget_seen(e);
 	free(e->claim.namespace);
 	free(e->claim.name);
 	free(e->claim.uid);
 	free(e);
-}
-
-static void unlink_entry(struct status_queue *q, struct status_entry *e)
-{
-	if (!e->under_way)
-		DL_DELETE(q->first, e);
-	HASH_DEL(q->by_uid, e);
 }
 
 /* By when they are due: nearly always at the end. */
@@ -108,8 +104,7 @@ static struct status_entry *entry_for(
 		if (!e->under_way)
 			DL_DELETE(q->first, e);
 	} else {
-		e = xcalloc(1, sizeof(*e));
-		e->queue = q;
+		e = NEW(struct status_entry, .queue = q);
 		e->claim = (struct claim_ref){xstrdup(claim->namespace), xstrdup(claim->name),
 			xstrdup(claim->uid)};
 		HASH_ADD_KEYPTR(hh, q->by_uid, e->claim.uid, strlen(e->claim.uid), e);
@@ -131,8 +126,7 @@ static void settle(struct status_entry *e, const struct err *err)
 	struct err failure = err ? *err : (struct err)ERR_INIT;
 	void *ctx = e->ctx;
 
-	HASH_DEL(q->by_uid, e);
-	entry_free(e);
+	entry_remove(e);
 	if (done)
 		done(ctx, err ? &failure : NULL);
 	else
@@ -164,8 +158,7 @@ static void on_called(void *ctx, const struct err *err)
 	if (q->closing) {
 		if (e->done)
 			e->done(e->ctx, err);
-		HASH_DEL(q->by_uid, e);
-		entry_free(e);
+		entry_remove(e);
 		return;
 	}
 	if (e->stale) {
@@ -254,10 +247,8 @@ void status_queue_close(struct status_queue *q)
 
 void status_queue_fini(struct status_queue *q)
 {
-	HASH_FOR_EACH (struct status_entry, e, q->by_uid) {
-		unlink_entry(q, e);
-		entry_free(e);
-	}
+	HASH_FOR_EACH (struct status_entry, e, q->by_uid)
+		entry_remove(e);
 	free(q->trouble);
 }
 
@@ -294,8 +285,7 @@ void status_queue_remove(struct status_queue *q, const struct claim_ref *claim)
 	struct status_entry *e = find(q, claim->uid);
 
 	if (e && is_unwritten(e)) {
-		unlink_entry(q, e);
-		entry_free(e);
+		entry_remove(e);
 		return;
 	}
 	if (!e && HASH_COUNT(q->by_uid) >= STATUS_MAX_DUE) {
@@ -321,8 +311,7 @@ void status_queue_forget(struct status_queue *q, const char *claim_uid)
 		e->done = NULL;
 		return;
 	}
-	unlink_entry(q, e);
-	entry_free(e);
+	entry_remove(e);
 }
 
 const struct claim_ref *status_queue_due(const struct status_queue *q, const char *claim_uid)

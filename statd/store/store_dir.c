@@ -268,32 +268,29 @@ static int load_claim(const struct store_dir *s, const char *namespace, const ch
 	char **ret_status_file, json_t **ret, struct err *err)
 {
 	struct search search = {.store = s, .namespace = namespace, .name = name};
-	cleanup_free char *file = NULL, *twin = NULL;
+	cleanup_free char *file = NULL, *twin = NULL, *status_file = NULL;
+	json_auto_t *claim = NULL;
 
 	find_claim(&search);
 	file = search.file;
 	twin = search.twin;
-	if (!file) {
-		if (search.unreadable.kind != ERR_NONE) {
-			*err = search.unreadable;
-			return err_wrap(err, "claim %s/%s is not in %s, but this is", namespace,
-				name, s->path);
-		}
-		return err_set(err, ERR_NOT_FOUND, "claim %s/%s is not in %s", namespace, name,
-			s->path);
+	status_file = search.status_file;
+	claim = search.claim;
+	if (!file && search.unreadable.kind != ERR_NONE) {
+		*err = search.unreadable;
+		return err_wrap(err, "claim %s/%s is not in %s, but this is", namespace, name, s->path);
 	}
+	if (!file)
+		return err_set(err, ERR_NOT_FOUND, "claim %s/%s is not in %s", namespace, name, s->path);
 	if (twin)
-		(void)err_set(err, ERR_INVALID,
+		return err_set(err, ERR_INVALID,
 			"claim %s/%s is in two files of %s, %s and %s: remove one of them",
 			namespace, name, s->path, file, twin);
-	if (twin || merge_status(s, search.status_file, search.claim, err) < 0) {
-		json_decref(search.claim);
-		free(search.status_file);
+	if (merge_status(s, status_file, claim, err) < 0)
 		return -1;
-	}
-	add_creation_time(s, file, search.claim);
-	*ret_status_file = search.status_file;
-	*ret = search.claim;
+	add_creation_time(s, file, claim);
+	*ret_status_file = take_ptr(status_file);
+	*ret = take_ptr(claim);
 	return 0;
 }
 
@@ -358,7 +355,6 @@ static void answer_listing(const struct answer *a)
 static void answer_give(uv_timer_t *timer)
 {
 	struct answer *a = timer->data;
-	const struct err *err = a->failed ? &a->err : NULL;
 
 	DL_DELETE(a->store->answers, a);
 	if (a->is_of_pod)
@@ -368,7 +364,7 @@ static void answer_give(uv_timer_t *timer)
 	else if (a->listing)
 		answer_listing(a);
 	else
-		a->done_cb(a->ctx, err);
+		a->done_cb(a->ctx, a->failed ? &a->err : NULL);
 	uv_close((uv_handle_t *)&a->timer, answer_closed);
 }
 
@@ -499,10 +495,8 @@ static void dir_remove_status(struct store *base, const struct claim_ref *claim,
 	if (!removal.done &&
 		each_file(a->store, is_status_file, remove_status_file, &removal, &err) < 0)
 		removal.err = err;
-	if (removal.err.kind != ERR_NONE) {
-		a->failed = true;
-		a->err = removal.err;
-	}
+	a->failed = removal.err.kind != ERR_NONE;
+	a->err = removal.err;
 }
 
 static int dir_add_claim(struct store *base, const json_t *claim, struct err *err)

@@ -144,9 +144,9 @@ void op_try(struct op *op)
 }
 
 struct op *op_new(struct store_kube *s, const char *method, const char *namespace,
-	const char *name, const char *subresource)
+	const char *name, const char *subresource, void *ctx)
 {
-	struct op *op = NEW(struct op, .store = s, .method = method, .mask = &claim_mask);
+	struct op *op = NEW(struct op, .store = s, .method = method, .mask = &claim_mask, .ctx = ctx);
 
 	op->path = kube_path(GROUP_VERSION, namespace, "resourceclaims", name, subresource);
 	op->started_ms = now_ms();
@@ -167,10 +167,9 @@ static void kube_get_claim(struct store *base, const char *namespace, const char
 	store_claim_cb *cb, void *ctx)
 {
 	struct op *op = op_new(
-		container_of(base, struct store_kube, base), "GET", namespace, name, NULL);
+		container_of(base, struct store_kube, base), "GET", namespace, name, NULL, ctx);
 
 	op->claim_cb = cb;
-	op->ctx = ctx;
 	op->done = claim_read;
 	op_try(op);
 }
@@ -188,7 +187,7 @@ static void pod_read(struct op *op, const struct err *err, const struct op_answe
 static void kube_get_pod(struct store *base, const char *namespace, const char *name,
 	store_claim_cb *cb, void *ctx)
 {
-	struct op *op = op_new(container_of(base, struct store_kube, base), "GET", namespace, NULL, NULL);
+	struct op *op = op_new(container_of(base, struct store_kube, base), "GET", namespace, NULL, NULL, ctx);
 	cleanup_free char *selector = xasprintf("metadata.name=%s,spec.nodeName=%s", name, op->store->node_name);
 
 	free(op->path);
@@ -196,7 +195,6 @@ static void kube_get_pod(struct store *base, const char *namespace, const char *
 	kube_query(&op->query, "fieldSelector", selector);
 	op->mask = &pod_ports_mask;
 	op->claim_cb = cb;
-	op->ctx = ctx;
 	op->done = pod_read;
 	op_try(op);
 }
@@ -313,10 +311,9 @@ static void listing_next(struct listing *l)
 {
 	while (l->err.kind == ERR_NONE && l->first && l->under_way < CLAIMS_AT_ONCE) {
 		struct wanted *w = l->first;
-		struct op *op = op_new(l->store, "GET", w->namespace, w->name, NULL);
+		struct op *op = op_new(l->store, "GET", w->namespace, w->name, NULL, l);
 
 		l->first = w->next;
-		op->ctx = l;
 		op->wanted = w;
 		op->done = claim_listed;
 		l->under_way++;

@@ -57,7 +57,7 @@ struct op {
 
 /* subresource may be NULL. The request is freed after done(). */
 struct op *op_new(struct store_kube *s, const char *method, const char *namespace,
-	const char *name, const char *subresource);
+	const char *name, const char *subresource, void *ctx);
 void op_try(struct op *op);
 
 /* members of store_ops */

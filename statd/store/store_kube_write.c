@@ -68,9 +68,8 @@ static void write_end(struct write *w, const struct err *err)
 
 static struct op *write_op(struct write *w, const char *method, const char *subresource)
 {
-	struct op *op = op_new(w->store, method, w->ref.namespace, w->ref.name, subresource);
+	struct op *op = op_new(w->store, method, w->ref.namespace, w->ref.name, subresource, w);
 
-	op->ctx = w;
 	op->started_ms = w->started_ms;
 	return op;
 }
@@ -144,13 +143,12 @@ static void write_failed(struct write *w, const struct err *err)
 	write_end(w, &mine);
 }
 
-/* Our claim has this name no longer. */
-static void write_replaced(struct write *w)
+/* The claim of this name is no longer ours. */
+static void write_conflict(struct write *w, const char *what)
 {
 	struct err err;
 
-	(void)err_set(&err, ERR_CONFLICT, "claim %s/%s was replaced by another of its name",
-		w->ref.namespace, w->ref.name);
+	(void)err_set(&err, ERR_CONFLICT, "claim %s/%s %s", w->ref.namespace, w->ref.name, what);
 	write_failed(w, &err);
 }
 
@@ -196,11 +194,7 @@ static bool may_read_again(const struct write *w)
 
 static void patch_add(json_t *patch, const char *what, char *path, const json_t *value)
 {
-	json_t *op = json_pack("{ss ss}", "op", what, "path", path);
-
-	if (value)
-		(void)json_object_set(op, "value", (json_t *)(uintptr_t)value);
-	(void)json_array_append_new(patch, op);
+	(void)json_array_append_new(patch, json_pack("{ss ss sO*}", "op", what, "path", path, "value", value));
 	free(path);
 }
 
@@ -283,14 +277,6 @@ static bool is_allocated_here(const struct write *w, const json_t *claim)
 	return has_ours(w, json_object_get(json_object_get(allocation, "devices"), "results"));
 }
 
-static void write_elsewhere(struct write *w)
-{
-	struct err err;
-
-	(void)err_set(&err, ERR_CONFLICT, "claim %s/%s is no longer allocated on this node", w->ref.namespace, w->ref.name);
-	write_failed(w, &err);
-}
-
 static void on_read(struct op *op, const struct err *err, const struct op_answer *answer)
 {
 	const json_t *meta, *devices;
@@ -304,7 +290,7 @@ static void on_read(struct op *op, const struct err *err, const struct op_answer
 	meta = json_object_get(answer->object, "metadata");
 	devices = json_object_get(json_object_get(answer->object, "status"), "devices");
 	if (!str_equal(json_string_value(json_object_get(meta, "uid")), w->ref.uid)) {
-		write_replaced(w);
+		write_conflict(w, "was replaced by another of its name");
 		return;
 	}
 	if (is_written(w, devices)) {
@@ -312,7 +298,7 @@ static void on_read(struct op *op, const struct err *err, const struct op_answer
 		return;
 	}
 	if (!w->removing && !is_allocated_here(w, answer->object)) {
-		write_elsewhere(w);
+		write_conflict(w, "is no longer allocated on this node");
 		return;
 	}
 	seen.version = xstrdup_opt(json_string_value(json_object_get(meta, "resourceVersion")));

@@ -18,11 +18,6 @@ struct report {
 	size_t n;
 };
 
-static bool is_text(const char *s)
-{
-	return s && *s;
-}
-
 /* Devices with equal names keep the order of the report. */
 static int compare_devices(const void *a, const void *b)
 {
@@ -54,7 +49,7 @@ static void report_init(
 		.devices = xcalloc(list->devices.n, sizeof(*r->devices)),
 	};
 	LIST_FOR_EACH (const struct device, device, &list->devices) {
-		if (is_text(device->name))
+		if (device->name && *device->name)
 			r->devices[n++] = device;
 		else
 			LOG(ERROR, FIELDS(F("manager", r->manager)),
@@ -72,20 +67,14 @@ static void report_init(
 	}
 }
 
-/* Those that statd/slices fills in. */
+/* Begins an empty row with those that statd/slices fills in. */
 static void keep_columns(struct device_row *row, const struct device_row *old)
 {
 	const struct device_row kept = {
 		.pool = old->pool, .note = old->note, .multus = old->multus, .faults = old->faults,
 		.counter_set = old->counter_set};
-	struct device_row copy;
 
-	rec_copy(&rec_device_row, &copy, &kept);
-	row->pool = copy.pool;
-	row->note = copy.note;
-	row->multus = copy.multus;
-	row->counter_set = copy.counter_set;
-	row->faults = copy.faults;
+	rec_copy(&rec_device_row, row, &kept);
 }
 
 static void put_device(
@@ -102,12 +91,12 @@ static void put_device(
 			old->manager);
 		return;
 	}
+	if (old)
+		keep_columns(&row, old);
 	row.name = xstrdup(device->name);
 	row.manager = xstrdup(r->manager);
 	row.device = xcalloc(1, sizeof(*row.device));
 	rec_copy(&rec_device, row.device, device);
-	if (old)
-		keep_columns(&row, old);
 	row.dev = packed_copy(row.device->state);
 	outcome = old ? table_update(tables->devices, &row, &err)
 		      : table_insert(tables->devices, &row, &err);

@@ -54,3 +54,14 @@ const struct device_row *device_row_get(const struct tables *tables, const char 
 const struct device_row *device_row_of(const struct table_row *row);
 const struct alloc_row *alloc_row_of(const struct table_row *row);
 const struct monitor_row *monitor_row_of(const struct table_row *row);
+
+/* Loop over all allocations, or over those with this value in an index, and declare
+ * `const struct alloc_row *row`. The outer `for` runs once, and only holds the position. */
+#define FOR_EACH_ALLOC_ROW(row, tables)                                                        \
+	ALLOC_ROWS_(row, table_first((tables)->allocations), table_next(row##_at))
+#define FOR_EACH_ALLOC_ROW_WITH(row, tables, index, value)                                     \
+	ALLOC_ROWS_(row, table_index_first((tables)->allocations, index, value),               \
+		table_index_next(row##_at, index))
+#define ALLOC_ROWS_(row, first, next)                                                          \
+	for (const struct table_row *row##_at = (first); row##_at; row##_at = NULL)            \
+		for (const struct alloc_row *row; (row = alloc_row_of(row##_at)); row##_at = (next))
