@@ -192,34 +192,25 @@ static int delete_each(struct dummy *d, const struct link_list *links, struct er
 	return 0;
 }
 
-/* All at once, unless another owner's link is in the group. */
-static int delete_unmarked(struct dummy *d, size_t *ret_n, struct err *err)
+/* All at once, unless another owner's link is in the group. n of the links are ours. */
+static int delete_unmarked(struct dummy *d, const struct link_list *links, size_t n, struct err *err)
 {
-	cleanup_link_list struct link_list found = {0};
-	size_t n = 0;
-
-	*ret_n = 0;
-	if (nl_link_find_all(&d->host.nl, is_in_group, NULL, &found, err) < 0)
-		return -1;
-	for (size_t i = 0; i < found.n; i++)
-		n += is_unmarked(d, &found.v[i]);
-	if (n > 0 && n == found.n) {
-		if (nl_link_del_group(&d->host.nl, GROUP_UNMARKED, err) < 0 &&
-			err->kind != ERR_NOT_FOUND)
-			return -1;
-	} else if (delete_each(d, &found, err) < 0) {
-		return -1;
-	}
-	*ret_n = n;
-	return 0;
+	if (n == 0 || n < links->n)
+		return delete_each(d, links, err);
+	return nl_link_del_group(&d->host.nl, GROUP_UNMARKED, err) < 0 && err->kind != ERR_NOT_FOUND ? -1 : 0;
 }
 
 static int tidy(void *ctx, struct err *err)
 {
+	cleanup_link_list struct link_list found = {0};
 	struct dummy *d = ctx;
-	size_t n;
+	size_t n = 0;
 
-	if (delete_unmarked(d, &n, err) < 0)
+	if (nl_link_find_all(&d->host.nl, is_in_group, NULL, &found, err) < 0)
+		return -1;
+	for (size_t i = 0; i < found.n; i++)
+		n += is_unmarked(d, &found.v[i]);
+	if (delete_unmarked(d, &found, n, err) < 0)
 		return -1;
 	if (n > 0 && !d->released)
 		LOG(INFO, NO_FIELDS,

@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-dummy/type.h"
 
-static const struct rec_field dummy_config_fields[] = {
+static RECORD(rec_dummy_config, struct dummy_config, "dummy", NULL,
+	"dummy interfaces, which are created on demand and need no hardware",
 	REC_BOOL(struct dummy_config, enabled, "enabled", REC_OPTIONAL, "whether they are offered; default false"),
 	REC_INT(struct dummy_config, count, "count", REC_OPTIONAL, 0, DUMMY_MAX_COUNT,
-		"number of interfaces to offer, named dummy0, dummy1 and so on; default 0"),
-};
-static REC_DESC(rec_dummy_config, struct dummy_config, "dummy", dummy_config_fields, NULL,
-	"dummy interfaces, which are created on demand and need no hardware");
+		"number of interfaces to offer, named dummy0, dummy1 and so on; default 0"));
 
 static void set_defaults(void *config)
 {

@@ -79,30 +79,6 @@ static int check_bandwidth(const char *text, struct err *err)
 	return 0;
 }
 
-static const struct rec_field macvlan_iface_fields[] = {
-	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_parent,
-		"name of the parent on the host; with group also a pattern, a MAC address, or " PARENT_DEFAULT
-		" for the interface of the default route"),
-	REC_STR(struct macvlan_iface, group, "group", REC_OPTIONAL, 0, check_group,
-		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at most 40 characters"),
-	REC_INT(struct macvlan_iface, vlan, "vlan", REC_OPTIONAL, 1, 4094,
-		"VLAN of the parent that the children are in; with the type vlan there is one child"),
-	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
-		"number of children that pods can have at a time; default 0"),
-	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
-		child_type_names, "kind of children; default: the claim's, or macvlan"),
-	REC_ENUM(struct macvlan_iface, mode, "mode", REC_OPTIONAL, enum child_mode,
-		child_mode_names, "mode of macvlan or ipvlan; default bridge or l2"),
-	REC_STRLIST(struct macvlan_iface, sources, "sourceMACs", REC_MAC, CHILD_MAX_SOURCES,
-		check_mac, "senders that a child in mode source receives from"),
-	REC_BOOL(struct macvlan_iface, shared, "shared", REC_OPTIONAL,
-		"offer one device that count claims can share; default false"),
-	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
-		"bits per second that the shares may book, like 10G; default: the link's speed"),
-	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
-		"the node reaches its macvlan children by their addresses; default false"),
-};
-
 static int check_iface(const void *rec, struct err *err)
 {
 	const struct macvlan_iface *i = rec;
@@ -137,8 +113,30 @@ static int check_iface(const void *rec, struct err *err)
 			err, ERR_INVALID, "count: is 0, so no claim could share the device");
 	return 0;
 }
-static REC_DESC(rec_macvlan_iface, struct macvlan_iface, "an interface", macvlan_iface_fields,
-	check_iface, "an interface whose children are offered");
+
+static RECORD(rec_macvlan_iface, struct macvlan_iface, "an interface", check_iface,
+	"an interface whose children are offered",
+	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_parent,
+		"name of the parent on the host; with group also a pattern, a MAC address, or " PARENT_DEFAULT
+		" for the interface of the default route"),
+	REC_STR(struct macvlan_iface, group, "group", REC_OPTIONAL, 0, check_group,
+		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at most 40 characters"),
+	REC_INT(struct macvlan_iface, vlan, "vlan", REC_OPTIONAL, 1, 4094,
+		"VLAN of the parent that the children are in; with the type vlan there is one child"),
+	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
+		"number of children that pods can have at a time; default 0"),
+	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
+		child_type_names, "kind of children; default: the claim's, or macvlan"),
+	REC_ENUM(struct macvlan_iface, mode, "mode", REC_OPTIONAL, enum child_mode,
+		child_mode_names, "mode of macvlan or ipvlan; default bridge or l2"),
+	REC_STRLIST(struct macvlan_iface, sources, "sourceMACs", REC_MAC, CHILD_MAX_SOURCES,
+		check_mac, "senders that a child in mode source receives from"),
+	REC_BOOL(struct macvlan_iface, shared, "shared", REC_OPTIONAL,
+		"offer one device that count claims can share; default false"),
+	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
+		"bits per second that the shares may book, like 10G; default: the link's speed"),
+	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
+		"the node reaches its macvlan children by their addresses; default false"));
 
 /* A parent that occurs twice without a group is refused with its line by statd. */
 static int check_labels(const struct macvlan_config *c, size_t at, struct err *err)
@@ -182,14 +180,12 @@ static int check_config(const void *rec, struct err *err)
 	return 0;
 }
 
-static const struct rec_field macvlan_config_fields[] = {
+static RECORD(rec_macvlan_config, struct macvlan_config, "macvlan", check_config,
+	"macvlan, ipvlan and VLAN children of interfaces of the host",
 	REC_BOOL(struct macvlan_config, enabled, "enabled", REC_OPTIONAL,
 		"whether children are offered; default false"),
 	REC_RECS(struct macvlan_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct macvlan_iface, &rec_macvlan_iface, "the parents of the children"),
-};
-static REC_DESC(rec_macvlan_config, struct macvlan_config, "macvlan", macvlan_config_fields,
-	check_config, "macvlan, ipvlan and VLAN children of interfaces of the host");
+		struct macvlan_iface, &rec_macvlan_iface, "the parents of the children"));
 
 static void set_defaults(void *config)
 {
@@ -201,7 +197,7 @@ static void set_defaults(void *config)
 
 /* --- what a child will be ----------------------------------------------------------------- */
 
-static const struct rec_field state_fields[] = {
+RECORD(rec_child_state, struct child_state, "child", NULL, "state of a child interface",
 	REC_STR(struct child_state, parent, "ParentName", REC_REQUIRED, 0, check_if_name,
 		"interface of the host"),
 	REC_STR(struct child_state, if_name, "KernelIfaceName", REC_REQUIRED, 0,
@@ -235,10 +231,7 @@ static const struct rec_field state_fields[] = {
 	REC_INT(struct child_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX,
 		"of the pod's address"),
 	REC_BOOL(struct child_state, host_access, "HostAccess", REC_OPTIONAL,
-		"of its parent, in the inventory"),
-};
-REC_DESC(rec_child_state, struct child_state, "child", state_fields, NULL,
-	"state of a child interface");
+		"of its parent, in the inventory"));
 
 struct child_state child_state_of(const struct macvlan_iface *iface)
 {

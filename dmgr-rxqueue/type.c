@@ -6,17 +6,6 @@
 #define MAX_IFACES 1024
 #define MAX_QUEUES 4095 /* one stays of the 4096 that rtnl_create_link() allows a link */
 
-static const struct rec_field rxqueue_iface_fields[] = {
-	REC_STR(struct rxqueue_iface, if_name, "ifName", REC_REQUIRED, 0, check_if_name,
-		"name of the adapter's interface on the host"),
-	REC_INT(struct rxqueue_iface, count, "count", REC_OPTIONAL, 1, MAX_QUEUES,
-		"receive queues to reserve for pods, the highest first; at least one more must be active. Default 1"),
-	REC_BOOL(struct rxqueue_iface, header_split, "headerSplit", REC_OPTIONAL,
-		"turn on tcp-data-split, for zero-copy receive of io_uring; default false"),
-	REC_INT(struct rxqueue_iface, split_threshold, "headerSplitThreshold", REC_OPTIONAL, 0, UINT16_MAX,
-		"smaller packets are not split (hds-thresh); default 0, which io_uring needs"),
-};
-
 static int check_iface(const void *rec, struct err *err)
 {
 	const struct rxqueue_iface *iface = rec;
@@ -25,8 +14,17 @@ static int check_iface(const void *rec, struct err *err)
 		return 0;
 	return err_set(err, ERR_INVALID, "headerSplitThreshold: needs headerSplit: true");
 }
-static REC_DESC(rec_rxqueue_iface, struct rxqueue_iface, "an interface", rxqueue_iface_fields,
-	check_iface, "an interface whose receive queues are offered");
+
+static RECORD(rec_rxqueue_iface, struct rxqueue_iface, "an interface",
+	check_iface, "an interface whose receive queues are offered",
+	REC_STR(struct rxqueue_iface, if_name, "ifName", REC_REQUIRED, 0, check_if_name,
+		"name of the adapter's interface on the host"),
+	REC_INT(struct rxqueue_iface, count, "count", REC_OPTIONAL, 1, MAX_QUEUES,
+		"receive queues to reserve for pods, the highest first; at least one more must be active. Default 1"),
+	REC_BOOL(struct rxqueue_iface, header_split, "headerSplit", REC_OPTIONAL,
+		"turn on tcp-data-split, for zero-copy receive of io_uring; default false"),
+	REC_INT(struct rxqueue_iface, split_threshold, "headerSplitThreshold", REC_OPTIONAL, 0, UINT16_MAX,
+		"smaller packets are not split (hds-thresh); default 0, which io_uring needs"));
 
 static int check_config(const void *rec, struct err *err)
 {
@@ -37,13 +35,11 @@ static int check_config(const void *rec, struct err *err)
 	return err_set(err, ERR_INVALID, "no RX queue interfaces configured: ifaces is empty");
 }
 
-static const struct rec_field rxqueue_config_fields[] = {
+static RECORD(rec_rxqueue_config, struct rxqueue_config, "rxQueue",
+	check_config, "receive queues of network adapters, each of which is leased to one pod",
 	REC_BOOL(struct rxqueue_config, enabled, "enabled", REC_OPTIONAL, "whether queues are offered; default false"),
 	REC_RECS(struct rxqueue_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct rxqueue_iface, &rec_rxqueue_iface, "the adapters whose queues are offered, one device for each"),
-};
-static REC_DESC(rec_rxqueue_config, struct rxqueue_config, "rxQueue", rxqueue_config_fields,
-	check_config, "receive queues of network adapters, each of which is leased to one pod");
+		struct rxqueue_iface, &rec_rxqueue_iface, "the adapters whose queues are offered, one device for each"));
 
 static void set_defaults(void *config)
 {

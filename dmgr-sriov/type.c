@@ -24,7 +24,8 @@ static int check_nic(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "must be one name, MAC address, PCI address or pattern, like eth1 or 0000:3b:00.*");
 }
 
-static const struct rec_field sriov_iface_fields[] = {
+static RECORD(rec_sriov_iface, struct sriov_iface, "an interface", NULL,
+	"a physical function whose virtual functions are made at start",
 	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_link_pattern,
 		"name, alternative name or MAC address of the physical function's interface, or a pattern for all that match"),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
@@ -32,12 +33,10 @@ static const struct rec_field sriov_iface_fields[] = {
 	REC_BOOL(struct sriov_iface, any_count, "anyCount", REC_OPTIONAL,
 		"accept another number of existing VFs than vfCount, and create fewer if the adapter supports fewer; default false"),
 	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,
-		"bring its link up whenever it is down. Default false: its virtual functions then have the fault no-carrier"),
-};
-static REC_DESC(rec_sriov_iface, struct sriov_iface, "an interface", sriov_iface_fields, NULL,
-	"a physical function whose virtual functions are made at start");
+		"bring its link up whenever it is down. Default false: its virtual functions then have the fault no-carrier"));
 
-static const struct rec_field sriov_config_fields[] = {
+static RECORD(rec_sriov_config, struct sriov_config, "sriov", NULL,
+	"virtual functions of network adapters with SR-IOV, and whole adapters",
 	REC_BOOL(struct sriov_config, enabled, "enabled", REC_OPTIONAL, "whether functions are offered; default false"),
 	REC_STR(struct sriov_config, sysfs_root, "sysBusPCIDevPath", REC_OPTIONAL, 0,
 		check_absolute, "mount point of the host's sysfs, despite the name; empty or absent: as the manager was started"),
@@ -47,10 +46,7 @@ static const struct rec_field sriov_config_fields[] = {
 	REC_BOOL(struct sriov_config, reset_functions, "resetFunctions", REC_OPTIONAL,
 		"bind a function to its driver again after each claim, so that no setting of a pod remains; default false"),
 	REC_STRLIST(struct sriov_config, nics, "nics", REC_ADDRESSES, MAX_IFACES, check_nic,
-		"adapters to offer whole: names, MAC or PCI addresses, or patterns of them"),
-};
-static REC_DESC(rec_sriov_config, struct sriov_config, "sriov", sriov_config_fields, NULL,
-	"virtual functions of network adapters with SR-IOV, and whole adapters");
+		"adapters to offer whole: names, MAC or PCI addresses, or patterns of them"));
 
 static void set_defaults(void *config)
 {

@@ -39,11 +39,6 @@ void cni_put_config(const struct address_take *take, struct buf *to)
 	buf_puts(to, "}\n");
 }
 
-static void add(struct strlist *to, const char *name, const char *value)
-{
-	strlist_printf(to, "%s=%s", name, value);
-}
-
 static void put_arg(struct buf *to, const char *name, const char *value)
 {
 	if (value)
@@ -60,14 +55,14 @@ void cni_add_environment(const char *command, const struct address_take *take, c
 	put_arg(&args, "K8S_POD_NAME", take->pod_name);
 	put_arg(&args, "K8S_POD_UID", take->pod_uid);
 	put_arg(&args, "K8S_POD_INFRA_CONTAINER_ID", take->id);
-	add(to, "CNI_COMMAND", command);
-	add(to, "CNI_CONTAINERID", take->id);
-	add(to, "CNI_IFNAME", take->if_name ? take->if_name : "net1");
-	add(to, "CNI_NETNS", "/proc/1/ns/net");
-	add(to, "CNI_NETNS_OVERRIDE", "1");
-	add(to, "CNI_ARGS", args.data);
-	add(to, "CNI_PATH", path);
-	add(to, "PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
+	strlist_printf(to, "CNI_COMMAND=%s", command);
+	strlist_printf(to, "CNI_CONTAINERID=%s", take->id);
+	strlist_printf(to, "CNI_IFNAME=%s", take->if_name ? take->if_name : "net1");
+	strlist_add(to, "CNI_NETNS=/proc/1/ns/net");
+	strlist_add(to, "CNI_NETNS_OVERRIDE=1");
+	strlist_printf(to, "CNI_ARGS=%s", args.data);
+	strlist_printf(to, "CNI_PATH=%s", path);
+	strlist_add(to, "PATH=/usr/sbin:/usr/bin:/sbin:/bin");
 }
 
 /* --- its answer --------------------------------------------------------------------------- */

@@ -80,7 +80,6 @@ static int load(int dir_fd, const char *file, struct grant_record *ret, struct e
 	json_error_t where;
 	json_auto_t *tree = NULL;
 	ssize_t n;
-	int rc;
 
 	buf_reserve(&text, MAX_FILE);
 	n = fd < 0 ? -1 : read(fd, text.data, MAX_FILE);
@@ -89,8 +88,7 @@ static int load(int dir_fd, const char *file, struct grant_record *ret, struct e
 	tree = json_loadb(text.data, (size_t)n, JSON_REJECT_DUPLICATES, &where);
 	if (!tree)
 		return err_set(err, ERR_INVALID, "%s: %s", file, where.text);
-	rc = rec_decode(&rec_grant, tree, REC_LENIENT, "", NULL, ret, err);
-	return rc < 0 ? err_wrap(err, "%s", file) : 0;
+	return rec_decode(&rec_grant, tree, REC_LENIENT, "", NULL, ret, err) < 0 ? err_wrap(err, "%s", file) : 0;
 }
 
 /* --- one grant ---------------------------------------------------------------------------- */

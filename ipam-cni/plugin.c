@@ -80,15 +80,6 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *data)
 	buf_shift(&p->output, p->output.len - sizeof(struct plugin_end)); /* the last bytes are still to come */
 }
 
-/* One that does not read its input may still answer. */
-static void on_written(uv_write_t *write UNUSED, int status UNUSED)
-{
-}
-
-static void on_shut_down(uv_shutdown_t *shutdown UNUSED, int status UNUSED)
-{
-}
-
 struct plugin *plugin_start(uv_loop_t *loop, int launcher, const char *type, const struct strlist *environment,
 	struct buf *input, plugin_done_cb *done, void *ctx, struct err *err)
 {
@@ -112,8 +103,9 @@ struct plugin *plugin_start(uv_loop_t *loop, int launcher, const char *type, con
 	p->pipe.data = p;
 	(void)uv_pipe_open(&p->pipe, ends[0]);
 	bytes = uv_buf_init(p->input.data, (unsigned)p->input.len);
-	(void)uv_write(&p->write, (uv_stream_t *)&p->pipe, &bytes, 1, on_written);
-	(void)uv_shutdown(&p->shutdown, (uv_stream_t *)&p->pipe, on_shut_down);
+	/* Both results are ignored: a plugin that does not read its input may still answer. */
+	(void)uv_write(&p->write, (uv_stream_t *)&p->pipe, &bytes, 1, NULL);
+	(void)uv_shutdown(&p->shutdown, (uv_stream_t *)&p->pipe, NULL);
 	(void)uv_read_start((uv_stream_t *)&p->pipe, on_room, on_read);
 	return p;
 }

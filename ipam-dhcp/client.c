@@ -16,9 +16,8 @@
 #include "ipam-dhcp/client.h"
 
 #include <arpa/inet.h>
-#include <stdlib.h>
-#include <sys/random.h>
 
+#include "common/base/random.h"
 #include "ipam-dhcp/substitute.h"
 
 #define NEVER             UINT64_MAX
@@ -34,20 +33,11 @@
 
 static const struct in_addr everyone = {INADDR_BROADCAST};
 
-static uint32_t random_bits(void)
-{
-	uint32_t bits;
-
-	if (getrandom(&bits, sizeof(bits), 0) != sizeof(bits))
-		abort(); /* up to 256 bytes are never short or interrupted: getrandom(2) */
-	return bits;
-}
-
 static uint64_t pause_ms(const struct client *c, unsigned tries)
 {
 	if (!c->is_in_use)
-		return (uint64_t)(HASTY_PAUSE_MS << MIN(tries, HASTY_DOUBLINGS)) - random_bits() % 500;
-	return (uint64_t)(FIRST_PAUSE_MS << MIN(tries, MAX_DOUBLINGS)) - 1000 + random_bits() % 2000;
+		return (uint64_t)(HASTY_PAUSE_MS << MIN(tries, HASTY_DOUBLINGS)) - random_u64() % 500;
+	return (uint64_t)(FIRST_PAUSE_MS << MIN(tries, MAX_DOUBLINGS)) - 1000 + random_u64() % 2000;
 }
 
 static void enter(struct client *c, enum client_state state, uint64_t now_ms)
@@ -60,7 +50,7 @@ static void enter(struct client *c, enum client_state state, uint64_t now_ms)
 
 static void begin_exchange(struct client *c, uint64_t now_ms)
 {
-	c->exchange = random_bits();
+	c->exchange = (uint32_t)random_u64();
 	c->since_ms = now_ms;
 }
 
@@ -199,39 +189,29 @@ static bool is_same(struct in_addr a, struct in_addr b)
 	return a.s_addr == b.s_addr;
 }
 
-static const char *text_of(struct in_addr address, char text[static INET_ADDRSTRLEN])
-{
-	return inet_ntop(AF_INET, &address, text, INET_ADDRSTRLEN);
-}
-
 /* Whether the address is another one than that which is in use. */
 static bool is_useless(struct client *c, const struct lease *lease)
 {
-	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
-
 	if (!c->is_in_use || is_same(lease->address, c->wanted))
 		return false;
 	(void)err_set(&c->problem, ERR_CONFLICT, "DHCP server %s has another address for it now, %s",
-		text_of(lease->server, server), text_of(lease->address, address));
+		lease_text(lease->server).s, lease_text(lease->address).s);
 	return true;
 }
 
 /* set may be NULL. */
 static bool is_in_set(const struct ip_set *set, struct in_addr address)
 {
-	char text[INET_ADDRSTRLEN];
-	struct ip ip;
+	const struct ip_prefix ip = lease_prefix(address, 32);
 
-	return set && ip_parse(text_of(address, text), &ip) && ip_set_has(set, ip);
+	return set && ip_set_has(set, ip_of(&ip));
 }
 
 static void avoid_node_address(struct client *c, const struct lease *lease, uint64_t now_ms)
 {
-	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
-
 	(void)err_set(&c->problem, ERR_BUSY,
 		"DHCP server %s offers only %s, which is an address or a next hop of the node: exclude it from the server's range, and let the server give addresses to unknown MAC addresses",
-		text_of(lease->server, server), text_of(lease->address, address));
+		lease_text(lease->server).s, lease_text(lease->address).s);
 	if (c->substitutes == MAX_SUBSTITUTES) {
 		c->state = CLIENT_GIVING_UP; /* when the next DISCOVER is due */
 		return;
@@ -256,12 +236,10 @@ static void take_offer(struct client *c, const struct lease *lease, uint64_t now
 
 static bool is_taken(struct client *c, const struct lease *lease)
 {
-	char server[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN];
-
 	if (c->is_in_use || !is_in_set(c->taken, lease->address))
 		return false;
 	(void)err_set(&c->problem, ERR_BUSY, "DHCP server %s has given %s, which another device has already",
-		text_of(lease->server, server), text_of(lease->address, address));
+		lease_text(lease->server).s, lease_text(lease->address).s);
 	return true;
 }
 
@@ -287,10 +265,9 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 static enum client_news take_refusal(struct client *c, const struct answer *answer, uint64_t now_ms)
 {
 	const bool had_lease = c->state == CLIENT_BOUND || !c->lease.server.s_addr;
-	char server[INET_ADDRSTRLEN];
 
 	(void)err_set(&c->problem, ERR_BUSY, "DHCP server %s refuses the address%s%s",
-		text_of(answer->lease.server, server), *answer->reason ? ": " : "", answer->reason);
+		lease_text(answer->lease.server).s, *answer->reason ? ": " : "", answer->reason);
 	if (!c->is_in_use)
 		c->wanted = (struct in_addr){0};
 	select_anew(c, now_ms);

@@ -8,45 +8,43 @@ struct in_addr lease_mask(uint8_t length)
 	return (struct in_addr){htonl(length ? UINT32_MAX << (32 - length) : 0)};
 }
 
-static char *text_of(struct in_addr address)
+struct ip_prefix lease_prefix(struct in_addr address, uint8_t length)
 {
-	char text[INET_ADDRSTRLEN];
+	struct ip_prefix prefix = {.bits = 32, .length = length};
 
-	return xstrdup(inet_ntop(AF_INET, &address, text, sizeof(text)));
+	memcpy(prefix.bytes, &address, sizeof(address));
+	return prefix;
 }
 
-static char *prefix_of(struct in_addr address, uint8_t length)
+struct ip_text lease_text(struct in_addr address)
 {
-	cleanup_free char *text = text_of(address);
+	const struct ip_prefix ip = lease_prefix(address, 32);
 
-	return xasprintf("%s/%u", text, length);
-}
-
-static bool is_in_subnet(const struct lease *lease, struct in_addr address)
-{
-	return ((lease->address.s_addr ^ address.s_addr) & lease_mask(lease->length).s_addr) == 0;
+	return ip_address_text(&ip);
 }
 
 /* The subnet of some leases is the address alone. Then the gateway is in none. */
-static struct route_option route_of(const struct lease *lease, const struct lease_route *route)
+static struct route_option route_of(const struct ip_prefix *own, const struct lease_route *route)
 {
+	const struct ip_prefix destination = lease_prefix(route->destination, route->length);
+	const struct ip_prefix gateway = lease_prefix(route->gateway, 32);
 	const bool has_gateway = route->gateway.s_addr != 0;
-	const bool is_outside = has_gateway && !is_in_subnet(lease, route->gateway);
+	const bool is_outside = has_gateway && !ip_prefix_has(own, &gateway);
 
 	return (struct route_option){
-		.destination = prefix_of(route->destination, route->length),
-		.gateway = has_gateway ? text_of(route->gateway) : NULL,
+		.destination = xstrdup(ip_prefix_text(&destination).s),
+		.gateway = has_gateway ? xstrdup(ip_address_text(&gateway).s) : NULL,
 		.on_link = {is_outside, is_outside},
 	};
 }
 
 void lease_result(const struct lease *lease, struct address_result *ret)
 {
-	cleanup_free char *address = prefix_of(lease->address, lease->length);
+	const struct ip_prefix own = lease_prefix(lease->address, lease->length);
 
 	*ret = (struct address_result){.mtu = {lease->mtu, lease->mtu != 0}};
-	strlist_add(&ret->addresses, address);
+	strlist_add(&ret->addresses, ip_prefix_text(&own).s);
 	ret->routes.v = xcalloc(lease->n_routes, sizeof(*ret->routes.v));
 	for (size_t i = 0; i < lease->n_routes; i++)
-		ret->routes.v[ret->routes.n++] = route_of(lease, &lease->routes[i]);
+		ret->routes.v[ret->routes.n++] = route_of(&own, &lease->routes[i]);
 }

@@ -5,6 +5,7 @@
 
 #include <netinet/in.h>
 
+#include "common/base/ip.h"
 #include "common/wire/api.h"
 
 #define LEASE_FOREVER UINT32_MAX /* as DHCP has it: RFC 2131, 3.3 */
@@ -32,3 +33,6 @@ void lease_result(const struct lease *lease, struct address_result *ret);
 
 /* Bits of the prefix of this length, in network order. */
 struct in_addr lease_mask(uint8_t length);
+/* An address in the forms of common/base/ip.h. */
+struct ip_prefix lease_prefix(struct in_addr address, uint8_t length);
+struct ip_text lease_text(struct in_addr address);

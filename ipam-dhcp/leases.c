@@ -262,11 +262,7 @@ void leases_pause(struct leases *l)
 
 void leases_close(struct leases *l)
 {
-	struct device_lease *d, *tmp;
-
 	leases_pause(l);
-	DL_FOREACH_SAFE(l->list, d, tmp)
-	{
-		forget(d);
-	}
+	while (l->list)
+		forget(l->list);
 }

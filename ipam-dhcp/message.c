@@ -232,12 +232,8 @@ static int get_length(const struct options *o, uint8_t *ret)
 		*ret = IN_CLASSA(address) ? 8 : IN_CLASSB(address) ? 16 : 24;
 		return 0;
 	}
-	for (uint8_t length = 1; length <= 32; length++)
-		if (lease_mask(length).s_addr == mask.s_addr) {
-			*ret = length;
-			return 0;
-		}
-	return -1;
+	*ret = (uint8_t)__builtin_popcount(mask.s_addr);
+	return lease_mask(*ret).s_addr == mask.s_addr ? 0 : -1;
 }
 
 /* Each of the server's times if it is in order, else that of RFC 2131, 4.4.5, as far as the other allows. */
@@ -344,7 +340,6 @@ int answer_parse(const void *data, size_t len, uint32_t exchange, const uint8_t 
 	struct err *err)
 {
 	struct options o = {0};
-	char server[INET_ADDRSTRLEN];
 
 	*ret = (struct answer){0};
 	if (len < sizeof(o.head))
@@ -362,7 +357,6 @@ int answer_parse(const void *data, size_t len, uint32_t exchange, const uint8_t 
 	if (ret->type == DHCP_NAK)
 		get_reason(&o, ret);
 	else if (get_lease(&o, &ret->lease, err) < 0)
-		return err_wrap(err, "the answer of DHCP server %s",
-			inet_ntop(AF_INET, &ret->lease.server, server, sizeof(server)));
+		return err_wrap(err, "the answer of DHCP server %s", lease_text(ret->lease.server).s);
 	return 0;
 }

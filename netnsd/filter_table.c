@@ -14,11 +14,9 @@
  * The kernel accepts a packet for any of the pod's addresses on each link, and answers ARP there. So
  * packets for the device's addresses go to ingress from every link but the loopback.
  */
-#include <errno.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <stddef.h>
-#include <string.h>
 
 #include <linux/netfilter/nf_conntrack_common.h>
 
@@ -79,8 +77,7 @@ static void add_block(const struct ip_block *block, struct ip_set *to)
 	if (ip_span_of_subnet(block->cidr, &span))
 		ip_set_append(&own, span);
 	ip_set_remove(&own, &except);
-	for (size_t i = 0; i < own.n; i++)
-		ip_set_append(to, own.v[i]);
+	ip_set_append_all(to, &own);
 }
 
 static struct nft_spans peers_of(const struct packet_rule *rule, bool is_v6)
@@ -294,11 +291,5 @@ int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *
 		nft_add_table(&nft);
 	for (size_t i = 0; i < ARRAY_SIZE(directions); i++)
 		add_direction(&nft, &directions[i], r);
-	if (nft_commit(&nft, err) == 0)
-		return 0;
-	if (err->sys == ENOENT || err->sys == EOPNOTSUPP)
-		return err_set(err, ERR_INVALID,
-			"the node's kernel lacks a part of nftables (%s): it needs CONFIG_NF_TABLES_INET, and the module nft_ct",
-			strerror(err->sys));
-	return -1;
+	return nft_commit(&nft, "CONFIG_NF_TABLES_INET, and the module nft_ct", err);
 }

@@ -11,7 +11,6 @@
  *	         ├─▶ ipv4
  *	         └─▶ ipv6 ─▶ ipv6-own
  */
-#include <errno.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -474,11 +473,7 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 			err->kind = ERR_CONFLICT;
 		return -1;
 	}
-	if (nft_commit(&g.nft, err) == 0)
-		return 0;
-	if (err->sys == ENOENT || err->sys == EOPNOTSUPP)
-		return err_set(err, ERR_INVALID,
-			"the node's kernel lacks a part of nftables (%s): it needs Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit",
-			strerror(err->sys));
-	return -1;
+	return nft_commit(&g.nft,
+		"Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit",
+		err);
 }

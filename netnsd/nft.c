@@ -167,7 +167,7 @@ int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *er
 }
 
 /* Errors precede the acknowledgement of the last request. */
-int nft_commit(struct nft *nft, struct err *err)
+int nft_commit(struct nft *nft, const char *needs, struct err *err)
 {
 	struct nlmsghdr *last = (void *)(nft->batch.data + nft->last);
 	union answer answer;
@@ -179,6 +179,10 @@ int nft_commit(struct nft *nft, struct err *err)
 		rc = exchange(nft, &answer.head);
 	}
 	buf_fini(&nft->batch);
+	if (rc == -ENOENT || rc == -EOPNOTSUPP)
+		return err_set(err, ERR_INVALID,
+			"the node's kernel lacks a part of nftables (%s): it needs %s",
+			strerror(-rc), needs);
 	return rc < 0 ? refuse(-rc, err) : 0;
 }
 

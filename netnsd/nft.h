@@ -54,8 +54,9 @@ struct nft_spans {
 int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* The same; the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
-/* Sends the transaction, unless it is empty. All of it takes effect, or nothing. */
-int nft_commit(struct nft *nft, struct err *err);
+/* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
+ * kernel that the table uses, for the message if one is missing. */
+int nft_commit(struct nft *nft, const char *needs, struct err *err);
 
 void nft_add_table(struct nft *nft);
 /* It continues with the count of the old table. */

@@ -93,11 +93,6 @@ static int check_addr_gen_mode(const struct device_config *c, struct err *err)
 
 /* --- routes ------------------------------------------------------------------------------------------------------- */
 
-static bool same_address(const struct ip_prefix *a, const struct ip_prefix *b)
-{
-	return a->bits == b->bits && memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
-}
-
 /* How the addresses and the other routes of the link are related to an address. */
 struct relation {
 	bool has_family; /* the link is given an address of its family */
@@ -112,7 +107,7 @@ static void relate_address(const struct address_option *a, const struct ip_prefi
 	if (!ip_prefix_parse(a->address, &own) || own.bits != ip->bits)
 		return;
 	ret->has_family = true;
-	ret->is_own = ret->is_own || same_address(&own, ip);
+	ret->is_own = ret->is_own || ip_address_equal(&own, ip);
 	if (ip_prefix_parse(a->peer, &peer)) {
 		peer.length = own.length;
 		own = peer;
@@ -188,17 +183,12 @@ int parameters_check(const struct device_config *c, struct err *err)
 
 /* --- two devices -------------------------------------------------------------------------------------------------- */
 
-static const struct vrf_option *vrf_of(const struct device_config *c)
-{
-	return c->interface ? c->interface->vrf : NULL;
-}
-
 static bool has_address(const struct device_config *c, const struct ip_prefix *ip)
 {
 	struct ip_prefix own;
 
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++)
-		if (ip_prefix_parse(c->interface->addresses.v[i].address, &own) && same_address(&own, ip))
+		if (ip_prefix_parse(c->interface->addresses.v[i].address, &own) && ip_address_equal(&own, ip))
 			return true;
 	return false;
 }
@@ -223,7 +213,7 @@ static int check_addresses(
 int parameters_check_pair(
 	const struct device_config *c, const struct device_config *other, const char *other_name, struct err *err)
 {
-	const struct vrf_option *a = vrf_of(c), *b = vrf_of(other);
+	const struct vrf_option *a = config_interface(c)->vrf, *b = config_interface(other)->vrf;
 
 	if (!str_equal(a ? a->name : NULL, b ? b->name : NULL))
 		return 0;

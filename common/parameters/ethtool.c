@@ -8,34 +8,17 @@
 
 #define COUNT(s, m, name, doc) REC_INT(s, m, name, REC_OPTIONAL, 0, UINT32_MAX, doc)
 
-FIELDS_OF(ring_fields){
+static RECORD(rec_rings, struct ring_options, "rings", NULL, "sizes of the adapter's rings",
 	COUNT(struct ring_options, rx, "rx", "entries"),
 	COUNT(struct ring_options, rx_mini, "rxMini", "entries"),
 	COUNT(struct ring_options, rx_jumbo, "rxJumbo", "entries"),
-	COUNT(struct ring_options, tx, "tx", "entries"),
-};
-static REC_DESC(rec_rings, struct ring_options, "rings", ring_fields, NULL,
-	"sizes of the adapter's rings");
+	COUNT(struct ring_options, tx, "tx", "entries"));
 
-FIELDS_OF(channel_fields){
+static RECORD(rec_channels, struct channel_options, "channels", NULL, "numbers of queues",
 	COUNT(struct channel_options, rx, "rx", "queues"),
 	COUNT(struct channel_options, tx, "tx", "queues"),
 	COUNT(struct channel_options, other, "other", "queues"),
-	COUNT(struct channel_options, combined, "combined", "queues"),
-};
-static REC_DESC(rec_channels, struct channel_options, "channels", channel_fields, NULL,
-	"numbers of queues");
-
-FIELDS_OF(coalesce_fields){
-	COUNT(struct coalesce_options, rx_usecs, "rxUsecs", "microseconds"),
-	COUNT(struct coalesce_options, rx_frames, "rxFrames", "packets"),
-	COUNT(struct coalesce_options, tx_usecs, "txUsecs", "microseconds"),
-	COUNT(struct coalesce_options, tx_frames, "txFrames", "packets"),
-	REC_BOOL(struct coalesce_options, adaptive_rx, "adaptiveRx", REC_OPTIONAL,
-		"the driver chooses"),
-	REC_BOOL(struct coalesce_options, adaptive_tx, "adaptiveTx", REC_OPTIONAL,
-		"the driver chooses"),
-};
+	COUNT(struct channel_options, combined, "combined", "queues"));
 
 static int check_coalesce(const void *rec, struct err *err)
 {
@@ -47,17 +30,23 @@ static int check_coalesce(const void *rec, struct err *err)
 			"what is adaptive has no fixed value: set one of them");
 	return 0;
 }
-static REC_DESC(rec_coalesce, struct coalesce_options, "coalesce", coalesce_fields,
-	check_coalesce, "after how long, or how many packets, the adapter interrupts");
 
-FIELDS_OF(pause_fields){
+static RECORD(rec_coalesce, struct coalesce_options, "coalesce", check_coalesce,
+	"after how long, or how many packets, the adapter interrupts",
+	COUNT(struct coalesce_options, rx_usecs, "rxUsecs", "microseconds"),
+	COUNT(struct coalesce_options, rx_frames, "rxFrames", "packets"),
+	COUNT(struct coalesce_options, tx_usecs, "txUsecs", "microseconds"),
+	COUNT(struct coalesce_options, tx_frames, "txFrames", "packets"),
+	REC_BOOL(struct coalesce_options, adaptive_rx, "adaptiveRx", REC_OPTIONAL,
+		"the driver chooses"),
+	REC_BOOL(struct coalesce_options, adaptive_tx, "adaptiveTx", REC_OPTIONAL,
+		"the driver chooses"));
+
+static RECORD(rec_pause, struct pause_options, "pause", NULL, "Ethernet flow control",
 	REC_BOOL(struct pause_options, autoneg, "autoneg", REC_OPTIONAL,
 		"negotiate with the other end"),
 	REC_BOOL(struct pause_options, rx, "rx", REC_OPTIONAL, "obey pause frames"),
-	REC_BOOL(struct pause_options, tx, "tx", REC_OPTIONAL, "send pause frames"),
-};
-static REC_DESC(
-	rec_pause, struct pause_options, "pause", pause_fields, NULL, "Ethernet flow control");
+	REC_BOOL(struct pause_options, tx, "tx", REC_OPTIONAL, "send pause frames"));
 
 PARTS_OF(rss_fields){
 	PARAMETER_PART("load shared by $ queues",

@@ -23,11 +23,11 @@ PARTS_OF(block_fields){
 static int check_block(const void *rec, struct err *err)
 {
 	const struct ip_block *block = rec;
-	struct ip_prefix outer, inner;
+	const struct ip_prefix outer = ip_prefix_from(block->cidr);
 
-	(void)ip_prefix_parse(block->cidr, &outer);
 	for (size_t i = 0; i < block->except.n; i++) {
-		(void)ip_prefix_parse(block->except.v[i], &inner);
+		const struct ip_prefix inner = ip_prefix_from(block->except.v[i]);
+
 		if (inner.length <= outer.length || !ip_prefix_has(&outer, &inner))
 			return err_set(err, ERR_INVALID,
 				"except[%zu]: %s must be a smaller subnet within cidr %s", i,

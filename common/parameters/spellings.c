@@ -168,9 +168,7 @@ static void move_address(struct device_config *c, char **from)
 	if (!c->interface)
 		c->interface = xcalloc(1, sizeof(*c->interface));
 	i = c->interface;
-	i->addresses.v = xrealloc(i->addresses.v, i->addresses.n + 1, sizeof(*i->addresses.v));
-	i->addresses.v[i->addresses.n++] =
-		(struct address_option){.address = take_ptr(address)};
+	LIST_ADD(&i->addresses, (struct address_option){.address = take_ptr(address)});
 }
 
 int parameters_settle(struct device_config *c, struct err *err)

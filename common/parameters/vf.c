@@ -14,12 +14,9 @@ const char *const vf_link_state_names[] = {[VF_LINK_AUTO] = "auto",
 
 static int check_guid(const char *text, struct err *err)
 {
-	size_t i = 0;
+	uint8_t bytes[8];
 
-	while (text[i] && (i % 3 == 2 ? text[i] == ':'
-				      : strchr("0123456789abcdefABCDEF", text[i]) != NULL))
-		i++;
-	if (i != strlen("02:00:00:00:00:00:00:01") || text[i])
+	if (parse_hex_pairs(text, bytes, sizeof(bytes)) != sizeof(bytes))
 		return err_set(
 			err, ERR_INVALID, "is no GUID of 8 bytes: 02:00:00:00:00:00:00:01");
 	if (!text[strspn(text, "0:")] || !text[strspn(text, "fF:")])
