@@ -14,8 +14,7 @@
 #include "common/base/log.h"
 #include "common/netdev/reports.h"
 
-#define WHAT         "reports of addresses and routes"
-#define MESSAGE_SIZE 16384 /* as in common/netdev/link_reports.c */
+#define WHAT "reports of addresses and routes"
 
 struct watched_parent {
 	int parent, link;
@@ -104,21 +103,17 @@ static bool is_change(
 }
 
 struct host_draining {
-	union {
-		char bytes[MESSAGE_SIZE];
-		struct nlmsghdr header;
-	} message;
 	const struct host_reports *reports;
 	uint32_t own_port;
 	bool is_changed;
 };
 
-static void on_host_report(void *ctx, size_t len)
+static void on_host_report(void *ctx, void *message, size_t len)
 {
 	struct host_draining *d = ctx;
 
-	if (nlmsg_ok(&d->message.header, (int)len))
-		d->is_changed |= is_change(d->reports, &d->message.header, d->own_port);
+	if (nlmsg_ok(message, (int)len))
+		d->is_changed |= is_change(d->reports, message, d->own_port);
 }
 
 bool host_reports_drain(struct host_reports *reports, const struct nl *own)
@@ -126,6 +121,5 @@ bool host_reports_drain(struct host_reports *reports, const struct nl *own)
 	struct host_draining d = {
 		.reports = reports, .own_port = nl_socket_get_local_port(own->sock)};
 
-	return !reports_drain(reports->fd, &d.message, sizeof(d.message), on_host_report, &d) ||
-	       d.is_changed;
+	return !reports_drain(reports->fd, on_host_report, &d) || d.is_changed;
 }

@@ -15,12 +15,6 @@
 #include "common/netdev/nl_neighbor.h"
 #include "common/netdev/nl_route.h"
 
-void host_routes_fini(struct host_routes *routes)
-{
-	free(routes->v);
-	*routes = (struct host_routes){0};
-}
-
 /* --- what is wanted ----------------------------------------------------------------------- */
 
 static bool has_subnet(const struct link_address *a)
@@ -50,10 +44,8 @@ static void want_route(struct host_routes *to, const struct child *child,
 		.source = choose_source(own, &address),
 		.child = child};
 
-	if (!route.source.bits)
-		return;
-	to->v = array_grown(to->v, to->n, &to->allocated, sizeof(route));
-	to->v[to->n++] = route;
+	if (route.source.bits)
+		LIST_ADD(to, route);
 }
 
 /* The interface identifier of a MAC address: RFC 4291, appendix A. */
@@ -183,7 +175,7 @@ static int delete_other_neighbors(
 		if (route)
 			route->has_neighbor =
 				strcasecmp(route->child->mac, present.v[i].mac) == 0;
-		else if (nl_neighbor_del(host, link, &present.v[i].address, err) < 0)
+		else if (nl_neighbor_remove(host, link, &present.v[i], err) < 0)
 			return err_wrap(err, "deleting the neighbor %s",
 				ip_address_text(&present.v[i].address).s);
 	}

@@ -16,12 +16,7 @@ struct host_route {
 	bool has_route, has_neighbor;
 };
 
-struct host_routes {
-	struct host_route *v;
-	size_t n, allocated;
-};
-void host_routes_fini(struct host_routes *routes);
-#define cleanup_host_routes __attribute__((cleanup(host_routes_fini)))
+LIST_TYPE(host_routes, struct host_route);
 
 /* Adds the routes for a child. own are all addresses of the parent, in the kernel's order. */
 void host_routes_add(

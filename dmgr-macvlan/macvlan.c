@@ -2,25 +2,11 @@
 /* The manager as a process: its configuration, what it keeps open, its operations. */
 #include "dmgr-macvlan/macvlan.h"
 
-#include <errno.h>
-#include <sys/epoll.h>
-
 #include "common/netdev/link_reports.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/vlan_link.h"
-
-static int open_wake(struct macvlan *m, struct err *err)
-{
-	struct epoll_event event = {.events = EPOLLIN};
-
-	m->wake_fd = epoll_create1(EPOLL_CLOEXEC);
-	if (m->wake_fd < 0 || epoll_ctl(m->wake_fd, EPOLL_CTL_ADD, m->links_fd, &event) < 0 ||
-		epoll_ctl(m->wake_fd, EPOLL_CTL_ADD, m->host_reports.fd, &event) < 0)
-		return err_errno(err, errno, "epoll");
-	return 0;
-}
 
 static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
@@ -30,9 +16,10 @@ static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 	if (m->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
 	m->links_fd = link_reports_open(false, err);
-	if (m->links_fd < 0 || host_reports_open(&m->host_reports, err) < 0)
+	if (manager_watch(&m->host, m->links_fd, err) < 0 ||
+		host_reports_open(&m->host_reports, err) < 0)
 		return -1;
-	return open_wake(m, err);
+	return manager_watch(&m->host, m->host_reports.fd, err);
 }
 
 static int configure(void *ctx, const void *config, struct err *err)
@@ -52,13 +39,6 @@ static int configure(void *ctx, const void *config, struct err *err)
 			child_suspect(m, c);
 	}
 	return 0;
-}
-
-static int watch(const void *ctx)
-{
-	const struct macvlan *m = ctx;
-
-	return m->wake_fd;
 }
 
 static bool woken(void *ctx)
@@ -113,7 +93,6 @@ void macvlan_fini(struct macvlan *m)
 	free(m->children.v);
 	free(m->parents.v);
 	free(m->choices.v);
-	close_fd(&m->wake_fd);
 	host_reports_fini(&m->host_reports);
 	close_fd(&m->links_fd);
 	close_fd(&m->sys_fd);
@@ -126,7 +105,6 @@ const struct manager_ops macvlan_ops = {
 	.configure = configure,
 	.forget = macvlan_forget,
 	.discover = discover,
-	.watch = watch,
 	.woken = woken,
 	.state = &rec_child_state,
 	.check_state = child_state_check,

@@ -91,7 +91,6 @@ struct macvlan {
 	struct REC_LIST(struct child) children;
 	int links_fd; /* common/netdev/link_reports.h */
 	struct host_reports host_reports;
-	int wake_fd; /* readable when one of these two is */
 	int sys_fd;
 	uint64_t n_attaches;
 	bool lacks_parent; /* so any link may become one */

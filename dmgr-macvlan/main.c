@@ -3,7 +3,7 @@
 
 int main(int argc, char **argv)
 {
-	struct macvlan m = {.links_fd = -1, .host_reports.fd = -1, .wake_fd = -1, .sys_fd = -1};
+	struct macvlan m = {.links_fd = -1, .host_reports.fd = -1, .sys_fd = -1};
 	const int status = manager_main(&macvlan_ops, &m, &m.host, &macvlan_privileges,
 		"Device manager of netclaim for macvlan, ipvlan and VLAN interfaces.", argc,
 		argv);

@@ -218,12 +218,12 @@ static void look(
 const struct parent *parent_find(struct macvlan *m, const char *name)
 {
 	cleanup_link_info struct link_info link = {0};
+	const struct parent *known = LIST_FIND(&m->parents, name, name);
 	struct parent parent;
 	struct err none;
 
-	for (size_t i = 0; i < m->parents.n; i++)
-		if (strcmp(m->parents.v[i].name, name) == 0)
-			return &m->parents.v[i];
+	if (known)
+		return known;
 	if (nl_link_get(&m->host.nl, name, &link, &none) < 0)
 		return NULL;
 	look(m, name, &link, &parent);

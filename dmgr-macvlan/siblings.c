@@ -58,14 +58,11 @@ static int name_sibling(const struct child_state *s, const struct child *other, 
 int siblings_check(
 	const struct macvlan *m, const struct child_state *s, const char *mark, struct err *err)
 {
-	struct err why;
-
 	LIST_FOR_EACH (const struct child, other, &m->children) {
 		if (strcmp(other->mark, mark) == 0 ||
 			!is_same_parent(m, other->parent, s->parent) ||
-			check_sibling(s, other, &why) == 0)
+			check_sibling(s, other, err) == 0)
 			continue;
-		*err = why;
 		(void)name_sibling(s, other, err);
 		return s->type.v == CHILD_VLAN ? vlan_name_ways(err) : -1;
 	}

@@ -11,6 +11,9 @@
 #include "dmgr-rxqueue/rss.h"
 #include "dmgr-rxqueue/split.h"
 
+#define MSG_RSS_SET                                                                            \
+	48 /* ETHTOOL_MSG_RSS_SET, which came with the reports of RSS in Linux 6.17 */
+
 struct round {
 	struct rxqueue *r;
 	struct device_list *inventory;
@@ -76,8 +79,7 @@ static int converge_split(struct round *round, struct adapter *a, struct err *er
 		if (rc == 0)
 			return 0;
 	}
-	a->next.split = xcalloc(1, sizeof(*a->next.split));
-	*a->next.split = next;
+	a->next.split = xmemdup(&next, sizeof(next));
 	return rc < 0 ? err_wrap(err, "headerSplit") : 0;
 }
 
@@ -104,7 +106,7 @@ static void converge(
 		lack(round, &a, &err);
 		round->again |= err.sys != 0;
 	}
-	round->again |= a.next.rss && !round->r->ethtool.reports_rss;
+	round->again |= a.next.rss && !(round->r->ethtool.commands >> MSG_RSS_SET & 1);
 	record_add(&round->next, &a.next);
 }
 

@@ -205,13 +205,6 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSE
 	return again ? 1 : 0;
 }
 
-int inventory_watch(const void *ctx)
-{
-	const struct rxqueue *r = ctx;
-
-	return r->reports_fd;
-}
-
 struct waking {
 	struct rxqueue *r;
 	bool is_changed;

@@ -6,7 +6,6 @@
 #include "dmgr-rxqueue/rxqueue.h"
 
 int inventory_discover(void *ctx, struct device_list *ret, struct err *err);
-int inventory_watch(const void *ctx);
 bool inventory_woken(void *ctx);
 
 /* What is behind the interface of a share; NULL: it is missing. */

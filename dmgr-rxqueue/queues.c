@@ -23,15 +23,6 @@ enum {
 
 /* --- the family --------------------------------------------------------------------------- */
 
-static int on_family(struct nl_msg *msg, void *ctx)
-{
-	struct queues *q = ctx;
-
-	q->family = nl_generic_family_id(msg);
-	q->can_lease = nl_generic_has_command(msg, NETDEV_CMD_QUEUE_CREATE);
-	return NL_OK;
-}
-
 int queues_open(struct queues *q, struct err *err)
 {
 	return nl_init_generic(&q->nl, -1, err) < 0 ? -1 : queues_find_family(q, err);
@@ -39,9 +30,13 @@ int queues_open(struct queues *q, struct err *err)
 
 int queues_find_family(struct queues *q, struct err *err)
 {
-	struct nl_answer a = {.on_message = on_family, .ctx = q};
+	struct nl_family family;
 
-	return nl_generic_ask_family(&q->nl, "netdev", &a, err) < 0 && err->kind != ERR_NOT_FOUND ? -1 : 0;
+	if (nl_generic_family(&q->nl, "netdev", &family, err) < 0)
+		return err->kind == ERR_NOT_FOUND ? 0 : -1;
+	q->family = family.id;
+	q->can_lease = family.commands >> NETDEV_CMD_QUEUE_CREATE & 1;
+	return 0;
 }
 
 /* --- queues ------------------------------------------------------------------------------- */
@@ -51,9 +46,9 @@ static struct queue_lease read_lease(const struct nlattr *nest)
 {
 	uint32_t ifindex = UINT32_MAX, queue = 0, netns_id = UINT32_MAX;
 
-	(void)nl_generic_u32(nl_generic_find_in(nest, NETDEV_A_LEASE_IFINDEX), &ifindex);
-	(void)nl_generic_u32(nl_generic_find_in(nl_generic_find_in(nest, NETDEV_A_LEASE_QUEUE), NETDEV_A_QUEUE_ID), &queue);
-	(void)nl_generic_u32(nl_generic_find_in(nest, NETDEV_A_LEASE_NETNS_ID), &netns_id);
+	(void)nl_generic_u32(nl_find_in(nest, NETDEV_A_LEASE_IFINDEX), &ifindex);
+	(void)nl_generic_u32(nl_find_in(nl_find_in(nest, NETDEV_A_LEASE_QUEUE), NETDEV_A_QUEUE_ID), &queue);
+	(void)nl_generic_u32(nl_find_in(nest, NETDEV_A_LEASE_NETNS_ID), &netns_id);
 	return (struct queue_lease){(int)ifindex, (int)netns_id, queue};
 }
 
@@ -75,8 +70,7 @@ static int on_queue(struct nl_msg *msg, void *ctx)
 
 int queues_list(struct queues *q, int ifindex, struct queue_list *ret, struct err *err)
 {
-	cleanup_nl_msg struct nl_msg *msg = NULL;
-	struct nl_answer a = {.on_message = on_queue, .ctx = ret};
+	struct nl_msg *msg;
 	int rc;
 
 	if (!q->family)
@@ -85,7 +79,7 @@ int queues_list(struct queues *q, int ifindex, struct queue_list *ret, struct er
 	msg = nl_generic_request(q->family, NLM_F_DUMP, NETDEV_CMD_QUEUE_GET);
 	nl_put_u32(msg, NETDEV_A_QUEUE_IFINDEX, (uint32_t)ifindex);
 	ret->leases = xcalloc(QUEUES_MAX, sizeof(*ret->leases));
-	rc = nl_talk(&q->nl, msg, &a, err);
+	rc = nl_ask(&q->nl, msg, on_queue, ret, err);
 	if (rc == -NLE_DUMP_INTR)
 		return err_set(err, ERR_BUSY, "its queues change");
 	return rc < 0 ? err_wrap(err, "reading its queues") : 0;
@@ -124,9 +118,7 @@ static int on_created(struct nl_msg *msg, void *ctx)
 int queues_lease(const struct queues *q, struct nl *pod, int host_id, int ifindex, unsigned queue,
 	struct queue_lease *lease, struct err *err)
 {
-	cleanup_nl_msg struct nl_msg *msg =
-		nl_generic_request(q->family, 0, NETDEV_CMD_QUEUE_CREATE);
-	struct nl_answer a = {.on_message = on_created, .ctx = lease};
+	struct nl_msg *msg = nl_generic_request(q->family, 0, NETDEV_CMD_QUEUE_CREATE);
 	struct nlattr *nest, *of_host;
 
 	nl_put_u32(msg, NETDEV_A_QUEUE_IFINDEX, (uint32_t)lease->ifindex);
@@ -139,7 +131,7 @@ int queues_lease(const struct queues *q, struct nl *pod, int host_id, int ifinde
 	(void)nla_nest_end(msg, of_host);
 	nl_put_u32(msg, NETDEV_A_LEASE_NETNS_ID, (uint32_t)host_id);
 	(void)nla_nest_end(msg, nest);
-	if (nl_talk(pod, msg, &a, err) < 0)
+	if (nl_ask(pod, msg, on_created, lease, err) < 0)
 		return -1;
 	if (!lease->ifindex)
 		return err_set(err, ERR_INTERNAL, "the kernel does not say which queue it made");

@@ -12,15 +12,7 @@
 
 #include "common/netdev/ethtool.h"
 
-struct table {
-	uint32_t *v;
-	unsigned n;
-};
-
-static void table_fini(struct table *t)
-{
-	free(t->v);
-}
+LIST_TYPE(table, uint32_t);
 #define cleanup_table __attribute__((cleanup(table_fini)))
 
 static int table_read(struct nl *nl, const char *if_name, uint32_t context, struct table *ret,
@@ -98,7 +90,7 @@ static int restore(const struct rss_task *task, unsigned size, struct err *err)
 	cleanup_table struct table was = table_of(task->recorded->table, size, task->n_queues);
 
 	if (task->recorded->table &&
-		ethtool_rss_write_table(task->nl, task->if_name, was.v, was.n, err) == 0)
+		ethtool_rss_write_table(task->nl, task->if_name, was.v, size, err) == 0)
 		return 0;
 	if (task->recorded->table && err->sys != EINVAL)
 		return -1;
@@ -132,9 +124,9 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 	}
 	is_ours = r && (hash_of(&now) == r->written.v || hash_of(&now) == r->replaced.v);
 	was = is_ours ? xstrdup_opt(r->table) : text_of(&now, task->n_queues);
-	wanted = table_of(was, now.n, task->n_queues);
+	wanted = table_of(was, (unsigned)now.n, task->n_queues);
 	if (task->apart->n == 0 || !take_out(task, &wanted)) {
-		rc = is_ours ? restore(task, now.n, err) : 0;
+		rc = is_ours ? restore(task, (unsigned)now.n, err) : 0;
 		*ret = rc < 0 ? rss_record_copy(r) : NULL;
 		return rc;
 	}
@@ -145,7 +137,8 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 	*ret = rss_record_copy(r);
 	if (hash_of(&now) == r->written.v)
 		return 0;
-	return ethtool_rss_write_table(task->nl, task->if_name, wanted.v, wanted.n, err);
+	return ethtool_rss_write_table(
+		task->nl, task->if_name, wanted.v, (uint32_t)wanted.n, err);
 }
 
 int rss_named(struct nl *nl, const char *if_name, uint32_t context, struct queue_set *ret,

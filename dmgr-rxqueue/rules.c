@@ -17,16 +17,11 @@
 #define MAX_RULES (1U << 20)
 #define READINGS  4 /* of a list that another program changes meanwhile */
 
-static bool flow_equal(const struct flow *a, const struct flow *b)
-{
-	return a->protocol == b->protocol && a->port == b->port &&
-	       a->address.bits == b->address.bits &&
-	       memcmp(a->address.bytes, b->address.bytes, a->address.bits / 8) == 0;
-}
-
 bool rule_matches(const struct rule *rule, const struct flow *flow)
 {
-	return rule->is_flow && flow_equal(&rule->flow, flow);
+	return rule->is_flow && rule->flow.protocol == flow->protocol &&
+	       rule->flow.port == flow->port &&
+	       ip_address_equal(&rule->flow.address, &flow->address);
 }
 
 bool rule_steers(const struct rule *rule, const struct flows *flows, uint32_t queue)

@@ -34,14 +34,13 @@ struct port {
 struct rxqueue {
 	struct manager_host host;
 	struct queues queues;
-	struct ethtool_family ethtool;
+	struct nl_family ethtool;
 	struct rxqueue_config config; /* own copy */
 	struct REC_LIST(struct reservation) reservations;
 	struct REC_LIST(struct port) ports;
 	bool lacks_link; /* an interface of the configuration or of a reservation is missing */
 	int links_fd;    /* reports changes of links */
 	int channels_fd; /* and of their queues and RSS tables */
-	int reports_fd;  /* epoll(7) for both */
 	int sys_fd;      /* sysfs */
 };
 
@@ -52,5 +51,5 @@ extern const struct privileges rxqueue_privileges;
 /* if_name is borrowed. */
 static inline struct ethtool_link rxqueue_ethtool(struct rxqueue *r, const char *if_name)
 {
-	return (struct ethtool_link){.nl = &r->queues.nl, .family = r->ethtool.family, .name = if_name};
+	return (struct ethtool_link){.nl = &r->queues.nl, .family = r->ethtool.id, .name = if_name};
 }

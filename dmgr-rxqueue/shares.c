@@ -8,9 +8,7 @@
  */
 #include "dmgr-rxqueue/rxqueue.h"
 
-#include <errno.h>
 #include <string.h>
-#include <sys/epoll.h>
 
 #include "common/netdev/link_reports.h"
 #include "common/record/json_member.h"
@@ -29,24 +27,16 @@
 
 static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
-	struct epoll_event readable = {.events = EPOLLIN};
 	struct rxqueue *r = ctx;
 
 	r->sys_fd = pci_open(sysfs_root, err);
 	if (r->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
 	r->links_fd = link_reports_open(false, err);
-	if (r->links_fd < 0 || queues_open(&r->queues, err) < 0)
+	if (manager_watch(&r->host, r->links_fd, err) < 0 || queues_open(&r->queues, err) < 0)
 		return -1;
 	r->channels_fd = channels_open(&r->queues.nl, &r->ethtool, err);
-	if (r->channels_fd < 0)
-		return -1;
-	r->reports_fd = epoll_create1(EPOLL_CLOEXEC);
-	if (r->reports_fd < 0 ||
-		epoll_ctl(r->reports_fd, EPOLL_CTL_ADD, r->links_fd, &readable) < 0 ||
-		epoll_ctl(r->reports_fd, EPOLL_CTL_ADD, r->channels_fd, &readable) < 0)
-		return err_errno(err, errno, "watching for reports of the kernel");
-	return 0;
+	return manager_watch(&r->host, r->channels_fd, err);
 }
 
 /* statd restores all prepared devices next. */
@@ -78,7 +68,6 @@ void rxqueue_fini(struct rxqueue *r)
 	nl_fini(&r->queues.nl);
 	close_fd(&r->links_fd);
 	close_fd(&r->channels_fd);
-	close_fd(&r->reports_fd);
 	close_fd(&r->sys_fd);
 }
 
@@ -230,7 +219,6 @@ const struct manager_ops rxqueue_ops = {
 	.configure = configure,
 	.forget = forget,
 	.discover = inventory_discover,
-	.watch = inventory_watch,
 	.woken = inventory_woken,
 	.state = &rec_rxqueue_state,
 	.check_state = rxqueue_check_state,

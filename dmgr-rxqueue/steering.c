@@ -21,9 +21,7 @@ static struct flow flow_to(const struct manager_device *d, const char *ip)
 {
 	const struct pod_endpoint *e = config_queue(d->alloc->config)->endpoint;
 	const struct learnt *learnt = learnt_of(d);
-	struct flow flow = {0};
-
-	(void)ip_prefix_parse(ip, &flow.address);
+	struct flow flow = {.address = ip_prefix_from(ip)};
 	if (!e)
 		return flow;
 	flow.port = (uint16_t)(learnt->port.set ? learnt->port.v : port_number(e->port));
@@ -87,13 +85,11 @@ static int add_one(
 {
 	if (has_rule(rules, flow, queue))
 		return 0;
-	for (size_t i = 0; i < rules->n; i++) {
-		if (!rule_matches(&rules->v[i], flow))
-			continue;
-		return err_set(err, ERR_CONFLICT,
-			"n-tuple rule %u has this traffic already, for another claim or program: `ethtool -n %s` shows it",
-			rules->v[i].location, rules->if_name);
-	}
+	LIST_FOR_EACH (const struct rule, rule, rules)
+		if (rule_matches(rule, flow))
+			return err_set(err, ERR_CONFLICT,
+				"n-tuple rule %u has this traffic already, for another claim or program: `ethtool -n %s` shows it",
+				rule->location, rules->if_name);
 	return rules_add(rules, flow, queue, err);
 }
 

@@ -48,38 +48,34 @@ bool zero_copy_is_wanted(
 	return config_queue(d->alloc->config)->require_zero_copy.v || is_configured(r, link);
 }
 
-static void add(struct buf *missing, const char *what)
-{
-	buf_printf(missing, "%s%s", missing->len ? "; " : "", what);
-}
-
 int zero_copy_check(
 	struct rxqueue *r, const struct link_info *link, const char *no_lease, struct err *err)
 {
 	const struct ethtool_link ethtool = rxqueue_ethtool(r, link->name);
-	cleanup_buf struct buf missing = BUF_INIT;
+	cleanup_strlist struct strlist missing = {0};
+	cleanup_free char *text = NULL;
 	struct split_record split = {0};
 	struct err ignored;
 
 	if (no_lease || !r->queues.can_lease)
-		add(&missing, no_lease ? no_lease : NO_LEASES);
+		strlist_add(&missing, no_lease ? no_lease : NO_LEASES);
 	if (link->xdp[LINK_XDP_GENERIC] || link->xdp[LINK_XDP_DRIVER] ||
 		link->xdp[LINK_XDP_OFFLOAD])
-		add(&missing, "the adapter has an XDP program");
+		strlist_add(&missing, "the adapter has an XDP program");
 	if (read_split(r, link, &split)) {
 		if (split.threshold.v > 0)
-			add(&missing,
+			strlist_add(&missing,
 				"headerSplitThreshold of the node's configuration is not 0");
 	} else if (split_is_supported(&ethtool, &ignored) == 0) {
-		add(&missing, "the adapter's driver cannot split headers");
+		strlist_add(&missing, "the adapter's driver cannot split headers");
 	} else {
-		add(&missing,
+		strlist_add(&missing,
 			is_configured(r, link)
 				? "header split could not be turned on: `statctl status` says why"
 				: "the node's configuration does not set headerSplit for the adapter");
 	}
-	if (missing.len == 0)
+	if (missing.n == 0)
 		return 0;
-	return err_set(
-		err, ERR_INVALID, "no zero-copy receive on %s: %s", link->name, missing.data);
+	text = strlist_join(&missing, "; ");
+	return err_set(err, ERR_INVALID, "no zero-copy receive on %s: %s", link->name, text);
 }

@@ -2,9 +2,7 @@
 /* The manager as a process: its configuration, what it keeps open, its operations. */
 #include "dmgr-sriov/sriov.h"
 
-#include <errno.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <unistd.h>
 
 #include "common/netdev/link_reports.h"
@@ -87,31 +85,6 @@ int sriov_configure(void *ctx, const void *config, struct err *err)
 
 /* --- the process -------------------------------------------------------------------------- */
 
-static int add_to_wake(const struct sriov *s, int fd, struct err *err)
-{
-	struct epoll_event event = {.events = EPOLLIN};
-
-	if (epoll_ctl(s->wake_fd, EPOLL_CTL_ADD, fd, &event) < 0)
-		return err_errno(err, errno, "epoll_ctl");
-	return 0;
-}
-
-static int open_events(struct sriov *s, struct err *err)
-{
-	s->uevent_fd = uevent_open(err);
-	if (s->uevent_fd < 0)
-		return -1;
-	s->links_fd = link_reports_open(true, err);
-	if (s->links_fd < 0)
-		return -1;
-	s->wake_fd = epoll_create1(EPOLL_CLOEXEC);
-	if (s->wake_fd < 0)
-		return err_errno(err, errno, "epoll_create1");
-	if (add_to_wake(s, s->uevent_fd, err) < 0 || add_to_wake(s, provisioner_fd(s->provisioner), err) < 0)
-		return -1;
-	return add_to_wake(s, s->links_fd, err);
-}
-
 int sriov_open(void *ctx, const char *sysfs_root, struct err *err)
 {
 	struct sriov *s = ctx;
@@ -124,7 +97,11 @@ int sriov_open(void *ctx, const char *sysfs_root, struct err *err)
 	s->provisioner = provisioner_start(s->sys_fd, &sriov_provision_privileges, err);
 	if (!s->provisioner)
 		return err_wrap(err, "starting the child that creates virtual functions");
-	return open_events(s, err);
+	s->uevent_fd = uevent_open(err);
+	if (manager_watch(&s->host, s->uevent_fd, err) < 0 || manager_watch(&s->host, provisioner_fd(s->provisioner), err) < 0)
+		return -1;
+	s->links_fd = link_reports_open(true, err);
+	return manager_watch(&s->host, s->links_fd, err);
 }
 
 void sriov_close(struct sriov *s)
@@ -133,17 +110,9 @@ void sriov_close(struct sriov *s)
 	provisioner_end(s->provisioner);
 	rec_fini(manager_sriov.config, &s->config);
 	scan_fini(s);
-	close_fd(&s->wake_fd);
 	close_fd(&s->links_fd);
 	close_fd(&s->uevent_fd);
 	close_fd(&s->sys_fd);
-}
-
-static int watch(const void *ctx)
-{
-	const struct sriov *s = ctx;
-
-	return s->wake_fd;
 }
 
 /* The name is read now, because it may have changed since the function was prepared. */
@@ -168,9 +137,7 @@ const struct manager_ops sriov_ops = {
 	.read_ahead = sriov_read_ahead,
 	.configure = sriov_configure,
 	.discover = sriov_discover,
-	.watch = watch,
 	.woken = sriov_woken,
-	.take_appeared = sriov_take_appeared,
 	.settle = sriov_settle,
 	.state = &rec_vf_state,
 	.check_state = vf_state_check,

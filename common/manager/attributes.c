@@ -46,13 +46,10 @@ void attribute_put_bool(struct attributes *attributes, const char *name, bool va
 /* The ports of an adapter are functions of one PCI device: "0000:03:00.1" -> "0000:03:00". */
 static void put_adapter(struct attributes *attributes, const char *pf_addr)
 {
-	char adapter[PCI_ADDR_SIZE];
-	char *dot;
+	char adapter[PCI_ADDR_SIZE] = "";
 
-	(void)snprintf(adapter, sizeof(adapter), "%s", pf_addr ? pf_addr : "");
-	dot = strchr(adapter, '.');
-	if (dot)
-		*dot = '\0';
+	if (pf_addr)
+		(void)snprintf(adapter, sizeof(adapter), "%.*s", (int)strcspn(pf_addr, "."), pf_addr);
 	attribute_put_text(attributes, "adapter", adapter);
 }
 

@@ -40,17 +40,13 @@ int device_check(const struct device *device, struct err *err)
 void device_add_fault(struct device *device, enum fault fault, const char *fmt, ...)
 {
 	cleanup_buf struct buf text = BUF_INIT;
-	struct device_fault *added;
 	va_list ap;
 
 	va_start(ap, fmt);
 	buf_vprintf(&text, fmt, ap);
 	va_end(ap);
 	str_sanitize(text.data);
-	device->faults.v =
-		xrealloc(device->faults.v, device->faults.n + 1, sizeof(*device->faults.v));
-	added = &device->faults.v[device->faults.n++];
-	*added = (struct device_fault){.fault = {fault, true}, .message = buf_take(&text)};
+	LIST_ADD(&device->faults, (struct device_fault){.fault = {fault, true}, .message = buf_take(&text)});
 }
 
 /* --- all of them -------------------------------------------------------------------------- */
@@ -66,11 +62,8 @@ struct fitting {
 
 static void leave_out(struct fitting *f, struct device *device, const struct err *err)
 {
-	cleanup_free char *text = xasprintf("device %s is left out: %s",
-		device->name ? device->name : "without a name", err->message);
-
-	str_sanitize(text);
-	strlist_add(f->notes, text);
+	strlist_printf(f->notes, "device %s is left out: %s", device->name ? device->name : "without a name", err->message);
+	str_sanitize(f->notes->v[f->notes->n - 1]);
 	rec_fini(&rec_device, device);
 }
 
@@ -156,15 +149,13 @@ uint64_t device_list_fit(struct device_list *list,
 /* All are in the log. */
 static void bound_notes(struct strlist *notes)
 {
-	cleanup_free char *more = NULL;
+	const size_t n = notes->n;
 
-	if (notes->n <= DEVICE_LIST_MAX_NOTES)
+	if (n <= DEVICE_LIST_MAX_NOTES)
 		return;
-	more = xasprintf("and %zu more; the log has all", notes->n - DEVICE_LIST_MAX_NOTES + 1);
-	for (size_t i = DEVICE_LIST_MAX_NOTES - 1; i < notes->n; i++)
-		free(notes->v[i]);
-	notes->n = DEVICE_LIST_MAX_NOTES - 1;
-	strlist_add(notes, more);
+	while (notes->n >= DEVICE_LIST_MAX_NOTES)
+		free(notes->v[--notes->n]);
+	strlist_printf(notes, "and %zu more; the log has all", n - notes->n);
 }
 
 static void fit_notes(struct strlist *notes)

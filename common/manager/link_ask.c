@@ -38,7 +38,8 @@ static int ask_by(struct nl *nl, const struct link_info *link, const struct devi
 	}
 	if (entry.is_static)
 		return 0;
-	if (entry.exists && nl_neighbor_del(nl, link->ifindex, &ip, err) < 0)
+	if (entry.exists && nl_neighbor_remove(nl, link->ifindex,
+				    &(struct link_neighbor){.address = ip}, err) < 0)
 		return -1;
 	return ask->is_last.v ? 0 : nl_neighbor_resolve(nl, link->ifindex, &ip, err);
 }

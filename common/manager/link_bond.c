@@ -170,15 +170,13 @@ static int join(struct nl *pod, const struct link_info *member, const struct lin
 	struct err *err)
 {
 	const bool has_joined = member->master == (uint32_t)bond->ifindex;
-	struct patience patience = {0};
+	int rc;
 
 	if (!has_joined && member->up && nl_link_set_up(pod, member->ifindex, false, err) < 0)
 		return -1;
-	while ((has_joined ? nl_link_set_up(pod, member->ifindex, true, err)
-			   : enslave(pod, member->ifindex, bond->ifindex, err)) < 0)
-		if (!patience_waits(&patience, err))
-			return err_wrap(err, "adding member '%s'", member->name);
-	return 0;
+	rc = has_joined ? PATIENTLY(nl_link_set_up(pod, member->ifindex, true, err), err)
+			: PATIENTLY(enslave(pod, member->ifindex, bond->ifindex, err), err);
+	return rc < 0 ? err_wrap(err, "adding member '%s'", member->name) : 0;
 }
 
 /* The bond is read again: it has the MAC address of a member now. */

@@ -109,16 +109,13 @@ static int set_pause(const struct setting *s, const struct pause_options *o, str
 static int check_rss(
 	const struct setting *s, const char *option, const char *text, struct err *err)
 {
-	struct strlist now = {0};
-	bool is_known = false;
+	cleanup_strlist struct strlist now = {0};
 
 	if (ethtool_rss_read(&s->host->nl, s->link.name, &now, err) < 0)
 		return -1;
 	for (size_t i = 0; i < now.n; i++)
-		is_known |= str_has_prefix(now.v[i], text);
-	strlist_fini(&now);
-	if (is_known)
-		return 0;
+		if (str_has_prefix(now.v[i], text))
+			return 0;
 	return err_set(err, ERR_INVALID,
 		"%s: the link has none, or one that is too long to be restored after the claim", option);
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/link_net.h"
 
-#include <string.h>
-
 #define ADDRESS_SIZE 64 /* of a text in a record */
 
 /* --- the records -------------------------------------------------------------------------- */
@@ -80,8 +78,7 @@ RECORD(rec_origin_neighbor, struct origin_neighbor, "neighbor", NULL,
 
 /* --- from and to the kernel's ------------------------------------------------------------- */
 
-/* What an unset one means is not written: the claim's status is kept short. */
-static struct rec_int int_unless(int64_t v, int64_t unset)
+struct rec_int int_unless(int64_t v, int64_t unset)
 {
 	return (struct rec_int){.v = v == unset ? 0 : v, .set = v != unset};
 }
@@ -91,7 +88,7 @@ static uint32_t int_or(const struct rec_int *i, uint32_t unset)
 	return i->set ? (uint32_t)i->v : unset;
 }
 
-static char *dup_unless_empty(const char *text)
+char *dup_unless_empty(const char *text)
 {
 	return *text ? xstrdup(text) : NULL;
 }

@@ -39,6 +39,10 @@ struct origin_neighbor {
 };
 extern const struct rec_desc rec_origin_neighbor;
 
+/* What an unset field means is not written: the claim's status is kept short. */
+struct rec_int int_unless(int64_t v, int64_t unset);
+char *dup_unless_empty(const char *text);
+
 /* If a text of a record is no address, the result has no local address or destination, and cannot be added. */
 void origin_address_set(struct origin_address *to, const struct link_address *from);
 void origin_address_get(const struct origin_address *from, struct link_address *to);

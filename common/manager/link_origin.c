@@ -20,25 +20,14 @@
 
 char *link_text_encode(const char *bytes)
 {
-	const size_t len = strlen(bytes);
-	char *text;
+	struct buf text = BUF_INIT;
 
-	if (utf8_valid(bytes, len) && !str_has_prefix(bytes, ESCAPE))
+	if (utf8_valid(bytes, strlen(bytes)) && !str_has_prefix(bytes, ESCAPE))
 		return xstrdup(bytes);
-	text = xcalloc(1, ENCODED(len + 1));
-	(void)snprintf(text, sizeof(ESCAPE), ESCAPE);
-	for (size_t i = 0; i < len; i++)
-		(void)snprintf(text + strlen(ESCAPE) + 2 * i, 3, "%02x",
-			(unsigned)(unsigned char)bytes[i]);
-	return text;
-}
-
-static int hex_digit(char c)
-{
-	static const char digits[] = "0123456789abcdef";
-	const char *at = c ? strchr(digits, c) : NULL;
-
-	return at ? (int)(at - digits) : -1;
+	buf_puts(&text, ESCAPE);
+	for (const char *at = bytes; *at; at++)
+		buf_printf(&text, "%02x", (unsigned char)*at);
+	return buf_take(&text);
 }
 
 void link_text_decode(const char *text, char *out, size_t size)
@@ -49,14 +38,9 @@ void link_text_decode(const char *text, char *out, size_t size)
 		(void)snprintf(out, size, "%s", text);
 		return;
 	}
-	for (const char *at = text + strlen(ESCAPE); n + 1 < size; at += 2) {
-		const int high = hex_digit(at[0]), low = high < 0 ? -1 : hex_digit(at[1]);
-
-		/* a NUL would end it as well */
-		if (low < 0 || high + low == 0)
-			break;
-		out[n++] = (char)(high << 4 | low);
-	}
+	text += strlen(ESCAPE);
+	for (; n + 1 < size && strspn(text, "0123456789abcdef") >= 2; text += 2)
+		out[n++] = (char)strtoul((char[]){text[0], text[1], '\0'}, NULL, 16);
 	out[n] = '\0';
 }
 
@@ -169,17 +153,6 @@ bool link_is_of_this_boot(const struct link_origin *origin)
 	return !origin->boot || !*link_boot() || strcmp(origin->boot, link_boot()) == 0;
 }
 
-static char *dup_unless_empty(const char *text)
-{
-	return *text ? xstrdup(text) : NULL;
-}
-
-/* Zero is what an unset one means: the claim's status is kept short. */
-static struct rec_int int_unless_zero(int64_t v)
-{
-	return (struct rec_int){.v = v, .set = v != 0};
-}
-
 static void keep_addresses(struct link_origin *ret, const struct address_list *list)
 {
 	ret->addresses.v = xcalloc(list->n, sizeof(*ret->addresses.v));
@@ -267,7 +240,7 @@ int link_origin_read(
 		ret->numbers[i] =
 			(struct rec_int){.v = link->numbers[i], .set = link->known >> i & 1};
 	for (int i = 0; i < LINK_XDP_MAX; i++)
-		ret->xdp[i] = int_unless_zero(link->xdp[i]);
+		ret->xdp[i] = int_unless(link->xdp[i], 0);
 	for (size_t i = 0; i < link->altnames.n; i++) {
 		cleanup_free char *altname = link_text_encode(link->altnames.v[i]);
 

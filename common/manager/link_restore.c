@@ -19,15 +19,14 @@
  */
 #include "common/manager/link_restore.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <linux/if_addr.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/random.h>
 
 #include "common/base/log.h"
+#include "common/base/random.h"
 #include "common/netdev/ethtool.h"
 #include "common/netdev/tcx.h"
 
@@ -38,14 +37,7 @@ _Static_assert(IFNAMSIZ == sizeof(TRAVEL_PREFIX) + 13, "13 digits");
 
 void link_travel_name(char out[static IFNAMSIZ])
 {
-	uint64_t bits;
-	ssize_t n = getrandom(&bits, sizeof(bits), 0);
-
-	/* up to 256 bytes are never short or interrupted: getrandom(2) */
-	assert(n == sizeof(bits));
-	(void)n;
-	(void)snprintf(
-		out, IFNAMSIZ, TRAVEL_PREFIX "%013" PRIx64, bits & ((UINT64_C(1) << 52) - 1));
+	(void)snprintf(out, IFNAMSIZ, TRAVEL_PREFIX "%013" PRIx64, random_u64() & ((UINT64_C(1) << 52) - 1));
 }
 
 static bool is_travel_name(const char *name)
@@ -83,15 +75,20 @@ static bool has_altname(struct nl *nl, int ifindex, const char *altname)
 	return nl_link_get(nl, altname, &link, &err) == 0 && link.ifindex == ifindex;
 }
 
+int link_ensure_down(struct nl *nl, struct link_info *link, struct err *err)
+{
+	if (link->up && nl_link_set_up(nl, link->ifindex, false, err) < 0)
+		return -1;
+	link->up = false;
+	return 0;
+}
+
 int link_rename(struct nl *nl, struct link_info *link, const char *name, struct err *err)
 {
 	if (strcmp(link->name, name) == 0)
 		return 0;
 	/* before 6.2 most links cannot be renamed while they are up */
-	if (link->up && nl_link_set_up(nl, link->ifindex, false, err) < 0)
-		return -1;
-	link->up = false;
-	if (nl_link_set_name(nl, link->ifindex, name, err) < 0)
+	if (link_ensure_down(nl, link, err) < 0 || nl_link_set_name(nl, link->ifindex, name, err) < 0)
 		return -1;
 	(void)snprintf(link->name, sizeof(link->name), "%s", name);
 	return 0;
@@ -122,19 +119,14 @@ struct restoring {
 	struct link_info *link;
 	const struct link_origin *origin;
 	bool from_pod;      /* its name may be one that the pod gave it */
-	struct buf refused; /* what the kernel said to each value that it refused */
+	struct strlist refused; /* what the kernel said to each value that it refused */
 	struct err failure; /* the first request that could not be carried out */
 };
-
-static void note_refusal(struct restoring *r, const struct err *err)
-{
-	buf_printf(&r->refused, "%s%s", r->refused.len ? "; " : "", err->message);
-}
 
 static void note_failure(struct restoring *r, const struct err *err)
 {
 	if (link_is_refusal(err))
-		note_refusal(r, err);
+		strlist_add(&r->refused, err->message);
 	else if (r->failure.kind == ERR_NONE)
 		r->failure = *err;
 }
@@ -154,7 +146,7 @@ static int restore_name(struct restoring *r, struct err *err)
 		return 0;
 	if (!r->from_pod || !link_is_refusal(err) || is_travel_name(r->link->name))
 		return -1;
-	note_refusal(r, err);
+	strlist_add(&r->refused, err->message);
 	link_travel_name(name);
 	return link_rename(r->host, r->link, name, err);
 }
@@ -164,7 +156,7 @@ static int restore_name(struct restoring *r, struct err *err)
 static void note_held_program(struct restoring *r, const struct err *err)
 {
 	if (err->sys == EBUSY)
-		note_refusal(r, err);
+		strlist_add(&r->refused, err->message);
 	else
 		note_failure(r, err);
 }
@@ -222,12 +214,8 @@ static int restore_mac(struct restoring *r, struct err *err)
 	if (!mac || strcasecmp(mac, r->link->mac) == 0 ||
 		(!r->from_pod && !link_is_of_this_boot(r->origin)))
 		return 0;
-	if (r->link->up) {
-		if (nl_link_set_up(r->host, r->link->ifindex, false, err) < 0)
-			note_failure(r, err);
-		else
-			r->link->up = false;
-	}
+	if (link_ensure_down(r->host, r->link, err) < 0)
+		note_failure(r, err);
 	return nl_link_set_mac(r->host, r->link->ifindex, mac, err);
 }
 
@@ -245,14 +233,12 @@ static int restore_ethtool(struct restoring *r, struct err *err)
 {
 	const struct strlist *was = &r->origin->ethtool;
 	cleanup_strlist struct strlist is = {0};
-	int rc;
 
 	if (was->n == 0 || !link_is_of_this_boot(r->origin))
 		return 0;
-	rc = ethtool_read(r->host, r->link->name, &is, err);
-	if (rc == 0)
-		rc = ethtool_restore(r->host, r->link->name, was, &is, err);
-	return rc;
+	if (ethtool_read(r->host, r->link->name, &is, err) < 0)
+		return -1;
+	return ethtool_restore(r->host, r->link->name, was, &is, err);
 }
 
 static int add_altnames(struct restoring *r, struct err *err)
@@ -302,7 +288,7 @@ static int restore_master(struct restoring *r, struct err *err)
 		return nl_link_set_master(r->host, r->link->ifindex, master.ifindex, err);
 	if (err->kind != ERR_NOT_FOUND)
 		return -1;
-	note_refusal(r, err);
+	strlist_add(&r->refused, err->message);
 	return 0;
 }
 
@@ -412,60 +398,37 @@ static void restore(struct restoring *r)
 
 /* --- comparing ---------------------------------------------------------------------------- */
 
-static void __attribute__((format(printf, 2, 3))) add(struct buf *to, const char *fmt, ...)
+/* Whether one of the n records at v equals rec. */
+static bool has_record(const struct rec_desc *desc, const void *v, size_t n, const void *rec)
 {
-	va_list ap;
-
-	if (to->len)
-		buf_puts(to, ", ");
-	va_start(ap, fmt);
-	buf_vprintf(to, fmt, ap);
-	va_end(ap);
-}
-
-static bool has_address(const struct link_origin *in, const struct origin_address *a)
-{
-	return LIST_FIND(&in->addresses, local, a->local) != NULL;
-}
-
-static bool has_route(const struct link_origin *in, const struct origin_route *r)
-{
-	for (size_t i = 0; i < in->routes.n; i++)
-		if (rec_equal(&rec_origin_route, &in->routes.v[i], r))
-			return true;
-	return false;
-}
-
-static bool has_neighbor(const struct link_origin *in, const struct origin_neighbor *n)
-{
-	for (size_t i = 0; i < in->neighbors.n; i++)
-		if (rec_equal(&rec_origin_neighbor, &in->neighbors.v[i], n))
+	for (size_t i = 0; i < n; i++)
+		if (rec_equal(desc, (const char *)v + i * desc->size, rec))
 			return true;
 	return false;
 }
 
 static void compare_int(
-	struct buf *to, const char *what, const struct rec_int *was, const struct rec_int *is)
+	struct strlist *to, const char *what, const struct rec_int *was, const struct rec_int *is)
 {
 	if (was->set && is->set && was->v != is->v)
-		add(to, "%s is %lld, was %lld", what, (long long)is->v, (long long)was->v);
+		strlist_printf(to, "%s is %lld, was %lld", what, (long long)is->v, (long long)was->v);
 }
 
-static void compare_text(struct buf *to, const char *what, const char *was, const char *is)
+static void compare_text(struct strlist *to, const char *what, const char *was, const char *is)
 {
 	if (was && (!is || strcmp(was, is) != 0))
-		add(to, "%s is %s, was %s", what, is ? is : "none", was);
+		strlist_printf(to, "%s is %s, was %s", what, is ? is : "none", was);
 }
 
 static void compare_lists(
-	struct buf *to, const char *what, const struct strlist *was, const struct strlist *is)
+	struct strlist *to, const char *what, const struct strlist *was, const struct strlist *is)
 {
 	for (size_t i = 0; i < was->n; i++)
 		if (!strlist_has(is, was->v[i]))
-			add(to, "%s %s is missing", what, was->v[i]);
+			strlist_printf(to, "%s %s is missing", what, was->v[i]);
 }
 
-static void compare(struct buf *to, const struct link_origin *was, const struct link_origin *is)
+static void compare(struct strlist *to, const struct link_origin *was, const struct link_origin *is)
 {
 	const bool same_boot = link_is_of_this_boot(was);
 
@@ -478,7 +441,7 @@ static void compare(struct buf *to, const struct link_origin *was, const struct 
 			&is->numbers[i]);
 	for (int i = 0; same_boot && i < LINK_XDP_MAX; i++)
 		if (was->xdp[i].v != is->xdp[i].v)
-			add(to, "XDP program is %lld, was %lld (0: none)",
+			strlist_printf(to, "XDP program is %lld, was %lld (0: none)",
 				(long long)is->xdp[i].v, (long long)was->xdp[i].v);
 	if (same_boot)
 		compare_lists(to, "what ethtool sets:", &was->ethtool, &is->ethtool);
@@ -488,36 +451,36 @@ static void compare(struct buf *to, const struct link_origin *was, const struct 
 		compare_int(to, "ifindex", &was->ifindex, &is->ifindex);
 	compare_text(to, "master", was->master, is->master);
 	if (was->up.set && was->up.v != is->up.v)
-		add(to, was->up.v ? "is down, was up" : "is up, was down");
+		strlist_printf(to, was->up.v ? "is down, was up" : "is up, was down");
 	compare_lists(to, "alternative name", &was->altnames, &is->altnames);
-	for (size_t i = 0; i < was->addresses.n; i++)
-		if (!has_address(is, &was->addresses.v[i]))
-			add(to, "address %s is missing", was->addresses.v[i].local);
-	for (size_t i = 0; i < was->routes.n; i++)
-		if (!has_route(is, &was->routes.v[i]))
-			add(to, "route to %s is missing", was->routes.v[i].destination);
-	for (size_t i = 0; i < was->neighbors.n; i++)
-		if (!has_neighbor(is, &was->neighbors.v[i]))
-			add(to, "neighbor %s is missing", was->neighbors.v[i].address);
+	LIST_FOR_EACH (const struct origin_address, address, &was->addresses)
+		if (!LIST_FIND(&is->addresses, local, address->local))
+			strlist_printf(to, "address %s is missing", address->local);
+	LIST_FOR_EACH (const struct origin_route, route, &was->routes)
+		if (!has_record(&rec_origin_route, is->routes.v, is->routes.n, route))
+			strlist_printf(to, "route to %s is missing", route->destination);
+	LIST_FOR_EACH (const struct origin_neighbor, neighbor, &was->neighbors)
+		if (!has_record(&rec_origin_neighbor, is->neighbors.v, is->neighbors.n, neighbor))
+			strlist_printf(to, "neighbor %s is missing", neighbor->address);
 }
 
 /* Reports what is not as it was: the link is back, so this is no failure, but an operator's to
  * know. */
 static void report(const struct restoring *r, const struct link_info *link)
 {
+	cleanup_strlist struct strlist differences = {0};
+	cleanup_free char *differing = NULL, *refused = strlist_join(&r->refused, "; "), *all = NULL;
 	struct link_origin now = {0};
-	struct buf differences = {0};
 	struct err err = ERR_INIT;
 
 	if (link_origin_of(r->host, link, &now, &err) == 0)
 		compare(&differences, r->origin, &now);
-	if (r->refused.len)
-		buf_printf(&differences, "%s%s", differences.len ? "; " : "", r->refused.data);
-	if (differences.len)
-		LOG(WARN, FIELDS(F("device", r->origin->name), F("err", differences.data)),
-			"link is on the host, but some of its settings could not be restored");
 	rec_fini(&rec_link_origin, &now);
-	buf_fini(&differences);
+	differing = strlist_join(&differences, ", ");
+	all = xasprintf("%s%s%s", differing, *differing && *refused ? "; " : "", refused);
+	if (*all)
+		LOG(WARN, FIELDS(F("device", r->origin->name), F("err", all)),
+			"link is on the host, but some of its settings could not be restored");
 }
 
 /* The numbers once more, as one may have changed another, and what has come of it all. */
@@ -547,6 +510,6 @@ int link_restore(struct nl *host, struct link_info *link, const struct link_orig
 
 	restore(&r);
 	rc = restore_rest(&r, err);
-	buf_fini(&r.refused);
+	strlist_fini(&r.refused);
 	return rc < 0 ? err_wrap(err, "restoring '%s'", origin->name) : 0;
 }

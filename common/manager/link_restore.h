@@ -23,6 +23,8 @@ bool link_is_refusal(const struct err *err);
 void link_travel_name(char out[static IFNAMSIZ]);
 /* Brings the link down if necessary, and updates *link. */
 int link_rename(struct nl *nl, struct link_info *link, const char *name, struct err *err);
+/* Sets the link down if it is up, and updates link->up. */
+int link_ensure_down(struct nl *nl, struct link_info *link, struct err *err);
 /* Removes all alternative names except those in keep, which are encoded as in a record. Returns -1
  * if at least one could not be removed. */
 int link_drop_altnames(struct nl *nl, const struct link_info *link, const struct strlist *keep,

@@ -85,22 +85,15 @@ int link_vrf_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *ret, 
 	return 0;
 }
 
-static bool is_port(const void *ctx, const struct link_info *link)
-{
-	return link->master == *(const uint32_t *)ctx;
-}
-
 int link_vrf_drop(struct nl *pod, const struct vrf_option *vrf, struct err *err)
 {
 	cleanup_link_info struct link_info master = {0}, port = {0};
-	uint32_t index;
 
 	if (nl_link_get(pod, vrf->name, &master, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
 	if (!master.vrf_table || master.numbers[LINK_GROUP] != GROUP_MADE)
 		return 0;
-	index = (uint32_t)master.ifindex;
-	if (nl_link_find(pod, is_port, &index, &port, err) == 0)
+	if (nl_link_find(pod, link_is_port_of, &master, &port, err) == 0)
 		return 0;
 	return err->kind == ERR_NOT_FOUND ? nl_link_del(pod, master.ifindex, err) : -1;
 }

@@ -95,18 +95,17 @@ static bool is_prepared(const void *ctx, const char *device)
 {
 	const struct manager *m = ctx;
 
-	return m->host->prepared && prepared_state(m->host->prepared, device);
+	return prepared_state(m->host->prepared, device) != NULL;
 }
 
 /* Such that statd takes it. Returns a hash of all of it. */
 static uint64_t fit(struct manager *m, struct device_list *inventory)
 {
-	struct strlist left_out = {0};
+	cleanup_strlist struct strlist left_out = {0};
 	uint64_t hash = device_list_fit(inventory, is_prepared, m, &left_out);
 
 	for (size_t i = 0; i < left_out.n; i++)
 		manager_lack(m->host, inventory, LOG_ERROR, left_out.v[i]);
-	strlist_fini(&left_out);
 	strlist_fini(&m->host->noted);
 	strlist_add_all(&m->host->noted, &inventory->notes);
 	device_list_fit_notes(inventory);
@@ -143,13 +142,9 @@ static void report_names(struct manager *m, enum api_method method, struct strli
 /* What is on its way when the connection ends is lost; therefore each restore finds it again. */
 void manager_report_news(struct manager *m)
 {
-	struct strlist appeared = {0};
-
 	if (m->statd.state != STATD_READY)
 		return;
-	if (m->ops->take_appeared)
-		m->ops->take_appeared(m->ctx, &appeared);
-	report_names(m, API_MANAGER_APPEARED, &appeared);
+	report_names(m, API_MANAGER_APPEARED, &m->host->appeared);
 	report_names(m, API_MANAGER_SUSPECTS, &m->host->suspects.due);
 }
 
@@ -286,7 +281,7 @@ static void look_at_link(struct manager *m, const struct device_alloc *a, struct
 		utf8_valid(link.name, strlen(link.name)) &&
 		link_addresses_at_place(&m->host->nl, a->link, &ret->addresses, &err) == 0) {
 		ret->if_name = xstrdup(link.name);
-		ret->mac = *link.mac ? xstrdup(link.mac) : NULL;
+		ret->mac = dup_unless_empty(link.mac);
 	}
 }
 
@@ -467,7 +462,7 @@ static int open_all(struct manager *m, const struct statd_client_role *role,
 {
 	if (statd_client_open(&m->statd, role, &o->statd, err) < 0)
 		return -1;
-	m->host->net.reports_fd = m->host->net.wake_fd = -1;
+	m->host->wake_fd = m->host->net.reports_fd = m->host->net.wake_fd = -1;
 	m->host->netns_fd = netns_open_own(err);
 	if (m->host->netns_fd < 0 || nl_init(&m->host->nl, -1, err) < 0 ||
 		(m->ops->type->moves_link &&
@@ -499,7 +494,7 @@ static int run(struct manager *m)
 	(void)uv_timer_init(&m->loop, &m->tidy);
 	m->tidy.data = m;
 	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
-	start_watch(m, &m->watch, m->ops->watch ? m->ops->watch(m->ctx) : -1, on_watch);
+	start_watch(m, &m->watch, m->host->wake_fd, on_watch);
 	start_watch(m, &m->node_watch, m->host->net.wake_fd, link_view_on_wake);
 	statd_client_start(&m->statd, &m->loop);
 	daemon_status("waiting for statd");
@@ -557,6 +552,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 	buf_fini(&m.names);
 	strlist_fini(&m.routed);
 	strlist_fini(&host->noted);
+	strlist_fini(&host->appeared);
 	suspects_fini(&host->suspects);
 	free(host->record);
 	free(host->new_record);
@@ -564,6 +560,7 @@ int manager_main(const struct manager_ops *ops, void *ctx, struct manager_host *
 	node_net_fini(&host->net);
 	nl_fini(&host->generic);
 	nl_fini(&host->nl);
+	close_fd(&host->wake_fd);
 	close_fd(&host->netns_fd);
 	return status;
 }

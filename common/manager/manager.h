@@ -30,9 +30,11 @@ struct manager_host {
 	struct nl nl; /* rtnetlink in the host's network namespace */
 	struct nl generic; /* generic netlink there; only of a manager that moves links */
 	int netns_fd; /* that namespace */
+	int wake_fd;  /* epoll(7) for the descriptors of manager_watch(); -1: there are none */
 	struct node_net net; /* only of a manager that moves links */
 	struct prepared *prepared; /* NULL unless uses_prepared */
 	struct suspects suspects;  /* reported after each operation, woken() and discover() */
+	struct strlist appeared;   /* likewise: devices whose links have returned to the host, unless the manager moved them */
 	struct link_watches watches;
 	struct strlist noted;      /* notes of the last inventory */
 	bool offers_physical;      /* a pool offers physical functions */
@@ -101,15 +103,9 @@ struct manager_ops {
 	/* Writes the complete inventory to *ret, which is zeroed. Returns 1 if it is incomplete;
 	 * then discover() is called again a little later. */
 	int (*discover)(void *ctx, struct device_list *ret, struct err *err);
-	/* Both or neither are NULL. watch() returns a descriptor that becomes readable when the
-	 * inventory may have changed, or -1. woken() reads from it and returns whether discover()
-	 * must be called. */
-	int (*watch)(const void *ctx);
+	/* NULL if the manager does not call manager_watch(). Reads from those descriptors, and
+	 * returns whether discover() must be called. */
 	bool (*woken)(void *ctx);
-	/* NULL, or adds to *ret the names of devices whose links have returned to the host since
-	 * the last call, unless the manager itself moved them. Called after each woken() and
-	 * discover(). */
-	void (*take_appeared)(void *ctx, struct strlist *ret);
 	/* NULL, or called after each operation that may have moved the device's link. */
 	void (*settle)(void *ctx, const char *device);
 
@@ -205,6 +201,9 @@ int manager_find_leftovers(const struct manager_ops *ops, void *ctx, struct mana
 	const struct strlist *claim_uids, struct device_audit_result *ret, struct err *err);
 
 /* --- for managers ------------------------------------------------------------------------- */
+
+/* For open(): has woken() called whenever fd is readable. If fd is -1, opening it has failed: returns -1 and keeps err. */
+int manager_watch(struct manager_host *host, int fd, struct err *err);
 
 /* Adds a note for the operator to an inventory. Logs it unless the last inventory had the same
  * note. */

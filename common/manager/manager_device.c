@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What each operation of a manager begins with, and the search for leftovers. */
+#include <errno.h>
+#include <sys/epoll.h>
+
 #include "common/base/log.h"
 #include "common/manager/device_list.h"
 #include "common/manager/manager.h"
@@ -50,6 +53,17 @@ int manager_device_run(const struct manager_ops *ops, void *ctx, struct manager_
 	if (manager_device_open(ops, host, a, &d, err) < 0)
 		return -1;
 	return op(ctx, &d, ret, err);
+}
+
+int manager_watch(struct manager_host *host, int fd, struct err *err)
+{
+	if (fd < 0)
+		return -1;
+	if (host->wake_fd < 0)
+		host->wake_fd = epoll_create1(EPOLL_CLOEXEC);
+	if (host->wake_fd < 0 || epoll_ctl(host->wake_fd, EPOLL_CTL_ADD, fd, &(struct epoll_event){.events = EPOLLIN}) < 0)
+		return err_errno(err, errno, "watching for reports of the kernel");
+	return 0;
 }
 
 void manager_note(struct manager_host *host, struct device_list *inventory,

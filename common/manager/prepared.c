@@ -45,11 +45,6 @@ void prepared_free(struct prepared *p)
 	free(p);
 }
 
-static struct entry *find(const struct prepared *p, const char *device)
-{
-	return HASH_GET(p->entries, device);
-}
-
 static char *owner_of(const struct device_alloc *a)
 {
 	return xasprintf("%s/%s", a->claim_uid, a->share_id ? a->share_id : "");
@@ -58,7 +53,7 @@ static char *owner_of(const struct device_alloc *a)
 void prepared_put(struct prepared *p, const struct device_alloc *a, const struct device *device)
 {
 	cleanup_free char *owner = owner_of(a);
-	struct entry *e = find(p, device->name);
+	struct entry *e = HASH_GET(p->entries, device->name);
 
 	if (!e) {
 		e = xcalloc(1, sizeof(*e));
@@ -73,7 +68,7 @@ void prepared_put(struct prepared *p, const struct device_alloc *a, const struct
 void prepared_drop(struct prepared *p, const struct device_alloc *a)
 {
 	cleanup_free char *owner = owner_of(a);
-	struct entry *e = find(p, a->device->name);
+	struct entry *e = HASH_GET(p->entries, a->device->name);
 
 	if (!e)
 		return;
@@ -85,14 +80,14 @@ void prepared_drop(struct prepared *p, const struct device_alloc *a)
 bool prepared_has(const struct prepared *p, const struct device_alloc *a)
 {
 	cleanup_free char *owner = owner_of(a);
-	const struct entry *e = find(p, a->device->name);
+	const struct entry *e = HASH_GET(p->entries, a->device->name);
 
 	return e && strlist_has(&e->owners, owner);
 }
 
 const struct packed *prepared_state(const struct prepared *p, const char *device)
 {
-	const struct entry *e = find(p, device);
+	const struct entry *e = p ? HASH_GET(p->entries, device) : NULL;
 
 	return e ? e->state : NULL;
 }

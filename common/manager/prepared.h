@@ -26,5 +26,5 @@ void prepared_drop(struct prepared *p, const struct device_alloc *a);
 bool prepared_has(const struct prepared *p, const struct device_alloc *a);
 
 /* The state of a prepared device, borrowed until the next change; if it has several shares, that of
- * the last one. NULL: the device is not prepared. */
+ * the last one. NULL: the device is not prepared, or p is NULL. */
 const struct packed *prepared_state(const struct prepared *p, const char *device);

@@ -6,8 +6,6 @@
  */
 #include "common/manager/segment.h"
 
-#include <string.h>
-
 #include "common/netdev/nl_bridge.h"
 
 #define MAX_DEPTH 8 /* of links on top of each other: MAX_NEST_DEV, linux/netdevice.h */
@@ -60,11 +58,6 @@ static bool has_ports(const struct link_info *link)
 	       str_equal(link->kind, "team");
 }
 
-static bool has_master(const void *master, const struct link_info *link)
-{
-	return link->master == (uint32_t)((const struct link_info *)master)->ifindex;
-}
-
 /* Finds the VLAN that a filtering bridge gives a frame of its own interface, and takes that tag
  * from *tags. *ret_ports is for this VLAN, and stays empty if the bridge drops the frame. */
 static int enter_bridge(struct nl *host, const struct link_info *bridge, uint64_t *tags,
@@ -98,7 +91,7 @@ static int follow_ports(struct path *path, const struct link_info *master, uint6
 	cleanup_link_list struct link_list ports = {0};
 	uint16_t vlan = 0;
 
-	if (nl_link_find_all(path->host, has_master, master, &ports, err) < 0 ||
+	if (nl_link_find_all(path->host, link_is_port_of, master, &ports, err) < 0 ||
 		(master->filters_vlans &&
 			enter_bridge(path->host, master, &tags, &vlan, &filter, err) < 0))
 		return -1;

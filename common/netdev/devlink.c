@@ -30,12 +30,6 @@ static bool read_u16(const struct nlattr *attr, uint16_t *ret)
 	return true;
 }
 
-static int on_family(struct nl_msg *msg, void *ctx)
-{
-	(void)read_u16(nl_generic_find(msg, CTRL_ATTR_FAMILY_ID), ctx);
-	return NL_OK;
-}
-
 struct search {
 	uint32_t ifindex;
 	const char *flavour;
@@ -66,7 +60,7 @@ static int on_eswitch(struct nl_msg *msg, void *ctx)
 }
 
 /* A list that names no device takes the lock of each, also of virtual functions whose drivers are starting. */
-static void ask(struct nl *generic, struct nl_msg *msg, const struct link_info *link, struct nl_answer *a)
+static void ask(struct nl *generic, struct nl_msg *msg, const struct link_info *link, nl_each_fn *each, void *ctx)
 {
 	struct err none;
 
@@ -74,25 +68,21 @@ static void ask(struct nl *generic, struct nl_msg *msg, const struct link_info *
 		nl_put_text(msg, DEVLINK_ATTR_BUS_NAME, "pci", sizeof("pci"));
 		nl_put_text(msg, DEVLINK_ATTR_DEV_NAME, link->parent, sizeof(link->parent));
 	}
-	(void)nl_talk(generic, msg, a, &none);
-	nlmsg_free(msg);
+	(void)nl_ask(generic, msg, each, ctx, &none);
 }
 
 struct devlink_view devlink_read(struct nl *generic, const struct link_info *link)
 {
-	uint16_t family = 0;
 	struct devlink_view view = {0};
 	struct search s = {.ifindex = (uint32_t)link->ifindex};
-	struct nl_answer of_family = {.on_message = on_family, .ctx = &family},
-			 of_ports = {.on_message = on_port, .ctx = &s},
-			 of_eswitch = {.on_message = on_eswitch, .ctx = &view};
+	struct nl_family family;
 	struct err none;
 
-	if (nl_generic_ask_family(generic, DEVLINK_GENL_NAME, &of_family, &none) < 0 || !family)
+	if (nl_generic_family(generic, DEVLINK_GENL_NAME, &family, &none) < 0 || !family.id)
 		return view;
-	ask(generic, nl_generic_request(family, NLM_F_DUMP, DEVLINK_CMD_PORT_GET), link, &of_ports);
+	ask(generic, nl_generic_request(family.id, NLM_F_DUMP, DEVLINK_CMD_PORT_GET), link, on_port, &s);
 	view.flavour = s.flavour;
 	if (pci_addr_ok(link->parent))
-		ask(generic, nl_generic_request(family, 0, DEVLINK_CMD_ESWITCH_GET), link, &of_eswitch);
+		ask(generic, nl_generic_request(family.id, 0, DEVLINK_CMD_ESWITCH_GET), link, on_eswitch, &view);
 	return view;
 }

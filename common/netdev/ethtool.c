@@ -87,14 +87,11 @@ int ethtool_read_failed(const char *what, struct err *err)
  * module (ice_get_fecparam()), so they refuse no claim. The value is unknown then, and must not be restored as zero. */
 static int note_unread(struct strlist *to, const char *name, struct err *err)
 {
-	char text[ETHTOOL_TEXT_SIZE];
-
 	if (errno == EOPNOTSUPP)
 		return 0;
 	if (ethtool_read_failed(name, err) < 0)
 		return -1;
-	(void)snprintf(text, sizeof(text), "%s" UNREAD, name);
-	strlist_add(to, text);
+	strlist_printf(to, "%s" UNREAD, name);
 	return 0;
 }
 
@@ -154,13 +151,6 @@ static int set(struct nl *nl, const char *name, const struct setting *setting,
 	return 0;
 }
 
-static void keep_first(int *rc, struct err *err, const struct err *failed)
-{
-	if (*rc == 0)
-		*err = *failed;
-	*rc = -1;
-}
-
 /* Whether a list has RSS otherwise than the other one. */
 static bool has_other_rss(const struct strlist *was, const struct strlist *is)
 {
@@ -174,32 +164,31 @@ static int restore_rss(
 	struct nl *nl, const char *name, const struct strlist *was, struct err *err)
 {
 	cleanup_strlist struct strlist is = {0};
-	int rc = ethtool_rss_read(nl, name, &is, err);
 
-	if (rc == 0 && has_other_rss(was, &is))
-		rc = ethtool_rss_restore(nl, name, find(was, "rss"), find(was, "rsskey"), err);
-	return rc;
+	if (ethtool_rss_read(nl, name, &is, err) < 0)
+		return -1;
+	return has_other_rss(was, &is) ? ethtool_rss_restore(nl, name, find(was, "rss"), find(was, "rsskey"), err) : 0;
 }
 
 int ethtool_restore(struct nl *nl, const char *name, const struct strlist *was,
 	const struct strlist *is, struct err *err)
 {
 	const bool has_rss = *find(was, "rss") && has_other_rss(was, is);
-	struct err failed;
+	struct err later; /* err keeps the first failure */
 	int rc = 0;
 
 	/* no queue can be removed that a table has */
 	if (has_rss)
-		(void)ethtool_rss_reset(nl, name, &failed);
+		(void)ethtool_rss_reset(nl, name, &later);
 	for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
 		const char *numbers = find(was, settings[i].name);
 
 		if (strcmp(numbers, find(is, settings[i].name)) != 0 &&
 			!is_unread(was, settings[i].name) &&
-			set(nl, name, &settings[i], numbers, &failed) < 0)
-			keep_first(&rc, err, &failed);
+			set(nl, name, &settings[i], numbers, rc < 0 ? &later : err) < 0)
+			rc = -1;
 	}
-	if (has_rss && restore_rss(nl, name, was, &failed) < 0)
-		keep_first(&rc, err, &failed);
+	if (has_rss && restore_rss(nl, name, was, rc < 0 ? &later : err) < 0)
+		rc = -1;
 	return rc;
 }

@@ -10,7 +10,6 @@
 #include <linux/sockios.h>
 #include <netlink/socket.h>
 #include <string.h>
-#include <sys/ioctl.h>
 
 #define MAX_TABLE 8192 /* entries; adapters have up to 4096 */
 #define MAX_KEY   256  /* bytes; adapters have up to 52 */
@@ -41,11 +40,6 @@ static int read_context(struct nl *nl, const char *name, uint32_t context, union
 	return ethtool_call(nl, name, ret);
 }
 
-static int read_rss(struct nl *nl, const char *name, union rss *ret)
-{
-	return read_context(nl, name, 0, ret);
-}
-
 /* After how many entries the table repeats itself. */
 static uint32_t period_of(const uint32_t *table, uint32_t size)
 {
@@ -73,7 +67,7 @@ int ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret, struc
 	cleanup_buf struct buf table = {0}, key = {0};
 	uint32_t size, key_size;
 
-	if (read_rss(nl, name, r) < 0)
+	if (read_context(nl, name, 0, r) < 0)
 		return ethtool_read_failed("RSS", err);
 	size = r->head.indir_size;
 	key_size = r->head.key_size;
@@ -120,7 +114,7 @@ int ethtool_rss_reset(struct nl *nl, const char *name, struct err *err)
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	if (read_rss(nl, name, r) < 0)
+	if (read_context(nl, name, 0, r) < 0)
 		return err_errno(err, errno, "reading RSS");
 	return set(nl, name, r, 0, 0, "setting the driver's own RSS table", err);
 }
@@ -156,7 +150,7 @@ int ethtool_rss_write_table(struct nl *nl, const char *name, const uint32_t *tab
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	if (read_rss(nl, name, r) < 0)
+	if (read_context(nl, name, 0, r) < 0)
 		return err_errno(err, errno, "reading RSS");
 	return set_table(nl, name, r, table, size, err);
 }
@@ -174,7 +168,7 @@ int ethtool_rss_restore(
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 	uint32_t numbers[ETHTOOL_TEXT_SIZE / 2], n, key_size;
 
-	if (read_rss(nl, name, r) < 0)
+	if (read_context(nl, name, 0, r) < 0)
 		return err_errno(err, errno, "reading RSS");
 	key_size = r->head.key_size;
 	n = parse(table, numbers, ARRAY_SIZE(numbers));
@@ -192,7 +186,7 @@ int ethtool_rss_set(struct nl *nl, const char *name, uint32_t queues, const uint
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
 
-	if (read_rss(nl, name, r) < 0)
+	if (read_context(nl, name, 0, r) < 0)
 		return err_errno(err, errno, "reading RSS");
 	if (queues > r->head.indir_size)
 		return err_set(err, ERR_INVALID,

@@ -10,20 +10,13 @@
 #include "common/base/cli.h"
 #include "common/netdev/nl_generic.h"
 
-static int on_family(struct nl_msg *msg, void *ctx)
-{
-	struct ethtool_link *link = ctx;
-
-	link->family = nl_generic_family_id(msg);
-	return NL_OK;
-}
-
 int ethtool_open(struct nl *generic, const char *name, struct ethtool_link *ret, struct err *err)
 {
-	struct nl_answer a = {.on_message = on_family, .ctx = ret};
+	struct nl_family family;
+	const int rc = nl_generic_family(generic, ETHTOOL_GENL_NAME, &family, err);
 
-	*ret = (struct ethtool_link){.nl = generic, .name = name};
-	return nl_generic_ask_family(generic, ETHTOOL_GENL_NAME, &a, err);
+	*ret = (struct ethtool_link){.nl = generic, .family = family.id, .name = name};
+	return rc;
 }
 
 /* Each message begins with a header that names the link; it has the same number in all of them. */
@@ -35,15 +28,6 @@ static struct nl_msg *request(const struct ethtool_link *link, uint8_t command)
 	nl_put_text(msg, ETHTOOL_A_HEADER_DEV_NAME, link->name, IFNAMSIZ);
 	(void)nla_nest_end(msg, head);
 	return msg;
-}
-
-static int ask(const struct ethtool_link *link, uint8_t command,
-	int (*on_message)(struct nl_msg *msg, void *ctx), void *ctx, struct err *err)
-{
-	cleanup_nl_msg struct nl_msg *msg = request(link, command);
-	struct nl_answer a = {.on_message = on_message, .ctx = ctx};
-
-	return nl_talk(link->nl, msg, &a, err) < 0 ? -1 : 0;
 }
 
 /* --- numbers ------------------------------------------------------------------------------ */
@@ -84,7 +68,7 @@ int ethtool_read_numbers(const struct ethtool_link *link, enum ethtool_group gro
 {
 	struct numbers numbers = {v, n};
 
-	return ask(link, groups[group].get, on_numbers, &numbers, err);
+	return nl_ask(link->nl, request(link, groups[group].get), on_numbers, &numbers, err);
 }
 
 int ethtool_set_numbers(const struct ethtool_link *link, enum ethtool_group group,
@@ -117,7 +101,7 @@ int ethtool_set_numbers(const struct ethtool_link *link, enum ethtool_group grou
 static void for_each_bit(const struct nlattr *set, struct ethtool_bits *bits,
 	void (*each)(struct ethtool_bits *bits, const char *name, bool is_on))
 {
-	const struct nlattr *list = nl_generic_find_in(set, ETHTOOL_A_BITSET_BITS);
+	const struct nlattr *list = nl_find_in(set, ETHTOOL_A_BITSET_BITS);
 	struct nlattr *bit;
 	int left;
 
@@ -125,47 +109,33 @@ static void for_each_bit(const struct nlattr *set, struct ethtool_bits *bits,
 		return;
 	nla_for_each_nested(bit, list, left)
 	{
-		const struct nlattr *name = nl_generic_find_in(bit, ETHTOOL_A_BITSET_BIT_NAME);
+		const struct nlattr *name = nl_find_in(bit, ETHTOOL_A_BITSET_BIT_NAME);
 		char text[sizeof(bits->v->name)];
 
 		if (!name)
 			continue;
 		(void)nla_strlcpy(text, name, sizeof(text));
 		str_sanitize(text);
-		each(bits, text, nl_generic_find_in(bit, ETHTOOL_A_BITSET_BIT_VALUE) != NULL);
+		each(bits, text, nl_find_in(bit, ETHTOOL_A_BITSET_BIT_VALUE) != NULL);
 	}
 }
 
-static struct ethtool_bit *find_bit(struct ethtool_bits *bits, const char *name)
-{
-	return LIST_FIND(bits, name, name);
-}
-
-static void add_bit(struct ethtool_bits *bits, const char *name, bool can_change, bool is_on)
+/* Of features, the set lists all, and its values are those that can change. Each private flag can. */
+static void add_bit(struct ethtool_bits *bits, const char *name, bool value)
 {
 	struct ethtool_bit *bit = &bits->v[bits->n];
 
 	if (bits->n == ETHTOOL_MAX_BITS)
 		return;
 	bits->n++;
-	*bit = (struct ethtool_bit){.can_change = can_change, .is_on = is_on};
+	*bit = bits->are_features ? (struct ethtool_bit){.can_change = value}
+				  : (struct ethtool_bit){.can_change = true, .is_on = value};
 	(void)snprintf(bit->name, sizeof(bit->name), "%s", name);
-}
-
-static void add_flag(struct ethtool_bits *bits, const char *name, bool is_on)
-{
-	add_bit(bits, name, true, is_on);
-}
-
-/* The set of those that can change lists all features. */
-static void add_feature(struct ethtool_bits *bits, const char *name, bool can_change)
-{
-	add_bit(bits, name, can_change, false);
 }
 
 static void mark_on(struct ethtool_bits *bits, const char *name, bool is_on UNUSED)
 {
-	struct ethtool_bit *bit = find_bit(bits, name);
+	struct ethtool_bit *bit = LIST_FIND(bits, name, name);
 
 	if (bit)
 		bit->is_on = true;
@@ -176,10 +146,10 @@ static int on_bits(struct nl_msg *msg, void *ctx)
 	struct ethtool_bits *bits = ctx;
 
 	if (bits->are_features) {
-		for_each_bit(nl_generic_find(msg, ETHTOOL_A_FEATURES_HW), bits, add_feature);
+		for_each_bit(nl_generic_find(msg, ETHTOOL_A_FEATURES_HW), bits, add_bit);
 		for_each_bit(nl_generic_find(msg, ETHTOOL_A_FEATURES_ACTIVE), bits, mark_on);
 	} else {
-		for_each_bit(nl_generic_find(msg, ETHTOOL_A_PRIVFLAGS_FLAGS), bits, add_flag);
+		for_each_bit(nl_generic_find(msg, ETHTOOL_A_PRIVFLAGS_FLAGS), bits, add_bit);
 	}
 	return NL_OK;
 }
@@ -187,9 +157,10 @@ static int on_bits(struct nl_msg *msg, void *ctx)
 int ethtool_read_bits(
 	const struct ethtool_link *link, bool features, struct ethtool_bits *ret, struct err *err)
 {
+	const uint8_t command = features ? ETHTOOL_MSG_FEATURES_GET : ETHTOOL_MSG_PRIVFLAGS_GET;
+
 	*ret = (struct ethtool_bits){.are_features = features};
-	return ask(link, features ? ETHTOOL_MSG_FEATURES_GET : ETHTOOL_MSG_PRIVFLAGS_GET, on_bits,
-		ret, err);
+	return nl_ask(link->nl, request(link, command), on_bits, ret, err);
 }
 
 /* What `ethtool -k` shows as one, and `ethtool -K` takes by a short name, too. */
@@ -261,7 +232,7 @@ static int want_members(struct ethtool_bits *bits, const char *name, const char 
 int ethtool_want(struct ethtool_bits *bits, const char *name, bool on, struct err *err)
 {
 	const char *members = members_of(bits, name);
-	struct ethtool_bit *bit = find_bit(bits, name);
+	struct ethtool_bit *bit = LIST_FIND(bits, name, name);
 
 	if (members)
 		return want_members(bits, name, members, on, err);
@@ -286,19 +257,17 @@ static int send_bits(
 	const struct ethtool_link *link, const struct ethtool_bits *bits, struct err *err)
 {
 	const bool features = bits->are_features;
-	cleanup_nl_msg struct nl_msg *msg =
-		request(link, features ? ETHTOOL_MSG_FEATURES_SET : ETHTOOL_MSG_PRIVFLAGS_SET);
+	struct nl_msg *msg = request(link, features ? ETHTOOL_MSG_FEATURES_SET : ETHTOOL_MSG_PRIVFLAGS_SET);
 	struct nlattr *set =
 		nl_nest(msg, features ? ETHTOOL_A_FEATURES_WANTED : ETHTOOL_A_PRIVFLAGS_FLAGS);
 	struct nlattr *list = nl_nest(msg, ETHTOOL_A_BITSET_BITS);
-	struct nl_answer a = {0};
 
 	for (size_t i = 0; i < bits->n; i++)
 		if (bits->v[i].is_wanted)
 			put_bit(msg, bits->v[i].name, bits->v[i].wanted);
 	(void)nla_nest_end(msg, list);
 	(void)nla_nest_end(msg, set);
-	return nl_talk(link->nl, msg, &a, err) < 0 ? -1 : 0;
+	return nl_command(link->nl, msg, err);
 }
 
 int ethtool_set_bits(
@@ -315,7 +284,7 @@ int ethtool_set_bits(
 		ethtool_read_bits(link, bits->are_features, &now, err) < 0)
 		return -1;
 	for (size_t i = 0; i < bits->n; i++) {
-		const struct ethtool_bit *bit = find_bit(&now, bits->v[i].name);
+		const struct ethtool_bit *bit = LIST_FIND(&now, name, bits->v[i].name);
 
 		if (bits->v[i].is_wanted && bit && bit->is_on != bits->v[i].wanted)
 			return refuse_change(bit->name, bits->v[i].wanted, err);
@@ -334,7 +303,6 @@ int ethtool_set_fec(
 	cleanup_nl_msg struct nl_msg *msg = request(link, ETHTOOL_MSG_FEC_SET);
 	const uint8_t is_auto = strlist_has(modes, "auto");
 	struct nlattr *set = nl_nest(msg, ETHTOOL_A_FEC_MODES), *list;
-	struct nl_answer a = {0};
 	size_t n = is_auto;
 
 	nl_put(msg, ETHTOOL_A_BITSET_NOMASK, NULL, 0);
@@ -350,5 +318,5 @@ int ethtool_set_fec(
 	nl_put(msg, ETHTOOL_A_FEC_AUTO, &is_auto, sizeof(is_auto));
 	if (n != modes->n)
 		return err_set(err, ERR_INVALID, "each is one of auto, off, rs, baser and llrs");
-	return nl_talk(link->nl, msg, &a, err) < 0 ? -1 : 0;
+	return nl_command(link->nl, take_ptr(msg), err);
 }

@@ -21,12 +21,9 @@
 #include "common/netdev/nl_route.h"
 #include "common/netdev/reports.h"
 
-#define MESSAGE_SIZE 16384 /* one without virtual functions is some 2 KiB */
 #define MAX_RANGES   200   /* of indexes in the filter, which older kernels limit to 20 KiB */
 
 #define WHAT "reports of links"
-
-#define LOWER_UP (1u << 16) /* IFF_LOWER_UP of linux/if.h, which cannot be included beside net/if.h */
 
 #define GROUP(number_) (1u << ((number_) - 1))
 
@@ -158,7 +155,7 @@ void link_reports_watch_routes(int fd, bool is_on)
 
 static bool is_of_vlan(const struct nlattr *info)
 {
-	const struct nlattr *kind = info ? nla_find(nla_data(info), nla_len(info), IFLA_INFO_KIND) : NULL;
+	const struct nlattr *kind = nl_find_in(info, IFLA_INFO_KIND);
 
 	return kind && nla_strcmp(kind, "vlan") == 0;
 }
@@ -216,24 +213,20 @@ bool link_report_read(const void *message, size_t len, struct link_report *ret)
 
 bool link_has_carrier(unsigned flags)
 {
-	return !(flags & IFF_UP) || (flags & LOWER_UP);
+	return !(flags & IFF_UP) || (flags & LINK_CARRIER);
 }
 
 struct draining {
-	union {
-		char bytes[MESSAGE_SIZE];
-		struct nlmsghdr header; /* for its alignment */
-	} message;
 	void (*each)(void *ctx, const struct link_report *report);
 	void *ctx;
 };
 
-static void read_message(void *ctx, size_t len)
+static void read_message(void *ctx, void *message, size_t len)
 {
 	struct draining *d = ctx;
 	struct link_report report;
 
-	if (!link_report_read(&d->message, len, &report))
+	if (!link_report_read(message, len, &report))
 		return;
 	d->each(d->ctx, &report);
 	strlist_fini(&report.altnames);
@@ -243,5 +236,5 @@ bool link_reports_drain(int fd, void (*each)(void *ctx, const struct link_report
 {
 	struct draining d = {.each = each, .ctx = ctx};
 
-	return reports_drain(fd, &d.message, sizeof(d.message), read_message, &d);
+	return reports_drain(fd, read_message, &d);
 }

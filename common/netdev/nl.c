@@ -22,9 +22,9 @@
 #include <netlink/netlink.h>
 #include <netlink/socket.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 
+#include "common/base/random.h"
 #include "common/netdev/netlink.h"
 #include "common/netdev/nl_internal.h"
 #include "common/netdev/rdma.h"
@@ -56,25 +56,13 @@ static int set_options(int fd, struct err *err)
 	return set_option(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout), err);
 }
 
-/* A number that no other process can know. */
-static uint32_t random_seq(void)
-{
-	uint32_t seq;
-	const ssize_t n = getrandom(&seq, sizeof(seq), 0);
-
-	/* up to 256 bytes are never short or interrupted: getrandom(2) */
-	assert(n == sizeof(seq));
-	(void)n;
-	return seq;
-}
-
 static int init(struct nl *nl, int protocol, int fd, struct err *err)
 {
 	cleanup_close int own =
 		fd < 0 ? netlink_open(protocol, err) : fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	int rc;
 
-	*nl = (struct nl){.next_seq = random_seq(), .is_pods = fd >= 0};
+	*nl = (struct nl){.next_seq = (uint32_t)random_u64(), .is_pods = fd >= 0};
 	if (own < 0)
 		return fd < 0 ? -1 : err_errno(err, errno, "duplicating a netlink socket");
 	if ((fd >= 0 && netlink_connect(own, err) < 0) || set_options(own, err) < 0)
@@ -279,18 +267,23 @@ int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *
 	return 0;
 }
 
-int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err)
+int nl_ask(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, struct err *err)
 {
-	struct nl_answer a = {0};
+	struct nl_answer a = {.on_message = each, .ctx = ctx};
 	int rc = nl_talk(nl, msg, &a, err);
 
 	nlmsg_free(msg);
 	return rc;
 }
 
-int nl_collect(struct nl *nl, struct nl_msg *msg, int (*each)(struct nl_msg *msg, void *ctx),
-	void (*forget)(void *ctx), void *ctx, struct err *err)
+int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err)
 {
+	return nl_ask(nl, msg, NULL, NULL, err);
+}
+
+int nl_collect(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, void *found, size_t size, struct err *err)
+{
+	cleanup_free void *before = xmemdup(found, size);
 	const int tries = nl->is_pods ? NL_POD_DUMP_TRIES : NL_DUMP_TRIES;
 	const uint64_t end_ms = nl->is_pods ? now_ms() + NL_POD_DUMP_MS : 0;
 	int rc = -NLE_DUMP_INTR;
@@ -300,7 +293,7 @@ int nl_collect(struct nl *nl, struct nl_msg *msg, int (*each)(struct nl_msg *msg
 
 		rc = nl_talk(nl, msg, &a, err);
 		if (rc < 0)
-			forget(ctx);
+			memcpy(found, before, size);
 	}
 	nlmsg_free(msg);
 	if (rc == -NLE_DUMP_INTR)
@@ -317,13 +310,9 @@ void nl_msg_free_p(struct nl_msg **msg)
 
 struct nl_msg *nl_request(int type, int flags, const void *body, size_t len)
 {
-	struct nl_msg *msg = nlmsg_alloc_simple(type, flags | NLM_F_REQUEST | NLM_F_ACK);
-	void *room;
+	struct nl_msg *msg = allocated(nlmsg_alloc_simple(type, flags | NLM_F_REQUEST | NLM_F_ACK));
 
-	/* out of memory ends the process, as in common/base/util.h */
-	if (!msg || !(room = nlmsg_reserve(msg, len, NLMSG_ALIGNTO)))
-		abort();
-	memcpy(room, body, len);
+	memcpy(allocated(nlmsg_reserve(msg, len, NLMSG_ALIGNTO)), body, len);
 	return msg;
 }
 
@@ -361,6 +350,11 @@ struct nlattr *nl_nest(struct nl_msg *msg, int attr)
 
 	assert(nest);
 	return nest;
+}
+
+const struct nlattr *nl_find_in(const struct nlattr *nest, int attr)
+{
+	return nest ? nla_find(nla_data(nest), nla_len(nest), attr) : NULL;
 }
 
 uint32_t nl_u32_or_0(const struct nlattr *attr)

@@ -18,6 +18,7 @@
 
 #include "common/base/err.h"
 #include "common/base/ip.h"
+#include "common/base/list_type.h"
 #include "common/base/util.h"
 
 #define LINK_KIND_SIZE    32
@@ -141,6 +142,8 @@ int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link
 int nl_link_find_all(struct nl *nl,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx,
 	struct link_list *ret, struct err *err);
+/* A match() for these: whether the link is a port of master, a struct link_info. */
+bool link_is_port_of(const void *master, const struct link_info *link);
 
 /* Lists the links of one kind, which is faster: the kernel leaves out the others. *ret is zeroed. */
 int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, struct err *err);
@@ -212,11 +215,7 @@ struct link_address {
 	uint32_t valid_s, preferred_s;  /* UINT32_MAX: for ever */
 };
 
-struct address_list {
-	struct link_address *v;
-	size_t n;
-};
-void address_list_fini(struct address_list *list);
+LIST_TYPE(address_list, struct link_address);
 #define cleanup_address_list __attribute__((cleanup(address_list_fini)))
 
 /* Lists the permanent addresses of a link in the kernel's order, without those that the kernel has

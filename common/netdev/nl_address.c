@@ -7,7 +7,6 @@
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/netdev/nl_internal.h"
@@ -25,12 +24,6 @@
 #define ADDRESS_FLAGS                                                                          \
 	(IFA_F_NODAD | IFA_F_HOMEADDRESS | IFA_F_MANAGETEMPADDR | IFA_F_NOPREFIXROUTE |        \
 		IFA_F_MCAUTOJOIN)
-
-void address_list_fini(struct address_list *list)
-{
-	free(list->v);
-	*list = (struct address_list){0};
-}
 
 /* --- reading ------------------------------------------------------------------------------ */
 
@@ -56,11 +49,6 @@ static bool is_of_the_kernel(const struct link_address *a)
 	return a->proto == PROTO_LO || a->proto == PROTO_RA || a->proto == PROTO_LL;
 }
 
-static uint32_t flags_of(const struct ifaddrmsg *body, const struct nlattr *attr)
-{
-	return attr && nla_len(attr) >= 4 ? nla_get_u32(attr) : body->ifa_flags;
-}
-
 int nl_address_read(struct nlmsghdr *h, struct link_address *ret)
 {
 	const struct ifaddrmsg *body = nlmsg_data(h);
@@ -70,7 +58,7 @@ int nl_address_read(struct nlmsghdr *h, struct link_address *ret)
 	if (nlmsg_parse(h, sizeof(*body), attrs, ATTR_MAX, NULL) < 0 || (int)body->ifa_index <= 0 ||
 		(body->ifa_family != AF_INET && body->ifa_family != AF_INET6))
 		return 0;
-	flags = flags_of(body, attrs[IFA_FLAGS]);
+	flags = attrs[IFA_FLAGS] ? nl_u32_or_0(attrs[IFA_FLAGS]) : body->ifa_flags;
 	*ret = (struct link_address){.flags = flags & ADDRESS_FLAGS,
 		.local = nl_ip_or_none(attrs[IFA_LOCAL]),
 		.peer = nl_prefix_or_none(attrs[IFA_ADDRESS], body->ifa_prefixlen),
@@ -112,13 +100,6 @@ static int on_address(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget(void *ctx)
-{
-	struct harvest *h = ctx;
-
-	address_list_fini(&h->list);
-}
-
 static int list(struct nl *nl, int ifindex, bool all, struct address_list *ret, struct err *err)
 {
 	/* an older kernel lists those of all links */
@@ -127,8 +108,10 @@ static int list(struct nl *nl, int ifindex, bool all, struct address_list *ret, 
 	struct harvest h = {.ifindex = ifindex, .all = all};
 
 	nl_put_netns(nl, msg, IFA_TARGET_NETNSID);
-	if (nl_collect(nl, msg, on_address, forget, &h, err) < 0)
+	if (nl_collect(nl, msg, on_address, &h, &h.list.n, sizeof(h.list.n), err) < 0) {
+		address_list_fini(&h.list);
 		return err_wrap(err, "listing the addresses of link %d", ifindex);
+	}
 	*ret = h.list;
 	return 0;
 }

@@ -9,12 +9,6 @@
 
 #include "common/netdev/nl_internal.h"
 
-void bridge_ports_fini(struct bridge_ports *ports)
-{
-	free(ports->v);
-	*ports = (struct bridge_ports){0};
-}
-
 struct port_search {
 	int bridge;
 	uint16_t vlan;
@@ -63,13 +57,6 @@ static int on_port(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget_ports(void *ctx)
-{
-	const struct port_search *s = ctx;
-
-	bridge_ports_fini(s->found);
-}
-
 int nl_bridge_ports(
 	struct nl *nl, int bridge, uint16_t vlan, struct bridge_ports *ret, struct err *err)
 {
@@ -78,7 +65,7 @@ int nl_bridge_ports(
 	struct port_search s = {bridge, vlan, ret};
 
 	nl_put_u32(msg, IFLA_EXT_MASK, RTEXT_FILTER_BRVLAN_COMPRESSED);
-	if (nl_collect(nl, msg, on_port, forget_ports, &s, err) < 0)
+	if (nl_collect(nl, msg, on_port, &s, &ret->n, sizeof(ret->n), err) < 0)
 		return err_wrap(err, "listing the VLANs of bridge %d", bridge);
 	return 0;
 }

@@ -13,11 +13,7 @@ struct bridge_port {
 	bool is_member, is_untagged;
 };
 
-struct bridge_ports {
-	struct bridge_port *v;
-	size_t n;
-};
-void bridge_ports_fini(struct bridge_ports *ports);
+LIST_TYPE(bridge_ports, struct bridge_port);
 #define cleanup_bridge_ports __attribute__((cleanup(bridge_ports_fini)))
 
 /* Lists the bridge and its ports. *ret is zeroed. */

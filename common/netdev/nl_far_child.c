@@ -8,18 +8,8 @@
 #include "common/netdev/nl_internal.h"
 #include "common/netdev/nl_netns.h"
 
-struct netns_ids {
-	int *v;
-	size_t n, allocated;
-};
-
-static void forget_ids(void *ctx)
-{
-	struct netns_ids *ids = ctx;
-
-	free(ids->v);
-	*ids = (struct netns_ids){0};
-}
+LIST_TYPE(netns_ids, int);
+#define cleanup_netns_ids __attribute__((cleanup(netns_ids_fini)))
 
 static int on_netns(struct nl_msg *msg, void *ctx)
 {
@@ -27,10 +17,8 @@ static int on_netns(struct nl_msg *msg, void *ctx)
 		nlmsg_find_attr(nlmsg_hdr(msg), sizeof(struct rtgenmsg), NETNSA_NSID);
 	struct netns_ids *ids = ctx;
 
-	if (id) {
-		ids->v = array_grown(ids->v, ids->n, &ids->allocated, sizeof(*ids->v));
-		ids->v[ids->n++] = (int)nl_u32_or_0(id);
-	}
+	if (id)
+		LIST_ADD(ids, (int)nl_u32_or_0(id));
 	return NL_OK;
 }
 
@@ -59,15 +47,14 @@ int nl_far_child_search(struct nl *host, int host_netns_fd,
 {
 	const uint64_t end_ms = search->max_ms ? now_ms() + search->max_ms : UINT64_MAX;
 	const struct rtgenmsg body = {0};
-	struct netns_ids ids = {0};
+	cleanup_netns_ids struct netns_ids ids = {0};
 	int host_id = NETNS_NO_ID;
 
 	if (nl_collect(host, nl_request(RTM_GETNSID, NLM_F_DUMP, &body, sizeof(body)), on_netns,
-		    forget_ids, &ids, err) < 0)
+		    &ids, &ids.n, sizeof(ids.n), err) < 0)
 		return err_wrap(err, "listing network namespaces");
 	for (size_t i = 0; i < ids.n && now_ms() < end_ms; i++)
 		if (search_netns(host, host_netns_fd, ids.v[i], &host_id, search))
 			break;
-	forget_ids(&ids);
 	return 0;
 }

@@ -28,11 +28,6 @@ const struct nlattr *nl_generic_find(struct nl_msg *msg, int attr)
 	return nla_find(genlmsg_attrdata(genlmsg_hdr(h), 0), genlmsg_attrlen(genlmsg_hdr(h), 0), attr);
 }
 
-const struct nlattr *nl_generic_find_in(const struct nlattr *nest, int attr)
-{
-	return nest ? nla_find(nla_data(nest), nla_len(nest), attr) : NULL;
-}
-
 bool nl_generic_u32(const struct nlattr *attr, uint32_t *ret)
 {
 	if (!attr || nla_len(attr) != sizeof(*ret))
@@ -41,35 +36,53 @@ bool nl_generic_u32(const struct nlattr *attr, uint32_t *ret)
 	return true;
 }
 
-int nl_generic_ask_family(struct nl *nl, const char *name, struct nl_answer *a, struct err *err)
+static uint64_t read_commands(const struct nlattr *ops)
 {
-	cleanup_nl_msg struct nl_msg *msg = nl_generic_request(GENL_ID_CTRL, 0, CTRL_CMD_GETFAMILY);
+	const struct nlattr *op;
+	uint64_t commands = 0;
+	uint32_t id;
+	int left;
 
-	nl_put_text(msg, CTRL_ATTR_FAMILY_NAME, name, GENL_NAMSIZ);
-	if (nl_talk(nl, msg, a, err) < 0)
-		return err_wrap(err, "looking for the netlink family %s", name);
+	nla_for_each_nested(op, ops, left)
+		if (nl_generic_u32(nl_find_in(op, CTRL_ATTR_OP_ID), &id) && id < 64)
+			commands |= UINT64_C(1) << id;
+	return commands;
+}
+
+static uint32_t read_monitor(const struct nlattr *groups)
+{
+	const struct nlattr *group;
+	int left;
+
+	nla_for_each_nested(group, groups, left) {
+		const struct nlattr *name = nl_find_in(group, CTRL_ATTR_MCAST_GRP_NAME);
+
+		if (name && nla_strcmp(name, "monitor") == 0)
+			return nl_u32_or_0(nl_find_in(group, CTRL_ATTR_MCAST_GRP_ID));
+	}
 	return 0;
 }
 
-uint16_t nl_generic_family_id(struct nl_msg *msg)
+static int on_family(struct nl_msg *msg, void *ctx)
 {
 	const struct nlattr *id = nl_generic_find(msg, CTRL_ATTR_FAMILY_ID);
+	const struct nlattr *ops = nl_generic_find(msg, CTRL_ATTR_OPS);
+	const struct nlattr *groups = nl_generic_find(msg, CTRL_ATTR_MCAST_GROUPS);
+	struct nl_family *family = ctx;
 
-	return id && nla_len(id) == sizeof(uint16_t) ? nla_get_u16(id) : 0;
+	family->id = id && nla_len(id) == sizeof(uint16_t) ? nla_get_u16(id) : 0;
+	family->commands = ops ? read_commands(ops) : 0;
+	family->monitor = groups ? read_monitor(groups) : 0;
+	return NL_OK;
 }
 
-bool nl_generic_has_command(struct nl_msg *msg, uint32_t command)
+int nl_generic_family(struct nl *nl, const char *name, struct nl_family *ret, struct err *err)
 {
-	const struct nlattr *ops = nl_generic_find(msg, CTRL_ATTR_OPS), *op;
-	uint32_t id;
-	int rest;
+	struct nl_msg *msg = nl_generic_request(GENL_ID_CTRL, 0, CTRL_CMD_GETFAMILY);
 
-	if (!ops)
-		return false;
-	nla_for_each_nested(op, ops, rest)
-	{
-		if (nl_generic_u32(nl_generic_find_in(op, CTRL_ATTR_OP_ID), &id) && id == command)
-			return true;
-	}
-	return false;
+	*ret = (struct nl_family){0};
+	nl_put_text(msg, CTRL_ATTR_FAMILY_NAME, name, GENL_NAMSIZ);
+	if (nl_ask(nl, msg, on_family, ret, err) < 0)
+		return err_wrap(err, "looking for the netlink family %s", name);
+	return 0;
 }

@@ -12,9 +12,11 @@
 
 #include "common/netdev/nl.h"
 
+/* Called for each message of an answer. Returns NL_OK. */
+typedef int nl_each_fn(struct nl_msg *msg, void *ctx);
+
 struct nl_answer {
-	/* Called for each message of the answer; NULL: none is expected. */
-	int (*on_message)(struct nl_msg *msg, void *ctx);
+	nl_each_fn *on_message; /* NULL: no message is expected */
 	void *ctx;
 	uint64_t end_ms; /* deadline, as now_ms(); 0: none */
 	bool is_long;    /* it may exceed a page, and is too costly to be asked for twice */
@@ -44,6 +46,8 @@ void nl_put_u32(struct nl_msg *msg, int attr, uint32_t value);
 struct nlattr *nl_nest(struct nl_msg *msg, int attr);
 /* Adds the namespace that the socket looks into, if it does, as this attribute of a request that reads. */
 void nl_put_netns(const struct nl *nl, struct nl_msg *msg, int attr);
+/* An attribute in a nest, which may be NULL; NULL: it is not there. */
+const struct nlattr *nl_find_in(const struct nlattr *nest, int attr);
 /* The value of an attribute, 0 if there is none. */
 uint32_t nl_u32_or_0(const struct nlattr *attr);
 uint8_t nl_u8_or_0(const struct nlattr *attr);
@@ -54,7 +58,9 @@ void nl_read_altnames(struct strlist *out, const struct nlattr *list);
  * dump. Returns 0, or -1 with the errno in err->sys; ERR_BUSY: not complete at end_ms.
  * -NLE_DUMP_INTR: the listed objects changed meanwhile, and some may be missing. */
 int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err);
-/* Like nl_talk(), for a request without an answer; frees msg. */
+/* Like nl_talk(), and frees msg. */
+int nl_ask(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, struct err *err);
+/* The same for a request without an answer. */
 int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
 /* The same, with the arguments of err_wrap() for a failure. */
 #define NL_APPLY(nl, msg, err, ...)                                                            \
@@ -67,10 +73,10 @@ int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
 #define NL_POD_DUMP_TRIES 2
 #define NL_POD_DUMP_MS    700
 
-/* Sends the request of a dump, which it frees, until nothing has changed meanwhile. each() is called for each
- * message; forget() before a repetition, and after a failure. ERR_BUSY: there were changes during each try. */
-int nl_collect(struct nl *nl, struct nl_msg *msg, int (*each)(struct nl_msg *msg, void *ctx),
-	void (*forget)(void *ctx), void *ctx, struct err *err);
+/* Sends the request of a dump, which it frees, until nothing has changed meanwhile. found is where each() keeps its result, such
+ * as the length of a list: before a repetition, and after a failure, its size bytes become what they were. ERR_BUSY: there were
+ * changes during each try. */
+int nl_collect(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, void *found, size_t size, struct err *err);
 
 /* --- addresses ---------------------------------------------------------------------------- */
 

@@ -70,24 +70,19 @@ static void read_switch_id(char out[static LINK_SWITCH_SIZE], const struct nlatt
 		(void)snprintf(out + 2 * i, 3, "%02x", bytes[i]);
 }
 
-static bool read_u32(const struct nlattr *attr, uint32_t *ret)
-{
-	if (!attr || nla_len(attr) < (int)sizeof(*ret))
-		return false;
-	*ret = nla_get_u32(attr);
-	return true;
-}
-
 /* An attribute of IFLA_INFO_DATA with one or two bytes; 0 if there is none. */
 static uint16_t read_short(const struct nlattr *data, int type)
 {
-	const struct nlattr *attr = data ? nla_find(nla_data(data), nla_len(data), type) : NULL;
+	const struct nlattr *attr = nl_find_in(data, type);
 
 	return attr && nla_len(attr) >= (int)sizeof(uint16_t) ? nla_get_u16(attr) : nl_u8_or_0(attr);
 }
 
-static void read_kind_data(struct link_info *ret, const struct nlattr *data)
+static void read_kind(struct link_info *ret, const struct nlattr *linkinfo)
 {
+	const struct nlattr *data = nl_find_in(linkinfo, IFLA_INFO_DATA);
+
+	copy_text(ret->kind, sizeof(ret->kind), nl_find_in(linkinfo, IFLA_INFO_KIND));
 	if (strcmp(ret->kind, "vlan") == 0) {
 		ret->vlan = read_short(data, IFLA_VLAN_ID);
 		ret->is_8021ad = read_short(data, IFLA_VLAN_PROTOCOL) == htons(ETH_P_8021AD);
@@ -97,24 +92,11 @@ static void read_kind_data(struct link_info *ret, const struct nlattr *data)
 	} else if (strcmp(ret->kind, "ipvlan") == 0 || strcmp(ret->kind, "ipvtap") == 0) {
 		ret->ipvlan_mode = read_short(data, IFLA_IPVLAN_MODE);
 		ret->ipvlan_flags = read_short(data, IFLA_IPVLAN_FLAGS);
+	} else if (strcmp(ret->kind, LINK_KIND_VRF) == 0) {
+		ret->vrf_table = nl_u32_or_0(nl_find_in(data, IFLA_VRF_TABLE));
+	} else if (strcmp(ret->kind, "vxlan") == 0) { /* it has no IFLA_LINK */
+		ret->lower = nl_u32_or_0(nl_find_in(data, IFLA_VXLAN_LINK));
 	}
-}
-
-static void read_kind(struct link_info *ret, struct nlattr *linkinfo)
-{
-	struct nlattr *attrs[IFLA_INFO_MAX + 1], *vrf[IFLA_VRF_MAX + 1];
-
-	if (!linkinfo || nla_parse_nested(attrs, IFLA_INFO_MAX, linkinfo, NULL) < 0)
-		return;
-	copy_text(ret->kind, sizeof(ret->kind), attrs[IFLA_INFO_KIND]);
-	read_kind_data(ret, attrs[IFLA_INFO_DATA]);
-	if (strcmp(ret->kind, LINK_KIND_VRF) == 0 && attrs[IFLA_INFO_DATA] &&
-		nla_parse_nested(vrf, IFLA_VRF_MAX, attrs[IFLA_INFO_DATA], NULL) == 0)
-		(void)read_u32(vrf[IFLA_VRF_TABLE], &ret->vrf_table);
-	/* it has no IFLA_LINK */
-	if (strcmp(ret->kind, "vxlan") == 0 && attrs[IFLA_INFO_DATA])
-		(void)read_u32(nla_find(nla_data(attrs[IFLA_INFO_DATA]), nla_len(attrs[IFLA_INFO_DATA]), IFLA_VXLAN_LINK),
-			&ret->lower);
 }
 
 void nl_read_altnames(struct strlist *out, const struct nlattr *list)
@@ -150,22 +132,15 @@ const char *link_number_name(enum link_number which)
 	return nl_numbers[which].name;
 }
 
-static bool read_byte(const struct nlattr *attr, uint32_t *ret)
-{
-	if (!attr || nla_len(attr) < 1)
-		return false;
-	*ret = nla_get_u8(attr);
-	return true;
-}
-
 static void read_numbers(struct link_info *ret, struct nlattr **attrs)
 {
 	for (int i = 0; i < LINK_NUMBER_MAX; i++) {
 		const struct nlattr *attr = attrs[nl_numbers[i].attr];
 
-		if (nl_numbers[i].is_byte ? read_byte(attr, &ret->numbers[i])
-					  : read_u32(attr, &ret->numbers[i]))
-			ret->known |= 1u << i;
+		if (!attr || nla_len(attr) < (nl_numbers[i].is_byte ? 1 : 4))
+			continue;
+		ret->numbers[i] = nl_numbers[i].is_byte ? nla_get_u8(attr) : nla_get_u32(attr);
+		ret->known |= 1u << i;
 	}
 }
 
@@ -175,25 +150,11 @@ const struct nl_xdp_mode nl_xdp_modes[LINK_XDP_MAX] = {
 	[LINK_XDP_OFFLOAD] = {"offloaded", IFLA_XDP_HW_PROG_ID, XDP_FLAGS_HW_MODE},
 };
 
-static void read_xdp(uint32_t out[static LINK_XDP_MAX], struct nlattr *xdp)
+static int read_addr_gen_mode(const struct nlattr *spec)
 {
-	struct nlattr *attrs[IFLA_XDP_MAX + 1];
+	const struct nlattr *mode = nl_find_in(nl_find_in(spec, AF_INET6), IFLA_INET6_ADDR_GEN_MODE);
 
-	if (!xdp || nla_parse_nested(attrs, IFLA_XDP_MAX, xdp, NULL) < 0)
-		return;
-	for (int i = 0; i < LINK_XDP_MAX; i++)
-		(void)read_u32(attrs[nl_xdp_modes[i].id_attr], &out[i]);
-}
-
-static int read_addr_gen_mode(struct nlattr *spec)
-{
-	struct nlattr *families[AF_INET6 + 1], *inet6[IFLA_INET6_MAX + 1];
-
-	if (!spec || nla_parse_nested(families, AF_INET6, spec, NULL) < 0 || !families[AF_INET6] ||
-		nla_parse_nested(inet6, IFLA_INET6_MAX, families[AF_INET6], NULL) < 0 ||
-		!inet6[IFLA_INET6_ADDR_GEN_MODE] || nla_len(inet6[IFLA_INET6_ADDR_GEN_MODE]) < 1)
-		return -1;
-	return nla_get_u8(inet6[IFLA_INET6_ADDR_GEN_MODE]);
+	return mode && nla_len(mode) >= 1 ? nla_get_u8(mode) : -1;
 }
 
 static int read_link(struct nl_msg *msg, struct link_info *ret)
@@ -214,17 +175,21 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	read_kind(ret, attrs[IFLA_LINKINFO]);
 	nl_format_mac(ret->mac, attrs[IFLA_ADDRESS]);
 	nl_format_mac(ret->broadcast, attrs[IFLA_BROADCAST]);
-	read_xdp(ret->xdp, attrs[IFLA_XDP]);
+	for (int i = 0; i < LINK_XDP_MAX; i++)
+		ret->xdp[i] = nl_u32_or_0(nl_find_in(attrs[IFLA_XDP], nl_xdp_modes[i].id_attr));
 	read_numbers(ret, attrs);
-	(void)read_u32(attrs[IFLA_MAX_MTU], &ret->max_mtu);
-	(void)read_u32(attrs[IFLA_MASTER], &ret->master);
-	if (attrs[IFLA_LINK_NETNSID])
+	ret->max_mtu = nl_u32_or_0(attrs[IFLA_MAX_MTU]);
+	ret->master = nl_u32_or_0(attrs[IFLA_MASTER]);
+	if (attrs[IFLA_LINK_NETNSID]) {
 		ret->lower = 0;
-	(void)read_u32(attrs[IFLA_LINK], attrs[IFLA_LINK_NETNSID] ? &ret->far_lower : &ret->lower);
+		ret->far_lower = nl_u32_or_0(attrs[IFLA_LINK]);
+	} else if (attrs[IFLA_LINK]) {
+		ret->lower = nl_u32_or_0(attrs[IFLA_LINK]);
+	}
 	ret->far_netns_id = (int)nl_u32_or_0(attrs[IFLA_LINK_NETNSID]);
 	ret->is_immovable = nl_u8_or_0(attrs[ATTR_NETNS_IMMUTABLE]);
-	(void)read_u32(attrs[IFLA_NUM_RX_QUEUES], &ret->rx_queues);
-	(void)read_u32(attrs[IFLA_NUM_TX_QUEUES], &ret->tx_queues);
+	ret->rx_queues = nl_u32_or_0(attrs[IFLA_NUM_RX_QUEUES]);
+	ret->tx_queues = nl_u32_or_0(attrs[IFLA_NUM_TX_QUEUES]);
 	read_switch_id(ret->switch_id, attrs[IFLA_PHYS_SWITCH_ID]);
 	copy_text(ret->port_name, sizeof(ret->port_name), attrs[IFLA_PHYS_PORT_NAME]);
 	ret->addr_gen_mode = read_addr_gen_mode(attrs[IFLA_AF_SPEC]);
@@ -287,14 +252,12 @@ static int get_link(struct nl *nl, struct nl_msg *msg, struct link_info *ret, st
 	struct err *err)
 {
 	struct harvest h = {.max = 1, .stats = stats};
-	struct nl_answer a = {.on_message = on_link, .ctx = &h};
 	int rc;
 
 	*ret = (struct link_info){0};
 	nl_put_u32(msg, IFLA_EXT_MASK, stats ? 0 : RTEXT_FILTER_SKIP_STATS);
 	nl_put_netns(nl, msg, IFLA_TARGET_NETNSID);
-	rc = nl_talk(nl, msg, &a, err);
-	nlmsg_free(msg);
+	rc = nl_ask(nl, msg, on_link, &h, err);
 	if (rc == 0 && h.links.n == 1) {
 		*ret = take_link(&h.links);
 		return 0;
@@ -392,6 +355,11 @@ int nl_link_find_all(struct nl *nl, bool (*match)(const void *ctx, const struct 
 	const void *ctx, struct link_list *ret, struct err *err)
 {
 	return list(nl, NULL, SIZE_MAX, match, ctx, ret, err);
+}
+
+bool link_is_port_of(const void *master, const struct link_info *link)
+{
+	return link->master == (uint32_t)((const struct link_info *)master)->ifindex;
 }
 
 /* The kernel lists all links if the module of the kind is not loaded. */

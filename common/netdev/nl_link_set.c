@@ -8,6 +8,14 @@
 
 #include "common/netdev/nl_internal.h"
 
+/* Creates a request that sets those flags of a link which are in the mask. */
+static struct nl_msg *change_flags(int ifindex, unsigned mask, unsigned flags)
+{
+	const struct ifinfomsg body = {.ifi_index = ifindex, .ifi_change = mask, .ifi_flags = flags & mask};
+
+	return nl_request(RTM_SETLINK, 0, &body, sizeof(body));
+}
+
 int nl_link_add(struct nl *nl, const char *name, const char *kind, const char *mac, uint32_t group, struct err *err)
 {
 	struct nl_msg *msg = nl_link_request(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, 0);
@@ -117,18 +125,9 @@ int nl_link_set_number(struct nl *nl, int ifindex, enum link_number which, uint3
 		"setting %s of link %d to %u", nl_numbers[which].name, ifindex, value);
 }
 
-static int set_flags(struct nl *nl, int ifindex, unsigned mask, unsigned flags, struct err *err)
-{
-	const struct ifinfomsg body = {.ifi_index = ifindex, .ifi_change = mask, .ifi_flags = flags & mask};
-
-	return nl_command(nl, nl_request(RTM_SETLINK, 0, &body, sizeof(body)), err);
-}
-
 int nl_link_set_flags(struct nl *nl, int ifindex, unsigned flags, struct err *err)
 {
-	if (set_flags(nl, ifindex, LINK_FLAGS, flags, err) < 0)
-		return err_wrap(err, "setting the flags of link %d to 0x%x", ifindex, flags);
-	return 0;
+	return NL_APPLY(nl, change_flags(ifindex, LINK_FLAGS, flags), err, "setting the flags of link %d to 0x%x", ifindex, flags);
 }
 
 int nl_link_set_addr_gen_mode(struct nl *nl, int ifindex, int mode, struct err *err)
@@ -197,43 +196,37 @@ int nl_link_set_master(struct nl *nl, int ifindex, int master, struct err *err)
 
 int nl_link_set_up(struct nl *nl, int ifindex, bool up, struct err *err)
 {
-	if (set_flags(nl, ifindex, IFF_UP, up ? IFF_UP : 0, err) < 0)
-		return err_wrap(err, "setting link %d %s", ifindex, up ? "up" : "down");
-	return 0;
+	return NL_APPLY(nl, change_flags(ifindex, IFF_UP, up ? IFF_UP : 0), err, "setting link %d %s", ifindex, up ? "up" : "down");
 }
 
 int nl_link_set_alias_and_up(struct nl *nl, int ifindex, const char *alias, struct err *err)
 {
-	const struct ifinfomsg body = {.ifi_index = ifindex, .ifi_change = IFF_UP, .ifi_flags = IFF_UP};
-	struct nl_msg *msg = nl_request(RTM_SETLINK, 0, &body, sizeof(body));
+	struct nl_msg *msg = change_flags(ifindex, IFF_UP, IFF_UP);
 
 	put_alias(msg, alias);
 	return NL_APPLY(nl, msg, err, "setting link %d up", ifindex);
 }
 
-static int change_altname(struct nl *nl, int type, int ifindex, const char *altname, struct err *err)
+static struct nl_msg *change_altname(int type, int flags, int ifindex, const char *altname)
 {
-	struct nl_msg *msg =
-		nl_link_request(type, type == RTM_NEWLINKPROP ? NLM_F_CREATE | NLM_F_EXCL : 0, ifindex);
+	struct nl_msg *msg = nl_link_request(type, flags, ifindex);
 	struct nlattr *list = nl_nest(msg, IFLA_PROP_LIST);
 
 	nl_put_text(msg, IFLA_ALT_IFNAME, altname, LINK_ALTNAME_SIZE);
 	(void)nla_nest_end(msg, list);
-	return nl_command(nl, msg, err);
+	return msg;
 }
 
 int nl_link_add_altname(struct nl *nl, int ifindex, const char *altname, struct err *err)
 {
-	if (change_altname(nl, RTM_NEWLINKPROP, ifindex, altname, err) < 0)
-		return err_wrap(err, "adding alternative name '%s' to link %d", altname, ifindex);
-	return 0;
+	return NL_APPLY(nl, change_altname(RTM_NEWLINKPROP, NLM_F_CREATE | NLM_F_EXCL, ifindex, altname), err,
+		"adding alternative name '%s' to link %d", altname, ifindex);
 }
 
 int nl_link_del_altname(struct nl *nl, int ifindex, const char *altname, struct err *err)
 {
-	if (change_altname(nl, RTM_DELLINKPROP, ifindex, altname, err) < 0)
-		return err_wrap(err, "removing alternative name '%s' of link %d", altname, ifindex);
-	return 0;
+	return NL_APPLY(nl, change_altname(RTM_DELLINKPROP, 0, ifindex, altname), err,
+		"removing alternative name '%s' of link %d", altname, ifindex);
 }
 
 static void put_move(struct nl_msg *msg, int netns_fd, const char *name)
@@ -255,8 +248,7 @@ int nl_link_move(
 
 int nl_link_move_up(struct nl *nl, int ifindex, int netns_fd, const char *name, struct err *err)
 {
-	const struct ifinfomsg body = {.ifi_index = ifindex, .ifi_change = IFF_UP, .ifi_flags = IFF_UP};
-	struct nl_msg *msg = nl_request(RTM_SETLINK, 0, &body, sizeof(body));
+	struct nl_msg *msg = change_flags(ifindex, IFF_UP, IFF_UP);
 
 	put_move(msg, netns_fd, name);
 	return NL_APPLY(nl, msg, err, "moving link %d as '%s'", ifindex, name);

@@ -5,25 +5,17 @@
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
-#include <string.h>
 
 #include "common/netdev/nl_internal.h"
 
 /* NTF_* that are a user's to give. */
 #define NEIGHBOR_FLAGS (NTF_PROXY | NTF_ROUTER | NTF_EXT_LEARNED)
 
-void neighbor_list_fini(struct neighbor_list *list)
-{
-	free(list->v);
-	*list = (struct neighbor_list){0};
-}
-
 struct harvest {
 	int ifindex;
 	bool proxies;
 	size_t max, allocated;
 	struct neighbor_list list;
-	size_t n_before; /* of the other kind */
 };
 
 static bool read_neighbor(struct nl_msg *msg, const struct harvest *h, struct link_neighbor *ret)
@@ -56,13 +48,6 @@ static int on_neighbor(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget(void *ctx)
-{
-	struct harvest *h = ctx;
-
-	h->list.n = h->n_before;
-}
-
 static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struct neighbor_list *ret, struct err *err)
 {
 	struct harvest h = {.ifindex = ifindex, .max = max};
@@ -72,9 +57,8 @@ static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struc
 		struct nl_msg *msg = nl_request(RTM_GETNEIGH, NLM_F_DUMP, &body, sizeof(body));
 
 		h.proxies = i;
-		h.n_before = h.list.n;
 		nl_put_u32(msg, NDA_IFINDEX, (uint32_t)ifindex);
-		if (nl_collect(nl, msg, on_neighbor, forget, &h, err) < 0) {
+		if (nl_collect(nl, msg, on_neighbor, &h, &h.list.n, sizeof(h.list.n), err) < 0) {
 			neighbor_list_fini(&h.list);
 			return err_wrap(err, "listing the neighbors of link %d", ifindex);
 		}
@@ -93,41 +77,40 @@ int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list 
 	return list(nl, ifindex, false, SIZE_MAX, ret, err);
 }
 
+/* Creates a request for the entry of this address. */
+static struct nl_msg *entry_request(int type, int flags, struct ndmsg body, const struct ip_prefix *address)
+{
+	struct nl_msg *msg;
+
+	body.ndm_family = (uint8_t)ip_prefix_family(address);
+	msg = nl_request(type, flags, &body, sizeof(body));
+	nl_put_ip(msg, NDA_DST, address);
+	return msg;
+}
+
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
 {
-	const struct ndmsg body = {
-		.ndm_family = (uint8_t)ip_prefix_family(&neighbor->address),
-		.ndm_ifindex = ifindex,
-		.ndm_state = NUD_PERMANENT,
-		.ndm_flags = neighbor->flags,
-	};
-	cleanup_nl_msg struct nl_msg *msg =
-		nl_request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, &body, sizeof(body));
+	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_state = NUD_PERMANENT, .ndm_flags = neighbor->flags};
 	uint8_t mac[LINK_MAC_SIZE / 3];
 	const size_t mac_len = nl_parse_mac(neighbor->mac, mac);
-	struct nl_answer a = {0};
+	struct nl_msg *msg;
 
 	if (*neighbor->mac && mac_len == 0)
 		return err_set(err, ERR_INVALID, "'%s' is not a link-layer address", neighbor->mac);
-	nl_put_ip(msg, NDA_DST, &neighbor->address);
+	msg = entry_request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, body, &neighbor->address);
 	if (mac_len)
 		nl_put(msg, NDA_LLADDR, mac, mac_len);
 	if (neighbor->proto)
 		nl_put(msg, NDA_PROTOCOL, &neighbor->proto, sizeof(neighbor->proto));
-	return nl_talk(nl, msg, &a, err);
+	return nl_command(nl, msg, err);
 }
 
 int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
 {
-	const struct ndmsg body = {
-		.ndm_family = (uint8_t)ip_prefix_family(&neighbor->address),
-		.ndm_ifindex = ifindex,
-		.ndm_flags = neighbor->flags & NTF_PROXY,
-	};
-	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_DELNEIGH, 0, &body, sizeof(body));
+	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_flags = neighbor->flags & NTF_PROXY};
+	struct nl_msg *msg = entry_request(RTM_DELNEIGH, 0, body, &neighbor->address);
 
-	nl_put_ip(msg, NDA_DST, &neighbor->address);
-	return nl_talk(nl, msg, &(struct nl_answer){0}, err) < 0 && err->sys != ENOENT ? -1 : 0;
+	return nl_command(nl, msg, err) < 0 && err->sys != ENOENT ? -1 : 0;
 }
 
 /* --- neighbors that the kernel resolves --------------------------------------------------- */
@@ -147,30 +130,18 @@ static int on_entry(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-/* It is no error if a new entry exists already, or if another one does not. */
-static int talk_of(struct nl *nl, int type, int ifindex, const struct ip_prefix *address, struct nl_answer *a, struct err *err)
-{
-	const bool is_new = type == RTM_NEWNEIGH;
-	const struct ndmsg body = {
-		.ndm_family = (uint8_t)ip_prefix_family(address), .ndm_ifindex = ifindex, .ndm_flags = is_new ? NTF_USE : 0};
-	cleanup_nl_msg struct nl_msg *msg = nl_request(type, is_new ? NLM_F_CREATE | NLM_F_EXCL : 0, &body, sizeof(body));
-
-	nl_put_ip(msg, NDA_DST, address);
-	return nl_talk(nl, msg, a, err) < 0 && err->sys != (is_new ? EEXIST : ENOENT) ? -1 : 0;
-}
-
 int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err)
 {
+	struct nl_msg *msg = entry_request(RTM_GETNEIGH, 0, (struct ndmsg){.ndm_ifindex = ifindex}, address);
+
 	*ret = (struct neighbor_entry){0};
-	return talk_of(nl, RTM_GETNEIGH, ifindex, address, &(struct nl_answer){.on_message = on_entry, .ctx = ret}, err);
+	return nl_ask(nl, msg, on_entry, ret, err) < 0 && err->sys != ENOENT ? -1 : 0;
 }
 
 int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
 {
-	return talk_of(nl, RTM_NEWNEIGH, ifindex, address, &(struct nl_answer){0}, err);
-}
+	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_flags = NTF_USE};
+	struct nl_msg *msg = entry_request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_EXCL, body, address);
 
-int nl_neighbor_del(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
-{
-	return talk_of(nl, RTM_DELNEIGH, ifindex, address, &(struct nl_answer){0}, err);
+	return nl_command(nl, msg, err) < 0 && err->sys != EEXIST ? -1 : 0;
 }

@@ -12,11 +12,7 @@ struct link_neighbor {
 	uint8_t proto;              /* RTPROT_* */
 };
 
-struct neighbor_list {
-	struct link_neighbor *v;
-	size_t n;
-};
-void neighbor_list_fini(struct neighbor_list *list);
+LIST_TYPE(neighbor_list, struct link_neighbor);
 #define cleanup_neighbor_list __attribute__((cleanup(neighbor_list_fini)))
 
 #define MAX_LISTED_NEIGHBORS 256
@@ -27,7 +23,7 @@ int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, stru
 int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
 int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
-/* Deletes such an entry. It is no error if there is none. */
+/* Deletes the entry for its address, also one that the kernel has resolved. It is no error if there is none. */
 int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 
 /* What the neighbor table has for one address. */
@@ -39,5 +35,3 @@ struct neighbor_entry {
 int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
 /* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
 int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
-/* It is no error if there is no entry. */
-int nl_neighbor_del(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);

@@ -21,14 +21,13 @@ static int on_id(struct nl_msg *msg, void *ctx)
 int nl_netns_id(struct nl *host, int netns_fd, int seen_from, int *ret, struct err *err)
 {
 	const struct rtgenmsg head = {0};
-	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_GETNSID, 0, &head, sizeof(head));
-	struct nl_answer a = {.on_message = on_id, .ctx = ret};
+	struct nl_msg *msg = nl_request(RTM_GETNSID, 0, &head, sizeof(head));
 
 	*ret = NETNS_NO_ID;
 	nl_put_u32(msg, NETNSA_FD, (uint32_t)netns_fd);
 	if (seen_from != NETNS_NO_ID)
 		nl_put_u32(msg, NETNSA_TARGET_NSID, (uint32_t)seen_from);
-	return nl_talk(host, msg, &a, err);
+	return nl_ask(host, msg, on_id, ret, err);
 }
 
 /* The kernel may have numbered it meanwhile. */

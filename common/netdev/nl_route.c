@@ -14,12 +14,6 @@
 
 #include "common/netdev/nl_internal.h"
 
-void route_list_fini(struct route_list *list)
-{
-	free(list->v);
-	*list = (struct route_list){0};
-}
-
 /* --- reading ------------------------------------------------------------------------------ */
 
 /* attrs are those of a route, or of one of its next hops. RTA_VIA has a gateway of IPv6 for a route of IPv4. */
@@ -146,7 +140,6 @@ struct harvest {
 	bool all_hops;
 	size_t max, allocated;
 	struct route_list list;
-	size_t n_before; /* of the other family */
 };
 
 static bool is_wanted(const struct harvest *h, const struct route_reader *r)
@@ -172,19 +165,13 @@ static int on_route(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget(void *ctx)
-{
-	struct harvest *h = ctx;
-
-	h->list.n = h->n_before;
-}
-
 static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
+		struct nl_msg *msg = dump_request(families[i], RTA_OIF, (uint32_t)h.ifindex);
+
 		h.family = families[i];
-		h.n_before = h.list.n;
-		if (nl_collect(nl, dump_request(h.family, RTA_OIF, (uint32_t)h.ifindex), on_route, forget, &h, err) < 0) {
+		if (nl_collect(nl, msg, on_route, &h, &h.list.n, sizeof(h.list.n), err) < 0) {
 			route_list_fini(&h.list);
 			return h.ifindex ? err_wrap(err, "listing the routes of link %d", h.ifindex) : err_wrap(err, "listing the routes");
 		}
@@ -221,13 +208,12 @@ static int on_lookup(struct nl_msg *msg, void *ctx)
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)
 {
 	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
-	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
 	int found = 0;
-	struct nl_answer a = {.on_message = on_lookup, .ctx = &found};
 	struct err unreachable;
 
 	nl_put_ip(msg, RTA_DST, address);
-	return nl_talk(nl, msg, &a, &unreachable) == 0 && found == ifindex;
+	return nl_ask(nl, msg, on_lookup, &found, &unreachable) == 0 && found == ifindex;
 }
 
 struct table_search {
@@ -250,18 +236,13 @@ static int on_default(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget_default(void *ctx)
-{
-	((struct table_search *)ctx)->lowest = 0;
-}
-
 /* The kernel's filter knows every way in which a route can use a link: fib_info_nh_uses_dev(), fib6_info_uses_dev(). */
 int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err)
 {
 	struct nl_msg *msg = dump_request(family, RTA_OIF, (uint32_t)ifindex);
 	struct table_search s = {.after = *table};
 
-	if (nl_collect(nl, msg, on_default, forget_default, &s, err) < 0)
+	if (nl_collect(nl, msg, on_default, &s, &s, sizeof(s), err) < 0)
 		return err_wrap(err, "looking for default routes");
 	*table = s.lowest;
 	return s.lowest != 0;
@@ -286,11 +267,6 @@ static int on_main_default(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget_main_default(void *ctx)
-{
-	((struct default_search *)ctx)->ifindex = 0;
-}
-
 int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
 {
 	struct default_search s = {0};
@@ -299,7 +275,7 @@ int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
 		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, RT_TABLE_MAIN);
 
 		s.family = families[i];
-		if (nl_collect(nl, msg, on_main_default, forget_main_default, &s, err) < 0 && err->sys != ENOENT)
+		if (nl_collect(nl, msg, on_main_default, &s, &s, sizeof(s), err) < 0 && err->sys != ENOENT)
 			return err_wrap(err, "looking for the default route");
 	}
 	*ret_ifindex = s.ifindex;
@@ -312,11 +288,6 @@ static int on_any(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget_any(void *ctx)
-{
-	*(bool *)ctx = true;
-}
-
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err)
 {
 	*ret = true;
@@ -324,7 +295,7 @@ int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err
 		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, table);
 
 		/* ENOENT: nothing has ever used it */
-		if (nl_collect(nl, msg, on_any, forget_any, ret, err) < 0 && err->sys != ENOENT)
+		if (nl_collect(nl, msg, on_any, ret, ret, sizeof(*ret), err) < 0 && err->sys != ENOENT)
 			return err_wrap(err, "listing the routes of table %u", table);
 	}
 	return 0;
@@ -355,13 +326,6 @@ static int on_rival(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget_rivals(void *ctx)
-{
-	const struct rival_search *s = ctx;
-
-	*s->found = (struct route_rivals){0};
-}
-
 int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_proto,
 	struct route_rivals *ret, struct err *err)
 {
@@ -369,7 +333,7 @@ int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_p
 	struct rival_search s = {route, own_proto, ret};
 
 	*ret = (struct route_rivals){0};
-	if (nl_collect(nl, msg, on_rival, forget_rivals, &s, err) < 0 && err->sys != ENOENT)
+	if (nl_collect(nl, msg, on_rival, &s, ret, sizeof(*ret), err) < 0 && err->sys != ENOENT)
 		return err_wrap(err, "listing the routes of table %u", route->table);
 	return 0;
 }

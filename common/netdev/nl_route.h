@@ -24,11 +24,7 @@ struct link_route {
 	int ifindex;                    /* of its link */
 };
 
-struct route_list {
-	struct link_route *v;
-	size_t n;
-};
-void route_list_fini(struct route_list *list);
+LIST_TYPE(route_list, struct link_route);
 #define cleanup_route_list __attribute__((cleanup(route_list_fini)))
 
 #define MAX_LISTED_ROUTES 256

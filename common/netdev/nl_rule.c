@@ -13,12 +13,6 @@
 
 #include "common/netdev/nl_internal.h"
 
-void rule_list_fini(struct rule_list *list)
-{
-	free(list->v);
-	*list = (struct rule_list){0};
-}
-
 /* The kernel lists no subnet for one of length 0. */
 static bool is_same_subnet(const struct ip_prefix *a, const struct ip_prefix *b)
 {
@@ -83,13 +77,6 @@ static int on_rule(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static void forget(void *ctx)
-{
-	struct harvest *h = ctx;
-
-	rule_list_fini(&h->list);
-}
-
 bool nl_lacks_rules(const struct err *err)
 {
 	return err->sys == EAFNOSUPPORT || err->sys == EOPNOTSUPP;
@@ -98,11 +85,13 @@ bool nl_lacks_rules(const struct err *err)
 int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err)
 {
 	const struct fib_rule_hdr body = {.family = (uint8_t)family};
+	struct nl_msg *msg = nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body));
 	struct harvest h = {.family = family, .proto = proto};
 
-	if (nl_collect(nl, nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body)), on_rule, forget, &h, err) < 0 &&
-		!nl_lacks_rules(err))
+	if (nl_collect(nl, msg, on_rule, &h, &h.list.n, sizeof(h.list.n), err) < 0 && !nl_lacks_rules(err)) {
+		rule_list_fini(&h.list);
 		return err_wrap(err, "listing the rules of IPv%c", family == AF_INET ? '4' : '6');
+	}
 	*ret = h.list;
 	return 0;
 }

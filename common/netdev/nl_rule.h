@@ -23,11 +23,7 @@ struct link_rule {
 /* Also true for a rule as it was added and the same rule as it is listed. */
 bool link_rule_equal(const struct link_rule *a, const struct link_rule *b);
 
-struct rule_list {
-	struct link_rule *v;
-	size_t n;
-};
-void rule_list_fini(struct rule_list *list);
+LIST_TYPE(rule_list, struct link_rule);
 #define cleanup_rule_list __attribute__((cleanup(rule_list_fini)))
 
 #define MAX_LISTED_RULES 1024

@@ -65,24 +65,18 @@ static const struct number {
  * older readers, does not. */
 static bool read_vlan_list(const struct nlattr *list, struct sought *s)
 {
+	const struct nlattr *attr = nl_find_in(list, IFLA_VF_VLAN_INFO);
 	const struct ifla_vf_vlan_info *info;
-	struct nlattr *attr;
-	int left;
 
-	if (!list)
+	if (!attr || nla_len(attr) < (int)sizeof(*info))
 		return false;
-	nla_for_each_nested(attr, list, left) if (nla_type(attr) == IFLA_VF_VLAN_INFO &&
-						  nla_len(attr) >= (int)sizeof(*info))
-	{
-		info = nla_data(attr);
-		if (info->vf != s->vf)
-			return false;
-		s->port.vlan = (struct vf_vlan){.id = (uint16_t)info->vlan,
-			.qos = (uint8_t)info->qos,
-			.proto = info->vlan_proto ? ntohs(info->vlan_proto) : ETH_P_8021Q};
-		return true;
-	}
-	return false;
+	info = nla_data(attr);
+	if (info->vf != s->vf)
+		return false;
+	s->port.vlan = (struct vf_vlan){.id = (uint16_t)info->vlan,
+		.qos = (uint8_t)info->qos,
+		.proto = info->vlan_proto ? ntohs(info->vlan_proto) : ETH_P_8021Q};
+	return true;
 }
 
 static bool read_vlan(const struct nlattr *attr, struct sought *s)
@@ -141,7 +135,7 @@ static void read_guid(const struct nlattr *attr, char out[static VF_GUID_SIZE])
 /* The kernel lists the functions by their index. */
 static void add_mac(const struct nlattr *info, struct buf *macs)
 {
-	const struct nlattr *attr = nla_find(nla_data(info), nla_len(info), IFLA_VF_MAC);
+	const struct nlattr *attr = nl_find_in(info, IFLA_VF_MAC);
 	const struct ifla_vf_mac *mac;
 
 	if (!attr || nla_len(attr) < (int)sizeof(*mac))
@@ -155,14 +149,14 @@ static void add_mac(const struct nlattr *info, struct buf *macs)
 
 static uint64_t read_counter(const struct nlattr *stats, int type)
 {
-	const struct nlattr *attr = nla_find(nla_data(stats), nla_len(stats), type);
+	const struct nlattr *attr = nl_find_in(stats, type);
 
 	return attr && nla_len(attr) >= (int)sizeof(uint64_t) ? nla_get_u64(attr) : 0;
 }
 
 static void add_stats(const struct nlattr *info, unsigned vf, struct vf_stats_list *to)
 {
-	const struct nlattr *stats = nla_find(nla_data(info), nla_len(info), IFLA_VF_STATS);
+	const struct nlattr *stats = nl_find_in(info, IFLA_VF_STATS);
 
 	if (!stats || vf < to->n || vf >= MAX_COUNTED)
 		return;

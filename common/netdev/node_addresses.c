@@ -18,13 +18,10 @@
 #include "common/netdev/nl_route.h"
 #include "common/netdev/reports.h"
 
-#define REPORT_SIZE 8192 /* a route with some 250 next hops */
-
 struct reader {
 	node_address_fn *each;
 	void *ctx;
 	bool is_removed;
-	void *buffer; /* of node_addresses_drain() */
 };
 
 /* --- messages ----------------------------------------------------------------------------- */
@@ -109,11 +106,6 @@ static int on_listed(struct nl_msg *msg, void *reader)
 	return NL_OK;
 }
 
-/* What an interrupted listing has found was true a moment ago. */
-static void keep_listed(void *reader UNUSED)
-{
-}
-
 int node_addresses_list(struct nl *nl, node_address_fn *each, void *ctx, struct err *err)
 {
 	static const struct {
@@ -135,7 +127,8 @@ int node_addresses_list(struct nl *nl, node_address_fn *each, void *ctx, struct 
 		struct nl_msg *msg =
 			nl_request(lists[i].type, NLM_F_DUMP, &body, lists[i].size);
 
-		if (nl_collect(nl, msg, on_listed, keep_listed, &r, err) < 0)
+		/* nothing is undone: what an interrupted listing has found was true a moment ago */
+		if (nl_collect(nl, msg, on_listed, &r, &r, 0, err) < 0)
 			return err_wrap(err, "listing the node's %s", lists[i].what);
 	}
 	return 0;
@@ -178,17 +171,14 @@ int node_addresses_watch_own(int fd, struct err *err)
 	return node_addresses_watch(fd, err);
 }
 
-static void on_report(void *reader, size_t len)
+static void on_report(void *reader, void *messages, size_t len)
 {
 	const struct reader *r = reader;
 
-	node_addresses_parse(r->buffer, len, r->each, r->ctx);
+	node_addresses_parse(messages, len, r->each, r->ctx);
 }
 
 bool node_addresses_drain(int fd, node_address_fn *each, void *ctx)
 {
-	uint32_t buffer[REPORT_SIZE / sizeof(uint32_t)];
-	struct reader r = {.each = each, .ctx = ctx, .buffer = buffer};
-
-	return reports_drain(fd, buffer, sizeof(buffer), on_report, &r);
+	return reports_drain(fd, on_report, &(struct reader){.each = each, .ctx = ctx});
 }

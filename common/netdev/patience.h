@@ -3,13 +3,7 @@
 
 /*
  * Repeats a request while an adapter is resetting. Many settings reset a virtual function, and its driver refuses the next
- * request until that is over:
- *
- *	struct patience patience = {0};
- *
- *	while (request(err) < 0)
- *		if (!patience_waits(&patience, err))
- *			return -1;
+ * request until that is over. PATIENTLY() repeats one call; a loop with further steps calls patience_waits().
  *
  * The process serves nothing else meanwhile, so the time is short. A longer reset is left to the caller of the manager.
  */
@@ -29,3 +23,13 @@ bool errno_is_transient(int sys);
 
 /* After a failure. If it is transient and there is time left, pauses and returns true. */
 bool patience_waits(struct patience *patience, const struct err *err);
+
+/* Repeats a call that fills err, for as long as it fails and patience_waits(). Returns its last result. */
+#define PATIENTLY(call, err)                                                                   \
+	__extension__({                                                                        \
+		struct patience patience_ = {0};                                               \
+		int rc_;                                                                       \
+		while ((rc_ = (call)) < 0 && patience_waits(&patience_, err))                  \
+			;                                                                      \
+		rc_;                                                                           \
+	})

@@ -2,7 +2,6 @@
 /* libnl has no library for this family, so the requests are built here. They have no header before their attributes. */
 #include "common/netdev/rdma.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netlink/attr.h>
 #include <rdma/rdma_netlink.h>
@@ -11,15 +10,12 @@
 #include "common/netdev/nl_internal.h"
 #include "common/netdev/patience.h"
 #include "common/netdev/sysfs.h"
+#include "common/record/ip_set.h"
 
 static struct nl_msg *request(int command, int flags)
 {
-	struct nl_msg *msg = nlmsg_alloc_simple(
-		RDMA_NL_GET_TYPE(RDMA_NL_NLDEV, command), flags | NLM_F_REQUEST | NLM_F_ACK);
-
-	if (!msg)
-		out_of_memory();
-	return msg;
+	return allocated(nlmsg_alloc_simple(
+		RDMA_NL_GET_TYPE(RDMA_NL_NLDEV, command), flags | NLM_F_REQUEST | NLM_F_ACK));
 }
 
 static struct nl_msg *request_for(int command, int flags, uint32_t index)
@@ -52,38 +48,26 @@ static int on_system(struct nl_msg *msg, void *ctx)
 
 int rdma_is_exclusive(struct nl *nl, bool *ret, struct err *err)
 {
-	cleanup_nl_msg struct nl_msg *msg = request(RDMA_NLDEV_CMD_SYS_GET, 0);
-	struct nl_answer a = {.on_message = on_system, .ctx = ret};
-
 	*ret = false;
-	return nl_talk(nl, msg, &a, err) < 0 ? err_wrap(err, "reading the mode of RDMA") : 0;
+	if (nl_ask(nl, request(RDMA_NLDEV_CMD_SYS_GET, 0), on_system, ret, err) < 0)
+		return err_wrap(err, "reading the mode of RDMA");
+	return 0;
 }
 
 /* --- finding a device --------------------------------------------------------------------- */
 
-struct devices {
-	struct rdma_device *v;
-	size_t n, max;
-};
-
-static void forget_devices(void *ctx)
-{
-	struct devices *devices = ctx;
-
-	free(devices->v);
-	*devices = (struct devices){0};
-}
+LIST_TYPE(devices, struct rdma_device);
+#define cleanup_devices __attribute__((cleanup(devices_fini)))
 
 static int add_device(struct nl_msg *msg, void *ctx)
 {
 	struct devices *devices = ctx;
-	struct rdma_device *d;
+	struct rdma_device d;
 
-	devices->v = array_grown(devices->v, devices->n, &devices->max, sizeof(*d));
-	d = &devices->v[devices->n++];
-	d->index = nl_u32_or_0(nlmsg_find_attr(nlmsg_hdr(msg), 0, RDMA_NLDEV_ATTR_DEV_INDEX));
-	get_text(msg, RDMA_NLDEV_ATTR_DEV_NAME, d->name, sizeof(d->name));
-	get_text(msg, RDMA_NLDEV_ATTR_DEV_PROTOCOL, d->protocol, sizeof(d->protocol));
+	d.index = nl_u32_or_0(nlmsg_find_attr(nlmsg_hdr(msg), 0, RDMA_NLDEV_ATTR_DEV_INDEX));
+	get_text(msg, RDMA_NLDEV_ATTR_DEV_NAME, d.name, sizeof(d.name));
+	get_text(msg, RDMA_NLDEV_ATTR_DEV_PROTOCOL, d.protocol, sizeof(d.protocol));
+	LIST_ADD(devices, d);
 	return NL_OK;
 }
 
@@ -92,19 +76,17 @@ typedef bool matches_fn(struct nl *nl, const struct rdma_device *device, const v
 static int find(struct nl *nl, matches_fn *matches, const void *sought, struct rdma_device *ret,
 	struct err *err)
 {
-	struct devices all = {0};
-	int rc = 1;
+	cleanup_devices struct devices all = {0};
+	struct nl_msg *msg = request(RDMA_NLDEV_CMD_GET, NLM_F_DUMP);
 
-	if (nl_collect(nl, request(RDMA_NLDEV_CMD_GET, NLM_F_DUMP), add_device, forget_devices,
-		    &all, err) < 0)
+	if (nl_collect(nl, msg, add_device, &all, &all.n, sizeof(all.n), err) < 0)
 		return err_wrap(err, "listing RDMA devices");
-	for (size_t i = 0; rc == 1 && i < all.n; i++)
-		if (matches(nl, &all.v[i], sought)) {
-			*ret = all.v[i];
-			rc = 0;
+	LIST_FOR_EACH (const struct rdma_device, device, &all)
+		if (matches(nl, device, sought)) {
+			*ret = *device;
+			return 0;
 		}
-	forget_devices(&all);
-	return rc;
+	return 1;
 }
 
 static bool has_name(struct nl *nl UNUSED, const struct rdma_device *device, const void *name)
@@ -135,13 +117,11 @@ static int on_port(struct nl_msg *msg, void *ctx)
 /* The request fails for a device that has gone since it was listed. */
 static bool has_link(struct nl *nl, const struct rdma_device *device, const void *if_name)
 {
-	cleanup_nl_msg struct nl_msg *msg =
-		request_for(RDMA_NLDEV_CMD_PORT_GET, NLM_F_DUMP, device->index);
+	struct nl_msg *msg = request_for(RDMA_NLDEV_CMD_PORT_GET, NLM_F_DUMP, device->index);
 	struct link_search search = {.if_name = if_name};
-	struct nl_answer a = {.on_message = on_port, .ctx = &search};
 	struct err gone;
 
-	return nl_talk(nl, msg, &a, &gone) == 0 && search.found;
+	return nl_ask(nl, msg, on_port, &search, &gone) == 0 && search.found;
 }
 
 int rdma_find_by_name(struct nl *nl, const char *name, struct rdma_device *ret, struct err *err)
@@ -198,29 +178,21 @@ int rdma_delete(struct nl *nl, uint32_t index, struct err *err)
 
 /* --- GIDs --------------------------------------------------------------------------------- */
 
-/* That of an IPv4 address is the address mapped to IPv6: rdma_ip2gid(), include/rdma/ib_addr.h. */
-static bool gid_of(const char *address, struct in6_addr *ret)
+/* A function has one port. Unused entries read as zeros, and their type cannot be read. The GID of an IPv4 address is the
+ * address mapped to IPv6 (rdma_ip2gid(), include/rdma/ib_addr.h), as in a struct ip. */
+static int find_gid(int dir, const char *address)
 {
-	cleanup_free char *text = xasprintf("%s%.*s",
-		strchr(address, ':') ? "" : "::ffff:", (int)strcspn(address, "/"), address);
-
-	return inet_pton(AF_INET6, text, ret) == 1;
-}
-
-/* A function has one port. Unused entries read as zeros, and their type cannot be read. */
-int rdma_gid_index(int dir, const char *address)
-{
-	struct in6_addr wanted, gid;
-	char path[64], text[INET6_ADDRSTRLEN];
+	struct ip wanted, gid;
+	char path[64], text[IP_TEXT_SIZE];
 	struct err none;
 
-	if (!gid_of(address, &wanted))
+	if (!ip_parse(address, &wanted))
 		return -1;
 	for (int i = 0;; i++) {
 		(void)snprintf(path, sizeof(path), "ports/1/gids/%d", i);
 		if (sysfs_read_text(dir, path, text, sizeof(text), &none) < 0)
 			return -1;
-		if (inet_pton(AF_INET6, text, &gid) != 1 || !IN6_ARE_ADDR_EQUAL(&gid, &wanted))
+		if (!ip_parse(text, &gid) || ip_compare(gid, wanted) != 0)
 			continue;
 		(void)snprintf(path, sizeof(path), "ports/1/gid_attrs/types/%d", i);
 		if (sysfs_read_text(dir, path, text, sizeof(text), &none) == 0 &&
@@ -240,7 +212,7 @@ int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses
 	missing.sys = EAGAIN;
 	do {
 		for (size_t i = 0; i < addresses->n; i++) {
-			const int index = rdma_gid_index(dir, addresses->v[i]);
+			const int index = find_gid(dir, addresses->v[i]);
 
 			if (index >= 0)
 				return index;

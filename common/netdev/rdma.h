@@ -42,11 +42,8 @@ int rdma_add(struct nl *nl, const char *name, const char *kind, const char *if_n
 	struct err *err);
 int rdma_delete(struct nl *nl, uint32_t index, struct err *err);
 
-/* The index of the RoCE v2 GID of an IP address, which may have a prefix length; -1: there is none. dir is the device's
- * directory in sysfs. */
-int rdma_gid_index(int dir, const char *address);
-/* The same for the first of the addresses that has one; path is below sys_fd. Blocks for a moment if none has, because the
- * kernel adds GIDs in the background. */
+/* The index of the RoCE v2 GID of the first of the addresses that has one; -1: there is none. They may have a prefix length. path
+ * is the device's directory below sys_fd. Blocks for a moment if none has, because the kernel adds GIDs in the background. */
 int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses);
 
 /* In the form of ip(8) or of sysfs. ib-sriov-cni leaves all ones, and mlx5 makes one from a port without a MAC address, for

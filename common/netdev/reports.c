@@ -6,6 +6,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#define REPORT_SIZE 16384 /* a link without virtual functions has some 2 KiB, a route with 250 next hops 8 KiB */
+
 int reports_open(int protocol, const char *what, struct err *err)
 {
 	const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol);
@@ -29,14 +31,14 @@ bool reports_are_waiting(int fd)
 	return poll(&waiting, 1, 0) != 0;
 }
 
-bool reports_drain(
-	int fd, void *buffer, size_t size, void (*each)(void *ctx, size_t len), void *ctx)
+bool reports_drain(int fd, void (*each)(void *ctx, void *message, size_t len), void *ctx)
 {
+	_Alignas(struct nlmsghdr) char buffer[REPORT_SIZE + 1];
 	struct sockaddr_nl from = {0};
 	bool is_complete = true;
 
 	while (fd >= 0) {
-		struct iovec iov = {.iov_base = buffer, .iov_len = size};
+		struct iovec iov = {.iov_base = buffer, .iov_len = REPORT_SIZE};
 		struct msghdr msg = {.msg_name = &from,
 			.msg_namelen = sizeof(from),
 			.msg_iov = &iov,
@@ -51,10 +53,11 @@ bool reports_drain(
 		}
 		if (n <= 0)
 			break;
+		buffer[n] = '\0';
 		if (msg.msg_flags & MSG_TRUNC)
 			is_complete = false;
 		else if (from.nl_pid == 0)
-			each(ctx, (size_t)n);
+			each(ctx, buffer, (size_t)n);
 	}
 	return is_complete;
 }

@@ -48,10 +48,7 @@ static int copy_text(const char *text, size_t len, char *out, size_t size)
 	if (len >= size)
 		return -1;
 	for (size_t i = 0; i < len; i++)
-		out[i] = text[i];
-	for (size_t i = 0; i < len; i++)
-		if (out[i] < ' ' || out[i] > '~')
-			out[i] = '?';
+		out[i] = (char)(text[i] < ' ' || text[i] > '~' ? '?' : text[i]);
 	out[len] = '\0';
 	return 0;
 }

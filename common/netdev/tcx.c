@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <linux/bpf.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -40,12 +39,8 @@ void tcx_list(int ifindex, struct strlist *ret)
 
 		if (syscall(SYS_bpf, BPF_PROG_QUERY, &attr, sizeof(attr)) < 0)
 			continue;
-		for (uint32_t n = 0; n < MIN(attr.query.prog_cnt, MAX_PROGRAMS); n++) {
-			char id[16];
-
-			(void)snprintf(id, sizeof(id), "%u", ids[n]);
-			strlist_add(ret, id);
-		}
+		for (uint32_t n = 0; n < MIN(attr.query.prog_cnt, MAX_PROGRAMS); n++)
+			strlist_printf(ret, "%u", ids[n]);
 	}
 }
 

@@ -60,13 +60,10 @@ int function_rdma_record(struct target *t, struct err *err)
 			"rdma: %s is in software, and would end when Multus moves its link",
 			device.name);
 	is_first = is_exclusive && t->vf.is_infiniband;
-	t->state->rdma = xcalloc(1, sizeof(*t->state->rdma));
-	*t->state->rdma = (struct rdma_state){
-		.name = xstrdup(device.name),
+	t->state->rdma = NEW(struct rdma_state, .name = xstrdup(device.name),
 		.kind = is_own ? NULL
 			       : xstrdup(str_equal(device.protocol, "iw") ? "siw" : "rxe"),
-		.moves_first = {is_first, is_first},
-	};
+		.moves_first = {is_first, is_first});
 	return 0;
 }
 

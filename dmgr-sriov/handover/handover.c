@@ -30,6 +30,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
+#include "common/manager/link_restore.h"
 #include "common/netdev/patience.h"
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/handover/function_rdma.h"
@@ -121,22 +122,12 @@ static bool stays_down(const struct manager_device *d)
 	return vf_state_is_physical(d->state) || changes_port(d) || (config && config->vf && config->vf->guid);
 }
 
-static int set_down(struct target *t, struct err *err)
-{
-	if (t->link.up && nl_link_set_up(&t->s->host.nl, t->link.ifindex, false, err) < 0)
-		return -1;
-	t->link.up = false;
-	return 0;
-}
-
 static int set_ethtool(const struct target *t, struct err *err)
 {
 	const struct device_alloc *a = t->d->alloc;
-	struct patience patience = {0};
 
-	while (target_has_link(t) && link_set_ethtool(&t->s->host, a, t->link.name, err) < 0)
-		if (!patience_waits(&patience, err))
-			return -1;
+	if (target_has_link(t) && PATIENTLY(link_set_ethtool(&t->s->host, a, t->link.name, err), err) < 0)
+		return -1;
 	if (!a->config || !a->config->ethtool || !pci_driver_has_no_link(t->vf.driver))
 		return 0;
 	return err_set(err, ERR_INVALID, "ethtool: %s function %s has no link (driver %s)",
@@ -150,7 +141,8 @@ static int set_port(struct target *t, bool is_setup, struct err *err)
 
 	if (!changes_port(t->d))
 		return 0;
-	if (set_down(t, err) < 0 || port_mac_set(host, t->d->alloc, &t->vf, &t->link, t->state, is_setup, err) < 0)
+	if (link_ensure_down(host, &t->link, err) < 0 ||
+		port_mac_set(host, t->d->alloc, &t->vf, &t->link, t->state, is_setup, err) < 0)
 		return -1;
 	return port_set(host, t->d->alloc, &t->vf, err);
 }
@@ -230,11 +222,8 @@ static int restore_port(struct target *t, struct err *err)
 
 static int release_link(const struct target *t, struct err *err)
 {
-	struct patience patience = {0};
-
-	while (t->state->link && link_release(&t->s->host.nl, t->d->mark, t->state->link, err) < 0)
-		if (!patience_waits(&patience, err))
-			return -1;
+	if (t->state->link && PATIENTLY(link_release(&t->s->host.nl, t->d->mark, t->state->link, err), err) < 0)
+		return -1;
 	return 0;
 }
 
@@ -309,7 +298,8 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 		driver_forget(&t);
 	if (t.state->node_guid && !d->is_prepared) {
 		rc = target_waits_for(&t, "the record of the port", err);
-	} else if ((rc = set_up(&t, err)) < 0 || (rc == 0 && stays_down(d) && set_down(&t, err) < 0)) {
+	} else if ((rc = set_up(&t, err)) < 0 ||
+		   (rc == 0 && stays_down(d) && link_ensure_down(&t.s->host.nl, &t.link, err) < 0)) {
 		undo(&t, is_first);
 		return -1;
 	}
@@ -599,12 +589,8 @@ static int take_link(struct sriov *s, struct manager_device *d, const struct dev
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = between_sandboxes(d);
-	struct patience patience = {0};
-	int rc;
+	const int rc = PATIENTLY(link_take(ends, d->mark, &origin, a->if_name, err), err);
 
-	do
-		rc = link_take(ends, d->mark, &origin, a->if_name, err);
-	while (rc < 0 && patience_waits(&patience, err));
 	/* neither in the pod nor on the host by its mark: it is looked for by its address */
 	return rc > 0 ? sriov_reclaim(s, d, err) : rc;
 }

@@ -265,14 +265,14 @@ static void offer(struct offering *o, const struct pci_vf *vf)
 
 static void note_unreadable_pfs(struct sriov *s, struct device_list *to)
 {
-	for (size_t i = 0; i < s->n_pfs; i++) {
+	for (size_t i = 0; i < s->pfs.n; i++) {
 		cleanup_free char *text = NULL;
 
-		if (link_name_is_readable(s->pfs[i].name))
+		if (link_name_is_readable(s->pfs.v[i].name))
 			continue;
 		text = xasprintf("the link of physical function %s is called \"%s\": its "
 				 "virtual functions are offered without pfName; rename it",
-			s->pfs[i].addr, s->pfs[i].name);
+			s->pfs.v[i].addr, s->pfs.v[i].name);
 		str_sanitize(text);
 		manager_note(&s->host, to, LOG_WARN, text);
 	}
@@ -282,12 +282,10 @@ static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
 {
 	const struct pci_scan *scan = &s->scan;
 	cleanup_free const char **names = xcalloc(scan->n_vfs, sizeof(*names));
-	size_t n = 0;
 
 	for (size_t i = 0; i < scan->n_vfs; i++)
-		if (*scan->vfs[i].if_name)
-			names[n++] = scan->vfs[i].if_name;
-	return link_table_read(&s->host.nl, names, n, ret, err);
+		names[i] = scan->vfs[i].if_name;
+	return link_table_read(&s->host.nl, names, scan->n_vfs, ret, err);
 }
 
 static int offer_all(struct sriov *s, struct device_list *to, struct err *err)

@@ -48,9 +48,9 @@ static void on_event(void *ctx, const struct uevent *e)
 
 static struct seen_pf *find_pf_by_ifindex(const struct sriov *s, int ifindex)
 {
-	for (size_t i = 0; i < s->n_pfs; i++)
-		if (s->pfs[i].ifindex == ifindex)
-			return &s->pfs[i];
+	for (size_t i = 0; i < s->pfs.n; i++)
+		if (s->pfs.v[i].ifindex == ifindex)
+			return &s->pfs.v[i];
 	return NULL;
 }
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Sorted, each once. */
+/* Sorted. */
 struct wanted {
 	const char **names;
 	size_t n;
@@ -12,16 +12,11 @@ struct wanted {
 static struct wanted wanted_of(const char *const *names, size_t n)
 {
 	struct wanted w = {.names = xcalloc(n, sizeof(*w.names))};
-	size_t all = 0;
 
 	for (size_t i = 0; i < n; i++)
 		if (*names[i])
-			w.names[all++] = names[i];
-	if (all)
-		qsort(w.names, all, sizeof(*w.names), str_compare_p);
-	for (size_t i = 0; i < all; i++)
-		if (w.n == 0 || strcmp(w.names[w.n - 1], w.names[i]) != 0)
-			w.names[w.n++] = w.names[i];
+			w.names[w.n++] = names[i];
+	qsort(w.names, w.n, sizeof(*w.names), str_compare_p);
 	return w;
 }
 
@@ -42,16 +37,13 @@ static bool is_needed(const void *ctx, const struct link_info *link)
 static struct link_list take_others(struct link_list *list, const struct wanted *w)
 {
 	struct link_list others = {0};
-	size_t n = 0, allocated = 0;
+	size_t n = 0;
 
-	for (size_t i = 0; i < list->n; i++) {
-		if (is_wanted(w, &list->v[i])) {
-			list->v[n++] = list->v[i];
-			continue;
-		}
-		others.v = array_grown(others.v, others.n, &allocated, sizeof(*others.v));
-		others.v[others.n++] = list->v[i];
-	}
+	LIST_FOR_EACH (const struct link_info, link, list)
+		if (is_wanted(w, link))
+			list->v[n++] = *link;
+		else
+			LIST_ADD(&others, *link);
 	list->n = n;
 	return others;
 }

@@ -111,16 +111,6 @@ int physical_record(struct sriov *s, const char *pf_name, struct vf_state *state
 	return 0;
 }
 
-/* "0200..." -> "02:00:..." */
-static void format_mac(const char *digits, char out[static VF_MAC_SIZE])
-{
-	for (size_t i = 0; i < VF_MAC_DIGITS; i += 2) {
-		const size_t at = i / 2 * 3;
-
-		(void)snprintf(out + at, VF_MAC_SIZE - at, "%.2s:", digits + i);
-	}
-}
-
 static int return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf, struct err *err)
 {
 	const size_t at = (size_t)vf->id * VF_MAC_DIGITS;
@@ -133,7 +123,8 @@ static int return_mac(struct sriov *s, const char *was, const char *now, const s
 		return 0;
 	if (*vf->if_name)
 		(void)nl_link_get(&s->host.nl, vf->if_name, &link, &none);
-	format_mac(was + at, mac);
+	was += at;
+	(void)snprintf(mac, sizeof(mac), "%.2s:%.2s:%.2s:%.2s:%.2s:%.2s", was, was + 2, was + 4, was + 6, was + 8, was + 10);
 	return port_mac_return(&s->host.nl, vf, mac, link.mac, err);
 }
 

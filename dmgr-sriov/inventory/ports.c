@@ -8,20 +8,6 @@
 #include "dmgr-sriov/pci/pci_pf.h"
 #include "dmgr-sriov/state/held.h"
 
-static bool has_altname(const void *altname, const struct link_info *link)
-{
-	return strlist_has(&link->altnames, altname);
-}
-
-/* The kernel finds a link by any of its names, but for those that only an alternative one can
- * be, as long as they are. */
-static int find_link(struct sriov *s, const char *name, struct link_info *ret, struct err *err)
-{
-	if (strlen(name) < IFNAMSIZ)
-		return nl_link_get(&s->host.nl, name, ret, err);
-	return nl_link_find(&s->host.nl, has_altname, name, ret, err);
-}
-
 /* A physical function is down while a claim has it. */
 static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
 {
@@ -41,7 +27,7 @@ static void bring_up(struct sriov *s, const struct link_info *link, struct strli
 /* Whether it names a physical function that a pod has. */
 static bool is_in_pod(const struct sriov *s, const char *pattern)
 {
-	ARRAY_FOR_EACH (const struct seen_pf, pf, s->pfs, s->n_pfs)
+	LIST_FOR_EACH (const struct seen_pf, pf, &s->pfs)
 		if (!pf->ifindex && held_by_claim(s, pf->addr) &&
 			pattern_matches_link(pattern, pf->name, &pf->altnames, pf->mac))
 			return true;
@@ -77,12 +63,11 @@ static void add_named(struct sriov *s, const struct sriov_iface *iface, struct p
 	cleanup_link_info struct link_info link = {0};
 	struct err none;
 
-	if (!is_in_pod(s, iface->if_name))
-		add_port(s, iface,
-			find_link(s, iface->if_name, &link, &none) == 0
-				? &link
-				: &(const struct link_info){0},
-			to, notes);
+	if (is_in_pod(s, iface->if_name))
+		return;
+	if (strlen(iface->if_name) < LINK_ALTNAME_SIZE)
+		(void)nl_link_get(&s->host.nl, iface->if_name, &link, &none);
+	add_port(s, iface, &link, to, notes);
 }
 
 static bool is_selected(const void *config, const struct link_info *link)

@@ -59,7 +59,7 @@ void scan_fini(struct sriov *s)
 	scan_end(s);
 	uplinks_fini(s);
 	free(s->vfs);
-	strlist_fini(&s->appeared);
+	strlist_fini(&s->host.appeared);
 	strmap_fini(&s->driver_versions);
 	strlist_fini(&s->asked_drivers);
 	free(s->pci_errors.v);

@@ -27,7 +27,7 @@ void seen_add_appeared(struct sriov *s, const char *addr)
 	char name[PCI_ADDR_SIZE];
 
 	pci_device_name(addr, name);
-	strlist_add_once(&s->appeared, name);
+	strlist_add_once(&s->host.appeared, name);
 }
 
 void seen_suspect(struct sriov *s, const char *addr)
@@ -45,14 +45,6 @@ static void link_appears(struct sriov *s, const struct seen_vf *vf, const char *
 	seen_suspect(s, vf->addr);
 	if (vf->had_link || held_by_claim(s, vf->addr) || is_marked(s, if_name))
 		seen_add_appeared(s, vf->addr);
-}
-
-void sriov_take_appeared(void *ctx, struct strlist *ret)
-{
-	struct sriov *s = ctx;
-
-	strlist_add_all(ret, &s->appeared);
-	strlist_fini(&s->appeared);
 }
 
 static int compare_seen(const void *a, const void *b)
@@ -80,12 +72,12 @@ static void set_seen(struct seen_vf *vf, const char *if_name)
 
 void seen_watch(const struct sriov *s)
 {
-	cleanup_free int *indexes = xcalloc(s->n_pfs + s->n_vfs + 1, sizeof(*indexes));
+	cleanup_free int *indexes = xcalloc(s->pfs.n + s->n_vfs + 1, sizeof(*indexes));
 	size_t n = 0;
 
-	for (size_t i = 0; i < s->n_pfs; i++)
-		if (s->pfs[i].ifindex)
-			indexes[n++] = s->pfs[i].ifindex;
+	for (size_t i = 0; i < s->pfs.n; i++)
+		if (s->pfs.v[i].ifindex)
+			indexes[n++] = s->pfs.v[i].ifindex;
 	for (size_t i = 0; i < s->n_vfs; i++)
 		if (s->vfs[i].ifindex)
 			indexes[n++] = s->vfs[i].ifindex;

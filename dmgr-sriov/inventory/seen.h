@@ -16,11 +16,10 @@ void seen_set_link(
 	struct sriov *s, const char *addr, const struct link_info *link, bool is_used);
 /* Has the kernel report changes of the links that were saved. */
 void seen_watch(const struct sriov *s);
-/* Adds the device to those that sriov_take_appeared() reports. */
+/* Adds the device to those whose links have returned to the host. */
 void seen_add_appeared(struct sriov *s, const char *addr);
 /* Has the function verified, if a claim holds it. */
 void seen_suspect(struct sriov *s, const char *addr);
 
-/* Operations of common/manager/manager.h. */
-void sriov_take_appeared(void *ctx, struct strlist *ret);
+/* An operation of common/manager/manager.h. */
 void sriov_settle(void *ctx, const char *device);

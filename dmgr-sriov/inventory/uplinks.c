@@ -14,17 +14,9 @@
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/state/held.h"
 
-static struct seen_pf *find_pf(struct seen_pf *pfs, size_t n, const char *addr)
-{
-	for (size_t i = 0; i < n; i++)
-		if (strcmp(pfs[i].addr, addr) == 0)
-			return &pfs[i];
-	return NULL;
-}
-
 struct seen_pf *uplinks_find(const struct sriov *s, const char *addr)
 {
-	return find_pf(s->pfs, s->n_pfs, addr);
+	return LIST_FIND(&s->pfs, addr, addr);
 }
 
 bool uplinks_has_carrier(const struct seen_pf *pf, unsigned flags)
@@ -34,11 +26,11 @@ bool uplinks_has_carrier(const struct seen_pf *pf, unsigned flags)
 
 void uplinks_fini(struct sriov *s)
 {
-	for (size_t i = 0; i < s->n_pfs; i++) {
-		strlist_fini(&s->pfs[i].altnames);
-		representors_fini(&s->pfs[i].representors);
+	LIST_FOR_EACH (struct seen_pf, pf, &s->pfs) {
+		strlist_fini(&pf->altnames);
+		representors_fini(&pf->representors);
 	}
-	free(s->pfs);
+	free(s->pfs.v);
 }
 
 /* Its link has been in a pod since before this process started. */
@@ -80,7 +72,7 @@ static void await_presence(struct sriov *s, const char *pf_name)
 /* As the last look has it while its link is not on the host, or down for a claim. */
 static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret)
 {
-	const struct seen_pf *before = find_pf(s->pfs, s->n_pfs, vf->pf_addr);
+	const struct seen_pf *before = uplinks_find(s, vf->pf_addr);
 	cleanup_link_info struct link_info link = {0};
 	struct err err;
 	const bool is_on_host =
@@ -135,27 +127,19 @@ static void log_carrier(struct seen_pf *pf)
 		pf->lost_carrier ? "no carrier" : "the carrier is back");
 }
 
-struct pf_view {
-	struct seen_pf *v;
-	size_t n;
-};
-
-static void view_pf(struct sriov *s, struct pf_view *view, const struct pci_vf *vf)
-{
-	if (!*vf->pf_addr || find_pf(view->v, view->n, vf->pf_addr))
-		return;
-	view->v = xrealloc(view->v, view->n + 1, sizeof(*view->v));
-	see_pf(s, vf, &view->v[view->n]);
-	log_carrier(&view->v[view->n++]);
-}
-
 void uplinks_update(struct sriov *s)
 {
-	struct pf_view view = {0};
+	struct seen_pfs now = {0};
 
-	for (size_t i = 0; i < s->scan.n_vfs; i++)
-		view_pf(s, &view, &s->scan.vfs[i]);
+	ARRAY_FOR_EACH (const struct pci_vf, vf, s->scan.vfs, s->scan.n_vfs) {
+		struct seen_pf pf;
+
+		if (!*vf->pf_addr || LIST_FIND(&now, addr, vf->pf_addr))
+			continue;
+		see_pf(s, vf, &pf);
+		log_carrier(&pf);
+		LIST_ADD(&now, pf);
+	}
 	uplinks_fini(s);
-	s->pfs = view.v;
-	s->n_pfs = view.n;
+	s->pfs = now;
 }

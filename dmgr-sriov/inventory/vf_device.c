@@ -78,33 +78,21 @@ static struct packed *encode_state(
 /* Of the port, which all its functions share: nothing less can be promised of a single one. NULL: it has no link. */
 static struct packed *capacity_of(const struct pci_vf *vf)
 {
-	cleanup_buf struct buf object = BUF_INIT;
 	cleanup_free char *bits = NULL;
 
 	if (!vf || vf->link_speed <= 0)
 		return NULL;
 	bits = vf->link_speed % 1000 ? xasprintf("%" PRId64 "M", vf->link_speed)
 				     : xasprintf("%" PRId64 "G", vf->link_speed / 1000);
-	mp_put_map(&object, 1);
-	mp_put_text(&object, "bandwidth");
-	mp_put_map(&object, 1);
-	mp_put_text(&object, "value");
-	mp_put_text(&object, bits);
-	return packed_of_bytes(object.data, object.len);
+	return packed_take(json_pack("{s{ss}}", "bandwidth", "value", bits));
 }
 
 static struct device_needs *needs_of(const struct vf_state *s)
 {
-	struct device_needs *needs = s->vfio.v || s->rdma ? xcalloc(1, sizeof(*needs)) : NULL;
-
-	if (needs)
-		needs->vfio = s->vfio;
-	if (s->rdma) {
-		needs->rdma = xstrdup(s->rdma->name);
-		needs->rdma_first = s->rdma->moves_first;
-		needs->rdma_index = s->rdma->index;
-	}
-	return needs;
+	if (!s->rdma)
+		return s->vfio.v ? NEW(struct device_needs, .vfio = s->vfio) : NULL;
+	return NEW(struct device_needs, .vfio = s->vfio, .rdma = xstrdup(s->rdma->name),
+		.rdma_first = s->rdma->moves_first, .rdma_index = s->rdma->index);
 }
 
 /* The address of an IPoIB link has 20 bytes. */

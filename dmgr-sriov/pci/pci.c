@@ -19,6 +19,7 @@
 #include "common/base/util.h"
 #include "common/netdev/pci_link.h"
 #include "common/netdev/sysfs.h"
+#include "common/record/rec.h"
 
 #define CLASS_ETHERNET 0x0200 /* base class and subclass: linux/pci_ids.h */
 #define CLASS_INFINIBAND 0x0207
@@ -46,8 +47,7 @@ struct pf {
 	char driver[PCI_TEXT_SIZE];
 	struct shared vfs;
 	bool has_virtfns; /* they are read when the first one is needed */
-	struct virtfn *virtfns;
-	size_t n_virtfns;
+	struct REC_LIST(struct virtfn) virtfns;
 	struct err why; /* why it cannot be read; ERR_NONE: it could */
 };
 
@@ -63,7 +63,7 @@ struct pf_list {
 static void pf_list_fini(struct pf_list *list)
 {
 	for (size_t i = 0; i < list->n; i++)
-		free(list->v[i].virtfns);
+		free(list->v[i].virtfns.v);
 	free(list->v);
 }
 #define cleanup_pf_list __attribute__((cleanup(pf_list_fini)))
@@ -80,8 +80,7 @@ static bool keep_virtfn(void *ctx, int dir, const char *name)
 		sysfs_read_link(dir, name, v.addr, sizeof(v.addr), &none) < 0)
 		return true;
 	v.id = (unsigned)id;
-	pf->virtfns = xrealloc(pf->virtfns, pf->n_virtfns + 1, sizeof(v));
-	pf->virtfns[pf->n_virtfns++] = v;
+	LIST_ADD(&pf->virtfns, v);
 	return true;
 }
 
@@ -96,22 +95,21 @@ static struct pf *get_pf(int devices, struct pf_list *list, const char *addr)
 {
 	cleanup_close int device = -1;
 	struct err unbound;
-	struct pf *pf;
+	struct pf *pf = LIST_FIND(list, addr, addr);
 
-	for (size_t i = 0; i < list->n; i++)
-		if (strcmp(list->v[i].addr, addr) == 0)
-			return &list->v[i];
-	list->v = xrealloc(list->v, list->n + 1, sizeof(*list->v));
-	pf = &list->v[list->n++];
-	*pf = (struct pf){.link = {.speed = -1, .mtu = -1}};
+	if (pf)
+		return pf;
+	LIST_ADD(list, (struct pf){.link = {.speed = -1, .mtu = -1}});
+	pf = &list->v[list->n - 1];
 	(void)snprintf(pf->addr, sizeof(pf->addr), "%s", addr);
 	device = sysfs_open_dir(devices, addr, &pf->why);
-	if (device >= 0 && list->likely_name && list->detail == PCI_NAMES && pci_link_has(device, list->likely_name))
+	if (device < 0)
+		return pf;
+	if (list->likely_name && list->detail == PCI_NAMES && pci_link_has(device, list->likely_name))
 		(void)snprintf(pf->link.name, sizeof(pf->link.name), "%s", list->likely_name);
-	else if (device >= 0 && !(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
+	else if (!(list->likely_name && pci_link_find(device, list->likely_name, &pf->link)))
 		pci_link_read(device, &pf->link);
-	if (device >= 0)
-		(void)pci_driver_read(device, pf->driver, &unbound);
+	(void)pci_driver_read(device, pf->driver, &unbound);
 	return pf;
 }
 
@@ -139,6 +137,7 @@ static bool has_index(int devices, const struct pci_vf *vf, unsigned id)
 static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct pf *pf = get_pf(devices, pfs, vf->pf_addr);
+	const struct virtfn *virtfn;
 
 	if (pfs->likely_name && has_index(devices, vf, pfs->likely_id)) {
 		copy_pf_link(pf, vf);
@@ -151,15 +150,13 @@ static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struc
 		return err_wrap(err, "physical function %s", vf->pf_addr);
 	}
 	copy_pf_link(pf, vf);
-	for (size_t i = 0; i < pf->n_virtfns; i++) {
-		if (strcmp(pf->virtfns[i].addr, vf->addr) != 0)
-			continue;
-		vf->id = pf->virtfns[i].id;
-		return 0;
-	}
-	return err_set(err, ERR_UNAVAILABLE,
-		"physical function %s has no virtfn link to it, so its index is not known",
-		vf->pf_addr);
+	virtfn = LIST_FIND(&pf->virtfns, addr, vf->addr);
+	if (!virtfn)
+		return err_set(err, ERR_UNAVAILABLE,
+			"physical function %s has no virtfn link to it, so its index is not known",
+			vf->pf_addr);
+	vf->id = virtfn->id;
+	return 0;
 }
 
 static int read_class(int device, struct shared *shared, struct err *err)
@@ -449,18 +446,14 @@ static bool is_driver_of_guests(const char *driver)
 static void note_skipped(int devices, struct scanning *s, const struct pci_vf *vf)
 {
 	cleanup_close int device = -1;
-	cleanup_free char *note = NULL;
 	char driver[PCI_TEXT_SIZE];
 	struct err none;
 
 	if (!*vf->pf_addr && (device = sysfs_open_dir(devices, vf->addr, &none)) >= 0 && pci_driver_read(device, driver, &none) == 0 &&
-		   is_driver_of_guests(driver) && !sysfs_has(device, "sriov_totalvfs")) {
-		note = xasprintf(
+		is_driver_of_guests(driver) && !sysfs_has(device, "sriov_totalvfs"))
+		strlist_printf(&s->to->skipped,
 			"function %s (driver %s) is not offered: it has no SR-IOV, and no physical function on this node, as in a virtual machine: name it in nics to offer it whole; on Hyper-V, where it serves a synthetic interface, offer a child of that",
 			vf->addr, driver);
-	}
-	if (note && !strlist_has(&s->to->skipped, note))
-		strlist_add(&s->to->skipped, note);
 }
 
 static bool scan_one(void *ctx, int devices, const char *name)
@@ -480,10 +473,8 @@ static bool scan_one(void *ctx, int devices, const char *name)
 		rc = read_physical(devices, &s->pfs, name, s->scope, &vf, &err);
 	if (rc > 0)
 		return true;
-	if (rc < 0) {
-		vf.why = xcalloc(1, sizeof(err));
-		*vf.why = err;
-	}
+	if (rc < 0)
+		vf.why = xmemdup(&err, sizeof(err));
 	s->to->vfs = array_grown(s->to->vfs, s->to->n_vfs, &s->max_vfs, sizeof(vf));
 	s->to->vfs[s->to->n_vfs++] = vf;
 	return true;

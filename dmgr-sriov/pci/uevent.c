@@ -8,7 +8,6 @@
 #include "common/netdev/reports.h"
 
 #define KERNEL_GROUP 1    /* lib/kobject_uevent.c; 2 is udev's */
-#define MESSAGE_SIZE 8192 /* UEVENT_BUFFER_SIZE is 2048, and the header comes on top */
 
 #define WHAT "uevents"
 
@@ -85,18 +84,16 @@ bool uevent_pci_addr(const struct uevent *e, char addr[static PCI_ADDR_SIZE])
 }
 
 struct draining {
-	char text[MESSAGE_SIZE + 1];
 	void (*each)(void *ctx, const struct uevent *e);
 	void *ctx;
 };
 
-static void read_message(void *ctx, size_t len)
+static void read_message(void *ctx, void *text, size_t len)
 {
 	struct draining *d = ctx;
 	struct uevent e;
 
-	d->text[len] = '\0';
-	if (uevent_parse(d->text, len, &e))
+	if (uevent_parse(text, len, &e))
 		d->each(d->ctx, &e);
 }
 
@@ -104,5 +101,5 @@ bool uevent_drain(int fd, void (*each)(void *ctx, const struct uevent *e), void 
 {
 	struct draining d = {.each = each, .ctx = ctx};
 
-	return reports_drain(fd, d.text, MESSAGE_SIZE, read_message, &d);
+	return reports_drain(fd, read_message, &d);
 }

@@ -144,8 +144,7 @@ static int record_numbers(const struct wish *w, const struct pci_vf *vf,
 			value = usual(vf, now, (enum vf_number)i);
 		before.v[i] = (struct rec_int){.v = value, .set = true};
 	}
-	state->port = xcalloc(1, sizeof(*state->port));
-	*state->port = before;
+	state->port = xmemdup(&before, sizeof(before));
 	return 0;
 }
 

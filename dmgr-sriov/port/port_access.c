@@ -58,17 +58,6 @@ static int write_once(struct nl *host, const struct pci_vf *vf, int setting,
 		host, vf->pf_name, vf->id, (enum vf_number)setting, wanted->numbers, err);
 }
 
-static int write_patiently(struct nl *host, const struct pci_vf *vf, int setting,
-	const struct vf_port *wanted, struct err *err)
-{
-	struct patience patience = {0};
-
-	while (write_once(host, vf, setting, wanted, err) < 0)
-		if (!patience_waits(&patience, err))
-			return -1;
-	return 0;
-}
-
 /* Makes the refusal of a setting that the adapter does not have final. */
 static void explain_refusal(const struct pci_vf *vf, struct err *err)
 {
@@ -92,11 +81,11 @@ int port_write(struct nl *host, const struct pci_vf *vf, int setting,
 	const struct vf_port *wanted, struct err *err)
 {
 	struct vf_port unused;
-	int rc = *vf->pf_name ? write_patiently(host, vf, setting, wanted, err)
+	int rc = *vf->pf_name ? PATIENTLY(write_once(host, vf, setting, wanted, err), err)
 			      : pf_is_away(vf, err);
 
 	if (rc < 0 && err->sys == EINVAL && port_read(host, vf, &unused, err) >= 0)
-		rc = write_patiently(host, vf, setting, wanted, err);
+		rc = PATIENTLY(write_once(host, vf, setting, wanted, err), err);
 	if (rc == 0)
 		return 0;
 	explain_refusal(vf, err);

@@ -52,14 +52,10 @@ static int write_port(
 /* While it is down: many drivers refuse it otherwise. */
 static int write_link(struct nl *host, struct link_info *link, const char *mac, struct err *err)
 {
-	struct patience patience = {0};
-
-	if (link->up && nl_link_set_up(host, link->ifindex, false, err) < 0)
+	if (link_ensure_down(host, link, err) < 0)
 		return -1;
-	link->up = false;
-	while (nl_link_set_mac(host, link->ifindex, mac, err) < 0)
-		if (!patience_waits(&patience, err))
-			return -1;
+	if (PATIENTLY(nl_link_set_mac(host, link->ifindex, mac, err), err) < 0)
+		return -1;
 	(void)snprintf(link->mac, sizeof(link->mac), "%s", mac);
 	return 0;
 }

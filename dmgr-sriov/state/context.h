@@ -37,6 +37,11 @@ struct seen_pf {
 		presence; /* of the device; bad: the driver has detached the link from it */
 };
 
+struct seen_pfs {
+	struct seen_pf *v;
+	size_t n;
+};
+
 /* A PCI function that has had an error. */
 struct pci_error {
 	char addr[PCI_ADDR_SIZE];
@@ -48,7 +53,6 @@ struct sriov {
 	struct manager_host host;
 	int sys_fd, uevent_fd;
 	int links_fd;           /* common/netdev/link_reports.h */
-	int wake_fd;            /* readable when uevent_fd, links_fd or the provisioner's is */
 	const char *sysfs_root; /* borrowed from the command line */
 	struct provisioner *provisioner;
 	struct rebinds rebinds;
@@ -63,14 +67,11 @@ struct sriov {
 	uint64_t scan_ms;    /* now_ms() when the oldest part of it was read */
 	struct seen_vf *vfs; /* sorted by address */
 	size_t n_vfs;
-	struct seen_pf *pfs;
-	size_t n_pfs;
+	struct seen_pfs pfs;
 	struct strmap driver_versions; /* by driver */
 	struct strlist asked_drivers;  /* whose version is that of the last look */
-	struct strlist
-		appeared; /* devices whose links have returned to the host, not reported yet */
 	struct REC_LIST(struct pci_error) pci_errors;
 	bool must_look_again; /* a fault is over, but not for long enough */
 };
 
-#define SRIOV_INIT {.sys_fd = -1, .uevent_fd = -1, .links_fd = -1, .wake_fd = -1}
+#define SRIOV_INIT {.sys_fd = -1, .uevent_fd = -1, .links_fd = -1}

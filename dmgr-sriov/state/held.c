@@ -3,22 +3,17 @@
 
 #include "common/record/mp.h"
 
-static const struct packed *prepared_by_name(const struct sriov *s, const char *name)
-{
-	return s->host.prepared ? prepared_state(s->host.prepared, name) : NULL;
-}
-
 bool held_by_claim(const struct sriov *s, const char *addr)
 {
 	char name[PCI_ADDR_SIZE];
 
 	pci_device_name(addr, name);
-	return prepared_by_name(s, name) != NULL;
+	return prepared_state(s->host.prepared, name) != NULL;
 }
 
 bool held_state_named(const struct sriov *s, const char *name, struct vf_state *ret)
 {
-	const struct packed *state = prepared_by_name(s, name);
+	const struct packed *state = prepared_state(s->host.prepared, name);
 	struct mp_cursor bytes = mp_cursor(state ? state->bytes : NULL);
 	struct err err;
 

@@ -182,7 +182,8 @@ static void assert_note(const char *note)
 static void assert_appeared(const char *name)
 {
 	strlist_fini(&t.appeared);
-	sriov_take_appeared(&t.s, &t.appeared);
+	strlist_add_all(&t.appeared, &t.s.host.appeared);
+	strlist_fini(&t.s.host.appeared);
 	ck_assert_uint_eq(t.appeared.n, *name ? 1 : 0);
 	if (*name)
 		ck_assert_str_eq(t.appeared.v[0], name);
@@ -626,8 +627,8 @@ static void look_later(void)
 {
 	for (size_t i = 0; i < t.s.pci_errors.n; i++)
 		t.s.pci_errors.v[i].damper.since_ms -= 60000;
-	for (size_t i = 0; i < t.s.n_pfs; i++)
-		t.s.pfs[i].carrier.since_ms -= 60000;
+	for (size_t i = 0; i < t.s.pfs.n; i++)
+		t.s.pfs.v[i].carrier.since_ms -= 60000;
 	look();
 }
 
@@ -711,14 +712,14 @@ START_TEST(lost_carrier_and_driver_are_faults)
 	assert_faults(DEV0, "no-driver");
 	/* as the kernel reports the port, which is no link here that a look could find */
 	for (int i = 0; i < 3; i++) {
-		(void)damper_event(&t.s.pfs[0].carrier, false, now_ms());
-		(void)damper_event(&t.s.pfs[0].carrier, i == 2, now_ms());
+		(void)damper_event(&t.s.pfs.v[0].carrier, false, now_ms());
+		(void)damper_event(&t.s.pfs.v[0].carrier, i == 2, now_ms());
 	}
 	look();
 	assert_faults(DEV0, "no-driver");
-	(void)damper_event(&t.s.pfs[0].carrier, false, now_ms());
-	(void)damper_event(&t.s.pfs[0].carrier, true, now_ms());
-	(void)damper_event(&t.s.pfs[0].carrier, false, now_ms());
+	(void)damper_event(&t.s.pfs.v[0].carrier, false, now_ms());
+	(void)damper_event(&t.s.pfs.v[0].carrier, true, now_ms());
+	(void)damper_event(&t.s.pfs.v[0].carrier, false, now_ms());
 	look();
 	assert_faults(DEV0, "no-carrier no-driver");
 	assert_faults(DEV1, "no-carrier");
