@@ -293,10 +293,17 @@ static bool is_current(struct macvlan *m, const struct parent_choice *choice)
 						     link.name, &link.altnames, link.mac));
 }
 
+static const struct macvlan_iface *find_group(const struct macvlan *m, const char *group)
+{
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces)
+		if (iface->group && str_equal(iface->group, group))
+			return iface;
+	return NULL;
+}
+
 bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAMSIZ])
 {
-	const struct macvlan_iface *iface =
-		group ? LIST_FIND(&m->config.ifaces, group, group) : NULL;
+	const struct macvlan_iface *iface = find_group(m, group);
 	const struct parent_choice *choice = find_choice(m, iface);
 	struct device_list notes = {0};
 	struct err err;

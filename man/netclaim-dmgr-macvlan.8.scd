@@ -21,7 +21,7 @@ prepared. The parent is not changed.
 The children of a parent have its faults: no carrier, also while it is down, and an error of its
 adapter. A parent that is missing, is a port of a bridge, bond, team or Open vSwitch, or is not of
 Ethernet has no devices of any type, and *statctl status* shows why. The kernel deletes the children of
-a parent that is deleted; running pods get them again when an interface of that name is up. A pod
+a parent that is deleted; running pods get them again when the parent is back and up. A pod
 keeps its VLAN interface if the parent becomes a port; a note names the claim, because the master
 gets no frames of that VLAN meanwhile.
 
@@ -119,7 +119,8 @@ and no master, as after a failover to a backup uplink; a note says so. Otherwise
 Ethernet interface for three seconds, that is the parent of new children. A manager that starts without children
 takes the present route.
 
-A prepared child keeps its parent, by name, whatever its entry matches later.
+A child in a pod stays on its parent, also if that is renamed. When a child of a _group_ is created, also
+again after a loss or a boot, it gets the parent that its entry matches then.
 
 # VLANS
 
@@ -204,7 +205,7 @@ _subnets_ of the pool if users are not trusted. A VLAN child, a member of a bond
 parent in a VRF get no routes.
 
 Routes and the host's macvlan follow the parent's addresses and routes, and are restored if they are
-deleted. Running pods get a new neighbor when _hostAccess_ is turned on, or the node's address changes.
+deleted. Running pods follow when _hostAccess_ is turned on or off, or the node's addresses change.
 A child that loses its route is _impaired_: the condition _Ready_ of its claim says why.
 
 The host's macvlan exists while a macvlan child of the parent is prepared, also while dmgr-macvlan does

@@ -196,16 +196,17 @@ Events
 	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,
 	_AttachWaiting_), a parameter that was ignored, an address that another host has
 	(_AddressSkipped_, _AddressConflict_), a device that the kernel has taken (_DeviceLost_,
-	_DeviceRepaired_, _DeviceImpaired_), a filter that a running pod lacks (_FilterOutdated_), an attachment that came late, and a leftover that
+	_DeviceRepaired_, _DeviceImpaired_), a change that a running pod has got (_DeviceUpdated_) or lacks
+	(_DeviceOutdated_, _FilterOutdated_), an attachment that came late, and a leftover that
 	was freed. Each is sent at most once in five minutes, and at most 20
 	at once.
 
 # CHANGES OF THE CONFIGURATION
 
 In a cluster a changed configuration takes effect without a restart: pools, the devices of
-each device manager, and the registration with the kubelet. A device that a pod has stays as
-it is until it is freed, even if the new configuration has no such device or pool; then it is
-no longer offered. A file of *--config* is read at startup only: restart statd after a change.
+each device manager, and the registration with the kubelet. A device that a pod has gets the
+changed parameters of its pool, see *netclaim*(5). It stays with its pod even if the new configuration has
+no such device or pool; then it is no longer offered. A file of *--config* is read at startup only: restart statd after a change.
 
 A configuration with a mistake is refused as a whole, and the last accepted one stays in use,
 also when statd is restarted before the next boot. The status of the object, the log and

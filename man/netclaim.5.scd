@@ -1038,6 +1038,24 @@ _allSlavesActive_
 _tlbDynamicLb_
 	For _balance-tlb_. 1, the default: flows are distributed by load. 0: by their hash.
 
+## Changes under a running pod
+
+A running pod gets each changed parameter of its pool that neither its claim nor its class sets,
+and the changed routes of its address pool. It keeps its addresses, the settings of *Adapter*, *Virtual
+functions* (such as the VLAN) and *Bonds*, and these parameters:
+
+- _podIfName_
+- _interface.hardwareAddr_
+- _interface.addresses_
+- _interface.addressPool_
+- _interface.addressing_
+- _interface.addrGenMode_
+- _interface.type_
+- _interface.vrf_
+- _interface.disableEbpfPrograms_
+- _interfaceSysctlIPv6.disable\_ipv6_
+- _interfaceSysctlIPv6.stable\_secret_
+
 ## Metadata in containers
 
 A container with a claim finds a file for each request that it has, below
@@ -1126,7 +1144,8 @@ _driver_, _pool_, _device_, _shareID_
 _conditions_
 	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, as a
 	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since,
-	and _FilterOutdated_ while the pod lacks the present filter of its pool.
+	_FilterOutdated_ while the pod lacks the present filter of its pool, and _DeviceOutdated_
+	while it lacks another change.
 	The reason is _Monitored_ if the claim only sees the device; then the entry has no _data_.
 	_NetworkReady_ is _True_ while the pod has the interface; otherwise its message says why
 	not. Both are _False_, with the reason _DeviceLost_, from when the kernel takes the device

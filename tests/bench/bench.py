@@ -21,6 +21,7 @@ sys.path.insert(0, str(HERE))
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
 import filter_measures  # noqa: E402
+import follow_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
 import node as node_module  # noqa: E402
@@ -32,6 +33,7 @@ from report import Report  # noqa: E402
 
 ALL = {
     **measures.ALL,
+    "follow": follow_measures.follow,
     "calls": calls_measures.calls,
     "counts": count_measures.counts,
     "release": release_measures.release,

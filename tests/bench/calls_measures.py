@@ -23,7 +23,7 @@ import releases
 from children_measures import IFLA_NET_NS_PID, PARENT, ip
 from claims_measures import ApiClaim
 from cluster_measures import Running, make_claims, source_of
-from lan_measures import HOST, OUTSIDE, node_on_lan, start_of_a_pod
+from lan_measures import HOST, OUTSIDE, calls_of_a_start, node_on_lan
 from node import Node, Sample, cpu_of, family, journaled, kind_of_link
 from options_measures import link, number
 from report import median
@@ -159,7 +159,9 @@ def macvlans(times, chosen, builds):
         stack.callback(ip, f"link delete {PARENT}")
         nodes = {b: stack.enter_context(node_on_lan(chosen.dir, b, [OUTSIDE])) for b in builds}
         for build in builds * min(chosen.reps, 40):
-            times[MACVLAN][build].append(in_a_slot(start_of_a_pod, nodes[build], "outside"))
+            prepare, run = in_a_slot(calls_of_a_start, nodes[build], "outside")
+            times[MACVLAN][build].append(prepare + run)
+            times["its RunPodSandbox"][build].append(run)
 
 
 def restart(node, pods, claim):

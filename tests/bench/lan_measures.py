@@ -48,15 +48,19 @@ def claim_of(node, pool, child=0):
     return node.claim(f"{PARENT}-{child}", config=[nc.opaque(parameters)])
 
 
-def start_of_a_pod(node, pool):
-    """Nanoseconds of the prepare and RunPodSandbox."""
+def calls_of_a_start(node, pool):
+    """Nanoseconds of the prepare, and of RunPodSandbox."""
     claim = claim_of(node, pool)
     pause()
-    took = claim.prepare() + claim.run(node.pod)
+    took = claim.prepare(), claim.run(node.pod)
     claim.stop(node.pod)
     claim.unprepare()
     node.wait_status_written()
     return took
+
+
+def start_of_a_pod(node, pool):
+    return sum(calls_of_a_start(node, pool))
 
 
 def prepare_behind(node, pool):

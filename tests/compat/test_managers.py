@@ -1,16 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a release's managers and address daemons have recorded or set up, this build takes over."""
 
+import contextlib
+import socket
+import threading
+
 import pytest
 
+import netclaim as nc
 import queue_adapter
 from child_node import link_in
 from filter_node import FilterNode, at, own, tables
 from lan_node import OF_POOL, RANGE, LanNode, addresses_of
+from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 from releases import since
-from world import LAN_SUBNETS, ROUTER, reaches
+from world import LAN_SUBNETS, NODE, ROUTER, UPLINK, reaches
 
 pytestmark = pytest.mark.needs_root
 
@@ -97,3 +103,62 @@ def test_filter_stays_and_can_be_removed(procs, rundir, world, old, new):
         assert [node.accepts(use, own(5)[0], port) for port in (80, 81)] == [True, False]
         node.change_filter(use)
         assert tables(use.pod) == []
+
+
+@contextlib.contextmanager
+def no_packet_is_lost(client, server, address):
+    """Sends one datagram after the other meanwhile. Each must arrive from the same source."""
+    sources, ended = [], threading.Event()
+    with server.entered():
+        receiver = socket.socket(type=socket.SOCK_DGRAM)
+    with client.entered():
+        sender = socket.socket(type=socket.SOCK_DGRAM)
+
+    def exchange():
+        try:
+            while not ended.wait(0.001):
+                sender.sendto(b"?", (address, receiver.getsockname()[1]))
+                sources.append(receiver.recvfrom(1)[1][0])
+        except OSError as error:
+            sources.append(error)
+
+    with receiver, sender:
+        receiver.bind(("", 0))
+        receiver.settimeout(5)
+        thread = threading.Thread(target=exchange)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
+    assert len(set(sources)) == 1 and len(sources) > 10, set(sources)
+
+
+@from_release("0.4.0")
+def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world, old, new):
+    node = LanNode(procs, rundir, world)
+    network = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.250"}
+    network |= {"hostAccess": True, "antiSpoofing": True, "parameters": {"interface": {"mtu": 1400}}}
+    routes = [{"destination": f"198.51.100.{at}/25", "gateway": ROUTER[0]} for at in (0, 128)]
+    procs.build = old.build
+    node.configure(nc.config({}, []) | {"spec": {"networks": [network | {"routes": routes[:1]}]}})
+    node.start_daemons("netnsd", "dmgr-macvlan")
+    with Use(node, "lan-0", None) as use:
+        with (
+            no_packet_is_lost(use.pod, world.peer, ROUTER[0]),
+            no_packet_is_lost(use.pod, world.node, NODE[0]),
+            no_packet_is_lost(world.node, use.pod, "192.0.2.200"),
+        ):
+            update(node, new)
+            use.attach()
+            world.node.ip(f"address add 192.0.2.40/32 dev {UPLINK}")
+            wait_for(lambda: "192.0.2.40" in use.pod.ip("rule"), what="a rule for the address")
+            node.change_spec(networks=[network | {"routes": routes[1:], "parameters": {}}])
+            use.attach()
+            wait_for(lambda: routes[1]["destination"] in use.pod.ip("route"), what="the route")
+        assert routes[0]["destination"] not in use.pod.ip("route")
+        assert link_in(use.pod)["mtu"] == 1500
+        update(node, old)  # a downgrade reads the records
+        use.attach()
+        assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]

@@ -221,6 +221,13 @@ def test_network_of_the_top_is_accepted(builddir):
     assert [yaml.safe_load(printed)["items"][1]["spec"]["extendedResourceName"]] == list(container["resources"]["limits"])
 
 
+def test_manual_has_the_list_of_what_a_running_pod_keeps():
+    source = (ROOT / "statd/claims/claim_follow.c").read_text()
+    in_code = re.findall(r'"(.+)"', re.search(r"kept\[\] = {(.*?)}", source, re.DOTALL)[1])
+    in_manual = page("netclaim.5").partition("## Changes under a running pod")[2].partition("##")[0]
+    assert in_code and re.findall(r"^- _(.+)_$", in_manual, re.MULTILINE) == in_code
+
+
 def test_news_is_of_this_version():
     version = (ROOT / "VERSION").read_text().strip()
     headings = re.findall(r"^## (.*)$", (ROOT / "NEWS.md").read_text(), re.MULTILINE)
