@@ -57,8 +57,12 @@ void link_view_on_wake(uv_poll_t *poll, int status, int events UNUSED)
 	(void)node_addresses_drain(net->wake_fd, ignore_report, NULL);
 	if (status < 0) /* libuv stops at an overflow of the socket */
 		(void)uv_poll_start(poll, UV_READABLE, link_view_on_wake);
-	if (m->routed.n == 0 || (node_net_update(net, &m->host->nl, &err) == 0 &&
-					link_cluster_hash(net, NULL) == m->node_hash))
+	if (strlist_has_all(&m->host->suspects.due, &m->routed)) {
+		m->node_hash = 0; /* unknown: their verification reads the node */
+		return;
+	}
+	if (node_net_update(net, &m->host->nl, &err) == 0 &&
+		link_cluster_hash(net, NULL) == m->node_hash)
 		return;
 	m->node_hash = link_cluster_hash(net, NULL);
 	for (size_t i = 0; i < m->routed.n; i++)

@@ -142,10 +142,14 @@ static void report_names(struct manager *m, enum api_method method, struct strli
 /* What is on its way when the connection ends is lost; therefore each restore finds it again. */
 void manager_report_news(struct manager *m)
 {
+	struct strlist suspects = {0};
+
 	if (m->statd.state != STATD_READY)
 		return;
 	report_names(m, API_MANAGER_APPEARED, &m->host->appeared);
-	report_names(m, API_MANAGER_SUSPECTS, &m->host->suspects.due);
+	if (suspects_take(&m->host->suspects, now_ms(), &suspects))
+		manager_look_soon(m);
+	report_names(m, API_MANAGER_SUSPECTS, &suspects);
 }
 
 static void on_rediscover(uv_timer_t *timer);

@@ -63,6 +63,7 @@ def follow(report, chosen):
         costs = [
             cost(node, "idle", lambda: time.sleep(chosen.idle)),
             cost(node, "the address comes and goes", lambda: repeat(flap_address)),
+            cost(node, "that goes on", lambda: repeat(flap_address)),
         ]
     first = f"RunPodSandbox of the {PODS} pods"
     rows = [

@@ -43,8 +43,8 @@ def cost(node, name, action):
     return [name, switches / seconds, cpu / seconds / 1e7, memory]
 
 
-def repeat(action):
-    end = time.monotonic() + STORM_SECONDS
+def repeat(action, storms=1):
+    end = time.monotonic() + storms * STORM_SECONDS
     while time.monotonic() < end:
         action()
 
@@ -66,10 +66,6 @@ def costs(node, claims, netns, chosen):
         ip(f"link delete {PARENT}")
         create_parent()
 
-    def storm():
-        repeat(recreate)
-        wait_for(lambda: all(r["State"] == "attached" for r in node.rows()), 30, "the repairs")
-
     time.sleep(DAMPER_SECONDS)
     rows = [cost(node, "idle", idle)]
     rows.append(cost(node, "a pod sets its link down and up", lambda: repeat(flap_in_pod)))
@@ -78,8 +74,9 @@ def costs(node, claims, netns, chosen):
     time.sleep(DAMPER_SECONDS)
     rows.append(cost(node, "idle, all are lost", idle))
     create_parent()
-    rows.append(cost(node, "the parent is deleted and created", storm))
-    rows.append(cost(node, "the same again", storm))
+    rows.append(cost(node, "the parent is deleted and created", lambda: repeat(recreate)))
+    rows.append(cost(node, "that goes on", lambda: repeat(recreate, 3)))
+    wait_for(lambda: all(r["State"] == "attached" for r in node.rows()), 30, "the repairs")
     rows.append(cost(node, "the parent goes down and up", lambda: repeat(flap_link)))
     return rows
 

@@ -139,7 +139,11 @@ def no_packet_is_lost(client, server, address):
 def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world, old, new):
     node = LanNode(procs, rundir, world)
     network = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.250"}
-    network |= {"hostAccess": True, "antiSpoofing": True, "parameters": {"interface": {"mtu": 1400}}}
+    network |= {
+        "hostAccess": True,
+        "antiSpoofing": True,
+        "parameters": {"interface": {"mtu": 1400}},
+    }
     routes = [{"destination": f"198.51.100.{at}/25", "gateway": ROUTER[0]} for at in (0, 128)]
     procs.build = old.build
     node.configure(nc.config({}, []) | {"spec": {"networks": [network | {"routes": routes[:1]}]}})
