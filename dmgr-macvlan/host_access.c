@@ -16,8 +16,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/base/hash.h"
 #include "common/base/log.h"
+#include "common/base/siphash.h"
 #include "common/manager/link_rules.h"
 #include "common/netdev/nl_far_child.h"
 #include "common/netdev/nl_neighbor.h"
@@ -100,7 +100,7 @@ static int read_parent(
 /* An address that never had a route is in the note of the attach. */
 static void see_lost_routes(struct macvlan *m, const char *parent, const struct access *a)
 {
-	const uint64_t of_mac = hash_bytes_64(a->link.mac, strlen(a->link.mac));
+	const uint64_t of_mac = siphash_stable(a->link.mac, strlen(a->link.mac));
 	const struct host_routes *routes = &a->routes;
 	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
 	cleanup_free uint64_t *sources = xcalloc(m->children.n + 1, sizeof(*sources));
@@ -109,7 +109,7 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 		const size_t at = (size_t)(routes->v[i].child - m->children.v);
 
 		if (!routes->v[i].refusal)
-			sources[at] += of_mac ^ hash_bytes_64(&routes->v[i].source,
+			sources[at] += of_mac ^ siphash_stable(&routes->v[i].source,
 							sizeof(struct ip_prefix));
 		if (routes->v[i].refusal || !refusals[at])
 			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";

@@ -8,7 +8,7 @@
  */
 #include <string.h>
 
-#include "common/base/hash.h"
+#include "common/base/siphash.h"
 #include "common/manager/link_count.h"
 #include "common/record/check.h"
 #include "dmgr-macvlan/macvlan.h"
@@ -150,7 +150,7 @@ uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int 
 		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0)
 		*ret_mtu = (struct rec_int){lower.numbers[LINK_MTU], true};
 	c->parent_mtu = ret_mtu->v;
-	return hash_bytes_64(c->parent, strlen(c->parent)) +
+	return siphash_stable(c->parent, strlen(c->parent)) +
 	       (c->has_access ? 1 + c->sources : 0);
 }
 

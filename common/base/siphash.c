@@ -66,3 +66,10 @@ uint64_t siphash24(const uint8_t key[static SIPHASH_KEY_SIZE], const void *data,
 	sip_rounds(&s, 4);
 	return s.v0 ^ s.v1 ^ s.v2 ^ s.v3;
 }
+
+uint64_t siphash_stable(const void *data, size_t len)
+{
+	static const uint8_t no_key[SIPHASH_KEY_SIZE];
+
+	return siphash24(no_key, data, len);
+}

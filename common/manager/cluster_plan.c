@@ -20,8 +20,8 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "common/base/hash.h"
 #include "common/base/log.h"
+#include "common/base/siphash.h"
 #include "common/manager/link_rules.h"
 #include "common/record/check.h"
 
@@ -126,7 +126,7 @@ uint64_t link_cluster_hash(const struct node_net *node, const struct device_conf
 		if (next == i + 1)
 			facts[4] = (uint64_t)a->ifindex;
 		if (may_cover(config, a))
-			hash += hash_bytes_64(facts, sizeof(facts));
+			hash += siphash_stable(facts, sizeof(facts));
 	}
 	return hash;
 }

@@ -21,7 +21,7 @@ int link_view_read(struct manager *m, const struct manager_device *d, struct lin
 	}
 	if (m->ops->view)
 		hash += m->ops->view(m->ctx, d, &ret->mtu);
-	ret->hash = (struct rec_int){(int64_t)(hash & INT64_MAX), hash != 0};
+	ret->hash = (struct rec_int){(int64_t)(hash & STORED_HASH_MASK), hash != 0};
 	return 0;
 }
 

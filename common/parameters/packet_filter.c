@@ -144,12 +144,11 @@ const char *packet_filter_field(const struct packet_filter *filter)
 
 int64_t packet_filter_hash(const struct packet_filter *filter)
 {
-	static const uint8_t no_key[SIPHASH_KEY_SIZE];
 	cleanup_buf struct buf bytes = BUF_INIT;
 
 	if (!packet_filter_field(filter))
 		return 0;
 	rec_pack(&rec_packet_filter, filter, &bytes);
 	/* a reader of JSON may have no more than 53 bits */
-	return (int64_t)(siphash24(no_key, bytes.data, bytes.len) >> 12) + 1;
+	return (int64_t)(siphash_stable(bytes.data, bytes.len) >> 12) + 1;
 }

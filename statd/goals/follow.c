@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/base/siphash.h"
 #include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
@@ -47,7 +48,8 @@ static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *r
 
 	if (!config_has_routing(row->config) || (needs_services && services_are_unknown(s)))
 		return row->cluster_hash;
-	return (struct rec_int){(int64_t)(hash_bytes_64(all, strlen(all)) >> 1), true};
+	return (struct rec_int){
+		(int64_t)(siphash_stable(all, strlen(all)) & STORED_HASH_MASK), true};
 }
 
 /* --- the description ---------------------------------------------------------------------- */

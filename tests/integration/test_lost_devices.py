@@ -206,6 +206,7 @@ def test_parent_gets_its_address_after_the_repair(node, world, has_access):
         create_parent(world)
         wait_ready(use)
         world.node.ip(own)
+        wait_for(lambda: "to 10.8.0.2" in use.pod.ip("rule"), 10, node.rows)
         assert source_seen(use.pod, world.node, "10.8.0.2") == use.pod.addresses[0]
         if has_access:
             wait_for(lambda: reaches(world.node, "10.8.0.5"), 10, node.rows)

@@ -180,7 +180,7 @@ def test_rights():
         ("resource.k8s.io", "resourceclaims/status"): {"patch", "update"},
         ("resource.k8s.io", "resourceclaims/driver", DRIVER): {"associated-node:patch", "associated-node:update"},
         ("resource.k8s.io", "resourceslices"): {"list", "watch", "create", "update", "delete"},
-        ("networking.k8s.io", "servicecidrs"): {"list"},
+        ("networking.k8s.io", "servicecidrs"): {"list", "watch"},
         ("", "nodes"): {"get"},
         ("", "namespaces", "kube-system"): {"get"},
         ("", "pods"): {"list"},

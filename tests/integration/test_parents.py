@@ -129,6 +129,7 @@ def test_pattern_must_match_one(node, world):
         node.wait_note(f"is lost: its parent {PARENT} does not exist")
         world.cable(PARENT)
         world.node.ip(f"link set {PARENT} up")
+        world.node.ip(f"link property add dev {PARENT} altname storage-network-1")
         wait_for(lambda: "net1" in use.pod.links() and reaches(use.pod, PEER[0]), 15, node.rows)
 
 

@@ -183,6 +183,7 @@ def test_a_command_keeps_its_device_while_statd_has_no_netnsd(host):
     before = link()
     host.statd.kill()
     host.netnsd.kill()
+    subprocess.run(["nsenter", netns, "ip", "address", "add", "192.0.2.9/24", "dev", "net1"], check=True)  # a reason to look
     host.statd = host.start_statd()
     host.statd.wait_log("a command keeps its devices.*no process that serves netns.socket", 20)
     host.start_netnsd(via=host.via)

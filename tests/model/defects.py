@@ -62,7 +62,7 @@ DEFECTS = (
         "mlx5", "is prepared and Ready, but its port has",
         ("lose", "during", "starved", "interrupted", "restart", "run", "slow", "command", "jam")),
     Defect("lost-with-its-parent", "a child that was deleted with its parent stays attached", (
-        ("statd/goals/settle.c", "		due |= DUE(STEP_VERIFY);\n", "		due |= 0;\n"),),
+        ("statd/goals/settle.c", "DUE_IF(is_suspected, STEP_VERIFY)", "DUE_IF(is_suspected && 0, STEP_VERIFY)"),),
         "macvlan", "does not have its link"),
 )
 
