@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/link_view.h"
 
+#include "common/base/siphash.h"
 #include "common/manager/cluster_plan.h"
 #include "common/netdev/node_addresses.h"
 
