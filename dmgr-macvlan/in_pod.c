@@ -242,10 +242,12 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	if (child->was_down && nl_link_set_up(ends.pod, link->ifindex, false, err) < 0)
 		return -1;
 	link->up &= !child->was_down;
+	child->lost_ipv6 &= link->up;
 	if (link->up || !a->keep_down.v)
 		drops_note = add_host_access(m, d, child, &of_node, &note);
 	ends.of_node = &of_node;
 	child_set_parent(m, child, (int)link->far_lower);
+	child->lowered_mtu = 0;
 	if (a->change && strlist_has(&a->change->paths, "interface.mtu"))
 		(void)macvlan_view(m, d, &origin.numbers[LINK_MTU]);
 	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0)

@@ -6,6 +6,7 @@
  * A VLAN interface also goes down with its parent. It comes up again by itself, without its routes
  * and its addresses of IPv6 (vlan_device_event(), net/8021q/vlan.c).
  */
+#include <linux/ipv6.h>
 #include <string.h>
 
 #include "common/base/siphash.h"
@@ -85,6 +86,13 @@ void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 		child_suspect(m, c);
 }
 
+static void see_mtu(struct child *c, int64_t mtu)
+{
+	if (mtu < (c->lowered_mtu ? c->lowered_mtu : c->parent_mtu))
+		c->lowered_mtu = mtu;
+	c->lost_ipv6 |= mtu < IPV6_MIN_MTU;
+}
+
 void lost_children_see(struct macvlan *m, const struct link_report *report)
 {
 	const bool is_up = !report->is_gone && report->flags & IFF_UP;
@@ -92,6 +100,8 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 	LIST_FOR_EACH (struct child, c, &m->children) {
 		const bool is_own = c->parent_ifindex == report->ifindex;
 
+		if (is_own && report->mtu > 0)
+			see_mtu(c, report->mtu);
 		if (is_own && (report->is_gone ||
 				      (!is_up && c->type == CHILD_VLAN && !c->was_down))) {
 			c->was_down = c->type == CHILD_VLAN;
@@ -150,6 +160,8 @@ uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int 
 		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0)
 		*ret_mtu = (struct rec_int){lower.numbers[LINK_MTU], true};
 	c->parent_mtu = ret_mtu->v;
+	if (c->lowered_mtu)
+		ret_mtu->v = MIN(ret_mtu->v, c->lowered_mtu);
 	return siphash_stable(c->parent, strlen(c->parent)) +
 	       (c->has_access ? 1 + c->sources : 0);
 }
@@ -215,6 +227,39 @@ static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct
 	return 0;
 }
 
+static bool has_ipv6(const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (is_ipv6(option->address))
+			return true;
+	return options->addressing.v == ADDRESSING_SLAAC;
+}
+
+/* The child gets IPv6 again by a repair. Until its parent allows that, it goes on with IPv4. */
+static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct child *c,
+	struct device_verdict *ret)
+{
+	cleanup_link_info struct link_info lower = {0};
+	struct err gone;
+
+	c->lost_ipv6 &= has_ipv6(d->alloc->config);
+	if (!c->lost_ipv6 ||
+		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) < 0)
+		return;
+	c->was_down = lower.numbers[LINK_MTU] >= IPV6_MIN_MTU;
+	if (c->was_down) {
+		ret->lost = xasprintf(
+			"the MTU of its parent %s has been too small for IPv6", c->parent);
+		ret->is_back = (struct rec_bool){true, true};
+	} else if (!ret->impaired) {
+		ret->impaired = xasprintf(
+			"it has no IPv6, because the MTU of its parent %s is less than %d",
+			c->parent, IPV6_MIN_MTU);
+	}
+}
+
 int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
 {
@@ -240,6 +285,7 @@ int macvlan_verify(
 		if (c->has_access && c->lost_route)
 			ret->impaired = xasprintf(
 				"hostAccess: the node has no route to it: %s", c->lost_route);
+		verify_ipv6(m, d, c, ret);
 		return 0;
 	}
 	if (read_parent(m, c, is_there, &parent, err) < 0)

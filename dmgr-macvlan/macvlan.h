@@ -66,7 +66,9 @@ struct child {
 	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
-	int64_t parent_mtu;    /* of that link, in the child's last view */
+	int64_t parent_mtu; /* of that link, in the child's last view */
+	bool lost_ipv6; /* the kernel has removed it from the child, because of such an MTU */
+	int64_t lowered_mtu; /* to which the kernel has cut the child with its parent since; 0: none */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac

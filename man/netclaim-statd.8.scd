@@ -198,7 +198,7 @@ Events
 	(_AddressSkipped_, _AddressConflict_), a device that the kernel has taken (_DeviceLost_,
 	_DeviceRepaired_, _DeviceImpaired_), a change that a running pod has got (_DeviceUpdated_) or lacks
 	(_DeviceOutdated_, _FilterOutdated_), an attachment that came late, and a leftover that
-	was freed. Each is sent at most once in five minutes, and at most 20
+	was freed. Each is sent at most once in five minutes, unless it reports another change of the configuration, and at most 20
 	at once.
 
 # CHANGES OF THE CONFIGURATION

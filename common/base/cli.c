@@ -222,6 +222,16 @@ static size_t distance(const char *a, size_t a_len, const char *b, size_t b_len)
 	return costs[b_len];
 }
 
+static bool has_swapped_letters(const char *typed, const char *name, size_t len)
+{
+	size_t at = 0;
+
+	while (at < len && typed[at] == name[at])
+		at++;
+	return at + 2 <= len && typed[at] == name[at + 1] && typed[at + 1] == name[at] &&
+	       memcmp(typed + at + 2, name + at + 2, len - at - 2) == 0;
+}
+
 bool cli_is_near(const char *typed, size_t len, const char *name, size_t *ret_distance)
 {
 	size_t name_len = strlen(name);
@@ -229,7 +239,7 @@ bool cli_is_near(const char *typed, size_t len, const char *name, size_t *ret_di
 	assert(name_len <= CLI_NEAR_MAX);
 	if (len > CLI_NEAR_MAX)
 		return false;
-	*ret_distance = distance(typed, len, name, name_len);
+	*ret_distance = len == name_len && has_swapped_letters(typed, name, len) ? 1 : distance(typed, len, name, name_len);
 	return *ret_distance <= name_len / 2;
 }
 

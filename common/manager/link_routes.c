@@ -30,6 +30,7 @@ struct routing {
 	const struct link_origin *origin;
 	uint32_t table; /* of routes that name none */
 	bool is_own;    /* that table is the link's alone */
+	const struct route_list *dropped;
 };
 
 /* --- one route ---------------------------------------------------------------------------- */
@@ -39,6 +40,16 @@ static int add_behind(const struct routing *r, struct link_route route,
 {
 	if (rivals->is_there || rivals->highest_metric == UINT32_MAX)
 		return 0;
+	LIST_FOR_EACH (const struct link_route, old, r->dropped) {
+		struct link_route in_place = route;
+
+		in_place.metric = old->metric;
+		if (ip_prefix_equal(&old->destination, &route.destination) &&
+			old->table == route.table && old->metric >= route.metric &&
+			old->metric < rivals->highest_metric &&
+			nl_route_add(r->pod, &in_place, err) == 0)
+			return 0;
+	}
 	if (rivals->n > 0)
 		route.metric = MAX(route.metric, rivals->highest_metric + 1);
 	return nl_route_add(r->pod, &route, err);
@@ -285,7 +296,7 @@ static bool is_dropped(const struct routing *r, const struct link_change *change
 }
 
 int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
-	const struct link_change *change, struct err *err)
+	const struct link_change *change, struct route_list *dropped, struct err *err)
 {
 	const struct routing r = {.pod = pod, .ifindex = ifindex, .config = config};
 	const uint32_t table = SOURCE_TABLES + (uint32_t)ifindex;
@@ -298,17 +309,20 @@ int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *co
 	if (nl_route_list(pod, ifindex, &routes, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_route, route, &routes)
-		if (is_dropped(&r, change, route) && nl_route_del(pod, route, err) < 0)
+		if (is_dropped(&r, change, route))
+			LIST_ADD(dropped, *route);
+	LIST_FOR_EACH (const struct link_route, route, dropped)
+		if (nl_route_del(pod, route, err) < 0)
 			return err_wrap(err, "removing the route to %s",
 				ip_prefix_text(&route->destination).s);
 	return 0;
 }
 
 int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
-	const struct link_origin *origin, struct err *err)
+	const struct link_origin *origin, const struct route_list *dropped, struct err *err)
 {
 	const struct interface_options *options = config_interface(config);
-	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false};
+	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false, dropped};
 
 	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
 		return err_wrap(err, "interface.vrf");

@@ -360,7 +360,7 @@ static bool changes_routes(const struct link_setup *s)
 }
 
 /* Removes what the link's earlier parameters have added. Rules outlast a link, so this is also for a new one. */
-static int drop_changed(const struct link_setup *s, int ifindex, struct err *err)
+static int drop_changed(const struct link_setup *s, int ifindex, struct route_list *dropped, struct err *err)
 {
 	const struct link_change *change = s->a->change;
 	struct link_neighbor neighbor;
@@ -372,7 +372,7 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct err *err
 		if (nl_neighbor_remove(s->pod, ifindex, &neighbor, err) < 0)
 			return err_wrap(err, "removing the neighbor %s", option->destination);
 	}
-	if (changes_routes(s) && link_routes_drop(s->pod, ifindex, s->config, change, err) < 0)
+	if (changes_routes(s) && link_routes_drop(s->pod, ifindex, s->config, change, dropped, err) < 0)
 		return -1;
 	return link_rules_remove(s->pod, change->rules.v, change->rules.n, s->a->if_name, err);
 }
@@ -417,7 +417,9 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
 {
-	if (drop_changed(s, link->ifindex, err) < 0)
+	cleanup_route_list struct route_list dropped = {0};
+
+	if (drop_changed(s, link->ifindex, &dropped, err) < 0)
 		return -1;
 	if (!link_setup_has_options(s->config))
 		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
@@ -429,7 +431,7 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return -1;
 	if (!has_routing(s))
 		return 0;
-	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, err) < 0 ||
+	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
 		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
 		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
 		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
@@ -452,12 +454,14 @@ static void keep_first(int rc, const struct err *failure, struct err *first)
 static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
+	cleanup_route_list struct route_list dropped = {0};
 	struct err err;
 
+	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
 	if (link->up && changes_routes(s))
-		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &err), &err, first);
+		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	if (change_has_rules(s->a->change))
 		keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
 	if (link->up && has_changed(s, "neighbors"))
@@ -484,7 +488,6 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 	if (has_changed(s, "interface.mtu"))
 		try_learnt_mtu(s, link);
 	keep_first(set_flags(s, link, false, &err), &err, first);
-	keep_first(drop_changed(s, link->ifindex, &err), &err, first);
 	return update_routing(s, link, first);
 }
 

@@ -23,6 +23,7 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_filter.h"
+#include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
 #include "statd/goals/follow.h"
 
@@ -184,6 +185,9 @@ static void take_answer(struct goal *g, struct allocation *a,
 	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
 	if (row.attached_ms.set)
 		row.has_left = (struct rec_bool){0};
+	/* the MTU is still due if the parent returns to that of the stored view */
+	if (r->outdated && r->view && row.view && r->view->mtu.v != row.view->mtu.v)
+		strlist_add_once(&row_change(&row)->paths, "interface.mtu");
 	if (r->view && !r->outdated && !is_down) {
 		free(row.view);
 		row.view = xmemdup(r->view, sizeof(*r->view));

@@ -6,9 +6,11 @@
  */
 #include "statd/store/event.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/base/siphash.h"
 #include "common/kube/kube_event.h"
 #include "common/wire/api.h"
 
@@ -82,7 +84,12 @@ static void send_event(struct events *e, struct event event, enum event_reason r
 {
 	char note[NOTE_MAX + 1], instance[INSTANCE_MAX + 1];
 
-	if (!e->kube || !event.namespace || !event.name || !event_admit(e, event.uid, reason, now_ms()))
+	if (!e->kube || !event.namespace || !event.name)
+		return;
+	/* these follow a change of the configuration, so one with another text is no repetition */
+	(void)snprintf(note, sizeof(note), "%016" PRIx64 "%s",
+		str_equal(reasons[reason].action, "Configure") ? siphash_stable(text, strlen(text)) : 0, event.uid);
+	if (!event_admit(e, note, reason, now_ms()))
 		return;
 	(void)snprintf(note, sizeof(note), "%s", text);
 	str_sanitize(note); /* a character may have been cut in two */

@@ -124,8 +124,8 @@ def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
     (result,) = claim["status"]["allocation"]["devices"]["results"]
     path = f"{RESOURCE}/namespaces/{node.namespace}/resourceclaims/{claim['metadata']['name']}"
 
-    def shown(status, message):
-        condition = {"type": "Ready", "status": status, "reason": "DeviceLost", "message": message}
+    def shown(status, message, reason="DeviceLost"):
+        condition = {"type": "Ready", "status": status, "reason": reason, "message": message}
         entry = {key: result[key] for key in ("driver", "pool", "device")} | {
             "data": {"LogicalPool": "lan"},
             "networkData": {"interfaceName": "net1", "ips": ["10.0.0.2/24", "2001:db8::2/64"]},
@@ -137,6 +137,7 @@ def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
 
     row = ["db-0", node.node, "lan", "net1", "10.0.0.2/24,2001:db8::2/64"]
     assert shown("True", "") == [[*row, "-"]]
+    assert shown("True", "why", "DeviceOutdated") == [[*row, "DeviceOutdated: why"]]
     odd = f'"a"\x1b[31m\x9b\t%s\npod\t$(touch {rundir}/ran)'
     escaped = rf'DeviceLost: "a"\x1b[31m\u009b\t%s\npod\t$(touch {rundir}/ran)'
     assert shown("False", odd) == [[*row, escaped]]

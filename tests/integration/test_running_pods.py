@@ -2,6 +2,7 @@
 """A running pod follows changes of its network's configuration."""
 
 import json
+import signal
 
 import pytest
 
@@ -122,6 +123,39 @@ def test_setting_that_cannot_be_given_is_reported_until_it_can(node, world):
         world.node.ip(f"link set {UPLINK} mtu 9000")
         wait_for(lambda: link_in(use.pod)["mtu"] == 4000)
         wait_for(lambda: not problems(node))
+
+
+@pytest.mark.parametrize("is_reported", [True, False])
+def test_mtu_returns_after_its_parents_was_too_small(node, world, is_reported):
+    start(node, parameters={"interface": {"mtu": 1400}})
+    with Use(node, "lan-0", None) as use:
+        node.daemons["statd"].signal(signal.SIGCONT if is_reported else signal.SIGSTOP)
+        world.node.ip(f"link set {UPLINK} mtu 1300")
+        wait_for(lambda: not is_reported or kinds(node) == ["outdated"])
+        world.node.ip(f"link set {UPLINK} mtu 1500")
+        node.daemons["statd"].signal(signal.SIGCONT)
+        wait_for(lambda: link_in(use.pod)["mtu"] == 1400 and not problems(node))
+
+
+def test_ipv6_returns_after_the_parents_mtu_was_too_small_for_it(node, world):
+    start(node)
+    parameters = {"interface": {"addresses": ["192.0.2.70/24", "2001:db8:1::70/64"]}}
+    with Use(node, "lan-0", parameters) as use:
+        world.node.ip(f"link set {UPLINK} mtu 1200")
+        wait_for(lambda: kinds(node) == ["impaired"])
+        assert reaches(use.pod, ROUTER[0])
+        world.node.ip(f"link set {UPLINK} mtu 1500")
+        wait_for(lambda: not problems(node))
+        assert "2001:db8:1::70" in use.pod.ip("address show net1")
+        assert link_in(use.pod)["mtu"] == 1500
+
+
+def test_route_with_another_gateway_stays_before_that_of_another_link(node):
+    start(node, routes=FAR[:1])
+    with Use(node, "lan-0", None) as use:
+        use.pod.ip(f"route add {FAR[0]['destination']} dev eth0 metric 1")
+        change(use, routes=[FAR[0] | {"gateway": "192.0.2.3"}])
+        wait_for(lambda: "via 192.0.2.3 dev net1" in use.pod.ip("route get 198.51.100.1"))
 
 
 def test_routes_stay_if_the_network_leaves_the_pods_subnet(node):

@@ -272,6 +272,16 @@ START_TEST(a_list_has_every_value)
 }
 END_TEST
 
+START_TEST(test_swapped_letters_are_one_mistake)
+{
+	size_t to_range, to_name;
+
+	ck_assert(cli_is_near("rnage", 5, "range", &to_range));
+	ck_assert(cli_is_near("rnage", 5, "name", &to_name));
+	ck_assert_uint_lt(to_range, to_name);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("cli");
@@ -281,6 +291,7 @@ int main(void)
 	tcase_add_test(tcase, help_is_laid_out);
 	tcase_add_test(tcase, full_stdout_is_told);
 	tcase_add_test(tcase, a_list_has_every_value);
+	tcase_add_test(tcase, test_swapped_letters_are_one_mistake);
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }
