@@ -592,12 +592,11 @@ static void try_later(struct prepare *p, const struct err *why, uint64_t left_ms
 {
 	struct goal *g = &p->goal;
 
-	if (!p->waits_for) {
+	if (!p->waits_for)
 		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("err", why->message)),
 			"claim %s/%s cannot be prepared yet; waiting", p->ref.namespace,
 			p->ref.name);
-		history_claim_error(&g->s->history, &p->ref, NULL, why->message);
-	}
+	history_claim_error(&g->s->history, &p->ref, &p->try.claim, why->message);
 	str_replace(&p->waits_for, why->message);
 	try_fini(&p->try);
 	wake_later_ones(p);

@@ -2,6 +2,7 @@
 """Prepares that wait for something that is on its way, with the test as device manager, draplugind and nrihookd."""
 import concurrent.futures
 import signal
+import subprocess
 import time
 
 import pytest
@@ -44,16 +45,19 @@ class Waiting:
         self.statd.wait_log(f"claim default/{claim.name} cannot be prepared yet; waiting")
 
 
-def test_device_that_an_earlier_claim_releases(procs, rundir, calls):
+def test_device_that_an_earlier_claim_releases(procs, rundir, calls, builddir):
     at = Waiting(procs, rundir)
     old, new, other = at.claim("old"), at.claim("new"), at.claim("other", "dummy1")
     at.prepare(old)
     prepared = calls.submit(at.prepare, new)
     at.waits(new)
     assert at.prepare(other) == ["dummy1"], "others do not wait"
+    explain = [builddir / "statctl", f"--runtime-dir={at.netclaim.runtime_dir}", "explain", "name-of-pod-of-new"]
+    explained = subprocess.run(explain, capture_output=True, text=True, check=False).stdout
     at.unprepare(old)
     assert prepared.result() == ["dummy0"]
     assert {row["ClaimUID"] for row in at.netclaim.rows()} == {new.uid, other.uid}
+    assert "still held" in explained
 
 
 def test_nrihookd_that_is_not_registered_yet(procs, rundir, calls):

@@ -157,6 +157,8 @@ class Scene(contextlib.ExitStack):
 
     def can_start(self, pod):
         """Whether a new pod with this claim must work now."""
+        if self.kind == "vf" and any(map(self.is_misplaced, self.networks)):
+            return False  # both networks name one adapter, and only the first gets its functions
         for name in pod.networks:
             parent, network = self.parents[name], self.networks[name]
             mtu = mtu_of(pod.parameters) or mtu_of(network.get("parameters", {})) or 0

@@ -19,6 +19,7 @@ KEPT = {
     "vf, ethtool, driver, rdma": (),  # ip(8) does not show them in the pod
     "the parent of a link that still exists": (),  # Scene.keeps_another_parent()
     "which of two devices has the first route to one destination": (),  # route_lines()
+    "the order of two devices' rules without a priority": (),  # order_lines()
 }
 # These identify a link or a rule of nftables, and are no settings.
 IDENTIFIERS = ("ifindex", "ifalias", "link_index", "link_netnsid", "link", "handle")
@@ -26,6 +27,7 @@ LEFT_OUT = {*IDENTIFIERS, *itertools.chain(*KEPT.values())}
 
 SOURCE_TABLES = 10000  # plus the link's index: the table of sourceRouting
 CHOSEN_PRIORITIES = range(32000, 32766)  # netclaim chooses these for rules without a priority
+CLUSTER_PROTOCOL = "112"
 OWN_LINKS = ("lo", "eth0")
 LISTS = {
     "routes": "route show table all",
@@ -134,8 +136,14 @@ def rule_text(rule, names):
     return as_text(rule | {"priority": "chosen"} if is_chosen else rule, names)
 
 
-def order_lines(rules, names):
+def is_placed_by_attach(rule):
+    return rule["priority"] in CHOSEN_PRIORITIES and rule.get("protocol") != CLUSTER_PROTOCOL
+
+
+def order_lines(rules, names, n_devices):
     for first, second in itertools.combinations(rules, 2):
+        if n_devices > 1 and is_placed_by_attach(first) and is_placed_by_attach(second):
+            continue
         if order_matters(first, second):
             yield f"{rule_text(first, names)} BEFORE {rule_text(second, names)}"
 
@@ -184,6 +192,7 @@ def view_of(pod, parents):
         "sysctls": sysctl_lines(pod, links.keys() - {"lo"}),
         "nftables": list(nftables_lines(pod, names)),
     }
+    n_devices = len(links.keys() - set(OWN_LINKS))
     for family in "4", "6":
         argv = "ip", f"-{family}", "-details", "-json", "-batch", "-"
         output = output_in(pod, *argv, text="\n".join(LISTS.values()) + "\n")
@@ -192,7 +201,7 @@ def view_of(pod, parents):
         view |= {
             f"IPv{family} routes": list(route_lines(listed["routes"], names)),
             f"IPv{family} rules": [rule_text(rule, names) for rule in listed["rules"]],
-            f"IPv{family} order of rules": list(order_lines(listed["rules"], names)),
+            f"IPv{family} order of rules": list(order_lines(listed["rules"], names, n_devices)),
             f"IPv{family} neighbors": [as_text(neighbor, names) for neighbor in neighbors],
         }
     return view
