@@ -47,6 +47,8 @@ struct default_parent {
 	bool is_watched;
 	char name[IFNAMSIZ]; /* "": there has been none */
 	int ifindex;         /* of that name at the last look */
+	char mac[LINK_MAC_SIZE];
+	bool is_guess; /* the link was chosen by its name alone, and has not had the route */
 	int route_ifindex; /* of the default route, which may be elsewhere; 0: there is none */
 	uint64_t route_since_ms;
 };

@@ -145,20 +145,35 @@ static bool node_is_on(struct macvlan *m, const struct link_info *link)
 	return false;
 }
 
+/* A virtual link may get a random MAC address each time that it is created. */
+static bool is_another_adapter(const struct default_parent *p, const struct link_info *link)
+{
+	const bool may_be_random = *link->kind && strtoul(link->mac, NULL, 16) & 2;
+
+	return *p->mac && strcmp(p->mac, link->mac) != 0 && !may_be_random;
+}
+
 /* Finds the earlier parent, also under another name. A new link with its name counts only while the
  * route is on no other Ethernet interface. */
 static bool find_former(
 	struct macvlan *m, const struct link_info *routed, struct link_info *ret)
 {
 	struct default_parent *p = &m->default_parent;
+	const bool has_route = link_is_ethernet(routed);
 	struct err none;
 
+	if (p->is_guess && has_route)
+		return false;
 	if (p->ifindex && nl_link_get_by_index(&m->host.nl, p->ifindex, ret, &none) == 0)
 		memcpy(p->name, ret->name, sizeof(p->name));
-	else if (!*p->name || (p->ifindex && link_is_ethernet(routed)) ||
-		 nl_link_get(&m->host.nl, p->name, ret, &none) < 0)
+	else if (!*p->name || (p->ifindex && has_route) ||
+		 nl_link_get(&m->host.nl, p->name, ret, &none) < 0 ||
+		 is_another_adapter(p, ret))
 		return false;
+	else
+		p->is_guess = !has_route && strcmp(p->mac, ret->mac) != 0;
 	p->ifindex = ret->ifindex;
+	memcpy(p->mac, ret->mac, sizeof(p->mac));
 	return link_is_ethernet(ret);
 }
 
@@ -198,7 +213,11 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 		return 1;
 	} else if (ifindex) {
 		memcpy(p->name, link.name, sizeof(p->name));
+		memcpy(p->mac, link.mac, sizeof(p->mac));
 		p->ifindex = ifindex;
+		p->is_guess = false;
+	} else if (former.ifindex) {
+		*p->name = '\0'; /* another adapter has that name now */
 	}
 	m->watches_all |= can_stay && ifindex &&
 			  !link_is_ethernet(&link); /* its routes go with it, unreported */

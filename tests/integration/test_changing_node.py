@@ -95,6 +95,19 @@ def test_two_adapters_exchange_their_names(node, world):
         assert macs[link_in(use.pod)["link_index"]] == storage
 
 
+def test_another_adapter_gets_the_name_of_the_uplink(node, world):
+    start(node, NETWORK)
+    with Use(node, "lan-0", None) as use:
+        world.node.ip(f"link delete {UPLINK}")
+        wait_for(lambda: kinds(node) == ["lost"])
+        plug(world, UPLINK, "00:00:5e:00:53:02", WIRE)
+        node.wait_note("the node has no default route")
+        plug(world, "eth1", "00:00:5e:00:53:01", LAN)
+        world.node.ip(f"route add default via {ROUTER[0]} dev eth1 onlink")
+        wait_for(lambda: not kinds(node), 10, "the repair")
+        assert reaches(use.pod, ROUTER[0])
+
+
 @pytest.mark.parametrize("host_access", [False, True])
 @pytest.mark.parametrize("away", [None, "dmgr-macvlan", "statd"])
 def test_pod_reaches_an_address_that_moves_to_its_node(node, world, host_access, away):

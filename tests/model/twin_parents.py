@@ -39,8 +39,8 @@ class Segment:
 
 
 SEGMENTS = {
-    "lan": Segment("lan", LAN, "up", "02:00:00:00:aa:01", "192.0.2.", "2001:db8:1::"),
-    "store": Segment("store", WIRE, "st", "02:00:00:00:aa:02", "10.8.0.", "fd00:8::"),
+    "lan": Segment("lan", LAN, "up", "00:00:5e:00:53:01", "192.0.2.", "2001:db8:1::"),
+    "store": Segment("store", WIRE, "st", "00:00:5e:00:53:02", "10.8.0.", "fd00:8::"),
 }
 
 
