@@ -266,7 +266,7 @@ static int open_setting(const struct sysctl_job *job, const char *if_name, const
 			*c = '/';
 	fd = syscall(SYS_openat2, job->dir_fd, path, &how, sizeof(how));
 	if (fd < 0)
-		return err_errno(err, errno, "opening it");
+		return err_errno(err, errno, errno == ENOENT ? "the interface has no such sysctl" : "opening it");
 	return (int)fd;
 }
 

@@ -39,7 +39,7 @@ static void show_head(const struct status_result *r, int64_t now)
 		output_field("status", TINT_NONE, "to be written: %" PRId64 " claim%s",
 			r->status_due.v, r->status_due.v > 1 ? "s" : "");
 	if (r->repeats_due.v > 0)
-		output_field("to repeat", TINT_NONE, "%" PRId64 " step%s that a daemon has not answered",
+		output_field("to repeat", TINT_NONE, "%" PRId64 " step%s, after a failure or without an answer",
 			r->repeats_due.v, r->repeats_due.v > 1 ? "s" : "");
 }
 

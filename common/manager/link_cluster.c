@@ -5,7 +5,7 @@
  * deleted: no packet finds the pod without rules. Two managers may do that for one pod at the same
  * time, so each reads the result again.
  *
- * The rules are added first and deleted last, so they show after a kill that there is something to delete.
+ * Rules are added before routes and deleted after them. So after a kill, a rule shows that routes may be left.
  */
 #include "common/manager/link_cluster.h"
 
@@ -159,7 +159,8 @@ static int keep_family(const struct link_cluster *c, const struct pod_routing *p
 	return 0;
 }
 
-/* The rules are read before the links, so each rule's link is known. Returns as apply_plan() does. */
+/* The rules are read before the links, so that no rule of a link that another manager adds meanwhile
+ * looks stale. Returns as apply_plan() does. */
 static int keep_once(struct nl *nl, const struct link_cluster *c,
 	const struct claimed_link *own, const struct device_attach *a, struct err *err)
 {

@@ -6,7 +6,7 @@
 #include "common/manager/cluster_plan.h"
 #include "common/wire/api.h"
 
-/* The link is up, and has its addresses, routes, rules and neighbors. a names the pod's other links.
+/* For a link that is up, with its addresses, routes, rules and neighbors. `a` has the pod's other links.
  * Can be repeated. */
 int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a, struct err *err);

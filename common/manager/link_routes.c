@@ -186,8 +186,10 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 			add_route(r, &route, are_learnt, err) == 0)
 			continue;
 		if (are_learnt)
-			return err_wrap(err, "the route to %s that has come with its address",
-				ip_prefix_text(&route.destination).s);
+			return err_wrap(err,
+				"the route to %s via %s, of its address pool or server",
+				ip_prefix_text(&route.destination).s,
+				c->routes.v[i].gateway ? c->routes.v[i].gateway : "the link");
 		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination);
 	}
 	return 0;

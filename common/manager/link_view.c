@@ -59,7 +59,7 @@ void link_view_on_wake(uv_poll_t *poll, int status, int events UNUSED)
 	if (status < 0) /* libuv stops at an overflow of the socket */
 		(void)uv_poll_start(poll, UV_READABLE, link_view_on_wake);
 	if (strlist_has_all(&m->host->suspects.due, &m->routed)) {
-		m->node_hash = 0; /* unknown: their verification reads the node */
+		m->node_hash = 0; /* all will be verified anyway, which reads the node */
 		return;
 	}
 	if (node_net_update(net, &m->host->nl, &err) == 0 &&

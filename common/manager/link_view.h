@@ -2,18 +2,19 @@
 #pragma once
 
 /*
- * Notices that the node has changed under a running pod. statd stores the view with which a link
- * was last set up. If the present view differs, device.verify says so, and the next attach updates
+ * Notices that the node has changed under a running pod. A view is what a link depends on: a hash of
+ * the node's addresses, and its parent's MTU. statd stores the view with which the link was last set
+ * up. If the present one differs, device.verify says so, and statd repeats the attach, which updates
  * the link. So a change is not missed while either process is down.
  */
 
 #include "common/manager/manager_internal.h"
 
 /* Sets *ret to the present view of a device that is in a pod. From then on a change of the node's
- * addresses makes the device a suspect. */
+ * addresses makes statd verify the device. */
 int link_view_read(struct manager *m, const struct manager_device *d, struct link_view *ret,
 	struct err *err);
-/* Adds the paths of what differs between the allocation's view and the present one. */
+/* Adds the names of what differs between the allocation's view and the present one. */
 int link_view_compare(
 	struct manager *m, const struct manager_device *d, struct strlist *to, struct err *err);
 /* For the readable wake_fd of struct node_net. */

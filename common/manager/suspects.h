@@ -6,20 +6,21 @@
  * then calls device.verify for each allocation, in the claim's turn.
  *
  * A parent that flaps would keep all daemons busy with its children. So a device that changes again
- * and again is named only after a pause, which is longer the more devices change with it.
+ * and again is reported only after a pause, which is longer the more devices change with it.
  */
 
 #include "common/wire/api.h"
 
 struct suspect_history {
 	char *device;
-	uint64_t n_recent; /* times that it was named for a change; one less after each pause */
+	uint64_t
+		n_recent; /* times that it was reported for a change; one less after each pause */
 	uint64_t named_ms;
 };
 
 struct suspects {
 	struct strlist due;    /* may have changed, and are not reported yet */
-	struct strlist again;  /* were unwell at the last inventory, and are not reported yet */
+	struct strlist again;  /* `unwell` at the last inventory, and not reported yet */
 	struct strlist unwell; /* the last verdict for one of their allocations was not good */
 	struct {
 		struct suspect_history *v;
@@ -33,7 +34,7 @@ void suspects_add(struct suspects *s, const char *device);
 void suspects_judged(
 	struct suspects *s, const char *device, const struct device_verdict *verdict);
 void suspects_after_inventory(struct suspects *s);
-/* Moves the devices to be named now to the list. Returns whether others have to wait. */
+/* Moves the devices to be reported now to the list. Returns whether others have to wait. */
 bool suspects_take(struct suspects *s, uint64_t now, struct strlist *to);
 
 static inline bool verdict_is_good(const struct device_verdict *v)

@@ -398,11 +398,24 @@ static size_t count_static(const struct address_pool *pool, const struct interfa
 {
 	size_t n = options->addresses.n;
 
-	for (int v6 = 1; v6 >= 0; v6--)
-		if (n > 0 && is_ipv6(options->addresses.v[n - 1].address) == v6 &&
-			range_of(pool, options->addresses.v[n - 1].address))
-			n--;
-	return n;
+	if (n > 0 && is_ipv6(options->addresses.v[n - 1].address))
+		n--;
+	return n > 0 && !is_ipv6(options->addresses.v[n - 1].address) && range_of(pool, options->addresses.v[n - 1].address) ? n - 1 : n;
+}
+
+/* Whether a new pod would get an address of this family in another subnet than the device has, or none. */
+static bool has_left_family(const struct address_pool *pool, const struct interface_options *options, bool v6)
+{
+	bool differs = false;
+
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		differs |= is_ipv6(range->subnet) == v6;
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		if (is_ipv6(option->address) == v6 && range_of(pool, option->address))
+			return false;
+		differs |= is_ipv6(option->address) == v6;
+	}
+	return differs;
 }
 
 bool claim_fits_source(const struct address_pool *pool, const struct address_result *offer, const struct device_config *config)
@@ -413,15 +426,32 @@ bool claim_fits_source(const struct address_pool *pool, const struct address_res
 		return !options->address_pool && (offer || options->addressing.v != ADDRESSING_DHCP);
 	if (config->learnt && config->learnt->lease)
 		return offer && pool->dhcp;
-	return pool->ipam ? offer != NULL : count_static(pool, options) < options->addresses.n;
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (range_of(pool, option->address))
+			return true;
+	return pool->ipam && offer;
 }
 
-void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, struct device_config *config)
+void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, const struct device_config *before,
+	struct device_config *config)
 {
+	size_t n = 0;
+
 	if (pool)
 		take_routes(pool, count_static(pool, config->interface), config);
 	if (offer && (!pool || pool->ranges.n == 0))
 		learn_routes(config, offer);
+	if (!pool || pool->ranges.n == 0 || has_own_routes(config))
+		return;
+	LIST_FOR_EACH (struct route_option, route, &config->routes)
+		if (has_left_family(pool, config->interface, route_is_ipv6(route)))
+			rec_fini(&rec_route_option, route);
+		else
+			config->routes.v[n++] = *route;
+	config->routes.n = n;
+	LIST_FOR_EACH (const struct route_option, route, &before->routes)
+		if (has_left_family(pool, config->interface, route_is_ipv6(route)))
+			add_route(config, route);
 }
 
 /* Whether the interface can have n more. */

@@ -57,8 +57,10 @@ int config_learn(struct device_config *config, const struct address_result *resu
 /* Whether the device's addresses are still of the kind and subnet that its address pool gives. pool is NULL if the node has none
  * of that name. offer: the answer of its plugin or DHCP server, or NULL. */
 bool claim_fits_source(const struct address_pool *pool, const struct address_result *offer, const struct device_config *config);
-/* Gives such a device the routes that come with its addresses, unless it has its own. */
-void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, struct device_config *config);
+/* Gives such a device the routes that come with its addresses, unless it has its own. In a family whose subnet the pool
+ * has left or gained, it keeps the routes of `before`. */
+void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, const struct device_config *before,
+	struct device_config *config);
 
 /* The addresses of all claims that have a pool, but for those of DHCP and of pools with nodeLocal. */
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);

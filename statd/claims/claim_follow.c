@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A row has the merged parameters of claim, class and pool. learnt.ofPool names those that came
- * from the pool, so a description removes these and takes the pool's present ones.
+ * from the pool: these are dropped, and the pool's present ones are merged in. learnt.pinned names
+ * those that the claim or class has set itself.
  *
  * A pod gets a setting when the setting changes, and at no other time. So what the pod has changed
  * itself stays until the administrator changes the same setting.
@@ -60,7 +61,7 @@ static const struct learnt *learnt_of(const struct device_config *config)
 
 /* --- the parameters of the pool ----------------------------------------------------------- */
 
-/* Writes the pool's parameters that follow it and that apply to this device. */
+/* Writes the pool's parameters for this device that can change under a running pod. */
 static int read_defaults(const struct pool *pool, const struct device_config *config,
 	struct device_config *ret, struct err *err)
 {
@@ -98,7 +99,7 @@ static int take_defaults(const struct pool *pool, const char *skipped,
 			parameter_drop(config, earlier.v[i]);
 			strlist_remove(&config->learnt->of_pool, earlier.v[i]);
 		}
-	FOR_EACH_PARAMETER (at, config) /* no record stores an empty list */
+	FOR_EACH_PARAMETER (at, config) /* an empty list is lost when the row is saved */
 		if (at.is_empty && parameter_follows(&at) && !str_equal(at.path, skipped))
 			strlist_add_once(&config_learnt(config)->pinned, at.path);
 	list_following(config, &own);
@@ -155,10 +156,11 @@ static int check_description(
 	return config_check_reachable(config, err);
 }
 
-/* A pool that was removed changes nothing. */
+/* If the pool no longer exists, the row keeps its parameters. */
 static int describe(const struct node_config_spec *spec, const struct alloc_row *row,
-	bool with_routes, struct device_config *ret, struct err *err)
+	const char *skipped, struct device_config *ret, struct err *err)
 {
+	const bool with_routes = !str_equal(skipped, ROUTES);
 	const struct pool *pool = pool_of_row(spec, row);
 	const bool refuses_routers = limits_refuse_routers(&spec->pools, row);
 
@@ -171,11 +173,10 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 		parameter_drop(ret, ROUTES);
 		ret->learnt->routes = (struct rec_bool){0};
 	}
-	if (take_defaults(pool, with_routes ? NULL : ROUTES, ret, err) < 0 ||
-		parameters_settle(ret, err) < 0)
+	if (take_defaults(pool, skipped, ret, err) < 0 || parameters_settle(ret, err) < 0)
 		return -1;
 	if (with_routes)
-		claim_take_routes(source_of_row(spec, row), row->offer, ret);
+		claim_take_routes(source_of_row(spec, row), row->offer, row->config, ret);
 	if (refuses_routers != learnt_of(ret)->no_autoconf.v)
 		config_learnt(ret)->no_autoconf =
 			(struct rec_bool){refuses_routers, refuses_routers};
@@ -184,25 +185,25 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 	return check_description(row, ret, err);
 }
 
-/* Routes belong to the subnet of an address, so they stay if the pool has left that subnet. */
+/* The pod keeps its routes if the pool no longer has the subnet of its address. */
 int follow_describe(const struct node_config_spec *spec, const struct alloc_row *row,
 	struct device_config *ret, struct err *err)
 {
-	const bool with_routes =
-		claim_fits_source(source_of_row(spec, row), row->offer, row->config);
+	const bool fits = claim_fits_source(source_of_row(spec, row), row->offer, row->config);
 	struct err ignored;
 
 	*ret = (struct device_config){0};
-	if (describe(spec, row, with_routes, ret, err) == 0)
+	if (describe(spec, row, fits ? NULL : ROUTES, ret, err) == 0)
 		return 0;
-	if (describe(spec, row, false, ret, &ignored) < 0) {
+	if (describe(spec, row, ROUTES, ret, &ignored) < 0 &&
+		(!fits || describe(spec, row, "interface.mtu", ret, &ignored) < 0)) {
 		rec_fini(&rec_device_config, ret);
 		rec_copy(&rec_device_config, ret, row->config);
 	}
 	return -1;
 }
 
-/* --- rows without their sources ----------------------------------------------------------- */
+/* --- rows that do not record where their parameters came from ----------------------------- */
 
 static bool claim_sets(const struct alloc_row *row, const char *path)
 {
@@ -213,7 +214,8 @@ static bool claim_sets(const struct alloc_row *row, const char *path)
 	return strstr(all, word) != NULL;
 }
 
-/* The routes in force show what a plugin or server has offered, unless the address pool has routes. */
+/* Rebuilds the answer of the plugin or DHCP server from the row's routes. If the address pool has
+ * routes, only the gateways are known. */
 static void adopt_offer(const struct address_pool *source, struct alloc_row *row)
 {
 	const struct device_config *config = row->config;
@@ -239,7 +241,7 @@ static void adopt_offer(const struct address_pool *source, struct alloc_row *row
 	rec_fini(&rec_address_result, &offer);
 }
 
-/* A parameter is taken for the pool's if the claim does not set it and the pool has the same value. */
+/* A parameter is assumed to come from the pool if that has its value, and the claim does not set it. */
 void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row)
 {
 	const struct address_pool *source = source_of_row(spec, row);
@@ -372,7 +374,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 	change_sysctls(row, config);
 	if (row->change)
 		change_lists(row->change, row->config, config);
-	if (row->change && row->filter) /* its sources depend on autoconf and on proxies */
+	if (row->change &&
+		row->filter) /* the allowed sources depend on autoconf and on proxy neighbors */
 		row->filter->anti_spoofing.v = 0;
 	rec_fini(&rec_device_config, row->config);
 	*row->config = *config;

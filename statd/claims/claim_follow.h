@@ -13,7 +13,7 @@
 /* Whether a change of this parameter in a pool reaches its running pods. */
 bool parameter_follows(const struct parameter_at *at);
 
-/* Adds those parameters of the pool that follow it and that config does not set, and notes their
+/* Adds the pool's parameters that parameter_follows() and that config does not set, and notes their
  * source in config->learnt. pool may be NULL. */
 int follow_take_defaults(
 	const struct pool *pool, struct device_config *config, struct err *err);
@@ -22,12 +22,12 @@ int follow_take_defaults(
 void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row);
 
 /* Writes the description to *ret, for rec_fini(). After a failure err names what the device cannot
- * get, and *ret has as much of the configuration as is possible. */
+ * get, and *ret has the other changes: all but the routes, all but the MTU, or none. */
 int follow_describe(const struct node_config_spec *spec, const struct alloc_row *row,
 	struct device_config *ret, struct err *err);
 
-/* Makes these the row's parameters and takes them. Adds the differences to row->change, and marks
- * the filters that depend on them as uncertain. */
+/* Moves *config into the row, and adds the differences to row->change. Filters that depend on them
+ * will be set again. */
 void follow_change(struct alloc_row *row, struct device_config *config);
 /* row->change, which is created if there is none. */
 struct link_change *row_change(struct alloc_row *row);

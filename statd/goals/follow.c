@@ -97,7 +97,7 @@ static void follow_parameters(struct goal *g, struct allocation *a, struct alloc
 	if (hash.v != row->cluster_hash.v)
 		strlist_add_once(&row_change(row)->paths, CHANGE_CLUSTER);
 	row->cluster_hash = hash;
-	/* the failure of a step stays until that step succeeds */
+	/* do not overwrite a step's error while its change is pending */
 	if (!row->change || !problem_find(row, PROBLEM_OUTDATED))
 		set_problem(g, a, row, PROBLEM_OUTDATED, rc < 0 ? &err : NULL);
 }
@@ -169,7 +169,7 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 	facts.needs_probe = a->stage == LINK_DOWN && config_has_addresses(row->config) &&
 			    manager_can(g, a, ABILITY_PROBE) &&
 			    !manager_can(g, a, ABILITY_UPDATE);
-	facts.lacks_settings &= !a->is_there; /* the manager has had the change in this goal */
+	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
 	a->stage = stage;
 	a->due |= steps_of_link(stage, &facts);
 }
@@ -216,7 +216,7 @@ void link_change_done(struct goal *g, struct allocation *a)
 		free(take_ptr(row.change));
 	}
 	(void)allocation_put(g, a, &row);
-	if (had_problem) /* the next description shows whether any is left */
+	if (had_problem) /* compare again, to clear the problem or report the next one */
 		settle_soon(g->s, a->claim->uid)->chores |= DUE(STEP_UPDATE);
 }
 

@@ -12,7 +12,7 @@
 
 /* Gives the allocation's row its present description. What differs becomes row->change. */
 void link_describe(struct goal *g, struct allocation *a);
-/* The link is at this stage: makes the steps due that steps_of_link() names. */
+/* Records the link's stage, and schedules the steps that it still needs. */
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
 struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
 
@@ -22,9 +22,9 @@ bool row_is_behind(struct statd *s, const struct alloc_row *row);
 bool row_needs_services(struct statd *s, const struct alloc_row *row);
 bool services_are_unknown(const struct statd *s);
 
-/* The running step has put its part of row->change in force. */
+/* The current step has put its part of row->change in force. */
 void link_change_done(struct goal *g, struct allocation *a);
-/* The running step has failed. A new link's attach fails, with `what` in its message. A running pod
- * keeps what it has, and gets a problem. */
+/* The current step has failed. A new link's attach fails, with `what` in its message. A running pod
+ * keeps what it has, and the failure is reported. */
 void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
 	const char *what, bool is_worth_a_retry);

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Remembers until when the slices offered each device in a pool with a packet filter.
+ * Remembers the last time at which each device was published in a pool with a packet filter.
  *
  * An allocation names a device, but not its logical pool. If the device has left a filtered pool, the
  * scheduler may have chosen it for that pool, unless the claim was created afterwards. The list is saved
@@ -19,7 +19,7 @@ struct filtered_offers {
 };
 
 void filtered_offers_load(struct filtered_offers *ret, int dir_fd);
-/* Adds the offers of the devices table. If the slices match the table, all other offers end now. */
+/* Adds the offers of the devices table. Once that is published, other offers end at the present time. */
 void filtered_offers_update(struct filtered_offers *offers, const struct tables *tables,
 	const struct pool_list *pools, bool is_published);
 /* A filtered pool other than the present one, for which a claim may have got the device; NULL: none.

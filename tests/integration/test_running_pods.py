@@ -170,6 +170,32 @@ def test_routes_stay_if_the_network_leaves_the_pods_subnet(node):
         assert far_routes(use.pod) == {FAR[0]["destination"]}
 
 
+IPV6 = {"ranges": [{"subnet": "fd00:1::/64", "gateway": "fd00:1::1"}]}
+FAR_IPV6 = [{"destination": "fd00:2::/64"}]
+
+
+@pytest.mark.parametrize("had_ipv6", [True, False])
+def test_routes_follow_in_the_family_whose_subnet_stays(node, had_ipv6):
+    def fields(has_ipv6, routes):
+        return IPV6 | {"routes": routes + FAR_IPV6} if has_ipv6 else {"routes": routes}
+
+    start(node, **fields(had_ipv6, FAR[:1]))
+    with Use(node, "lan-0", None) as use:
+        before = use.pod.ip("-6 route show fd00:2::/64")
+        change(use, **fields(not had_ipv6, FAR[1:2]))
+        wait_for(lambda: far_routes(use.pod) == {FAR[1]["destination"]})
+        assert use.pod.ip("-6 route show fd00:2::/64") == before
+        assert bool(before) == had_ipv6 and not problems(node)
+
+
+def test_mtu_that_is_too_small_for_ipv6_holds_up_no_other_change(node):
+    start(node, **IPV6)
+    with Use(node, "lan-0", None) as use:
+        change(use, **IPV6, routes=FAR[:1], parameters={"interface": {"mtu": 1200}})
+        wait_for(lambda: far_routes(use.pod) and kinds(node) == ["outdated"])
+        assert link_in(use.pod)["mtu"] == 1500
+
+
 def test_host_access_is_turned_on_beside_anti_spoofing(node, world):
     start(node, antiSpoofing=True)
     with Use(node, "lan-0", None) as use:

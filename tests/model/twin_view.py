@@ -95,8 +95,8 @@ def link_lines(links, parents, names):
             yield f"{name} address {as_text(address, names)}"
 
 
-def route_lines(routes, names):
-    """Of two devices' routes to one destination, only their place beside eth0's route counts."""
+def route_lines(routes, names, n_devices):
+    """A route may have yielded to another device's, so only its place beside eth0's route counts."""
     rivals = collections.defaultdict(list)
     for route in routes:
         if not (route["table"] == "local" and route["dst"].startswith("fe80:")):  # as `tentative`
@@ -104,7 +104,7 @@ def route_lines(routes, names):
     for group in rivals.values():
         claimed = [route for route in group if route.get("dev") not in OWN_LINKS]
         own = [route.get("metric", 0) for route in group if route not in claimed]
-        if len({route.get("dev") for route in claimed}) > 1:
+        if n_devices > 1:
             for route in claimed:
                 metric = route.pop("metric", 0)
                 route["behind"] = f"{sum(other <= metric for other in own)} of the pod's own"
@@ -199,7 +199,7 @@ def view_of(pod, parents):
         listed = dict(zip(LISTS, map(json.loads, output.splitlines()), strict=True))
         neighbors = listed["neighbors"] + listed["proxies"]
         view |= {
-            f"IPv{family} routes": list(route_lines(listed["routes"], names)),
+            f"IPv{family} routes": list(route_lines(listed["routes"], names, n_devices)),
             f"IPv{family} rules": [rule_text(rule, names) for rule in listed["rules"]],
             f"IPv{family} order of rules": list(order_lines(listed["rules"], names, n_devices)),
             f"IPv{family} neighbors": [as_text(neighbor, names) for neighbor in neighbors],
