@@ -220,25 +220,26 @@ static void adopt_offer(const struct address_pool *source, struct alloc_row *row
 {
 	const struct device_config *config = row->config;
 	const struct interface_options *options = config_interface(config);
-	struct address_result offer = {0};
+	struct address_result *offer;
 
 	if (row->offer || options->addresses.n == 0 ||
 		!(learnt_of(config)->lease || (source && source->ipam)))
 		return;
-	strlist_add(&offer.addresses, options->addresses.v[options->addresses.n - 1].address);
+	offer = row->offer = xcalloc(1, sizeof(*offer));
+	strlist_add(&offer->addresses, options->addresses.v[options->addresses.n - 1].address);
 	for (size_t i = 0; learnt_of(config)->routes.v && i < config->routes.n; i++) {
 		const struct route_option *route = &config->routes.v[i];
 
-		if (!source || source->routes.n == 0)
-			LIST_ADD(&offer.routes, *route);
-		else if (route->gateway && !LIST_FIND(&source->routes, gateway, route->gateway))
-			strlist_add_once(&offer.gateways, route->gateway);
+		if (!source || source->routes.n == 0) {
+			LIST_ADD(&offer->routes, *route);
+			rec_copy(&rec_route_option, &offer->routes.v[i], route);
+		} else if (route->gateway) {
+			strlist_add_once(&offer->gateways, route->gateway);
+		}
 	}
-	row->offer = xcalloc(1, sizeof(offer));
-	rec_copy(&rec_address_result, row->offer, &offer);
-	free(take_ptr(offer.routes.v));
-	offer.routes.n = 0;
-	rec_fini(&rec_address_result, &offer);
+	for (size_t i = 0; source && i < source->routes.n; i++)
+		if (source->routes.v[i].gateway)
+			strlist_remove(&offer->gateways, source->routes.v[i].gateway);
 }
 
 /* A parameter is assumed to come from the pool if that has its value, and the claim does not set it. */
@@ -374,8 +375,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 	change_sysctls(row, config);
 	if (row->change)
 		change_lists(row->change, row->config, config);
-	if (row->change &&
-		row->filter) /* the allowed sources depend on autoconf and on proxy neighbors */
+	/* the allowed sources depend on autoconf and on proxy neighbors */
+	if (row->change && row->filter)
 		row->filter->anti_spoofing.v = 0;
 	rec_fini(&rec_device_config, row->config);
 	*row->config = *config;
