@@ -32,10 +32,9 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	struct child *c = child_find(m, d->mark);
 
 	if (!c) {
-		m->children.v = xrealloc(m->children.v, m->children.n + 1, sizeof(*c));
-		c = &m->children.v[m->children.n++];
-		*c = (struct child){.mark = xstrdup(d->mark),
-			.has_note = d->alloc->has_note.v && !s->rate.set};
+		LIST_ADD(&m->children, (struct child){.mark = xstrdup(d->mark)});
+		c = &m->children.v[m->children.n - 1];
+		c->has_note = d->alloc->has_note.v && !s->rate.set;
 	}
 	c->type = s->type.v;
 	c->mode = s->mode.v;

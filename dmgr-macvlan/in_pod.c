@@ -61,21 +61,16 @@ static int choose_index(const struct link_ends *ends, const struct child_state *
 	return ifindex;
 }
 
-static uint32_t kernel_mode(enum child_mode mode)
-{
-	static const uint32_t modes[] = {
-		[MODE_PRIVATE] = MACVLAN_MODE_PRIVATE,
-		[MODE_VEPA] = MACVLAN_MODE_VEPA,
-		[MODE_BRIDGE] = MACVLAN_MODE_BRIDGE,
-		[MODE_PASSTHRU] = MACVLAN_MODE_PASSTHRU,
-		[MODE_SOURCE] = MACVLAN_MODE_SOURCE,
-		[MODE_L2] = IPVLAN_MODE_L2,
-		[MODE_L3] = IPVLAN_MODE_L3,
-		[MODE_L3S] = IPVLAN_MODE_L3S,
-	};
-
-	return modes[mode];
-}
+static const uint32_t kernel_modes[] = {
+	[MODE_PRIVATE] = MACVLAN_MODE_PRIVATE,
+	[MODE_VEPA] = MACVLAN_MODE_VEPA,
+	[MODE_BRIDGE] = MACVLAN_MODE_BRIDGE,
+	[MODE_PASSTHRU] = MACVLAN_MODE_PASSTHRU,
+	[MODE_SOURCE] = MACVLAN_MODE_SOURCE,
+	[MODE_L2] = IPVLAN_MODE_L2,
+	[MODE_L3] = IPVLAN_MODE_L3,
+	[MODE_L3S] = IPVLAN_MODE_L3S,
+};
 
 /* The causes that are left are links which netclaim has not made, or which end with a namespace. */
 static int explain(const struct child_state *s, struct err *err)
@@ -112,10 +107,10 @@ int macvlan_tidy(void *ctx, struct err *err)
 {
 	struct macvlan *m = ctx;
 
-	return nl_link_del_group(&m->host.nl, GROUP_ON_HOST, err) < 0 &&
-			       err->kind != ERR_NOT_FOUND
-		       ? -1
-		       : 0;
+	if (nl_link_del_group(&m->host.nl, GROUP_ON_HOST, err) < 0 &&
+		err->kind != ERR_NOT_FOUND)
+		return -1;
+	return 0;
 }
 
 static int create_on_host(struct macvlan *m, const struct manager_device *d,
@@ -164,7 +159,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		.mac = s->mac,
 		.netns_fd = ends->pod_netns_fd,
 		.ifindex = choose_index(ends, s),
-		.mode = kernel_mode(s->mode.v),
+		.mode = kernel_modes[s->mode.v],
 		.flags = flags[s->flag.v],
 		.vlan = (uint16_t)s->vlan.v,
 		.sources = &s->sources,
@@ -265,13 +260,6 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	return 0;
 }
 
-static void undo(struct nl *pod, const struct manager_device *d, const struct device_attach *a,
-	const struct link_info *link)
-{
-	delete_in_pod(pod, d, link->ifindex);
-	link_setup_clean(pod, d->alloc->config, a->if_name);
-}
-
 static void leave_pod(struct macvlan *m, const struct manager_device *d)
 {
 	struct child *child = child_find(m, d->mark);
@@ -307,7 +295,8 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 	/* in a pod that runs already it stays, however the pod has changed it */
 	if (found < 0 || !a->may_be_there.v) {
 		leave_pod(ctx, d);
-		undo(ends->pod, d, a, &link);
+		delete_in_pod(ends->pod, d, link.ifindex);
+		link_setup_clean(ends->pod, d->alloc->config, a->if_name);
 	}
 	return err_wrap(err, "setting up '%s' on parent %s", a->if_name, s->parent);
 }

@@ -29,14 +29,6 @@ void child_suspect(struct macvlan *m, const struct child *child)
 		suspects_add(&m->host.suspects, mark.device);
 }
 
-static bool is_configured_parent(const struct macvlan *m, int ifindex)
-{
-	for (size_t i = 0; i < m->parents.n; i++)
-		if (m->parents.v[i].ifindex == ifindex)
-			return true;
-	return false;
-}
-
 /* A running pod keeps a parent that the configuration no longer has. */
 void parents_watch(const struct macvlan *m)
 {
@@ -48,7 +40,7 @@ void parents_watch(const struct macvlan *m)
 		indexes[n++] = m->parents.v[i].ifindex;
 	LIST_FOR_EACH (const struct child, c, &m->children) {
 		is_missing |= c->waits_for_parent;
-		if (c->parent_ifindex && !is_configured_parent(m, c->parent_ifindex))
+		if (c->parent_ifindex && !parent_by_index(m, c->parent_ifindex))
 			indexes[n++] = c->parent_ifindex;
 	}
 	if (is_missing)
@@ -76,7 +68,7 @@ void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 
 	c->parent_ifindex = ifindex;
 	c->waits_for_parent = c->was_down = false;
-	if (!ifindex || m->lacks_parent || is_configured_parent(m, ifindex))
+	if (!ifindex || m->lacks_parent || parent_by_index(m, ifindex))
 		return;
 	/* It may have changed before its reports began. A suspicion without a cause would make statd
 	 * repeat a repair that fails after this attach. */

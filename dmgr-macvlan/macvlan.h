@@ -111,6 +111,8 @@ int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
 bool macvlan_woken(void *ctx);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
+/* NULL: the link is not a configured parent. */
+struct parent *parent_by_index(const struct macvlan *m, int ifindex);
 void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct parent_rdma *ret);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
 int parent_open(

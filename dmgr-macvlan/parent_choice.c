@@ -112,9 +112,9 @@ static int choose_match(
 		return err_set(err, ERR_CONFLICT,
 			"several interfaces match, and only one may: %s%s", names.data,
 			found.n > MAX_SHOWN ? ", ..." : "");
-	return found.n ? 0
-		       : err_set(err, ERR_CONFLICT,
-				 "no Ethernet interface of the node matches");
+	if (found.n == 0)
+		return err_set(err, ERR_CONFLICT, "no Ethernet interface of the node matches");
+	return 0;
 }
 
 /* --- the default route -------------------------------------------------------------------- */

@@ -170,7 +170,7 @@ void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct pa
 
 /* --- looking ------------------------------------------------------------------------------ */
 
-static struct parent *find_by_index(const struct macvlan *m, int ifindex)
+struct parent *parent_by_index(const struct macvlan *m, int ifindex)
 {
 	for (size_t i = 0; i < m->parents.n; i++)
 		if (m->parents.v[i].ifindex == ifindex)
@@ -188,7 +188,7 @@ static bool shows_carrier(const struct parent *p)
 static void look(
 	struct macvlan *m, const char *name, const struct link_info *link, struct parent *ret)
 {
-	const struct parent *before = find_by_index(m, link->ifindex);
+	const struct parent *before = parent_by_index(m, link->ifindex);
 
 	*ret = (struct parent){
 		.ifindex = link->ifindex,
@@ -465,7 +465,7 @@ static bool is_configured(const struct macvlan *m, const struct link_report *rep
 static void on_report(void *ctx, const struct link_report *report)
 {
 	struct waking *w = ctx;
-	struct parent *p = find_by_index(w->m, report->ifindex);
+	struct parent *p = parent_by_index(w->m, report->ifindex);
 	const bool has_carrier = (report->flags & LINK_CARRIER) != 0;
 
 	w->matters |= parent_choices_see(w->m, report);

@@ -243,8 +243,7 @@ static json_t *encode_requests(const struct examined *e)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < e->n; i++) {
-		const struct examined_request *r = &e->v[i];
+	LIST_FOR_EACH (const struct examined_request, r, e) {
 		cleanup_buf struct buf words = BUF_INIT;
 
 		describe(r, &words);

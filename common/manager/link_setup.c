@@ -70,12 +70,9 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 	if (!config_interface(config)->disable_ebpf.v)
 		return 0;
 	for (int i = 0; rc == 0 && i < LINK_XDP_MAX; i++) {
-		char id[16];
-
 		if (!link->xdp[i])
 			continue;
-		(void)snprintf(id, sizeof(id), "%u", link->xdp[i]);
-		strlist_add(&ids, id);
+		strlist_printf(&ids, "%u", link->xdp[i]);
 		rc = nl_link_detach_xdp(host, link->ifindex, (enum link_xdp)i, err);
 	}
 	if (rc == 0 && is_of_a_bus) {

@@ -135,38 +135,21 @@ static int serve_observe(struct manager *m, const void *request, int *fds UNUSED
 
 /* An answer that statd does not take would end the connection, and what was done with it stay.
  * It is undone as a leftover is: a state that no message can hold is no help. */
-static int check_prepared(struct manager *m, const struct device_alloc *a,
-	const struct device *device, struct err *err)
-{
-	struct err later;
-
-	if (device_check(device, err) == 0)
-		return 0;
-	if (free_device(m, a, &later) < 0)
-		LOG(ERROR, FIELDS(F("device", a->device->name), F("err", later.message)),
-			"what was set up stays");
-	return -1;
-}
-
-/* Of a link that was created for the claim; managers of others do so themselves. */
-static int set_ethtool(struct manager *m, const struct device_alloc *a, struct err *err)
-{
-	struct err later;
-
-	if (!m->ops->made_link || link_set_ethtool(m->host, a, a->device->name, err) == 0)
-		return 0;
-	if (free_device(m, a, &later) < 0)
-		LOG(ERROR, FIELDS(F("device", a->device->name), F("err", later.message)),
-			"what was set up stays");
-	return -1;
-}
-
 static int prepare(struct manager *m, const struct device_alloc *a, manager_device_op *op,
 	struct device_result *ret, struct err *err)
 {
-	if (run(m, a, op, ret, err) < 0 ||
-		check_prepared(m, a, ret->device, err) < 0 || set_ethtool(m, a, err) < 0)
+	struct err later;
+
+	if (run(m, a, op, ret, err) < 0)
 		return -1;
+	/* ethtool: only for a link that was created for the claim; managers of others set it themselves */
+	if (device_check(ret->device, err) < 0 ||
+		(m->ops->made_link && link_set_ethtool(m->host, a, a->device->name, err) < 0)) {
+		if (free_device(m, a, &later) < 0)
+			LOG(ERROR, FIELDS(F("device", a->device->name), F("err", later.message)),
+				"what was set up stays");
+		return -1;
+	}
 	manager_keep_prepared(m, a, ret->device);
 	return ret->unfinished ? MANAGER_UNFINISHED : 0;
 }

@@ -262,7 +262,7 @@ static int not_listed(const char *pf_name, struct err *err)
 
 char *nl_vf_list_macs(struct nl *nl, const char *pf_name, struct err *err)
 {
-	struct buf macs = BUF_INIT;
+	cleanup_buf struct buf macs = BUF_INIT;
 	struct sought s = {.macs = &macs};
 	int rc = look_for(nl, pf_name, &s, err);
 
@@ -270,10 +270,7 @@ char *nl_vf_list_macs(struct nl *nl, const char *pf_name, struct err *err)
 		(void)not_listed(pf_name, err);
 		rc = err_wrap(err, "a virtual function");
 	}
-	if (rc >= 0)
-		return buf_take(&macs);
-	buf_fini(&macs);
-	return NULL;
+	return rc < 0 ? NULL : buf_take(&macs);
 }
 
 int nl_vf_count(struct nl *nl, const char *pf_name, struct vf_stats_list *ret, struct err *err)

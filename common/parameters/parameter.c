@@ -128,8 +128,7 @@ static void add_main(struct strlist *to, const struct parameter *row, const char
 	const char *const *paths = row && row->main[0] ? row->main : own;
 
 	for (size_t i = 0; i < ARRAY_SIZE(own) && paths[i]; i++)
-		if (!strlist_has(to, paths[i]))
-			strlist_add(to, paths[i]);
+		strlist_add_once(to, paths[i]);
 }
 
 void parameter_add_main(struct strlist *to, const char *path)

@@ -454,16 +454,6 @@ void claim_take_routes(const struct address_pool *pool, const struct address_res
 			add_route(config, route);
 }
 
-/* Whether the interface can have n more. */
-static int check_count(const struct interface_options *to, size_t n, struct err *err)
-{
-	if (to->addresses.n + n <= MAX_LINK_ADDRESSES)
-		return 0;
-	return err_set(err, ERR_INVALID,
-		"parameters.interface.addresses: an interface has at most %d addresses, and one is to come from address pool %s",
-		MAX_LINK_ADDRESSES, to->address_pool);
-}
-
 /* An address by ordinal needs no part from the operator. */
 static int check_part(const struct pool_request *r, struct err *err)
 {
@@ -498,7 +488,11 @@ static int take_from_pool(
 		return err_set(err, ERR_INVALID,
 			"address pool %s has only ranges of StatefulSets, such as %s, and this pod is of none of them: add a range without statefulSet",
 			pool->name, pool->ranges.v[0].stateful_set);
-	if (check_count(config->interface, MAX(ret->addresses.n, 1u), err) < 0 || config_learn(config, ret, err) < 0)
+	if (n_static + MAX(ret->addresses.n, 1u) > MAX_LINK_ADDRESSES)
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.addresses: an interface has at most %d addresses, and one is to come from address pool %s",
+			MAX_LINK_ADDRESSES, pool->name);
+	if (config_learn(config, ret, err) < 0)
 		return -1;
 	take_routes(pool, n_static, config);
 	return 0;

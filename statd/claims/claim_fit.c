@@ -144,8 +144,7 @@ int examples_fit(const struct examples *examples, const struct pool *pool,
 	struct err refusal, unused;
 
 	*ret = (struct example_fit){0};
-	for (size_t i = 0; i < examples->n; i++) {
-		const struct example *e = &examples->v[i];
+	LIST_FOR_EACH (const struct example, e, examples) {
 		struct candidate candidate = {.device = &e->device, .subject = subject};
 		const int rc = try_example(config, pool, e->manager, &candidate, &refusal);
 		int rank;

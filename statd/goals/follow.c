@@ -43,8 +43,7 @@ static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *r
 	const bool needs_services = row_needs_services(s, row);
 	cleanup_free char *configured = strlist_join(&s->config.spec.cluster_subnets, " ");
 	cleanup_free char *services = strlist_join(&s->service_subnets.subnets, " ");
-	cleanup_free char *all = xasprintf("%s;%s", configured ? configured : "",
-		needs_services && services ? services : "");
+	cleanup_free char *all = xasprintf("%s;%s", configured, needs_services ? services : "");
 
 	if (!config_has_routing(row->config) || (needs_services && services_are_unknown(s)))
 		return row->cluster_hash;

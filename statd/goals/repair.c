@@ -40,7 +40,7 @@ static bool can_be_repaired(const struct alloc_row *row)
 static void choose(struct goal *g)
 {
 	struct node_claim *claim = goal_claim(g);
-	struct strlist keys = claim->returned;
+	cleanup_strlist struct strlist keys = claim->returned;
 
 	claim->returned = (struct strlist){0};
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid) {
@@ -54,7 +54,6 @@ static void choose(struct goal *g)
 		else if (enter_sandbox(g, row))
 			(void)attach_rows_add(g, at->key);
 	}
-	strlist_fini(&keys);
 }
 
 static void commit(struct goal *g)

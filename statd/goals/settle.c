@@ -277,9 +277,8 @@ static bool must_settle(const struct goal *ended, const struct node_claim *claim
 {
 	const bool is_unanswered = ended->silent != PEER_NONE;
 
-	FOR_EACH_ROW (at, ended->s, ALLOC_BY_CLAIM, claim->uid)
-		if (alloc_row_of(at)->unfinished.v ||
-			(is_unanswered && is_in_ended_sandbox(ended->s, alloc_row_of(at))))
+	FOR_EACH_ALLOC_ROW_WITH (row, &ended->s->tables, ALLOC_BY_CLAIM, claim->uid)
+		if (row->unfinished.v || (is_unanswered && is_in_ended_sandbox(ended->s, row)))
 			return true;
 	return claim->chores || claim->appeared.n > 0 || claim->suspects.n > 0;
 }
@@ -330,16 +329,12 @@ void settle_descriptions(struct statd *s)
  * the claim settles. */
 void settle_appeared(struct statd *s, const struct table_row *at)
 {
-	struct node_claim *claim = settle_soon(s, alloc_row_of(at)->claim_uid);
-
-	strlist_add_once(&claim->appeared, at->key);
+	strlist_add_once(&settle_soon(s, alloc_row_of(at)->claim_uid)->appeared, at->key);
 }
 
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key)
 {
-	struct node_claim *claim = settle_soon(s, claim_uid);
-
-	strlist_add_once(&claim->suspects, key);
+	strlist_add_once(&settle_soon(s, claim_uid)->suspects, key);
 }
 
 void settle_lease(struct statd *s, const struct address_lost *lost)

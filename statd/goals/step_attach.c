@@ -158,14 +158,6 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 	return is_other || has_news;
 }
 
-/* The place of a link that the pod has had is not replaced: the pod could choose what is found now. */
-static void take_link(struct alloc_row *row, const struct device_attach_result *r)
-{
-	if (!r->link || (row->link && r->was_there.v))
-		return;
-	row_set_link(row, r->link);
-}
-
 /* Puts the manager's answer into the row, and goes on from this stage. A link that is down gets its
  * addresses by a later call. */
 static void take_answer(struct goal *g, struct allocation *a,
@@ -178,7 +170,9 @@ static void take_answer(struct goal *g, struct allocation *a,
 	allocation_take(g, a, &row);
 	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
-	take_link(&row, r);
+	/* the place of a link that the pod has had stays: the pod could choose what is found now */
+	if (r->link && !(row.link && r->was_there.v))
+		row_set_link(&row, r->link);
 	is_other = take_device(&row, r);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
@@ -234,13 +228,10 @@ static void add_cluster(
 	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
 	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
-	FOR_EACH_ROW (at, g->s, ALLOC_BY_SANDBOX, row->sandbox_id) {
-		const struct alloc_row *other = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW_WITH (other, &g->s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
 		if (other != row && other->attached_ms.set && config_has_routing(other->config))
 			LIST_ADD(&to->others,
 				(struct other_link){other->pod_if_name, other->config});
-	}
 }
 
 /* request has what differs between the steps. */
