@@ -70,6 +70,8 @@ static void on_services_failed(
 		LOG(WARN, FIELDS(F("err", error->err.message)),
 			"cannot read the subnets of Services; unless they are in clusterSubnets, the routes of a claim may cover them");
 	all->has_failed = true;
+	if (error->err.kind == ERR_NOT_FOUND) /* the cluster has no such objects */
+		collect_subnets(all);
 }
 
 void service_subnets_watch(

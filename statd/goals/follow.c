@@ -11,6 +11,8 @@
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
+#define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
+
 /* --- the subnets of the cluster ----------------------------------------------------------- */
 
 static void on_services_changed(void *statd)
@@ -37,18 +39,25 @@ bool services_are_unknown(const struct statd *s)
 	return s->service_subnets.watch && !s->service_subnets.is_known;
 }
 
-/* While the Services are unknown, they count as unchanged. */
+static int64_t half_hash_of(const struct strlist *subnets)
+{
+	cleanup_free char *all = strlist_join(subnets, " ");
+
+	return (int64_t)(siphash_stable(all, strlen(all)) % HALF_HASHES);
+}
+
+/* One half is of clusterSubnets. The other is of the Services, and stays while they are unknown. */
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
-	const bool needs_services = row_needs_services(s, row);
-	cleanup_free char *configured = strlist_join(&s->config.spec.cluster_subnets, " ");
-	cleanup_free char *services = strlist_join(&s->service_subnets.subnets, " ");
-	cleanup_free char *all = xasprintf("%s;%s", configured, needs_services ? services : "");
+	const int64_t configured = half_hash_of(&s->config.spec.cluster_subnets);
+	int64_t services = 0;
 
-	if (!config_has_routing(row->config) || (needs_services && services_are_unknown(s)))
+	if (!config_has_routing(row->config))
 		return row->cluster_hash;
-	return (struct rec_int){
-		(int64_t)(siphash_stable(all, strlen(all)) & STORED_HASH_MASK), true};
+	if (row_needs_services(s, row))
+		services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
+						   : half_hash_of(&s->service_subnets.subnets);
+	return (struct rec_int){configured * HALF_HASHES + services, true};
 }
 
 /* --- the description ---------------------------------------------------------------------- */
@@ -184,7 +193,7 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 		strlist_add_all(&names, &row->change->paths);
 	strlist_remove(&names, CHANGE_NODE);
 	strlist_remove(&names, CHANGE_CLUSTER);
-	if (names.n == 0)
+	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");
 	note = xasprintf("device %s has the changed settings of pool %s: %s", row->device_name,

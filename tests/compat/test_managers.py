@@ -73,9 +73,9 @@ def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, 
     server = node.serve() if source == "dhcp" else None
     links = set(world.node.links())
     procs.build = old.build
-    node.start_on_lan(
-        pool={source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]}
-    )
+    pool = {source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]}
+    pool["routes"] = [{"destination": "198.51.100.0/24"}]
+    node.start_on_lan(pool=pool)
     with node.claim(OF_POOL) as use:
         index, (address,) = link_in(use.pod)["ifindex"], addresses_of(use.pod)
         update(node, new)

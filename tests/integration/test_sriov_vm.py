@@ -1088,13 +1088,13 @@ def test_pci_errors_that_the_kernel_recovers(procs, rundir, functions):
         wait_links(functions)
 
 
-def find_anew(pf, functions):
-    """As netclaim(7) has it for an adapter that the kernel could not recover."""
+def find_anew(pf, functions, held=None):
+    """As netclaim(7) has it for an adapter that the kernel could not recover. The link of the function `held` returns to its pod."""
     (sriovlib.PCI / pf / "remove").write_text("1")
     pathlib.Path("/sys/bus/pci/rescan").write_text("1")
     ip("link", "set", wait_for(lambda: link_of(pf), 20, "the adapter"), "up")
     sriovlib.set_count(pf, VFS)
-    wait_links(functions)
+    wait_links(lambda: {key: address for key, address in functions().items() if key != held})
 
 
 def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
@@ -1111,7 +1111,8 @@ def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
         sriovlib.inject_error(pf, "nonfatal")
         wait_for(lambda: pci_faults(cycle.node) == should, 30, lambda: f"the faults: {pci_faults(cycle.node)}")
         assert "net1" in held.netns.ip("-br", "link")
-        find_anew(pf, functions)
+        find_anew(pf, functions, held=(pf, 0))
+        wait_for(lambda: "net1" in held.netns.ip("-br", "link"), 60, "the repair")
         wait_for(lambda: not pci_faults(cycle.node), 60, "their end")
         cycle.detach(held)
         cycle.unprepare(held)

@@ -43,6 +43,24 @@ def test_filter_of_running_and_new_pods(cluster, upgrade):
         cluster.run("ping", "-c", "1", "-W", "10", cluster.address_of(name))
 
 
+def test_routes_and_service_subnets_of_running_pods(cluster, upgrade):
+    def link_to(address):
+        return cluster.in_pod(pod, f"ip route get {address}").partition(" dev ")[2].split()[0]
+
+    pod, _ = cluster.pods_of("peer")
+    upgrade(routes=[{"destination": "172.16.0.0/12", "gateway": ROUTER}])
+    wait_for(lambda: link_to("172.20.0.1") == "net1", 30, "the route")
+    running = cluster.pod("default", pod)
+    wait_for(lambda: lan_pods.events_of(cluster, running, "DeviceUpdated"), 30, "the Event")
+    services = {"apiVersion": "networking.k8s.io/v1", "kind": "ServiceCIDR"}
+    cluster.create(services | {"metadata": {"name": "more"}, "spec": {"cidrs": ["172.20.0.0/24"]}})
+    try:
+        wait_for(lambda: link_to("172.20.0.1") == "eth0", 30, "the rule for the Services")
+        assert link_to("172.20.1.1") == "net1"
+    finally:
+        cluster.kubectl("delete", "--wait=false", "servicecidr", "more")
+
+
 def test_helm_test_fails_while_a_node_refuses(cluster, upgrade):
     upgrade(gateway="192.168.2.1")
     printed = cluster.shell(f"! {HELM_TEST}")

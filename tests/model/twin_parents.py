@@ -8,6 +8,7 @@ store  on the wire of the World
 import dataclasses
 import fnmatch
 
+from procs import wait_for
 from world import LAN, WIRE, configure
 
 DEVICES = 6  # of each network: two pods and a twin have up to two each
@@ -131,6 +132,8 @@ class PhysicalFunction(Parent):
         self.adapter = simulation.add(DRIVER, self.name)
         self.far_name = f"far{self.adapter.far_index}"
         self._connect(self.adapter)
+        add_function = self.adapter.add_function
+        self.adapter.add_function = lambda: self._connect(add_function())
         configure(world.node, f"link set {self.name} address {segment.mac}")
         self._bring_up()
 
@@ -139,13 +142,14 @@ class PhysicalFunction(Parent):
         on_wire = cable.wanted_bridge
         cable.wanted_bridge = lambda: on_wire() and self.segment.bridge
         cable.connect()
+        return cable
 
     def plug(self):
+        """The manager creates the VFs itself if it finds none when it is configured."""
+        wait_for(lambda: not self.adapter.is_creating, what="the end of the manager's creation")
         with self.simulation.lock:
-            for _ in range(DEVICES):
-                function = self.adapter.add_function()
-                self._connect(function)
-                function.make_link()
+            for _ in range(DEVICES - len(self.adapter.functions)):
+                self.adapter.add_function().make_link()
         self.is_plugged = True
 
     def unplug(self):
