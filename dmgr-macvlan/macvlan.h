@@ -112,7 +112,13 @@ bool macvlan_woken(void *ctx);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
 /* NULL: the link is not a configured parent. */
-struct parent *parent_by_index(const struct macvlan *m, int ifindex);
+static inline struct parent *parent_by_index(const struct macvlan *m, int ifindex)
+{
+	for (size_t i = 0; i < m->parents.n; i++)
+		if (m->parents.v[i].ifindex == ifindex)
+			return &m->parents.v[i];
+	return NULL;
+}
 void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct parent_rdma *ret);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
 int parent_open(

@@ -170,14 +170,6 @@ void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct pa
 
 /* --- looking ------------------------------------------------------------------------------ */
 
-struct parent *parent_by_index(const struct macvlan *m, int ifindex)
-{
-	for (size_t i = 0; i < m->parents.n; i++)
-		if (m->parents.v[i].ifindex == ifindex)
-			return &m->parents.v[i];
-	return NULL;
-}
-
 /* As the attribute has it: one that comes and goes is none. */
 static bool shows_carrier(const struct parent *p)
 {

@@ -360,6 +360,11 @@ static void on_settled(void *ctx, const char *claim_uid)
 	record_write_or_log(ctx, claim_uid);
 }
 
+static void on_services_changed(void *ctx)
+{
+	settle_descriptions(ctx);
+}
+
 static void on_claim_gone(void *ctx, const char *claim_uid)
 {
 	settle_gone(ctx, claim_uid);
@@ -378,6 +383,7 @@ void statd_start(struct statd *s)
 	publisher_init(&s->publisher, s->loop, &s->tables, &s->config.spec);
 	filtered_offers_load(&s->publisher.filtered, s->records.dir_fd);
 	offer_init(s);
+	s->service_subnets = (struct service_subnets){.changed = on_services_changed, .ctx = s};
 	s->publisher.changed = on_devices_changed;
 	s->publisher.limited = on_limited;
 	s->publisher.ctx = s;

@@ -49,15 +49,12 @@ static void ignore_report(void *ctx UNUSED, const struct node_address *address U
 }
 
 /* If the node cannot be read, device.verify fails too, and statd repeats that. */
-void link_view_on_wake(uv_poll_t *poll, int status, int events UNUSED)
+void link_view_wake(struct manager *m)
 {
-	struct manager *m = poll->data;
 	struct node_net *net = &m->host->net;
 	struct err err;
 
 	(void)node_addresses_drain(net->wake_fd, ignore_report, NULL);
-	if (status < 0) /* libuv stops at an overflow of the socket */
-		(void)uv_poll_start(poll, UV_READABLE, link_view_on_wake);
 	if (strlist_has_all(&m->host->suspects.due, &m->routed)) {
 		m->node_hash = 0; /* all will be verified anyway, which reads the node */
 		return;
@@ -68,5 +65,4 @@ void link_view_on_wake(uv_poll_t *poll, int status, int events UNUSED)
 	m->node_hash = link_cluster_hash(net, NULL);
 	for (size_t i = 0; i < m->routed.n; i++)
 		suspects_add(&m->host->suspects, m->routed.v[i]);
-	manager_report_news(m);
 }

@@ -17,5 +17,5 @@ int link_view_read(struct manager *m, const struct manager_device *d, struct lin
 /* Adds the names of what differs between the allocation's view and the present one. */
 int link_view_compare(
 	struct manager *m, const struct manager_device *d, struct strlist *to, struct err *err);
-/* For the readable wake_fd of struct node_net. */
-void link_view_on_wake(uv_poll_t *poll, int status, int events);
+/* For the readable wake_fd of struct node_net. Adds suspects. */
+void link_view_wake(struct manager *m);

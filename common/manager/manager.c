@@ -264,6 +264,14 @@ static void on_watch(uv_poll_t *poll, int status, int events UNUSED)
 	manager_report_news(m);
 }
 
+static void on_node_changed(uv_poll_t *poll, int status, int events UNUSED)
+{
+	if (status < 0) /* libuv stops at an overflow of the socket */
+		(void)uv_poll_start(poll, UV_READABLE, on_node_changed);
+	link_view_wake(poll->data);
+	manager_report_news(poll->data);
+}
+
 void manager_keep_prepared(
 	struct manager *m, const struct device_alloc *a, const struct device *device)
 {
@@ -499,7 +507,7 @@ static int run(struct manager *m)
 	m->tidy.data = m;
 	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
 	start_watch(m, &m->watch, m->host->wake_fd, on_watch);
-	start_watch(m, &m->node_watch, m->host->net.wake_fd, link_view_on_wake);
+	start_watch(m, &m->node_watch, m->host->net.wake_fd, on_node_changed);
 	statd_client_start(&m->statd, &m->loop);
 	daemon_status("waiting for statd");
 	daemon_ready(&m->daemon);

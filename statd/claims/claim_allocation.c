@@ -12,7 +12,7 @@
  * Unknown input is refused, because it may change the meaning of the rest: a new field of a
  * result in a later API, or a misspelt parameter.
  */
-#include "statd/claims/claim_follow.h"
+#include "statd/claims/claim_defaults.h"
 #include "statd/claims/claim_internal.h"
 
 int plan_item_error(const struct plan_item *item, struct err *err)
@@ -326,7 +326,7 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 
 	if (merge_source(configs, true, request, &item->config, err) < 0 ||
 		merge_source(configs, false, request, &item->config, err) < 0 ||
-		follow_take_defaults(pool, &item->config, err) < 0 ||
+		defaults_take(pool, NULL, &item->config, err) < 0 ||
 		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;

@@ -1,9 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A row has the merged parameters of claim, class and pool. learnt.ofPool names those that came
- * from the pool: these are dropped, and the pool's present ones are merged in. learnt.pinned names
- * those that the claim or class has set itself.
- *
  * A pod gets a setting when the setting changes, and at no other time. So what the pod has changed
  * itself stays until the administrator changes the same setting.
  */
@@ -13,118 +9,13 @@
 
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_addresses.h"
+#include "statd/claims/claim_defaults.h"
 #include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_fit.h"
 #include "statd/claims/claim_limits.h"
 #include "statd/claims/link_sysctls.h"
 
 #define ROUTES "routes"
-
-/* What a running pod keeps on purpose, because a change would break its connections or needs the
- * link to be down. It also keeps the settings of a bond, and all of SCOPE_PORT, such as the VLAN.
- * netclaim(5) has the same list. */
-static const char *const kept[] = {
-	"podIfName",
-	"interface.hardwareAddr",
-	"interface.addresses",
-	"interface.addressPool",
-	"interface.addressing",
-	"interface.addrGenMode",
-	"interface.type",
-	"interface.vrf",
-	"interface.disableEbpfPrograms",
-	"interfaceSysctlIPv6.disable_ipv6",
-	"interfaceSysctlIPv6.stable_secret",
-};
-
-bool parameter_follows(const struct parameter_at *at)
-{
-	const char *path = at->row->main[0] ? at->row->main[0] : at->path;
-
-	return at->is_leaf && !(at->outer->scopes & (SCOPE_PORT | SCOPE_BOND)) &&
-	       !str_is_one_of(path, kept, ARRAY_SIZE(kept));
-}
-
-static void list_following(const struct device_config *config, struct strlist *to)
-{
-	FOR_EACH_PARAMETER (at, config)
-		if (parameter_follows(&at))
-			strlist_add_once(to, at.path);
-}
-
-static const struct learnt *learnt_of(const struct device_config *config)
-{
-	static const struct learnt nothing;
-
-	return config->learnt ? config->learnt : &nothing;
-}
-
-/* --- the parameters of the pool ----------------------------------------------------------- */
-
-/* Writes the pool's parameters for this device that can change under a running pod. */
-static int read_defaults(const struct pool *pool, const struct device_config *config,
-	struct device_config *ret, struct err *err)
-{
-	const bool is_later_member =
-		config_is_member(config) && !config_is_first_member(config);
-	const unsigned scopes =
-		SCOPE_MEMBER | (is_later_member ? 0 : SCOPE_LINK | SCOPE_NETWORK);
-	struct device_config all = {0};
-	struct bare_config selected;
-
-	if (!pool || !pool->parameters)
-		return 0;
-	if (parameters_add_defaults(&all, pool->parameters, err) < 0)
-		return -1;
-	rec_copy(&rec_device_config, ret, parameters_select(&all, scopes, &selected));
-	FOR_EACH_PARAMETER (at, &all)
-		if (at.is_leaf && !parameter_follows(&at))
-			parameter_drop(ret, at.path);
-	rec_fini(&rec_device_config, &all);
-	return 0;
-}
-
-/* skipped: the path of a parameter that stays as it is, or NULL. */
-static int take_defaults(const struct pool *pool, const char *skipped,
-	struct device_config *config, struct err *err)
-{
-	cleanup_strlist struct strlist earlier = {0}, own = {0}, offered = {0};
-	struct device_config defaults = {0};
-
-	if (read_defaults(pool, config, &defaults, err) < 0)
-		return -1;
-	strlist_add_all(&earlier, &learnt_of(config)->of_pool);
-	for (size_t i = 0; i < earlier.n; i++)
-		if (!str_equal(earlier.v[i], skipped)) {
-			parameter_drop(config, earlier.v[i]);
-			strlist_remove(&config->learnt->of_pool, earlier.v[i]);
-		}
-	FOR_EACH_PARAMETER (at, config) /* an empty list is lost when the row is saved */
-		if (at.is_empty && parameter_follows(&at) && !str_equal(at.path, skipped))
-			strlist_add_once(&config_learnt(config)->pinned, at.path);
-	list_following(config, &own);
-	list_following(&defaults, &offered);
-	for (size_t i = 0; i < offered.n; i++) {
-		const char *path = offered.v[i];
-		struct learnt *learnt = config_learnt(config);
-		const bool is_own =
-			strlist_has(&own, path) || strlist_has(&learnt->pinned, path);
-
-		if (!str_equal(path, skipped))
-			strlist_add_once(is_own ? &learnt->pinned : &learnt->of_pool, path);
-		if (is_own || str_equal(path, skipped))
-			parameter_drop(&defaults, path);
-	}
-	if (offered.n > 0)
-		rec_merge(&rec_parameters, config, &defaults);
-	rec_fini(&rec_device_config, &defaults);
-	return 0;
-}
-
-int follow_take_defaults(const struct pool *pool, struct device_config *config, struct err *err)
-{
-	return take_defaults(pool, NULL, config, err);
-}
 
 /* --- the description ---------------------------------------------------------------------- */
 
@@ -173,7 +64,7 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 		parameter_drop(ret, ROUTES);
 		ret->learnt->routes = (struct rec_bool){0};
 	}
-	if (take_defaults(pool, skipped, ret, err) < 0 || parameters_settle(ret, err) < 0)
+	if (defaults_take(pool, skipped, ret, err) < 0 || parameters_settle(ret, err) < 0)
 		return -1;
 	if (with_routes)
 		claim_take_routes(source_of_row(spec, row), row->offer, row->config, ret);
@@ -254,7 +145,7 @@ void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row)
 	adopt_offer(source, row);
 	if (learnt_of(config)->of_pool.n + learnt_of(config)->pinned.n > 0)
 		return;
-	(void)read_defaults(pool_of_row(spec, row), config, &defaults, &ignored);
+	(void)defaults_read(pool_of_row(spec, row), config, &defaults, &ignored);
 	FOR_EACH_PARAMETER (at, &defaults) {
 		if (!parameter_follows(&at))
 			continue;
@@ -357,8 +248,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 {
 	cleanup_strlist struct strlist paths = {0};
 
-	list_following(row->config, &paths);
-	list_following(config, &paths);
+	list_following_parameters(row->config, &paths);
+	list_following_parameters(config, &paths);
 	for (size_t i = 0; i < paths.n; i++) {
 		const char *path = paths.v[i];
 		const struct parameter *outer;

@@ -10,14 +10,6 @@
 #include "common/wire/api.h"
 #include "statd/config/config.h"
 
-/* Whether a change of this parameter in a pool reaches its running pods. */
-bool parameter_follows(const struct parameter_at *at);
-
-/* Adds the pool's parameters that parameter_follows() and that config does not set, and notes their
- * source in config->learnt. pool may be NULL. */
-int follow_take_defaults(
-	const struct pool *pool, struct device_config *config, struct err *err);
-
 /* Completes a row that an earlier release has written, or that was restored from a claim's status. */
 void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row);
 

@@ -74,16 +74,15 @@ static void on_services_failed(
 		collect_subnets(all);
 }
 
-void service_subnets_watch(
-	struct service_subnets *all, struct kube *kube, void (*changed)(void *ctx), void *ctx)
+void service_subnets_watch(struct service_subnets *all, struct kube *kube)
 {
 	static const struct kube_watch_ops ops = {
 		on_services_begin, on_services_event, on_services_synced, on_services_failed};
 
 	if (all->objects)
 		return;
-	*all = (struct service_subnets){
-		.since_ms = now_ms(), .objects = json_object(), .changed = changed, .ctx = ctx};
+	all->since_ms = now_ms();
+	all->objects = json_object();
 	all->watch = kube_watch_new(kube, "/apis/networking.k8s.io/v1/servicecidrs", NULL,
 		PAGE_SIZE_CIDRS, &ops, all);
 }

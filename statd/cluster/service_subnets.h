@@ -15,14 +15,13 @@ struct service_subnets {
 	struct strlist subnets;   /* sorted */
 	bool is_listing, is_known;
 	bool has_failed; /* which was logged */
-	void (*changed)(void *ctx);
+	void (*changed)(
+		void *ctx); /* the owner's; called when they are known, and after each change */
 	void *ctx;
 };
 
-/* Begins to watch them, unless that has begun. changed() is called when they are known, and after
- * each change. */
-void service_subnets_watch(
-	struct service_subnets *all, struct kube *kube, void (*changed)(void *ctx), void *ctx);
+/* Begins to watch them, unless that has begun. */
+void service_subnets_watch(struct service_subnets *all, struct kube *kube);
 /* Whether the first answer is worth waiting for. That is true for a second at most. */
 bool service_subnets_are_awaited(const struct service_subnets *all);
 void service_subnets_stop(struct service_subnets *all);

@@ -8,17 +8,11 @@
 #include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
-#include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
 
 /* --- the subnets of the cluster ----------------------------------------------------------- */
-
-static void on_services_changed(void *statd)
-{
-	settle_descriptions(statd);
-}
 
 bool row_needs_services(struct statd *s, const struct alloc_row *row)
 {
@@ -29,8 +23,7 @@ bool row_needs_services(struct statd *s, const struct alloc_row *row)
 			addressing != ADDRESSING_INHERIT))
 		return false;
 	if (!s->stopping)
-		service_subnets_watch(
-			&s->service_subnets, s->cluster.kube, on_services_changed, s);
+		service_subnets_watch(&s->service_subnets, s->cluster.kube);
 	return true;
 }
 
@@ -225,7 +218,7 @@ void link_change_done(struct goal *g, struct allocation *a)
 	}
 	(void)allocation_put(g, a, &row);
 	if (had_problem) /* compare again, to clear the problem or report the next one */
-		settle_soon(g->s, a->claim->uid)->chores |= DUE(STEP_UPDATE);
+		a->claim->chores |= DUE(STEP_UPDATE);
 }
 
 void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,

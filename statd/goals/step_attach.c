@@ -234,8 +234,7 @@ static void add_cluster(
 				(struct other_link){other->pod_if_name, other->config});
 }
 
-/* request has what differs between the steps. */
-static void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
+void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
 	step_answer_fn *on_answer)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -317,33 +316,10 @@ void step_attach(struct goal *g, struct allocation *a)
 	strlist_fini(&names.claim_uids);
 }
 
-static void on_up(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result, int *fds UNUSED)
+void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r)
 {
-	const struct device_attach_result *r = result;
-
-	if (err) {
-		attach_failed(g, a, err,
-			err->kind == ERR_NOT_FOUND ? "its link was deleted before it was up"
-						   : NULL);
-		return;
-	}
-	a->wait_ms = now_ms();
 	take_answer(g, a, r, LINK_UP);
 	take_change(g, a, r);
-	if (r->probed)
-		probe_take_result(g, a, r->probed);
-}
-
-void step_up(struct goal *g, struct allocation *a)
-{
-	struct device_probe probe = probe_request(g, a);
-	const bool has_addresses = config_has_addresses(allocation_row(g, a)->config);
-
-	call_attach(g, a,
-		(struct device_attach){
-			.in_place = {true, true}, .probe = has_addresses ? &probe : NULL},
-		on_up);
 }
 
 /* --- UPDATE ------------------------------------------------------------------------------- */

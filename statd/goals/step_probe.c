@@ -79,7 +79,7 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 	a->waits_for = wait;
 }
 
-void probe_take_result(
+static void probe_take_result(
 	struct goal *g, struct allocation *a, const struct device_probe_result *result)
 {
 	if (result->waits_for.v != LINK_WAIT_NOTHING)
@@ -97,7 +97,7 @@ static void on_probed(struct goal *g, struct allocation *a, const struct err *er
 		probe_take_result(g, a, result);
 }
 
-struct device_probe probe_request(const struct goal *g, const struct allocation *a)
+static struct device_probe probe_request(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool ipv6 = !is_visit(g, a) && link_needs_ipv6(row->config);
@@ -105,6 +105,35 @@ struct device_probe probe_request(const struct goal *g, const struct allocation 
 		ipv6 && config_interface(row->config)->addressing.v == ADDRESSING_SLAAC;
 
 	return (struct device_probe){row->pod_if_name, {ipv6, ipv6}, {slaac, slaac}};
+}
+
+static void on_up(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_attach_result *r = result;
+
+	if (err) {
+		attach_failed(g, a, err,
+			err->kind == ERR_NOT_FOUND ? "its link was deleted before it was up"
+						   : NULL);
+		return;
+	}
+	a->wait_ms = now_ms();
+	attach_take_up(g, a, r);
+	if (r->probed)
+		probe_take_result(g, a, r->probed);
+}
+
+/* The call that sets the link up is also its first probe. */
+void step_up(struct goal *g, struct allocation *a)
+{
+	struct device_probe probe = probe_request(g, a);
+	const bool has_addresses = config_has_addresses(allocation_row(g, a)->config);
+
+	call_attach(g, a,
+		(struct device_attach){
+			.in_place = {true, true}, .probe = has_addresses ? &probe : NULL},
+		on_up);
 }
 
 void step_probe(struct goal *g, struct allocation *a)

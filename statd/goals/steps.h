@@ -15,7 +15,11 @@ step_fn step_begin_free, step_delete; /* for all */
 int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
 
 /* step_attach.c: into a sandbox */
-step_fn step_check, step_begin_attach, step_attach, step_update, step_sysctl, step_up;
+step_fn step_check, step_begin_attach, step_attach, step_update, step_sysctl;
+/* request has what differs between the steps. */
+void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
+	step_answer_fn *on_answer);
+void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r);
 /* The attached link has these addresses now. */
 void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);
@@ -29,10 +33,7 @@ void filter_see_link(
 void filter_remove(struct goal *g, const struct alloc_row *row);
 
 /* step_probe.c: until a link can be used */
-step_fn step_probe, step_pause;
-struct device_probe probe_request(const struct goal *g, const struct allocation *a);
-void probe_take_result(
-	struct goal *g, struct allocation *a, const struct device_probe_result *result);
+step_fn step_up, step_probe, step_pause;
 
 /* step_detach.c: out of a sandbox */
 step_fn step_detach, step_reclaim;

@@ -96,7 +96,7 @@ def link_lines(links, parents, names):
 
 
 def route_lines(routes, names, n_devices):
-    """A route may have yielded to another device's, so only its place beside eth0's route counts."""
+    """A route may have yielded to another device's, so only its place beside eth0's counts."""
     rivals = collections.defaultdict(list)
     for route in routes:
         if not (route["table"] == "local" and route["dst"].startswith("fe80:")):  # as `tentative`

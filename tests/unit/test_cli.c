@@ -274,11 +274,11 @@ END_TEST
 
 START_TEST(test_swapped_letters_are_one_mistake)
 {
-	size_t to_range, to_name;
+	size_t to_rank, to_snap;
 
-	ck_assert(cli_is_near("rnage", 5, "range", &to_range));
-	ck_assert(cli_is_near("rnage", 5, "name", &to_name));
-	ck_assert_uint_lt(to_range, to_name);
+	ck_assert(cli_is_near("rnak", 4, "rank", &to_rank));
+	ck_assert(cli_is_near("rnak", 4, "snap", &to_snap));
+	ck_assert_uint_lt(to_rank, to_snap);
 }
 END_TEST
 
