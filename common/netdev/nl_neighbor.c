@@ -52,7 +52,7 @@ static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struc
 {
 	struct harvest h = {.ifindex = ifindex, .max = max};
 
-	for (int i = 0; i <= with_proxies; i++) {
+	for (int i = 0; i < (with_proxies ? 2 : 1); i++) {
 		const struct ndmsg body = {.ndm_flags = i ? NTF_PROXY : 0};
 		struct nl_msg *msg = nl_request(RTM_GETNEIGH, NLM_F_DUMP, &body, sizeof(body));
 
