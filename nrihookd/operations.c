@@ -82,7 +82,9 @@ static void run_queue(struct operations *o, struct pod_op *first)
 /* Whether another sandbox of the pod has started since: the devices are that one's. */
 static bool is_overtaken(const struct pod_op *op)
 {
-	for (const struct pod *other = op->pod->twin; other != op->pod; other = other->twin)
+	const struct pod *other;
+
+	for (other = op->pod->twin; other != op->pod; other = other->twin)
 		if (other->live && other->started > op->begun)
 			return true;
 	return false;
@@ -459,6 +461,7 @@ static void on_clock(uv_timer_t *timer)
 	struct operations *o = timer->data;
 	const uint64_t now = now_ms();
 	struct pod *pod, *tmp;
+	struct pod_op *op;
 
 	while (may_unpark(o)) {
 		pod = o->pods.parked;
@@ -471,8 +474,10 @@ static void on_clock(uv_timer_t *timer)
 	}
 	DL_FOREACH_SAFE(o->pods.busy, pod, tmp)
 	{
-		for (struct pod_op *op = pod->ops; op; op = op->next)
+		DL_FOREACH(pod->ops, op)
+		{
 			answer_when_due(&o->answers, op, now);
+		}
 		/* statd completes the call alone */
 		if (pod->ops->call && is_left_to_statd(o, pod->ops)) {
 			rpc_cancel(pod->ops->call);
@@ -490,11 +495,16 @@ static void arm(struct operations *o)
 {
 	const uint64_t now = now_ms();
 	uint64_t next = (is_stopping(o) && !o->pods.busy) || may_unpark(o) ? now : UINT64_MAX;
+	const struct pod *pod;
+	const struct pod_op *op;
 
-	for (const struct pod *pod = o->pods.busy; pod; pod = pod->next) {
-		for (const struct pod_op *op = pod->ops; op; op = op->next)
+	DL_FOREACH(o->pods.busy, pod)
+	{
+		DL_FOREACH(pod->ops, op)
+		{
 			if (op->answer_by_ms)
 				next = MIN(next, op->answer_by_ms);
+		}
 		if (!pod->ops->call)
 			next = MIN(next, pod->ops->retry_ms);
 		else if (is_left_to_statd(o, pod->ops))

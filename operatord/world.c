@@ -263,6 +263,11 @@ static void config_free(struct world *w, struct config *c)
 	w->replan = w->has_new_specs = true;
 }
 
+static struct config *config_find(const struct world *w, const char *name)
+{
+	return HASH_GET(w->configs, name);
+}
+
 static void read_spec(struct config *c, const json_t *object)
 {
 	const json_t *spec = json_object_get(object, "spec");
@@ -283,7 +288,7 @@ static void read_spec(struct config *c, const json_t *object)
 
 static void config_event(struct world *w, const char *name, const json_t *object)
 {
-	struct config *c = HASH_GET(w->configs, name);
+	struct config *c = config_find(w, name);
 	const char *uid = text_at(metadata_of(object), "uid");
 
 	if (!c) {
@@ -402,8 +407,8 @@ void world_event(struct world *w, enum source source, enum kube_event event, con
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
-		else if (HASH_GET(w->configs, name))
-			config_free(w, HASH_GET(w->configs, name));
+		else if (config_find(w, name))
+			config_free(w, config_find(w, name));
 		return;
 	}
 	row = row_get(w, name);

@@ -147,7 +147,8 @@ static int try_addresses(const struct address_pool_list *pools, const struct tab
 		const char *set = pool->ranges.v[i].stateful_set;
 
 		if (set) {
-			use.owner.namespace = namespace = xmemdup0(set, strcspn(set, "/"));
+			namespace = xmemdup0(set, strcspn(set, "/"));
+			use.owner.namespace = namespace;
 			use.owner.pod_name = pod = xasprintf("%s-0", strchr(set, '/') + 1);
 		}
 	}

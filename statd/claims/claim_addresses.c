@@ -359,11 +359,12 @@ static const struct address_range *range_of(const struct address_pool *pool, con
 
 	(void)ip_parse(address, &ip);
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+		const bool is_in_subnet = subnet_has(range->subnet, address);
 		cleanup_ip_set struct ip_set set = address_range_set(range);
 
 		if (ip_set_has(&set, ip) && (range->stateful_set ? range->gateway != NULL : !found))
 			found = range;
-		if (ip_set_has(&set, ip) || (!of_subnet && subnet_has(range->subnet, address)))
+		if (ip_set_has(&set, ip) || (!of_subnet && is_in_subnet))
 			of_subnet = range;
 	}
 	return found ? found : of_subnet;
