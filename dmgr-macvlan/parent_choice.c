@@ -171,7 +171,7 @@ static bool find_former(
 		 is_another_adapter(p, ret))
 		return false;
 	else
-		p->is_guess = !has_route && strcmp(p->mac, ret->mac) != 0;
+		p->is_guess = !has_route && *p->mac && strcmp(p->mac, ret->mac) != 0;
 	p->ifindex = ret->ifindex;
 	memcpy(p->mac, ret->mac, sizeof(p->mac));
 	return link_is_ethernet(ret);
