@@ -396,6 +396,7 @@ def test_device_that_leaves_its_pool_before_the_prepare(node, shut):
         node.change_spec(pools=pools)
         message = refusal(use.prepare)
         assert "has left pool lan" in message and "delete the pod" in message
+    wait_for(lambda: "other" not in saved_offers(node), 10, "the unfiltered pool to be forgotten")
     node.change_spec(pools=[LAN | shut])
     with use:
         assert tables(use.pod)
