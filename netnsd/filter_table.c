@@ -13,6 +13,9 @@
  *
  * The kernel accepts a packet for any of the pod's addresses on each link, and answers ARP there. So
  * packets for the device's addresses go to ingress from every link but the loopback.
+ *
+ * Connection tracking pairs no answer with a request to a multicast or broadcast address. So the senders
+ * of such requests are kept in a set, and the protocol Discovery allows UDP to them.
  */
 #include <net/if.h>
 #include <netinet/in.h>
@@ -24,42 +27,41 @@
 #include "netnsd/nft.h"
 #include "netnsd/tables.h"
 
-#define AFTER_CONNTRACK  (-150) /* and before DNAT: linux/netfilter_ipv4.h */
-#define DESTINATION_PORT 2      /* offset in the headers of TCP, UDP and SCTP */
+#define AFTER_CONNTRACK   (-150) /* and before DNAT: linux/netfilter_ipv4.h */
+#define DESTINATION_PORT  2      /* offset in the headers of TCP, UDP and SCTP */
+#define PROTOCOL_VRRP     112
+#define DISCOVERY_S       10    /* SSDP lets a device wait for up to 5 s */
+#define FIRST_CLIENT_PORT 32768 /* the default of ip_local_port_range */
 
 static const struct direction {
 	enum drop_cause cause; /* whose name the chains have */
 	const char *base_chain;
 	unsigned hook;
 	enum nft_meta_keys link;
-	size_t rules;       /* offset in struct packet_filter */
-	size_t peer[2];     /* offsets of its address in the headers of IPv4 and IPv6 */
+	size_t rules; /* offset in struct packet_filter */
+	enum nft_end peer;
 	uint8_t dhcp[2][4]; /* source and destination port of a client, in IPv4 and IPv6 */
 } directions[] = {
 	{DROP_INGRESS, "prerouting", NF_INET_PRE_ROUTING, NFT_META_IIFNAME,
-		offsetof(struct packet_filter, ingress), {12, 8},
+		offsetof(struct packet_filter, ingress), NFT_SOURCE,
 		{{0, 67, 0, 68}, {2, 35, 2, 34}}},
 	{DROP_EGRESS, "postrouting", NF_INET_POST_ROUTING, NFT_META_OIFNAME,
-		offsetof(struct packet_filter, egress), {16, 24},
+		offsetof(struct packet_filter, egress), NFT_DESTINATION,
 		{{0, 68, 0, 67}, {2, 34, 2, 35}}},
+};
+
+/* The chains of one direction, while they are built. */
+struct chains {
+	struct nft *nft;
+	const struct direction *d;
+	const struct netns_filter *request;
+	struct nft_set seekers[2]; /* the senders of requests to a group, in IPv4 and IPv6 */
 };
 
 static const struct packet_rules *rules_of(
 	const struct packet_filter *filter, const struct direction *d)
 {
 	return (const void *)((const char *)filter + d->rules);
-}
-
-static void match_family(struct nft *nft, bool is_v6)
-{
-	nft_load_meta(nft, NFT_META_NFPROTO);
-	nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, 1);
-}
-
-static void match_protocol(struct nft *nft, unsigned protocol)
-{
-	nft_load_meta(nft, NFT_META_L4PROTO);
-	nft_compare_number(nft, NFT_CMP_EQ, protocol, 1);
 }
 
 /* --- the rules of a filter ---------------------------------------------------------------- */
@@ -110,50 +112,63 @@ static struct nft_spans ports_of(const struct packet_rule *rule, enum transport 
 	return ports;
 }
 
-/* offsets: of the address in the headers of IPv4 and IPv6 */
-static void match_addresses(
-	struct nft *nft, const size_t offsets[2], struct nft_spans *addresses)
+static void match_addresses(struct nft *nft, enum nft_end end, struct nft_spans *addresses)
 {
 	const bool is_v6 = addresses->type == NFT_KEY_IPV6;
 
-	match_family(nft, is_v6);
-	nft_load_payload(nft, NFT_PAYLOAD_NETWORK_HEADER, offsets[is_v6], is_v6 ? 16 : 4);
+	nft_match_family(nft, is_v6);
+	nft_load_address(nft, is_v6, end);
 	nft_in_spans(nft, addresses);
 }
 
-/* Adds one rule of nftables. peers and ports are NULL if they are not compared. */
-static void allow(struct nft *nft, const char *chain, const struct direction *d,
-	struct nft_spans *peers, enum transport transport, struct nft_spans *ports)
+static void match_transport(const struct chains *c, enum transport transport, bool is_v6)
 {
-	static const unsigned protocols[TRANSPORT_MAX] = {[TRANSPORT_TCP] = IPPROTO_TCP,
+	const unsigned protocols[TRANSPORT_MAX] = {[TRANSPORT_TCP] = IPPROTO_TCP,
 		[TRANSPORT_UDP] = IPPROTO_UDP,
-		[TRANSPORT_SCTP] = IPPROTO_SCTP};
+		[TRANSPORT_SCTP] = IPPROTO_SCTP,
+		[TRANSPORT_ICMP] = is_v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP,
+		[TRANSPORT_VRRP] = PROTOCOL_VRRP,
+		[TRANSPORT_DISCOVERY] = IPPROTO_UDP};
 
-	if ((peers && peers->keys.n == 0) || (ports && ports->keys.n == 0))
+	if (transport >= TRANSPORTS_WITH_PORTS)
+		nft_match_family(c->nft, is_v6);
+	nft_match_protocol(c->nft, protocols[transport]);
+	if (transport != TRANSPORT_DISCOVERY)
 		return;
-	nft_rule(nft, chain);
-	if (ports) {
-		match_protocol(nft, protocols[transport]);
-		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, DESTINATION_PORT, 2);
-		nft_in_spans(nft, ports);
-	}
-	if (peers)
-		match_addresses(nft, d->peer, peers);
-	nft_verdict(nft, NFT_RETURN, NULL);
+	nft_load_flow(c->nft, is_v6, NFT_DESTINATION, 1);
+	nft_in_set(c->nft, &c->seekers[is_v6]);
 }
 
-static void add_rule(struct nft *nft, const char *chain, const struct direction *d,
-	const struct packet_rule *rule)
+/* Adds one rule of nftables. peers and ports are NULL if they are not compared. */
+static void allow(const struct chains *c, const char *chain, bool is_v6,
+	struct nft_spans *peers, enum transport transport, struct nft_spans *ports)
 {
-	const int n_families = rule->peers.n ? 2 : 1;
+	if ((peers && peers->keys.n == 0) || (ports && ports->keys.n == 0))
+		return;
+	nft_rule(c->nft, chain);
+	if (ports)
+		match_transport(c, transport, is_v6);
+	if (ports && transport != TRANSPORT_ICMP && transport != TRANSPORT_VRRP) {
+		nft_load_payload(c->nft, NFT_PAYLOAD_TRANSPORT_HEADER, DESTINATION_PORT, 2);
+		nft_in_spans(c->nft, ports);
+	}
+	if (peers)
+		match_addresses(c->nft, c->d->peer, peers);
+	nft_verdict(c->nft, NFT_RETURN, NULL);
+}
+
+static void add_rule(const struct chains *c, const char *chain, const struct packet_rule *rule)
+{
 	const enum transport n_transports = rule->ports.n ? TRANSPORT_MAX : 1;
 	struct nft_spans peers[] = {peers_of(rule, false), peers_of(rule, true)};
 
 	for (enum transport transport = 0; transport < n_transports; transport++) {
+		const int n_families =
+			rule->peers.n || transport >= TRANSPORTS_WITH_PORTS ? 2 : 1;
 		struct nft_spans ports = ports_of(rule, transport);
 
 		for (int is_v6 = 0; is_v6 < n_families; is_v6++)
-			allow(nft, chain, d, rule->peers.n ? &peers[is_v6] : NULL, transport,
+			allow(c, chain, is_v6, rule->peers.n ? &peers[is_v6] : NULL, transport,
 				rule->ports.n ? &ports : NULL);
 		ip_set_fini(&ports.keys);
 	}
@@ -161,14 +176,60 @@ static void add_rule(struct nft *nft, const char *chain, const struct direction 
 	ip_set_fini(&peers[1].keys);
 }
 
-static void add_filter(struct nft *nft, const struct direction *d,
-	const struct packet_rules *rules, size_t number)
+/* The given subnet, and those of the link's addresses in its family: whole, or only their broadcast addresses. */
+static struct nft_spans spans_of_link(
+	const struct chains *c, const char *subnet, bool only_broadcast)
 {
+	const struct ip_prefix given = ip_prefix_from(subnet);
+	struct nft_spans spans = {
+		.type = ip_prefix_is_v6(&given) ? NFT_KEY_IPV6 : NFT_KEY_IPV4};
+
+	ip_set_append(&spans.keys, ip_span_of(&given));
+	for (size_t i = 0; i < c->request->addresses.n; i++) {
+		struct ip_prefix own = ip_prefix_from(c->request->addresses.v[i]);
+
+		if (only_broadcast)
+			own = ip_broadcast_of(&own);
+		if (own.bits == given.bits)
+			ip_set_append(&spans.keys, ip_span_of(&own));
+	}
+	ip_set_sort(&spans.keys);
+	return spans;
+}
+
+/* A pod that may send anything gets the answers of its neighbors to a discovery without a rule. That
+ * holds for a client's port only, or else a server would open its port by announcing itself. */
+static bool implies_discovery(const struct packet_filter *filter, const struct direction *d)
+{
+	return d->cause == DROP_INGRESS && filter->ingress.v && !filter->egress.v;
+}
+
+static void allow_implied_discovery(const struct chains *c, const char *chain)
+{
+	struct ip_span of_clients = {{0, FIRST_CLIENT_PORT}, {0, UINT16_MAX}};
+	struct nft_spans ports = {.type = NFT_KEY_PORT, .keys = {&of_clients, 1}};
+
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		struct nft_spans neighbors =
+			spans_of_link(c, is_v6 ? "fe80::/10" : "169.254.0.0/16", false);
+
+		allow(c, chain, is_v6, &neighbors, TRANSPORT_DISCOVERY, &ports);
+		ip_set_fini(&neighbors.keys);
+	}
+}
+
+static void add_filter(
+	const struct chains *c, const struct packet_filter *filter, size_t number)
+{
+	const struct direction *d = c->d;
+	struct nft *nft = c->nft;
 	cleanup_free char *chain = xasprintf("%s-%zu", drop_cause_names[d->cause], number);
 
 	nft_add_chain(nft, chain);
-	LIST_FOR_EACH (const struct packet_rule, rule, rules)
-		add_rule(nft, chain, d, rule);
+	LIST_FOR_EACH (const struct packet_rule, rule, rules_of(filter, d))
+		add_rule(c, chain, rule);
+	if (implies_discovery(filter, d))
+		allow_implied_discovery(c, chain);
 	nft_rule(nft, chain);
 	nft_drop(nft, d->cause);
 	nft_rule(nft, drop_cause_names[d->cause]);
@@ -196,21 +257,21 @@ static void accept_control(struct nft *nft, const char *chain, const struct dire
 
 	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
 		nft_rule(nft, chain);
-		match_family(nft, true);
-		match_protocol(nft, IPPROTO_ICMPV6);
+		nft_match_family(nft, true);
+		nft_match_protocol(nft, IPPROTO_ICMPV6);
 		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
 		nft_compare_number(nft, NFT_CMP_GTE, types[i][0], 1);
 		nft_compare_number(nft, NFT_CMP_LTE, types[i][1], 1);
 		nft_verdict(nft, NF_ACCEPT, NULL);
 	}
 	nft_rule(nft, chain);
-	match_family(nft, false);
-	match_protocol(nft, IPPROTO_IGMP);
+	nft_match_family(nft, false);
+	nft_match_protocol(nft, IPPROTO_IGMP);
 	nft_verdict(nft, NF_ACCEPT, NULL);
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 		nft_rule(nft, chain);
-		match_family(nft, is_v6);
-		match_protocol(nft, IPPROTO_UDP);
+		nft_match_family(nft, is_v6);
+		nft_match_protocol(nft, IPPROTO_UDP);
 		nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, sizeof(d->dhcp[0]));
 		nft_compare(nft, NFT_CMP_EQ, d->dhcp[is_v6], sizeof(d->dhcp[0]));
 		nft_verdict(nft, NF_ACCEPT, NULL);
@@ -232,8 +293,6 @@ static void match_link(
 static void add_own_addresses(
 	struct nft *nft, const struct direction *d, const struct strlist *addresses)
 {
-	static const size_t destination[2] = {16, 24};
-
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 		cleanup_ip_set struct ip_set own = {0};
 		struct ip ip;
@@ -246,10 +305,34 @@ static void add_own_addresses(
 			continue;
 		nft_rule(nft, d->base_chain);
 		match_link(nft, d, NFT_CMP_NEQ, "lo");
-		match_addresses(nft, destination,
+		match_addresses(nft, NFT_DESTINATION,
 			&(struct nft_spans){
 				.type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, .keys = own});
 		nft_verdict(nft, NFT_GOTO, drop_cause_names[d->cause]);
+	}
+}
+
+/* The requests go in the other direction. They are recorded after its filters have let them pass. */
+static void record_seekers(struct chains *c)
+{
+	const struct direction *other = &directions[c->d == &directions[0]];
+	cleanup_free char *chain = xasprintf("discovery-%s", other->base_chain);
+
+	nft_add_hook(c->nft, chain, other->hook, AFTER_CONNTRACK + 1, NULL);
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		struct nft_spans groups =
+			spans_of_link(c, is_v6 ? "ff00::/8" : "224.0.0.0/3", true);
+
+		c->seekers[is_v6] = nft_add_flow_set(c->nft, is_v6, 1, DISCOVERY_S);
+		nft_rule(c->nft, chain);
+		nft_match_protocol(c->nft, IPPROTO_UDP);
+		match_addresses(c->nft, NFT_DESTINATION, &groups);
+		match_link(c->nft, other, NFT_CMP_EQ,
+			c->request->links.n > 0 ? c->request->links.v[0] : "");
+		nft_load_flow(c->nft, is_v6, NFT_SOURCE, 1);
+		nft_remember(c->nft, &c->seekers[is_v6]);
+		nft_verdict(c->nft, NF_ACCEPT, NULL);
+		ip_set_fini(&groups.keys);
 	}
 }
 
@@ -257,19 +340,26 @@ static void add_direction(
 	struct nft *nft, const struct direction *d, const struct netns_filter *request)
 {
 	const char *chain = drop_cause_names[d->cause];
+	struct chains c = {.nft = nft, .d = d, .request = request};
+	bool has_discovery = false;
 	size_t n = 0;
 
-	LIST_FOR_EACH (const struct packet_filter, filter, &request->filters)
+	LIST_FOR_EACH (const struct packet_filter, filter, &request->filters) {
 		n += rules_of(filter, d)->v != NULL;
+		has_discovery |= implies_discovery(filter, d) ||
+				 packet_rules_have(rules_of(filter, d), TRANSPORT_DISCOVERY);
+	}
 	if (n == 0)
 		return;
+	if (has_discovery)
+		record_seekers(&c);
 	nft_add_counter(nft, d->cause);
 	nft_add_chain(nft, chain);
 	accept_known(nft, chain);
 	accept_control(nft, chain, d);
 	for (size_t i = 0; i < request->filters.n; i++)
 		if (rules_of(&request->filters.v[i], d)->v)
-			add_filter(nft, d, rules_of(&request->filters.v[i], d), i + 1);
+			add_filter(&c, &request->filters.v[i], i + 1);
 	nft_add_hook(nft, d->base_chain, d->hook, AFTER_CONNTRACK, NULL);
 	for (size_t i = 0; i < request->links.n; i++) {
 		nft_rule(nft, d->base_chain);

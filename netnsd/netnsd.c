@@ -125,6 +125,7 @@ static void on_table(void *ctx, struct rpc_call *call, const void *request, int 
 	const enum api_method method = rpc_call_method(call);
 	inside_job *job = method == API_NETNS_FILTER  ? filter_table_set
 			  : method == API_NETNS_GUARD ? guard_table_set
+			  : method == API_NETNS_ANSWERS ? answer_table_set
 						      : read_drops;
 	struct drops drops = {0}; /* an empty result has no fields */
 	struct err err = ERR_INIT;
@@ -142,6 +143,7 @@ static const struct rpc_service services[] = {
 	{API_NETNS_RDMA, on_rdma},
 	{API_NETNS_FILTER, on_table},
 	{API_NETNS_GUARD, on_table},
+	{API_NETNS_ANSWERS, on_table},
 	{API_NETNS_DROPS, on_table},
 };
 

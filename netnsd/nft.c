@@ -5,7 +5,7 @@
  * A transaction that deletes something, or fails, makes the kernel wait for an RCU grace period. So a
  * table is deleted only if it exists, and that is asked first.
  *
- * All expressions use one register, which holds up to 16 bytes.
+ * All expressions use one register, which holds up to 16 bytes. The key of a flow continues in the next ones.
  */
 #include "netnsd/nft.h"
 
@@ -31,6 +31,10 @@
 #define KEY_MAX          16
 #define COMPARED_MAX     32   /* spans without a set; a rule has room for two such lists */
 #define ANSWER_MAX       1024 /* a table or counter; a longer one is not netclaim's */
+
+#define KEY_TYPE_BITS 6     /* for each part of a key, in the type that nft(8) reads */
+#define FLOW_GC_MS    10000 /* between two removals of expired keys */
+#define IPV4_CHECKSUM 10    /* offset in the header */
 
 /* --- messages ----------------------------------------------------------------------------- */
 
@@ -142,14 +146,15 @@ int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err
 	*ret = (struct nft){.fd = netlink_open(NETLINK_NETFILTER, err), .family = family};
 	if (ret->fd < 0)
 		return err->sys == EPROTONOSUPPORT ? lacks_nftables(err->sys, err) : -1;
-	(void)snprintf(ret->table, sizeof(ret->table), "netclaim-%s", link);
+	(void)snprintf(ret->table, sizeof(ret->table), "netclaim%s%s", link ? "-" : "",
+		link ? link : "");
 	put_table(ret, NFT_MSG_GETTABLE, 0);
 	rc = exchange(ret, &answer.head);
 	if (rc == -ENOENT)
 		return 0;
 	if (rc < 0) /* EINVAL: nfnetlink does not know the subsystem */
 		return rc == -EINVAL ? lacks_nftables(-rc, err) : refuse(-rc, err);
-	for (int cause = 0; cause < DROP_MAX; cause++)
+	for (int cause = 0; link && cause < DROP_MAX; cause++)
 		read_counter(ret, (enum drop_cause)cause);
 	return 1;
 }
@@ -215,15 +220,27 @@ void nft_add_chain(struct nft *nft, const char *name)
 	put_chain(nft, allocated(nftnl_chain_alloc()), name);
 }
 
+static struct nftnl_chain *base_chain_new(const char *type, unsigned hook, int priority)
+{
+	struct nftnl_chain *chain = allocated(nftnl_chain_alloc());
+
+	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, type);
+	nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook);
+	nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, priority);
+	return chain;
+}
+
+void nft_add_route_hook(struct nft *nft, const char *name, int priority)
+{
+	put_chain(nft, base_chain_new("route", NF_INET_LOCAL_OUT, priority), name);
+}
+
 void nft_add_hook(struct nft *nft, const char *name, unsigned hook, int priority,
 	const struct strlist *links)
 {
-	struct nftnl_chain *chain = allocated(nftnl_chain_alloc());
+	struct nftnl_chain *chain = base_chain_new("filter", hook, priority);
 	cleanup_free const char **names = links ? xcalloc(links->n + 1, sizeof(*names)) : NULL;
 
-	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, "filter");
-	nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook);
-	nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, priority);
 	for (size_t i = 0; links && i < links->n; i++)
 		names[i] = links->v[i];
 	if (names)
@@ -264,25 +281,63 @@ static void put_keys(struct nft *nft, const struct nft_set *of, const char *keys
 	nftnl_set_free(set);
 }
 
-static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_size,
-	const struct buf *keys, uint32_t flags)
+/* Names the next set. Pass the result to set_end(). */
+static struct nftnl_set *set_begin(
+	struct nft *nft, uint32_t type, size_t key_size, uint32_t flags, struct nft_set *ret)
 {
-	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSET, NLM_F_CREATE);
-	const size_t n = keys->len / key_size;
-	struct nft_set added;
 	struct nftnl_set *set;
 
-	(void)snprintf(added.name, sizeof(added.name), "set%u", ++nft->n_sets);
-	set = set_new(nft, &added);
+	(void)snprintf(ret->name, sizeof(ret->name), "set%u", ++nft->n_sets);
+	set = set_new(nft, ret);
 	nftnl_set_set_u32(set, NFTNL_SET_ID, nft->n_sets);
 	nftnl_set_set_u32(set, NFTNL_SET_FLAGS, flags);
 	nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
 	nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, (uint32_t)key_size);
-	if (!flags) /* with a size the kernel chooses a table that need not grow */
-		nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, (uint32_t)n + 1);
+	return set;
+}
+
+static void set_end(struct nft *nft, struct nftnl_set *set)
+{
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSET, NLM_F_CREATE);
+
 	nftnl_set_nlmsg_build_payload(message, set);
 	message_end(nft, message);
 	nftnl_set_free(set);
+}
+
+static size_t address_size(bool is_v6)
+{
+	return is_v6 ? 16 : 4;
+}
+
+/* The limit is the kernel's default: nft_dynset_init(). With a size of its own, the set would get its
+ * whole hash table at once. */
+struct nft_set nft_add_flow_set(struct nft *nft, bool is_v6, size_t n_ports, unsigned timeout_s)
+{
+	uint32_t type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4;
+	struct nft_set added;
+	struct nftnl_set *set;
+
+	for (size_t i = 0; i < n_ports; i++)
+		type = type << KEY_TYPE_BITS | NFT_KEY_PORT;
+	set = set_begin(nft, type, address_size(is_v6) + n_ports * NFT_REG32_SIZE,
+		NFT_SET_TIMEOUT | NFT_SET_EVAL, &added);
+	nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, timeout_s * UINT64_C(1000));
+	nftnl_set_set_u32(set, NFTNL_SET_GC_INTERVAL, FLOW_GC_MS);
+	set_end(nft, set);
+	return added;
+}
+
+static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_size,
+	const struct buf *keys, uint32_t flags)
+{
+	const size_t n = keys->len / key_size;
+	struct nft_set added;
+	struct nftnl_set *set = set_begin(nft, type, key_size, flags, &added);
+
+	if (!flags) /* with a size the kernel chooses a table that need not grow */
+		nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, (uint32_t)n + 1);
+	set_end(nft, set);
 	for (size_t at = 0; at < n; at += KEYS_PER_MESSAGE)
 		put_keys(nft, &added, keys->data + at * key_size, MIN(n - at, KEYS_PER_MESSAGE),
 			key_size, flags);
@@ -321,14 +376,46 @@ void nft_load_meta(struct nft *nft, enum nft_meta_keys key)
 	nftnl_expr_set_u32(e, NFTNL_EXPR_META_DREG, NFT_REG_1);
 }
 
-void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size)
+static struct nftnl_expr *add_payload(
+	struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size)
 {
 	struct nftnl_expr *e = add_expression(nft, "payload");
 
 	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_BASE, base);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_OFFSET, (uint32_t)offset);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_LEN, (uint32_t)size);
-	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_DREG, NFT_REG_1);
+	return e;
+}
+
+void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size)
+{
+	nftnl_expr_set_u32(
+		add_payload(nft, base, offset, size), NFTNL_EXPR_PAYLOAD_DREG, NFT_REG_1);
+}
+
+static size_t address_offset(bool is_v6, enum nft_end end)
+{
+	return (is_v6 ? 8 : 12) + (end == NFT_DESTINATION ? address_size(is_v6) : 0);
+}
+
+void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end)
+{
+	nft_load_payload(nft, NFT_PAYLOAD_NETWORK_HEADER, address_offset(is_v6, end),
+		address_size(is_v6));
+}
+
+void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports)
+{
+	const size_t first_register = NFT_REG32_00 + address_size(is_v6) / NFT_REG32_SIZE;
+
+	nft_load_address(nft, is_v6, end);
+	for (size_t i = 0; i < n_ports; i++) {
+		const bool is_source = (end == NFT_SOURCE) == (i == 0);
+
+		nftnl_expr_set_u32(
+			add_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, is_source ? 0 : 2, 2),
+			NFTNL_EXPR_PAYLOAD_DREG, (uint32_t)(first_register + i));
+	}
 }
 
 void nft_load_state(struct nft *nft)
@@ -444,6 +531,63 @@ void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, ui
 	nftnl_expr_set_u64(e, NFTNL_EXPR_LIMIT_UNIT, 1);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_LIMIT_BURST, burst);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_LIMIT_FLAGS, NFT_LIMIT_F_INV);
+}
+
+void nft_match_family(struct nft *nft, bool is_v6)
+{
+	nft_load_meta(nft, NFT_META_NFPROTO);
+	nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, 1);
+}
+
+void nft_match_protocol(struct nft *nft, unsigned protocol)
+{
+	nft_load_meta(nft, NFT_META_L4PROTO);
+	nft_compare_number(nft, NFT_CMP_EQ, protocol, 1);
+}
+
+void nft_match_wildcard_socket(struct nft *nft)
+{
+	struct nftnl_expr *e = add_expression(nft, "socket");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_SOCKET_KEY, NFT_SOCKET_WILDCARD);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_SOCKET_DREG, NFT_REG_1);
+	nft_compare_number(nft, NFT_CMP_EQ, 1, 1);
+}
+
+static void change_set(struct nft *nft, enum nft_dynset_ops op, const struct nft_set *set)
+{
+	struct nftnl_expr *e = add_expression(nft, "dynset");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_DYNSET_SREG_KEY, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_DYNSET_OP, op);
+	(void)nftnl_expr_set_str(e, NFTNL_EXPR_DYNSET_SET_NAME, set->name);
+}
+
+void nft_remember(struct nft *nft, const struct nft_set *set)
+{
+	change_set(nft, NFT_DYNSET_OP_UPDATE, set);
+}
+
+void nft_forget(struct nft *nft, const struct nft_set *set)
+{
+	change_set(nft, NFT_DYNSET_OP_DELETE, set);
+}
+
+void nft_set_source(struct nft *nft, const struct ip_prefix *address)
+{
+	const bool is_v6 = ip_prefix_is_v6(address);
+	struct nftnl_expr *e = add_expression(nft, "immediate");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DREG, NFT_REG_1);
+	(void)nftnl_expr_set(e, NFTNL_EXPR_IMM_DATA, address->bytes, address->bits / 8);
+	e = add_payload(nft, NFT_PAYLOAD_NETWORK_HEADER, address_offset(is_v6, NFT_SOURCE),
+		address_size(is_v6));
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_SREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_FLAGS, NFT_PAYLOAD_L4CSUM_PSEUDOHDR);
+	if (is_v6)
+		return;
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, IPV4_CHECKSUM);
 }
 
 void nft_verdict(struct nft *nft, int verdict, const char *chain)

@@ -39,6 +39,8 @@ enum nft_key {
 	NFT_KEY_PORT = 13
 };
 
+enum nft_end { NFT_SOURCE, NFT_DESTINATION };
+
 struct nft_set {
 	char name[NFT_NAME_SIZE];
 };
@@ -50,7 +52,8 @@ struct nft_spans {
 	struct nft_set set; /* nft_in_spans() adds it if it needs one; later rules share it */
 };
 
-/* Reads the counters of the table of this link into ret->drops. Returns 1 if there is such a table. */
+/* link is NULL for the table of the whole pod. Reads the counters of the table into ret->drops.
+ * Returns 1 if there is such a table. */
 int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* The same; the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
@@ -65,9 +68,15 @@ void nft_add_chain(struct nft *nft, const char *name);
 /* A base chain, which accepts what its rules do not drop. links: of the family netdev; else NULL. */
 void nft_add_hook(struct nft *nft, const char *name, unsigned hook, int priority,
 	const struct strlist *links);
+/* A base chain of the hook output. The kernel routes a packet again if the chain changes its source. */
+void nft_add_route_hook(struct nft *nft, const char *name, int priority);
 /* keys has different keys of key_size bytes each. */
 struct nft_set nft_add_set(
 	struct nft *nft, enum nft_key type, size_t key_size, const struct buf *keys);
+
+/* A set that rules fill, with at most 65535 keys. A key consists of an address and n_ports ports. */
+struct nft_set nft_add_flow_set(
+	struct nft *nft, bool is_v6, size_t n_ports, unsigned timeout_s);
 
 /* --- rules -------------------------------------------------------------------------------- */
 
@@ -77,6 +86,9 @@ void nft_rule(struct nft *nft, const char *chain);
 void nft_load_meta(struct nft *nft, enum nft_meta_keys key);
 void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size);
 void nft_load_state(struct nft *nft); /* of connection tracking: NF_CT_STATE_BIT() */
+/* The key of a flow set: the address at one end of the packet, the port there, and the other end's port. */
+void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports);
+void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end);
 void nft_mask(struct nft *nft, const void *mask, size_t size);
 
 /* The rule goes on only for packets for which these hold. */
@@ -88,7 +100,17 @@ void nft_in_set(struct nft *nft, const struct nft_set *set);
 void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 /* burst is in packets, or in bytes beyond those of one second. */
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
+void nft_match_family(struct nft *nft, bool is_v6);
+void nft_match_protocol(struct nft *nft, unsigned protocol);
+/* The packet's socket is bound to no address. */
+void nft_match_wildcard_socket(struct nft *nft);
 
-/* Each of these ends the rule. verdict: NF_ACCEPT or NFT_RETURN, or NFT_JUMP or NFT_GOTO with a chain. */
+/* Adds the loaded key to a flow set, or renews its timeout. If the set is full, the rule ends here. */
+void nft_remember(struct nft *nft, const struct nft_set *set);
+void nft_forget(struct nft *nft, const struct nft_set *set);
+/* Changes the packet's source address, and its checksums. */
+void nft_set_source(struct nft *nft, const struct ip_prefix *address);
+
+/* Each of these ends the rule. verdict: NF_ACCEPT, NFT_CONTINUE or NFT_RETURN, or NFT_JUMP or NFT_GOTO with a chain. */
 void nft_verdict(struct nft *nft, int verdict, const char *chain);
 void nft_drop(struct nft *nft, enum drop_cause cause);

@@ -154,7 +154,8 @@ static enum step decide(struct pass *p, const struct row *row)
 	if (!row->exists)
 		return STEP_CREATE;
 	if (row_is_current(row) || !may_change(p, row))
-		return row_needs_part(row) || !str_equal(row->shortages, row->wanted_shortages) ? STEP_ADDRESSES : STEP_NONE;
+		return row_needs_part(row) || row->lacks_services || !str_equal(row->shortages, row->wanted_shortages)
+			? STEP_ADDRESSES : STEP_NONE;
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;
 }
 

@@ -11,7 +11,11 @@
 struct services {
 	struct service_addresses *by_name; /* only Services that have such an address */
 	struct ip_set all;
-	bool is_outdated; /* all must be made again */
+	struct ip_set balanced, external; /* of the status of load balancers; of externalIPs */
+	bool is_outdated;                 /* the sets must be made again */
+	char *annotation; /* ANNOTATION_SERVICES for all nodes; NULL: there is no address */
+	uint64_t annotation_hash;
+	bool is_cut; /* the annotation lacks addresses */
 };
 
 extern const struct json_mask *const services_mask;
@@ -24,3 +28,7 @@ void services_fini(struct services *s);
 
 /* Valid until the next call. */
 const struct ip_set *services_addresses(struct services *s);
+/* Sets the annotation. It leaves out the addresses of Nodes, which some load balancers use. */
+void services_annotate(struct services *s, const struct ip_set *of_nodes);
+/* 0 for NULL. */
+uint64_t services_hash(const char *annotation);

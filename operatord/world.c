@@ -33,7 +33,8 @@ uint64_t version_of(const json_t *object)
 }
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
-JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_LACKED, NULL}, {LEDGER_RELEASE, NULL});
+JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
+	{LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -228,6 +229,7 @@ static void object_event(struct row *row, const json_t *object)
 	row->spec = spec;
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
 	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
+	row->services = services_hash(find_annotation(object, ANNOTATION_SERVICES));
 }
 
 /* version: by which it does not exist; what we have written later may still come. */

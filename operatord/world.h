@@ -43,7 +43,7 @@ enum step {
 	STEP_REPLACE,
 	STEP_DELETE,
 	STEP_WITHDRAW, /* removes the pools of a NodeConfig, which stays for its node's reports */
-	STEP_ADDRESSES, /* updates the part and the shortages, and leaves the rest of the spec as it is */
+	STEP_ADDRESSES, /* updates the part and the annotations, and leaves the rest of the spec as it is */
 };
 
 /* The writes of one object; writer.c. */
@@ -88,6 +88,7 @@ struct row {
 	struct ip_set ranges; /* of its address pools */
 	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
+	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
 	struct node_status status;
 
 	struct holding holding; /* by the ledger */
@@ -100,6 +101,7 @@ struct row {
 	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
 	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
 	char *wanted_shortages;
+	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	uint64_t compared;    /* hash of the variant that wanted and has_spec are valid for; 0: none */
 	uint64_t wanted;      /* hash of that spec with the node's part */
 	uint64_t held;        /* hash of the variant if the NodeConfig was seen to have it; 0: not */

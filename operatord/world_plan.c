@@ -139,6 +139,22 @@ static void compare_spec(struct row *row)
 	row->new_pools = json_hash(pools);
 }
 
+static void compare_services(struct world *w)
+{
+	const struct ip_set *all = services_addresses(&w->services);
+	cleanup_ip_set struct ip_set of_nodes = {0};
+
+	for (const struct row *row = w->rows; row && all->n > 0; row = row->hh.next) {
+		cleanup_ip_set struct ip_set own = ip_set_common(&row->node_addresses, all);
+
+		ip_set_append_all(&of_nodes, &own);
+	}
+	ip_set_sort(&of_nodes);
+	services_annotate(&w->services, &of_nodes);
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		row->lacks_services = row->services != w->services.annotation_hash;
+}
+
 void world_plan(struct world *w)
 {
 	const uint64_t now = now_ms();
@@ -154,6 +170,7 @@ void world_plan(struct world *w)
 	if (w->replan)
 		find_owners(w);
 	w->replan = w->has_new_specs = false;
+	compare_services(w);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
 		row->is_kept = !row->owner && is_kept(w, row);
 		if (row->variant && row->compared != row->variant->hash)

@@ -154,8 +154,9 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
-	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
-		"metadata", "name", row->name, "spec", variant_render(row->variant, &row->holding.part));
+	json_auto_t *object = json_pack("{ss ss s{ss s{ss*}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
+		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, w->world->services.annotation,
+		"spec", variant_render(row->variant, &row->holding.part));
 
 	start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .body = object},
 		on_node_written);
@@ -167,12 +168,14 @@ static void patch_set(json_t *patch, const char *path, json_t *value)
 	(void)json_array_append_new(patch, json_pack("{ss ss so*}", "op", value ? "add" : "remove", "path", path, "value", value));
 }
 
-static void patch_annotations(json_t *patch, const struct row *row)
+static void patch_annotations(json_t *patch, const struct world *world, const struct row *row)
 {
 	if (!row->has_annotations)
 		patch_set(patch, "/metadata/annotations", json_object());
 	if (!str_equal(row->shortages, row->wanted_shortages))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
+	if (row->lacks_services)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(world->services.annotation));
 	if (!row->write.is_only_part && row->report != REPORT_NONE)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
 			json_sprintf("%s%s", row->is_silent ? LACK_OF_REPORTS "; " : "", row->status.lacks ? row->status.lacks : ""));
@@ -186,7 +189,7 @@ static void start_patch(struct writer *w, struct row *row)
 	json_t *pools;
 
 	patch_set(patch, "/metadata/resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
-	patch_annotations(patch, row);
+	patch_annotations(patch, w->world, row);
 	if (row->step == STEP_REPLACE)
 		patch_set(patch, "/spec", variant_render(row->variant, &row->holding.part));
 	else if (row_needs_part(row) && (pools = row_new_address_pools(row)))

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "common/record/json_member.h"
+#include "statctl/route_warnings.h"
 
 /* One request of the object that is checked. */
 struct subject {
@@ -41,6 +42,7 @@ void address_warnings_add_pools(
 	if (!w->gateways)
 		w->gateways = json_object();
 	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
+		address_pool_add_subnets(pool, &w->subnets);
 		for (size_t k = 0; k < pool->ranges.n; k++)
 			if (pool->ranges.v[k].gateway)
 				(void)json_object_set_new(w->gateways,
@@ -161,6 +163,19 @@ static void check_preferred_route(const struct subject *s)
 		r->name, unless ? unless : "");
 }
 
+static void check_gateways(const struct subject *s)
+{
+	const struct device_config *config = &s->request->config;
+
+	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
+		cleanup_free char *why = route_why_doubtful(config, route, &s->all->subnets);
+		const unsigned line = why ? line_of_value(s, route->destination) : 0;
+
+		if (line > 0)
+			add_warning(s, line, "%s", why);
+	}
+}
+
 void address_warnings_find(struct address_warnings *w, const struct doc *doc,
 	const char *namespace, const struct examined *examined, struct strlist *to)
 {
@@ -186,6 +201,7 @@ void address_warnings_find(struct address_warnings *w, const struct doc *doc,
 		for (size_t i = 0; i < options->addresses.n; i++)
 			check_static_address(&s, options->addresses.v[i].address);
 		check_preferred_route(&s);
+		check_gateways(&s);
 	}
 	JSON_FOR_EACH_MEMBER (text, unused, s.found)
 		strlist_add(to, text);
@@ -196,4 +212,5 @@ void address_warnings_fini(struct address_warnings *w)
 {
 	json_decref(w->gateways);
 	json_decref(w->claimed);
+	ip_set_fini(&w->subnets);
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The warnings of `check` about static addresses: parameters that a node accepts, and that probably
+ * The warnings of `check` about static addresses and routes: parameters that a node accepts, and that probably
  * do not do what their author wants. Each is a text "FILE:LINE: MESSAGE".
  */
 
@@ -11,8 +11,9 @@
 
 /* What the files have. Zeroed, it is empty. */
 struct address_warnings {
-	json_t *gateways; /* address -> the name of its address pool */
-	json_t *claimed;  /* VLAN and address -> the first ResourceClaim that has it */
+	json_t *gateways;      /* address -> the name of its address pool */
+	struct ip_set subnets; /* of all ranges */
+	json_t *claimed;       /* VLAN and address -> the first ResourceClaim that has it */
 };
 
 /* Adds the gateways of a configuration. All configurations come before the first object. */

@@ -20,6 +20,7 @@
 #include "statctl/expansion.h"
 #include "statctl/node_groups.h"
 #include "statctl/policy.h"
+#include "statctl/route_warnings.h"
 #include "statctl/words.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/examine.h"
@@ -327,6 +328,23 @@ static void warn_of_pool(const struct doc *doc, const json_t *object, const char
 	free(why);
 }
 
+/* An ipvlan in the modes l3 and l3s has its routes without a gateway. */
+static void warn_of_routes(const struct doc *doc, const json_t *object, const struct node_config_spec *spec, struct strlist *to)
+{
+	for (const char *const *list = (const char *const[]){"pools", "addressPools", "networks", NULL}; *list; list++)
+		JSON_FOR_EACH_AT (i, entry, json_object_get(json_object_get(object, "spec"), *list)) {
+			const char *name = text_at(entry, "name");
+			const struct pool *pool = pool_find(&spec->pools, name);
+
+			if (strncasecmp(text_at(entry, "mode"), "l3", strlen("l3")) == 0)
+				continue;
+			if (json_object_get(entry, "routes"))
+				warn_of_pool(doc, object, *list, i, ".routes", address_pool_why_doubtful(address_pool_find(&spec->address_pools, name)), to);
+			if (pool && json_object_get(entry, "parameters"))
+				warn_of_pool(doc, object, *list, i, ".parameters", pool_why_doubtful(spec, pool), to);
+		}
+}
+
 /* What a node runs with is no mistake. */
 static void check_config(const struct doc *doc, const json_t *object, struct strlist *warnings)
 {
@@ -360,6 +378,7 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 			warn_of_pool(doc, object, "networks", i, ".mode",
 				xstrdup("with source a pod receives only from sourceMACs, which a network does not have: use deviceManagerConfigs.macvlan"),
 				warnings);
+	warn_of_routes(doc, object, &config.spec, warnings);
 	examples_fini(&examples);
 	config_fini(&config);
 }

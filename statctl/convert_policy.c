@@ -185,7 +185,7 @@ static const char *read_protocol(struct section *s)
 	const json_t *value = section_any(s, "protocol");
 	const char *text = value ? json_string_value(value) : transport_names[TRANSPORT_TCP];
 
-	for (size_t i = 0; text && i < TRANSPORT_MAX; i++)
+	for (size_t i = 0; text && i < TRANSPORTS_WITH_PORTS; i++)
 		if (strcasecmp(text, transport_names[i]) == 0)
 			return transport_names[i];
 	section_remark(s, "protocol", REMARK_ERROR,

@@ -5,6 +5,7 @@
  *	from <address of eth0>                    the main table, unless that names a claimed link
  *	from <address of eth0>                    the copy: answers leave where their request has arrived
  *	to <address of the node>, without source  the copy: a socket that is not bound reaches the node as before
+ *	without source                            a table with the load balancer addresses that the link covers
  *	to <subnet of the cluster>                the main table, if that has a route within the subnet
  *	to <subnet of the cluster>, without source  the copy
  *
@@ -25,12 +26,12 @@
 #include "common/manager/link_rules.h"
 #include "common/record/check.h"
 
-#define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
-#define CLUSTER_METRIC 65535      /* behind a claim's route to the same destination */
-#define MAX_SOURCES    4          /* addresses of eth0 in one family; Kubernetes has one */
+#define CLUSTER_METRIC 65535 /* behind a claim's route to the same destination */
+#define MAX_SOURCES    4     /* addresses of eth0 in one family; Kubernetes has one */
 #define MAX_NODE_RULES                                                                         \
 	200 /* addresses of one family: each is compared with each new connection */
-#define NO_ROUTE (-1)
+#define MAX_PLANNED_ROUTES 400 /* of one family; all must fit into MAX_UNICAST_ROUTES */
+#define NO_ROUTE           (-1)
 
 /* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
 #define GUESSED_LENGTH_IPV4 16
@@ -93,7 +94,9 @@ bool link_cluster_is_touched(const struct link_cluster *c, const struct device_c
 {
 	if (!c->node || !config || config_interface(config)->vrf)
 		return false;
-	return config->routes.n > 0 || may_be_near(c, config);
+	return config->routes.n > 0 || config_router(config, false) ||
+	       config_router(config, true) || config_interface(config)->source_routing_only.v ||
+	       may_be_near(c, config);
 }
 
 /* Whether the link's settings may depend on this address of the node. */
@@ -118,7 +121,9 @@ uint64_t link_cluster_hash(const struct node_net *node, const struct device_conf
 
 	for (size_t i = 0, next; i < node->own.n; i = next) {
 		const struct own_address *a = &node->own.v[i];
-		uint64_t facts[] = {a->ip.high, a->ip.low, a->length, a->is_on_uplink, 0};
+		const struct ip_prefix router = node_net_router(node, a);
+		uint64_t facts[] = {a->ip.high, a->ip.low, a->length, a->is_on_uplink, 0,
+			siphash_stable(router.bytes, sizeof(router.bytes))};
 
 		for (next = i + 1; next < node->own.n; next++)
 			if (ip_compare(node->own.v[next].ip, a->ip) != 0)
@@ -174,7 +179,7 @@ static const struct link_route *find_own(const struct planning *k, const struct 
 /* Whether packets without a source may take this route of the claimed link. */
 static bool is_in_force(const struct planning *k, const struct link_route *route)
 {
-	if (route->ifindex != k->link->info->ifindex ||
+	if (route->ifindex != k->link->info->ifindex || route->proto == CLUSTER_PROTO ||
 		ip_prefix_is_v6(&route->destination) != k->v6)
 		return false;
 	if (route->table != RT_TABLE_MAIN)
@@ -228,16 +233,17 @@ bool cluster_plan_has_route(const struct route_list *routes, const struct link_r
 	LIST_FOR_EACH (const struct link_route, other, routes)
 		if (other->proto == CLUSTER_PROTO && other->table == route->table &&
 			other->metric == route->metric && other->ifindex == route->ifindex &&
+			ip_address_equal(&other->gateway, &route->gateway) &&
 			ip_prefix_equal(&other->destination, &route->destination))
 			return true;
 	return false;
 }
 
-static void want_route(const struct planning *k, struct link_route route)
+void cluster_plan_add_route(struct cluster_plan *plan, struct link_route route)
 {
 	route.proto = CLUSTER_PROTO;
-	if (!cluster_plan_has_route(&k->plan->routes, &route))
-		LIST_ADD(&k->plan->routes, route);
+	if (!cluster_plan_has_route(&plan->routes, &route))
+		LIST_ADD(&plan->routes, route);
 }
 
 /* Routes without a gateway come first, because they lead to the gateways. The default route comes
@@ -252,7 +258,7 @@ static void copy_own_routes(const struct planning *k)
 			copy.table = CLUSTER_TABLE;
 			if (is_own(k, route) &&
 				turn == (is_default ? 2 : route->gateway.bits > 0))
-				want_route(k, copy);
+				cluster_plan_add_route(k->plan, copy);
 		}
 }
 
@@ -304,21 +310,13 @@ static uint32_t choose_priority(const struct rule_list *rules)
 	return priority;
 }
 
-/* rule has what differs from a rule for all protocols that leads to the copy. It is put where the
- * kernel would put it. */
-static void want_rule(const struct planning *k, struct link_rule rule,
-	const struct ip_prefix *source, const struct ip_prefix *destination)
+void cluster_plan_add_rule(struct cluster_plan *plan, bool v6, struct link_rule rule)
 {
-	struct rule_list *rules = &k->plan->rules;
+	struct rule_list *rules = &plan->rules;
 	size_t at = rules->n;
 
-	rule.family = k->v6 ? AF_INET6 : AF_INET;
-	rule.priority = rule.priority ? rule.priority : k->priority;
-	rule.table = rule.table ? rule.table : CLUSTER_TABLE;
+	rule.family = v6 ? AF_INET6 : AF_INET;
 	rule.proto = CLUSTER_PROTO;
-	rule.finds_source = k->v6 && source->bits && destination->bits;
-	rule.source = *source;
-	rule.destination = *destination;
 	LIST_FOR_EACH (const struct link_rule, other, rules)
 		if (link_rule_equal(other, &rule))
 			return;
@@ -326,6 +324,18 @@ static void want_rule(const struct planning *k, struct link_rule rule,
 	for (; at > 0 && rules->v[at - 1].priority > rule.priority; at--)
 		rules->v[at] = rules->v[at - 1];
 	rules->v[at] = rule;
+}
+
+/* rule has what differs from a rule for all protocols that leads to the copy. */
+static void want_rule(const struct planning *k, struct link_rule rule,
+	const struct ip_prefix *source, const struct ip_prefix *destination)
+{
+	rule.priority = rule.priority ? rule.priority : k->priority;
+	rule.table = rule.table ? rule.table : CLUSTER_TABLE;
+	rule.finds_source = k->v6 && source->bits && destination->bits;
+	rule.source = *source;
+	rule.destination = *destination;
+	cluster_plan_add_rule(k->plan, k->v6, rule);
 }
 
 /* A lookup without a source has 0.0.0.0 in IPv4. In IPv6 it matches a rule only by the source that
@@ -364,6 +374,8 @@ static void keep_source(const struct planning *k, const struct ip_prefix *source
 
 	if (!k->uses_source)
 		want_rule(k, in_main, source, &any);
+	if (!k->uses_source && k->link->answers)
+		strlist_add_once(k->link->answers, ip_address_text(source).s);
 	want_rule(k, (struct link_rule){0}, source, k->uses_source ? source : &any);
 }
 
@@ -444,22 +456,27 @@ static bool is_taken(
 	       (table != RT_TABLE_MAIN || length >= length_if_covers(own, subnet));
 }
 
-/* For a table to which a rule of the claim leads. */
-static void keep_in_table(
-	const struct planning *k, uint32_t table, const struct ip_prefix *subnet, int longest)
+/* Gives a table the way that the pod's own network has to the subnet. */
+static void copy_own_route(
+	const struct planning *k, uint32_t table, const struct ip_prefix *subnet)
 {
-	struct link_route route;
+	struct link_route route = *find_own(k, subnet);
 
-	if (!is_taken(k, table, subnet, longest))
-		return;
-	route = *find_own(k, subnet);
 	route.table = table;
 	route.metric = CLUSTER_METRIC;
 	/* the kernel looks for the gateway in the route's table, and then by the claim's rule */
 	route.on_link |= table != RT_TABLE_MAIN && route.gateway.bits &&
 			 !ip_prefix_is_link_local(&route.gateway);
 	route.destination = *subnet;
-	want_route(k, route);
+	cluster_plan_add_route(k->plan, route);
+}
+
+/* For a table to which a rule of the claim leads. */
+static void keep_in_table(
+	const struct planning *k, uint32_t table, const struct ip_prefix *subnet, int longest)
+{
+	if (is_taken(k, table, subnet, longest))
+		copy_own_route(k, table, subnet);
 }
 
 /* Both rules come after the claim's own. */
@@ -523,6 +540,56 @@ static void keep_subnets(const struct planning *k)
 		keep_subnet(k, ip_prefix_subnet(&pods), DEFAULT_ROUTE_MAX_LEN);
 }
 
+/* --- load balancer and external addresses ------------------------------------------------- */
+
+static void remove_address(struct ip_set *from, const struct ip_prefix *address)
+{
+	struct ip_span span = {ip_of(address), ip_of(address)};
+
+	if (address->bits)
+		ip_set_remove(from, &(struct ip_set){&span, 1});
+}
+
+/* The addresses of Services that the link's routes cover. A route to a single address is meant as it is, and
+ * the link's routers stay on the link. */
+static struct ip_set covered_services(const struct planning *k)
+{
+	cleanup_ip_set struct ip_set services = ip_set_parse(k->cluster->service_addresses);
+	cleanup_ip_set struct ip_set wanted = ip_set_of_family(&services, k->v6), covered = {0};
+
+	remove_address(&wanted, &k->link->router.gateway);
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+		if (!is_in_force(k, route))
+			continue;
+		remove_address(&wanted, &route->gateway);
+		if (route->destination.length == route->destination.bits)
+			remove_address(&wanted, &route->destination);
+		ip_set_append(&covered, ip_span_of(&route->destination));
+	}
+	ip_set_sort(&covered);
+	return ip_set_common(&wanted, &covered);
+}
+
+/* They get routes instead of rules, so that a lookup takes no longer if there are many. */
+static void keep_services(const struct planning *k)
+{
+	cleanup_ip_set struct ip_set rest = covered_services(k);
+
+	if (rest.n > 0)
+		want_unbound_rule(k, (struct link_rule){.table = SERVICES_TABLE},
+			&k->own_default->destination);
+	while (rest.n > 0 && k->plan->routes.n < MAX_PLANNED_ROUTES) {
+		const struct ip_prefix subnet = ip_span_first_subnet(rest.v[0]);
+		struct ip_span done = ip_span_of(&subnet);
+
+		copy_own_route(k, SERVICES_TABLE, &subnet);
+		ip_set_remove(&rest, &(struct ip_set){&done, 1});
+	}
+	if (rest.n > 0)
+		LOG(WARN, FIELDS(F("link", k->link->info->name)),
+			"a pod's routes cover too many load balancer addresses, so it may not reach some: name their subnet in clusterSubnets");
+}
+
 /* --- one link ----------------------------------------------------------------------------- */
 
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
@@ -543,13 +610,17 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 		k.own_table = RT_TABLE_MAIN;
 	k.own_default = find_own(&k, &everything);
 	if (!k.own_default || !link_cluster_is_touched(cluster, k.config) ||
-		(!may_be_near(cluster, k.config) && !has_routes_in_force(&k)))
+		(!may_be_near(cluster, k.config) && !has_routes_in_force(&k) &&
+			!link->router.gateway.bits))
+		return 0;
+	if (config_interface(k.config)->source_routing_only.v && !has_routes_in_force(&k))
 		return 0;
 	if (read_sources(&k, err) < 0)
 		return -1;
 	if (k.n_sources == 0)
 		return 0;
 	k.uses_source = claim_uses_source(&k);
+	to->pod_address = k.sources[0];
 	for (size_t i = 0; i < k.n_sources; i++)
 		keep_source(&k, &k.sources[i]);
 	/* if there are too many, the addresses with a subnet come first: the others are virtual ones */
@@ -557,5 +628,6 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	keep_node_addresses(&k, false, &n_addresses);
 	copy_own_routes(&k);
 	keep_subnets(&k);
+	keep_services(&k);
 	return 0;
 }

@@ -21,6 +21,8 @@ struct link_cluster {
 	struct nl *host;
 	const struct strlist *subnets; /* of pods and Services */
 	bool guesses_pods;             /* subnets does not have those of the pods */
+	const struct strlist
+		*service_addresses; /* spans of load balancer and external addresses */
 };
 
 /* Whether a link may need a rule. Asks nothing of the kernel. */
@@ -42,12 +44,17 @@ struct claimed_link {
 	const struct link_info *info;
 	const struct device_config *config;
 	struct neighbor_list neighbors;
+	struct address_list addresses;
+	struct link_route router; /* answer_plan_router() for the family that is planned */
+	struct strlist
+		*answers; /* the plans add the addresses of struct udp_answers; may be NULL */
 };
 
 /* For one family, in the order in which the kernel must have them. */
 struct cluster_plan {
 	struct rule_list rules;
 	struct route_list routes;
+	struct ip_prefix pod_address; /* of eth0; none if no link needs a rule for it */
 };
 
 /* Adds what one link needs. */
@@ -55,3 +62,6 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	const struct claimed_link *link, struct cluster_plan *to, struct err *err);
 /* Whether the list has this route of a plan. */
 bool cluster_plan_has_route(const struct route_list *routes, const struct link_route *route);
+/* These add nothing twice. The rule needs its priority, and is put where the kernel would put it. */
+void cluster_plan_add_route(struct cluster_plan *plan, struct link_route route);
+void cluster_plan_add_rule(struct cluster_plan *plan, bool v6, struct link_rule rule);

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 
 #include "common/base/log.h"
+#include "common/manager/answer_plan.h"
 #include "common/manager/link_mark.h"
 #include "common/manager/link_rules.h"
 
@@ -69,12 +70,26 @@ static int delete_rules(struct nl *pod, const struct rule_list *rules, struct er
 	return 0;
 }
 
+/* Deletes the route that a link's table has to the same destination by an earlier router. */
+static int delete_replaced(
+	const struct pod_routing *pod, const struct link_route *wanted, struct err *err)
+{
+	LIST_FOR_EACH (const struct link_route, old, &pod->routes)
+		if (old->table >= ANSWER_TABLES && old->table == wanted->table &&
+			old->metric == wanted->metric &&
+			ip_prefix_equal(&old->destination, &wanted->destination))
+			return nl_route_del(pod->nl, old, err);
+	return 0;
+}
+
 static int add_routes(
 	const struct pod_routing *pod, const struct route_list *routes, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_route, route, routes)
 		if (!cluster_plan_has_route(&pod->routes, route) &&
-			nl_route_add(pod->nl, route, err) < 0 && err->kind != ERR_CONFLICT)
+			(delete_replaced(pod, route, err) < 0 ||
+				(nl_route_add(pod->nl, route, err) < 0 &&
+					err->kind != ERR_CONFLICT)))
 			return err_wrap(
 				err, "route to %s", ip_prefix_text(&route->destination).s);
 	return 0;
@@ -120,7 +135,9 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 	const struct device_attach *a, struct pod_links *ret, struct err *err)
 {
 	ret->is_whole = !a->lacks_services.v;
-	LIST_ADD(ret, (struct claimed_link){own->info, own->config, {0}});
+	LIST_ADD(ret,
+		(struct claimed_link){
+			.info = own->info, .config = own->config, .answers = own->answers});
 	LIST_FOR_EACH (const struct link_neighbor, neighbor, &own->neighbors)
 		LIST_ADD(&ret->v[0].neighbors, *neighbor);
 	LIST_FOR_EACH (const struct link_info, info, &pod->marked) {
@@ -131,11 +148,15 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 		ret->is_whole &= other || info->numbers[LINK_GROUP] != LINK_GROUP_CLAIMED;
 		if (!other)
 			continue;
-		LIST_ADD(ret, (struct claimed_link){info, other->config, {0}});
+		LIST_ADD(ret, (struct claimed_link){.info = info, .config = other->config});
 		if (info->far_lower && nl_neighbor_list(pod->nl, info->ifindex,
 					       &ret->v[ret->n - 1].neighbors, err) < 0)
 			return -1;
 	}
+	LIST_FOR_EACH (struct claimed_link, link, ret)
+		if (nl_address_list_all(pod->nl, link->info->ifindex, &link->addresses, err) <
+			0)
+			return -1;
 	qsort(ret->v, ret->n, sizeof(*ret->v), compare_names);
 	return 0;
 }
@@ -146,8 +167,11 @@ static int keep_family(const struct link_cluster *c, const struct pod_routing *p
 	struct cluster_plan plan = {0};
 	int rc = 0;
 
+	LIST_FOR_EACH (struct claimed_link, link, links)
+		link->router = answer_plan_router(c, pod, link);
 	for (size_t i = 0; rc == 0 && i < links->n; i++)
 		rc = cluster_plan_add(c, pod, &links->v[i], &plan, err);
+	answer_plan_add(c, pod, links->v, links->n, &plan);
 	if (rc == 0)
 		rc = apply_plan(pod, &plan, links->is_whole, err);
 	rule_list_fini(&plan.rules);
@@ -180,8 +204,10 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 		pod.rules = v6 ? ipv6 : ipv4;
 		rc |= keep_family(c, &pod, &links, err);
 	}
-	LIST_FOR_EACH (struct claimed_link, link, &links)
+	LIST_FOR_EACH (struct claimed_link, link, &links) {
 		neighbor_list_fini(&link->neighbors);
+		address_list_fini(&link->addresses);
+	}
 	free(links.v);
 	link_list_fini(&pod.marked);
 	route_list_fini(&pod.routes);
@@ -189,13 +215,28 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 }
 
 int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
-	const struct claimed_link *link, const struct device_attach *a, struct err *err)
+	const struct claimed_link *link, const struct device_attach *a,
+	struct udp_answers **answers, struct err *err)
 {
+	cleanup_strlist struct strlist addresses = {0};
+	struct link_info info = *link->info;
+	struct claimed_link own = *link;
 	int rc = 1;
 
-	for (int round = 0; rc > 0 && round < MAX_ROUNDS; round++)
-		rc = keep_once(pod, c, link, a, err);
-	return rc < 0 ? err_wrap(err, "keeping the cluster on the pod's own interface") : 0;
+	info.up = true; /* the caller may have read it before it set the link up */
+	own.info = &info;
+	own.answers = &addresses;
+	for (int round = 0; rc > 0 && round < MAX_ROUNDS; round++) {
+		strlist_fini(&addresses);
+		rc = keep_once(pod, c, &own, a, err);
+	}
+	if (rc < 0)
+		return err_wrap(err, "keeping the cluster on the pod's own interface");
+	if (!*answers)
+		*answers = xcalloc(1, sizeof(**answers));
+	strlist_fini(&(*answers)->addresses);
+	strlist_add_all(&(*answers)->addresses, &addresses);
+	return 0;
 }
 
 int link_cluster_clean(struct nl *pod, struct err *err)

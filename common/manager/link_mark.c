@@ -82,7 +82,7 @@ static bool is_of_claims(const struct link_info *link, const struct strlist *cla
 	       strlist_has(claim_uids, mark.claim_uid);
 }
 
-int link_check_names(struct nl *pod, const struct name_list *list, struct err *err)
+int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err)
 {
 	for (size_t i = 0; i < list->names.n; i++) {
 		cleanup_link_info struct link_info link = {0};
@@ -91,9 +91,13 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct err *e
 		if (nl_link_get(pod, name, &link, err) == 0) {
 			if (is_of_claims(&link, &list->claim_uids))
 				continue;
+			if (taken && strlist_has(&list->numbered, name)) {
+				strlist_add(taken, name);
+				continue;
+			}
 			return err_set(err, ERR_CONFLICT,
 				"interface name collision: \"%s\" already exists in pod "
-				"namespace (possibly from CNI)",
+				"namespace (possibly from CNI): choose another podIfName; net%%d takes a free number",
 				name);
 		}
 		if (err->kind != ERR_NOT_FOUND)

@@ -42,8 +42,9 @@ int link_check_owner(
 	const struct link_info *link, const char *device, const char *mark, struct err *err);
 
 /* ERR_CONFLICT if a link in this namespace has one of the names or has one as an alternative
- * name, unless it carries the mark of one of the list's claims. */
-int link_check_names(struct nl *pod, const struct name_list *list, struct err *err);
+ * name, unless it carries the mark of one of the list's claims. A numbered name is added to taken
+ * instead, unless that is NULL. */
+int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err);
 
 /* Finds links with the mark of a claim that is not in claim_uids. *ret is zeroed. */
 int link_find_leftovers(struct nl *nl, const struct strlist *claim_uids, struct link_list *ret,

@@ -366,7 +366,8 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.mark = g->mark,
 		.a = g->a,
 		.of_node = g->ends->of_node,
-		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v}};
+		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses},
+		.answers = &g->ret->answers};
 
 	if (link_setup_is_complete(link) || (!link->up && attach_only_updates(g->a))) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));

@@ -19,8 +19,6 @@
 #include "common/manager/link_vrf.h"
 #include "common/netdev/nl_rule.h"
 
-/* The table of interface.sourceRouting is this plus the link's index: above those of VRFs. */
-#define SOURCE_TABLES    10000
 #define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
 
 struct routing {
@@ -203,6 +201,20 @@ static int fill_table(const struct routing *r, struct err *err)
 
 /* --- a table of its own ------------------------------------------------------------------- */
 
+/* With sourceRoutingOnly every address has IFA_F_NOPREFIXROUTE, so the parameters decide. */
+static bool wants_subnet_route(const struct device_config *config, const struct link_address *a)
+{
+	if (!config_interface(config)->source_routing_only.v)
+		return !(a->flags & IFA_F_NOPREFIXROUTE);
+	LIST_FOR_EACH (const struct address_option, option, &config->interface->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address);
+
+		if (ip_address_equal(&address, &a->local))
+			return !option->no_prefix_route.v;
+	}
+	return true;
+}
+
 /* As the kernel does in the main table. */
 static int add_subnet(const struct routing *r, const struct link_address *a, struct err *err)
 {
@@ -215,7 +227,7 @@ static int add_subnet(const struct routing *r, const struct link_address *a, str
 		.type = RTN_UNICAST,
 	};
 
-	return a->flags & IFA_F_NOPREFIXROUTE ? 0 : add_route(r, &route, true, err);
+	return wants_subnet_route(r->config, a) ? add_route(r, &route, true, err) : 0;
 }
 
 static int add_source_rule(
@@ -262,7 +274,7 @@ static int remove_source_rules(struct nl *pod, int family, uint32_t table, struc
 
 int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err)
 {
-	if (!config_interface(config)->source_routing.v)
+	if (!config_routes_by_source(config))
 		return 0;
 	if (remove_source_rules(pod, AF_INET, 0, err) < 0 ||
 		remove_source_rules(pod, AF_INET6, 0, err) < 0)
@@ -280,7 +292,7 @@ static bool is_dropped(const struct routing *r, const struct link_change *change
 	if (route->proto != LINK_PROTO && (!inherits || route_is_of_the_kernel(route)))
 		return false;
 	if (route->table == SOURCE_TABLES + (uint32_t)r->ifindex &&
-		!config_interface(r->config)->source_routing.v)
+		!config_routes_by_source(r->config))
 		return true;
 	if (is_default && strlist_has(&change->paths, "interface.defaultRoute"))
 		return true;
@@ -328,9 +340,9 @@ int link_routes_add(struct nl *pod, int ifindex, const struct device_config *con
 
 	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
 		return err_wrap(err, "interface.vrf");
-	if (fill_table(&r, err) < 0)
+	if (!options->source_routing_only.v && fill_table(&r, err) < 0)
 		return -1;
-	if (!options->source_routing.v)
+	if (!config_routes_by_source(config))
 		return 0;
 	/* a link that was lost has left the rules of a table with another number */
 	if (link_routes_clean(pod, config, err) < 0)

@@ -11,6 +11,12 @@
 #define SOURCE_PROTO  (LINK_PROTO + 1) /* of the rules of interface.sourceRouting */
 #define CLUSTER_PROTO (LINK_PROTO + 2) /* cluster_plan.h */
 
+/* Routing tables. A link's own table has one of the first two numbers plus the link's index. */
+#define SOURCE_TABLES  10000      /* of interface.sourceRouting: above those of VRFs */
+#define ANSWER_TABLES  2120000000 /* answer_plan.h */
+#define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
+#define SERVICES_TABLE 2110000001
+
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
 
 /* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */

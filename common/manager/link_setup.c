@@ -223,6 +223,8 @@ static int add_address(const struct link_setup *s, int ifindex, struct link_addr
 {
 	if (is_source(s, a))
 		a->flags |= IFA_F_NODAD;
+	if (config_interface(s->config)->source_routing_only.v)
+		a->flags |= IFA_F_NOPREFIXROUTE;
 	return nl_address_add(s->pod, ifindex, a, err) < 0 && err->kind != ERR_CONFLICT ? -1 : 0;
 }
 
@@ -241,6 +243,8 @@ static void address_of(const struct address_option *option, struct link_address 
 	ret->preferred_s = option->preferred_lifetime.set ? (uint32_t)option->preferred_lifetime.v : ret->valid_s;
 	if (option->peer)
 		ret->peer.length = ret->local.length;
+	else if (!option->broadcast)
+		ret->broadcast = ip_broadcast_of(&ret->local);
 }
 
 static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
@@ -344,7 +348,7 @@ bool link_setup_is_complete(const struct link_info *link)
 static bool has_routing(const struct link_setup *s)
 {
 	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
-	       config_interface(s->config)->source_routing.v || link_cluster_is_touched(&s->cluster, s->config) ||
+	       config_routes_by_source(s->config) || link_cluster_is_touched(&s->cluster, s->config) ||
 	       (s->of_node && s->of_node->n > 0) || (s->cluster.node && s->a->allocation->view) ||
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
@@ -353,7 +357,7 @@ static bool changes_routes(const struct link_setup *s)
 {
 	return has_changed(s, "routes") || has_changed(s, "interface.defaultRoute") ||
 	       has_changed(s, "interface.sourceRouting") ||
-	       (has_changed(s, "rules") && config_interface(s->config)->source_routing.v);
+	       (has_changed(s, "rules") && config_routes_by_source(s->config));
 }
 
 /* Removes what the link's earlier parameters have added. Rules outlast a link, so this is also for a new one. */
@@ -376,9 +380,10 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct route_li
 
 static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
-	const struct claimed_link own = {link, s->config, s->of_node ? *s->of_node : (struct neighbor_list){0}};
+	const struct claimed_link own = {
+		.info = link, .config = s->config, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){0}};
 
-	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, err) : 0;
+	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, s->answers, err) : 0;
 }
 
 /* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan has its

@@ -178,11 +178,12 @@ static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, stru
 }
 
 static int serve_check(struct manager *m, const void *request, int *fds,
-	void *result UNUSED, struct err *err)
+	void *result, struct err *err)
 {
+	struct name_list_result *r = result;
 	cleanup_nl struct nl pod = {0};
 
-	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, err);
+	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, &r->taken, err);
 }
 
 static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
@@ -306,7 +307,7 @@ static int attach_moving(struct manager *m, struct moving *mv, struct device_att
 {
 	const bool brings_up = a.in_place.v && !a.keep_down.v;
 
-	if (a.check && link_check_names(&mv->pod, a.check, err) < 0)
+	if (a.check && link_check_names(&mv->pod, a.check, NULL, err) < 0)
 		return without_not_found(err_wrap(err, NAMES_ARE_INVALID), err);
 	if (a.may_be_there.v && !brings_up && link_view_compare(m, &mv->device, &change->paths, err) < 0)
 		return without_not_found(-1, err);

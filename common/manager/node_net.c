@@ -20,6 +20,8 @@ static void forget_network(struct node_net *net)
 {
 	free(take_ptr(net->own.v));
 	net->own.n = net->own.max = 0;
+	free(take_ptr(net->routers.v));
+	net->routers.n = 0;
 	ip_set_fini(&net->addresses);
 	ip_set_fini(&net->next_hops);
 	ip_set_fini(&net->subnets);
@@ -35,6 +37,28 @@ void node_net_fini(struct node_net *net)
 bool own_address_has_subnet(const struct own_address *a)
 {
 	return ip_compare(a->subnet.first, a->subnet.last) != 0;
+}
+
+static bool span_has(struct ip_span span, struct ip ip)
+{
+	return ip_compare(span.first, ip) <= 0 && ip_compare(ip, span.last) <= 0;
+}
+
+struct ip_prefix node_net_router(const struct node_net *net, const struct own_address *a)
+{
+	const struct node_router *best = NULL;
+
+	LIST_FOR_EACH (const struct node_router, router, &net->routers) {
+		const bool is_in_subnet =
+			ip_prefix_is_link_local(&router->address)
+				? ip_is_v6(a->ip)
+				: span_has(a->subnet, ip_of(&router->address));
+
+		if (router->ifindex == a->ifindex && is_in_subnet &&
+			(!best || router->rank < best->rank))
+			best = router;
+	}
+	return best ? best->address : (struct ip_prefix){0};
 }
 
 static struct own_address own_address_of(const struct node_address *from)
@@ -72,11 +96,6 @@ static void add_next_hop(struct listing *l, struct ip ip)
 	}
 }
 
-static bool span_has(struct ip_span span, struct ip ip)
-{
-	return ip_compare(span.first, ip) <= 0 && ip_compare(ip, span.last) <= 0;
-}
-
 /* Routes are listed after addresses. DHCPv6 gives a /128, and a router names the subnet. */
 static void add_route(struct node_net *net, bool is_default, const struct own_address *route)
 {
@@ -103,6 +122,10 @@ static void on_listed(void *listing, const struct node_address *address)
 		add_next_hop(l, a.ip);
 		return;
 	}
+	if (address->kind == NODE_DEFAULT && address->gateway.bits == address->prefix.bits)
+		LIST_ADD(&net->routers,
+			(struct node_router){address->gateway, address->ifindex,
+				(uint64_t)!address->is_of_main_table << 32 | address->metric});
 	if (address->kind != NODE_OWN) {
 		add_route(net, address->kind == NODE_DEFAULT, &a);
 		return;

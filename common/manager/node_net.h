@@ -21,6 +21,13 @@ struct own_address {
 	bool is_on_uplink; /* its link has a default route, of either family */
 };
 
+/* The gateway of a default route. */
+struct node_router {
+	struct ip_prefix address;
+	int ifindex;
+	uint64_t rank; /* the lowest is preferred */
+};
+
 struct node_net {
 	int reports_fd;
 	int wake_fd; /* readable after a change of an address or a default route */
@@ -29,6 +36,10 @@ struct node_net {
 		struct own_address *v;
 		size_t n, max;
 	} own; /* sorted by address */
+	struct {
+		struct node_router *v;
+		size_t n;
+	} routers;
 	struct ip_set addresses, next_hops;
 	struct ip_set subnets; /* those with more than one address */
 	int64_t hash;          /* of addresses and next_hops; not negative */
@@ -41,3 +52,5 @@ void node_net_fini(struct node_net *net);
 int node_net_update(struct node_net *net, struct nl *host, struct err *err);
 
 bool own_address_has_subnet(const struct own_address *a);
+/* The node's router in the subnet of this address, or none. */
+struct ip_prefix node_net_router(const struct node_net *net, const struct own_address *a);

@@ -26,7 +26,7 @@ bool link_rule_equal(const struct link_rule *a, const struct link_rule *b)
 	       a->mask == b->mask && (!a->mask || a->mark == b->mark) && strcmp(a->incoming, b->incoming) == 0 &&
 	       a->proto == b->proto && a->is_inverted == b->is_inverted && a->ip_proto == b->ip_proto &&
 	       a->suppressed_group == b->suppressed_group && a->least_length == b->least_length &&
-	       a->finds_source == b->finds_source;
+	       a->finds_source == b->finds_source && strcmp(a->outgoing, b->outgoing) == 0;
 }
 
 static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
@@ -56,6 +56,8 @@ static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 		ret->least_length = nl_u32_or_0(attrs[FRA_SUPPRESS_PREFIXLEN]) + 1;
 	if (attrs[FRA_IIFNAME])
 		(void)nla_strlcpy(ret->incoming, attrs[FRA_IIFNAME], sizeof(ret->incoming));
+	if (attrs[FRA_OIFNAME])
+		(void)nla_strlcpy(ret->outgoing, attrs[FRA_OIFNAME], sizeof(ret->outgoing));
 	return true;
 }
 
@@ -115,6 +117,8 @@ static int describe(struct rtnl_rule *to, const struct link_rule *r)
 	}
 	if (*r->incoming)
 		(void)rtnl_rule_set_iif(to, r->incoming);
+	if (*r->outgoing)
+		(void)rtnl_rule_set_oif(to, r->outgoing);
 	if (source && rtnl_rule_set_src(to, source) < 0)
 		return -NLE_AF_MISMATCH;
 	return destination ? rtnl_rule_set_dst(to, destination) : 0;

@@ -11,6 +11,7 @@ struct link_rule {
 	struct ip_prefix source, destination; /* subnets; none or /0: any */
 	uint32_t mark, mask;     /* mask 0: any */
 	char incoming[IFNAMSIZ]; /* name of the link that a packet comes in by; "": any */
+	char outgoing[IFNAMSIZ]; /* name of the link that a socket is bound to; "": any */
 	uint32_t table;          /* 0: that of the packet's VRF */
 	uint8_t proto;           /* RTPROT_* of the program that has added it */
 	bool is_inverted;        /* it applies to the packets that do not match; only listed */

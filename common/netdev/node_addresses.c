@@ -37,7 +37,10 @@ static void report(const struct reader *r, enum node_address_kind kind, struct i
 	int ifindex)
 {
 	if (prefix.bits && !ip_prefix_is_link_local(&prefix) && !is_loopback(&prefix))
-		r->each(r->ctx, &(struct node_address){kind, prefix, ifindex, r->is_removed});
+		r->each(r->ctx, &(struct node_address){.kind = kind,
+					.prefix = prefix,
+					.ifindex = ifindex,
+					.is_removed = r->is_removed});
 }
 
 static void read_address(const struct reader *r, struct nlmsghdr *h)
@@ -60,7 +63,13 @@ static void read_next_hop(const struct reader *r, const struct route_reader *hop
 	if (route->ifindex <= 0 || route->type != RTN_UNICAST || route->table == RT_TABLE_LOCAL)
 		return;
 	if (to->length <= DEFAULT_ROUTE_MAX_LEN)
-		report(r, NODE_DEFAULT, (struct ip_prefix){.bits = to->bits}, route->ifindex);
+		r->each(r->ctx, &(struct node_address){.kind = NODE_DEFAULT,
+					.prefix.bits = to->bits,
+					.ifindex = route->ifindex,
+					.is_removed = r->is_removed,
+					.gateway = route->gateway,
+					.metric = route->metric,
+					.is_of_main_table = route->table == RT_TABLE_MAIN});
 	else if (!route->gateway.bits && !hop->is_multipath && to->length < to->bits)
 		report(r, NODE_ON_LINK, *to, route->ifindex);
 }

@@ -20,6 +20,10 @@ struct node_address {
 	struct ip_prefix prefix; /* a next hop is a single address */
 	int ifindex;             /* of the link that has it; 0 for a next hop */
 	bool is_removed;         /* in a report: its address or route was deleted */
+	/* of NODE_DEFAULT */
+	struct ip_prefix gateway; /* may be none */
+	uint32_t metric;
+	bool is_of_main_table;
 };
 typedef void node_address_fn(void *ctx, const struct node_address *address);
 

@@ -148,6 +148,10 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 	struct relation relation;
 	struct ip_prefix ip;
 
+	if (r->via_router.v && !r->gateway && config_has_addresses(c))
+		return err_set(err, ERR_INVALID,
+			"parameters.routes[%zu].viaRouter: no range, DHCP server or IPAM plugin names a router for %s: set gateway",
+			at, r->destination);
 	if (ip_prefix_parse(r->source, &ip)) {
 		relation = relation_to(c, &ip);
 		if (relation.has_family && !relation.is_own)
@@ -168,9 +172,10 @@ int parameters_check(const struct device_config *c, struct err *err)
 {
 	if (bond_check(c, err) < 0)
 		return -1;
-	if (config_interface(c)->source_routing.v && !config_has_addresses(c))
+	if (config_routes_by_source(c) && !config_has_addresses(c))
 		return err_set(err, ERR_INVALID,
-			"parameters.interface.sourceRouting: the interface has no address: set addresses, addressPool or addressing");
+			"parameters.interface.sourceRouting%s: the interface has no address: set addresses, addressPool or addressing",
+			config_interface(c)->source_routing.v ? "" : "Only");
 	if (config_queue(c)->endpoint && config_queue(c)->all_traffic.v)
 		return err_set(err, ERR_INVALID, "parameters.rxQueue.allTraffic: includes podEndpoint: set one of them");
 	if (check_type(c, err) < 0 || check_port(c, err) < 0 || check_mtu(c, err) < 0 || check_addr_gen_mode(c, err) < 0)

@@ -7,6 +7,13 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART("learnt routes $",
 		REC_BOOL(struct learnt, routes, "routes", REC_OPTIONAL,
 			"true: they have come with an address; false: the claim wants none")),
+	PARAMETER_PART(
+		NULL, REC_STRLIST(struct learnt, routers, "routers", REC_OPTIONAL, 2,
+			      check_ip_address,
+			      "of the range, plugin or DHCP server, by which answers leave")),
+	PARAMETER_PART(
+		NULL, REC_STR(struct learnt, name_pattern, "namePattern", REC_OPTIONAL, 0,
+			      check_pod_if_name, "podIfName before it got its number")),
 	PARAMETER_PART(NULL, REC_INT(struct learnt, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
 				     "of a DHCP server")),
 	PARAMETER_PART(
@@ -50,6 +57,19 @@ bool config_refuses_routes(const struct device_config *config)
 {
 	return config && config->learnt && config->learnt->routes.set &&
 	       !config->learnt->routes.v;
+}
+
+const char *config_name_pattern(const struct device_config *config)
+{
+	return config && config->learnt ? config->learnt->name_pattern : NULL;
+}
+
+const char *config_router(const struct device_config *config, bool v6)
+{
+	for (size_t i = 0; config && config->learnt && i < config->learnt->routers.n; i++)
+		if (is_ipv6(config->learnt->routers.v[i]) == v6)
+			return config->learnt->routers.v[i];
+	return NULL;
 }
 
 struct learnt *config_learnt(struct device_config *config)

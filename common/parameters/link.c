@@ -39,7 +39,8 @@ PARTS_OF(address_fields){
 			check_ip_address, "the other end of a point-to-point link")),
 	PARAMETER_PART(" with broadcast $",
 		REC_STR(struct address_option, broadcast, "broadcast", REC_OPTIONAL,
-			MAX_ADDRESS_TEXT, check_ip_address, "of IPv4; unset: none")),
+			MAX_ADDRESS_TEXT, check_ip_address,
+			"of IPv4; unset: the last address of the subnet; 0.0.0.0: none")),
 	PARAMETER_PART(
 		" with metric $", REC_INT(struct address_option, metric, "metric", REC_OPTIONAL,
 					  0, UINT32_MAX, "of the route to its subnet")),
@@ -208,6 +209,10 @@ PARAMETERS_OF(interface_fields){
 		REC_BOOL(struct interface_options, source_routing, "sourceRouting",
 			REC_OPTIONAL,
 			"packets from its addresses leave by this interface, through a routing table of its own")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "routing by source only",
+		REC_BOOL(struct interface_options, source_routing_only, "sourceRoutingOnly",
+			REC_OPTIONAL,
+			"as sourceRouting, and the main table gets no route of this interface: only answers and bound sockets use it")),
 	OF_MEMBER(NULL,
 		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0,
 			check_pod_if_name, "as podIfName"),
@@ -234,16 +239,23 @@ static int check_interface(const void *rec, struct err *err)
 {
 	const struct interface_options *i = rec;
 	const enum addressing mode = i->addressing.v;
+	const char *by_source = i->source_routing_only.v ? "sourceRoutingOnly"
+				: i->source_routing.v    ? "sourceRouting"
+							 : NULL;
 	const char *other = NULL;
 
 	if (i->ipvlan && i->type.set && i->type.v != INTERFACE_IPVLAN)
 		return err_set(err, ERR_INVALID, "ipvlan: has no effect with the type %s",
 			interface_type_names[i->type.v]);
-	if (i->source_routing.v && i->vrf)
+	if (by_source && i->vrf)
 		return err_set(err, ERR_INVALID,
-			"sourceRouting: an interface in a VRF has a table already: remove one of them");
-	if (i->source_routing.v && (mode == ADDRESSING_SLAAC || mode == ADDRESSING_UNNUMBERED))
-		other = "sourceRouting";
+			"%s: an interface in a VRF has a table already: remove one of them",
+			by_source);
+	if (i->source_routing_only.v && i->default_route.v == DEFAULT_ROUTE_PREFERRED)
+		return err_set(err, ERR_INVALID,
+			"sourceRoutingOnly: keeps the default route out of the main table, where defaultRoute: Preferred needs it: remove one of them");
+	if (by_source && (mode == ADDRESSING_SLAAC || mode == ADDRESSING_UNNUMBERED))
+		other = by_source;
 	else if (i->addresses.n &&
 		 (mode == ADDRESSING_INHERIT || mode == ADDRESSING_UNNUMBERED))
 		other = "addresses";
@@ -293,6 +305,12 @@ bool config_has_addresses(const struct device_config *config)
 	return i->addresses.n || i->address_pool ||
 	       (i->addressing.v != ADDRESSING_STATIC &&
 		       i->addressing.v != ADDRESSING_UNNUMBERED);
+}
+
+bool config_routes_by_source(const struct device_config *config)
+{
+	return config_interface(config)->source_routing.v ||
+	       config_interface(config)->source_routing_only.v;
 }
 
 bool config_has_routing(const struct device_config *config)

@@ -75,7 +75,7 @@ struct interface_options {
 	char *address_pool; /* of the node's configuration, which adds to the addresses */
 	struct rec_bool dhcp; /* becomes addressing */
 	struct REC_ENUM_OF(enum default_route) default_route;
-	struct rec_bool source_routing;
+	struct rec_bool source_routing, source_routing_only;
 	struct vrf_option *vrf;
 	struct rec_bool disable_ebpf;
 	/* become sysctls */
@@ -90,6 +90,7 @@ struct route_option {
 	struct rec_int scope; /* RT_SCOPE_*: 0 universe, 253 link, 254 host */
 	struct rec_int table, metric, mtu, adv_mss;
 	struct rec_bool on_link;
+	struct rec_bool via_router; /* statd sets gateway to the router of the link's addresses */
 };
 
 bool route_is_default(const struct route_option *route);
@@ -178,6 +179,8 @@ extern const struct rec_desc rec_queue_options;
 struct learnt {
 	/* true: the routes are from a pool, a plugin or a DHCP server; false: there are to be none from there */
 	struct rec_bool routes;
+	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
+	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	char *lease;        /* the address from a DHCP server */
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
@@ -243,6 +246,12 @@ const char *config_driver(const struct device_config *config);
 bool config_has_addresses(const struct device_config *config);
 /* Whether the link has addresses or routes. */
 bool config_has_routing(const struct device_config *config);
+/* Whether the link has a routing table of its own, by sourceRouting or sourceRoutingOnly. */
+bool config_routes_by_source(const struct device_config *config);
+/* The podIfName with %d from which its name was numbered, or NULL. */
+const char *config_name_pattern(const struct device_config *config);
+/* The router of this family that has come with the link's addresses, or NULL. */
+const char *config_router(const struct device_config *config, bool v6);
 /* Whether the claim, or its address pool, has "routes: []". */
 bool config_refuses_routes(const struct device_config *config);
 

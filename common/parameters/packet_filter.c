@@ -7,8 +7,13 @@
 #include "common/parameters/parameter.h"
 #include "common/record/check.h"
 
-const char *const transport_names[] = {
-	[TRANSPORT_TCP] = "TCP", [TRANSPORT_UDP] = "UDP", [TRANSPORT_SCTP] = "SCTP", NULL};
+const char *const transport_names[] = {[TRANSPORT_TCP] = "TCP",
+	[TRANSPORT_UDP] = "UDP",
+	[TRANSPORT_SCTP] = "SCTP",
+	[TRANSPORT_ICMP] = "ICMP",
+	[TRANSPORT_VRRP] = "VRRP",
+	[TRANSPORT_DISCOVERY] = "Discovery",
+	NULL};
 
 /* --- peers -------------------------------------------------------------------------------- */
 
@@ -56,8 +61,10 @@ static REC_DESC(rec_peer, struct packet_peer, "a peer", peer_fields, check_peer,
 /* --- ports -------------------------------------------------------------------------------- */
 
 PARTS_OF(port_fields){
-	PARAMETER_PART(" $", REC_ENUM(struct packet_port, protocol, "protocol", REC_OPTIONAL,
-				     enum transport, transport_names, "default TCP")),
+	PARAMETER_PART(" $",
+		REC_ENUM(struct packet_port, protocol, "protocol", REC_OPTIONAL, enum transport,
+			transport_names,
+			"default TCP. Discovery: the UDP answers to a multicast or broadcast")),
 	PARAMETER_PART(" port $", REC_INT(struct packet_port, first, "port", REC_OPTIONAL, 1,
 					  UINT16_MAX, "a number; unset: all ports")),
 	PARAMETER_PART(" to $", REC_INT(struct packet_port, last, "endPort", REC_OPTIONAL, 1,
@@ -68,6 +75,10 @@ static int check_port(const void *rec, struct err *err)
 {
 	const struct packet_port *port = rec;
 
+	if (port->first.set && port->protocol.v >= TRANSPORTS_WITH_PORTS)
+		return err_set(err, ERR_INVALID,
+			"port: the protocol %s takes no port: remove it",
+			transport_names[port->protocol.v]);
 	if (port->last.set && !port->first.set)
 		return err_set(err, ERR_INVALID, "endPort: needs port, the first of the range");
 	if (port->last.set && port->last.v < port->first.v)
@@ -114,6 +125,15 @@ static int check_size(const struct packet_rules *rules, const char *field, struc
 	return err_set(err, ERR_INVALID,
 		"%s: has %zu subnets, exceptions and ports, at most %d are allowed", field, n,
 		MAX_PACKET_ENTRIES);
+}
+
+bool packet_rules_have(const struct packet_rules *rules, enum transport least)
+{
+	LIST_FOR_EACH (const struct packet_rule, rule, rules)
+		LIST_FOR_EACH (const struct packet_port, port, &rule->ports)
+			if (port->protocol.v >= least)
+				return true;
+	return false;
 }
 
 int packet_filter_check(const struct packet_filter *filter, struct err *err)

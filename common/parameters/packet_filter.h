@@ -20,7 +20,17 @@ struct packet_peer {
 	struct ip_block *block;
 };
 
-enum transport { TRANSPORT_TCP, TRANSPORT_UDP, TRANSPORT_SCTP, TRANSPORT_MAX };
+enum transport {
+	TRANSPORT_TCP,
+	TRANSPORT_UDP,
+	TRANSPORT_SCTP,
+	/* A NetworkPolicy does not have these. They take no port. */
+	TRANSPORT_ICMP, /* of both families */
+	TRANSPORT_VRRP,
+	TRANSPORT_DISCOVERY, /* UDP answers to a recent multicast or broadcast */
+	TRANSPORT_MAX
+};
+#define TRANSPORTS_WITH_PORTS TRANSPORT_ICMP /* their number */
 extern const char *const transport_names[];
 
 struct packet_port {
@@ -56,6 +66,8 @@ extern const struct rec_desc rec_packet_filter;
 
 /* "ingress" or "egress", whichever is set; NULL: nothing is filtered. */
 const char *packet_filter_field(const struct packet_filter *filter);
+/* Whether a rule names a protocol from this one on. */
+bool packet_rules_have(const struct packet_rules *rules, enum transport least);
 /* Refuses a list with more than MAX_PACKET_ENTRIES. The check of the record that has the filter calls it. */
 int packet_filter_check(const struct packet_filter *filter, struct err *err);
 /* The same for equal filters in all releases, and positive; 0 if nothing is filtered. */

@@ -12,6 +12,9 @@ PARTS_OF(route_fields){
 			"subnet, or \"default\", whose family is that of the gateway")),
 	PARAMETER_PART(" via $", REC_STR(struct route_option, gateway, "gateway", REC_OPTIONAL,
 					 MAX_ADDRESS_TEXT, check_ip_address, "next hop")),
+	PARAMETER_PART(" by the network's router",
+		REC_BOOL(struct route_option, via_router, "viaRouter", REC_OPTIONAL,
+			"the next hop is the router of the DHCP lease, range or IPAM plugin; gateway is used only if there is none")),
 	PARAMETER_PART(" from $",
 		REC_STR(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			check_ip_address, "preferred source address")),
@@ -46,7 +49,7 @@ static int check_route(const void *rec, struct err *err)
 	if (r->gateway && r->source && is_ipv6(r->gateway) != is_ipv6(r->source))
 		return err_set(err, ERR_INVALID, "source: %s and %s are not of the same family",
 			r->source, r->gateway);
-	if (r->scope.v != 0 && r->gateway)
+	if (r->scope.v != 0 && (r->gateway || r->via_router.v))
 		return err_set(err, ERR_INVALID, "scope: a route with a gateway has scope 0");
 	return 0;
 }

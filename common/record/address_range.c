@@ -58,6 +58,14 @@ static int check_stateful_set(const char *text, struct err *err)
 		"must be the namespace and the name of a StatefulSet, like default/db");
 }
 
+static bool has_link_local_gateway(const struct address_range *r)
+{
+	const struct ip_prefix link_local = ip_prefix_from("fe80::/10"),
+			       gateway = ip_prefix_from(r->gateway);
+
+	return is_ipv6(r->subnet) && ip_prefix_has(&link_local, &gateway);
+}
+
 static int check_range(const void *rec, struct err *err)
 {
 	const struct address_range *r = rec;
@@ -65,7 +73,8 @@ static int check_range(const void *rec, struct err *err)
 
 	if (check_in_subnet(r, "rangeStart", r->first, err) < 0 ||
 		check_in_subnet(r, "rangeEnd", r->last, err) < 0 ||
-		check_in_subnet(r, "gateway", r->gateway, err) < 0)
+		(!has_link_local_gateway(r) &&
+			check_in_subnet(r, "gateway", r->gateway, err) < 0))
 		return -1;
 	if (ip_compare(span.first, span.last) > 0)
 		return err_set(err, ERR_INVALID, "rangeEnd: is before rangeStart");
@@ -80,7 +89,8 @@ RECORD(rec_address_range, struct address_range, "a range", check_range, "a part 
 	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "last address for pods; unset: the subnet's last"),
 	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
-		check_ip_address, "address of the router, which no pod gets"),
+		check_ip_address,
+		"address of the router, which no pod gets; in IPv6 it may be link-local"),
 	REC_STR(struct address_range, stateful_set, "statefulSet", REC_OPTIONAL, 0,
 		check_stateful_set,
 		"NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node, and no other pod gets one"));

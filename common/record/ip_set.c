@@ -21,6 +21,23 @@ struct ip ip_of(const struct ip_prefix *prefix)
 	return (struct ip){be64toh(halves[0]), be64toh(halves[1])};
 }
 
+struct ip_prefix ip_broadcast_of(const struct ip_prefix *prefix)
+{
+	if (prefix->bits != 32 || prefix->length > 30)
+		return (struct ip_prefix){0};
+	return ip_to_prefix(ip_span_of(prefix).last);
+}
+
+struct ip_prefix ip_span_first_subnet(struct ip_span span)
+{
+	struct ip_prefix subnet = ip_to_prefix(span.first), wider = subnet;
+
+	while (wider.length-- > 0 && ip_compare(ip_span_of(&wider).first, span.first) == 0 &&
+		ip_compare(ip_span_of(&wider).last, span.last) <= 0)
+		subnet = wider;
+	return subnet;
+}
+
 bool ip_parse(const char *text, struct ip *ret)
 {
 	struct ip_prefix prefix;

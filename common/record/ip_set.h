@@ -30,11 +30,17 @@ struct ip_set {
 
 #define IP_TEXT_SIZE      46 /* INET6_ADDRSTRLEN */
 #define IP_SPAN_TEXT_SIZE (2 * IP_TEXT_SIZE)
+#define MAX_SERVICE_SPANS                                                                      \
+	256 /* of the addresses of Services, from the operator to the managers */
 
 /* The address of a prefix, all addresses in its subnet, and the prefix of a single address. */
 struct ip ip_of(const struct ip_prefix *prefix);
 struct ip_span ip_span_of(const struct ip_prefix *prefix);
 struct ip_prefix ip_to_prefix(struct ip ip);
+/* The broadcast address of an IPv4 subnet; none for IPv6, and for a /31 or /32 (RFC 3021). */
+struct ip_prefix ip_broadcast_of(const struct ip_prefix *prefix);
+/* The largest subnet within the span that begins at its first address. */
+struct ip_prefix ip_span_first_subnet(struct ip_span span);
 
 /* Parses "10.0.0.2", or "10.0.0.2/24" without its length. False for any other text, and for NULL. */
 bool ip_parse(const char *text, struct ip *ret);

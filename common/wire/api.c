@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "common/record/ip_set.h"
 #include "common/wire/api_internal.h"
 
 /* --- requests and results ----------------------------------------------------------------- */
@@ -24,6 +25,7 @@ const char *const ability_names[] = {
 	[ABILITY_SURVEY] = "survey",
 	[ABILITY_VERIFY] = "verify",
 	[ABILITY_UPDATE] = "update",
+	[ABILITY_ANSWERS] = "answers",
 	NULL,
 };
 
@@ -115,7 +117,13 @@ static RECORD(rec_name_list, struct name_list, "names", NULL,
 	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,
 		check_kernel_if_name, "interface names about to be used"),
 	REC_STRLIST(struct name_list, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_POD_DEVICES,
-		check_uid, "claims whose marked links do not count"));
+		check_uid, "claims whose marked links do not count"),
+	REC_STRLIST(struct name_list, numbered, "numbered", REC_OPTIONAL, MAX_POD_DEVICES,
+		check_kernel_if_name, "those names that are returned if they exist, instead of an error"));
+
+static RECORD(rec_name_list_result, struct name_list_result, "checked names", NULL, "answer to check",
+	REC_STRLIST(struct name_list_result, taken, "taken", REC_OPTIONAL, MAX_POD_DEVICES,
+		check_kernel_if_name, "the numbered names that exist in the pod"));
 
 static RECORD(rec_device_appeared, struct device_appeared, "device", NULL,
 	"a device of which there is news",
@@ -164,6 +172,8 @@ static RECORD(rec_device_attach, struct device_attach, "attachment", NULL,
 		check_ip_subnet, "which the pod keeps reaching by its own interface"),
 	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
 		"the subnet of the pods is derived from the pod's own address"),
+	REC_STRLIST(struct device_attach, service_addresses, "serviceAddresses", REC_OPTIONAL, MAX_SERVICE_SPANS, NULL,
+		"spans of load balancer and external addresses, which the pod keeps reaching by its own interface"),
 	REC_BOOL(struct device_attach, lacks_services, "lacksServices", REC_OPTIONAL,
 		"the subnets of Services are not known yet, so no rule is removed"),
 	REC_BOOL(struct device_attach, in_place, "inPlace", REC_OPTIONAL, "the link is neither created nor moved"),
@@ -198,6 +208,8 @@ static RECORD(rec_device_attach_result, struct device_attach_result, "attached d
 		"for which the link is set up now"),
 	REC_STR(struct device_attach_result, outdated, "outdated", REC_OPTIONAL, MAX_ERROR, NULL,
 		"why the link lacks a part of the change"),
+	REC_SUB(struct device_attach_result, answers, "answers", REC_OPTIONAL, struct udp_answers, &rec_udp_answers,
+		"what the link needs of netns.answers; unset: unchanged"),
 	REC_SUB(struct device_attach_result, probed, "probed", REC_OPTIONAL, struct device_probe_result,
 		&rec_device_probe_result, "the answer to the request's probe"));
 
@@ -502,7 +514,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"creates a prepared device again that no longer exists"},
 	[API_DEVICE_FREE] = {"device.free", "statd", "manager", &rec_device_alloc, &rec_device_free_result,
 		10000, 0, 0, true, "undoes device.setup"},
-	[API_DEVICE_CHECK] = {"device.check", "statd", "manager", &rec_name_list, &rec_empty,
+	[API_DEVICE_CHECK] = {"device.check", "statd", "manager", &rec_name_list, &rec_name_list_result,
 		10000, 1, 0, true,
 		"fails if an interface name exists in the pod; receives a rtnetlink socket of its namespace"},
 	[API_DEVICE_ATTACH] = {"device.attach", "statd", "manager", &rec_device_attach,
@@ -546,6 +558,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"replaces the rules for a device's connections in the received network namespace"},
 	[API_NETNS_GUARD] = {"netns.guard", "statd", "netnsd", &rec_netns_guard, &rec_empty, 1500, 1, 0, true,
 		"replaces the rules for the sources and the bandwidth of a link in the received network namespace"},
+	[API_NETNS_ANSWERS] = {"netns.answers", "statd", "netnsd", &rec_udp_answers, &rec_empty, 1500, 1, 0, true,
+		"replaces the rules that give a UDP answer the address of its request, in the received network namespace"},
 	[API_NETNS_DROPS] = {"netns.drops", "statd", "netnsd", &rec_netns_drops, &rec_drops, 1500, 1, 0, true,
 		"returns the numbers of packets that these rules have dropped"},
 	[API_ADDRESS_TAKE] = {"address.take", "statd", "ipam-cni", &rec_address_take, &rec_address_result,

@@ -126,6 +126,7 @@ extern const struct rec_desc rec_sysctl_setting;
 /* What has changed in the description of a link, and may not be in force in its pod yet. */
 #define CHANGE_NODE    "node"
 #define CHANGE_CLUSTER "clusterSubnets"
+#define CHANGE_ROUTER  "gateway"
 struct link_change {
 	struct strlist paths; /* of parameters that a manager applies, or CHANGE_* */
 	struct REC_LIST(struct sysctl_setting) sysctls;
@@ -180,6 +181,16 @@ struct drops {
 	struct rec_int v[DROP_MAX]; /* packets; unset: the device has no such rule */
 };
 extern const struct rec_desc rec_drops;
+
+/* --- answers of UDP servers --------------------------------------------------------------- */
+
+/* The addresses of a pod from which a UDP server answers only with the help of netnsd/answer_table.c. */
+#define MAX_ANSWER_ADDRESSES 64
+struct udp_answers {
+	struct strlist addresses;
+	struct rec_bool is_due; /* only in a row: the table in its sandbox may differ */
+};
+extern const struct rec_desc rec_udp_answers;
 
 /* --- rows of statd's tables --------------------------------------------------------------- */
 
@@ -259,6 +270,7 @@ struct alloc_row {
 	struct link_change *change;   /* NULL: its pod has all that config says */
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
+	struct udp_answers *answers; /* NULL: its link needs none */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
@@ -286,7 +298,7 @@ struct empty {
 extern const struct rec_desc rec_empty;
 
 /* What a device manager can do beyond that of release 0.2.0. */
-enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_MAX };
+enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_ANSWERS, ABILITY_MAX };
 extern const char *const ability_names[];
 
 struct manager_hello {
@@ -353,6 +365,10 @@ struct device_appeared {
 struct name_list {
 	struct strlist names;
 	struct strlist claim_uids; /* links that carry the mark of one of these do not count */
+	struct strlist numbered;   /* those of names for which statd can choose another number */
+};
+struct name_list_result {
+	struct strlist taken; /* those of numbered that the pod has */
 };
 
 /* Audit: what in the kernel carries a mark of ours and belongs to no claim of the list. */
@@ -382,6 +398,7 @@ struct device_attach {
 	struct rec_bool may_be_there; /* it was attached to this sandbox before */
 	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
 	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
+	struct strlist service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
 	/* only for a manager with ABILITY_UPDATE */
 	struct rec_bool lacks_services; /* cluster_subnets is incomplete, so no rule is removed */
 	struct rec_bool in_place; /* the link is neither created nor moved: ERR_NOT_FOUND if the pod lacks it */
@@ -404,6 +421,7 @@ struct device_attach_result {
 	struct link_view *view;  /* NULL: the link does not depend on the node */
 	char *outdated;          /* why a link that was there lacks a part of the change; NULL: it has all */
 	struct device_probe_result *probed;
+	struct udp_answers *answers; /* NULL: unchanged */
 };
 
 /* The RDMA device of an attached link follows it. */
@@ -853,6 +871,7 @@ enum api_method {
 	API_NETNS_RDMA,
 	API_NETNS_FILTER,
 	API_NETNS_GUARD,
+	API_NETNS_ANSWERS,
 	API_NETNS_DROPS,
 	/* statd -> ipam-cni */
 	API_ADDRESS_TAKE,

@@ -240,6 +240,8 @@ FIELDS_OF(alloc_row_fields){
 		"for which its link was last set up"),
 	REC_INT(struct alloc_row, cluster_hash, "ClusterHash", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"of the cluster's subnets that its pod is to reach by eth0"),
+	REC_SUB(struct alloc_row, answers, "Answers", REC_OPTIONAL, struct udp_answers, &rec_udp_answers,
+		"the addresses whose UDP answers need rules because of its link"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The records of packet filters: between statd and netnsd, and in the rows of allocations. */
+/* The records of the tables of nftables: between statd and netnsd, and in the rows of allocations. */
 #include "common/wire/api_internal.h"
 
 const char *const drop_cause_names[] = {
@@ -59,3 +59,10 @@ RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
 		"hash of the pool's ingress and egress, or 1 for the claim's alone; 0: uncertain; unset: none"),
 	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, 1,
 		"1: in force; 0: uncertain; unset: none"));
+
+RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
+	"the addresses that UDP servers are to answer from",
+	REC_STRLIST(struct udp_answers, addresses, "addresses", REC_OPTIONAL,
+		MAX_ANSWER_ADDRESSES, check_ip_address, "of the pod; unset: none"),
+	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
+		"the rules in the sandbox may differ from this list"));

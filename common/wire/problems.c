@@ -15,6 +15,7 @@ const char *const problem_names[] = {
 	[PROBLEM_IMPAIRED] = "impaired",
 	[PROBLEM_FILTER] = "filter",
 	[PROBLEM_OUTDATED] = "outdated",
+	[PROBLEM_UDP_ANSWERS] = "udp-answers",
 	[PROBLEM_NO_LEASE] = "no-lease",
 	[PROBLEM_INCOMPLETE] = "incomplete",
 	NULL,

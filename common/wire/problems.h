@@ -19,6 +19,7 @@ enum problem_kind {
 	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
 	PROBLEM_FILTER,       /* its packet filter is not that of the configuration */
 	PROBLEM_OUTDATED,     /* its link lacks a change that a new pod would have */
+	PROBLEM_UDP_ANSWERS,  /* its pod lacks the rules for the answers of UDP servers */
 	PROBLEM_NO_LEASE,
 	PROBLEM_INCOMPLETE, /* what its manager said when it set it up */
 	PROBLEM_MAX

@@ -361,7 +361,7 @@ spec:
                             - subnet
                             properties:
                               gateway:
-                                description: Address of the router, which no pod gets.
+                                description: Address of the router, which no pod gets; in IPv6 it may be link-local.
                                 type: string
                               rangeEnd:
                                 description: 'Last address for pods; unset: the subnet''s last.'
@@ -415,6 +415,10 @@ spec:
                               table:
                                 description: Routing table; 0 is the main table, or that of the interface's VRF.
                                 type: integer
+                              viaRouter:
+                                description: The next hop is the router of the DHCP lease, range or IPAM plugin;
+                                  gateway is used only if there is none.
+                                type: boolean
                         withoutPart:
                           description: 'Set by the operator: subnets of which it has no part for this node.'
                           type: array
@@ -803,12 +807,15 @@ spec:
                                       description: 'A number; unset: all ports.'
                                       type: integer
                                     protocol:
-                                      description: Default TCP.
+                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
                                       type: string
                                       enum:
                                       - TCP
                                       - UDP
                                       - SCTP
+                                      - ICMP
+                                      - VRRP
+                                      - Discovery
                               to:
                                 description: 'Destinations; unset: all.'
                                 type: array
@@ -836,7 +843,8 @@ spec:
                             type: string
                           maxItems: 256
                         gateway:
-                          description: Address of the router, for routes that name none.
+                          description: Address of the router, for answers to other subnets and for routes that name
+                            none.
                           type: string
                         hostAccess:
                           description: The node reaches its macvlan pods by their addresses; default false.
@@ -881,12 +889,15 @@ spec:
                                       description: 'A number; unset: all ports.'
                                       type: integer
                                     protocol:
-                                      description: Default TCP.
+                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
                                       type: string
                                       enum:
                                       - TCP
                                       - UDP
                                       - SCTP
+                                      - ICMP
+                                      - VRRP
+                                      - Discovery
                         ipam:
                           description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
                             of CNI. The node must run ipam-cni.'
@@ -978,7 +989,7 @@ spec:
                             - subnet
                             properties:
                               gateway:
-                                description: Address of the router, which no pod gets.
+                                description: Address of the router, which no pod gets; in IPv6 it may be link-local.
                                 type: string
                               rangeEnd:
                                 description: 'Last address for pods; unset: the subnet''s last.'
@@ -1037,6 +1048,10 @@ spec:
                               table:
                                 description: Routing table; 0 is the main table, or that of the interface's VRF.
                                 type: integer
+                              viaRouter:
+                                description: The next hop is the router of the DHCP lease, range or IPAM plugin;
+                                  gateway is used only if there is none.
+                                type: boolean
                         subnet:
                           description: Subnet of the pods' addresses, such as 192.168.1.0/24.
                           type: string
@@ -1121,12 +1136,15 @@ spec:
                                       description: 'A number; unset: all ports.'
                                       type: integer
                                     protocol:
-                                      description: Default TCP.
+                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
                                       type: string
                                       enum:
                                       - TCP
                                       - UDP
                                       - SCTP
+                                      - ICMP
+                                      - VRRP
+                                      - Discovery
                               to:
                                 description: 'Destinations; unset: all.'
                                 type: array
@@ -1240,12 +1258,15 @@ spec:
                                       description: 'A number; unset: all ports.'
                                       type: integer
                                     protocol:
-                                      description: Default TCP.
+                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
                                       type: string
                                       enum:
                                       - TCP
                                       - UDP
                                       - SCTP
+                                      - ICMP
+                                      - VRRP
+                                      - Discovery
                         limits:
                           description: What claims may do with the devices. The entry that names a claim's namespace
                             applies, or else the one that names none; without either the claim gets no device. In

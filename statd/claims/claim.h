@@ -93,7 +93,6 @@ struct plan_item {
 	const struct claim_result *result; /* borrowed from the plan */
 	struct device_config config;
 	char *own_parameters; /* of struct alloc_row */
-	char *name_pattern;   /* from which its name in the pod was numbered; NULL: it was not */
 	/* Copy of the row of a device that is already prepared; NULL: set it up. */
 	struct alloc_row *reuse;
 	/* Copy of the row that an unfinished preparation left; it is replaced. */

@@ -33,7 +33,7 @@ static void add_gateway(struct device_config *to, char *gateway)
 	static char everything[] = "default";
 	const struct interface_options *i = to->interface;
 
-	if ((i->source_routing.v || (i->default_route.set && i->default_route.v != DEFAULT_ROUTE_NONE)) &&
+	if ((config_routes_by_source(to) || (i->default_route.set && i->default_route.v != DEFAULT_ROUTE_NONE)) &&
 		to->routes.n < MAX_LINK_ROUTES && !has_default_route(to, is_ipv6(gateway)))
 		add_route(to, &(struct route_option){.destination = everything, .gateway = gateway});
 }
@@ -54,6 +54,11 @@ static bool is_in_own_subnet(const struct device_config *config, const char *tex
 	return false;
 }
 
+static bool is_neighbor(const struct device_config *config, const char *address)
+{
+	return is_in_own_subnet(config, address) || subnet_has("fe80::/10", address);
+}
+
 /* No router leads to multicast groups, to the link's own subnet, or to another route's gateway. */
 static bool stays_on_link(const struct device_config *config, const struct route_option *route)
 {
@@ -72,7 +77,7 @@ static bool stays_on_link(const struct device_config *config, const struct route
 static void use_gateways(struct device_config *to, const struct strlist *gateways)
 {
 	for (size_t n = 0; n < gateways->n; n++)
-		for (size_t i = 0; i < to->routes.n && is_in_own_subnet(to, gateways->v[n]); i++) {
+		for (size_t i = 0; i < to->routes.n && is_neighbor(to, gateways->v[n]); i++) {
 			struct route_option *route = &to->routes.v[i];
 			const bool has_any_family = gateways->n == 1 && !route->source && strcmp(route->destination, "default") == 0;
 
@@ -87,11 +92,64 @@ static bool has_own_routes(const struct device_config *config)
 	return config_refuses_routes(config) || (config->routes.n > 0 && !(config->learnt && config->learnt->routes.v));
 }
 
+/* Replaces the router of one family. router may be NULL. */
+static void set_router(struct device_config *to, bool v6, const char *router)
+{
+	const char *routers[] = {v6 ? config_router(to, false) : router, v6 ? router : config_router(to, true)};
+	struct strlist list = {0};
+
+	if (str_equal(config_router(to, v6), router))
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(routers); i++)
+		if (routers[i])
+			strlist_add(&list, routers[i]);
+	strlist_fini(&config_learnt(to)->routers);
+	to->learnt->routers = list;
+}
+
+/* A DHCP server's router is the gateway of its default route. */
+static void learn_routers(struct device_config *to, const struct address_result *result)
+{
+	for (size_t i = result->routes.n; i-- > 0;)
+		if (route_is_default(&result->routes.v[i]) && result->routes.v[i].gateway)
+			set_router(to, is_ipv6(result->routes.v[i].gateway), result->routes.v[i].gateway);
+	for (size_t i = result->gateways.n; i-- > 0;)
+		set_router(to, is_ipv6(result->gateways.v[i]), result->gateways.v[i]);
+}
+
+/* "default" is of IPv4, unless the link has only a router of IPv6. */
+static void resolve_via_router(struct device_config *to)
+{
+	LIST_FOR_EACH (struct route_option, route, &to->routes) {
+		const char *router = config_router(to, route_is_ipv6(route));
+
+		if (!router && !route->gateway && !route->source && strcmp(route->destination, "default") == 0)
+			router = config_router(to, true);
+		if (!route->via_router.v || !router)
+			continue;
+		str_replace(&route->gateway, router);
+		if (!is_neighbor(to, router))
+			route->on_link = (struct rec_bool){true, true};
+	}
+}
+
+int config_check_routers(const struct device_config *config, const char *source, struct err *err)
+{
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route->via_router.v && !route->gateway)
+			return err_set(err, ERR_INVALID,
+				"the route to %s has viaRouter, but %s names no %s router: set gateway",
+				route->destination, source, route_is_ipv6(route) ? "IPv6" : "IPv4");
+	return 0;
+}
+
 /* The routes that the device has by now are those of its pool. */
 static void learn_routes(struct device_config *to, const struct address_result *result)
 {
 	const bool has_routes = to->routes.n > 0;
 
+	learn_routers(to, result);
+	resolve_via_router(to);
 	if (has_own_routes(to))
 		return;
 	use_gateways(to, &result->gateways);
@@ -378,15 +436,17 @@ static void take_routes(const struct address_pool *pool, size_t first, struct de
 
 	if (pool->routes.v && pool->routes.n == 0 && config->routes.n == 0)
 		config_learnt(config)->routes = (struct rec_bool){.v = false, .set = true};
-	if (has_own_routes(config))
-		return;
-	while (config->routes.n > 0)
-		rec_fini(&rec_route_option, &config->routes.v[--config->routes.n]);
-	for (size_t i = 0; i < pool->routes.n; i++)
-		add_route(config, &pool->routes.v[i]);
+	if (!has_own_routes(config)) {
+		while (config->routes.n > 0)
+			rec_fini(&rec_route_option, &config->routes.v[--config->routes.n]);
+		for (size_t i = 0; i < pool->routes.n; i++)
+			add_route(config, &pool->routes.v[i]);
+	}
 	for (size_t i = first; i < options->addresses.n; i++) {
 		const struct address_range *range = range_of(pool, options->addresses.v[i].address);
 
+		if (range)
+			set_router(config, is_ipv6(range->subnet), NULL);
 		if (range && range->gateway)
 			strlist_add(&result.gateways, range->gateway);
 	}
@@ -481,6 +541,7 @@ static int take_from_pool(
 {
 	const struct address_pool *pool = r->pool;
 	const size_t n_static = config->interface->addresses.n;
+	cleanup_free char *source = xasprintf("address pool %s", pool->name);
 
 	if (check_part(r, err) < 0 || address_pool_check_safe(pool, err) < 0 ||
 		take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
@@ -496,7 +557,7 @@ static int take_from_pool(
 	if (config_learn(config, ret, err) < 0)
 		return -1;
 	take_routes(pool, n_static, config);
-	return 0;
+	return pool->ranges.n > 0 ? config_check_routers(config, source, err) : 0;
 }
 
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
@@ -508,8 +569,10 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	struct address_result result = {0};
 	int rc;
 
-	if (!name)
+	if (!name && config_interface(config)->addressing.v == ADDRESSING_DHCP)
 		return 0;
+	if (!name)
+		return config_check_routers(config, "an interface without addressPool or DHCP", err);
 	if (!pool)
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);
@@ -583,7 +646,7 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 	free(*address);
 	*address = other;
 	take_routes(pool, swap->n_static, config);
-	return 0;
+	return config_check_routers(config, "the range of its address", err);
 }
 
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables)

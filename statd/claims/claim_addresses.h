@@ -53,6 +53,8 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 /* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or
  * are to be none; the MTU, unless the claim has one. Fails if the interface cannot have that many addresses. */
 int config_learn(struct device_config *config, const struct address_result *result, struct err *err);
+/* Refuses a route with viaRouter that has got no gateway. source: of the device's addresses, for the message. */
+int config_check_routers(const struct device_config *config, const char *source, struct err *err);
 
 /* Whether the device's addresses are still of the kind and subnet that its address pool gives. pool is NULL if the node has none
  * of that name. offer: the answer of its plugin or DHCP server, or NULL. */

@@ -13,6 +13,7 @@ static const char *const kept[] = {
 	"interface.addrGenMode",
 	"interface.type",
 	"interface.vrf",
+	"interface.sourceRoutingOnly",
 	"interface.disableEbpfPrograms",
 	"interfaceSysctlIPv6.disable_ipv6",
 	"interfaceSysctlIPv6.stable_secret",

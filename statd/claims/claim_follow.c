@@ -124,7 +124,7 @@ static void adopt_offer(const struct address_pool *source, struct alloc_row *row
 		if (!source || source->routes.n == 0) {
 			LIST_ADD(&offer->routes, *route);
 			rec_copy(&rec_route_option, &offer->routes.v[i], route);
-		} else if (route->gateway) {
+		} else if (route->gateway && !route->via_router.v) {
 			strlist_add_once(&offer->gateways, route->gateway);
 		}
 	}
@@ -263,6 +263,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 		else if (row->filter)
 			row->filter->rules.v = 0;
 	}
+	if (!strlist_has_same(&learnt_of(row->config)->routers, &learnt_of(config)->routers))
+		strlist_add_once(&row_change(row)->paths, CHANGE_ROUTER);
 	change_sysctls(row, config);
 	if (row->change)
 		change_lists(row->change, row->config, config);

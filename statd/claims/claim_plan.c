@@ -316,7 +316,7 @@ static int check_name_in_pod(const struct making *m, const char *name, struct er
 {
 	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, m->plan->pod_uid)
 		if (strcmp(row->claim_uid, m->claim->metadata->uid) != 0 &&
-			str_equal(row_if_name(row), name))
+			str_equal(row_if_name(row), name) && !row_can_renumber(row))
 			return err_set(err, ERR_CONFLICT,
 				"parameters.podIfName: \"%s\" is already the name of device %s in the same pod (claim %s): rename one of them",
 				name, row->device_name, row->claim_uid);
@@ -405,7 +405,7 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 	item->logical_pool = xstrdup(pool ? pool->name : "");
 	if (own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)
 		return -1;
-	plan_number_name(m->tables, m->plan, item);
+	plan_number_names(m->tables, m->plan, item);
 	limits_bind_vlan(device, &item->config);
 	if (plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
 		plan_fit(pool, item, &candidate, err) != 0)
@@ -519,7 +519,6 @@ void plan_fini(struct plan *plan)
 		multus_free(item->multus);
 		free(item->logical_pool);
 		free(item->own_parameters);
-		free(item->name_pattern);
 	}
 	for (size_t i = 0; i < plan->n_monitors; i++)
 		rec_fini(&rec_monitor_row, &plan->monitors[i]);

@@ -69,12 +69,14 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 
 static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 {
-	if (config_interface(c)->addressing.v == ADDRESSING_UNNUMBERED)
+	/* the kernel would put advertised routes into the main table */
+	if (config_interface(c)->addressing.v == ADDRESSING_UNNUMBERED ||
+		config_interface(c)->source_routing_only.v)
 		add_default(to, c, SYSCTL_IPV6, "accept_ra", "0");
 	if (!config_has_addresses(c))
 		return;
 	add_default(to, c, SYSCTL_IPV4, "arp_notify", "1");
-	if (config_interface(c)->source_routing.v) {
+	if (config_routes_by_source(c)) {
 		/* each link of a subnet answers and asks with its own addresses only */
 		add_default(to, c, SYSCTL_IPV4, "arp_ignore", "1");
 		add_default(to, c, SYSCTL_IPV4, "arp_announce", "2");

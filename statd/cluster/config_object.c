@@ -32,10 +32,17 @@ static void write_saved(const struct config_object *o, const json_t *saved)
 			"the accepted configuration cannot be saved for a restart");
 }
 
+/* What the saved configuration keeps of the object's metadata. */
+static json_t *metadata_to_save(const struct config_object *o, const json_t *object)
+{
+	return json_pack("{ss s{ss*}}", "name", o->node_name, "annotations", ANNOTATION_SERVICES,
+		find_annotation(object, ANNOTATION_SERVICES));
+}
+
 static void save(const struct config_object *o, const json_t *object)
 {
-	json_auto_t *saved = json_pack("{ss ss s{ss} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
-		CONFIG_KIND, "metadata", "name", o->node_name, "spec",
+	json_auto_t *saved = json_pack("{ss ss so sO}", "apiVersion", CONFIG_API_VERSION, "kind",
+		CONFIG_KIND, "metadata", metadata_to_save(o, object), "spec",
 		json_object_get(object, "spec"));
 
 	write_saved(o, saved);
@@ -121,7 +128,7 @@ static void refuse(struct config_object *o, const struct err *why)
 		o->owner->waiting(o->ctx, what);
 }
 
-/* Puts the node's part of the ranges from a refused object into the accepted configuration. */
+/* Puts the node's part of the ranges, and the addresses of Services, from a refused object into the accepted configuration. */
 static void take_parts(struct config_object *o, const json_t *refused)
 {
 	json_auto_t *saved = NULL;
@@ -134,7 +141,10 @@ static void take_parts(struct config_object *o, const json_t *refused)
 	spec = json_object_get(saved, "spec");
 	pools = address_pools_with_parts(json_object_get(spec, "addressPools"),
 		json_object_get(json_object_get(refused, "spec"), "addressPools"));
-	if (!pools || json_object_set_new(spec, "addressPools", pools) < 0 ||
+	if (!pools && str_equal(find_annotation(saved, ANNOTATION_SERVICES), find_annotation(refused, ANNOTATION_SERVICES)))
+		return;
+	(void)json_object_set_new(saved, "metadata", metadata_to_save(o, refused));
+	if ((pools && json_object_set_new(spec, "addressPools", pools) < 0) ||
 		config_decode(saved, NULL, o->node_name, &config, &err) < 0)
 		return;
 	write_saved(o, saved);
@@ -177,10 +187,10 @@ static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
 	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
-	char *spec = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
+	const char *services = find_annotation(object, ANNOTATION_SERVICES);
+	cleanup_free char *text = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
+	char *spec = xasprintf("%s%s", text ? text : "", services ? services : "");
 
-	if (!spec)
-		spec = xstrdup("");
 	o->is_idle = false;
 	o->is_read = true;
 	str_replace(&o->uid, text_at(meta, "uid"));

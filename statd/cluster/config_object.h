@@ -39,7 +39,7 @@ struct config_object {
 	char *uid;
 	int64_t generation;
 	json_t *status; /* or NULL */
-	char *spec;	/* as text */
+	char *spec;	/* as text, with ANNOTATION_SERVICES */
 	char *refused;	/* why the spec is not used; NULL: it is */
 	bool is_operators; /* operatord has written it */
 	struct ip_set ranges; /* of its address pools */

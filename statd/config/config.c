@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "common/kube/json_mask.h"
+#include "common/kube/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 
@@ -566,6 +567,24 @@ static int check_relations(const struct source *src, const char *node_name,
 	return r;
 }
 
+static void read_service_addresses(const json_t *root, struct node_config *to)
+{
+	cleanup_free char *text = xstrdup_opt(find_annotation(root, ANNOTATION_SERVICES));
+	struct ip_span span;
+
+	for (char *rest = text, *word; (word = strsep(&rest, ", \n"));) {
+		if (!*word)
+			continue;
+		if (to->service_addresses.n == MAX_SERVICE_SPANS || !ip_span_parse(word, &span)) {
+			strlist_printf(&to->doubts,
+				"metadata.annotations." ANNOTATION_SERVICES ": is ignored from entry %zu on: it takes up to %d addresses or ranges",
+				to->service_addresses.n + 1, MAX_SERVICE_SPANS);
+			return;
+		}
+		strlist_add(&to->service_addresses, word);
+	}
+}
+
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
@@ -578,6 +597,8 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	json_decref(src.root);
 	if (rc < 0)
 		config_fini(ret);
+	else
+		read_service_addresses(root, ret);
 	return rc;
 }
 
@@ -650,6 +671,7 @@ void config_fini(struct node_config *config)
 {
 	json_decref(config->sections);
 	strlist_fini(&config->doubts);
+	strlist_fini(&config->service_addresses);
 	free(config->node_name);
 	rec_fini(&rec_node_config_spec, &config->spec);
 	*config = (struct node_config){0};

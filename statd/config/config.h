@@ -48,6 +48,7 @@ const struct rec_desc *config_spec_table(void);
 struct node_config {
 	char *node_name; /* metadata.name */
 	struct node_config_spec spec;
+	struct strlist service_addresses; /* the spans in ANNOTATION_SERVICES */
 	/* By type, each manager's section with its defaults filled in, as the manager gets it in
 	 * manager.hello. */
 	json_t *sections;

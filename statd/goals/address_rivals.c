@@ -72,6 +72,8 @@ static int check_unique(const struct statd *s, const struct alloc_row *row, cons
 int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
 	struct err *err)
 {
+	cleanup_free char *source = row_address_source(row);
+
 	for (size_t i = 0; i < result->addresses.n; i++)
 		if (check_unique(s, row, result->addresses.v[i], err) < 0)
 			return -1;
@@ -79,5 +81,7 @@ int row_learn(const struct statd *s, struct alloc_row *row, const struct address
 		rec_fini(&rec_address_result, row->offer);
 	row->offer = xrealloc(row->offer, 1, sizeof(*row->offer));
 	rec_copy(&rec_address_result, row->offer, result);
-	return config_learn(row->config, result, err);
+	if (config_learn(row->config, result, err) < 0)
+		return -1;
+	return config_check_routers(row->config, source, err);
 }

@@ -11,6 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_names.h"
 #include "statd/goals/follow.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
@@ -135,7 +136,8 @@ static int check_name(const struct goal *g, const struct alloc_row *row, struct 
 		if (str_equal(row->claim_uid, other->claim_uid) &&
 			bond_is_same(row->config, other->config))
 			continue;
-		if (moves_link(row) && moves_link(other) &&
+		if (moves_link(row) && moves_link(other) && !row_can_renumber(row) &&
+			!row_can_renumber(other) &&
 			str_equal(plan_if_name(other->config, other->prepared), name))
 			return err_set(err, ERR_INVALID,
 				NAMES_ARE_INVALID

@@ -14,6 +14,12 @@
 
 /* --- the subnets of the cluster ----------------------------------------------------------- */
 
+static void watch_services(struct statd *s)
+{
+	if (s->cluster.kube && !s->stopping)
+		service_subnets_watch(&s->service_subnets, s->cluster.kube);
+}
+
 bool row_needs_services(struct statd *s, const struct alloc_row *row)
 {
 	const enum addressing addressing = config_interface(row->config)->addressing.v;
@@ -22,8 +28,7 @@ bool row_needs_services(struct statd *s, const struct alloc_row *row)
 		(row->config->routes.n == 0 && addressing != ADDRESSING_SLAAC &&
 			addressing != ADDRESSING_INHERIT))
 		return false;
-	if (!s->stopping)
-		service_subnets_watch(&s->service_subnets, s->cluster.kube);
+	watch_services(s);
 	return true;
 }
 
@@ -39,17 +44,19 @@ static int64_t half_hash_of(const struct strlist *subnets)
 	return (int64_t)(siphash_stable(all, strlen(all)) % HALF_HASHES);
 }
 
-/* One half is of clusterSubnets. The other is of the Services, and stays while they are unknown. */
+/* One half is of the configuration. The other is of the Services' subnets, and stays while they are unknown. */
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
-	const int64_t configured = half_hash_of(&s->config.spec.cluster_subnets);
-	int64_t services = 0;
+	int64_t configured, services;
 
 	if (!config_has_routing(row->config))
 		return row->cluster_hash;
-	if (row_needs_services(s, row))
-		services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
-						   : half_hash_of(&s->service_subnets.subnets);
+	watch_services(s);
+	configured = (half_hash_of(&s->config.spec.cluster_subnets) +
+			     half_hash_of(&s->config.service_addresses)) %
+		     HALF_HASHES;
+	services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
+					   : half_hash_of(&s->service_subnets.subnets);
 	return (struct rec_int){configured * HALF_HASHES + services, true};
 }
 
@@ -154,6 +161,7 @@ struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *r
 			       wanted.anti_spoofing.v != present.anti_spoofing.v,
 		.lacks_settings = row->change && row->change->paths.n > 0,
 		.lacks_sysctls = row->change && row->change->sysctls.n > 0,
+		.lacks_answers = row->answers && row->answers->is_due.v,
 		.has_problem = problem_find(row, PROBLEM_FILTER),
 	};
 }

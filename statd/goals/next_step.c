@@ -24,6 +24,7 @@ enum phase {
 	PHASE_BEGIN_ATTACH,
 	PHASE_ATTACH,
 	PHASE_PROBE,
+	PHASE_ANSWERS,
 	PHASE_RDMA,
 	PHASE_FILES,
 	PHASE_NONE,
@@ -124,6 +125,8 @@ static struct wish toward_attached(
 		return entering;
 	if (a->due & DUE(STEP_PROBE))
 		return first_due(a->due, PHASE_PROBE, STEP_PAUSE, STEP_PROBE);
+	if (a->due & DUE(STEP_ANSWERS))
+		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
 	if (a->due & DUE(STEP_RDMA))
 		return rdma(a, PHASE_RDMA);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
@@ -162,6 +165,8 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return (struct wish){PHASE_SETUP, STEP_SOCKET};
 	if (!is_lost && change.phase != PHASE_NONE)
 		return change;
+	if (!is_lost && a->due & DUE(STEP_ANSWERS))
+		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
 	if (!is_lost && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
@@ -210,7 +215,8 @@ struct next next_step(const struct goal_view *goal)
 uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
 {
 	const uint64_t filter = DUE_IF(f->lacks_filter, STEP_FILTER);
-	const uint64_t once_there = filter | DUE_IF(f->lacks_guard, STEP_GUARD);
+	const uint64_t once_there = filter | DUE_IF(f->lacks_guard, STEP_GUARD) |
+				    DUE_IF(f->lacks_answers, STEP_ANSWERS);
 
 	switch (stage) {
 	case LINK_UNSEEN:

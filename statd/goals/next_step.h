@@ -62,8 +62,9 @@ enum goal_step {
 	STEP_SYSCTL,
 	STEP_GUARD, /* set the rules for its sources and its bandwidth */
 	STEP_UP,
-	STEP_PAUSE, /* before a probe, and before an unfinished call is repeated */
-	STEP_PROBE, /* whether the link can be used; also in a visit */
+	STEP_PAUSE,   /* before a probe, and before an unfinished call is repeated */
+	STEP_PROBE,   /* whether the link can be used; also in a visit */
+	STEP_ANSWERS, /* set the rules for the answers of the pod's UDP servers */
 	STEP_RDMA_SOCKET,
 	STEP_RDMA,     /* give the sandbox its RDMA device */
 	STEP_VERIFY,   /* whether it still is as it was set up */
@@ -127,7 +128,7 @@ struct link_facts {
 	bool enters; /* the link needs a free name in a sandbox that has not had it */
 	bool has_sysctls, has_bandwidth, has_rdma;
 	bool needs_probe; /* it has addresses, and no call has probed it */
-	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls;
+	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls, lacks_answers;
 	bool has_problem; /* with a filter, which may be over */
 };
 

@@ -45,16 +45,27 @@ static int write_or_remove(struct statd *s, struct claim_record *record, struct 
 	return records_write(&s->records, record, err);
 }
 
+static int64_t version_of_row(const struct alloc_row *row)
+{
+	const struct device_config *c = row->config;
+
+	if (c && (config_interface(c)->source_routing_only.v ||
+			 packet_rules_have(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
+			 packet_rules_have(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
+		return RECORD_VERSION;
+	if (row->filter || (c && (packet_filter_field(&c->packets) ||
+					 (c->learnt && c->learnt->pool_filters.v))))
+		return RECORD_VERSION_FILTERED;
+	return RECORD_VERSION_UNFILTERED;
+}
+
 static int64_t version_of(const struct claim_record *record)
 {
-	LIST_FOR_EACH (const struct alloc_row, row, &record->devices) {
-		const struct device_config *c = row->config;
+	int64_t version = RECORD_VERSION_UNFILTERED;
 
-		if (row->filter || (c && (packet_filter_field(&c->packets) ||
-						 (c->learnt && c->learnt->pool_filters.v))))
-			return RECORD_VERSION;
-	}
-	return RECORD_VERSION_UNFILTERED;
+	LIST_FOR_EACH (const struct alloc_row, row, &record->devices)
+		version = MAX(version, version_of_row(row));
+	return version;
 }
 
 int record_write(struct statd *s, const char *claim_uid, struct err *err)

@@ -113,7 +113,7 @@ static bool must_wait(const struct prepare *p)
 	bool is_numbered = false;
 
 	ARRAY_FOR_EACH (const struct plan_item, item, p->try.plan.items, p->try.plan.n_items)
-		is_numbered |= item->name_pattern != NULL;
+		is_numbered |= config_name_pattern(&item->config) != NULL;
 	while (is_numbered && (other = next_prepare(p, &at)) && other != p)
 		if (!other->try.has_rows && may_be_of_pod(other, p))
 			return true;

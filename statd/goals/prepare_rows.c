@@ -65,9 +65,15 @@ static int check_who_attaches(
 		needs_attach ? "" : "the memlockLimit of ", item->result->device);
 }
 
-/* A manager of release 0.2.0 would ignore these parameters. */
+/* An older manager would ignore these parameters. */
 static int check_manager(const struct goal *g, const struct plan_item *item, struct err *err)
 {
+	if (!item->reuse && config_interface(&item->config)->source_routing_only.v &&
+		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
+			ABILITY_ANSWERS))
+		return err_set(err, ERR_UNAVAILABLE,
+			"device %s: its manager does not know sourceRoutingOnly: update it to the version of statd",
+			item->result->device);
 	if (item->reuse || (!config_driver(&item->config) && !item->config.rdma.v) ||
 		peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
 			ABILITY_DRIVERS))

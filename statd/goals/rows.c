@@ -207,6 +207,26 @@ void row_set_link(struct alloc_row *row, const struct link_place *link)
 	rec_copy(&rec_link_place, row->link, link);
 }
 
+void row_want_answers(struct alloc_row *row, const struct strlist *addresses)
+{
+	if (row->answers ? strlist_has_same(&row->answers->addresses, addresses)
+			 : addresses->n == 0)
+		return;
+	if (!row->answers)
+		row->answers = xcalloc(1, sizeof(*row->answers));
+	strlist_fini(&row->answers->addresses);
+	strlist_add_all(&row->answers->addresses, addresses);
+	row->answers->is_due = (struct rec_bool){true, true};
+}
+
+void row_drop_answers(struct alloc_row *row)
+{
+	if (row->answers)
+		rec_fini(&rec_udp_answers, row->answers);
+	free(take_ptr(row->answers));
+	(void)problem_set(row, PROBLEM_UDP_ANSWERS, NULL);
+}
+
 void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *if_name)
 {
 	char *id = xstrdup_opt(sandbox_id), *name = xstrdup_opt(if_name);
@@ -215,6 +235,7 @@ void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *
 		row_set_link(row, NULL);
 		(void)problem_set(row, PROBLEM_FILTER, NULL);
 		free(take_ptr(row->view));
+		row_drop_answers(row);
 	}
 	/* the tables stay in a sandbox, which the device may enter again */
 	if (row->filter && !str_equal(id, row->sandbox_id))

@@ -80,6 +80,7 @@ static const struct {
 	[STEP_UP] = {step_up, NEEDS_LANE},
 	[STEP_PAUSE] = {step_pause, 0},
 	[STEP_PROBE] = {step_probe, NEEDS_LANE},
+	[STEP_ANSWERS] = {step_answers, NEEDS_LANE},
 	[STEP_RDMA_SOCKET] = {step_socket, 0},
 	[STEP_RDMA] = {step_rdma, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_LOOK_FOR] = {step_look_for, NEEDS_LANE},

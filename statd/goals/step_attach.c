@@ -7,9 +7,7 @@
  *	                   │  ▼
  *	                  RECOVER
  *
- * Before a device moves, its manager checks its name in the pod, including alternative names. Links
- * with the mark of the pod's own claims are ignored, because an interrupted attach may have moved
- * them already. A device without sysctls is up when it is attached. A device with sysctls stays
+ * CHECK is in step_check.c. A device without sysctls is up when it is attached. A device with sysctls stays
  * down until they are set, so that it is never active with other settings. Each link with addresses has some.
  * UP therefore never creates a link: if the link is gone by then, the goal fails and is tried again as a whole.
  * step_filter.c adds the steps for packet filters.
@@ -21,78 +19,12 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
 #include "statd/goals/follow.h"
 
-/* --- CHECK, BEGIN ------------------------------------------------------------------------- */
-
-static void on_checked(struct goal *g, struct allocation *a UNUSED, const struct err *err,
-	const void *result UNUSED, int *fds UNUSED)
-{
-	struct err wrapped;
-
-	if (!err)
-		return;
-	wrapped = *err;
-	(void)err_wrap(&wrapped, g->is_unsure || err->kind == ERR_UNAVAILABLE
-					 ? "checking the names of the pod's interfaces"
-					 : NAMES_ARE_INVALID);
-	goal_fail(g, &wrapped);
-}
-
-/* A bond that exists is not checked: it has no mark before its first member has joined. */
-static void add_names(const struct goal *g, const struct alloc_row *row, struct strlist *to)
-{
-	const char *name = plan_if_name(row->config, row->prepared);
-	const struct table_row *at = NULL;
-	char member[BOND_NAME_SIZE];
-
-	if (config_is_member(row->config))
-		strlist_add(to, config_member_name(row->config, member));
-	while ((at = bond_next_row(&g->s->tables, row, at)))
-		if (str_equal(alloc_row_of(at)->sandbox_id, g->sandbox->id) ||
-			strlist_has(to, name))
-			return;
-	strlist_add(to, name);
-}
-
-/* A pod's only child is created under its name, so the attach itself can check that name. A
- * filter would be set before, for whatever link has the name. */
-static bool is_checked_by_attach(const struct goal *g, const struct allocation *a)
-{
-	return g->allocations.n == 1 && !(a->due & DUE(STEP_FILTER)) && !a->was_there &&
-	       !filter_present(allocation_row(g, a)).rules.set &&
-	       manager_type_parse(allocation_row(g, a)->manager)->kinds == KIND_CHILD &&
-	       manager_can(g, a, ABILITY_UPDATE);
-}
-
-/* One call checks all devices of the same manager. */
-void step_check(struct goal *g, struct allocation *first)
-{
-	const enum peer_role manager = allocation_manager(g, first);
-	struct name_list request = {0};
-	int fds[2];
-
-	if (is_checked_by_attach(g, first))
-		return;
-	FOR_EACH_ALLOCATION (a, g) {
-		const struct alloc_row *row = allocation_row(g, a);
-
-		if (a == first ||
-			(a->due & DUE(STEP_CHECK) && allocation_manager(g, a) == manager)) {
-			add_names(g, row, &request.names);
-			a->due &= ~DUE(STEP_CHECK);
-		}
-		strlist_add_once(&request.claim_uids, row->claim_uid);
-	}
-	allocation_fds(g, first, fds);
-	goal_call(g, manager, API_DEVICE_CHECK, &request, &fds[1], on_checked);
-	strlist_fini(&request.names);
-	strlist_fini(&request.claim_uids);
-}
+/* --- BEGIN -------------------------------------------------------------------------------- */
 
 /* The rules that steer the pod's traffic are made of these, and found again by them. */
 static void take_pod_ips(struct alloc_row *row, const struct strlist *ips)
@@ -173,6 +105,8 @@ static void take_answer(struct goal *g, struct allocation *a,
 	/* the place of a link that the pod has had stays: the pod could choose what is found now */
 	if (r->link && !(row.link && r->was_there.v))
 		row_set_link(&row, r->link);
+	if (r->answers)
+		row_want_answers(&row, &r->answers->addresses);
 	is_other = take_device(&row, r);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
@@ -226,6 +160,7 @@ static void add_cluster(
 
 	strlist_add_all(&to->cluster_subnets, configured);
 	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
+	to->service_addresses = g->s->config.service_addresses;
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
 	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
 	FOR_EACH_ALLOC_ROW_WITH (other, &g->s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
@@ -306,7 +241,7 @@ void step_attach(struct goal *g, struct allocation *a)
 		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
 		filter_wanted(&g->s->config.spec.pools, &g->s->tables, row).anti_spoofing.set;
 	request.keep_down = (struct rec_bool){a->is_kept_down, a->is_kept_down};
-	if (is_checked_by_attach(g, a)) {
+	if (name_is_checked_by_attach(g, a)) {
 		strlist_add(&names.names, plan_if_name(row->config, row->prepared));
 		strlist_add(&names.claim_uids, row->claim_uid);
 		request.check = &names;
@@ -334,7 +269,7 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 		link_step_failed(g, a, err, NULL, true);
 		return;
 	}
-	take_answer(g, a, result, LINK_IN_USE);
+	take_answer(g, a, result, a->stage);
 	take_change(g, a, result);
 }
 

@@ -22,8 +22,10 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 	cleanup_free char *sandbox_id = xstrdup(allocation_row(g, a)->sandbox_id);
 	const bool is_visit = allocation_place(g, a) == PLACE_VISIT;
 
-	if (!is_visit)
+	if (!is_visit) {
 		filter_remove(g, allocation_row(g, a));
+		answers_remove(g, allocation_row(g, a));
+	}
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, NULL, NULL);
 	if (!a->has_failed)

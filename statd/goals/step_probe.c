@@ -14,6 +14,7 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
 
 #define CARRIER_MS     5000  /* a copper port negotiates for some seconds */
@@ -79,13 +80,29 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 	a->waits_for = wait;
 }
 
+/* With SLAAC the link has its address and its router only now, so its rules are planned again. */
+static void take_usable_link(
+	struct goal *g, struct allocation *a, const struct strlist *addresses)
+{
+	struct alloc_row row;
+
+	attach_take_addresses(g, a, addresses);
+	if (config_interface(allocation_row(g, a)->config)->addressing.v != ADDRESSING_SLAAC ||
+		!manager_can(g, a, ABILITY_ANSWERS))
+		return;
+	allocation_take(g, a, &row);
+	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+	(void)allocation_put(g, a, &row);
+	a->due |= DUE(STEP_UPDATE);
+}
+
 static void probe_take_result(
 	struct goal *g, struct allocation *a, const struct device_probe_result *result)
 {
 	if (result->waits_for.v != LINK_WAIT_NOTHING)
 		go_on(g, a, result->waits_for.v);
 	else if (!is_visit(g, a))
-		attach_take_addresses(g, a, &result->addresses);
+		take_usable_link(g, a, &result->addresses);
 }
 
 static void on_probed(struct goal *g, struct allocation *a, const struct err *err,

@@ -14,8 +14,12 @@ step_fn step_begin_free, step_delete; /* for all */
  * taken too long. */
 int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
 
+/* step_check.c: the names in a sandbox */
+step_fn step_check;
+bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a);
+
 /* step_attach.c: into a sandbox */
-step_fn step_check, step_begin_attach, step_attach, step_update, step_sysctl;
+step_fn step_begin_attach, step_attach, step_update, step_sysctl;
 /* request has what differs between the steps. */
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
 	step_answer_fn *on_answer);
@@ -31,6 +35,11 @@ void filter_see_link(
 	struct alloc_row *row, const struct device_attach_result *link, bool is_new);
 /* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
 void filter_remove(struct goal *g, const struct alloc_row *row);
+
+/* step_answers.c: the answers of UDP servers */
+step_fn step_answers;
+/* As filter_remove(). */
+void answers_remove(struct goal *g, const struct alloc_row *row);
 
 /* step_probe.c: until a link can be used */
 step_fn step_up, step_probe, step_pause;

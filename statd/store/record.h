@@ -29,8 +29,10 @@
 #include "common/base/privileges.h"
 #include "common/wire/api.h"
 
-/* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device. */
-#define RECORD_VERSION            3
+/* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
+ * 4 has sourceRoutingOnly, and protocols without ports in a claim's filter. A record gets the lowest version that it needs. */
+#define RECORD_VERSION            4
+#define RECORD_VERSION_FILTERED   3
 #define RECORD_VERSION_UNFILTERED 2
 /* 32 devices with the largest state, attributes and capacity of an RPC record need far less. */
 #define RECORD_MAX     (2u << 20)

@@ -18,7 +18,7 @@ import workloads
 from adapter_node import Use
 from adapters import Simulation
 from child_node import link_in
-from filter_node import DENY_ALL, FilterNode, at, block, own, tables
+from filter_node import DENY_ALL, FilterNode, at, block, own, tables, tamper, without_nftables
 from lan_node import LanNode, addresses_of
 from procs import BUILD, STATD_USER, wait_for
 from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, NamedPod, configure, reaches, source_seen
@@ -484,21 +484,6 @@ def test_record_with_a_filter_has_a_new_version(node):
 
 
 # --- failures
-
-
-def tamper(node, *injections):
-    """Restarts netnsd under strace(1), which injects faults into it and its children."""
-    node.kill("netnsd")
-    node.wait_peer("netnsd", "missing")
-    strace = [shutil.which("strace"), "-D", "-f", "-qq", "-o", node.directory / "strace"]
-    strace += [word for injection in injections for word in ("-e", f"inject={injection}")]
-    via = node.world.node.inside("env", "ASAN_OPTIONS=detect_leaks=0", *strace)
-    node.start_netnsd(via=via)
-    node.wait_peer("netnsd", "connected", 30)
-
-
-def without_nftables(node):
-    tamper(node, "socket:error=EPROTONOSUPPORT:when=1")
 
 
 def test_filter_that_cannot_be_set_refuses_the_pod(node):

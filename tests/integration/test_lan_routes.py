@@ -11,7 +11,7 @@ import subprocess
 import pytest
 
 import netclaim as nc
-from lan_node import OF_POOL, RANGE, RANGE6, LanNode, addresses_of
+from lan_node import OF_POOL, RANGE, RANGE6, LanNode, addresses_of, routing_of, way
 from procs import BUILD
 from world import (
     HOST,
@@ -45,21 +45,6 @@ VIRTUAL = ("203.0.113.9", "2001:db8:9::9")
 @pytest.fixture
 def node(procs, rundir, world):
     return LanNode(procs, rundir, world)
-
-
-def way(pod, address, source=None):
-    """The link by which the pod sends to this address."""
-    words = pod.ip(f"route get {address}" + (f" from {source}" if source else "")).split()
-    return words[words.index("dev") + 1]
-
-
-def routing_of(namespace):
-    """Without routes of the kernel for a link's IPv6, which come when they please."""
-    shown = [
-        namespace.ip(f"-{v} {what}") for v in (4, 6) for what in ("rule", "route show table all")
-    ]
-    lines = "".join(shown).splitlines()
-    return sorted(line for line in lines if "fe80::" not in line and "ff00::" not in line)
 
 
 @pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])

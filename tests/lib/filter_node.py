@@ -3,6 +3,7 @@
 
 import collections
 import json
+import shutil
 import socket
 
 from child_node import ChildNode
@@ -85,3 +86,18 @@ def tables(pod):
     """As nft(8) reads them."""
     listed = json.loads(pod.run("nft", "-j", "list", "tables"))["nftables"]
     return sorted(f"{t['table']['family']} {t['table']['name']}" for t in listed if "table" in t)
+
+
+def tamper(node, *injections):
+    """Restarts netnsd under strace(1), which injects faults into it and its children."""
+    node.kill("netnsd")
+    node.wait_peer("netnsd", "missing")
+    strace = [shutil.which("strace"), "-D", "-f", "-qq", "-o", node.directory / "strace"]
+    strace += [word for injection in injections for word in ("-e", f"inject={injection}")]
+    via = node.world.node.inside("env", "ASAN_OPTIONS=detect_leaks=0", *strace)
+    node.start_netnsd(via=via)
+    node.wait_peer("netnsd", "connected", 30)
+
+
+def without_nftables(node):
+    tamper(node, "socket:error=EPROTONOSUPPORT:when=1")

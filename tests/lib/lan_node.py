@@ -3,6 +3,7 @@
 
 import json
 
+import netclaim as nc
 from adapter_node import Use
 from adapters import Simulation
 from child_node import ChildNode
@@ -19,6 +20,7 @@ DEVICES = {
 }
 RANGE = {"subnet": LAN_SUBNETS[0], "gateway": ROUTER[0]}
 RANGE6 = {"subnet": LAN_SUBNETS[1], "gateway": ROUTER[1]}
+NETWORK = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.239"}
 OF_POOL = {"addressPool": "lan"}
 
 
@@ -50,6 +52,12 @@ class LanNode(ChildNode):
             {"parentIfName": UPLINK} | (parent or {}), sriov=sriov, address_pools=pools, **more
         )
 
+    def start_networks(self, *networks, **spec):
+        """Macvlan networks in the short form."""
+        self.configure(nc.config({}, []) | {"spec": {"networks": list(networks)} | spec})
+        has_dhcp = any(network.get("dhcp") for network in networks)
+        self.start_daemons("netnsd", "dmgr-macvlan", *("netnsd-dhcp", "ipam-dhcp") * has_dhcp)
+
     def claim(self, interface, child=0, **parameters):
         """A claim for the device, or for another child. interface: that part of its parameters."""
         device, needs = DEVICES[self.kind]
@@ -70,3 +78,18 @@ def addresses_of(pod):
     """The global addresses of net1, without their lengths."""
     (link,) = json.loads(pod.ip("-j address show net1"))
     return [a["local"] for a in link["addr_info"] if a["scope"] == "global"]
+
+
+def way(pod, address, source=None):
+    """The link by which the pod sends to this address."""
+    words = pod.ip(f"route get {address}" + (f" from {source}" if source else "")).split()
+    return words[words.index("dev") + 1]
+
+
+def routing_of(namespace):
+    """Without routes of the kernel for a link's IPv6, which come when they please."""
+    shown = [
+        namespace.ip(f"-{v} {what}") for v in (4, 6) for what in ("rule", "route show table all")
+    ]
+    lines = "".join(shown).splitlines()
+    return sorted(line for line in lines if "fe80::" not in line and "ff00::" not in line)

@@ -8,7 +8,7 @@
     wire (bridge) ─── veth ─ the links of cable(), which netclaim gives to pods
 
 The peer is the router of the node's LAN, and a host on the devices' network. The node forwards for
-its pods, whose network is one of POD_NETWORK_KINDS:
+its pods by NODE_RULES. Their network is one of POD_NETWORK_KINDS:
 
     cilium   eth0 has host addresses; its gateway is an address on the node's end
     calico   the node's end has no address, so the node sends from that of its uplink
@@ -45,6 +45,17 @@ PEER = ("10.8.0.1", "fd00:8::1")  # on the wire, in a /24 and a /64
 OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default route leads there
 
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+
+# kube-proxy forwards no invalid packet. Cilium and Calico drop a pod's packet with a foreign source.
+NODE_RULES = """
+table inet cluster {
+    chain forward {
+        type filter hook forward priority filter
+        ct state invalid drop
+        iifname "pod*" fib saddr . iif oif missing drop
+    }
+}
+"""
 
 POD_LINKS = {"lo", "eth0"}
 FIRST_INDEX = 1_000_000  # of the pairs of eth0: above those of all other links
@@ -220,6 +231,7 @@ class World(contextlib.ExitStack):
             *(f"route add default via {router}" for router in ROUTER),
         )
         self.node.run("sysctl", "-w", *FORWARDING)
+        self.node.run("nft", NODE_RULES)
         configure(self.peer, f"link show far-{UPLINK}", f"link show {LAN}")
         if network == "flannel":
             configure(
@@ -276,6 +288,7 @@ class World(contextlib.ExitStack):
                 f"route add {POD_NETWORKS[family]} via {NODE[family]}",
                 f"address add {SERVICE[family]} dev lo",
             )
+            self.peer.ip(f"route add {SECOND_POD[family]} via {SECOND_NODE[family]}")
             behind = SECOND_POD[family], SERVICES[family]
             configure(self.node, *(f"route add {to} via {SECOND_NODE[family]}" for to in behind))
         return second

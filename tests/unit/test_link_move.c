@@ -1204,7 +1204,7 @@ static int check_name(const char *name, const char *claim_uid)
 	strlist_add(&list.names, "free");
 	strlist_add(&list.names, name);
 	strlist_add(&list.claim_uids, claim_uid);
-	rc = link_check_names(&t.pod, &list, &t.err);
+	rc = link_check_names(&t.pod, &list, NULL, &t.err);
 	strlist_fini(&list.names);
 	strlist_fini(&list.claim_uids);
 	return rc;

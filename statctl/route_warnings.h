@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The warnings of `check` about routes that a node accepts, and that probably lead nowhere. The caller frees each
+ * result; NULL: there is no warning. */
+
+#include "statd/config/config.h"
+
+/* Of one of the parameters' routes. subnets: those that its addresses may be in, beside its static ones. */
+char *route_why_doubtful(const struct device_config *config, const struct route_option *route,
+	const struct ip_set *subnets);
+/* Adds the subnets of its ranges. */
+void address_pool_add_subnets(const struct address_pool *pool, struct ip_set *to);
+
+/* Of the first such route of an address pool. */
+char *address_pool_why_doubtful(const struct address_pool *pool);
+/* Of a pool's parameters: the first such route, or a defaultRoute without a router. */
+char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *pool);

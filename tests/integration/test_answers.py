@@ -1,0 +1,218 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An answer leaves the pod by the interface on which its request arrived."""
+
+import json
+import os
+import socket
+import struct
+
+import pytest
+
+from datagrams import answer_source, udp_socket
+from filter_node import tables, without_nftables
+from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
+from node_builder import Use
+from procs import wait_for
+from world import (
+    HOST,
+    LAN,
+    LAN_SUBNETS,
+    OUTSIDE,
+    PEER,
+    ROUTER,
+    SERVICE,
+    SERVICES,
+    configure,
+    source_seen,
+)
+
+pytestmark = pytest.mark.needs_root
+
+OWN = ("192.0.2.200", "2001:db8:1::200")
+DUAL = NETWORK | {"ranges": [{"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1]}]}
+# The node has no address in this one.
+SECOND = {"name": "iot", "parent": "lan", "subnet": "10.8.0.0/24", "range": "10.8.0.50-60"}
+IP_PKTINFO, IP_TRANSPARENT = 8, 19
+families = pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+def assert_answers(client, pod, address, source=""):
+    family = int(":" in address)
+    assert source_seen(client, pod, address, source)
+    with udp_socket(client, family, source) as caller, udp_socket(pod, family) as server:
+        assert answer_source(caller, server, address) == address
+
+
+def router_of(pod, address=OWN[0]):
+    (route,) = json.loads(pod.ip(f"-j route get {OUTSIDE[':' in address]} from {address}"))
+    return route["dev"] != "eth0" and route["gateway"]
+
+
+@pytest.mark.parametrize("rp_filter", [0, 1, 2])
+def test_router_of_the_node_needs_no_setting(node, world, rp_filter):
+    node.start_networks(DUAL)
+    use = Use(node, "lan-0", None)
+    use.pod = pod = world.pod()
+    pod.run("sysctl", "-w", f"net.ipv4.conf.all.rp_filter={rp_filter}")
+    before = routing_of(pod)
+    with use:
+        for family in 0, 1:
+            for address in OWN[family], pod.addresses[family]:
+                assert_answers(world.peer, pod, address, OUTSIDE[family])
+                assert_answers(world.host, pod, address)
+            assert source_seen(pod, world.peer, OUTSIDE[family]) == pod.addresses[family]
+            assert source_seen(pod, world.host, HOST[family]) == OWN[family]
+    assert routing_of(pod) == before
+
+
+@pytest.mark.parametrize("source", ["DHCP", "advertisement", "link-local gateway"])
+def test_router_that_the_node_does_not_know(node, world, source):
+    configure(world.node, *(f"route delete default via {router}" for router in ROUTER))
+    node.serve("--enable-ra", "--dhcp-range=2001:db8:1::,ra-only", f"--ra-param={LAN},high,0,600")
+    fields = {
+        "DHCP": {"dhcp": True, "parameters": {"interface": {"defaultRoute": "None"}}},
+        "advertisement": {"parameters": {"interface": {"addressing": "SLAAC"}}},
+        "link-local gateway": {
+            "ranges": [RANGE6 | {"gateway": "fe80::1", "rangeStart": OWN[1]}],
+            "parameters": {"interfaceSysctlIPv6": {"accept_ra": "0"}},
+        },
+    }
+    node.start_networks({"name": "lan", "parent": "uplink0"} | fields[source])
+    with Use(node, "lan-0", None) as use:
+        address = addresses_of(use.pod)[0]
+        assert_answers(world.peer, use.pod, address, OUTSIDE[":" in address])
+
+
+def test_running_pod_follows_the_router(node, world):
+    node.start_networks(NETWORK | {"parent": "uplink0"})
+    with Use(node, "lan-0", None) as use:
+        world.node.ip(f"route replace default via {HOST[0]}")
+        wait_for(lambda: router_of(use.pod) == HOST[0], 10, "the node's new router")
+        world.node.ip("route delete default")
+        wait_for(lambda: OWN[0] not in use.pod.run("nft", "list", "ruleset"), 10, "no router")
+        assert not router_of(use.pod)
+        node.change_spec(networks=[NETWORK | {"parent": "uplink0", "gateway": ROUTER[0]}])
+        use.attach()
+        assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
+
+
+def test_empty_routes_use_no_router(node):
+    node.start_networks(NETWORK | {"gateway": ROUTER[0], "routes": []})
+    with Use(node, "lan-0", None) as use:
+        assert not router_of(use.pod)
+
+
+def test_network_without_router_or_node_gets_nothing(node):
+    node.start_networks(SECOND)
+    with Use(node, "iot-0", None) as use:
+        assert (tables(use.pod), len(use.pod.ip("rule").splitlines())) == ([], 3)
+
+
+def test_host_of_one_network_calls_the_other_addresses(node, world):
+    node.start_networks(NETWORK, SECOND | {"gateway": PEER[0]})
+    with Use(node, ["lan-0", "iot-0"], None) as use:
+        use.pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
+        assert_answers(world.host, use.pod, "10.8.0.50")
+        assert_answers(world.peer, use.pod, OWN[0], PEER[0])
+        assert_answers(world.peer, use.pod, use.pod.addresses[0], PEER[0])
+
+
+def test_bound_socket_keeps_services_tunnels_and_hosts_behind_the_pod(node):
+    node.start_networks(NETWORK, SECOND, clusterSubnets=list(SERVICES))
+    with Use(node, ["lan-0", "iot-0"], None) as use:
+        configure(
+            use.pod,
+            "link add tun0 up type veth",
+            "link set veth0 up",
+            "route add 172.31.0.0/24 dev tun0",
+            "route add 128.0.0.0/1 dev tun0",
+        )
+        ways = [way(use.pod, to, OWN[0]) for to in (SERVICE[0], "172.31.0.2", PEER[0], OUTSIDE[0])]
+        assert ways == ["eth0", "tun0", "net2", "net1"]
+
+
+# --- UDP
+
+
+@families
+def test_one_client_calls_both_addresses_in_turn(node, world, family):
+    """The server has one socket for both families. Some answers exceed the MTU of eth0."""
+    node.start_networks(DUAL)
+    with (
+        Use(node, "lan-0", None) as use,
+        udp_socket(world.host, family) as caller,
+        udp_socket(use.pod, 1) as server,
+    ):
+        use.pod.ip("link set eth0 mtu 1400")
+        use.pod.run("ethtool", "-K", "eth0", "tx", "off")  # the client then checks the sums
+        for size in 1, 1440, 9000:
+            for address in use.pod.addresses[family], OWN[family]:
+                assert answer_source(caller, server, address, os.urandom(size)) == address
+
+
+def test_sockets_that_are_bound_keep_their_source(node, world):
+    node.start_networks(NETWORK)
+    with (
+        Use(node, "lan-0", None) as use,
+        udp_socket(world.host) as caller,
+        udp_socket(use.pod, 0, OWN[0], 53) as first,
+        udp_socket(use.pod, 0, use.pod.addresses[0], 53) as second,
+    ):
+        clients = {}
+        for server in first, second:
+            caller.sendto(b"?", server.getsockname())
+            clients[server] = server.recvfrom(1)[1]
+        for server, client in clients.items():
+            server.sendto(b"!", client)
+            assert caller.recvfrom(1)[1] == server.getsockname()
+
+
+def test_filter_knows_a_corrected_answer(node, world):
+    node.start_networks(NETWORK | {"ingress": [{}], "egress": [], "antiSpoofing": True})
+    with Use(node, "lan-0", None) as use:
+        assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
+        assert_answers(world.host, use.pod, use.pod.addresses[0])
+
+
+def test_full_table_drops_nothing(node, world):
+    node.start_networks(NETWORK)
+    with (
+        Use(node, "lan-0", None) as use,
+        udp_socket(use.pod) as server,
+        udp_socket(world.peer, 0, OUTSIDE[0]) as known,
+        udp_socket(world.peer) as crowd,
+    ):
+        assert answer_source(known, server, OWN[0]) == OWN[0]
+        crowd.setsockopt(socket.SOL_IP, IP_TRANSPARENT, 1)
+        to = OWN[0], server.getsockname()[1]
+        for number in range(100_000):
+            source = struct.pack("!III", 0, 0xC6120000 + number, 0)  # in 198.18.0.0/15
+            crowd.sendmsg([b"?"], [(socket.SOL_IP, IP_PKTINFO, source)], 0, to)
+            server.recv(1)
+        assert 60_000 < use.pod.run("nft", "list", "ruleset").count("expires") <= 65_535
+        assert answer_source(known, server, OWN[0]) == OWN[0]
+        assert_answers(world.host, use.pod, OWN[0])
+        assert_answers(world.host, use.pod, use.pod.addresses[0])
+
+
+def test_pod_starts_without_nftables(node, world):
+    node.start_networks(NETWORK)
+    use = Use(node, "lan-0", None)
+    use.prepare()
+    without_nftables(node)
+    with use:
+        assert source_seen(world.peer, use.pod, OWN[0], OUTSIDE[0])
+        node.wait_note("may answer from the wrong one: the node's kernel has no nftables")
+        wait_for(lambda: "has no nftables" in json.dumps(use.claim.status), 10, "the condition")
+        node.kill("netnsd")
+        node.wait_peer("netnsd", "missing")
+        node.start_daemon("netnsd")
+        node.restart("statd")
+        use.attach()
+        assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
+        assert "nftables" not in node.statctl("status")
