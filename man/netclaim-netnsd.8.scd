@@ -13,7 +13,7 @@ netclaim-netnsd - enter the network namespaces of pods for netclaim
 *netnsd* is the only daemon of netclaim that enters pods' network namespaces. It does four
 things for *netclaim-statd*(8), each inside a namespace that it receives as a file
 descriptor: it opens a netlink socket there and returns it, it writes sysctls of an
-interface, it sets an interface's packet filter with nftables and reads its counters, and it moves an RDMA device back to the host. It also creates the empty namespace
+interface, it sets rules of nftables for packet filters and UDP answers and reads their counters, and it moves an RDMA device back to the host. It also creates the empty namespace
 in which a link asks other hosts for its address (_conflictDetection_ in *netclaim*(5)).
 
 To open a socket netnsd enters the namespace and returns at once; if the kernel does not let

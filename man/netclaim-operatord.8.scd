@@ -101,6 +101,11 @@ A node without an unused address also counts if no other node can give one up, o
 the condition _PodsHaveAddresses_; for a fixed address only a waiting pod counts. The annotation
 _netclaim-address-shortages_ of a NodeConfig has the explanation that the node gives its waiting pods.
 
+The annotation _netclaim-service-addresses_ of each NodeConfig has the load balancer addresses and
+_externalIPs_ of all Services, without the addresses of Nodes; see *Routing* in *netclaim*(5). It has
+up to 256 ranges, with those of load balancers first; beyond that the operator logs a warning. A change
+costs one write for each node, and does not wait for a rollout.
+
 _status.networks_ has the nodes, addresses and waiting pods of each network; *kubectl explain
 ndcc.status.networks* describes it. These counts cause at most one write in five seconds.
 

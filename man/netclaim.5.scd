@@ -348,7 +348,7 @@ No pool gives an address that the node has, or uses as a next hop in any routing
 
 _ranges_ is a list of up to 64. A range
 has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
-all of the subnet), and a _gateway_, which no pod gets. Of each family that the ranges have,
+all of the subnet), and a _gateway_, which no pod gets and which may be link-local in IPv6. Of each family that the ranges have,
 a pod gets one address, from the first range with a free one. Addresses that claims name
 themselves are not given to others. A pod that is created again under its name, or uses the same
 claim, gets its last address on that node if that is free and statd has not restarted since.
@@ -616,7 +616,8 @@ _podIfName_
 	underscores; not _lo_, _all_ or _default_, and not beginning with _cilium\__. The
 	default is the device's own name. One _%d_ in it stands for the lowest number from 1 with which
 	no other device of the pod's claims has the name, so _net%d_ gives _net1_ and _net2_. Devices are
-	numbered in the order of the pod's claims and of their requests; a bond gets one number.
+	numbered in the order of the pod's claims and of their requests; a bond gets one number. If the pod
+	already has an interface of that name, as from Multus, the device gets the next free number.
 
 _pool_
 	The device is refused unless it is in this pool when the claim is prepared. The DeviceClass of a
@@ -774,7 +775,8 @@ _addresses[].peer_
 	The address of the other end of a point-to-point link.
 
 _addresses[].broadcast_
-	The broadcast address, for IPv4 only. By default there is none.
+	The broadcast address, for IPv4 only. By default it is the last address of a subnet up to /30,
+	unless there is a _peer_. _0.0.0.0_ means none.
 
 _addresses[].metric_
 	The metric of the route to the address's subnet.
@@ -807,6 +809,11 @@ _sourceRouting_
 	for several interfaces in one subnet. The interface gets the table 10000 plus its index,
 	with its subnets and routes, and a rule for each address. Not with _vrf_, _SLAAC_ or
 	_Unnumbered_.
+
+_sourceRoutingOnly_
+	As _sourceRouting_, and the main table gets no route of the interface. Only answers, and sockets
+	that are bound to the interface or its address, use it. The interface ignores router
+	advertisements. Not with _defaultRoute: Preferred_.
 
 _vrf_
 	The VRF (virtual routing and forwarding) that the interface belongs to.
@@ -844,12 +851,14 @@ metric than the pod's other routes to its destination. So does a route of the cl
 taken, if it is a default route or the other route is another device's; any other conflict refuses
 the pod.
 
-If the interface is in a subnet of the node, or has routes, netclaim keeps on the pod's own interface
+If the interface is in a subnet of the node, or has routes or a router, netclaim keeps on the pod's own interface
 
 - the packets from the pod's own address, and those of unbound sockets to up to 200 addresses of
   the node in each family that the interface may not reach, by rules for the table 2110000000;
 - the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, for unbound
   sockets. A table to which a rule of the claim sends them among others gets routes with the metric 65535;
+- the addresses and ranges in the configuration's annotation _netclaim-service-addresses_, which
+  *netclaim-operatord*(8) writes, for unbound sockets, by the table 2110000001;
 - without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
   a default route;
 - with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.
@@ -858,11 +867,24 @@ A route of the interface to the very same destination, or a more specific one, h
 rules and routes have the protocol 112, and are deleted with the pod's last device. They know the
 interface by its group, 1852007023.
 
+An interface with a router gets the table 2120000000 plus its index. For packets from the interface's
+addresses, that table replaces the default routes of the main table, and the routes of other claimed
+interfaces that have a router. It does not apply to ClusterIPs, in a VRF, or with _routes: []_.
+
+A UDP socket that is bound to no address sends to a client's address and port from the address which
+that client has called last. The pod remembers 65535 clients for each of its addresses, for 60 seconds
+after their last packet. A further client gets the source that the kernel chooses. The main table
+must have some route to the client: if _eth0_ lacks the family, set _defaultRoute: Fallback_.
+
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.
 
 _routes[].gateway_
 	The address of the next hop. Without it the destination is on the link.
+
+_routes[].viaRouter_
+	The next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or IPAM
+	plugin. If there is none, the route's own _gateway_ is used, and without that the claim is refused.
 
 _routes[].source_
 	The source address that is preferred for packets by this route.
@@ -927,7 +949,10 @@ _ingress[].from_, _egress[].to_
 _ingress[].ports_, _egress[].ports_
 	The destination ports that the rule allows; without any, all ports and protocols. Each has a
 	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_; a _port_, which is a number, by default any;
-	and for a range its last port, _endPort_.
+	and for a range its last port, _endPort_. These protocols take no port: _ICMP_, of both families; _VRRP_;
+	and _Discovery_, which is UDP to an address and port that has sent a multicast or broadcast in the last
+	10 seconds. Without _egress_, _ingress_ always allows _Discovery_ from the interface's subnets to
+	ports from 32768.
 
 ## Adapter
 
@@ -1052,6 +1077,7 @@ functions* (such as the VLAN) and *Bonds*, and these parameters:
 - _interface.addrGenMode_
 - _interface.type_
 - _interface.vrf_
+- _interface.sourceRoutingOnly_
 - _interface.disableEbpfPrograms_
 - _interfaceSysctlIPv6.disable\_ipv6_
 - _interfaceSysctlIPv6.stable\_secret_

@@ -192,6 +192,8 @@ Control characters in names do not reach the terminal.
 	- a static address that is the _gateway_ of a range in a configuration in the files
 	- _defaultRoute: Preferred_ for a request with static addresses, without an address pool and
 	  without a default route
+	- _defaultRoute_ in a pool or network that has no router for it
+	- a route to another subnet that gets no gateway, unless it has _scope: 253_
 
 *convert* [_FILE_]...
 	The NetworkAttachmentDefinitions in these files as _networks_, see *netclaim*(5): for the
@@ -477,7 +479,6 @@ The daemons that enforce policies for Multus differ from a filter:
 - The range of host-local is divided among the nodes, unless you add _nodeLocal: true_. No pod gets the
   gateway's or the node's address, or one for which another host answers. Addresses are not always
   given in the same order, and those of Multus's pods are not known.
-- An IPv4 address has no broadcast address; the kernel still knows that of the subnet.
 - The plugins put a default route, also one from DHCP, in front of the pod's own; in IPv6 both share the
   traffic. The network gets _interface.defaultRoute: Preferred_, which adds the route as two halves, too.
 - Another route to a destination that the pod has already gets a higher metric; with static addresses

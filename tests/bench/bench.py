@@ -18,6 +18,7 @@ sys.path.insert(0, str(HERE.parent / "integration"))
 sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
+import answer_measures  # noqa: E402
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
 import filter_measures  # noqa: E402
@@ -39,6 +40,7 @@ ALL = {
     "release": release_measures.release,
     "running": pod_measures.running,
     "filters": filter_measures.filters,
+    "answers": answer_measures.answers,
     "names": names_measures.names,
 }
 VM_SECONDS = 3600

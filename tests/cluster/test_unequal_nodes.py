@@ -180,6 +180,36 @@ def test_addresses_that_no_range_gives_away(played, cluster):
     played.start_pods("a", "lan", 2)
 
 
+def test_nodes_get_the_addresses_of_services(played, cluster, request):
+    def passed(node):
+        metadata = cluster.get(f"{NODES}/{node}")["metadata"]
+        return metadata.get("annotations", {}).get("netclaim-service-addresses")
+
+    path = "/api/v1/namespaces/default/services/web"
+    metadata = {"name": "web", "namespace": "default"}
+    spec = {"type": "LoadBalancer", "ports": [{"port": 80}], "loadBalancerIP": "192.168.1.20"}
+    cluster.create(
+        {
+            "apiVersion": "v1",
+            "kind": "Service",
+            "metadata": metadata,
+            "spec": spec | {"externalIPs": ["192.168.1.241"]},
+        }
+    )
+    request.addfinalizer(lambda: cluster.ok("DELETE", path))
+    start(played, LAN)
+    played.wait_status("Complete")
+    assert passed("a") == "192.168.1.241"
+    of_node = {"type": "InternalIP", "address": "192.168.1.11"}
+    played.operator.patch("/api/v1/nodes/a/status", {"status": {"addresses": [of_node]}})
+    ingress = [{"ip": "192.168.1.240"}, {"ip": of_node["address"]}, {"ip": "fd00::f0"}]
+    played.operator.patch(f"{path}/status", {"status": {"loadBalancer": {"ingress": ingress}}})
+    played.wait(lambda: passed("a") == passed("b") == "192.168.1.240-192.168.1.241,fd00::f0")
+    played.operator.patch(f"{path}/status", {"status": {"loadBalancer": {"ingress": None}}})
+    played.operator.patch(path, {"spec": {"externalIPs": None}})
+    played.wait(lambda: passed("a") is passed("b") is None)
+
+
 def test_status_and_helm_test(played, plugin):
     played.join("c", ("eth0", "eth1"))
     start(played, LAN)

@@ -3,12 +3,10 @@
 
 import json
 import os
-import socket
-import struct
 
 import pytest
 
-from datagrams import answer_source, udp_socket
+from datagrams import answer_source, call_from_many, udp_socket
 from filter_node import tables, without_nftables
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
@@ -32,7 +30,6 @@ OWN = ("192.0.2.200", "2001:db8:1::200")
 DUAL = NETWORK | {"ranges": [{"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1]}]}
 # The node has no address in this one.
 SECOND = {"name": "iot", "parent": "lan", "subnet": "10.8.0.0/24", "range": "10.8.0.50-60"}
-IP_PKTINFO, IP_TRANSPARENT = 8, 19
 families = pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])
 
 
@@ -185,15 +182,9 @@ def test_full_table_drops_nothing(node, world):
         Use(node, "lan-0", None) as use,
         udp_socket(use.pod) as server,
         udp_socket(world.peer, 0, OUTSIDE[0]) as known,
-        udp_socket(world.peer) as crowd,
     ):
         assert answer_source(known, server, OWN[0]) == OWN[0]
-        crowd.setsockopt(socket.SOL_IP, IP_TRANSPARENT, 1)
-        to = OWN[0], server.getsockname()[1]
-        for number in range(100_000):
-            source = struct.pack("!III", 0, 0xC6120000 + number, 0)  # in 198.18.0.0/15
-            crowd.sendmsg([b"?"], [(socket.SOL_IP, IP_PKTINFO, source)], 0, to)
-            server.recv(1)
+        call_from_many(world.peer, server, OWN[0], 100_000)
         assert 60_000 < use.pod.run("nft", "list", "ruleset").count("expires") <= 65_535
         assert answer_source(known, server, OWN[0]) == OWN[0]
         assert_answers(world.host, use.pod, OWN[0])

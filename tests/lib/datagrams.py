@@ -2,8 +2,11 @@
 """UDP sockets in network namespaces."""
 
 import socket
+import struct
 
 from procs import patient
+
+IP_PKTINFO = 8
 
 
 def udp_socket(namespace, family=0, address="", port=0):
@@ -23,3 +26,14 @@ def answer_source(caller, server, address, answer=b"!"):
     received, (source, *_) = caller.recvfrom(len(answer))
     assert received == answer
     return source
+
+
+def call_from_many(namespace, server, address, count):
+    """The server receives one request each from so many addresses of 198.18.0.0/15."""
+    to = address, server.getsockname()[1]
+    with udp_socket(namespace) as crowd:
+        crowd.setsockopt(socket.SOL_IP, socket.IP_TRANSPARENT, 1)
+        for number in range(count):
+            source = struct.pack("!III", 0, 0xC6120000 + number, 0)
+            crowd.sendmsg([b"?"], [(socket.SOL_IP, IP_PKTINFO, source)], 0, to)
+            server.recv(1)
