@@ -107,8 +107,8 @@ struct link_route answer_plan_router(const struct link_cluster *cluster,
 		.type = RTN_UNICAST,
 		.ifindex = link->info->ifindex};
 
-	if (link->info->up && link_cluster_is_touched(cluster, link->config) &&
-		!config_refuses_routes(link->config))
+	if (link->info->up && config_has_addresses(link->config) &&
+		!config_interface(link->config)->vrf && !config_refuses_routes(link->config))
 		route.gateway = find_router(cluster, pod, link);
 	route.on_link = !ip_prefix_is_link_local(&route.gateway);
 	LIST_FOR_EACH (const struct link_route, other, &pod->routes) {

@@ -592,6 +592,17 @@ static void keep_services(const struct planning *k)
 
 /* --- one link ----------------------------------------------------------------------------- */
 
+/* Whether the link may take packets that belong on eth0. The hosts of a subnet with a router can call the node. */
+static bool may_take_traffic(const struct planning *k)
+{
+	if (config_interface(k->config)->source_routing_only.v)
+		return has_routes_in_force(k);
+	if (k->link->router.gateway.bits)
+		return true;
+	return link_cluster_is_touched(k->cluster, k->config) &&
+	       (may_be_near(k->cluster, k->config) || has_routes_in_force(k));
+}
+
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
 	const struct claimed_link *link, struct cluster_plan *to, struct err *err)
 {
@@ -609,11 +620,7 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	if (!find_own(&k, &everything))
 		k.own_table = RT_TABLE_MAIN;
 	k.own_default = find_own(&k, &everything);
-	if (!k.own_default || !link_cluster_is_touched(cluster, k.config) ||
-		(!may_be_near(cluster, k.config) && !has_routes_in_force(&k) &&
-			!link->router.gateway.bits))
-		return 0;
-	if (config_interface(k.config)->source_routing_only.v && !has_routes_in_force(&k))
+	if (!k.own_default || !may_take_traffic(&k))
 		return 0;
 	if (read_sources(&k, err) < 0)
 		return -1;

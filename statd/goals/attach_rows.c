@@ -13,6 +13,7 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_names.h"
 #include "statd/goals/follow.h"
+#include "statd/goals/second_look.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -210,6 +211,8 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
+		if (!is_attached(g, row)) /* statd may have ended before that */
+			second_look_schedule(g->s, row);
 		++*ret_there;
 		return 0;
 	}
@@ -301,6 +304,7 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 			pod && pod->name ? pod->name : row.pod_name, row.pod_uid,
 			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
 	row_end_loss(g, a, &row);
+	second_look_schedule(g->s, &row);
 	if (row.leased)
 		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
 	(void)allocation_put(g, a, &row);

@@ -183,6 +183,18 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 	a->due |= steps_of_link(stage, &facts);
 }
 
+/* Without the sandbox's namespace, as after a restart, the runtime's attach applies the change. */
+void link_follow_node(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+	(void)allocation_put(g, a, &row);
+	if (row_is_attached(g->s, allocation_row(g, a), allocation_sandbox(g, a)))
+		link_reach(g, a, LINK_IN_USE);
+}
+
 static void report_update(struct goal *g, const struct alloc_row *row)
 {
 	cleanup_strlist struct strlist names = {0};

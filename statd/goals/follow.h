@@ -14,6 +14,8 @@
 void link_describe(struct goal *g, struct allocation *a);
 /* Records the link's stage, and schedules the steps that it still needs. */
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
+/* Has the manager plan the rules of a running pod's link again. */
+void link_follow_node(struct goal *g, struct allocation *a);
 struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
 
 /* Whether the row's description has changed, or its pod lacks a part of it. */

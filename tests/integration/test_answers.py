@@ -7,11 +7,13 @@ import os
 import pytest
 
 from datagrams import answer_source, call_from_many, udp_socket
+from dhcpd import Dhcpd
 from filter_node import tables, without_nftables
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
 from procs import wait_for
 from world import (
+    FORWARDING,
     HOST,
     LAN,
     LAN_SUBNETS,
@@ -20,6 +22,7 @@ from world import (
     ROUTER,
     SERVICE,
     SERVICES,
+    WIRE,
     configure,
     source_seen,
 )
@@ -83,6 +86,20 @@ def test_router_that_the_node_does_not_know(node, world, source):
     with Use(node, "lan-0", None) as use:
         address = addresses_of(use.pod)[0]
         assert_answers(world.peer, use.pod, address, OUTSIDE[":" in address])
+
+
+@pytest.mark.slow
+def test_range_gets_the_advertised_router(node, world):
+    """The node is not in the subnet, and the pod starts before the advertisement."""
+    world.peer.run("sysctl", "-w", *FORWARDING)
+    world.peer.ip(f"address add fe80::1/64 dev {WIRE} nodad")
+    node.start_networks(SECOND | {"subnet": "fd00:8::/64", "range": "fd00:8::50"})
+    with Use(node, "iot-0", None) as use:
+        router = Dhcpd(node.directory, world.peer, WIRE)
+        world.callback(router.stop)
+        router.start("--enable-ra", "--dhcp-range=fd00:8::,ra-only")
+        wait_for(lambda: tables(use.pod), 20, "the rules")
+        assert_answers(world.peer, use.pod, "fd00:8::50", OUTSIDE[1])
 
 
 def test_running_pod_follows_the_router(node, world):
