@@ -872,7 +872,7 @@ addresses, that table replaces the default routes of the main table, and the rou
 interfaces that have a router. It does not apply to ClusterIPs, in a VRF, or with _routes: []_.
 
 A UDP socket that is bound to no address sends to a client's address and port from the address which
-that client has called last. The pod remembers 65535 clients for each of its addresses, for 60 seconds
+that client has called last, unless the socket chooses its sources by IP\_PKTINFO. The pod remembers 65535 clients for each of its addresses, for 60 seconds
 after their last packet. A further client gets the source that the kernel chooses. The main table
 must have some route to the client: if _eth0_ lacks the family, set _defaultRoute: Fallback_.
 

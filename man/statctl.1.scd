@@ -483,7 +483,7 @@ The daemons that enforce policies for Multus differ from a filter:
   traffic. The network gets _interface.defaultRoute: Preferred_, which adds the route as two halves, too.
 - Another route to a destination that the pod has already gets a higher metric; with static addresses
   it refuses the pod. With the plugins it has the same metric.
-- Rules keep the node and the cluster on _eth0_, and some sysctls have other defaults: see _Routing_ and
+- Rules keep the node and the cluster on _eth0_ and send answers by the router, and some sysctls have other defaults: see _Routing_ and
   _interfaceSysctlIPv4_ in *netclaim*(5).
 - With sbr the table has another number, and the main table keeps the interface's routes.
 - A DHCP server sees another client identifier and the pod's name, and its MTU is used.

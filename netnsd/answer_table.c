@@ -4,8 +4,10 @@
  * kernel takes the address of the link that leads to the client, and a client that has called another
  * address discards the answer.
  *
- *	input:  a request to address N        ─▶ its client and ports enter set N, and leave the other sets
- *	output: client and ports are in set N ─▶ the source becomes address N
+ * A flow is the client's address and port, and the server's port. Each address of the pod has two sets of flows:
+ * those that have called it, and those in which the server has sent from it by itself. An answer gets the
+ * address that its flow has called, unless the server has sent from that address. Such a server chooses its
+ * sources, by IP_PKTINFO. If a flow that has had an answer calls another address, the earlier call is forgotten.
  *
  * The kernel then routes the answer again, by the rules for its new source (common/manager/answer_plan.c).
  * The packets of sockets that are bound to an address are neither recorded nor changed.
@@ -25,45 +27,76 @@
 #define BEFORE_CONNTRACK (-350)
 
 #define REQUESTS "requests"
+#define FORGET   "forget-other-calls"
 #define ANSWERS  "answers"
+#define CORRECT  "correct-source"
 
-/* Begins a rule for packets that have, or do not have, this address of the pod at one end. */
-static void rule_for_address(struct nft *nft, const char *chain, enum nft_end end,
-	enum nft_cmp_ops op, const struct ip_prefix *address)
+struct pod_address {
+	struct ip_prefix ip;
+	bool is_v6;
+	struct nft_set called, sent;
+};
+
+static void udp_rule(struct nft *nft, const char *chain, const struct pod_address *a)
 {
 	nft_rule(nft, chain);
-	nft_match_family(nft, ip_prefix_is_v6(address));
+	nft_match_family(nft, a->is_v6);
 	nft_match_protocol(nft, IPPROTO_UDP);
-	nft_load_address(nft, ip_prefix_is_v6(address), end);
-	nft_compare(nft, op, address->bytes, address->bits / 8);
 }
 
-static void record_requests(
-	struct nft *nft, const struct ip_prefix *address, const struct nft_set *clients)
+/* Begins a rule for packets that have, or do not have, the address at the pod's end. Loads their flow. */
+static void flow_rule(struct nft *nft, const char *chain, enum nft_end end, enum nft_cmp_ops op,
+	const struct pod_address *a)
 {
-	const bool is_v6 = ip_prefix_is_v6(address);
+	udp_rule(nft, chain, a);
+	nft_load_address(nft, a->is_v6, end);
+	nft_compare(nft, op, a->ip.bytes, a->ip.bits / 8);
+	nft_load_flow(
+		nft, a->is_v6, end == NFT_SOURCE ? NFT_DESTINATION : NFT_SOURCE, BOTH_PORTS);
+}
 
-	rule_for_address(nft, REQUESTS, NFT_DESTINATION, NFT_CMP_EQ, address);
-	nft_load_flow(nft, is_v6, NFT_SOURCE, BOTH_PORTS);
-	nft_remember(nft, clients);
+static void record_requests(struct nft *nft, const struct pod_address *a)
+{
+	flow_rule(nft, REQUESTS, NFT_DESTINATION, NFT_CMP_EQ, a);
+	nft_remember(nft, &a->called);
 	nft_verdict(nft, NFT_CONTINUE, NULL);
 
-	rule_for_address(nft, REQUESTS, NFT_DESTINATION, NFT_CMP_NEQ, address);
-	nft_load_flow(nft, is_v6, NFT_SOURCE, BOTH_PORTS);
-	nft_forget(nft, clients);
+	udp_rule(nft, REQUESTS, a);
+	nft_load_flow(nft, a->is_v6, NFT_SOURCE, BOTH_PORTS);
+	nft_in_set(nft, &a->sent);
+	nft_verdict(nft, NFT_JUMP, FORGET);
+
+	flow_rule(nft, FORGET, NFT_DESTINATION, NFT_CMP_NEQ, a);
+	nft_forget(nft, &a->called);
 	nft_verdict(nft, NFT_CONTINUE, NULL);
 }
 
-static void correct_answers(
-	struct nft *nft, const struct ip_prefix *address, const struct nft_set *clients)
+/* The flow has called the address, and the server has not sent from it. */
+static void match_unanswered(struct nft *nft, const struct pod_address *a)
 {
-	const bool is_v6 = ip_prefix_is_v6(address);
+	nft_in_set(nft, &a->called);
+	nft_not_in_set(nft, &a->sent);
+}
 
-	rule_for_address(nft, ANSWERS, NFT_SOURCE, NFT_CMP_NEQ, address);
-	nft_load_flow(nft, is_v6, NFT_DESTINATION, BOTH_PORTS);
-	nft_in_set(nft, clients);
-	nft_remember(nft, clients);
-	nft_set_source(nft, address);
+/* The first answer from a called address stays as it is, also if the flow has called another address since. */
+static void record_answers(struct nft *nft, const struct pod_address *a)
+{
+	flow_rule(nft, ANSWERS, NFT_SOURCE, NFT_CMP_EQ, a);
+	match_unanswered(nft, a);
+	nft_remember(nft, &a->sent);
+	nft_verdict(nft, NF_ACCEPT, NULL);
+
+	flow_rule(nft, ANSWERS, NFT_SOURCE, NFT_CMP_EQ, a);
+	nft_remember(nft, &a->sent);
+	nft_verdict(nft, NFT_CONTINUE, NULL);
+}
+
+static void correct_answers(struct nft *nft, const struct pod_address *a)
+{
+	flow_rule(nft, CORRECT, NFT_SOURCE, NFT_CMP_NEQ, a);
+	match_unanswered(nft, a);
+	nft_remember(nft, &a->called);
+	nft_set_source(nft, &a->ip);
 	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
@@ -83,14 +116,20 @@ static void add_answer_table(struct nft *nft, const struct strlist *addresses)
 	divert_wildcard_udp(nft, "input", REQUESTS);
 	nft_add_route_hook(nft, "output", BEFORE_CONNTRACK);
 	divert_wildcard_udp(nft, "output", ANSWERS);
+	nft_add_chain(nft, FORGET);
+	nft_add_chain(nft, CORRECT);
 	for (size_t i = 0; i < addresses->n; i++) {
-		const struct ip_prefix address = ip_prefix_from(addresses->v[i]);
-		const struct nft_set clients = nft_add_flow_set(
-			nft, ip_prefix_is_v6(&address), BOTH_PORTS, CLIENT_TIMEOUT_S);
+		struct pod_address a = {.ip = ip_prefix_from(addresses->v[i])};
 
-		record_requests(nft, &address, &clients);
-		correct_answers(nft, &address, &clients);
+		a.is_v6 = ip_prefix_is_v6(&a.ip);
+		a.called = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
+		a.sent = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
+		record_requests(nft, &a);
+		record_answers(nft, &a);
+		correct_answers(nft, &a);
 	}
+	nft_rule(nft, ANSWERS);
+	nft_verdict(nft, NFT_GOTO, CORRECT);
 }
 
 int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)

@@ -454,12 +454,23 @@ void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, si
 	nft_compare(nft, op, bytes + sizeof(bytes) - size, size);
 }
 
-void nft_in_set(struct nft *nft, const struct nft_set *set)
+static struct nftnl_expr *add_lookup(struct nft *nft, const struct nft_set *set)
 {
 	struct nftnl_expr *e = add_expression(nft, "lookup");
 
 	nftnl_expr_set_u32(e, NFTNL_EXPR_LOOKUP_SREG, NFT_REG_1);
 	(void)nftnl_expr_set_str(e, NFTNL_EXPR_LOOKUP_SET, set->name);
+	return e;
+}
+
+void nft_in_set(struct nft *nft, const struct nft_set *set)
+{
+	(void)add_lookup(nft, set);
+}
+
+void nft_not_in_set(struct nft *nft, const struct nft_set *set)
+{
+	nftnl_expr_set_u32(add_lookup(nft, set), NFTNL_EXPR_LOOKUP_FLAGS, NFT_LOOKUP_F_INV);
 }
 
 static void put_key(struct buf *keys, struct ip number, size_t size)

@@ -96,6 +96,7 @@ void nft_compare(struct nft *nft, enum nft_cmp_ops op, const void *value, size_t
 /* The same for a number of one or two bytes in network order. */
 void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, size_t size);
 void nft_in_set(struct nft *nft, const struct nft_set *set);
+void nft_not_in_set(struct nft *nft, const struct nft_set *set);
 /* spans must not be empty. */
 void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 /* burst is in packets, or in bytes beyond those of one second. */

@@ -218,7 +218,7 @@ static void plan_answers(const struct answering *k)
 	const bool needs_table = link->router.gateway.bits && !has_source_default(k);
 	size_t n = 0;
 
-	if (!link->router.gateway.bits && !is_source_only)
+	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)
 		return;
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
 		if (!takes_requests(k->pod, a) || ++n > MAX_LINK_ADDRESSES)

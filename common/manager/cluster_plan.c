@@ -604,7 +604,7 @@ static bool may_take_traffic(const struct planning *k)
 }
 
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
-	const struct claimed_link *link, struct cluster_plan *to, struct err *err)
+	struct claimed_link *link, struct cluster_plan *to, struct err *err)
 {
 	const struct ip_prefix everything = {.bits = pod->v6 ? 128 : 32};
 	struct planning k = {.cluster = cluster,
@@ -620,7 +620,8 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	if (!find_own(&k, &everything))
 		k.own_table = RT_TABLE_MAIN;
 	k.own_default = find_own(&k, &everything);
-	if (!k.own_default || !may_take_traffic(&k))
+	link->overlaps = k.own_default && may_take_traffic(&k);
+	if (!link->overlaps)
 		return 0;
 	if (read_sources(&k, err) < 0)
 		return -1;

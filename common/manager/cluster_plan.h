@@ -45,6 +45,7 @@ struct claimed_link {
 	const struct device_config *config;
 	struct neighbor_list neighbors;
 	struct address_list addresses;
+	bool overlaps; /* cluster_plan_add() has found that it may take packets of eth0, in this family */
 	struct link_route router; /* answer_plan_router() for the family that is planned */
 	struct strlist
 		*answers; /* the plans add the addresses of struct udp_answers; may be NULL */
@@ -59,7 +60,7 @@ struct cluster_plan {
 
 /* Adds what one link needs. */
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
-	const struct claimed_link *link, struct cluster_plan *to, struct err *err);
+	struct claimed_link *link, struct cluster_plan *to, struct err *err);
 /* Whether the list has this route of a plan. */
 bool cluster_plan_has_route(const struct route_list *routes, const struct link_route *route);
 /* These add nothing twice. The rule needs its priority, and is put where the kernel would put it. */

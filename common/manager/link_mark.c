@@ -97,7 +97,7 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 			}
 			return err_set(err, ERR_CONFLICT,
 				"interface name collision: \"%s\" already exists in pod "
-				"namespace (possibly from CNI): choose another podIfName; net%%d takes a free number",
+				"namespace (possibly from CNI)",
 				name);
 		}
 		if (err->kind != ERR_NOT_FOUND)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/goals/second_look.h"
 
+#include "common/record/check.h"
 #include "statd/goals/settle.h"
 
 #define DELAY_MS                                                                               \
@@ -14,16 +15,13 @@ struct second_look {
 
 static bool lacks_ipv6_router(const struct alloc_row *row)
 {
-	for (size_t i = 0; i < row->addresses.n; i++) {
-		const struct ip_prefix address = ip_prefix_from(row->addresses.v[i]);
+	const struct device_config *config = row->config;
+	bool has_ipv6 = false;
 
-		if (ip_prefix_is_v6(&address) &&
-			!(row->answers && strlist_has(&row->answers->addresses,
-						  ip_address_text(&address).s)))
-			return config_has_addresses(row->config) &&
-			       !config_refuses_routes(row->config);
-	}
-	return false;
+	LIST_FOR_EACH (const struct address_option, own, &config_interface(config)->addresses)
+		has_ipv6 |= is_ipv6(own->address);
+	return has_ipv6 && row_was_attached(row) && !config_router(config, true) &&
+	       !config_refuses_routes(config);
 }
 
 static void second_look_free(struct retry *alarm)

@@ -8,5 +8,5 @@
 
 #include "statd/goals/goal.h"
 
-/* Schedules that, if the row's link has an IPv6 address for which its manager has found no router. */
+/* Schedules that, if the row's link has an IPv6 address and no router of its own. */
 void second_look_schedule(struct statd *s, const struct alloc_row *row);

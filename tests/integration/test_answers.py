@@ -3,12 +3,13 @@
 
 import json
 import os
+import socket
 
 import pytest
 
-from datagrams import answer_source, call_from_many, udp_socket
+from datagrams import IP_PKTINFO, answer_source, call_from_many, udp_socket
 from dhcpd import Dhcpd
-from filter_node import tables, without_nftables
+from filter_node import all_tables, without_nftables
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
 from procs import wait_for
@@ -98,7 +99,7 @@ def test_range_gets_the_advertised_router(node, world):
         router = Dhcpd(node.directory, world.peer, WIRE)
         world.callback(router.stop)
         router.start("--enable-ra", "--dhcp-range=fd00:8::,ra-only")
-        wait_for(lambda: tables(use.pod), 20, "the rules")
+        wait_for(lambda: all_tables(use.pod), 20, "the rules")
         assert_answers(world.peer, use.pod, "fd00:8::50", OUTSIDE[1])
 
 
@@ -108,8 +109,7 @@ def test_running_pod_follows_the_router(node, world):
         world.node.ip(f"route replace default via {HOST[0]}")
         wait_for(lambda: router_of(use.pod) == HOST[0], 10, "the node's new router")
         world.node.ip("route delete default")
-        wait_for(lambda: OWN[0] not in use.pod.run("nft", "list", "ruleset"), 10, "no router")
-        assert not router_of(use.pod)
+        wait_for(lambda: not router_of(use.pod), 10, "no router")
         node.change_spec(networks=[NETWORK | {"parent": "uplink0", "gateway": ROUTER[0]}])
         use.attach()
         assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
@@ -124,7 +124,7 @@ def test_empty_routes_use_no_router(node):
 def test_network_without_router_or_node_gets_nothing(node):
     node.start_networks(SECOND)
     with Use(node, "iot-0", None) as use:
-        assert (tables(use.pod), len(use.pod.ip("rule").splitlines())) == ([], 3)
+        assert (all_tables(use.pod), len(use.pod.ip("rule").splitlines())) == ([], 3)
 
 
 def test_host_of_one_network_calls_the_other_addresses(node, world):
@@ -186,6 +186,25 @@ def test_sockets_that_are_bound_keep_their_source(node, world):
             assert caller.recvfrom(1)[1] == server.getsockname()
 
 
+def test_server_with_pktinfo_keeps_its_sources(node, world):
+    """One client has a request under way to each address."""
+    node.start_networks(NETWORK)
+    with (
+        Use(node, "lan-0", None) as use,
+        udp_socket(world.host) as caller,
+        udp_socket(use.pod) as server,
+    ):
+        server.setsockopt(socket.SOL_IP, IP_PKTINFO, 1)
+        for _ in range(3):
+            requests = {}
+            for address in OWN[0], use.pod.addresses[0]:
+                caller.sendto(b"?", (address, server.getsockname()[1]))
+                requests[address] = server.recvmsg(1, 64)
+            for address, (_, info, _, client) in requests.items():
+                server.sendmsg([b"!"], info, 0, client)
+                assert caller.recvfrom(1)[1][0] == address
+
+
 def test_filter_knows_a_corrected_answer(node, world):
     node.start_networks(NETWORK | {"ingress": [{}], "egress": [], "antiSpoofing": True})
     with Use(node, "lan-0", None) as use:
@@ -202,7 +221,9 @@ def test_full_table_drops_nothing(node, world):
     ):
         assert answer_source(known, server, OWN[0]) == OWN[0]
         call_from_many(world.peer, server, OWN[0], 100_000)
-        assert 60_000 < use.pod.run("nft", "list", "ruleset").count("expires") <= 65_535
+        assert (
+            60_000 < use.pod.run("nft", "list", "ruleset").count("expires") <= 65_535 + 1
+        )  # one answer
         assert answer_source(known, server, OWN[0]) == OWN[0]
         assert_answers(world.host, use.pod, OWN[0])
         assert_answers(world.host, use.pod, use.pod.addresses[0])

@@ -134,6 +134,7 @@ def state_of(pod, has_fixed_mac):
     link, (listed,) = links["net1"], json.loads(pod.ip("-j address show net1"))
     addresses = [each for each in listed["addr_info"] if each["scope"] == "global"]
     rules = json.loads(pod.ip("-j rule"))
+    rules = [rule for rule in rules if rule.get("protocol") != "112"]  # for answers: statctl(1)
     own_rules = [rule for rule in rules if rule["src"] in [each["local"] for each in addresses]]
     return {
         "links": sorted(links),
@@ -146,7 +147,9 @@ def state_of(pod, has_fixed_mac):
         "sysctls": [
             pod.sysctl(key.replace("IFNAME", "net1").replace(".", "/")[4:]) for key in SYSCTLS
         ],
-        "addresses": sorted((each["local"], each["prefixlen"]) for each in addresses),
+        "addresses": sorted(
+            (each["local"], each["prefixlen"], each.get("broadcast")) for each in addresses
+        ),
         "routes": routes_of(pod, "main"),
         "source routes": {rule["src"]: routes_of(pod, rule["table"]) for rule in own_rules},
         "way out": json.loads(pod.ip("-j route get 198.51.100.7"))[0]["dev"],

@@ -18,7 +18,7 @@ import workloads
 from adapter_node import Use
 from adapters import Simulation
 from child_node import link_in
-from filter_node import DENY_ALL, FilterNode, at, block, own, tables, tamper, without_nftables
+from filter_node import DENY_ALL, FilterNode, at, block, own, tables, without_nftables
 from lan_node import LanNode, addresses_of
 from procs import BUILD, STATD_USER, wait_for
 from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, NamedPod, configure, reaches, source_seen
@@ -569,7 +569,7 @@ MISTAKES = [
     (rule(ports=[{"port": 90, "endPort": 80}]), "ports[0]: endPort: 80 is less than port 90"),
     (rule(ports=[{"endPort": 80}]), "endPort: needs port"),
     (rule(ports=[{"port": "http"}]), "ports[0].port: must be a whole number"),
-    (rule(ports=[{"protocol": "ICMP"}]), "ports[0].protocol: "),
+    (rule(ports=[{"protocol": "GRE"}]), "ports[0].protocol: "),
     ({"egress": [{}] * 257}, "egress: has 257 elements, at most 256"),
     ({"egress": [{"ports": [{}] * 9000}] * 2}, "egress: has 18000 subnets, exceptions and ports"),
     ({"egress": [], "parameters": {"rdma": True}}, "egress: cannot be enforced, because RDMA"),

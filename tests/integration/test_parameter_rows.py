@@ -32,7 +32,7 @@ VALUES = {
     "interface.addressing": "Unnumbered",
     "interface.addresses": [ADDRESS],
     "interface.addressPool": "red",
-    "routes": [{"destination": "10.9.0.0/24"}],
+    "routes": [{"destination": "10.9.0.0/24", "scope": 253}],
     "rules": [{"source": "10.9.0.0/24", "table": 7}],
     "neighbors": [{"destination": "10.8.0.9", "hardwareAddr": MAC}],
     "interfaceSysctlIPv4": {"arp_filter": "1"},
@@ -66,6 +66,7 @@ NEEDS = {
     "vf.vlanProto": {"vlan": 7},
     "vf.qos": {"vlan": 7},
     "interface.sourceRouting": {"ipv4Addr": ADDRESS},
+    "interface.sourceRoutingOnly": {"ipv4Addr": ADDRESS},
     "rdmaUmad": {"rdma": True},
 }
 

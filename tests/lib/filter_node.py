@@ -83,6 +83,11 @@ class FilterNode(ChildNode):
 
 
 def tables(pod):
+    """The tables of the pod's filters."""
+    return [name for name in all_tables(pod) if name != "inet netclaim"]
+
+
+def all_tables(pod):
     """As nft(8) reads them."""
     listed = json.loads(pod.run("nft", "-j", "list", "tables"))["nftables"]
     return sorted(f"{t['table']['family']} {t['table']['name']}" for t in listed if "table" in t)

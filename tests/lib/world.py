@@ -46,7 +46,7 @@ OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default r
 
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
 
-# kube-proxy forwards no invalid packet. Cilium and Calico drop a pod's packet with a foreign source.
+# kube-proxy forwards no invalid packet. Cilium and Calico drop foreign sources of a pod.
 NODE_RULES = """
 table inet cluster {
     chain forward {

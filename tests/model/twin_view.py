@@ -26,6 +26,7 @@ IDENTIFIERS = ("ifindex", "ifalias", "link_index", "link_netnsid", "link", "hand
 LEFT_OUT = {*IDENTIFIERS, *itertools.chain(*KEPT.values())}
 
 SOURCE_TABLES = 10000  # plus the link's index: the table of sourceRouting
+ANSWER_TABLES = 2120000000  # the same for its router
 CHOSEN_PRIORITIES = range(32000, 32766)  # netclaim chooses these for rules without a priority
 CLUSTER_PROTOCOL = "112"
 OWN_LINKS = ("lo", "eth0")
@@ -59,6 +60,7 @@ def placeholders_of(links):
             continue
         names[link["address"]] = f"<MAC of {name}>"
         names[str(SOURCE_TABLES + link["ifindex"])] = f"<table of {name}>"
+        names[str(ANSWER_TABLES + link["ifindex"])] = f"<answers of {name}>"
         for address in link["addr_info"]:
             names[address["local"]] = f"<{address['family']} {address['scope']} of {name}>"
         if name not in OWN_LINKS:  # antiSpoofing has these also before the kernel has made them
@@ -169,6 +171,8 @@ def nftables_lines(pod, names):
             chain = fields["family"], fields["table"], fields["chain"]
             positions[chain] += 1
             kind = f"rule {positions[chain]}"
+        if "timeout" in fields:  # the pod's traffic fills this set
+            fields.pop("elem", None)
         for counted in "packets", "bytes":
             fields.pop(counted, None)
         yield f"{kind} {as_text(sort_sets(fields, names), names)}"
