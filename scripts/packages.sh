@@ -18,12 +18,12 @@ test_libraries=(check libsubunit-dev)
 build=(gcc make pkg-config nanopb protobuf-compiler python3 python3-protobuf scdoc "${libraries[@]}")
 deb=(debhelper)
 demo=(iproute2 iputils-ping util-linux python3-grpcio python3-msgpack)
-cluster=(procps iproute2 util-linux busybox-static openssl ca-certificates git python3-yaml)
+cluster=(procps iproute2 iptables nftables util-linux busybox-static openssl ca-certificates git python3-yaml)
 vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
 tests=(ccache clang clang-tidy cppcheck "${test_libraries[@]}" jq procps strace shellcheck codespell mandoc
 	python3-pytest python3-pytest-xdist python3-yaml python3-jsonschema git curl openssl python3-h2 nghttp2-server
-	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool nftables containernetworking-plugins dnsmasq-base apparmor
+	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
 	lintian clang-format-19 python3-mypy python3-venv)
 # what release 0.1.0 needs besides, which tests/compat builds
 tests+=(libsmartcols-dev)

@@ -44,10 +44,10 @@ class Authority:
         return self._make(name, subject, "-CA", self.certificate, "-CAkey", self.folder / "ca.key",
                           "-addext", "basicConstraints=critical,CA:FALSE", *options)
 
-    def server(self, name, address="127.0.0.1"):
-        """For a server that listens on this address, or on this machine's loopback."""
+    def server(self, name, *addresses):
+        """For a server that is reached at these addresses, or on this machine's loopback."""
         return self._signed(name, f"/CN={name}", "-addext", "extendedKeyUsage=serverAuth", "-addext",
-                            f"subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1,IP:{address}")
+                            ",IP:".join(["subjectAltName=DNS:localhost", "127.0.0.1", "::1", *addresses]))
 
     def client(self, name, groups=()):
         """For the user of this name, in these groups: (certificate, key)."""

@@ -44,6 +44,9 @@ START_SECONDS = 180  # a server, on a machine that has much else to do
 RATE = 1000  # calls a second of the scheduler and of each controller: by default tests would wait for them
 GO_ENVIRONMENT = {"GOGC": "400"}  # less processor time for more memory
 
+SERVICES = "10.96.0.0/24"
+SERVICE = "10.96.0.1"  # the cluster IP of the API server
+
 FOLLOWERS = ("kube-controller-manager", "kube-scheduler")
 
 # what is needed for pods and claims to live and die without a kubelet; the others cost time
@@ -166,7 +169,7 @@ class Cluster(Objects):
     def _write_files(self):
         authority = self.authority
         self._certificates = {ADMIN: authority.client(ADMIN, ["system:masters"]), BARRIER: authority.client(BARRIER)}
-        self.server_certificate = authority.server("kube-apiserver", self.address)
+        self.server_certificate = authority.server("kube-apiserver", self.address, SERVICE)
         self._account_key = authority.service_account_key()
         self._write("audit.yaml", AUDIT_POLICY)
         for name in FOLLOWERS:
@@ -235,7 +238,7 @@ class Cluster(Objects):
         self._start(
             "kube-apiserver", "--etcd-servers", f"unix://{self.directory}/etcd.client",
             f"--bind-address={self.address}", f"--advertise-address={self.address}", f"--secure-port={self.port}",
-            "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
+            "--endpoint-reconciler-type=none", f"--service-cluster-ip-range={SERVICES}",
             "--tls-cert-file", certificate, "--tls-private-key-file", key, "--client-ca-file", self.ca,
             "--authorization-mode=Node,RBAC", "--service-account-issuer=https://kubernetes.default.svc",
             "--service-account-signing-key-file", private, "--service-account-key-file", public,

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """The servers of Kubernetes that the tests of the cluster run: built from the Go modules that their
-projects publish, one program a version, kept outside the source tree. It is kubelet and kubectl as well, for
-tests/e2e. A version other than the newest is taken from conda-forge if that has it and there is micromamba.
+projects publish, one program a version, kept outside the source tree. It is kubelet, kube-proxy and kubectl as well, for
+tests/e2e and tests/local. A version other than the newest is taken from conda-forge if that has it and there is micromamba.
 
   servers.py list              the versions, newest first, and which of them are built
   servers.py build [VERSION]   build these, or the newest and the oldest; those that are built already take no time
@@ -160,7 +160,7 @@ def conda_install(prefix, *packages):
 
 
 def install(version, path):
-    """Takes the servers and the kubelet of conda-forge, and as etcd and kubectl the newest version's. Whether they are there."""
+    """Takes the servers, the kubelet and kube-proxy of conda-forge, and as etcd and kubectl the newest version's. Whether they are there."""
     newest = binary(versions()[0])
     if not newest.exists() or not conda_install(path.parent / CONDA, f"kubernetes-server={version[1:]}"):
         return False

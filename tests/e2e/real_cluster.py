@@ -2,8 +2,8 @@
 """A cluster in which all is real: the control plane of tests/cluster with all controllers, an image registry, and nodes with
 kubelet and containerd. The nodes are those of vm_cluster.py or of local/local_cluster.py.
 
-All are in a network namespace that goes with this process. The API server has the address and port of its own Service,
-so pods reach it without kube-proxy.
+All are in a network namespace that goes with this process. By default the API server has the address and port of its own
+Service, so pods reach it without kube-proxy.
 """
 import concurrent.futures
 import ctypes
@@ -17,7 +17,7 @@ import subprocess
 
 import clients
 import servers
-from controlplane import ADMIN, GO_ENVIRONMENT, Cluster, new_directory
+from controlplane import ADMIN, GO_ENVIRONMENT, SERVICE, Cluster, new_directory
 from procs import BUILD, ROOT
 from registry import Registry
 
@@ -26,7 +26,6 @@ CLONE_NEWNET = 0x40000000
 ENDS_WITH_US = ("setpriv", "--pdeathsig", "KILL")  # before a command
 
 VERSION = os.environ.get("NETCLAIM_E2E_VERSION") or servers.versions()[0]
-SERVICE = "10.96.0.1"  # the first address of the range of Services
 REGISTRY_PORT = 5000
 REGISTRY = f"{SERVICE}:{REGISTRY_PORT}"
 NODE = "worker-node-1"  # the first node; the manifests in cilium/ have this name
@@ -42,14 +41,21 @@ def make_image(directory, build=BUILD):
     return directory / "image"
 
 
+def pid_file_of(pod):
+    """The file on its node that has the pid of the pod's first container."""
+    container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
+    return f"/run/containerd/io.containerd.runtime.v2.task/k8s.io/{container}/init.pid"
+
+
 class RealCluster(Cluster):
     """Without nodes. A subclass has start_nodes(), on_node(script, node=NODE), and the directory `job` of their logs."""
 
-    NETWORK = ()  # the commands of ip(8) that make the nodes' network, with the address SERVICE
+    NETWORK = ()  # the commands of ip(8) that make the nodes' network, with the address of the API server
 
-    def __init__(self, progress, flags=(), image=None):
-        """image: an OCI image layout of netclaim, in the place of one that is made from the build."""
-        super().__init__(VERSION, progress=progress, address=SERVICE, port=443, controllers=["*"],
+    def __init__(self, progress, flags=(), image=None, address=SERVICE, port=443):
+        """image: an OCI image layout of netclaim, in the place of one that is made from the build.
+        address, port: of the API server. The registry has the same address."""
+        super().__init__(VERSION, progress=progress, address=address, port=port, controllers=["*"],
                          feature_gates={"DRAConsumableCapacity": True, "DRAExtendedResource": True},  # off in older versions
                          flags=["--kubelet-preferred-address-types=InternalIP", *flags])
         self.registry, self.image = None, image
@@ -74,7 +80,7 @@ class RealCluster(Cluster):
             with concurrent.futures.ThreadPoolExecutor() as pool:
                 image = pool.submit(lambda: self.image or make_image(self.directory))
                 super().start()
-            self.registry = Registry((SERVICE, REGISTRY_PORT), image.result())
+            self.registry = Registry((self.address, REGISTRY_PORT), image.result())
             self._write_desk()
             self.start_nodes()
         except BaseException:
@@ -90,7 +96,7 @@ class RealCluster(Cluster):
             (self.desk / "helm").symlink_to(helm)
         containers = self.desk / ".config/containers"
         containers.mkdir(parents=True)
-        (containers / "registries.conf").write_text(f'[[registry]]\nlocation = "{REGISTRY}"\ninsecure = true\n')
+        (containers / "registries.conf").write_text(f'[[registry]]\nlocation = "{self.address}:{REGISTRY_PORT}"\ninsecure = true\n')
         self.source.mkdir()
         for path in ROOT.iterdir():
             if path.name != "k8s":
@@ -111,9 +117,7 @@ class RealCluster(Cluster):
         """The same in the container of a pod; `kubectl exec` takes many seconds when the node is emulated. With the namespaces
         "-n" the programs are the node's."""
         pod = self.pod("default", name)
-        container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
-        pid = f"/run/containerd/io.containerd.runtime.v2.task/k8s.io/{container}/init.pid"
-        return self.on_node(f"nsenter -t $(cat {pid}) {namespaces} sh -c {shlex.quote(script)}", pod["spec"]["nodeName"])
+        return self.on_node(f"nsenter -t $(cat {pid_file_of(pod)}) {namespaces} sh -c {shlex.quote(script)}", pod["spec"]["nodeName"])
 
     def kill_on_node(self, name):
         """containerd or kubelet; it starts again by itself."""

@@ -4,6 +4,7 @@ their pods."""
 
 import json
 
+from controlplane import MERGE_PATCH
 from local_cluster import NODES, ROUTER
 from procs import wait_for
 from real_cluster import DRIVER, NODE
@@ -34,7 +35,8 @@ def pod_spec(node=None, claim=None, **changes):
 
 
 def create(cluster, version, kind, name, spec):
-    metadata = {"name": name, "labels": LABEL}
+    """A Service can select a pod by the label `name`."""
+    metadata = {"name": name, "labels": {"name": name, **LABEL}}
     metadata |= {} if kind == "DeviceClass" else {"namespace": "default"}
     return cluster.create({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec})
 
@@ -56,6 +58,15 @@ def create_claim(cluster, name, parameters=None, **exactly):
     config = [{"opaque": {"driver": DRIVER, "parameters": parameters}}] if parameters else []
     devices = {"requests": [request], "config": config}
     create(cluster, "resource.k8s.io/v1", "ResourceClaim", name, {"devices": devices})
+
+
+def create_load_balancer(cluster, name, addresses, **spec):
+    """A Service, with the status that MetalLB's controller would write. Returns its spec."""
+    service = create(cluster, "v1", "Service", name, {"type": "LoadBalancer", **spec})
+    status = {"loadBalancer": {"ingress": [{"ip": address} for address in addresses]}}
+    path = f"/api/v1/namespaces/default/services/{name}/status"
+    cluster.ok("PATCH", path, {"status": status}, content_type=MERGE_PATCH)
+    return service["spec"]
 
 
 def template_of(app, **changes):
@@ -116,7 +127,8 @@ def delete(cluster, *names):
 def delete_all(cluster):
     """Only the pods of the example keep devices."""
     kinds = "deployments,statefulsets,jobs,pods,resourceclaims,resourceclaimtemplates,deviceclasses"
-    cluster.kubectl("delete", kinds, "--selector=test=local", "--wait=false")
+    kinds += ",services,endpointslices"
+    cluster.kubectl("delete", kinds, "--selector=test=local", "--wait=false", "--ignore-not-found")
 
     def others():
         holders = [pod for node in NODES for pod in cluster.allocations(node)]

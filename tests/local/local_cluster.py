@@ -3,29 +3,72 @@
 
     br0: router 192.168.1.1, API server, registry ── eth0 of node N, 192.168.1.1N ── 10.213.N.0/24
 
+The pods' network is like flannel's host-gw: a bridge on each node, routes between the nodes,
+masquerading and hostPorts. Each node runs kube-proxy. The router has no route to pods or Services.
+
 The switch is in a network namespace without a way out. Links and mounts go with their namespaces,
 and those with this process, however it ends. sweep.sh then removes the cgroups and the files.
 """
 
+import contextlib
+import dataclasses
+import http.client
+import json
 import os
 import pathlib
 import shlex
 import shutil
+import socket
 import subprocess
 from collections.abc import Callable
 
 import doc_commands
 import servers
-from controlplane import new_directory
-from procs import Process, children_of, wait_for
-from real_cluster import ENDS_WITH_US, NODE, REGISTRY, SERVICE, VERSION, RealCluster
+from controlplane import SERVICE, SERVICES, new_directory
+from nsfd import Netns
+from procs import IN_VM, Process, children_of, wait_for
+from real_cluster import ENDS_WITH_US, NODE, REGISTRY_PORT, VERSION, RealCluster, pid_file_of
 
 HERE = pathlib.Path(__file__).resolve().parent
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 CONTAINERD = servers.cache().parent / "containerd/21"
 NODES = (NODE, "worker-node-2")
 ROUTER = "192.168.1.1"  # of the LAN that the examples have
+REGISTRY = f"{ROUTER}:{REGISTRY_PORT}"
+DNS = "10.96.0.10"  # the pods' name server; a test that needs it creates the Service
+PROXY_MODE = "iptables"  # the default of kube-proxy
+PROXY_METRICS_PORT = 10249
 BOOT_SECONDS = 40
+
+
+@dataclasses.dataclass(frozen=True)
+class Family:
+    """The addresses of one IP version."""
+
+    name: str
+    lan: str  # takes the number of a host
+    length: int  # of the LAN's prefix
+    pods: str  # takes the number of a node
+    all_pods: str
+    services: str
+
+    @property
+    def router(self) -> str:
+        return self.lan.format(1)
+
+    def node(self, name: str) -> str:
+        return self.lan.format(11 + NODES.index(name))
+
+    def pods_of(self, name: str) -> str:
+        return self.pods.format(1 + NODES.index(name))
+
+    def add_address(self, address: str, link: str) -> str:
+        """The command of ip(8). The address is usable at once."""
+        return f"address add {address}/{self.length} dev {link}{' nodad' if self is IPV6 else ''}"
+
+
+IPV4 = Family("IPv4", "192.168.1.{}", 24, "10.213.{}.0/24", "10.213.0.0/16", SERVICES)
+IPV6 = Family("IPv6", "fd00:1::{}", 64, "fd00:213:0:{}::/64", "fd00:213::/56", "fd00:96::/112")
 
 # what the kernel must have -> a command that fails without, in namespaces of its own
 KERNEL = {
@@ -35,6 +78,10 @@ KERNEL = {
     "macvlan": "ip link add name parent type veth && ip link add link parent type macvlan",
     "overlay": "mount -t tmpfs tmpfs /dev/shm && cd /dev/shm && mkdir upper work && "
     "mount -t overlay -o lowerdir=/etc,upperdir=upper,workdir=work overlay /etc",
+    "NAT with iptables": "iptables -t nat -A POSTROUTING -m mark --mark 1 -j MASQUERADE && "
+    "iptables -t nat -A OUTPUT -p tcp -m multiport --dports 1 -m addrtype --dst-type LOCAL "
+    "-m statistic --mode random --probability 0.5 -j DNAT --to-destination 127.0.0.1 && "
+    "iptables -A FORWARD -m conntrack --ctstate INVALID -m comment --comment test -j REJECT",
 }
 CONTROLLERS = {"cpu", "memory", "pids"}  # without which a kubelet runs no pod
 
@@ -48,6 +95,7 @@ def missing(crio: bool = False) -> list[str]:
     if os.geteuid() != 0:
         return ["root, to create namespaces and cgroups"]
     programs = ["ip", "unshare", "nsenter", "setpriv", "findmnt", "openssl", "/bin/busybox"]
+    programs += ["iptables"]
     programs += ["crio", "pinns", "conmon"] if crio else []
     if absent := [f"the program {name}" for name in programs if not shutil.which(name)]:
         return absent
@@ -97,21 +145,38 @@ def ip(command: str) -> None:
     subprocess.run(["ip", *command.split()], check=True)
 
 
+class NetnsOf(Netns):
+    """The network namespace that a path names."""
+
+    def __init__(self, path: str) -> None:
+        self.fd = os.open(path, os.O_RDONLY)
+
+
 class LocalCluster(RealCluster):
-    """crio: the last node has the machine's CRI-O in the place of containerd."""
+    """crio: the last node has the machine's CRI-O in the place of containerd.
+    dual_stack: the LAN, the pods and the Services have IPv6 too."""
 
     NETWORK = (
         "link add br0 address 02:00:00:00:00:01 up type bridge",
-        f"address add {ROUTER}/24 dev br0",
-        f"address add {SERVICE}/32 dev br0",
+        IPV4.add_address(ROUTER, "br0"),
     )
 
     def __init__(
-        self, progress: Callable[[str], None], crio: bool = False, image: pathlib.Path | None = None
+        self,
+        progress: Callable[[str], None],
+        crio: bool = False,
+        image: pathlib.Path | None = None,
+        dual_stack: bool = False,
     ) -> None:
-        super().__init__(
-            progress, flags=["--enable-admission-plugins=NodeRestriction"], image=image
-        )
+        self.families = (IPV4, IPV6) if dual_stack else (IPV4,)
+        flags = [
+            "--enable-admission-plugins=NodeRestriction",
+            "--endpoint-reconciler-type=lease",
+            f"--service-cluster-ip-range={','.join(f.services for f in self.families)}",
+        ]
+        super().__init__(progress, flags=flags, image=image, address=ROUTER, port=6443)
+        # The test VM has no modules for NAT, so its nodes have neither Services nor masquerading.
+        self.proxy_mode = None if IN_VM else PROXY_MODE
         self.runtimes = dict(
             zip(NODES, ["containerd", "crio" if crio else "containerd"], strict=True)
         )
@@ -153,28 +218,46 @@ class LocalCluster(RealCluster):
 
     def start_nodes(self) -> None:
         pathlib.Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        if IPV6 in self.families:
+            pathlib.Path("/proc/sys/net/ipv6/conf/all/forwarding").write_text("1")
+            ip(IPV6.add_address(IPV6.router, "br0"))
         for cgroup in self.cgroups:
             make_cgroup(cgroup)
         if has_cgroups_v2():
             [cgroup] = self.cgroups
             names = (cgroup / "cgroup.controllers").read_text().split()
             (cgroup / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in names))
-        for number, name in enumerate(NODES, 1):
-            self._write_node(name, f"192.168.1.1{number}", f"10.213.{number}.0/24")
+        for name in NODES:
+            self._write_node(name)
+        if self.proxy_mode:
+            (self.job / "proxy-mode").write_text(self.proxy_mode)
         self.power_on(*NODES)
         self._progress(f"the nodes {' and '.join(NODES)} are ready")
 
-    def _write_node(self, name: str, address: str, pods: str) -> None:
+    def _write_node(self, name: str) -> None:
         directory = self.job / name
         directory.mkdir(parents=True)
         shutil.copy(HERE / "crio.sh", directory)
         certificate = self.authority.client(f"system:node:{name}", ["system:nodes"])
         self.kubeconfig(directory / "kubeconfig", certificate=certificate)
+        self.kubeconfig(
+            directory / "proxy.kubeconfig", certificate=self.authority.client("system:kube-proxy")
+        )
+        [other] = set(NODES) - {name}
+        commands = []
+        for family in self.families:
+            commands += [
+                family.add_address(family.node(name), "eth0"),
+                f"route add default via {family.router}",
+                f"route add {family.pods_of(other)} via {family.node(other)}",
+            ]
         settings = {
             "name": name,
-            "address": address,
-            "pods": pods,
-            "router": ROUTER,
+            "addresses": ",".join(family.node(name) for family in self.families),
+            "ip_commands": "\n".join(commands),
+            "pod_ranges": json.dumps([[{"subnet": f.pods_of(name)}] for f in self.families]),
+            "all_pods": ",".join(family.all_pods for family in self.families),
+            "dns": DNS,
             "registry": REGISTRY,
             "runtime": self.runtimes[name],
             "containerd": str(CONTAINERD),
@@ -182,8 +265,8 @@ class LocalCluster(RealCluster):
         }
         lines = [f"{key}={shlex.quote(value)}" for key, value in settings.items()]
         lines.append(f"kubelet=({shlex.join(servers.command(self.version, 'kubelet'))})")
+        lines.append(f"proxy=({shlex.join(servers.command(self.version, 'kube-proxy'))})")
         (directory / "settings").write_text("\n".join(lines) + "\n")
-        ip(f"route add {pods} via {address}")
 
     def power_on(self, *names: str) -> None:
         """Returns when these nodes are ready."""
@@ -202,6 +285,47 @@ class LocalCluster(RealCluster):
             BOOT_SECONDS,
             lambda: f"ready nodes ({self.node_logs()})",
         )
+        if self.proxy_mode:
+            self._wait_proxies(*names)
+
+    def set_proxy_mode(self, mode: str) -> None:
+        """Restarts kube-proxy, which then removes the rules of its former mode."""
+        if mode == self.proxy_mode:
+            return
+        self.proxy_mode = mode
+        (self.job / "proxy-mode").write_text(mode)
+        for name in NODES:
+            self.on_node("kill $(cat /run/node/kube-proxy.pid)", name)
+        self._wait_proxies(*NODES)
+
+    def _wait_proxies(self, *names: str) -> None:
+        wait_for(
+            lambda: all(map(self._has_services, names)),
+            BOOT_SECONDS,
+            lambda: f"kube-proxy ({self.node_logs()})",
+        )
+
+    def _has_services(self, name: str) -> bool:
+        """Whether kube-proxy has the wanted mode, and the node reaches the API server's Service."""
+        metrics = http.client.HTTPConnection("127.0.0.1", PROXY_METRICS_PORT, timeout=5)
+        with self.netns_of_node(name) as netns, netns.entered(), contextlib.closing(metrics):
+            try:
+                metrics.request("GET", "/proxyMode")
+                mode = metrics.getresponse().read().decode()
+                socket.create_connection((SERVICE, 443), timeout=0.2).close()
+            except (OSError, http.client.HTTPException):
+                return False
+        return mode == self.proxy_mode
+
+    def netns_of_node(self, name: str) -> Netns:
+        """The caller closes it."""
+        return NetnsOf(f"/proc/{self.init_of(name)}/ns/net")
+
+    def netns_of_pod(self, name: str) -> Netns:
+        """Of a running pod under containerd. The caller closes it."""
+        pod = self.pod("default", name)
+        root = f"/proc/{self.init_of(pod['spec']['nodeName'])}/root"
+        return NetnsOf(f"{root}/proc/{pathlib.Path(root + pid_file_of(pod)).read_text()}/ns/net")
 
     def power_off(self, name: str) -> None:
         """As a power failure: the kernel kills all processes of a node with its first one."""

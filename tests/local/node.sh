@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # node.sh DIRECTORY CGROUP...: a node of local_cluster.py. It becomes the first process of network, mount, PID, UTS and IPC
-# namespaces of its own, enters these cgroups and a cgroup namespace, and keeps the container runtime and the kubelet running.
+# namespaces of its own, enters these cgroups and a cgroup namespace, and keeps the container runtime, the kubelet and kube-proxy running.
 # DIRECTORY/disk outlives a power failure; /run and the links do not.
 # shellcheck disable=SC1091,SC2154 # local_cluster.py writes the settings
 set -eu
@@ -39,7 +39,8 @@ mount --bind "$directory" "$directory"
 mount -o remount,bind,exec,dev,suid "$directory"
 mkdir -p "$disk"/{lib,log,etc,etc.work} "$directory/containerd"
 # the mounts below may hide the cache
-touch "$directory/kubelet"
+touch "$directory"/{kubelet,kube-proxy}
+mount --bind "${proxy[0]}" "$directory/kube-proxy"
 mount --bind "${kubelet[0]}" "$directory/kubelet"
 mount --bind "$containerd" "$directory/containerd"
 mount -t overlay -o "lowerdir=/etc,upperdir=$disk/etc,workdir=$disk/etc.work" overlay /etc
@@ -84,10 +85,29 @@ hostname "$name"
 
 # --- links: local_cluster.py plugs in the uplink
 until [ -e /sys/class/net/eth0 ]; do sleep 0.05; done
+for file in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >"$file"; done # not the machine's
 for link in lo eth0; do ip link set $link up; done
-ip address add "$address/24" dev eth0
-ip route add default via "$router"
+ip -batch - <<<"$ip_commands"
 echo 1 >/proc/sys/net/ipv4/ip_forward
+[[ $addresses != *:* ]] || echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
+
+# --- Services, and masquerading of what leaves the pods' network
+run_proxy() {
+	# the size of the conntrack table is a setting of the whole machine
+	exec "$directory/kube-proxy" "${proxy[@]:1}" --kubeconfig "$directory/proxy.kubeconfig" --cluster-cidr "$all_pods" \
+		--proxy-mode "$(cat "$directory/../proxy-mode")" --conntrack-max-per-core 0 --oom-score-adj 0
+}
+if [ -e "$directory/../proxy-mode" ]; then
+	for subnet in ${all_pods//,/ }; do
+		[[ $subnet = *:* ]] && iptables=ip6tables || iptables=iptables
+		$iptables -t nat -A POSTROUTING -s "$subnet" ! -d "$subnet" -j MASQUERADE
+		# Without br_netfilter, a Service's answer to a pod on the same bridge would not be translated. Loading that
+		# module would change the machine's own bridges.
+		[ -e /proc/sys/net/bridge ] ||
+			$iptables -t nat -A POSTROUTING -s "$subnet" -o cni0 -m conntrack --ctstate DNAT -j MASQUERADE
+	done
+	keep kube-proxy run_proxy
+fi
 
 # --- the container runtime; what the machine has configured for its own is left out
 for path in /etc/{cni,containerd,containers,crio,nri,cdi}; do
@@ -97,8 +117,9 @@ done
 mkdir -p /etc/cni/net.d /etc/containerd/certs.d/_default
 cat >/etc/cni/net.d/10-bridge.conflist <<-END
 	{ "cniVersion": "0.4.0", "name": "pods", "plugins": [
-	  { "type": "bridge", "bridge": "cni0", "isDefaultGateway": true,
-	    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam", "ranges": [ [ { "subnet": "$pods" } ] ] } } ] }
+	  { "type": "bridge", "bridge": "cni0", "isDefaultGateway": true, "hairpinMode": true,
+	    "ipam": { "type": "host-local", "dataDir": "/run/cni-ipam", "ranges": $pod_ranges } },
+	  { "type": "portmap", "capabilities": { "portMappings": true } } ] }
 END
 # every image comes from there, whatever registry its name has
 echo "server = \"http://$registry\"" >/etc/containerd/certs.d/_default/hosts.toml
@@ -131,6 +152,9 @@ cat >/etc/kubelet.yaml <<-END
 	maxOpenFiles: $(ulimit -Hn)
 	makeIPTablesUtilChains: false
 	volumePluginDir: /var/lib/kubelet/volumeplugins
+	allowedUnsafeSysctls: [net.ipv4.conf.*]
+	clusterDNS: [$dns]
+	clusterDomain: cluster.local
 	resolvConf: ""
 	localStorageCapacityIsolation: false
 	evictionHard: {memory.available: "0%", nodefs.available: "0%", imagefs.available: "0%", nodefs.inodesFree: "0%"}
@@ -140,5 +164,5 @@ END
 keep "$runtime" "$runtime"
 until [ -S "$socket" ]; do sleep 0.1; done
 keep kubelet "$directory/kubelet" "${kubelet[@]:1}" --config /etc/kubelet.yaml --kubeconfig "$directory/kubeconfig" \
-	--node-ip "$address" --housekeeping-interval 1m -v 2
+	--node-ip "$addresses" --housekeeping-interval 1m -v 2
 while :; do sleep 3600; done # a shell reaps the orphans

@@ -1,23 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of docs/names.md, with CoreDNS as the cluster's DNS server."""
 
-import json
-
 import pytest
 
 import clients
 import doc_commands
+import lan_pods
 import servers
 from lan_pods import SECONDS
-from local_cluster import NODES
+from local_cluster import DNS, NODES, ROUTER
 from procs import Process, wait_for
-from real_cluster import ENDS_WITH_US, SERVICE
+from real_cluster import ENDS_WITH_US
 
 PAGE = "docs/names.md"
-# the kubelets have no clusterDNS, so the pods are given what it would write
-RESOLVER = {"nameservers": [SERVICE], "searches": ["default.svc.cluster.local"]}
-GRACE = "      terminationGracePeriodSeconds: 1\n"
-WITH_RESOLVER = f"{GRACE}      dnsPolicy: None\n      dnsConfig: {json.dumps(RESOLVER)}\n"
 
 
 @pytest.fixture(scope="session")
@@ -31,10 +26,23 @@ def coredns():
 
 @pytest.fixture
 def dns(coredns, cluster, workloads):
-    """CoreDNS on the switch. Afterwards what the page creates is deleted."""
+    """CoreDNS on the switch, behind a Service. Afterwards what the page creates is deleted."""
+    ports = [{"port": 53, "protocol": "UDP"}]
+    lan_pods.create(cluster, "v1", "Service", "dns", {"clusterIP": DNS, "ports": ports})
+    labels = {"kubernetes.io/service-name": "dns", **lan_pods.LABEL}
+    cluster.create(
+        {
+            "apiVersion": "discovery.k8s.io/v1",
+            "kind": "EndpointSlice",
+            "metadata": {"name": "dns", "namespace": "default", "labels": labels},
+            "addressType": "IPv4",
+            "endpoints": [{"addresses": [ROUTER]}],
+            "ports": ports,
+        }
+    )
     corefile = cluster.directory / "Corefile"
     corefile.write_text(
-        f"cluster.local {{\n bind {SERVICE}\n kubernetes {{\n"
+        f"cluster.local {{\n bind {ROUTER}\n kubernetes {{\n"
         f"  kubeconfig {cluster.directory}/admin.kubeconfig\n }}\n}}\n"
     )
     argv = [*ENDS_WITH_US, str(coredns), "-conf", str(corefile)]
@@ -77,7 +85,7 @@ def check_connection(cluster):
 @pytest.mark.usefixtures("dns")
 def test_name_of_a_pod_before_and_after_a_drain(cluster):
     commands = doc_commands.read(PAGE, "Turn it on", "Name the pods")
-    doc_commands.run(commands, cluster.shell, {GRACE: WITH_RESOLVER})
+    doc_commands.run(commands, cluster.shell)
     check_connection(cluster)
 
     node, address = cluster.pod("default", "db-0")["spec"]["nodeName"], cluster.address_of("db-0")

@@ -4,9 +4,9 @@
 import shutil
 
 import doc_commands
-from local_cluster import NODES
+from local_cluster import NODES, REGISTRY
 from procs import ROOT
-from real_cluster import NODE, REGISTRY
+from real_cluster import NODE
 
 
 def test_getting_started(cluster):

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The servers of a Kubernetes control plane, the kubelet and kubectl in one program. Its first argument
-// says which of them it is, all others are that server's own. Every server is the one that its project
-// releases: what is here does no more than their own main functions do. One program and not six because
-// nearly all of what they are made of is the same, and linking it is slow.
+// The servers of a Kubernetes control plane, the kubelet, kube-proxy and kubectl in one program. Its first
+// argument says which of them it is, all others are that server's own. Every server is the one that its
+// project releases: what is here does no more than their own main functions do. One program and not seven
+// because nearly all of what they are made of is the same, and linking it is slow.
 package main
 
 import (
@@ -21,6 +21,7 @@ import (
 	kubectl "k8s.io/kubectl/pkg/cmd"
 	apiserver "k8s.io/kubernetes/cmd/kube-apiserver/app"
 	controllers "k8s.io/kubernetes/cmd/kube-controller-manager/app"
+	proxy "k8s.io/kubernetes/cmd/kube-proxy/app"
 	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
 	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
 )
@@ -30,6 +31,7 @@ import (
 var servers = map[string]func() *cobra.Command{
 	"kube-apiserver":          apiserver.NewAPIServerCommand,
 	"kube-controller-manager": controllers.NewControllerManagerCommand,
+	"kube-proxy":              proxy.NewProxyCommand,
 	"kube-scheduler":          func() *cobra.Command { return scheduler.NewSchedulerCommand() },
 	"kubectl":                 kubectl.NewDefaultKubectlCommand,
 	"kubelet":                 func() *cobra.Command { return kubelet.NewKubeletCommand(context.Background()) },
@@ -37,7 +39,7 @@ var servers = map[string]func() *cobra.Command{
 
 func main() {
 	if len(os.Args) < 2 {
-		fmt.Fprintln(os.Stderr, "which server: etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubectl or kubelet?")
+		fmt.Fprintln(os.Stderr, "which server: etcd, kube-apiserver, kube-controller-manager, kube-proxy, kube-scheduler, kubectl or kubelet?")
 		os.Exit(2)
 	}
 	os.Args = os.Args[1:]
