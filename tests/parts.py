@@ -13,6 +13,7 @@ from lib import tiers
 from suites import ARM64, ASAN, BUILD, FUZZ, OLDEST
 
 REST = [f"--tier={tiers.REST}"]
+CONNECTIONS = "test_connections.py"
 WALKS = ("model", "attack", "crash")
 NO_WALKS = tuple(name for name in suites.DIRECTORIES if name not in WALKS)
 
@@ -62,8 +63,13 @@ PARTS = {
         "long tests with an API server; kills and waiting pods under real kubelets",
         [
             [suite("cluster-rest", suites.cluster, select=REST)],
-            [suite("local-rest", suites.local, select=REST)],
+            [suite("local-rest", suites.local, select=[*REST, "-k", f"not {CONNECTIONS}"])],
         ],
+        CLUSTER,
+    ),
+    "connections": Part(
+        "the table of connections: both modes of kube-proxy, rp_filter, other networks, IPv6",
+        [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
         CLUSTER,
     ),
     "cluster-oldest": Part(
