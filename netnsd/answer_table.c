@@ -71,6 +71,23 @@ static void record_requests(struct nft *nft, const struct pod_address *a)
 	nft_verdict(nft, NFT_CONTINUE, NULL);
 }
 
+/* The kernel chooses the source for a flow that calls any other address, such as that of a tunnel. */
+static void forget_for_other_addresses(
+	struct nft *nft, const struct strlist *addresses, bool is_v6)
+{
+	nft_rule(nft, REQUESTS);
+	nft_match_family(nft, is_v6);
+	for (size_t i = 0; i < addresses->n; i++) {
+		const struct ip_prefix ip = ip_prefix_from(addresses->v[i]);
+
+		if (ip_prefix_is_v6(&ip) != is_v6)
+			continue;
+		nft_load_address(nft, is_v6, NFT_DESTINATION);
+		nft_compare(nft, NFT_CMP_NEQ, ip.bytes, ip.bits / 8);
+	}
+	nft_verdict(nft, NFT_GOTO, FORGET);
+}
+
 /* The flow has called the address, and the server has not sent from it. */
 static void match_unanswered(struct nft *nft, const struct pod_address *a)
 {
@@ -128,6 +145,8 @@ static void add_answer_table(struct nft *nft, const struct strlist *addresses)
 		record_answers(nft, &a);
 		correct_answers(nft, &a);
 	}
+	forget_for_other_addresses(nft, addresses, false);
+	forget_for_other_addresses(nft, addresses, true);
 	nft_rule(nft, ANSWERS);
 	nft_verdict(nft, NFT_GOTO, CORRECT);
 }

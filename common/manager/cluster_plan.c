@@ -592,12 +592,10 @@ static void keep_services(const struct planning *k)
 
 /* --- one link ----------------------------------------------------------------------------- */
 
-/* Whether the link may take packets that belong on eth0. The hosts of a subnet with a router can call the node. */
-static bool may_take_traffic(const struct planning *k)
+/* Whether the link and eth0 may have peers in common. The hosts of a subnet with a router can call the node. */
+static bool may_share_peers(const struct planning *k)
 {
-	if (config_interface(k->config)->source_routing_only.v)
-		return has_routes_in_force(k);
-	if (k->link->router.gateway.bits)
+	if (k->link->router.gateway.bits || config_interface(k->config)->source_routing_only.v)
 		return true;
 	return link_cluster_is_touched(k->cluster, k->config) &&
 	       (may_be_near(k->cluster, k->config) || has_routes_in_force(k));
@@ -620,7 +618,7 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	if (!find_own(&k, &everything))
 		k.own_table = RT_TABLE_MAIN;
 	k.own_default = find_own(&k, &everything);
-	link->overlaps = k.own_default && may_take_traffic(&k);
+	link->overlaps = k.own_default && may_share_peers(&k);
 	if (!link->overlaps)
 		return 0;
 	if (read_sources(&k, err) < 0)

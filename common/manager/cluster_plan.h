@@ -45,7 +45,7 @@ struct claimed_link {
 	const struct device_config *config;
 	struct neighbor_list neighbors;
 	struct address_list addresses;
-	bool overlaps; /* cluster_plan_add() has found that it may take packets of eth0, in this family */
+	bool overlaps; /* cluster_plan_add() has found that it may share peers with eth0, in this family */
 	struct link_route router; /* answer_plan_router() for the family that is planned */
 	struct strlist
 		*answers; /* the plans add the addresses of struct udp_answers; may be NULL */

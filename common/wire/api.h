@@ -185,7 +185,7 @@ extern const struct rec_desc rec_drops;
 /* --- answers of UDP servers --------------------------------------------------------------- */
 
 /* The addresses of a pod from which a UDP server answers only with the help of netnsd/answer_table.c. */
-#define MAX_ANSWER_ADDRESSES 64
+#define MAX_ANSWER_ADDRESSES 48 /* one rule has two expressions for each, and room for 128 */
 struct udp_answers {
 	struct strlist addresses;
 	struct rec_bool is_due; /* only in a row: the table in its sandbox may differ */

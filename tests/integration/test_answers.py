@@ -169,6 +169,18 @@ def test_one_client_calls_both_addresses_in_turn(node, world, family):
                 assert answer_source(caller, server, address, os.urandom(size)) == address
 
 
+def test_client_moves_to_an_address_that_has_no_rules(node, world):
+    node.start_networks(NETWORK, SECOND)
+    with (
+        Use(node, ["lan-0", "iot-0"], None) as use,
+        udp_socket(world.peer, 0, PEER[0]) as caller,
+        udp_socket(use.pod) as server,
+    ):
+        for address in use.pod.addresses[0], "10.8.0.50":
+            assert answer_source(caller, server, address) == address
+        use.pod.run("sh", "-c", "nft list ruleset | nft --check --file -")
+
+
 def test_sockets_that_are_bound_keep_their_source(node, world):
     node.start_networks(NETWORK)
     with (
