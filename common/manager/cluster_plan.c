@@ -33,6 +33,10 @@
 #define MAX_PLANNED_ROUTES 400 /* of one family; all must fit into MAX_UNICAST_ROUTES */
 #define NO_ROUTE           (-1)
 
+/* The default of Kubernetes. The ports of clients begin above. */
+#define FIRST_NODE_PORT 30000
+#define LAST_NODE_PORT  32767
+
 /* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
 #define GUESSED_LENGTH_IPV4 16
 #define GUESSED_LENGTH_IPV6 48
@@ -353,16 +357,21 @@ static void want_unbound_rule(
 }
 
 /* A lookup without a source also serves the answers of a UDP server, rdma_cm, and the reverse path
- * filter of a broadcast. These need the link by which the node has sent. */
+ * filter of a broadcast. These need the link by which the node has sent. So of UDP only the ports of
+ * Services stay on eth0: NodePorts, and hostPorts for a macvlan or ipvlan, which gets no broadcasts of its parent. */
 static void keep_node_address(
 	const struct planning *k, enum node_reach reach, const struct ip_prefix *address)
 {
 	const uint8_t icmp = k->v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
+	const struct link_rule to_services = {.ip_proto = IPPROTO_UDP,
+		.ports = {k->link->info->far_lower ? 1 : FIRST_NODE_PORT, LAST_NODE_PORT}};
 
 	want_unbound_rule(k,
 		(struct link_rule){.ip_proto = reach == REACH_NONE ? 0 : IPPROTO_TCP}, address);
 	if (reach != REACH_NONE)
 		want_unbound_rule(k, (struct link_rule){.ip_proto = icmp}, address);
+	if (reach != REACH_NONE && k->plan->rules.n < MAX_NODE_RULES)
+		want_unbound_rule(k, to_services, address);
 }
 
 /* If the claim sends from the address, one rule that only matches within the pod shows that there

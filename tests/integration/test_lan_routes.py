@@ -87,6 +87,7 @@ def test_node_still_reaches_the_address_of_a_function(node, world):
             assert source_seen(use.pod, world.node, NODE[family]) == use.pod.addresses[family]
             assert udp_answer_comes_from(world.node, use.pod, address) == address
             assert way(use.pod, NODE[family]) == "net1"  # as rdma_cm asks
+            assert way(use.pod, f"{NODE[family]} ipproto udp dport 30053") == "eth0"
         assert udp_answer_comes_from(world.node, use.pod, "192.0.2.255") == "192.0.2.70"
 
 
