@@ -3,6 +3,7 @@
 #include "dmgr-macvlan/macvlan.h"
 
 #include <linux/capability.h>
+#include "common/manager/router_watch.h"
 
 static const int caps[] = {CAP_NET_ADMIN};
 
@@ -21,5 +22,6 @@ const struct privileges macvlan_privileges = {
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	.max_fds = 64, /* one connection, and the descriptors of the calls it may queue */
+	/* one connection, the descriptors of the calls it may queue, and sockets in pods */
+	.max_fds = 64 + MAX_ROUTER_WATCHES,
 };

@@ -9,6 +9,7 @@
 #include <linux/capability.h>
 
 #include "common/base/util.h"
+#include "common/manager/router_watch.h"
 
 static const int caps[] = {CAP_NET_ADMIN};
 
@@ -30,7 +31,8 @@ const struct privileges sriov_privileges = {
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	.max_fds = 64, /* one connection, and the descriptors of the calls it may queue */
+	/* one connection, the descriptors of the calls it may queue, and sockets in pods */
+	.max_fds = 64 + MAX_ROUTER_WATCHES,
 };
 
 static const struct file_rule provision_files[] = {

@@ -775,8 +775,8 @@ _addresses[].peer_
 	The address of the other end of a point-to-point link.
 
 _addresses[].broadcast_
-	The broadcast address, for IPv4 only. By default it is the last address of a subnet up to /30,
-	unless there is a _peer_. _0.0.0.0_ means none.
+	The broadcast address, for IPv4 only. By default it is the last address of the subnet. A /31, a /32 and
+	an address with a _peer_ have none. _0.0.0.0_ means none.
 
 _addresses[].metric_
 	The metric of the route to the address's subnet.
@@ -813,7 +813,7 @@ _sourceRouting_
 _sourceRoutingOnly_
 	As _sourceRouting_, and the main table gets no route of the interface. Only answers, and sockets
 	that are bound to the interface or its address, use it. The interface ignores router
-	advertisements. Not with _defaultRoute: Preferred_.
+	advertisements, and its _rp\_filter_ is 2. Not with _defaultRoute: Preferred_.
 
 _vrf_
 	The VRF (virtual routing and forwarding) that the interface belongs to.
@@ -858,7 +858,8 @@ If the interface is in a subnet of the node, or has routes or a router, netclaim
 - the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, for unbound
   sockets. A table to which a rule of the claim sends them among others gets routes with the metric 65535;
 - the addresses and ranges in the configuration's annotation _netclaim-service-addresses_, which
-  *netclaim-operatord*(8) writes, for unbound sockets, by the table 2110000001;
+  *netclaim-operatord*(8) writes, for unbound sockets, by the table 2110000001. The interface's routers and
+  the claimed addresses of the node's pods are left out;
 - without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
   a default route;
 - with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.
@@ -867,20 +868,23 @@ A route of the interface to the very same destination, or a more specific one, h
 rules and routes have the protocol 112, and are deleted with the pod's last device. They know the
 interface by its group, 1852007023.
 
-An interface with a router gets the table 2120000000 plus its index. For packets from the interface's
-addresses, that table replaces the default routes of the main table, and the routes of other claimed
-interfaces that have a router. It does not apply to ClusterIPs, in a VRF, or with _routes: []_.
+An interface with a router gets the table 2120000000 plus its index, with a default route by that router.
+A packet from the interface's address uses this table if the main table would send it by a default route,
+or by another claimed interface that has a router. Packets to ClusterIPs keep using the main table. An
+interface in a VRF or with _routes: []_ gets no such table.
 
-A UDP socket that is bound to no address sends to a client's address and port from the address which
-that client has called last, unless the socket chooses its sources by IP\_PKTINFO. The pod remembers 65535 clients for each of its addresses, for 60 seconds
-after their last packet. A further client gets the source that the kernel chooses. The main table
-must have some route to the client: if _eth0_ lacks the family, set _defaultRoute: Fallback_.
+If a UDP server listens on all addresses, its answer gets the address that the client has called as its source.
+A source that the server sets by IP\_PKTINFO stays. For each of up to 48 addresses, the pod remembers 65535
+clients, until 60 seconds after their last packet. A further client gets the source that the kernel chooses.
+A pod without any default route, as under *netclaim-run*(1), needs _defaultRoute: Fallback_ for such answers
+to other subnets.
 
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.
 
 _routes[].gateway_
-	The address of the next hop. Without it the destination is on the link.
+	The address of the next hop. Without it the destination is on the link; a route of an address
+	pool has the gateway of its range or plugin.
 
 _routes[].viaRouter_
 	The next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or IPAM
@@ -951,8 +955,8 @@ _ingress[].ports_, _egress[].ports_
 	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_; a _port_, which is a number, by default any;
 	and for a range its last port, _endPort_. These protocols take no port: _ICMP_, of both families; _VRRP_;
 	and _Discovery_, which is UDP to an address and port that has sent a multicast or broadcast in the last
-	10 seconds. Without _egress_, _ingress_ always allows _Discovery_ from the interface's subnets to
-	ports from 32768.
+	10 seconds. If a filter has no _egress_, hosts in the interface's subnets may answer such a request without a
+	rule, provided that the pod has sent it from port 32768 or above.
 
 ## Adapter
 

@@ -5,9 +5,13 @@
  * address discards the answer.
  *
  * A flow is the client's address and port, and the server's port. Each address of the pod has two sets of flows:
- * those that have called it, and those in which the server has sent from it by itself. An answer gets the
- * address that its flow has called, unless the server has sent from that address. Such a server chooses its
- * sources, by IP_PKTINFO. If a flow that has had an answer calls another address, the earlier call is forgotten.
+ *
+ *	called  a request of the flow had the address as its destination
+ *	sent    an answer of the flow had the address as its source, before any correction
+ *
+ * An answer gets the address in whose `called` its flow is, unless the flow is also in that address's `sent`. Then
+ * the server can send from the address without help, as by IP_PKTINFO, and has chosen another one on purpose. If a
+ * flow calls another address after it has had an answer, it leaves the earlier `called`.
  *
  * The kernel then routes the answer again, by the rules for its new source (common/manager/answer_plan.c).
  * The packets of sockets that are bound to an address are neither recorded nor changed.
@@ -15,6 +19,7 @@
  * Connection tracking is not used: it would slow TCP down, and drops packets when its table is full. No
  * rule here drops a packet. If a set is full, a new client gets the source that the kernel has chosen.
  */
+#include <linux/if_packet.h>
 #include <netinet/in.h>
 
 #include "netnsd/nft.h"
@@ -69,6 +74,25 @@ static void record_requests(struct nft *nft, const struct pod_address *a)
 	flow_rule(nft, FORGET, NFT_DESTINATION, NFT_CMP_NEQ, a);
 	nft_forget(nft, &a->called);
 	nft_verdict(nft, NFT_CONTINUE, NULL);
+}
+
+/* A multicast or broadcast on the link counts as a call to the address. A link-local client needs no help. */
+static void record_group_requests(
+	struct nft *nft, const struct pod_address *a, const char *link)
+{
+	const struct ip_prefix link_local = ip_prefix_from("fe80::");
+
+	udp_rule(nft, REQUESTS, a);
+	nft_match_link(nft, NFT_META_IIFNAME, NFT_CMP_EQ, link);
+	nft_load_meta(nft, NFT_META_PKTTYPE);
+	nft_compare_number(nft, NFT_CMP_NEQ, PACKET_HOST, 1);
+	if (a->is_v6) {
+		nft_load_address(nft, true, NFT_SOURCE);
+		nft_compare(nft, NFT_CMP_LT, link_local.bytes, sizeof(link_local.bytes));
+	}
+	nft_load_flow(nft, a->is_v6, NFT_SOURCE, BOTH_PORTS);
+	nft_remember(nft, &a->called);
+	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
 /* The kernel chooses the source for a flow that calls any other address, such as that of a tunnel. */
@@ -126,8 +150,10 @@ static void divert_wildcard_udp(struct nft *nft, const char *base_chain, const c
 	nft_verdict(nft, NFT_GOTO, to);
 }
 
-static void add_answer_table(struct nft *nft, const struct strlist *addresses)
+static void add_answer_table(struct nft *nft, const struct udp_answers *request)
 {
+	const struct strlist *addresses = &request->addresses;
+
 	nft_add_table(nft);
 	nft_add_hook(nft, "input", NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
 	divert_wildcard_udp(nft, "input", REQUESTS);
@@ -136,12 +162,15 @@ static void add_answer_table(struct nft *nft, const struct strlist *addresses)
 	nft_add_chain(nft, FORGET);
 	nft_add_chain(nft, CORRECT);
 	for (size_t i = 0; i < addresses->n; i++) {
+		const char *link = strmap_get(&request->links, addresses->v[i]);
 		struct pod_address a = {.ip = ip_prefix_from(addresses->v[i])};
 
 		a.is_v6 = ip_prefix_is_v6(&a.ip);
 		a.called = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
 		a.sent = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
 		record_requests(nft, &a);
+		if (link)
+			record_group_requests(nft, &a, link);
 		record_answers(nft, &a);
 		correct_answers(nft, &a);
 	}
@@ -159,6 +188,6 @@ int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *
 	if (nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
 		return -1;
 	if (r->addresses.n > 0)
-		add_answer_table(&nft, &r->addresses);
+		add_answer_table(&nft, r);
 	return nft_commit(&nft, "CONFIG_NF_TABLES_INET, and the module nft_socket", err);
 }

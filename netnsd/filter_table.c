@@ -17,7 +17,6 @@
  * Connection tracking pairs no answer with a request to a multicast or broadcast address. So the senders
  * of such requests are kept in a set, and the protocol Discovery allows UDP to them.
  */
-#include <net/if.h>
 #include <netinet/in.h>
 #include <stddef.h>
 
@@ -176,7 +175,8 @@ static void add_rule(const struct chains *c, const char *chain, const struct pac
 	ip_set_fini(&peers[1].keys);
 }
 
-/* The given subnet, and those of the link's addresses in its family: whole, or only their broadcast addresses. */
+/* Returns the given subnet together with the link's subnets of that family. With only_broadcast, each of the
+ * link's subnets adds only its broadcast address. */
 static struct nft_spans spans_of_link(
 	const struct chains *c, const char *subnet, bool only_broadcast)
 {
@@ -280,16 +280,6 @@ static void accept_control(struct nft *nft, const char *chain, const struct dire
 
 /* --- the table ---------------------------------------------------------------------------- */
 
-static void match_link(
-	struct nft *nft, const struct direction *d, enum nft_cmp_ops op, const char *link)
-{
-	char name[IFNAMSIZ] = {0};
-
-	(void)snprintf(name, sizeof(name), "%s", link);
-	nft_load_meta(nft, d->link);
-	nft_compare(nft, op, name, sizeof(name));
-}
-
 static void add_own_addresses(
 	struct nft *nft, const struct direction *d, const struct strlist *addresses)
 {
@@ -304,7 +294,7 @@ static void add_own_addresses(
 		if (own.n == 0)
 			continue;
 		nft_rule(nft, d->base_chain);
-		match_link(nft, d, NFT_CMP_NEQ, "lo");
+		nft_match_link(nft, d->link, NFT_CMP_NEQ, "lo");
 		match_addresses(nft, NFT_DESTINATION,
 			&(struct nft_spans){
 				.type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4, .keys = own});
@@ -327,7 +317,7 @@ static void record_seekers(struct chains *c)
 		nft_rule(c->nft, chain);
 		nft_match_protocol(c->nft, IPPROTO_UDP);
 		match_addresses(c->nft, NFT_DESTINATION, &groups);
-		match_link(c->nft, other, NFT_CMP_EQ,
+		nft_match_link(c->nft, other->link, NFT_CMP_EQ,
 			c->request->links.n > 0 ? c->request->links.v[0] : "");
 		nft_load_flow(c->nft, is_v6, NFT_SOURCE, 1);
 		nft_remember(c->nft, &c->seekers[is_v6]);
@@ -346,8 +336,9 @@ static void add_direction(
 
 	LIST_FOR_EACH (const struct packet_filter, filter, &request->filters) {
 		n += rules_of(filter, d)->v != NULL;
-		has_discovery |= implies_discovery(filter, d) ||
-				 packet_rules_have(rules_of(filter, d), TRANSPORT_DISCOVERY);
+		has_discovery |=
+			implies_discovery(filter, d) ||
+			packet_rules_use_from(rules_of(filter, d), TRANSPORT_DISCOVERY);
 	}
 	if (n == 0)
 		return;
@@ -363,7 +354,7 @@ static void add_direction(
 	nft_add_hook(nft, d->base_chain, d->hook, AFTER_CONNTRACK, NULL);
 	for (size_t i = 0; i < request->links.n; i++) {
 		nft_rule(nft, d->base_chain);
-		match_link(nft, d, NFT_CMP_EQ, request->links.v[i]);
+		nft_match_link(nft, d->link, NFT_CMP_EQ, request->links.v[i]);
 		nft_verdict(nft, NFT_GOTO, chain);
 	}
 	if (d->cause == DROP_INGRESS)

@@ -21,6 +21,7 @@
 #include <libnftnl/table.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
+#include <net/if.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -554,6 +555,16 @@ void nft_match_protocol(struct nft *nft, unsigned protocol)
 {
 	nft_load_meta(nft, NFT_META_L4PROTO);
 	nft_compare_number(nft, NFT_CMP_EQ, protocol, 1);
+}
+
+void nft_match_link(
+	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, const char *link)
+{
+	char name[IFNAMSIZ] = {0};
+
+	(void)snprintf(name, sizeof(name), "%s", link);
+	nft_load_meta(nft, key);
+	nft_compare(nft, op, name, sizeof(name));
 }
 
 void nft_match_wildcard_socket(struct nft *nft)

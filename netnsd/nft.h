@@ -103,6 +103,9 @@ void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
 void nft_match_family(struct nft *nft, bool is_v6);
 void nft_match_protocol(struct nft *nft, unsigned protocol);
+/* key: NFT_META_IIFNAME or NFT_META_OIFNAME */
+void nft_match_link(
+	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, const char *link);
 /* The packet's socket is bound to no address. */
 void nft_match_wildcard_socket(struct nft *nft);
 

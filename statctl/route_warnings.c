@@ -72,6 +72,18 @@ char *route_why_doubtful(const struct device_config *config, const struct route_
 		route->destination);
 }
 
+static char *why_no_dhcp_router(
+	const struct device_config *config, const struct address_pool *source)
+{
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (source && source->dhcp && route->via_router.v && !route->gateway &&
+			route_is_ipv6(route))
+			return xasprintf(
+				"the route to %s has viaRouter, but DHCP names no IPv6 router, so no pod starts: give the route a gateway",
+				route->destination);
+	return NULL;
+}
+
 /* Whether a range has a gateway for this route, or with NULL for any. */
 static bool has_gateway(const struct address_pool *pool, const struct route_option *route)
 {
@@ -94,6 +106,7 @@ char *address_pool_why_doubtful(const struct address_pool *pool)
 	config.routes.v = pool->routes.v;
 	config.routes.n = pool->routes.n;
 	address_pool_add_subnets(pool, &subnets);
+	why = why_no_dhcp_router(&config, pool);
 	LIST_FOR_EACH (const struct route_option, route, &pool->routes)
 		if (!why && !has_gateway(pool, route))
 			why = route_why_doubtful(&config, route, &subnets);
@@ -106,6 +119,8 @@ static bool may_get_default_route(
 {
 	const bool has_own = config->routes.n > 0;
 
+	if (!has_own && (config->routes.v || (source->routes.v && source->routes.n == 0)))
+		return false; /* "routes: []" */
 	ARRAY_FOR_EACH (const struct route_option, route,
 		has_own ? config->routes.v : source->routes.v,
 		has_own ? config->routes.n : source->routes.n)
@@ -134,6 +149,7 @@ char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *
 		return NULL;
 	if (source)
 		address_pool_add_subnets(source, &subnets);
+	why = why_no_dhcp_router(config, source);
 	for (size_t i = 0; !why && i < config->routes.n; i++)
 		why = route_why_doubtful(config, &config->routes.v[i], &subnets);
 	if (why || !source || !options->default_route.set ||

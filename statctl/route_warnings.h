@@ -6,13 +6,13 @@
 
 #include "statd/config/config.h"
 
-/* Of one of the parameters' routes. subnets: those that its addresses may be in, beside its static ones. */
+/* Checks one route of these parameters. subnets: those that the link's addresses may be in, beside its static ones. */
 char *route_why_doubtful(const struct device_config *config, const struct route_option *route,
 	const struct ip_set *subnets);
 /* Adds the subnets of its ranges. */
 void address_pool_add_subnets(const struct address_pool *pool, struct ip_set *to);
 
-/* Of the first such route of an address pool. */
+/* Checks the routes of an address pool, and returns the first warning. */
 char *address_pool_why_doubtful(const struct address_pool *pool);
-/* Of a pool's parameters: the first such route, or a defaultRoute without a router. */
+/* Checks the routes and defaultRoute in a pool's parameters, and returns the first warning. */
 char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *pool);

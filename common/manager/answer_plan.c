@@ -8,8 +8,8 @@
  *	from <address>                                the link's table
  *
  * So routes that the pod adds, for example into a tunnel, keep their effect. "Another network" is a second
- * claimed link that has a router: its hosts call this link by that router. Without one, the pod may
- * be their router, and must answer them directly.
+ * claimed link that has a router: its hosts call this link by that router. If the second link has no
+ * router, the pod may be the router of those hosts, and answers them directly.
  *
  * A socket that is not bound has no source when its route is looked up, so no rule matches.
  */
@@ -17,8 +17,9 @@
 
 #include "common/manager/link_rules.h"
 
-#define ANSWER_METRIC              1024 /* the kernel would change 0 to this in IPv6 */
-#define MAX_RULES_WITH_DESTINATION 300 /* of a plan; two plans must fit into MAX_LISTED_RULES */
+#define ANSWER_METRIC 1024 /* the kernel would change 0 to this in IPv6 */
+#define MAX_RULES_WITH_DESTINATION                                                             \
+	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
 
 /* One family of one claimed link. */
 struct answering {
@@ -159,6 +160,23 @@ static bool has_source_default(const struct answering *k)
 	return false;
 }
 
+/* Whether all default routes of the main table were advertised on this link, as in a cluster without
+ * IPv6. The kernel then chooses a router that is alive. */
+static bool has_only_advertised_defaults(const struct answering *k)
+{
+	bool has_one = false;
+
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+		if (route->table != RT_TABLE_MAIN ||
+			!ip_prefix_equal(&route->destination, &k->link->router.destination))
+			continue;
+		if (route->ifindex != k->link->info->ifindex || route->proto != RTPROT_RA)
+			return false;
+		has_one = true;
+	}
+	return has_one;
+}
+
 /* --- rules -------------------------------------------------------------------------------- */
 
 /* These rules come after those of the claim. */
@@ -215,7 +233,8 @@ static void plan_answers(const struct answering *k)
 {
 	const struct claimed_link *link = k->link;
 	const bool is_source_only = config_interface(link->config)->source_routing_only.v;
-	const bool needs_table = link->router.gateway.bits && !has_source_default(k);
+	const bool needs_table = link->router.gateway.bits && !has_source_default(k) &&
+				 !has_only_advertised_defaults(k);
 	size_t n = 0;
 
 	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)

@@ -330,7 +330,7 @@ void cluster_plan_add_rule(struct cluster_plan *plan, bool v6, struct link_rule 
 	rules->v[at] = rule;
 }
 
-/* rule has what differs from a rule for all protocols that leads to the copy. */
+/* Adds a rule. Its table defaults to CLUSTER_TABLE, and its priority to that of the plan. */
 static void want_rule(const struct planning *k, struct link_rule rule,
 	const struct ip_prefix *source, const struct ip_prefix *destination)
 {
@@ -465,7 +465,7 @@ static bool is_taken(
 	       (table != RT_TABLE_MAIN || length >= length_if_covers(own, subnet));
 }
 
-/* Gives a table the way that the pod's own network has to the subnet. */
+/* Adds a route to the subnet to this table, with the next hop that eth0 has for it. */
 static void copy_own_route(
 	const struct planning *k, uint32_t table, const struct ip_prefix *subnet)
 {
@@ -559,8 +559,19 @@ static void remove_address(struct ip_set *from, const struct ip_prefix *address)
 		ip_set_remove(from, &(struct ip_set){&span, 1});
 }
 
-/* The addresses of Services that the link's routes cover. A route to a single address is meant as it is, and
- * the link's routers stay on the link. */
+/* A route of the claim whose destination consists of addresses of Services takes these to the link. */
+static void remove_if_named(
+	struct ip_set *from, const struct ip_set *services, const struct link_route *route)
+{
+	struct ip_span span = ip_span_of(&route->destination);
+	const struct ip_set destination = {&span, 1};
+	cleanup_ip_set struct ip_set both = ip_set_common(&destination, services);
+
+	if (ip_set_equal(&both, &destination))
+		ip_set_remove(from, &destination);
+}
+
+/* The addresses of Services that the link's routes cover, without the link's routers. */
 static struct ip_set covered_services(const struct planning *k)
 {
 	cleanup_ip_set struct ip_set services = ip_set_parse(k->cluster->service_addresses);
@@ -571,8 +582,7 @@ static struct ip_set covered_services(const struct planning *k)
 		if (!is_in_force(k, route))
 			continue;
 		remove_address(&wanted, &route->gateway);
-		if (route->destination.length == route->destination.bits)
-			remove_address(&wanted, &route->destination);
+		remove_if_named(&wanted, &services, route);
 		ip_set_append(&covered, ip_span_of(&route->destination));
 	}
 	ip_set_sort(&covered);
@@ -601,7 +611,8 @@ static void keep_services(const struct planning *k)
 
 /* --- one link ----------------------------------------------------------------------------- */
 
-/* Whether the link and eth0 may have peers in common. The hosts of a subnet with a router can call the node. */
+/* Whether the link and eth0 may have peers in common. If the link's subnet has a router, its hosts can also
+ * reach eth0, by a NodePort. */
 static bool may_share_peers(const struct planning *k)
 {
 	if (k->link->router.gateway.bits || config_interface(k->config)->source_routing_only.v)

@@ -9,6 +9,7 @@
  */
 #include "common/manager/link_cluster.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -82,14 +83,30 @@ static int delete_replaced(
 	return 0;
 }
 
+/* No parameter has asked for the route of answers, so a wrong router does not stop the pod. */
+static int add_planned_route(
+	const struct pod_routing *pod, const struct link_route *route, struct err *err)
+{
+	if (delete_replaced(pod, route, err) < 0)
+		return -1;
+	if (nl_route_add(pod->nl, route, err) == 0 || err->kind == ERR_CONFLICT)
+		return 0;
+	if (route->table < ANSWER_TABLES ||
+		(err->sys != EINVAL && err->sys != ENETUNREACH && err->sys != EHOSTUNREACH))
+		return -1;
+	LOG(WARN,
+		FIELDS(F("address", ip_address_text(&route->gateway).s),
+			F("err", err->message)),
+		"the kernel refuses the router of a pod's network, so clients behind it may get no answer");
+	return 0;
+}
+
 static int add_routes(
 	const struct pod_routing *pod, const struct route_list *routes, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_route, route, routes)
 		if (!cluster_plan_has_route(&pod->routes, route) &&
-			(delete_replaced(pod, route, err) < 0 ||
-				(nl_route_add(pod->nl, route, err) < 0 &&
-					err->kind != ERR_CONFLICT)))
+			add_planned_route(pod, route, err) < 0)
 			return err_wrap(
 				err, "route to %s", ip_prefix_text(&route->destination).s);
 	return 0;

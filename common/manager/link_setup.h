@@ -19,7 +19,7 @@ struct link_setup {
 	const struct device_attach *a;       /* has its name in the pod, and what has changed */
 	const struct neighbor_list *of_node; /* as in struct link_ends */
 	struct link_cluster cluster;
-	struct udp_answers **answers; /* a result, as link_cluster_keep() has it */
+	struct udp_answers **answers; /* receives the addresses for netns.answers */
 };
 
 /* Whether there is anything to do but to bring the link up. */

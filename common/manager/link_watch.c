@@ -11,7 +11,7 @@
 #include "common/manager/link_count.h"
 #include "common/netdev/link_reports.h"
 
-#define MAX_WATCHES 32 /* half of a manager's descriptors */
+#define MAX_WATCHES 32 /* each takes one of a manager's descriptors */
 
 struct link_watch {
 	struct link_watch *next;

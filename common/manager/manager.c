@@ -435,7 +435,16 @@ static void on_lost(void *ctx)
 	if (!m->is_outdated)
 		(void)uv_timer_stop(&m->rediscover);
 	link_watch_stop(&m->host->watches, NULL);
+	router_watch_stop(&m->host->router_watches, NULL);
 	daemon_status("waiting for statd");
+}
+
+static void on_routers(void *manager, const char *device)
+{
+	struct manager *m = manager;
+
+	suspects_add(&m->host->suspects, device);
+	manager_report_news(m);
 }
 
 static void on_carrier(void *manager)
@@ -459,6 +468,7 @@ static void stop(void *ctx)
 
 	statd_client_close(&m->statd);
 	link_watch_stop(&m->host->watches, NULL);
+	router_watch_stop(&m->host->router_watches, NULL);
 	uv_close((uv_handle_t *)&m->rediscover, NULL);
 	if (uv_is_active((uv_handle_t *)&m->tidy))
 		manager_on_tidy(&m->tidy);
@@ -506,6 +516,7 @@ static int run(struct manager *m)
 	(void)uv_timer_init(&m->loop, &m->tidy);
 	m->tidy.data = m;
 	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
+	m->host->router_watches = (struct router_watches){.changed = on_routers, .ctx = m};
 	start_watch(m, &m->watch, m->host->wake_fd, on_watch);
 	start_watch(m, &m->node_watch, m->host->net.wake_fd, on_node_changed);
 	statd_client_start(&m->statd, &m->loop);

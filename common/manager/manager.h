@@ -20,6 +20,7 @@
 #include "common/manager/link_watch.h"
 #include "common/manager/node_net.h"
 #include "common/manager/prepared.h"
+#include "common/manager/router_watch.h"
 #include "common/manager/suspects.h"
 #include "common/wire/api.h"
 #include "common/wire/manager_type.h"
@@ -36,6 +37,7 @@ struct manager_host {
 	struct suspects suspects;  /* reported after each operation, woken() and discover() */
 	struct strlist appeared;   /* likewise: devices whose links have returned to the host, unless the manager moved them */
 	struct link_watches watches;
+	struct router_watches router_watches;
 	struct strlist noted;      /* notes of the last inventory */
 	bool offers_physical;      /* a pool offers physical functions */
 	bool binds;                /* a pool lets functions be bound to another driver, or anew for a GUID */

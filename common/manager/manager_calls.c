@@ -45,6 +45,19 @@ static int take_unfinished(const struct manager *m, int rc, char **ret, struct e
 	return rc;
 }
 
+/* The devices of a manager without uplinks are in no network. */
+static bool lacks_router_watch(const struct manager *m, const struct device_alloc *a)
+{
+	return m->ops->uplink && router_watch_is_missing(&m->host->router_watches, a);
+}
+
+/* The sockets of watches keep the pod's namespace alive. */
+static void stop_watches(struct manager *m, const struct device_alloc *a)
+{
+	link_watch_stop(&m->host->watches, a->device->name);
+	router_watch_stop(&m->host->router_watches, a);
+}
+
 /* --- free --------------------------------------------------------------------------------- */
 
 void manager_on_tidy(uv_timer_t *timer)
@@ -64,7 +77,7 @@ static int free_device(struct manager *m, const struct device_alloc *a, struct e
 	cleanup_manager_device struct manager_device d = {0};
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
 
-	link_watch_stop(&m->host->watches, a->device->name);
+	stop_watches(m, a);
 	if (!a->share_id)
 		strlist_remove(&m->routed, a->device->name);
 	if (rc == 0)
@@ -295,6 +308,8 @@ static int describe_attached(struct manager *m, struct moving *mv, const struct 
 		return -1;
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));
+	if (!attach_only_updates(a) && lacks_router_watch(m, a->allocation))
+		suspects_add(&m->host->suspects, mv->device.name);
 	if (!a->probe)
 		return 0;
 	r->probed = xcalloc(1, sizeof(*r->probed));
@@ -375,7 +390,7 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 
 	if (moving_init(m, request, fds, &mv, err) < 0)
 		return -1;
-	link_watch_stop(&m->host->watches, mv.device.name);
+	stop_watches(m, a->allocation);
 	rc = (is_member(&mv, a) ? bond_member_detach : m->ops->detach)(m->ctx, &mv.device, a, &mv.ends, err);
 	if (rc >= 0 && mv.pod.sock)
 		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
@@ -422,7 +437,9 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 	fit_verdict(ret->lost);
 	fit_verdict(ret->impaired);
 	if (ret->lost)
-		link_watch_stop(&m->host->watches, d.name);
+		stop_watches(m, a);
+	else if (a->in_sandbox.v && lacks_router_watch(m, a))
+		ret->wants_watch = ret->is_outdated = (struct rec_bool){true, true};
 	suspects_judged(&m->host->suspects, d.name, ret);
 	return 0;
 }
@@ -434,9 +451,17 @@ static int serve_verify(struct manager *m, const void *request, int *fds UNUSED,
 
 static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
 {
+	const struct device_alloc *a = request;
+
 	if (netns_check_socket(fds[0], NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
 		return -1;
-	return link_watch_start(&m->host->watches, &m->loop, &m->host->nl, request, take_fd(&fds[0]), err);
+	if (!lacks_router_watch(m, a))
+		return link_watch_start(&m->host->watches, &m->loop, &m->host->nl, a, take_fd(&fds[0]), err);
+	if (router_watch_start(&m->host->router_watches, &m->loop, a, take_fd(&fds[0]), err) < 0)
+		return -1;
+	if (m->ops->type->kinds != KIND_CHILD) /* its carrier may need a socket, too */
+		suspects_add(&m->host->suspects, a->device->name);
+	return 0;
 }
 
 static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,

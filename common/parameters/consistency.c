@@ -150,7 +150,7 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 
 	if (r->via_router.v && !r->gateway && config_has_addresses(c))
 		return err_set(err, ERR_INVALID,
-			"parameters.routes[%zu].viaRouter: no range, DHCP server or IPAM plugin names a router for %s: set gateway",
+			"parameters.routes[%zu].viaRouter: no range, DHCP server or IPAM plugin names a router for %s: give the route or the range a gateway",
 			at, r->destination);
 	if (ip_prefix_parse(r->source, &ip)) {
 		relation = relation_to(c, &ip);

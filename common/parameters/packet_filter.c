@@ -127,7 +127,7 @@ static int check_size(const struct packet_rules *rules, const char *field, struc
 		MAX_PACKET_ENTRIES);
 }
 
-bool packet_rules_have(const struct packet_rules *rules, enum transport least)
+bool packet_rules_use_from(const struct packet_rules *rules, enum transport least)
 {
 	LIST_FOR_EACH (const struct packet_rule, rule, rules)
 		LIST_FOR_EACH (const struct packet_port, port, &rule->ports)

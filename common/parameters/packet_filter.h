@@ -66,8 +66,8 @@ extern const struct rec_desc rec_packet_filter;
 
 /* "ingress" or "egress", whichever is set; NULL: nothing is filtered. */
 const char *packet_filter_field(const struct packet_filter *filter);
-/* Whether a rule names a protocol from this one on. */
-bool packet_rules_have(const struct packet_rules *rules, enum transport least);
+/* Whether a rule names this protocol, or a later one of enum transport. */
+bool packet_rules_use_from(const struct packet_rules *rules, enum transport least);
 /* Refuses a list with more than MAX_PACKET_ENTRIES. The check of the record that has the filter calls it. */
 int packet_filter_check(const struct packet_filter *filter, struct err *err);
 /* The same for equal filters in all releases, and positive; 0 if nothing is filtered. */

@@ -185,10 +185,11 @@ extern const struct rec_desc rec_drops;
 /* --- answers of UDP servers --------------------------------------------------------------- */
 
 /* The addresses of a pod from which a UDP server answers only with the help of netnsd/answer_table.c. */
-#define MAX_ANSWER_ADDRESSES 48 /* one rule has two expressions for each, and room for 128 */
+#define MAX_ANSWER_ADDRESSES 48 /* one nftables rule compares them all, and its length is limited */
 struct udp_answers {
 	struct strlist addresses;
-	struct rec_bool is_due; /* only in a row: the table in its sandbox may differ */
+	struct strmap links;    /* in a request: address -> the link whose multicasts are answered from it */
+	struct rec_bool is_due; /* in an allocation: netnsd has not confirmed these addresses yet */
 };
 extern const struct rec_desc rec_udp_answers;
 

@@ -64,5 +64,7 @@ RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
 	"the addresses that UDP servers are to answer from",
 	REC_STRLIST(struct udp_answers, addresses, "addresses", REC_OPTIONAL,
 		MAX_ANSWER_ADDRESSES, check_ip_address, "of the pod; unset: none"),
+	REC_STRMAP(struct udp_answers, links, "links", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
+		"address -> the link whose multicasts and broadcasts are answered from it"),
 	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
 		"the rules in the sandbox may differ from this list"));

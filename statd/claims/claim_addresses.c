@@ -138,7 +138,7 @@ int config_check_routers(const struct device_config *config, const char *source,
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (route->via_router.v && !route->gateway)
 			return err_set(err, ERR_INVALID,
-				"the route to %s has viaRouter, but %s names no %s router: set gateway",
+				"the route to %s has viaRouter, but %s names no %s router: give the route a gateway",
 				route->destination, source, route_is_ipv6(route) ? "IPv6" : "IPv4");
 	return 0;
 }
@@ -572,7 +572,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	if (!name && config_interface(config)->addressing.v == ADDRESSING_DHCP)
 		return 0;
 	if (!name)
-		return config_check_routers(config, "an interface without addressPool or DHCP", err);
+		return config_check_routers(config, "the claim has neither addressPool nor DHCP, so it", err);
 	if (!pool)
 		return err_set(err, ERR_INVALID,
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);

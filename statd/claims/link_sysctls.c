@@ -81,6 +81,9 @@ static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 		add_default(to, c, SYSCTL_IPV4, "arp_ignore", "1");
 		add_default(to, c, SYSCTL_IPV4, "arp_announce", "2");
 	}
+	/* the strict filter would drop multicasts, because the main table leads to their senders by eth0 */
+	if (config_interface(c)->source_routing_only.v)
+		add_default(to, c, SYSCTL_IPV4, "rp_filter", "2");
 	add_router_defaults(to, c);
 	if (!link_needs_ipv6(c))
 		return;

@@ -13,7 +13,6 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_names.h"
 #include "statd/goals/follow.h"
-#include "statd/goals/second_look.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -195,6 +194,9 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 	struct allocation *a = goal_add(g, key, AIM_ATTACHED);
 
 	a->was_there = str_equal(allocation_row(g, a)->sandbox_id, g->sandbox->id);
+	/* a restart forgets the problem of a pending change, which the status may still show */
+	if (a->was_there && row_is_behind(g->s, allocation_row(g, a)))
+		allocation_changes_status(a, STATUS_DELAY_MS);
 	link_describe(g, a);
 	link_reach(g, a, LINK_UNSEEN);
 	return a;
@@ -211,8 +213,6 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
-		if (!is_attached(g, row)) /* statd may have ended before that */
-			second_look_schedule(g->s, row);
 		++*ret_there;
 		return 0;
 	}
@@ -304,10 +304,11 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 			pod && pod->name ? pod->name : row.pod_name, row.pod_uid,
 			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
 	row_end_loss(g, a, &row);
-	second_look_schedule(g->s, &row);
 	if (row.leased)
 		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
 	(void)allocation_put(g, a, &row);
+	if (row_has_service_address(g->s, allocation_row(g, a)))
+		settle_descriptions(g->s);
 	a->aim = AIM_NONE;
 }
 

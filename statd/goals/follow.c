@@ -37,6 +37,38 @@ bool services_are_unknown(const struct statd *s)
 	return s->service_subnets.watch && !s->service_subnets.is_known;
 }
 
+/* Returns whether the set had an address of the row's link. */
+static bool remove_addresses_of(struct ip_set *set, const struct alloc_row *row)
+{
+	bool had_one = false;
+	struct ip ip;
+
+	for (size_t i = 0; set->n > 0 && i < row->addresses.n; i++)
+		if (ip_parse(row->addresses.v[i], &ip) && ip_set_has(set, ip)) {
+			ip_set_remove(set, &(struct ip_set){&(struct ip_span){ip, ip}, 1});
+			had_one = true;
+		}
+	return had_one;
+}
+
+void list_service_addresses(const struct statd *s, struct strlist *to)
+{
+	cleanup_ip_set struct ip_set set = ip_set_parse(&s->config.service_addresses);
+
+	if (set.n == 0)
+		return;
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		(void)remove_addresses_of(&set, row);
+	ip_set_format(&(struct ip_set){set.v, MIN(set.n, MAX_SERVICE_SPANS)}, to);
+}
+
+bool row_has_service_address(const struct statd *s, const struct alloc_row *row)
+{
+	cleanup_ip_set struct ip_set set = ip_set_parse(&s->config.service_addresses);
+
+	return remove_addresses_of(&set, row);
+}
+
 static int64_t half_hash_of(const struct strlist *subnets)
 {
 	cleanup_free char *all = strlist_join(subnets, " ");
@@ -44,17 +76,20 @@ static int64_t half_hash_of(const struct strlist *subnets)
 	return (int64_t)(siphash_stable(all, strlen(all)) % HALF_HASHES);
 }
 
-/* One half is of the configuration. The other is of the Services' subnets, and stays while they are unknown. */
+/* A hash in two halves. The first covers clusterSubnets and the addresses of Services. The second covers the
+ * ServiceCIDRs, and keeps its value while they are unknown. */
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
+	cleanup_strlist struct strlist addresses = {0};
 	int64_t configured, services;
 
 	if (!config_has_routing(row->config))
 		return row->cluster_hash;
 	watch_services(s);
-	configured = (half_hash_of(&s->config.spec.cluster_subnets) +
-			     half_hash_of(&s->config.service_addresses)) %
-		     HALF_HASHES;
+	list_service_addresses(s, &addresses);
+	configured =
+		(half_hash_of(&s->config.spec.cluster_subnets) + half_hash_of(&addresses)) %
+		HALF_HASHES;
 	services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
 					   : half_hash_of(&s->service_subnets.subnets);
 	return (struct rec_int){configured * HALF_HASHES + services, true};
@@ -181,18 +216,6 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
 	a->stage = stage;
 	a->due |= steps_of_link(stage, &facts);
-}
-
-/* Without the sandbox's namespace, as after a restart, the runtime's attach applies the change. */
-void link_follow_node(struct goal *g, struct allocation *a)
-{
-	struct alloc_row row;
-
-	allocation_take(g, a, &row);
-	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
-	(void)allocation_put(g, a, &row);
-	if (row_is_attached(g->s, allocation_row(g, a), allocation_sandbox(g, a)))
-		link_reach(g, a, LINK_IN_USE);
 }
 
 static void report_update(struct goal *g, const struct alloc_row *row)

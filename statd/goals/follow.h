@@ -14,8 +14,6 @@
 void link_describe(struct goal *g, struct allocation *a);
 /* Records the link's stage, and schedules the steps that it still needs. */
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
-/* Has the manager plan the rules of a running pod's link again. */
-void link_follow_node(struct goal *g, struct allocation *a);
 struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
 
 /* Whether the row's description has changed, or its pod lacks a part of it. */
@@ -23,6 +21,11 @@ bool row_is_behind(struct statd *s, const struct alloc_row *row);
 /* Whether its routes may cover the cluster's Services. If so, statd watches their subnets. */
 bool row_needs_services(struct statd *s, const struct alloc_row *row);
 bool services_are_unknown(const struct statd *s);
+/* Adds the spans of load balancer and external addresses that pods reach by eth0. An address that a pod of
+ * this node has is left out, because the node may have no path to that pod. */
+void list_service_addresses(const struct statd *s, struct strlist *to);
+/* Whether the row's link has such an address, so that the list changes when the link comes or goes. */
+bool row_has_service_address(const struct statd *s, const struct alloc_row *row);
 
 /* The current step has put its part of row->change in force. */
 void link_change_done(struct goal *g, struct allocation *a);

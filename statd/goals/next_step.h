@@ -69,8 +69,8 @@ enum goal_step {
 	STEP_RDMA,     /* give the sandbox its RDMA device */
 	STEP_VERIFY,   /* whether it still is as it was set up */
 	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
-	STEP_WATCH,    /* give its manager a socket in the sandbox, for its carrier */
-	STEP_RESUME,   /* it is prepared again, after RECOVER */
+	STEP_WATCH,  /* give its manager a socket in the sandbox, for its carrier or routers */
+	STEP_RESUME, /* it is prepared again, after RECOVER */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
 	STEP_READ,   /* what it needs of the API server */

@@ -50,8 +50,8 @@ static int64_t version_of_row(const struct alloc_row *row)
 	const struct device_config *c = row->config;
 
 	if (c && (config_interface(c)->source_routing_only.v ||
-			 packet_rules_have(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
-			 packet_rules_have(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
+			 packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
+			 packet_rules_use_from(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
 		return RECORD_VERSION;
 	if (row->filter || (c && (packet_filter_field(&c->packets) ||
 					 (c->learnt && c->learnt->pool_filters.v))))

@@ -97,7 +97,6 @@ static void drop_claim(struct goal *g, struct node_claim *claim)
 	HASH_DEL(g->s->goals.claims, claim);
 	strlist_fini(&claim->appeared);
 	strlist_fini(&claim->suspects);
-	strlist_fini(&claim->looks);
 	strlist_fini(&claim->orphans);
 	strlist_fini(&claim->returned);
 	strmap_fini(&claim->leases);

@@ -178,9 +178,6 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		if (claim->chores & DUE(STEP_UPDATE) &&
 			can_be_updated(g->s, allocation_row(g, a)))
 			link_reach(g, a, LINK_IN_USE);
-		if (strlist_has(&claim->looks, a->key) &&
-			can_be_updated(g->s, allocation_row(g, a)))
-			link_follow_node(g, a);
 	}
 }
 
@@ -199,7 +196,6 @@ static void choose(struct goal *g)
 	claim->is_gone = false;
 	strlist_fini(&claim->appeared);
 	strlist_fini(&claim->suspects);
-	strlist_fini(&claim->looks);
 	strlist_fini(&claim->orphans);
 	strmap_fini(&claim->leases);
 	strmap_fini(&claim->absences);

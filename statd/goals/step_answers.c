@@ -12,6 +12,30 @@
 
 #include "common/base/log.h"
 
+/* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
+ * family is used instead. */
+static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
+{
+	const bool is_source_only = config_interface(row->config)->source_routing_only.v;
+	bool has_family[2] = {false, false};
+
+	if (to->addresses.n + row->answers->addresses.n > MAX_ANSWER_ADDRESSES) {
+		LOG(WARN, FIELDS(F("pod", row->pod_uid), F("device", row->device_name)),
+			"the pod has too many addresses, so its UDP servers may not answer from those of this device");
+		return;
+	}
+	for (size_t i = 0; i < row->answers->addresses.n; i++)
+		strlist_add_once(&to->addresses, row->answers->addresses.v[i]);
+	for (size_t i = 0; is_source_only && i < row->addresses.n; i++) {
+		const struct ip_prefix ip = ip_prefix_from(row->addresses.v[i]);
+
+		if (!has_family[ip_prefix_is_v6(&ip)] &&
+			strlist_has(&to->addresses, ip_address_text(&ip).s))
+			strmap_set(&to->links, ip_address_text(&ip).s, row->pod_if_name);
+		has_family[ip_prefix_is_v6(&ip)] = true;
+	}
+}
+
 /* The addresses of all rows in the sandbox, sorted. `without` may be NULL. */
 static struct udp_answers answers_of_sandbox(
 	const struct statd *s, const char *sandbox_id, const struct alloc_row *without)
@@ -19,10 +43,8 @@ static struct udp_answers answers_of_sandbox(
 	struct udp_answers all = {0};
 
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id)
-		for (size_t i = 0;
-			row != without && row->answers && i < row->answers->addresses.n; i++)
-			if (all.addresses.n < MAX_ANSWER_ADDRESSES)
-				strlist_add_once(&all.addresses, row->answers->addresses.v[i]);
+		if (row != without && row->answers)
+			add_answers_of(row, &all);
 	if (all.addresses.n > 0)
 		qsort((void *)all.addresses.v, all.addresses.n, sizeof(*all.addresses.v),
 			str_compare_p);
@@ -85,7 +107,7 @@ void step_answers(struct goal *g, struct allocation *a)
 
 	allocation_fds(g, a, fds);
 	goal_call(g, PEER_NETNSD, API_NETNS_ANSWERS, &request, fds, on_answers_set);
-	strlist_fini(&request.addresses);
+	rec_fini(&rec_udp_answers, &request);
 }
 
 static void on_answers_removed(
@@ -93,7 +115,7 @@ static void on_answers_removed(
 {
 	if (err && err->kind != ERR_INVALID)
 		LOG(WARN, FIELDS(F("err", err->message)),
-			"a device's rules for UDP stay in the namespace of its command");
+			"cannot remove the rules for UDP answers from the namespace of netclaim-run");
 }
 
 void answers_remove(struct goal *g, const struct alloc_row *row)
@@ -107,5 +129,5 @@ void answers_remove(struct goal *g, const struct alloc_row *row)
 	rest = answers_of_sandbox(g->s, row->sandbox_id, row);
 	(void)rpc_start(g->s->loop, netnsd, API_NETNS_ANSWERS, &rest, &netns_fd, 0,
 		on_answers_removed, NULL);
-	strlist_fini(&rest.addresses);
+	rec_fini(&rec_udp_answers, &rest);
 }

@@ -160,7 +160,7 @@ static void add_cluster(
 
 	strlist_add_all(&to->cluster_subnets, configured);
 	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
-	to->service_addresses = g->s->config.service_addresses;
+	list_service_addresses(g->s, &to->service_addresses);
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
 	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
 	FOR_EACH_ALLOC_ROW_WITH (other, &g->s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
@@ -189,6 +189,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
 	strlist_fini(&request.cluster_subnets);
+	strlist_fini(&request.service_addresses);
 	free(request.others.v);
 }
 

@@ -76,8 +76,8 @@ static void add_names(const struct goal *g, const struct alloc_row *row, struct 
 		strlist_add(&to->numbered, name);
 }
 
-/* A pod's only child is created under its name, so the attach itself can check that name. A
- * filter would be set before, for whatever link has the name, and a number must be final before it is recorded. */
+/* If the pod's only device is a macvlan or ipvlan, its attach checks the name, which saves a call. That is too late
+ * for a filter, which is set before the attach, and for a numbered name, which is recorded before it. */
 bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a)
 {
 	return g->allocations.n == 1 && !(a->due & DUE(STEP_FILTER)) && !a->was_there &&

@@ -13,6 +13,7 @@
 #include "statd/goals/steps.h"
 
 #include "statd/claims/claim.h"
+#include "statd/goals/follow.h"
 #include "statd/goals/settle.h"
 
 /* The namespace of a DHCP exchange leaves no trace in the row. */
@@ -21,6 +22,7 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 	struct alloc_row row;
 	cleanup_free char *sandbox_id = xstrdup(allocation_row(g, a)->sandbox_id);
 	const bool is_visit = allocation_place(g, a) == PLACE_VISIT;
+	const bool had_service_address = row_has_service_address(g->s, allocation_row(g, a));
 
 	if (!is_visit) {
 		filter_remove(g, allocation_row(g, a));
@@ -45,6 +47,8 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 		allocation_changes_status(a, (unsigned)g->s->options->status_delay_ms);
 	}
 	(void)allocation_put(g, a, &row);
+	if (had_service_address)
+		settle_descriptions(g->s);
 	if (!table_index_first(g->s->tables.allocations, ALLOC_BY_SANDBOX, sandbox_id))
 		goal_close_sockets(g); /* they keep the namespace alive, too */
 	sandbox_drop_unused(g->s, sandbox_id);

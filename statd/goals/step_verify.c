@@ -13,6 +13,7 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "statd/claims/claim_follow.h"
 #include "statd/goals/follow.h"
 
 static void tell(
@@ -128,6 +129,18 @@ void step_look_for(struct goal *g, struct allocation *a)
 	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL, on_looked_for);
 }
 
+/* Without the sandbox's namespace, as after a restart, the runtime's attach applies the change. */
+static void follow_node(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+	(void)allocation_put(g, a, &row);
+	if (row_is_attached(g->s, allocation_row(g, a), allocation_sandbox(g, a)))
+		link_reach(g, a, LINK_IN_USE);
+}
+
 static void on_verified(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
@@ -151,7 +164,7 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
 		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
 	else if (verdict->is_outdated.v)
-		link_follow_node(g, a);
+		follow_node(g, a);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&
 		sandbox_netns(&g->s->sandboxes, sandbox_id) >= 0)
@@ -173,7 +186,7 @@ void watch_failed(struct goal *g, struct allocation *a, const struct err *err)
 		LOG(WARN,
 			FIELDS(F("device", allocation_row(g, a)->device_name),
 				F("err", err->message)),
-			"cannot watch the device's carrier");
+			"cannot watch the device's carrier or routers");
 }
 
 static void on_watched(struct goal *g, struct allocation *a, const struct err *err,

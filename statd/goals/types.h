@@ -28,7 +28,6 @@ struct node_claim {
 	uint64_t chores;         /* steps for each allocation that needs them */
 	struct strlist appeared; /* keys of rows whose link has appeared on the host */
 	struct strlist suspects; /* keys of rows that are to be verified */
-	struct strlist looks;    /* keys of rows whose second look is due */
 	struct strlist orphans;  /* keys of rows that the claim's object no longer has */
 	bool is_gone;            /* its object is deleted, or no longer of this node */
 	struct strmap leases;    /* key -> why its address has no lease; "": it has one again */

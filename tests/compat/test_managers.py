@@ -10,8 +10,8 @@ import pytest
 import netclaim as nc
 import queue_adapter
 from child_node import link_in
-from filter_node import FilterNode, at, own, tables
-from lan_node import OF_POOL, RANGE, LanNode, addresses_of
+from filter_node import FilterNode, all_tables, at, own, tables
+from lan_node import OF_POOL, RANGE, LanNode, addresses_of, way
 from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
@@ -156,6 +156,8 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
         ):
             update(node, new)
             use.attach()
+            wait_for(lambda: "inet netclaim" in all_tables(use.pod), what="the rules for answers")
+            assert way(use.pod, "203.0.113.1", "192.0.2.200") == "net1"
             world.node.ip(f"address add 192.0.2.40/32 dev {UPLINK}")
             wait_for(lambda: "192.0.2.40" in use.pod.ip("rule"), what="a rule for the address")
             node.change_spec(networks=[network | {"routes": routes[1:], "parameters": {}}])

@@ -4,11 +4,11 @@
 import json
 import os
 import socket
+import struct
 
 import pytest
 
 from datagrams import IP_PKTINFO, answer_source, call_from_many, udp_socket
-from dhcpd import Dhcpd
 from filter_node import all_tables, without_nftables
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
@@ -89,18 +89,49 @@ def test_router_that_the_node_does_not_know(node, world, source):
         assert_answers(world.peer, use.pod, address, OUTSIDE[":" in address])
 
 
-@pytest.mark.slow
-def test_range_gets_the_advertised_router(node, world):
-    """The node is not in the subnet, and the pod starts before the advertisement."""
+def advertise(world, router, lifetime_s):
+    """Sends a router advertisement without options on the wire: RFC 4861, 4.2."""
+    world.peer.ip(f"address replace {router}/64 dev {WIRE} nodad")
+    with world.peer.entered(), socket.socket(socket.AF_INET6, socket.SOCK_RAW, 58) as sender:
+        index = socket.if_nametoindex(WIRE)
+        sender.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
+        sender.bind((router, 0, 0, index))
+        sender.sendto(struct.pack("!B5xH8x", 134, lifetime_s), ("ff02::1", 0, 0, index))
+
+
+@pytest.mark.parametrize("restarted", [(), ("statd",), ("dmgr-macvlan",)], ids="".join)
+def test_running_pod_follows_the_advertised_router(node, world, restarted):
+    """The node is not in the subnet, and the pod starts before the first advertisement."""
+    own = "fd00:8::50"
     world.peer.run("sysctl", "-w", *FORWARDING)
-    world.peer.ip(f"address add fe80::1/64 dev {WIRE} nodad")
-    node.start_networks(SECOND | {"subnet": "fd00:8::/64", "range": "fd00:8::50"})
+    node.start_networks(SECOND | {"subnet": "fd00:8::/64", "range": own})
     with Use(node, "iot-0", None) as use:
-        router = Dhcpd(node.directory, world.peer, WIRE)
-        world.callback(router.stop)
-        router.start("--enable-ra", "--dhcp-range=fd00:8::,ra-only")
-        wait_for(lambda: all_tables(use.pod), 20, "the rules")
-        assert_answers(world.peer, use.pod, "fd00:8::50", OUTSIDE[1])
+        advertise(world, "fe80::a", 600)
+        wait_for(lambda: all_tables(use.pod), 10, "the rules")
+        assert_answers(world.peer, use.pod, own, OUTSIDE[1])
+        node.restart(*restarted)
+        use.attach()
+        advertise(world, "fe80::b", 600)
+        advertise(world, "fe80::a", 0)
+        wait_for(lambda: router_of(use.pod, own) == "fe80::b", 10, "the second router")
+        advertise(world, "fe80::b", 0)
+        wait_for(lambda: not router_of(use.pod, own) and not all_tables(use.pod), 10, "no router")
+
+
+def test_status_is_true_after_a_restart_during_a_change(node, world):
+    def is_outdated():
+        return "DeviceOutdated" in json.dumps(use.claim.status)
+
+    node.start_networks(NETWORK)
+    with Use(node, "lan-0", None) as use:
+        node.kill("netnsd")
+        world.node.ip(f"route replace default via {HOST[0]}")
+        wait_for(is_outdated, 10, "the condition")
+        node.wait_status_written()
+        node.restart("statd", "netnsd")
+        use.attach()
+        assert router_of(use.pod) == HOST[0]
+        wait_for(lambda: not is_outdated(), 3, "the end of the condition")
 
 
 def test_running_pod_follows_the_router(node, world):
@@ -113,6 +144,16 @@ def test_running_pod_follows_the_router(node, world):
         node.change_spec(networks=[NETWORK | {"parent": "uplink0", "gateway": ROUTER[0]}])
         use.attach()
         assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
+
+
+def test_router_that_the_kernel_refuses_stops_no_pod(node, world):
+    """The gateway is an address of the pod's eth0."""
+    node.start_networks(NETWORK | {"ranges": [RANGE6 | {"gateway": "2001:db8:1::9"}]})
+    use = Use(node, "lan-0", None)
+    use.pod = world.pod()
+    use.pod.ip("address add 2001:db8:1::9/128 dev eth0 nodad")
+    with use:
+        node.manager.wait_log("the kernel refuses the router")
 
 
 def test_empty_routes_use_no_router(node):

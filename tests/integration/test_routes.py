@@ -11,7 +11,7 @@ import netclaim as nc
 from datagrams import answer_source, udp_socket
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
-from procs import BUILD
+from procs import BUILD, wait_for
 from world import HOST, LAN_SUBNETS, OUTSIDE, POD_NETWORK_KINDS, ROUTER, World, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -102,6 +102,10 @@ def test_source_routing_only(node, world, network):
             with udp_socket(world.host, family) as caller, udp_socket(pod, family) as server:
                 for address in own, pod.addresses[family]:
                     assert answer_source(caller, server, address) == address
+        pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=1")
+        for group in "224.0.0.1", "192.0.2.255":
+            with udp_socket(world.host, 0, HOST[0]) as caller, udp_socket(pod) as server:
+                assert answer_source(caller, server, group) == "192.0.2.200"
         (record,) = (node.state_dir / "claims").iterdir()
         assert json.loads(record.read_text().splitlines()[-1])["version"] == 4
         during = routing_of(pod)
@@ -125,16 +129,27 @@ def test_addresses_of_services_stay_on_eth0(procs, rundir, kind):
     with World(kind) as world:
         node = LanNode(procs, rundir, world)
         node.start_networks(NETWORK | {"ranges": [IPV6]})
-        with Use(node, "lan-0", {"routes": [{"destination": "192.0.2.244/32"}]}) as use:
+        with Use(node, "lan-0", {"routes": [{"destination": "192.0.2.244/31"}]}) as use:
             before = routing_of(use.pod)
             announce(use, f"{ROUTER[0]},192.0.2.241-192.0.2.250,203.0.113.5,2001:db8:1::f0")
             kept = [n for n in (1, *range(240, 252)) if way(use.pod, f"192.0.2.{n}") == "eth0"]
-            assert kept == [241, 242, 243, *range(245, 251)]
+            assert kept == [241, 242, 243, *range(246, 251)]
             assert [way(use.pod, f"2001:db8:1::{n}") for n in ("f0", "f1")] == ["eth0", "net1"]
             assert way(use.pod, "192.0.2.241", "192.0.2.200") == "net1"
             assert "203.0.113.5" not in "".join(routing_of(use.pod))
             announce(use, "")
             assert routing_of(use.pod) == before
+
+
+def test_external_address_that_a_pod_of_the_node_has(node):
+    """The node cannot reach that macvlan, so its other pods must stay on the LAN."""
+    node.start_networks(NETWORK)
+    with Use(node, "lan-0", None) as use:
+        announce(use, "192.0.2.201")
+        with Use(node, "lan-1", None) as other:
+            wait_for(lambda: way(use.pod, "192.0.2.201") == "net1", 3, "the way by the LAN")
+            assert source_seen(use.pod, other.pod, "192.0.2.201")
+        wait_for(lambda: way(use.pod, "192.0.2.201") == "eth0", 3, "the way by the node")
 
 
 # --- statctl check
@@ -162,6 +177,8 @@ def config_of(network):
         (ROUTED | {"parameters": {"routes": [FAR]}}, f"networks[0].parameters: {NO_GATEWAY}"),
         (NETWORK | PREFERRED, "defaultRoute: Preferred has no effect"),
         (DHCP | PREFERRED | BY_ROUTER, "add {destination: default, viaRouter: true}"),
+        (ROUTED | PREFERRED | {"routes": []}, "defaultRoute: Preferred has no effect"),
+        (DHCP | {"routes": [{"destination": "fd09::/64", "viaRouter": True}]}, "no IPv6 router"),
         (NETWORK | BY_ROUTER, "names no IPv4 router"),
         (NETWORK | {"gateway": "fe80::1"}, "fe80::1 is no address of a host in"),
         (ROUTED | {"routes": [FAR]} | PREFERRED, ""),

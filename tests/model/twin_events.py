@@ -14,7 +14,7 @@ COMPARE = {"do": "compare"}
 FAR, FAR6 = "172.30.0.0/16", "fd00:30::/48"  # behind the routers
 WIDE = "10.0.0.0/8"  # covers the pods and Services of the cluster
 TABLE = 100
-METHODS = ("device.attach", "netns.sysctl", "netns.guard", "netns.filter")
+METHODS = ("device.attach", "netns.sysctl", "netns.guard", "netns.filter", "netns.answers")
 CLUSTER_SUBNETS = ([POD_NETWORKS[0]], [*POD_NETWORKS, *SERVICES], [SERVICES[0]])
 
 
