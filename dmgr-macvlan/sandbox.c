@@ -3,7 +3,6 @@
 #include "dmgr-macvlan/macvlan.h"
 
 #include <linux/capability.h>
-#include "common/manager/router_watch.h"
 
 static const int caps[] = {CAP_NET_ADMIN};
 
@@ -22,6 +21,6 @@ const struct privileges macvlan_privileges = {
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	/* one connection, the descriptors of the calls it may queue, and sockets in pods */
-	.max_fds = 64 + MAX_ROUTER_WATCHES,
+	/* one connection, the descriptors of the calls it may queue, and MAX_ROUTER_WATCHES sockets in pods */
+	.max_fds = 576,
 };

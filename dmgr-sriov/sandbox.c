@@ -9,7 +9,6 @@
 #include <linux/capability.h>
 
 #include "common/base/util.h"
-#include "common/manager/router_watch.h"
 
 static const int caps[] = {CAP_NET_ADMIN};
 
@@ -31,8 +30,8 @@ const struct privileges sriov_privileges = {
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	/* one connection, the descriptors of the calls it may queue, and sockets in pods */
-	.max_fds = 64 + MAX_ROUTER_WATCHES,
+	/* one connection, the descriptors of the calls it may queue, and MAX_ROUTER_WATCHES sockets in pods */
+	.max_fds = 576,
 };
 
 static const struct file_rule provision_files[] = {

@@ -301,12 +301,15 @@ static void look_at_link(struct manager *m, const struct device_alloc *a, struct
 static void verify_restored(struct manager *m, const struct device_alloc *a, struct restore_verdict *ret)
 {
 	struct device_verdict verdict = {0};
+	bool is_doubtful;
 	struct err err;
 
-	if (manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.wants_watch.v ||
-		verdict.is_outdated.v || device_has_files(ret->device))
+	is_doubtful = manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.is_outdated.v ||
+		      device_has_files(ret->device);
+	if (is_doubtful || verdict.wants_watch.v)
 		suspects_add(&m->host->suspects, a->device->name);
-	else
+	/* statd starts the watch of routers without an attach */
+	if (!is_doubtful && (!verdict.wants_watch.v || config_needs_advertised_router(a->config)))
 		look_at_link(m, a, ret);
 	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
 }

@@ -439,7 +439,9 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 	if (ret->lost)
 		stop_watches(m, a);
 	else if (a->in_sandbox.v && lacks_router_watch(m, a))
-		ret->wants_watch = ret->is_outdated = (struct rec_bool){true, true};
+		ret->wants_watch = (struct rec_bool){true, true};
+	else if (router_watch_take_update(&m->host->router_watches, a))
+		ret->is_outdated = (struct rec_bool){true, true};
 	suspects_judged(&m->host->suspects, d.name, ret);
 	return 0;
 }
@@ -459,8 +461,8 @@ static int serve_watch(struct manager *m, const void *request, int *fds, void *r
 		return link_watch_start(&m->host->watches, &m->loop, &m->host->nl, a, take_fd(&fds[0]), err);
 	if (router_watch_start(&m->host->router_watches, &m->loop, a, take_fd(&fds[0]), err) < 0)
 		return -1;
-	if (m->ops->type->kinds != KIND_CHILD) /* its carrier may need a socket, too */
-		suspects_add(&m->host->suspects, a->device->name);
+	/* the next verdict may ask for an update, or for another socket for the carrier */
+	suspects_add(&m->host->suspects, a->device->name);
 	return 0;
 }
 

@@ -1,34 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/router_watch.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 #include <utlist.h>
 
-#include "common/record/check.h"
+#include "common/manager/link_rules.h"
+#include "common/netdev/nl_route.h"
 
 struct router_watch {
 	struct router_watch *next;
 	struct router_watches *owner;
 	uv_poll_t poll;
 	int fd;
+	bool needs_update;
 	char *device, *share_id;
 };
-
-static bool depends_on_advertisements(const struct device_config *config)
-{
-	const struct interface_options *options = config_interface(config);
-	bool has_ipv6 = false;
-
-	if (options->vrf || options->source_routing_only.v || config_refuses_routes(config))
-		return false;
-	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
-		has_ipv6 |= is_ipv6(own->address);
-	return options->addressing.v == ADDRESSING_SLAAC ||
-	       (has_ipv6 && !config_router(config, true));
-}
 
 static struct router_watch *find_router_watch(
 	const struct router_watches *watches, const struct device_alloc *a)
@@ -46,7 +36,7 @@ bool router_watch_is_missing(const struct router_watches *watches, const struct 
 	const struct router_watch *each;
 	int n;
 
-	if (!depends_on_advertisements(a->config) || find_router_watch(watches, a))
+	if (!config_needs_advertised_router(a->config) || find_router_watch(watches, a))
 		return false;
 	LL_COUNT(watches->all, each, n);
 	return n < MAX_ROUTER_WATCHES;
@@ -84,10 +74,15 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 	w->owner->changed(w->owner->ctx, w->device);
 }
 
-/* A new address shows by its local route. The reports of addresses would come with each advertisement. */
+/* A new address shows by its local route. The reports of addresses would come with each advertisement. The
+ * answers to a dump pass, too. */
 static int subscribe_to_routes(int fd, struct err *err)
 {
 	struct sock_filter program[] = {
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 6, 0),
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 4, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
 			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_protocol)),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 2, 0),
@@ -106,6 +101,33 @@ static int subscribe_to_routes(int fd, struct err *err)
 	return 0;
 }
 
+/* Also true if the routes cannot be read. */
+static bool has_router_or_its_table(int fd, const struct device_alloc *a)
+{
+	cleanup_route_list struct route_list routes = {0};
+	cleanup_nl struct nl pod = {0};
+	struct err err;
+
+	if (config_interface(a->config)->addressing.v == ADDRESSING_SLAAC ||
+		nl_init(&pod, fd, &err) < 0 || nl_route_list_unicast(&pod, &routes, &err) < 0)
+		return true;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (ip_prefix_is_v6(&route->destination) &&
+			(route->proto == RTPROT_RA || route->table >= ANSWER_TABLES))
+			return true;
+	return false;
+}
+
+bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a)
+{
+	struct router_watch *w = find_router_watch(watches, a);
+
+	if (!w || !w->needs_update)
+		return false;
+	w->needs_update = false;
+	return true;
+}
+
 int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 	const struct device_alloc *a, int fd, struct err *err)
 {
@@ -115,6 +137,7 @@ int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 
 	if (subscribe_to_routes(own, err) < 0)
 		return -1;
+	w->needs_update = has_router_or_its_table(own, a);
 	if ((rc = uv_poll_init(loop, &w->poll, own)) < 0)
 		return err_errno(err, -rc, "watching its routers");
 	w->poll.data = w;

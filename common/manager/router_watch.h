@@ -5,15 +5,15 @@
  * Notices that a pod's advertised IPv6 router or its IPv6 addresses have changed, for a link whose answers
  * depend on them (answer_plan.h). Each watch is a socket in the pod, as in link_watch.h.
  *
- * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch, and has the
- * link updated. So no change is missed, no report is parsed, and suspects.h slows a pod that causes many.
+ * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch. If the link has a
+ * router by then, or still has the rules for one, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
  */
 
 #include <uv.h>
 
 #include "common/wire/api.h"
 
-#define MAX_ROUTER_WATCHES 512 /* a manager needs a descriptor for each */
+#define MAX_ROUTER_WATCHES 512 /* max_fds of a manager has room for these */
 
 struct router_watches {
 	struct router_watch *all;
@@ -27,5 +27,7 @@ bool router_watch_is_missing(
 /* Takes the descriptor, of rtnetlink in the pod, also if it fails. */
 int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 	const struct device_alloc *a, int fd, struct err *err);
+/* Returns true once after the start of a watch, if the link needs that update. */
+bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a);
 /* a NULL: all watches. */
 void router_watch_stop(struct router_watches *watches, const struct device_alloc *a);

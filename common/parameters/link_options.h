@@ -252,6 +252,8 @@ bool config_routes_by_source(const struct device_config *config);
 const char *config_name_pattern(const struct device_config *config);
 /* The router of this family that has come with the link's addresses, or NULL. */
 const char *config_router(const struct device_config *config, bool v6);
+/* Whether the link has IPv6 addresses whose answers would leave by a router that advertises itself. */
+bool config_needs_advertised_router(const struct device_config *config);
 /* Whether the claim, or its address pool, has "routes: []". */
 bool config_refuses_routes(const struct device_config *config);
 

@@ -213,6 +213,9 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
+		/* its manager needs a socket in the namespace, which statd has only now */
+		if (!is_attached(g, row) && config_needs_advertised_router(row->config))
+			settle_suspect(g->s, row->claim_uid, key);
 		++*ret_there;
 		return 0;
 	}

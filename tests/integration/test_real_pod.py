@@ -263,8 +263,10 @@ def test_link_without_a_carrier_does_not_stop_its_pod(machine, world):
 
 
 def test_address_that_another_host_has(machine):
+    """The port of the peer's bridge may begin to forward only after the first solicitation."""
     machine.start()
-    said = refusal(machine, link(addresses=[f"{PEER[1]}/64"]))
+    patient_dad = {"interfaceSysctlIPv6": {"dad_transmits": "3"}}
+    said = refusal(machine, link(addresses=[f"{PEER[1]}/64"]) | patient_dad)
     assert f"another host in its network has the address {PEER[1]}/64" in said
 
 

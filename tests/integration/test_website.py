@@ -81,7 +81,7 @@ def check_index(site: pathlib.Path) -> None:
     pages = {str(page.relative_to(site)) for page in site.rglob("*.html")}
     assert {url.partition("#")[0] for url in index} == pages - {"search.html"}
     entry = index["docs/addresses.html#slaac"]
-    assert (entry["page"], entry["heading"]) == ("Addresses and routes", "SLAAC")
+    assert (entry["page"], entry["heading"]) == ("Addresses", "SLAAC")
     assert "interface.addressing: SLAAC" in entry["text"] and "ipam" not in entry["text"]
     assert index["man/netclaim.5.html#Interface"]["page"] == "netclaim(5)"
     assert "<runtime-dir> (connect)" in index["netnsd/index.html#privileges"]["text"]
