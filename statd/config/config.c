@@ -567,18 +567,20 @@ static int check_relations(const struct source *src, const char *node_name,
 	return r;
 }
 
-static void read_service_addresses(const json_t *root, struct node_config *to)
+static void read_service_addresses(const struct source *src, struct node_config *to)
 {
-	cleanup_free char *text = xstrdup_opt(find_annotation(root, ANNOTATION_SERVICES));
+	cleanup_free char *text = xstrdup_opt(find_annotation(src->root, ANNOTATION_SERVICES));
 	struct ip_span span;
 
 	for (char *rest = text, *word; (word = strsep(&rest, ", \n"));) {
 		if (!*word)
 			continue;
 		if (to->service_addresses.n == MAX_SERVICE_SPANS || !ip_span_parse(word, &span)) {
-			strlist_printf(&to->doubts,
-				"metadata.annotations." ANNOTATION_SERVICES ": is ignored from entry %zu on: it takes up to %d addresses or ranges",
+			cleanup_free char *doubt = xasprintf(
+				ANNOTATION_SERVICES ": is ignored from entry %zu on: it takes up to %d addresses or ranges",
 				to->service_addresses.n + 1, MAX_SERVICE_SPANS);
+
+			add_doubt(src, "metadata.annotations", doubt, &to->doubts);
 			return;
 		}
 		strlist_add(&to->service_addresses, word);
@@ -594,11 +596,11 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	*ret = (struct node_config){0};
 	define_sections();
 	rc = decode_expanded(&src, ret, err) < 0 ? -1 : check_relations(&src, node_name, ret, err);
+	if (rc == 0)
+		read_service_addresses(&src, ret);
 	json_decref(src.root);
 	if (rc < 0)
 		config_fini(ret);
-	else
-		read_service_addresses(root, ret);
 	return rc;
 }
 

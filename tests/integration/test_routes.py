@@ -209,3 +209,10 @@ def test_check_warns_of_the_route_of_a_claim(rundir):
     assert NO_GATEWAY in check(rundir, config_of(ROUTED), claim({"routes": [FAR]}))
     assert check(rundir, config_of(ROUTED), claim(BY_ROUTER)) == ""
     assert check(rundir, claim(BY_ROUTER)) == ""
+
+
+def test_check_names_a_bad_address_of_a_service(rundir):
+    config = config_of(NETWORK)
+    config["metadata"]["annotations"] = {"netclaim-service-addresses": "192.0.2.240, web"}
+    place = "all.yaml:1: metadata.annotations.netclaim-service-addresses"
+    assert f"{place}: is ignored from entry 2 on" in check(rundir, config)
