@@ -19,6 +19,7 @@
 
 #include <utlist.h>
 
+#include "common/record/json_member.h"
 #include "operatord/free_spans.h"
 #include "operatord/usage.h"
 
@@ -284,6 +285,17 @@ static const struct supply *other_family(
 		       : NULL;
 }
 
+/* Whether a pod of the node waits for a pool that the node's new spec does not have. */
+static bool waits_for_unknown_pool(const struct row *row)
+{
+	const json_t *pools = json_object_get(row->variant->tree, "addressPools");
+
+	JSON_FOR_EACH_MEMBER (name, count, row->status.waiting)
+		if (!json_find_by(pools, "name", name))
+			return true;
+	return false;
+}
+
 /* Whether a pod of the node waits for an address of this supply of its owner. A pod needs both families.
  * It waits for IPv6 only when its node has an address of IPv4, so that two nodes cannot block each other
  * with one address each. */
@@ -296,7 +308,7 @@ static bool pod_waits(const struct row *row, const struct supply *supply)
 		return false;
 	/* Pools can share a subnet. In an older spec the pool may have another name. */
 	if (row->status.waiting && !json_object_get(row->status.waiting, supply->pool) &&
-		(row->has_spec || supply->is_fixed))
+		(row->has_spec || supply->is_fixed || !waits_for_unknown_pool(row)))
 		return false;
 	other = other_family(&row->owner->spec, supply);
 	if (other && supply->is_v6 && stock_of(row, other).n_unused == 0)

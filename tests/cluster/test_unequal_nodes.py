@@ -180,6 +180,23 @@ def test_addresses_that_no_range_gives_away(played, cluster):
     played.start_pods("a", "lan", 2)
 
 
+def test_pod_of_another_network_holds_no_address_while_a_rollout_is_stopped(played, cluster):
+    def is_behind(name):
+        return REFUSED not in cluster.get(f"{NODES}/{name}")["spec"]["networks"]
+
+    networks = LAN | {"range": "192.168.1.201-202"}, DNS
+    start(played, *networks)
+    played.wait_status("Complete")
+    played.configure(*networks, REFUSED)
+    played.wait_status("Stopped")
+    refusing, behind = sorted("ab", key=is_behind)
+    assert is_behind(behind)
+    played.start_pods(refusing, "dns")
+    played[behind].waiting = ["dns"]
+    played.wait_status('"podsWaiting": 1')
+    played.start_pods(refusing, "lan", 2)
+
+
 def test_nodes_get_the_addresses_of_services(played, cluster, request):
     def passed(node):
         metadata = cluster.get(f"{NODES}/{node}")["metadata"]
