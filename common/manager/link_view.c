@@ -5,43 +5,38 @@
 #include "common/manager/cluster_plan.h"
 #include "common/netdev/node_addresses.h"
 
-int link_view_read(struct manager *m, const struct manager_device *d, struct link_view *ret,
-	struct err *err)
+struct link_view link_view_read(struct manager *m, const struct manager_device *d)
 {
 	const struct device_config *config = d->alloc->config;
+	struct link_view view = {0};
 	uint64_t hash = 0;
 
-	*ret = (struct link_view){0};
 	if (m->ops->type->moves_link && config_has_routing(config)) {
-		if (node_net_update(&m->host->net, &m->host->nl, err) < 0)
-			return -1;
-		if (m->routed.n == 0)
-			m->node_hash = link_cluster_hash(&m->host->net, NULL);
+		const uint64_t of_node = link_cluster_hash(&m->host->net, NULL);
+
+		/* if the links have different views, the next wake must verify them even if the node has changed back */
+		m->node_hash = m->routed.n == 0 || m->node_hash == of_node ? of_node : 0;
 		strlist_add_once(&m->routed, d->name);
 		hash = 1 + link_cluster_hash(&m->host->net, config);
 	}
 	if (m->ops->view)
-		hash += m->ops->view(m->ctx, d, &ret->mtu);
-	ret->hash = (struct rec_int){(int64_t)(hash & STORED_HASH_MASK), hash != 0};
-	return 0;
+		hash += m->ops->view(m->ctx, d, &view.mtu);
+	view.hash = (struct rec_int){(int64_t)(hash & STORED_HASH_MASK), hash != 0};
+	return view;
 }
 
-int link_view_compare(
-	struct manager *m, const struct manager_device *d, struct strlist *to, struct err *err)
+void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to)
 {
 	const struct link_view before =
 		d->alloc->view ? *d->alloc->view : (struct link_view){0};
 	const struct rec_int wanted = config_interface(d->alloc->config)->mtu;
 	const int64_t most = wanted.set ? wanted.v : INT64_MAX;
-	struct link_view now;
+	const struct link_view now = link_view_read(m, d);
 
-	if (link_view_read(m, d, &now, err) < 0)
-		return -1;
 	if (now.hash.v != before.hash.v)
 		strlist_add_once(to, CHANGE_NODE);
 	if (now.mtu.set && before.mtu.set && MIN(now.mtu.v, most) != MIN(before.mtu.v, most))
 		strlist_add_once(to, "interface.mtu");
-	return 0;
 }
 
 static void ignore_report(void *ctx UNUSED, const struct node_address *address UNUSED)

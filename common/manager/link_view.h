@@ -10,12 +10,11 @@
 
 #include "common/manager/manager_internal.h"
 
-/* Sets *ret to the present view of a device that is in a pod. From then on a change of the node's
- * addresses makes statd verify the device. */
-int link_view_read(struct manager *m, const struct manager_device *d, struct link_view *ret,
-	struct err *err);
-/* Adds the names of what differs between the allocation's view and the present one. */
-int link_view_compare(
-	struct manager *m, const struct manager_device *d, struct strlist *to, struct err *err);
+/* Returns the view of a device that is in a pod. From then on a change of the node's
+ * addresses makes statd verify the device. The node is not read again, so the view is that with which the
+ * link was set up. */
+struct link_view link_view_read(struct manager *m, const struct manager_device *d);
+/* Adds the names of what differs between the allocation's view and that of link_view_read(). */
+void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to);
 /* For the readable wake_fd of struct node_net. Adds suspects. */
 void link_view_wake(struct manager *m);

@@ -302,10 +302,8 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
 	struct device_attach_result *r, struct err *err)
 {
-	struct link_view view;
+	const struct link_view view = link_view_read(m, &mv->device);
 
-	if (link_view_read(m, &mv->device, &view, err) < 0)
-		return -1;
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));
 	if (!attach_only_updates(a) && lacks_router_watch(m, a->allocation))
@@ -324,13 +322,13 @@ static int attach_moving(struct manager *m, struct moving *mv, struct device_att
 
 	if (a.check && link_check_names(&mv->pod, a.check, NULL, err) < 0)
 		return without_not_found(err_wrap(err, NAMES_ARE_INVALID), err);
-	if (a.may_be_there.v && !brings_up && link_view_compare(m, &mv->device, &change->paths, err) < 0)
-		return without_not_found(-1, err);
 	if (config_has_routing(a.allocation->config) || strlist_has(&change->paths, "routes")) {
 		if (update_node_net(m, err) < 0)
 			return without_not_found(-1, err);
 		mv->ends.node = &m->host->net;
 	}
+	if (a.may_be_there.v && !brings_up)
+		link_view_compare(m, &mv->device, &change->paths);
 	a.change = change;
 	if ((is_member(mv, &a) ? bond_member_attach : m->ops->attach)(m->ctx, &mv->device, &a, &mv->ends, r, err) < 0)
 		return -1;
@@ -430,9 +428,13 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 	cleanup_strlist struct strlist changes = {0};
 
 	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 ||
-		(m->ops->verify && m->ops->verify(m->ctx, &d, ret, err) < 0) ||
-		(a->in_sandbox.v && !ret->lost && link_view_compare(m, &d, &changes, err) < 0))
+		(m->ops->verify && m->ops->verify(m->ctx, &d, ret, err) < 0))
 		return -1;
+	if (a->in_sandbox.v && !ret->lost) {
+		if (m->ops->type->moves_link && config_has_routing(a->config) && update_node_net(m, err) < 0)
+			return -1;
+		link_view_compare(m, &d, &changes);
+	}
 	ret->is_outdated = (struct rec_bool){changes.n > 0, changes.n > 0};
 	fit_verdict(ret->lost);
 	fit_verdict(ret->impaired);

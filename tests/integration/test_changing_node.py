@@ -169,3 +169,20 @@ def test_parent_goes_again_during_the_repair(node, world):
         node.statd.wait_log("the pod has device lan-0 again")
         wait_for(lambda: not kinds(node), 60, "no problem")
         assert accept_ra(use.pod) == "0"
+
+
+def test_address_that_comes_during_an_update(node, world):
+    """strace(1) slows the manager's requests, so that it is still applying the first address."""
+    start(node, NETWORK)
+    with Use(node, "lan-0", None) as use:
+        delay = node.procs.start(
+            shutil.which("strace"),
+            *("-o", "/dev/null", "-p", node.manager.pid),
+            *("-e", "inject=sendmsg,sendto:delay_enter=30000"),
+            name="strace",
+        )
+        delay.wait_log("attached")
+        for address in VIRTUAL, "192.0.2.41":
+            world.node.ip(f"address add {address}/32 dev {UPLINK}")
+            wait_for(lambda a=address: a in use.pod.ip("rule"), 10, f"a rule for {address}")
+        delay.kill()
