@@ -18,7 +18,7 @@ in which a link asks other hosts for its address (_conflictDetection_ in *netcla
 
 To open a socket netnsd enters the namespace and returns at once; if the kernel does not let
 it return, it exits. A child process does the other three: it enters the namespace and exits,
-after at most 1.2 seconds. netnsd serves one request at a time, and refuses the host's own namespace.
+after at most 1.2 seconds, or 10 seconds for a packet filter. netnsd serves one request at a time, and refuses the host's own namespace.
 
 With such a socket a device manager can configure an interface in a pod with CAP_NET_ADMIN
 only. No other daemon of netclaim therefore needs CAP_SYS_ADMIN.

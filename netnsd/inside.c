@@ -50,6 +50,8 @@
 #include "common/netdev/rdma.h"
 #include "netnsd/dhcp_socket.h"
 
+#define REPLY_MS 300 /* a child has so much less time than its method, so that the caller receives the error */
+
 /* --- messages between parent and child ---------------------------------------------------- */
 
 struct answer {
@@ -58,9 +60,9 @@ struct answer {
 };
 
 /* Whether an answer arrives in time. */
-static bool wait_for_answer(int from)
+static bool wait_for_answer(int from, unsigned limit_ms)
 {
-	const uint64_t end = now_ms() + INSIDE_DEADLINE_MS;
+	const uint64_t end = now_ms() + limit_ms;
 	struct pollfd p = {.fd = from, .events = POLLIN};
 
 	for (uint64_t now = now_ms(); now < end; now = now_ms())
@@ -200,8 +202,10 @@ static pid_t fork_quietly(void)
 	return pid;
 }
 
-int inside_run(int netns_fd, inside_job *job, const void *request, struct drops *ret, struct err *err)
+int inside_run(enum api_method method, int netns_fd, inside_job *job, const void *request, struct drops *ret,
+	struct err *err)
 {
+	const unsigned limit_ms = api_method_info(method)->deadline_ms - REPLY_MS;
 	const pid_t self = getpid();
 	cleanup_close int ours = -1, theirs = -1;
 	int pair[2];
@@ -218,10 +222,9 @@ int inside_run(int netns_fd, inside_job *job, const void *request, struct drops 
 		child(netns_fd, theirs, self, job, request);
 		/* otherwise the death of the child would not close the pair */
 	close_fd(&theirs);
-	if (!wait_for_answer(ours)) {
+	if (!wait_for_answer(ours, limit_ms)) {
 		(void)kill(pid, SIGKILL);
-		return err_set(err, ERR_DEADLINE, "the operation in the namespace took longer than %d ms",
-			INSIDE_DEADLINE_MS);
+		return err_set(err, ERR_DEADLINE, "the operation in the namespace took longer than %u ms", limit_ms);
 	}
 	return receive_answer(ours, ret, err);
 }
@@ -340,7 +343,7 @@ int inside_write_sysctls(
 {
 	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
 
-	return inside_run(netns_fd, write_sysctls, &job, NULL, err);
+	return inside_run(API_NETNS_SYSCTL, netns_fd, write_sysctls, &job, NULL, err);
 }
 
 /* --- RDMA devices ------------------------------------------------------------------------- */
@@ -368,5 +371,5 @@ int inside_return_rdma(int netns_fd, int own_netns, uint32_t index, struct err *
 {
 	const struct rdma_job job = {own_netns, index};
 
-	return inside_run(netns_fd, return_rdma, &job, NULL, err);
+	return inside_run(API_NETNS_RDMA, netns_fd, return_rdma, &job, NULL, err);
 }

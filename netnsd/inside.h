@@ -6,15 +6,12 @@
  * is a network namespace other than our own.
  *
  * A child process does all that may wait for the kernel: it enters the namespace and exits. The function blocks until
- * the child has answered, at most INSIDE_DEADLINE_MS. It does not wait for the child's exit,
+ * the child has answered, but not beyond the deadline of its method. It does not wait for the child's exit,
  * which takes the kernel as long as the work itself, or longer: call inside_reap() after SIGCHLD.
  */
 
 #include "common/base/err.h"
 #include "common/wire/api.h"
-
-/* Shorter than the deadline of the methods (api.c), so that the caller receives the error. */
-#define INSIDE_DEADLINE_MS 1200
 
 /* Returns such a socket, bound, with CLOEXEC set, or -1. own_netns is our own namespace; if the kernel does not let
  * us return to it, the process exits. */
@@ -33,7 +30,8 @@ int inside_return_rdma(int netns_fd, int own_netns, uint32_t index, struct err *
 /* Work for a child. *ret is zeroed, and reaches the parent. */
 typedef int inside_job(const void *request, struct drops *ret, struct err *err);
 /* ret may be NULL. */
-int inside_run(int netns_fd, inside_job *job, const void *request, struct drops *ret, struct err *err);
+int inside_run(enum api_method method, int netns_fd, inside_job *job, const void *request, struct drops *ret,
+	struct err *err);
 
 /* Reaps children that have exited. */
 void inside_reap(void);

@@ -130,7 +130,7 @@ static void on_table(void *ctx, struct rpc_call *call, const void *request, int 
 	struct drops drops = {0}; /* an empty result has no fields */
 	struct err err = ERR_INIT;
 
-	if (check_call(ctx, call, fds[0], &err) < 0 || inside_run(fds[0], job, request, &drops, &err) < 0)
+	if (check_call(ctx, call, fds[0], &err) < 0 || inside_run(method, fds[0], job, request, &drops, &err) < 0)
 		rpc_reply_err(call, &err);
 	else
 		rpc_reply(call, &drops, NULL);

@@ -15,9 +15,11 @@
  */
 #include "common/manager/answer_plan.h"
 
+#include "common/base/log.h"
 #include "common/manager/link_rules.h"
 
 #define ANSWER_METRIC 1024 /* the kernel would change 0 to this in IPv6 */
+#define MAX_SPARE_ROUTERS 3
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
 
@@ -134,6 +136,27 @@ static bool is_specific_route(const struct pod_routing *pod, const struct claime
 	       (route->proto == RTPROT_KERNEL || route->proto == LINK_PROTO);
 }
 
+/* If the router is one of several that advertise themselves, the others follow with higher metrics. The kernel
+ * passes over a router that does not answer: find_rr_leaf(), net/ipv6/route.c. */
+static void add_spare_routers(const struct answering *k)
+{
+	const struct ip_prefix advertised = default_gateway(k->pod, k->link, true);
+	struct link_route spare = k->link->router;
+
+	if (!ip_address_equal(&advertised, &spare.gateway))
+		return;
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+		if (!is_route_of(k->pod, k->link, route) || route->proto != RTPROT_RA ||
+			!ip_prefix_is_default(&route->destination) ||
+			ip_address_equal(&route->gateway, &advertised) ||
+			spare.metric == ANSWER_METRIC + MAX_SPARE_ROUTERS)
+			continue;
+		spare.gateway = route->gateway;
+		spare.metric++;
+		cluster_plan_add_route(k->plan, spare);
+	}
+}
+
 /* Routes without a gateway come first, because they lead to the gateways. */
 static void fill_answer_table(const struct answering *k)
 {
@@ -147,6 +170,7 @@ static void fill_answer_table(const struct answering *k)
 				cluster_plan_add_route(k->plan, copy);
 		}
 	cluster_plan_add_route(k->plan, k->link->router);
+	add_spare_routers(k);
 }
 
 /* Whether the table of sourceRouting has a default route, which makes these rules unnecessary. */
@@ -185,6 +209,8 @@ static void want_answer_rule(const struct answering *k, struct link_rule rule)
 	rule.priority = PRIORITY_MAIN - 1;
 	if (!rule.destination.bits || k->plan->rules.n < MAX_RULES_WITH_DESTINATION)
 		cluster_plan_add_rule(k->plan, k->pod->v6, rule);
+	else
+		k->plan->lacks_rules = true;
 }
 
 static bool is_of_other_network(const struct answering *k, const struct link_route *route)
@@ -260,4 +286,8 @@ void answer_plan_add(const struct link_cluster *cluster, const struct pod_routin
 {
 	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
 		plan_answers(&(struct answering){cluster, pod, link, links, n_links, to});
+	if (to->lacks_rules)
+		LOG(WARN, NO_FIELDS,
+			"a pod needs more than %d routing rules, so some answers to hosts of its other networks may leave by the wrong interface: give it fewer addresses or routes",
+			MAX_RULES_WITH_DESTINATION);
 }

@@ -72,6 +72,19 @@ const char *config_router(const struct device_config *config, bool v6)
 	return NULL;
 }
 
+bool config_needs_advertised_router(const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+	bool has_ipv6 = false;
+
+	if (options->vrf || options->source_routing_only.v || config_refuses_routes(config))
+		return false;
+	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
+		has_ipv6 |= is_ipv6(own->address);
+	return options->addressing.v == ADDRESSING_SLAAC ||
+	       (has_ipv6 && !config_router(config, true));
+}
+
 struct learnt *config_learnt(struct device_config *config)
 {
 	if (!config->learnt)

@@ -313,19 +313,6 @@ bool config_routes_by_source(const struct device_config *config)
 	       config_interface(config)->source_routing_only.v;
 }
 
-bool config_needs_advertised_router(const struct device_config *config)
-{
-	const struct interface_options *options = config_interface(config);
-	bool has_ipv6 = false;
-
-	if (options->vrf || options->source_routing_only.v || config_refuses_routes(config))
-		return false;
-	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
-		has_ipv6 |= is_ipv6(own->address);
-	return options->addressing.v == ADDRESSING_SLAAC ||
-	       (has_ipv6 && !config_router(config, true));
-}
-
 bool config_has_routing(const struct device_config *config)
 {
 	return config && (config->routes.n > 0 || config_has_addresses(config));

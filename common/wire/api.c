@@ -554,7 +554,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		1500, 1, 0, true, "writes sysctls of an interface in the received network namespace"},
 	[API_NETNS_RDMA] = {"netns.rdma", "statd", "netnsd", &rec_netns_rdma, &rec_empty, 1500, 1, 0, true,
 		"moves an RDMA device from the received network namespace to the host, if it is there"},
-	[API_NETNS_FILTER] = {"netns.filter", "statd", "netnsd", &rec_netns_filter, &rec_empty, 1500, 1, 0, true,
+	/* the largest filter takes most of a second of processor time */
+	[API_NETNS_FILTER] = {"netns.filter", "statd", "netnsd", &rec_netns_filter, &rec_empty, 10000, 1, 0, true,
 		"replaces the rules for a device's connections in the received network namespace"},
 	[API_NETNS_GUARD] = {"netns.guard", "statd", "netnsd", &rec_netns_guard, &rec_empty, 1500, 1, 0, true,
 		"replaces the rules for the sources and the bandwidth of a link in the received network namespace"},

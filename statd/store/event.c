@@ -79,6 +79,15 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
 
 /* --- sending ------------------------------------------------------------------------------ */
 
+/* Events with the same reason are repetitions only if this number is the same, too. Each update is a new one, and
+ * so is a problem with another text after a change of the configuration. */
+static uint64_t occasion_of(enum event_reason reason, const char *text)
+{
+	if (reason == EVENT_DEVICE_UPDATED)
+		return now_ms();
+	return str_equal(reasons[reason].action, "Configure") ? siphash_stable(text, strlen(text)) : 0;
+}
+
 /* event has only the members that name its object. */
 static void send_event(struct events *e, struct event event, enum event_reason reason, const char *text)
 {
@@ -86,9 +95,7 @@ static void send_event(struct events *e, struct event event, enum event_reason r
 
 	if (!e->kube || !event.namespace || !event.name)
 		return;
-	/* these follow a change of the configuration, so one with another text is no repetition */
-	(void)snprintf(note, sizeof(note), "%016" PRIx64 "%s",
-		str_equal(reasons[reason].action, "Configure") ? siphash_stable(text, strlen(text)) : 0, event.uid);
+	(void)snprintf(note, sizeof(note), "%016" PRIx64 "%s", occasion_of(reason, text), event.uid);
 	if (!event_admit(e, note, reason, now_ms()))
 		return;
 	(void)snprintf(note, sizeof(note), "%s", text);

@@ -118,6 +118,20 @@ def test_running_pod_follows_the_advertised_router(node, world, restarted):
         wait_for(lambda: not router_of(use.pod, own) and not all_tables(use.pod), 10, "no router")
 
 
+def test_second_advertised_router_takes_over_from_a_silent_one(node, world):
+    own = "fd00:8::50"
+    world.peer.run("sysctl", "-w", *FORWARDING)
+    node.start_networks(SECOND | {"subnet": "fd00:8::/64", "range": own})
+    with Use(node, "iot-0", None) as use:
+        advertise(world, "fe80::a", 600)
+        wait_for(lambda: router_of(use.pod, own) == "fe80::a", 10, "the first router")
+        advertise(world, "fe80::b", 600)
+        world.peer.ip(f"address delete fe80::a/64 dev {WIRE}")
+        use.pod.ip("neighbor replace fe80::a dev net1 nud failed")
+        wait_for(lambda: router_of(use.pod, own) == "fe80::b", 10, "the second router")
+        assert_answers(world.peer, use.pod, own, OUTSIDE[1])
+
+
 def test_status_is_true_after_a_restart_during_a_change(node, world):
     def is_outdated():
         return "DeviceOutdated" in json.dumps(use.claim.status)

@@ -218,6 +218,21 @@ def test_most_rules(node, counts):
             assert not node.accepts(use, own(5)[family], port + 1)
 
 
+def test_filter_that_takes_long_on_a_busy_node(node):
+    """strace(1) delays the second request of each child of netnsd, which is a transaction of nftables."""
+    node.start_filtered(ingress=WEB)
+    delay = node.procs.start(
+        shutil.which("strace"),
+        *("-f", "-o", "/dev/null", "-p", node.daemons["netnsd"].pid),
+        *("-e", "inject=setsockopt:delay_enter=1600000:when=3"),
+        name="strace",
+    )
+    delay.wait_log("attached")
+    with node.use(0, at(5)) as use:
+        delay.kill()
+        assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
+
+
 @pytest.mark.parametrize("count", [32, 33], ids=["compared", "in-sets"])
 def test_lists_around_the_size_that_gets_a_set(node, count):
     """The kernel limits the size of a rule. An interval up to the highest port has no end."""

@@ -59,6 +59,10 @@ def test_routes_and_service_subnets_of_running_pods(cluster, upgrade):
         assert link_to("172.20.1.1") == "net1"
     finally:
         cluster.kubectl("delete", "--wait=false", "servicecidr", "more")
+    upgrade(routes=[{"destination": "172.16.0.0/13", "gateway": ROUTER}])
+    wait_for(
+        lambda: len(lan_pods.events_of(cluster, running, "DeviceUpdated")) > 1, 30, "a second Event"
+    )
 
 
 def test_helm_test_fails_while_a_node_refuses(cluster, upgrade):
