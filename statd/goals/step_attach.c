@@ -90,6 +90,16 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 	return is_other || has_news;
 }
 
+/* A link that the pod has had keeps its place, because the pod could choose what is found now. The place of a
+ * lost link is dropped also if the new one is unknown, or else the next verdict would find it missing. */
+static bool takes_place(
+	const struct goal *g, const struct alloc_row *row, const struct device_attach_result *r)
+{
+	if (g->now.step == STEP_ATTACH && problem_find(row, PROBLEM_LOST))
+		return true;
+	return r->link && !(row->link && r->was_there.v);
+}
+
 /* Puts the manager's answer into the row, and goes on from this stage. A link that is down gets its
  * addresses by a later call. */
 static void take_answer(struct goal *g, struct allocation *a,
@@ -102,8 +112,7 @@ static void take_answer(struct goal *g, struct allocation *a,
 	allocation_take(g, a, &row);
 	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
-	/* the place of a link that the pod has had stays: the pod could choose what is found now */
-	if (r->link && !(row.link && r->was_there.v))
+	if (takes_place(g, &row, r))
 		row_set_link(&row, r->link);
 	if (r->answers)
 		row_want_answers(&row, &r->answers->addresses);
