@@ -12,12 +12,12 @@ function __statctl_users --argument-names column
     __statctl_run --no-headers allocations | string replace -ra ' +' ' ' | cut -d ' ' -f $column
 end
 
-set -l commands status devices allocations traffic monitors pools topology explain watch settle statedb multus check convert schema version help
+set -l commands status devices allocations traffic monitors pools topology explain diagnose watch settle statedb multus check convert schema version help
 complete -c statctl -f
 complete -c statctl -n "not __fish_seen_subcommand_from $commands" -a "$commands"
 complete -c statctl -n '__fish_seen_subcommand_from devices allocations traffic monitors topology explain' -a '(__statctl_run -o name devices)'
 complete -c statctl -n '__fish_seen_subcommand_from pools' -a '(__statctl_run -o name pools)'
-complete -c statctl -n '__fish_seen_subcommand_from explain' -a '(__statctl_users 3; __statctl_users 4)'
+complete -c statctl -n '__fish_seen_subcommand_from explain diagnose' -a '(__statctl_users 3; __statctl_users 4)'
 complete -c statctl -n '__fish_seen_subcommand_from watch statedb' -a 'devices allocations'
 complete -c statctl -n '__fish_seen_subcommand_from check convert' -F
 complete -c statctl -n '__fish_seen_subcommand_from schema' -a config

@@ -65,7 +65,8 @@ void host_access_take_addresses(struct child *child, const struct device_config 
 
 	strlist_fini(&child->addresses);
 	for (size_t i = 0; i < options->addresses.n; i++)
-		strlist_add(&child->addresses, options->addresses.v[i].address);
+		if (!config_withholds(config, options->addresses.v[i].address))
+			strlist_add(&child->addresses, options->addresses.v[i].address);
 	child->has_eui64 = options->addressing.v == ADDRESSING_SLAAC &&
 			   options->addr_gen_mode.v == ADDR_GEN_EUI64;
 }
@@ -223,14 +224,18 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 		child->attach_number = ++m->n_attaches;
 	child->place = PLACE_POD;
 	host_access_take_addresses(child, config);
-	if (!child->has_access || (!child->addresses.n && !child->has_eui64))
+	child->had_route &= !config_withholds_lease(config);
+	/* the route to a withheld address must go, because another host may have that address */
+	if (!child->has_access ||
+		(!child->addresses.n && !child->has_eui64 && !config_withholds_lease(config)))
 		return NULL;
 	rc = open_access(m, child->parent, &a, &err) < 0
 		     ? -1
 		     : update_routes(m, child->parent, &a, &err);
 	m->host.is_changed |= rc < 0;
 	add_pod_neighbors(&a, child, config, to);
-	if (rc == 0 && check_routed(&a.routes, child, &err) == 0)
+	if (rc == 0 &&
+		(config_withholds_lease(config) || check_routed(&a.routes, child, &err) == 0))
 		return NULL;
 	return xasprintf("hostAccess: %s", err.message);
 }

@@ -12,6 +12,9 @@
  *
  * In BOUND the time alone decides what is sent: nothing before renew_s, then requests to the server of the lease, from
  * rebind_s on to all servers.
+ *
+ * A client that waits for its earlier address asks by DISCOVER, too, before it takes silence for consent: a server that has
+ * forgotten the client does not answer its REQUEST (RFC 2131, 4.3.2).
  */
 #include "ipam-dhcp/client.h"
 
@@ -29,13 +32,14 @@
 #define HASTY_DOUBLINGS   1
 #define DECLINE_PAUSE_MS  10000 /* RFC 2131, 3.1 */
 #define MAX_REQUESTS      3     /* for one offer */
+#define WITHHELD_DISCOVERS 2    /* without an answer, before a lease that still runs is used */
 #define MIN_RENEW_PAUSE_S 60 /* RFC 2131, 4.4.5 */
 
 static const struct in_addr everyone = {INADDR_BROADCAST};
 
 static uint64_t pause_ms(const struct client *c, unsigned tries)
 {
-	if (!c->is_in_use)
+	if (!c->is_in_use || c->is_withheld)
 		return (uint64_t)(HASTY_PAUSE_MS << MIN(tries, HASTY_DOUBLINGS)) - random_u64() % 500;
 	return (uint64_t)(FIRST_PAUSE_MS << MIN(tries, MAX_DOUBLINGS)) - 1000 + random_u64() % 2000;
 }
@@ -73,6 +77,27 @@ void client_start(struct client *c, const struct client_id *id, struct in_addr a
 		c->state = CLIENT_REQUESTING; /* "INIT-REBOOT" of RFC 2131, 3.2 */
 }
 
+uint64_t client_lease_end(const struct client *c)
+{
+	return c->state == CLIENT_BOUND ? end_of(c, c->lease.seconds) : c->ends_ms;
+}
+
+/* The caller has set the problem. */
+static enum client_news end_lease(struct client *c)
+{
+	const bool was_over = c->is_over;
+
+	c->is_over = true;
+	c->is_withheld = false;
+	return was_over ? CLIENT_NO_NEWS : CLIENT_LOST;
+}
+
+static enum client_news expire(struct client *c)
+{
+	(void)err_set(&c->problem, ERR_BUSY, "the lease has ended, and no DHCP server has renewed it");
+	return end_lease(c);
+}
+
 /* --- requests ----------------------------------------------------------------------------- */
 
 static struct request request_of(const struct client *c, enum message_type type, uint64_t now_ms)
@@ -96,9 +121,9 @@ static enum client_news discover(struct client *c, uint64_t now_ms, struct reque
 /* lease.server is 0 unless it has offered the address. */
 static enum client_news ask_for_address(struct client *c, uint64_t now_ms, struct request *ret)
 {
-	if (c->tries == MAX_REQUESTS) {
+	if (c->tries == (c->is_withheld && !c->lease.server.s_addr ? 1 : MAX_REQUESTS)) {
 		select_anew(c, now_ms);
-		if (c->lease.server.s_addr)
+		if (c->lease.server.s_addr || c->ends_ms || c->is_withheld)
 			return discover(c, now_ms, ret);
 		(void)err_set(&c->problem, ERR_BUSY, "no DHCP server has confirmed the address");
 		return CLIENT_LOST;
@@ -137,9 +162,8 @@ static enum client_news renew(struct client *c, uint64_t now_ms, struct request 
 	const uint64_t rebind_ms = end_of(c, c->lease.rebind_s), end_ms = end_of(c, c->lease.seconds);
 
 	if (now_ms >= end_ms) {
-		(void)err_set(&c->problem, ERR_BUSY, "the lease has ended, and no DHCP server has renewed it");
 		select_anew(c, now_ms);
-		return CLIENT_LOST;
+		return expire(c);
 	}
 	if (!c->has_asked)
 		begin_exchange(c, now_ms);
@@ -151,12 +175,28 @@ static enum client_news renew(struct client *c, uint64_t now_ms, struct request 
 	return CLIENT_SENDS;
 }
 
+/* What follows from the end of an earlier lease when a request has had no answer. */
+static enum client_news take_silence(struct client *c, uint64_t now_ms)
+{
+	if (c->state == CLIENT_BOUND || !c->has_asked || c->is_over)
+		return CLIENT_NO_NEWS;
+	if (c->is_in_use && c->ends_ms && now_ms >= c->ends_ms)
+		return expire(c);
+	if (!c->is_withheld || c->state != CLIENT_SELECTING || c->tries < WITHHELD_DISCOVERS)
+		return CLIENT_NO_NEWS;
+	c->is_withheld = false;
+	return now_ms < c->ends_ms && c->problem.kind == ERR_NONE ? CLIENT_KEPT : CLIENT_NO_NEWS;
+}
+
 enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *ret, struct in_addr *ret_to)
 {
 	enum client_news news;
 
 	if (now_ms < c->due_ms)
 		return CLIENT_NO_NEWS;
+	news = take_silence(c, now_ms);
+	if (news != CLIENT_NO_NEWS)
+		return news;
 	*ret_to = everyone;
 	if (c->state == CLIENT_DECLINING)
 		return decline(c, now_ms, ret);
@@ -172,6 +212,8 @@ enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *
 	else
 		news = renew(c, now_ms, ret, ret_to);
 	c->has_asked = news == CLIENT_SENDS;
+	if (c->state != CLIENT_BOUND && c->is_in_use && now_ms < c->ends_ms)
+		c->due_ms = MIN(c->due_ms, c->ends_ms);
 	return news;
 }
 
@@ -222,16 +264,18 @@ static void avoid_node_address(struct client *c, const struct lease *lease, uint
 	select_anew(c, now_ms);
 }
 
-static void take_offer(struct client *c, const struct lease *lease, uint64_t now_ms)
+static enum client_news take_offer(struct client *c, const struct lease *lease, uint64_t now_ms)
 {
 	if (is_useless(c, lease))
-		return;
+		return end_lease(c);
+	c->is_withheld &= c->is_in_use; /* a server lives, so the earlier lease is not used without it */
 	if (!c->is_in_use && is_in_set(c->of_node, lease->address)) {
 		avoid_node_address(c, lease, now_ms);
-		return;
+		return CLIENT_NO_NEWS;
 	}
 	c->lease = *lease;
 	enter(c, CLIENT_REQUESTING, now_ms);
+	return CLIENT_NO_NEWS;
 }
 
 static bool is_taken(struct client *c, const struct lease *lease)
@@ -255,6 +299,7 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 		c->leased_ms = c->since_ms;
 	c->lease = *lease;
 	c->wanted = lease->address;
+	c->is_over = c->is_withheld = false;
 	enter(c, CLIENT_BOUND, now_ms);
 	c->due_ms = end_of(c, lease->renew_s);
 	err_clear(&c->problem);
@@ -271,10 +316,9 @@ static enum client_news take_refusal(struct client *c, const struct answer *answ
 	if (!c->is_in_use)
 		c->wanted = (struct in_addr){0};
 	select_anew(c, now_ms);
-	if (had_lease)
-		return CLIENT_LOST;
-	c->due_ms = now_ms + pause_ms(c, c->tries);
-	return CLIENT_NO_NEWS;
+	if (!had_lease)
+		c->due_ms = now_ms + pause_ms(c, c->tries);
+	return had_lease || c->is_in_use ? end_lease(c) : CLIENT_NO_NEWS;
 }
 
 enum client_news client_receive(struct client *c, const void *data, size_t len, uint64_t now_ms)
@@ -290,11 +334,8 @@ enum client_news client_receive(struct client *c, const void *data, size_t len, 
 		c->problem = err;
 	if (rc != 0)
 		return CLIENT_NO_NEWS;
-	if (c->state == CLIENT_SELECTING || c->state == CLIENT_GIVING_UP) {
-		if (answer.type == DHCP_OFFER)
-			take_offer(c, &answer.lease, now_ms);
-		return CLIENT_NO_NEWS;
-	}
+	if (c->state == CLIENT_SELECTING || c->state == CLIENT_GIVING_UP)
+		return answer.type == DHCP_OFFER ? take_offer(c, &answer.lease, now_ms) : CLIENT_NO_NEWS;
 	if (c->state == CLIENT_REQUESTING && c->lease.server.s_addr && !is_same(answer.lease.server, c->lease.server))
 		return CLIENT_NO_NEWS;
 	if (answer.type == DHCP_ACK)

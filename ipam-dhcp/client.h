@@ -28,6 +28,10 @@ struct client {
 	struct in_addr wanted; /* earlier address, or 0 */
 	struct lease lease;    /* requested, or had */
 	uint64_t leased_ms;    /* its times count from then */
+	/* Of the lease for the wanted address, while the client is not bound. */
+	uint64_t ends_ms; /* 0: unknown */
+	bool is_over;     /* it has ended, or a server has refused it */
+	bool is_withheld; /* a link waits for the address */
 
 	uint32_t exchange;
 	uint64_t since_ms; /* when the exchange began */
@@ -42,12 +46,16 @@ enum client_news {
 	CLIENT_NO_NEWS,
 	CLIENT_SENDS,  /* client_wake(): the request is to be sent */
 	CLIENT_LEASED, /* client_receive(): there is a lease, or it is renewed */
-	CLIENT_LOST,   /* the lease has ended; the client goes on and tries to get the address again */
+	CLIENT_LOST,   /* the lease is over, or no server confirms one whose end is unknown; the client goes on asking */
+	CLIENT_KEPT,   /* client_wake(): no server answers, so a withheld address may be used until ends_ms */
 	CLIENT_FAILED, /* client_wake(): it has stopped asking for an address that is not in use; problem says why */
 };
 
 /* Begins to get a lease. address: an earlier one, or 0. in_use: it is in use, and a server is asked to confirm that. */
 void client_start(struct client *c, const struct client_id *id, struct in_addr address, bool in_use, uint64_t now_ms);
+
+/* When the lease of a bound client ends; for another client ends_ms. */
+uint64_t client_lease_end(const struct client *c);
 
 /* Call it at due_ms, and again until it has no news. The request is sent to *ret_to: a server, or all. */
 enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *ret, struct in_addr *ret_to);

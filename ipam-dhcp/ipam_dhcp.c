@@ -73,14 +73,13 @@ static const struct statd_client_role role = {
 };
 
 /* While statd is away it cannot hear it. The next one gets it when the client finds out anew. */
-static void on_changed(void *ctx, const char *id, const char *reason)
+static void on_changed(void *ctx, const struct address_lost *news)
 {
-	const struct address_lost lost = {.id = (char *)(uintptr_t)id, .reason = (char *)(uintptr_t)reason};
 	const struct ipam_dhcp *d = ctx;
 	struct rpc_conn *conn = statd_client_conn(&d->statd);
 
 	if (conn)
-		rpc_notify(conn, API_ADDRESS_LOST, &lost);
+		rpc_notify(conn, API_ADDRESS_LOST, news);
 }
 
 /* --- startup and shutdown ----------------------------------------------------------------- */

@@ -42,7 +42,7 @@ void lease_result(const struct lease *lease, struct address_result *ret)
 {
 	const struct ip_prefix own = lease_prefix(lease->address, lease->length);
 
-	*ret = (struct address_result){.mtu = {lease->mtu, lease->mtu != 0}};
+	*ret = (struct address_result){.mtu = {lease->mtu, lease->mtu != 0}, .seconds = {lease->seconds, true}};
 	strlist_add(&ret->addresses, ip_prefix_text(&own).s);
 	ret->routes.v = xcalloc(lease->n_routes, sizeof(*ret->routes.v));
 	for (size_t i = 0; i < lease->n_routes; i++)

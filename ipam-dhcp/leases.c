@@ -28,16 +28,18 @@ struct device_lease {
 	unsigned asked;        /* how often for a confirmation; 0: the call is no release */
 	uv_timer_t deadline;   /* of the call */
 	bool is_lost;          /* statd knows that the address in use has no lease */
+	bool reports_all;      /* statd wants to know of each renewal, which that of release 0.4.0 does not */
 	struct device_lease *prev, *next;
 };
 
 /* --- a device ----------------------------------------------------------------------------- */
 
 static void on_leased(void *ctx);
-static void on_lost(void *ctx);
+static void on_lost(void *ctx, bool is_over);
 static void on_failed(void *ctx);
 
-static const struct session_events session_events = {.leased = on_leased, .lost = on_lost, .failed = on_failed};
+static const struct session_events session_events = {
+	.leased = on_leased, .kept = on_leased, .lost = on_lost, .failed = on_failed};
 
 static struct device_lease *find(const struct leases *l, const char *id)
 {
@@ -95,6 +97,7 @@ static void end_release(struct device_lease *d, const struct err *err)
 static void answer(struct device_lease *d, const struct err *err)
 {
 	struct rpc_call *call = take_ptr(d->call);
+	const struct lease *lease = session_lease(d->session);
 	struct address_result result;
 
 	(void)uv_timer_stop(&d->deadline);
@@ -105,11 +108,14 @@ static void answer(struct device_lease *d, const struct err *err)
 		return;
 	}
 	session_result(d->session, &result);
-	if (session_lease(d->session)->has_bad_routes)
+	if (lease && lease->has_bad_routes)
 		LOG(WARN, NO_FIELDS, "%s: the routes of the DHCP server (option 121) are not valid, and are ignored", d->id);
 	if (session_has_substitute(d->session))
 		LOG(INFO, NO_FIELDS, "%s was offered an address of the node, and has asked as %s instead", d->id, result.client_mac);
-	LOG(INFO, NO_FIELDS, "%s has %s for %u s", d->id, result.addresses.v[0], session_lease(d->session)->seconds);
+	if (lease)
+		LOG(INFO, NO_FIELDS, "%s has %s for %u s", d->id, result.addresses.v[0], lease->seconds);
+	else
+		LOG(WARN, NO_FIELDS, "%s: no DHCP server has answered; using the earlier lease, which still runs", d->id);
 	rpc_reply(call, &result, NULL);
 	rec_fini(&rec_address_result, &result);
 }
@@ -119,6 +125,7 @@ static void answer(struct device_lease *d, const struct err *err)
 static void on_leased(void *ctx)
 {
 	struct device_lease *d = ctx;
+	const struct lease *lease = session_lease(d->session); /* NULL: it is only kept */
 
 	if (d->asked) {
 		session_release(d->session);
@@ -127,12 +134,13 @@ static void on_leased(void *ctx)
 	}
 	if (d->call)
 		answer(d, NULL);
-	else if (d->is_lost)
-		d->all->changed(d->all->ctx, d->id, NULL);
+	else if (d->is_lost || d->reports_all)
+		d->all->changed(d->all->ctx,
+			&(struct address_lost){.id = d->id, .seconds = {lease ? lease->seconds : 0, lease && d->reports_all}});
 	d->is_lost = false;
 }
 
-static void on_lost(void *ctx)
+static void on_lost(void *ctx, bool is_over)
 {
 	struct device_lease *d = ctx;
 	struct err why;
@@ -142,9 +150,9 @@ static void on_lost(void *ctx)
 		return;
 	}
 	(void)session_problem(d->session, &why);
-	LOG(WARN, FIELDS(F("err", why.message)), "%s uses an address without a lease; trying to get it again", d->id);
+	LOG(WARN, FIELDS(F("err", why.message)), "%s has no lease for its address; trying to get it again", d->id);
 	d->is_lost = true;
-	d->all->changed(d->all->ctx, d->id, why.message);
+	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_over = {is_over, is_over}});
 }
 
 static void on_failed(void *ctx)
@@ -205,6 +213,7 @@ void leases_renew(struct leases *l, const struct address_leased *request, int *f
 
 	if (d->call)
 		refuse(d);
+	d->reports_all = request->is_withheld.set;
 	if (session_keep(d->session, fd, request, &err) < 0)
 		rpc_reply_err(call, &err);
 	else

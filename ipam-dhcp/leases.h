@@ -14,8 +14,8 @@ struct device_lease;
 struct leases {
 	uv_loop_t *loop;
 	struct device_lease *list;
-	/* The lease of an address in use has ended (address.lost), or there is one again: then reason is NULL. */
-	void (*changed)(void *ctx, const char *id, const char *reason);
+	/* The lease of an address in use has ended, or is granted again. */
+	void (*changed)(void *ctx, const struct address_lost *news);
 	void *ctx;
 };
 

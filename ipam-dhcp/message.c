@@ -91,6 +91,15 @@ static void put_node_id(struct buf *to, const struct client_id *id)
 	put_option(to, CLIENT_ID, value, sizeof(value));
 }
 
+/* The type of the hardware, and its address: RFC 2132, 9.14. */
+static void put_plain_id(struct buf *to, const struct client_id *id)
+{
+	uint8_t value[1 + MAC_SIZE] = {ETHERNET};
+
+	memcpy(value + 1, id->duid_mac, MAC_SIZE);
+	put_option(to, CLIENT_ID, value, sizeof(value));
+}
+
 /* Without the flag a relay sends the answer to "chaddr", also if the client has an address: RFC 1542, 4.1.2. */
 static bool wants_broadcast(const struct request *request, const struct client_id *id)
 {
@@ -123,6 +132,8 @@ void request_put(const struct request *request, const struct client_id *id, stru
 	put_option(to, MESSAGE_TYPE, &type, sizeof(type));
 	if (id->text)
 		put_text_id(to, id->text);
+	else if (id->is_plain)
+		put_plain_id(to, id);
 	else
 		put_node_id(to, id);
 	put_address(to, WANTED_ADDRESS, request->wanted);

@@ -25,6 +25,7 @@ struct client_id {
 	const char *text;
 	uint32_t iaid;
 	uint8_t duid_mac[MAC_SIZE]; /* that the link had when it got its lease */
+	bool is_plain;              /* instead of that form: duid_mac alone */
 	bool needs_broadcast;       /* it receives nothing else before it has an address */
 	char host_name[64];         /* a DNS label; "": none is sent */
 };

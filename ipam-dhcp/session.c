@@ -93,6 +93,11 @@ void session_result(const struct session *s, struct address_result *ret)
 {
 	const uint8_t *mac = s->client.id.duid_mac;
 
+	if (!session_lease(s)) {
+		*ret = (struct address_result){.is_unanswered = {true, true}};
+		strlist_printf(&ret->addresses, "%s/32", lease_text(s->client.wanted).s);
+		return;
+	}
 	lease_result(&s->client.lease, ret);
 	if (!s->client.id.text)
 		ret->client_mac = xasprintf("%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
@@ -154,7 +159,9 @@ static void send_due(struct session *s)
 		if (news == CLIENT_SENDS)
 			send_request(s, &request, to);
 		else if (news == CLIENT_LOST)
-			s->events->lost(s->ctx);
+			s->events->lost(s->ctx, s->client.is_over);
+		else if (news == CLIENT_KEPT)
+			s->events->kept(s->ctx);
 		else if (news == CLIENT_FAILED)
 			s->events->failed(s->ctx);
 	}
@@ -198,7 +205,7 @@ static void take_message(struct session *s, const uint8_t *message, size_t len, 
 		memcpy(s->server_mac, from->sll_addr, MAC_SIZE);
 		s->events->leased(s->ctx);
 	} else if (news == CLIENT_LOST) {
-		s->events->lost(s->ctx);
+		s->events->lost(s->ctx, s->client.is_over);
 	}
 }
 
@@ -320,6 +327,29 @@ static void use_node_id(struct client_id *id, const struct rec_int *iaid, const 
 	memcpy(id->duid_mac, mac, MAC_SIZE);
 }
 
+/* A link without an IAID shares its MAC address, and never has that one in its identifier. */
+static void use_stored_id(struct client_id *id, const struct rec_int *iaid, const char *client_mac)
+{
+	struct ether_addr mac;
+
+	if (!client_mac || !ether_aton_r(client_mac, &mac))
+		return;
+	use_node_id(id, iaid, mac.ether_addr_octet);
+	(iaid->set ? substitute_restore : substitute_set)(id, mac.ether_addr_octet);
+}
+
+static int parse_address(const char *prefix, struct in_addr *ret, struct err *err)
+{
+	cleanup_free char *text = xmemdup0(prefix, strcspn(prefix, "/"));
+
+	return inet_pton(AF_INET, text, ret) == 1 ? 0 : err_set(err, ERR_INVALID, "%s is no address of IPv4", prefix);
+}
+
+static uint64_t end_after(const struct rec_int *seconds)
+{
+	return seconds->set ? now_ms() + (uint64_t)seconds->v * 1000 : 0;
+}
+
 static void set_host_name(struct client_id *id, const char *name)
 {
 	(void)snprintf(id->host_name, sizeof(id->host_name), "%s", name ? name : "");
@@ -338,21 +368,23 @@ static void set_taken(struct session *s, const struct strlist *addresses)
 
 int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err)
 {
-	struct ether_addr mac;
+	struct in_addr wanted = s->client.wanted;
 	struct client_id id;
 
-	if (take_socket(s, fd, &id, err) < 0)
+	if ((request->address && parse_address(request->address, &wanted, err) < 0) || take_socket(s, fd, &id, err) < 0)
 		return -1;
 	if (request->iaid.set)
 		use_node_id(&id, &request->iaid, id.mac);
-	if (request->client_mac && ether_aton_r(request->client_mac, &mac))
-		substitute_set(&id, mac.ether_addr_octet);
+	use_stored_id(&id, &request->iaid, request->client_mac);
+	id.is_plain = request->has_plain_id.v;
 	set_host_name(&id, request->host_name);
 	id.needs_broadcast = request->broadcast.v;
 	set_taken(s, &request->taken);
 	ip_set_fini(&s->of_node);
 	s->of_node = ip_set_parse(&request->of_node);
-	client_start(&s->client, &id, s->client.wanted, false, now_ms());
+	client_start(&s->client, &id, wanted, false, now_ms());
+	s->client.ends_ms = end_after(&request->seconds);
+	s->client.is_withheld = request->address != NULL;
 	s->client.of_node = &s->of_node;
 	s->client.taken = &s->taken;
 	return watch(s, err);
@@ -360,28 +392,29 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 
 int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err)
 {
-	cleanup_free char *text = xmemdup0(request->address, strcspn(request->address, "/"));
 	const struct lease *lease = session_lease(s);
 	struct in_addr address;
-	struct ether_addr mac;
 	struct client_id id;
 
-	if (inet_pton(AF_INET, text, &address) != 1)
-		return err_set(err, ERR_INVALID, "%s is no address of IPv4", request->address);
-	if (take_socket(s, fd, &id, err) < 0)
+	if (parse_address(request->address, &address, err) < 0 || take_socket(s, fd, &id, err) < 0)
 		return -1;
-	if (request->client_mac && ether_aton_r(request->client_mac, &mac)) {
-		use_node_id(&id, &request->iaid, mac.ether_addr_octet);
-		/* a link that shares its MAC address never has that one in its identifier */
-		(request->iaid.set ? substitute_restore : substitute_set)(&id, mac.ether_addr_octet);
-	}
+	use_stored_id(&id, &request->iaid, request->client_mac);
+	id.is_plain = request->has_plain_id.v;
 	/* A link without an IAID shares its MAC address, and gets a unicast only for an address that it has. It has none
 	 * during a release. */
 	id.needs_broadcast = !request->iaid.set;
 	ip_set_fini(&s->taken);
 	ip_set_fini(&s->of_node);
-	if (!lease || lease->address.s_addr != address.s_addr)
+	if (lease && lease->address.s_addr != address.s_addr)
+		lease = NULL;
+	if (!lease || request->is_withheld.v) {
+		/* this process has a clock that does not jump */
+		const uint64_t ends_ms = lease ? client_lease_end(&s->client) : end_after(&request->seconds);
+
 		client_start(&s->client, &id, address, true, now_ms());
+		s->client.ends_ms = request->seconds.set && request->seconds.v == 0 ? now_ms() : ends_ms;
+		s->client.is_withheld = request->is_withheld.v;
+	}
 	set_host_name(&s->client.id, request->host_name);
 	s->client.is_in_use = true;
 	return watch(s, err);

@@ -15,7 +15,8 @@ struct session;
 /* They may close or free the session. */
 struct session_events {
 	void (*leased)(void *ctx); /* there is a lease, or it is renewed */
-	void (*lost)(void *ctx);   /* the lease has ended; session_problem() says why */
+	void (*kept)(void *ctx);   /* no server answers, and the earlier lease still runs */
+	void (*lost)(void *ctx, bool is_over); /* the lease is over, or is not confirmed; session_problem() says why */
 	void (*failed)(void *ctx); /* session_begin() gets no lease; likewise */
 };
 
@@ -39,7 +40,7 @@ void session_close(struct session *s);
 const struct lease *session_lease(const struct session *s);
 /* Whether the session was offered an address of the node, and asks with a substitute MAC address. */
 bool session_has_substitute(const struct session *s);
-/* Fills *ret with the lease, which must exist, as statd gets it. */
+/* Fills *ret with the lease as statd gets it, after the event leased or kept. */
 void session_result(const struct session *s, struct address_result *ret);
 /* Why there is none; returns -1. */
 int session_problem(const struct session *s, struct err *err);

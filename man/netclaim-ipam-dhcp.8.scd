@@ -17,9 +17,10 @@ the claim is unprepared. Nodes without such claims do not need it. On the others
 *netclaim-netnsd*(8), which _netclaim-ipam-dhcp.service_ starts, opens its sockets.
 
 If ipam-dhcp is not running, claims that need it wait, and pods end as usual: their leases end
-by themselves. If a lease cannot be renewed, the pod keeps the address and gets the Event
-_LeaseLost_; the condition _Ready_ of its device has the reason, and ipam-dhcp keeps asking for the same
-address. No lease is renewed while statd is down: the sockets in the pods are closed then, because an open
+by themselves. If a server refuses the address of a running pod or offers another one, or if the lease
+ends, the address is removed from the pod until a server leases it again. A new link gets an earlier
+address only when a server has confirmed it, or has been silent for 8 seconds while the lease still
+runs. No lease is renewed while statd is down: the sockets in the pods are closed then, because an open
 one could keep a device from returning to the host. A lease also ends by itself if no server answers
 within 2.4 seconds when it is released, or if statd was killed during the request and the claim is deleted
 before the next one.
@@ -31,15 +32,17 @@ A server sees the MAC address of the device, the vendor class _netclaim_, and a 
 identifier as in RFC 4361: its IAID is the VLAN, its DUID the MAC address. A lease from release
 0.2.0 keeps its identifier, which has the claim's UID and the device. An ipvlan interface shares
 its MAC address, so it has that identifier too, and asks for answers by broadcast. With
-_interface.stableMAC_ it has the derived address as a substitute instead, see below.
+_interface.stableMAC_ it has the derived address as a substitute instead, see below. With
+_dhcp.clientID: mac_ the identifier is the type 1 and the MAC address, as in RFC 2132.
 
-If the pool has _dhcp.sendHostName_, each request for a lease or its renewal has the pod's name as
-option 12, with hyphens for dots and cut to 63 characters. A command has the name that
+If the pool has _dhcp.sendHostName_ or _dhcp.hostName_, each request for a lease or its renewal has
+the chosen name as option 12, with hyphens for dots and cut to 63 characters. A command has the name that
 *netclaim-run*(1) describes. In such a pool a lease is not released if the interface has its MAC
-address by _stableMAC_, _hardwareAddr_ or _vf.mac_, and belongs to a command or to a pod whose name
-ends with an ordinal from _-0_ to _-9999_. The next pod of that name then gets the same lease.
+address by _stableMAC_, _hardwareAddr_ or _vf.mac_, and belongs to a command or to a pod that a
+StatefulSet owns. The next pod of that name then gets the same lease. With a claims directory, statd reads
+the pod's owner from a Pod in that directory.
 
-An offer of one of the node's addresses or next hops is neither requested nor declined, so the
+An offer of one of the node's addresses, or of a next hop for which a host has answered, is neither requested nor declined, so the
 node's own lease or reservation stays as it is. An ipvlan interface gets such an offer if the
 server knows the node by its MAC address. ipam-dhcp then asks again with a substitute MAC address,
 which it derives from the claim's UID and the device, and renews and releases the lease with it.

@@ -66,7 +66,8 @@ Only GET is supported. Every connection has one request and one answer.
 
 *netclaim_problems*{kind} (gauge)
 	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
-	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _filter_, _outdated_, _udp-answers_, _no-lease_ or _incomplete_.
+	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _no-carrier_, _router-silent_,
+	_address-conflict_, _filter_, _outdated_, _udp-answers_, _not-renewed_, _no-lease_ or _incomplete_.
 
 *netclaim_device_faults*{fault} (gauge)
 	Devices with this fault, see *netclaim*(7).

@@ -118,7 +118,8 @@ _mode_, _hostAccess_
 
 _subnet_, _range_, _gateway_
 	Addresses from this subnet; _range_ is _192.168.1.200-192.168.1.239_, _192.168.1.200-239_, a
-	CIDR or one address. Without _range_ pods get any address of the subnet but the gateway's.
+	CIDR or one address. Without _range_ pods get any address of the subnet but the gateway's, the
+	first one, and in IPv4 the last one. A /30 or /31 has no address to spare for that.
 
 _exclude_
 	Up to 256 entries, each written as a _range_, that this network's pods do not get. They may split
@@ -130,6 +131,13 @@ _address_
 
 _ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _reconcilerDisabled_
 	As in an address pool. _ranges_ can stand beside _subnet_, and are used first.
+
+_routerAdvertisements_
+	With _false_ its pods take no IPv6 address or route from a router's advertisement. It stands for the
+	sysctl _accept_ra: "0"_.
+
+_dhcpHostName_, _dhcpClientID_
+	With _dhcp_: as _dhcp.hostName_ and _dhcp.clientID_ of an address pool. The defaults are _pod_ and _duid_.
 
 _dhcp_
 	With _true_, addresses come from a DHCP server, which learns the pod's name.
@@ -344,7 +352,8 @@ route without a _gateway_ has that of the range or the plugin. It stays on the
 link in a pool with _dhcp_, or if it has _scope: 253_ or _onLink_, or leads to multicast groups, into the interface's subnet
 or to another route's gateway.
 
-No pool gives an address that the node has, or uses as a next hop in any routing table.
+No pool gives an address that the node has. A next hop of the node, in any routing table, is given
+only if no host answers for it, and only by a DHCP server or by a source that has no other address for the pod.
 
 _ranges_ is a list of up to 64. A range
 has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
@@ -372,7 +381,8 @@ range around it. It is not divided, and all nodes may have it. If the address is
 waits.
 
 _conflictDetection_ says whether other hosts are asked for an address, by ARP or neighbor
-solicitation, before a pod gets it. If one answers within 32 ms, the pod gets another address.
+solicitation, before a pod gets it. If one answers before the pod's sandbox is made, the pod gets another
+address; the hosts have at least 32 ms.
 Without the field the node asks for those addresses of ranges that are in one of its subnets. With
 _true_ all are asked for, also those of a plugin, and outside the node's subnets the device itself
 asks. With _false_ none is asked for. A claim is refused after 256 addresses that are taken.
@@ -416,7 +426,8 @@ Or a pool has _dhcp_, an object that may be empty. Then a pod gets its address f
 network of its device, and the routes that the server sends if neither its claim nor the pool
 has routes. The node must run *netclaim-ipam-dhcp*(8), which also renews the lease. With
 _dhcp.sendHostName: true_ servers get the pod's name, and the lease of a pod that is expected
-back is not released.
+back is not released. Instead of that field, _dhcp.hostName_ chooses the name: _pod_, _podAndNamespace_
+for "POD-NAMESPACE", or _none_. _dhcp.clientID_ is _duid_, the default, or _mac_ for the MAC address alone.
 
 ```
   addressPools:
@@ -1174,12 +1185,15 @@ _driver_, _pool_, _device_, _shareID_
 _conditions_
 	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, as a
 	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since,
+	_AddressConflict_ while another host has its address, _LeaseLost_ while it has no DHCP lease that is renewed,
 	_FilterOutdated_ while the pod lacks the present filter of its pool, and _DeviceOutdated_
 	while it lacks another change.
 	The reason is _Monitored_ if the claim only sees the device; then the entry has no _data_.
 	_NetworkReady_ is _True_ while the pod has the interface; otherwise its message says why
 	not. Both are _False_, with the reason _DeviceLost_, from when the kernel takes the device
-	until the pod has it again. What a pod does to its own interface is not noticed.
+	until the pod has it again. _NetworkReady_ is also _False_ while the interface has no carrier
+	(_NoCarrier_), is without its DHCP address (_NoLease_), or gets no answer from a router that answers
+	the node (_RouterSilent_). What a pod does to its own interface is not noticed.
 
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the

@@ -96,6 +96,14 @@ Control characters in names do not reach the terminal.
 	named as in *--claim* and *--pod*. statd remembers the time and the last error of the
 	last 128 claims and pods until it exits.
 
+*diagnose* _POD_ [*to*|*from*] [_ADDRESS_[:_PORT_[/_PROTOCOL_]]]
+	Why a running pod has no traffic. _POD_ may also be a command, a claim or a device. For each
+	interface it checks the link and its carrier, the DHCP lease, the addresses, whether another host has one of
+	them, and whether the router answers the pod and the node. With an address it also checks the route and
+	netclaim's filter: *to*, the default, for a connection that the pod opens, and *from* for one to
+	the pod's _PORT_. An IPv6 address with a port is written in brackets. _PROTOCOL_ is _tcp_, the default, _udp_ or
+	_sctp_. No packet is sent to the address. The last lines name the likely cause and its cure.
+
 *watch* [_TABLE_]
 	The present rows, one per line that begins with the time and _present_, and then each
 	change as it happens: _insert_, _update_ or _delete_ (with the row as it was). Runs
@@ -511,7 +519,7 @@ The daemons that enforce policies for Multus differ from a filter:
 	From *convert*: all definitions give networks, but one of them or a policy is incomplete.
 
 *4*
-	*status* only: the node is degraded.
+	From *status*: the node is degraded. From *diagnose*: it has found a fault.
 
 # ENVIRONMENT
 

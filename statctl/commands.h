@@ -80,7 +80,7 @@ void commands_with(unsigned options, struct buf *out);
 /* Appends the part of --help that lists the commands. */
 void commands_help(struct buf *out);
 
-command_run run_traffic, run_convert;
+command_run run_traffic, run_convert, run_diagnose;
 command_run run_status, run_devices, run_allocations, run_monitors, run_pools, run_watch, run_statedb,
 	run_settle, run_explain, run_topology, run_multus, run_check, run_schema, run_version;
 

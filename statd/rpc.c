@@ -11,6 +11,8 @@
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
 #include "statd/goals/handover.h"
+#include "statd/goals/inspection.h"
+#include "statd/goals/leases.h"
 #include "statd/goals/requests.h"
 #include "statd/goals/run.h"
 #include "statd/goals/sandboxes.h"
@@ -54,8 +56,11 @@ static void refuse(struct rpc_call *call, enum err_kind kind, const char *why)
 static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 {
 	struct statd *s = ctx;
+	const enum peer_role role = peer_disconnected(&s->peers, conn, reason);
 
-	if (peer_disconnected(&s->peers, conn, reason) != PEER_NONE) {
+	if (role == PEER_IPAM_DHCP)
+		leases_renew_soon(s, NULL);
+	if (role != PEER_NONE) {
 		config_status_changed(&s->cluster.status);
 		offer_update(s);
 		return;
@@ -131,7 +136,7 @@ static void serve_manager_hello(
 			addresses_keep(s);
 			addresses_check_plugins(s);
 		} else if (role == PEER_NETNSD_DHCP) {
-			settle_leases(s);
+			leases_renew_soon(s, NULL);
 		}
 		if (role >= PEER_NETNSD) /* a manager cannot serve yet */
 			retries_wake(&s->goals.retries, WAKE_PEER);
@@ -250,7 +255,7 @@ static void serve_front_hello(
 		settle_files(s);
 	}
 	if (role == PEER_IPAM_DHCP)
-		settle_leases(s);
+		leases_renew_soon(s, NULL);
 	retries_wake(&s->goals.retries, WAKE_PEER);
 	offer_update(s);
 }
@@ -384,7 +389,7 @@ static void serve_address_lost(
 	struct statd *s = ctx;
 
 	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_IPAM_DHCP && !s->stopping)
-		settle_lease(s, request);
+		lease_add_news(s, request);
 }
 
 static const struct rpc_service front_services[] = {
@@ -428,6 +433,7 @@ static const struct rpc_service query_services[] = {
 	{API_HISTORY, serve_history},
 	{API_MONITORS, query_monitors},
 	{API_TRAFFIC, serve_traffic},
+	{API_DIAGNOSE, inspection_diagnose},
 };
 
 const struct rpc_listen statd_listen[SOCKET_MAX] = {

@@ -20,10 +20,10 @@ static const struct file_rule cluster_files[] = {
 	KUBE_FILE_RULES,
 };
 
-/* to read and write the claims directory and to read a token */
+/* to read and write the claims directory, to read a token, and to see whether the state directory is full */
 #define FILES                                                                                  \
 	"openat", "faccessat", "faccessat2", "getdents64", "fchmod", "fsync", "renameat",      \
-		"unlinkat"
+		"unlinkat", "fstatfs"
 
 static const char *const syscalls[] = {FILES};
 

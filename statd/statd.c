@@ -16,6 +16,7 @@
 #include "common/base/log.h"
 #include "common/wire/process.h"
 #include "statd/goals/audit.h"
+#include "statd/goals/inspection.h"
 #include "statd/goals/restore.h"
 #include "statd/goals/run.h"
 #include "statd/goals/runner.h"
@@ -63,6 +64,7 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 static void on_devices_changed(void *ctx)
 {
 	health_tell(ctx);
+	carriers_changed(ctx);
 	empty_pools_update(ctx);
 }
 

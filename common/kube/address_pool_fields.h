@@ -6,8 +6,14 @@
 
 #define MAX_PER_NODE 65536
 
+enum dhcp_host_name { HOST_NAME_POD, HOST_NAME_POD_AND_NAMESPACE, HOST_NAME_NONE };
+enum dhcp_client_id { CLIENT_ID_DUID, CLIENT_ID_MAC };
+extern const char *const dhcp_host_name_names[], *const dhcp_client_id_names[];
+
 struct pool_dhcp {
 	struct rec_bool send_host_name;
+	struct REC_ENUM_OF(enum dhcp_host_name) host_name;
+	struct REC_ENUM_OF(enum dhcp_client_id) client_id;
 };
 
 struct address_pool {

@@ -6,9 +6,18 @@
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 
+#define LEAST_WITH_EDGES 8 /* addresses of a subnet */
+
 /* The fields of a network that make its ranges. */
 static const char *const of_range[] = {
 	"subnet", "range", "gateway", "address", "exclude", "ranges"};
+
+const char *const dhcp_host_name_names[] = {[HOST_NAME_POD] = "pod",
+	[HOST_NAME_POD_AND_NAMESPACE] = "podAndNamespace",
+	[HOST_NAME_NONE] = "none",
+	NULL};
+const char *const dhcp_client_id_names[] = {
+	[CLIENT_ID_DUID] = "duid", [CLIENT_ID_MAC] = "mac", NULL};
 
 RECORD(rec_shared_addresses, struct address_pool, "addresses", NULL,
 	"what a network and its address pool both have",
@@ -83,6 +92,22 @@ static int set_ends(json_t *range, const char *text, struct err *err)
 	return 0;
 }
 
+/* A router usually has the first or the last address of its subnet. A tiny subnet cannot spare them. */
+static void leave_out_edges(json_t *range)
+{
+	struct ip_span subnet;
+	char address[IP_TEXT_SIZE];
+
+	if (!ip_span_of_subnet(text_at(range, "subnet"), &subnet) ||
+		ip_set_count(&(struct ip_set){&subnet, 1}) < LEAST_WITH_EDGES)
+		return;
+	(void)json_object_set_new(range, "rangeStart",
+		json_string(ip_format(ip_after(subnet.first, 2), address)));
+	if (!ip_is_v6(subnet.first))
+		(void)json_object_set_new(range, "rangeEnd",
+			json_string(ip_format(ip_before(ip_before(subnet.last)), address)));
+}
+
 static int set_fixed_address(json_t *range, const char *text, struct err *err)
 {
 	cleanup_free char *address = xmemdup0(text, strcspn(text, "/")), *own_subnet = NULL;
@@ -146,6 +171,8 @@ static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
 	}
 	if (*ends && set_ends(range, ends, err) < 0)
 		return err_wrap(err, "range");
+	if (!*ends && !*address)
+		leave_out_edges(range);
 	(void)json_array_append(ranges, range);
 	return check_range(range, *address ? "address" : "range", err);
 }
@@ -216,6 +243,18 @@ json_t *network_ranges(const json_t *network, struct err *err)
 	return json_incref(ranges);
 }
 
+static json_t *dhcp_of(const json_t *network)
+{
+	const char *host_name = text_at(network, "dhcpHostName");
+	const char *client_id = text_at(network, "dhcpClientID");
+	json_t *dhcp = *host_name ? json_pack("{ss}", "hostName", host_name)
+				  : json_pack("{sb}", "sendHostName", true);
+
+	if (*client_id)
+		(void)json_object_set_new(dhcp, "clientID", json_string(client_id));
+	return dhcp;
+}
+
 json_t *network_address_pool(const json_t *network)
 {
 	struct err ignored;
@@ -229,8 +268,7 @@ json_t *network_address_pool(const json_t *network)
 	if (json_array_size(ranges) > 0)
 		(void)json_object_set(pool, "ranges", ranges);
 	if (json_is_true(json_object_get(network, "dhcp")))
-		(void)json_object_set_new(
-			pool, "dhcp", json_pack("{sb}", "sendHostName", true));
+		(void)json_object_set_new(pool, "dhcp", dhcp_of(network));
 	if (json_object_get(pool, "ranges") || json_object_get(pool, "dhcp") ||
 		json_object_get(pool, "ipam"))
 		return json_incref(pool);

@@ -18,7 +18,7 @@
 #include "common/base/log.h"
 #include "common/manager/link_rules.h"
 
-#define ANSWER_METRIC 1024 /* the kernel would change 0 to this in IPv6 */
+#define ANSWER_METRIC     1024 /* the kernel would change 0 to this in IPv6 */
 #define MAX_SPARE_ROUTERS 3
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */

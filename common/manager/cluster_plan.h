@@ -56,7 +56,7 @@ struct cluster_plan {
 	struct rule_list rules;
 	struct route_list routes;
 	struct ip_prefix pod_address; /* of eth0; none if no link needs a rule for it */
-	bool lacks_rules; /* answer_plan_add() has left some out */
+	bool lacks_rules;             /* answer_plan_add() has left some out */
 };
 
 /* Adds what one link needs. */

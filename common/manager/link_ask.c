@@ -21,6 +21,23 @@
 
 #define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */
 
+/* The entry has the MAC address from the start, so only its state shows an answer. */
+static int ask_host(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
+	const char *address, const struct neighbor_entry *entry, struct device_ask_result *to,
+	struct err *err)
+{
+	struct link_neighbor host = {.address = ip_prefix_from(address)};
+
+	if (entry->is_static || (entry->is_reachable && !ask->is_first.v)) {
+		strmap_set(&to->answers, address, entry->mac);
+		return 0;
+	}
+	if (entry->exists && nl_neighbor_remove(nl, link->ifindex, &host, err) < 0)
+		return -1;
+	(void)snprintf(host.mac, sizeof(host.mac), "%s", strmap_get(&ask->hosts, address));
+	return ask->is_last.v ? 0 : nl_neighbor_probe(nl, link->ifindex, &host, err);
+}
+
 /* An entry from before the first round may be of a pod that has ended. A cloud's network answers
  * with the interface's own MAC address for the addresses that it has assigned to that interface. */
 static int ask_by(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
@@ -31,6 +48,13 @@ static int ask_by(struct nl *nl, const struct link_info *link, const struct devi
 
 	if (nl_neighbor_get(nl, link->ifindex, &ip, &entry, err) < 0)
 		return -1;
+	if (!(link->flags & LINK_CARRIER)) {
+		str_replace(&to->no_carrier, link->name);
+		str_sanitize(to->no_carrier);
+		return 0;
+	}
+	if (strmap_get(&ask->hosts, address))
+		return ask_host(nl, link, ask, address, &entry, to, err);
 	if (*entry.mac && (entry.is_static || !ask->is_first.v) &&
 		strcasecmp(entry.mac, link->mac) != 0) {
 		strmap_set(&to->answers, address, entry.mac);

@@ -164,6 +164,21 @@ static int inherit_route(const struct routing *r, struct link_route *route, stru
 	return 0;
 }
 
+/* Whether the route cannot be used while the link is without its address from DHCP. */
+static bool needs_withheld_lease(const struct device_config *c, const struct link_route *route)
+{
+	struct ip_prefix lease;
+	size_t n_ipv4 = 0;
+
+	if (!config_withholds_lease(c) || ip_prefix_is_v6(&route->destination))
+		return false;
+	lease = ip_prefix_from(c->learnt->lease);
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(c)->addresses)
+		n_ipv4 += ip_prefix_from(option->address).bits == lease.bits;
+	return n_ipv4 == 1 || ip_prefix_has(&lease, &route->gateway) ||
+	       ip_address_equal(&lease, &route->source);
+}
+
 static int add_routes(const struct routing *r, bool with_gateway, struct err *err)
 {
 	const struct device_config *c = r->config;
@@ -181,6 +196,7 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 	for (size_t i = 0; i < c->routes.n; i++) {
 		route_of(r, &c->routes.v[i], &route);
 		if ((route.gateway.bits > 0) != with_gateway ||
+			needs_withheld_lease(c, &route) ||
 			add_route(r, &route, are_learnt, err) == 0)
 			continue;
 		if (are_learnt)

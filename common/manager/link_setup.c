@@ -268,10 +268,23 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 		struct link_address a;
 
 		address_of(&options->addresses.v[i], &a);
-		if (add_address(s, ifindex, &a, err) < 0)
+		if (!config_withholds(s->config, options->addresses.v[i].address) && add_address(s, ifindex, &a, err) < 0)
 			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address);
 	}
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
+}
+
+/* With the address the kernel deletes the routes that depend on it. */
+static int update_lease(const struct link_setup *s, int ifindex, struct err *err)
+{
+	struct link_address a;
+
+	if (!has_changed(s, CHANGE_LEASE) || !s->config->learnt || !s->config->learnt->lease)
+		return 0;
+	address_of(&(struct address_option){.address = s->config->learnt->lease}, &a);
+	if ((config_withholds_lease(s->config) ? nl_address_del(s->pod, ifindex, &a, err) : add_address(s, ifindex, &a, err)) < 0)
+		return err_wrap(err, "its address from DHCP, %s", s->config->learnt->lease);
+	return 0;
 }
 
 /* --- neighbors ---------------------------------------------------------------------------- */
@@ -356,7 +369,7 @@ static bool has_routing(const struct link_setup *s)
 static bool changes_routes(const struct link_setup *s)
 {
 	return has_changed(s, "routes") || has_changed(s, "interface.defaultRoute") ||
-	       has_changed(s, "interface.sourceRouting") ||
+	       has_changed(s, "interface.sourceRouting") || has_changed(s, CHANGE_LEASE) ||
 	       (has_changed(s, "rules") && config_routes_by_source(s->config));
 }
 
@@ -490,6 +503,7 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 	if (has_changed(s, "interface.mtu"))
 		try_learnt_mtu(s, link);
 	keep_first(set_flags(s, link, false, &err), &err, first);
+	keep_first(update_lease(s, link->ifindex, &err), &err, first);
 	return update_routing(s, link, first);
 }
 
@@ -509,7 +523,7 @@ void link_setup_clean(struct nl *pod, const struct device_config *config, const 
 void link_address_texts(const struct address_list *list, struct strlist *to)
 {
 	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++)
-		if (list->v[i].scope < RT_SCOPE_LINK)
+		if (list->v[i].scope < RT_SCOPE_LINK && !(list->v[i].is_tentative && list->v[i].flags & IFA_F_MANAGETEMPADDR))
 			strlist_add(to, ip_prefix_text(&list->v[i].local).s);
 }
 

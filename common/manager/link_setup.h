@@ -49,7 +49,8 @@ bool attach_only_updates(const struct device_attach *a);
 void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
 	struct strlist *addresses);
 
-/* Adds the addresses as a claim's status has them: without the link-local ones, which every interface has. */
+/* Adds the addresses as a claim's status has them: without the link-local ones, which every interface has, and
+ * without advertised ones that may still turn out to be duplicates. */
 void link_address_texts(const struct address_list *list, struct strlist *to);
 
 /* Removes what the claim's options have left in the pod's namespace beside the link, which is not there any more: rules,

@@ -309,7 +309,7 @@ static void verify_restored(struct manager *m, const struct device_alloc *a, str
 	if (is_doubtful || verdict.wants_watch.v)
 		suspects_add(&m->host->suspects, a->device->name);
 	/* statd starts the watch of routers without an attach */
-	if (!is_doubtful && (!verdict.wants_watch.v || config_needs_advertised_router(a->config)))
+	if (!is_doubtful && (!verdict.wants_watch.v || config_takes_advertisements(a->config)))
 		look_at_link(m, a, ret);
 	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
 }

@@ -15,6 +15,7 @@
 #include "common/manager/link_bond.h"
 #include "common/manager/link_count.h"
 #include "common/manager/link_ethtool.h"
+#include "common/manager/link_inspect.h"
 #include "common/manager/link_probe.h"
 #include "common/manager/link_setup.h"
 #include "common/manager/node_survey.h"
@@ -234,19 +235,36 @@ static int serve_survey(struct manager *m, const void *request, int *fds UNUSED,
 	return without_not_found(node_survey(m->ctx, &d, survey, result, err), err);
 }
 
+/* Returns out, or NULL if no link of the node is in the device's network. The uplink is not in the device's VLAN. */
+static const char *find_uplink(const struct manager *m, const struct manager_device *d, char out[static IFNAMSIZ])
+{
+	return !(d->alloc->config && d->alloc->config->vlan.v) && m->ops->uplink && m->ops->uplink(m->ctx, d, out) ? out : NULL;
+}
+
 static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
 	const struct device_ask *ask = request;
 	char uplink[IFNAMSIZ];
-	bool has_uplink;
 
 	if (update_node_net(m, err) < 0 ||
 		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
 		return -1;
-	/* the uplink is not in the device's VLAN */
-	has_uplink = ask->allocation && !(d.alloc->config && d.alloc->config->vlan.v) && m->ops->uplink && m->ops->uplink(m->ctx, &d, uplink);
-	return link_ask_on_host(&m->host->nl, &m->host->net, has_uplink ? uplink : NULL, ask, result, err);
+	return link_ask_on_host(&m->host->nl, &m->host->net, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
+}
+
+/* A link that can do without advertised routers gets its watch only now, so that no attach pays for it. */
+static int serve_inspect(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+{
+	const struct device_inspect *r = request;
+	cleanup_nl struct nl pod = {0};
+	const struct link_inspection k = {&pod, &m->host->nl, &m->host->net, r};
+
+	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
+		return without_not_found(-1, err);
+	if (r->round.v > 0 && lacks_router_watch(m, r->allocation))
+		suspects_add(&m->host->suspects, r->allocation->device->name);
+	return without_not_found(link_inspect(&k, result, err), err);
 }
 
 static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
@@ -306,7 +324,8 @@ static int describe_attached(struct manager *m, struct moving *mv, const struct 
 
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));
-	if (!attach_only_updates(a) && lacks_router_watch(m, a->allocation))
+	if (!attach_only_updates(a) && config_needs_advertised_router(a->allocation->config) &&
+		lacks_router_watch(m, a->allocation))
 		suspects_add(&m->host->suspects, mv->device.name);
 	if (!a->probe)
 		return 0;
@@ -444,6 +463,11 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 		ret->wants_watch = (struct rec_bool){true, true};
 	else if (router_watch_take_update(&m->host->router_watches, a))
 		ret->is_outdated = (struct rec_bool){true, true};
+	if (!ret->lost && a->link && !config_is_member(a->config) && router_watch_runs(&m->host->router_watches, a)) {
+		ret->link = xcalloc(1, sizeof(*ret->link));
+		if (link_addresses_at_place(&m->host->nl, a->link, &ret->link->addresses, err) < 0)
+			return -1;
+	}
 	suspects_judged(&m->host->suspects, d.name, ret);
 	return 0;
 }
@@ -517,6 +541,7 @@ static const struct {
 		{"device reclaimed", "nothing of the device is on the host"}},
 	[API_DEVICE_VERIFY] = {serve_verify, {NULL}},
 	[API_DEVICE_WATCH] = {serve_watch, {NULL}},
+	[API_DEVICE_INSPECT] = {serve_inspect, {NULL}},
 	[API_DEVICE_AUDIT] = {serve_audit, {NULL}},
 	[API_DEVICE_COUNT] = {serve_count, {NULL}},
 };
@@ -609,6 +634,7 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_RECLAIM, serve},
 	{API_DEVICE_VERIFY, serve},
 	{API_DEVICE_WATCH, serve},
+	{API_DEVICE_INSPECT, serve},
 	{API_DEVICE_AUDIT, serve},
 	{API_DEVICE_COUNT, serve},
 };

@@ -31,12 +31,17 @@ static struct router_watch *find_router_watch(
 	return w;
 }
 
+bool router_watch_runs(const struct router_watches *watches, const struct device_alloc *a)
+{
+	return find_router_watch(watches, a) != NULL;
+}
+
 bool router_watch_is_missing(const struct router_watches *watches, const struct device_alloc *a)
 {
 	const struct router_watch *each;
 	int n;
 
-	if (!config_needs_advertised_router(a->config) || find_router_watch(watches, a))
+	if (!config_takes_advertisements(a->config) || find_router_watch(watches, a))
 		return false;
 	LL_COUNT(watches->all, each, n);
 	return n < MAX_ROUTER_WATCHES;

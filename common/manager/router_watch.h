@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * Notices that a pod's advertised IPv6 router or its IPv6 addresses have changed, for a link whose answers
- * depend on them (answer_plan.h). Each watch is a socket in the pod, as in link_watch.h.
+ * Notices that a pod's advertised IPv6 router or its IPv6 addresses have changed. The claim's status has
+ * these addresses, and the link's answers depend on both (answer_plan.h). Each watch is a socket in the pod, as in link_watch.h.
  *
  * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch. If the link has a
  * router by then, or still has the rules for one, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
@@ -21,6 +21,7 @@ struct router_watches {
 	void *ctx;
 };
 
+bool router_watch_runs(const struct router_watches *watches, const struct device_alloc *a);
 /* Whether the link needs a watch, has none, and there is room for one. */
 bool router_watch_is_missing(
 	const struct router_watches *watches, const struct device_alloc *a);

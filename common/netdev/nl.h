@@ -226,6 +226,8 @@ int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, st
 /* ERR_CONFLICT: the link has this address. ERR_INVALID: it is none, or mixes the families. */
 int nl_address_add(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
+/* It is no error if the link does not have it. */
+int nl_address_del(struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
 /* Gives an address that the link has these flags, metric and lifetimes. */
 int nl_address_change(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);

@@ -3,6 +3,7 @@
  * Addresses of links over rtnetlink. Messages are read and built here rather than by libnl-route (3.7 to
  * 3.12), which lacks metric and protocol, and refuses an IPv6 peer and a prefix length of 0.
  */
+#include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -135,7 +136,7 @@ void nl_put_ip(struct nl_msg *msg, int attr, const struct ip_prefix *ip)
 }
 
 static int set_address(
-	struct nl *nl, int ifindex, int flags, const struct link_address *a, struct err *err)
+	struct nl *nl, int type, int ifindex, int flags, const struct link_address *a, struct err *err)
 {
 	const struct ip_prefix *subnet = a->peer.bits ? &a->peer : &a->local;
 	const struct ifaddrmsg body = {
@@ -149,7 +150,7 @@ static int set_address(
 	if (!a->local.bits || subnet->bits != a->local.bits ||
 		(a->broadcast.bits && a->broadcast.bits != a->local.bits))
 		return err_set(err, ERR_INVALID, "the address is invalid, or mixes IPv4 and IPv6");
-	msg = nl_request(RTM_NEWADDR, flags, &body, sizeof(body));
+	msg = nl_request(type, flags, &body, sizeof(body));
 	nl_put_ip(msg, IFA_LOCAL, &a->local);
 	nl_put_ip(msg, IFA_BROADCAST, &a->broadcast);
 	nl_put_ip(msg, IFA_ADDRESS, subnet);
@@ -170,13 +171,18 @@ static int set_address(
 int nl_address_add(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err)
 {
-	return set_address(nl, ifindex, NLM_F_CREATE | NLM_F_EXCL, address, err);
+	return set_address(nl, RTM_NEWADDR, ifindex, NLM_F_CREATE | NLM_F_EXCL, address, err);
 }
 
 int nl_address_change(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err)
 {
-	return set_address(nl, ifindex, NLM_F_REPLACE, address, err);
+	return set_address(nl, RTM_NEWADDR, ifindex, NLM_F_REPLACE, address, err);
+}
+
+int nl_address_del(struct nl *nl, int ifindex, const struct link_address *address, struct err *err)
+{
+	return set_address(nl, RTM_DELADDR, ifindex, 0, address, err) < 0 && err->sys != EADDRNOTAVAIL ? -1 : 0;
 }
 
 struct nl_addr *nl_address_of(const struct ip_prefix *ip)

@@ -88,9 +88,9 @@ static struct nl_msg *entry_request(int type, int flags, struct ndmsg body, cons
 	return msg;
 }
 
-int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
+static int set_entry(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, uint16_t state, struct err *err)
 {
-	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_state = NUD_PERMANENT, .ndm_flags = neighbor->flags};
+	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_state = state, .ndm_flags = neighbor->flags};
 	uint8_t mac[LINK_MAC_SIZE / 3];
 	const size_t mac_len = nl_parse_mac(neighbor->mac, mac);
 	struct nl_msg *msg;
@@ -103,6 +103,16 @@ int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neig
 	if (neighbor->proto)
 		nl_put(msg, NDA_PROTOCOL, &neighbor->proto, sizeof(neighbor->proto));
 	return nl_command(nl, msg, err);
+}
+
+int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
+{
+	return set_entry(nl, ifindex, neighbor, NUD_PERMANENT, err);
+}
+
+int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
+{
+	return set_entry(nl, ifindex, neighbor, NUD_PROBE, err);
 }
 
 int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
@@ -124,6 +134,7 @@ static int on_entry(struct nl_msg *msg, void *ctx)
 	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWNEIGH || nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, NDA_MAX, NULL) < 0)
 		return NL_OK;
 	entry->exists = true;
+	entry->is_reachable = body->ndm_state & NUD_REACHABLE;
 	entry->is_static = body->ndm_state & (NUD_PERMANENT | NUD_NOARP) || body->ndm_flags & NTF_EXT_LEARNED ||
 			   nl_u32_or_0(attrs[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
 	nl_format_mac(entry->mac, attrs[NDA_LLADDR]); /* only a valid entry has it */

@@ -30,8 +30,11 @@ int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *n
 struct neighbor_entry {
 	bool exists;
 	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
+	bool is_reachable;       /* its host has answered lately */
 	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
 };
 int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
 /* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
 int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+/* Has the kernel ask this host by unicast, within a tick of its clock. The entry is reachable once the host has answered. */
+int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);

@@ -195,25 +195,33 @@ int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struc
 	return list(nl, (struct harvest){.ifindex = ifindex, .all_hops = true, .max = SIZE_MAX}, ret, err);
 }
 
-/* Writes the route's link if it leads to the host itself. */
+/* A lookup answers with the one next hop that it has chosen. */
 static int on_lookup(struct nl_msg *msg, void *ctx)
 {
 	struct route_reader r;
 
-	if (route_reader_init(&r, nlmsg_hdr(msg)) && r.route.type == RTN_UNICAST && !r.route.gateway.bits && !r.is_multipath)
-		*(int *)ctx = r.route.ifindex;
+	if (route_reader_init(&r, nlmsg_hdr(msg)) && !r.is_multipath)
+		*(struct link_route *)ctx = r.route;
 	return NL_OK;
+}
+
+bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
+	struct err unreachable;
+
+	*ret = (struct link_route){0};
+	nl_put_ip(msg, RTA_DST, address);
+	return nl_ask(nl, msg, on_lookup, ret, &unreachable) == 0 && ret->ifindex > 0;
 }
 
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)
 {
-	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
-	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
-	int found = 0;
-	struct err unreachable;
+	struct link_route route;
 
-	nl_put_ip(msg, RTA_DST, address);
-	return nl_ask(nl, msg, on_lookup, &found, &unreachable) == 0 && found == ifindex;
+	return nl_route_look_up(nl, address, &route) && route.type == RTN_UNICAST && !route.gateway.bits &&
+	       route.ifindex == ifindex;
 }
 
 struct table_search {

@@ -39,6 +39,8 @@ int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err
 int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
 /* Whether the kernel sends to this address by this link, to one host and without a gateway. */
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address);
+/* Sets *ret to the route that a packet to this address would take. Returns false if there is none. */
+bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3

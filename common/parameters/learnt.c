@@ -21,6 +21,16 @@ PARTS_OF(learnt_fields){
 			      check_ip_prefix, "address from a DHCP server")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0,
 				     check_mac, "by which the DHCP server knows the client")),
+	PARAMETER_PART(NULL,
+		REC_INT(struct learnt, lease_end, "leaseEnd", REC_OPTIONAL, 0, INT64_C(1) << 52,
+			"in seconds of 1970; a renewal may have extended it")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, is_withheld, "leaseWithheld", REC_OPTIONAL,
+				     "the link is without the address until it has a lease")),
+	PARAMETER_PART(
+		NULL, REC_BOOL(struct learnt, has_plain_id, "plainClientID", REC_OPTIONAL,
+			      "the client identifier is the MAC address alone")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, returns, "clientReturns", REC_OPTIONAL,
+				     "the lease is kept for the pod's successor")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, resource_name, "resourceName", REC_OPTIONAL,
 				     0, check_resource_name, "of the pool")),
 	PARAMETER_PART(NULL, REC_INT(struct learnt, memlock, "memlock", REC_OPTIONAL, 1,
@@ -59,6 +69,17 @@ bool config_refuses_routes(const struct device_config *config)
 	       !config->learnt->routes.v;
 }
 
+bool config_withholds_lease(const struct device_config *config)
+{
+	return config && config->learnt && config->learnt->lease &&
+	       config->learnt->is_withheld.v;
+}
+
+bool config_withholds(const struct device_config *config, const char *address)
+{
+	return config_withholds_lease(config) && str_equal(address, config->learnt->lease);
+}
+
 const char *config_name_pattern(const struct device_config *config)
 {
 	return config && config->learnt ? config->learnt->name_pattern : NULL;
@@ -83,6 +104,19 @@ bool config_needs_advertised_router(const struct device_config *config)
 		has_ipv6 |= is_ipv6(own->address);
 	return options->addressing.v == ADDRESSING_SLAAC ||
 	       (has_ipv6 && !config_router(config, true));
+}
+
+bool config_takes_advertisements(const struct device_config *config)
+{
+	const char *accept_ra = config ? strmap_get(&config->sysctl_ipv6, "accept_ra") : NULL;
+
+	if (config_needs_advertised_router(config))
+		return true;
+	if (!config_has_addresses(config) ||
+		str_equal(strmap_get(&config->sysctl_ipv6, "disable_ipv6"), "1"))
+		return false;
+	return accept_ra ? !str_equal(accept_ra, "0")
+			 : !config_interface(config)->source_routing_only.v;
 }
 
 struct learnt *config_learnt(struct device_config *config)

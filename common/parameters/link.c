@@ -75,8 +75,8 @@ static int check_address(const void *rec, struct err *err)
 			err, ERR_INVALID, "preferredLifetime: is longer than validLifetime");
 	return 0;
 }
-static REC_DESC(rec_address_option, struct address_option, "an address", address_fields,
-	check_address, "an IP address of the interface");
+REC_DESC(rec_address_option, struct address_option, "an address", address_fields, check_address,
+	"an IP address of the interface");
 
 PARTS_OF(vrf_fields){
 	PARAMETER_PART("in VRF $", REC_STR(struct vrf_option, name, "name", REC_REQUIRED, 0,

@@ -184,6 +184,10 @@ struct learnt {
 	struct rec_int mtu; /* of a DHCP server */
 	char *lease;        /* the address from a DHCP server */
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
+	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
+	struct rec_bool is_withheld; /* the link is to be without the address: statd/goals/leases.h */
+	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
+	struct rec_bool returns; /* the same client is expected back; unset: the lease is of a release that did not ask */
 	/* of the device's pool */
 	char *resource_name; /* unless Multus attaches it */
 	struct rec_int memlock;
@@ -222,7 +226,7 @@ struct device_config {
 	struct rec_bool rdma, umad;
 	struct learnt *learnt;
 };
-extern const struct rec_desc rec_device_config, rec_route_option, rec_rule_option, rec_neighbor_option,
+extern const struct rec_desc rec_device_config, rec_address_option, rec_route_option, rec_rule_option, rec_neighbor_option,
 	rec_ethtool_options, rec_learnt;
 extern const struct rec_desc rec_parameters; /* the fields that a claim can set */
 
@@ -244,6 +248,8 @@ bool config_sets_link_mac(const struct device_config *config);
 const char *config_driver(const struct device_config *config);
 /* Whether netclaim gives the link addresses, in whatever way. */
 bool config_has_addresses(const struct device_config *config);
+/* Whether such a link may also get addresses or a router from router advertisements. */
+bool config_takes_advertisements(const struct device_config *config);
 /* Whether the link has addresses or routes. */
 bool config_has_routing(const struct device_config *config);
 /* Whether the link has a routing table of its own, by sourceRouting or sourceRoutingOnly. */
@@ -251,6 +257,9 @@ bool config_routes_by_source(const struct device_config *config);
 /* The podIfName with %d from which its name was numbered, or NULL. */
 const char *config_name_pattern(const struct device_config *config);
 /* The router of this family that has come with the link's addresses, or NULL. */
+/* Whether the link is to be without its address from DHCP; whether this is that address. */
+bool config_withholds_lease(const struct device_config *config);
+bool config_withholds(const struct device_config *config, const char *address);
 const char *config_router(const struct device_config *config, bool v6);
 /* Whether the link has IPv6 addresses whose answers would leave by a router that advertises itself. */
 bool config_needs_advertised_router(const struct device_config *config);

@@ -16,7 +16,7 @@
 #include "common/record/rec_internal.h"
 #include "common/record/spelling.h"
 
-#define MAX_FIELDS 48 /* of a record: where their values are is kept on the stack */
+#define MAX_FIELDS 64 /* of a record: where their values are is kept on the stack */
 
 struct decoder {
 	enum rec_mode mode;

@@ -26,6 +26,7 @@ const char *const ability_names[] = {
 	[ABILITY_VERIFY] = "verify",
 	[ABILITY_UPDATE] = "update",
 	[ABILITY_ANSWERS] = "answers",
+	[ABILITY_INSPECT] = "inspect",
 	NULL,
 };
 
@@ -222,12 +223,17 @@ static RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 	REC_STRLIST(struct device_rdma, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL,
 		"of that interface"));
 
+static RECORD(rec_link_addresses, struct link_addresses, "link", NULL, "a link in a pod",
+	REC_STRLIST(struct link_addresses, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES, NULL, "that it has now"));
+
 static RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to verify",
 	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL, "how the claim has lost it"),
 	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL, "it is to be recovered or attached again now"),
 	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL, "what it lacks although the pod has it"),
 	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL, "device.watch is to follow"),
-	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL, "the node has changed since its last attach"));
+	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL, "the node has changed since its last attach"),
+	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses, &rec_link_addresses,
+		"if it can get addresses from router advertisements"));
 
 static RECORD(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device", NULL,
 	"answer to reclaim",
@@ -541,6 +547,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"returns what a prepared device has lost; changes nothing in the kernel"},
 	[API_DEVICE_WATCH] = {"device.watch", "statd", "manager", &rec_device_alloc, &rec_empty, 10000, 1, 0, true,
 		"watches the carrier of a link in a pod; receives a rtnetlink socket of that, and keeps it"},
+	[API_DEVICE_INSPECT] = {"device.inspect", "statd", "manager", &rec_device_inspect, &rec_link_findings,
+		10000, 1, 0, true, "checks a link in its pod, its router and its addresses; receives a rtnetlink socket of the pod"},
 	[API_DEVICE_AUDIT] = {"device.audit", "statd", "manager", &rec_device_audit,
 		&rec_device_audit_result, 30000, 0, 0, true,
 		"returns the devices in the kernel that have the mark of a claim which is not in the list"},
@@ -576,7 +584,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_ADDRESS_RELEASE] = {"address.release", "statd", "ipam-dhcp", &rec_address_leased, &rec_empty,
 		4000, 1, 0, true, "gives an address back to its DHCP server; receives a packet socket of the link"},
 	[API_ADDRESS_LOST] = {"address.lost", "ipam-dhcp", "statd", &rec_address_lost, NULL, 0, 0, 0, true,
-		"reports that the lease of an address in use has ended, or that there is one again"},
+		"reports that the lease of an address in use has ended, or that it is granted again"},
 	[API_FRONT_HELLO] = {"front.hello", "front", "statd", &rec_front_hello,
 		&rec_front_hello_result, 10000, 0, 0, true,
 		"registers draplugind or nrihookd; returns its settings"},
@@ -626,6 +634,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		true, "returns the devices that claims see without holding them"},
 	[API_TRAFFIC] = {"traffic", "anyone", "statd", &rec_empty, &rec_traffic_result, 10000, 0, 0,
 		true, "has the counters of all allocations read, and returns them"},
+	[API_DIAGNOSE] = {"diagnose", "anyone", "statd", &rec_diagnose_request, &rec_link_findings, 30000, 0, 0,
+		true, "checks the link of one allocation now; only its router and its own addresses are asked for"},
 	[API_TABLE_EVENT] = {"table.event", "statd", "watcher", &rec_table_event, NULL, 0, 0, 0,
 		true, "one change of a table"},
 };

@@ -127,6 +127,7 @@ extern const struct rec_desc rec_sysctl_setting;
 #define CHANGE_NODE    "node"
 #define CHANGE_CLUSTER "clusterSubnets"
 #define CHANGE_ROUTER  "gateway"
+#define CHANGE_LEASE   "lease"
 struct link_change {
 	struct strlist paths; /* of parameters that a manager applies, or CHANGE_* */
 	struct REC_LIST(struct sysctl_setting) sysctls;
@@ -217,6 +218,13 @@ struct device_row {
 extern const struct rec_desc rec_device_row;         /* all */
 extern const struct rec_desc rec_device_row_statedb; /* the columns of the Cilium Network Driver */
 
+/* Addresses that the attach must still hold against other hosts: statd/goals/step_ask.c. */
+struct address_probe {
+	struct rec_int asked;    /* a bit for each address of the parameters */
+	struct rec_int n_static; /* the first of them are the claim's own */
+	struct rec_int since_ms; /* wall clock: the kernel listens since then; unset: it does not */
+};
+
 /* TABLE_ALLOCATIONS */
 #define NO_LEASE_TEXT  "its address has no DHCP lease: " /* and why, at the end of Note */
 #define NETNS_PATH_MAX 255 /* a longer one is not stored */
@@ -264,6 +272,7 @@ struct alloc_row {
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased;    /* its address from a DHCP server, with the length of the subnet; one of config, too */
+	struct rec_bool is_lease_new; /* no pod has used it yet, so the first attach need not ask the server */
 	struct link_place *link; /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
 	/* for statd/claims/claim_follow.h */
@@ -272,6 +281,8 @@ struct alloc_row {
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
 	struct udp_answers *answers; /* NULL: its link needs none */
+	struct rec_bool is_inspection_due; /* statd/goals/inspection.h: none has found the link well yet */
+	struct address_probe *probe; /* NULL: no question is open */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
@@ -299,7 +310,7 @@ struct empty {
 extern const struct rec_desc rec_empty;
 
 /* What a device manager can do beyond that of release 0.2.0. */
-enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_ANSWERS, ABILITY_MAX };
+enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_ANSWERS, ABILITY_INSPECT, ABILITY_MAX };
 extern const char *const ability_names[];
 
 struct manager_hello {
@@ -466,9 +477,33 @@ struct device_ask {
 	struct rec_bool is_last;  /* nothing more is sent */
 	struct device_alloc *allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
 	const char *if_name;             /* device.solicit: the link that asks */
+	struct strmap hosts; /* address -> MAC address, for those that are asked by unicast */
 };
 struct device_ask_result {
 	struct strmap answers; /* address -> MAC address of the host that has it */
+	char *no_carrier;      /* a link that could not ask; NULL: all could */
+};
+
+/* Inspect: one round of checking a link in a running pod (statd/goals/inspection.h). api_inspect.c describes the members. */
+struct device_inspect {
+	struct device_alloc *allocation;
+	const char *if_name;
+	struct rec_int round;
+	struct rec_bool asks_rivals, announces;
+	const char *destination;
+};
+struct link_findings {
+	struct rec_bool is_up, has_carrier;
+	struct strlist addresses;
+	struct strmap rivals;
+	char *router, *router_mac;
+	struct rec_bool router_answers, router_answers_node;
+	/* of the destination */
+	char *route_link, *route_gateway;
+	struct rec_bool route_is_own, next_hop_is_silent, is_node;
+};
+struct diagnose_request {
+	const char *claim_uid, *device, *share_id, *destination;
 };
 
 /* Traffic, as the pod sees it: RX is what it has received. */
@@ -505,6 +540,10 @@ struct device_count_result {
 	struct REC_LIST(struct device_traffic) devices; /* one each, in order */
 };
 
+struct link_addresses {
+	struct strlist addresses;
+};
+
 /* Verify: whether a prepared device still is as it was set up and attached. */
 struct device_verdict {
 	char *lost;                  /* what has happened to it; NULL: nothing */
@@ -512,6 +551,7 @@ struct device_verdict {
 	char *impaired;              /* why the device is impaired, or NULL */
 	struct rec_bool wants_watch; /* device.watch is to follow */
 	struct rec_bool is_outdated; /* the manager's view differs from that of the allocation */
+	struct link_addresses *link; /* of a link whose routers are watched; else NULL */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */
@@ -557,6 +597,8 @@ struct address_result {
 	/* of DHCP */
 	struct rec_int mtu;
 	char *client_mac; /* if the request has an IAID */
+	struct rec_int seconds;        /* of the lease */
+	struct rec_bool is_unanswered; /* no server has answered, so this is the earlier lease; only addresses is set */
 };
 /* Whether ipam-cni can call these plugins. */
 struct address_plugins {
@@ -581,15 +623,23 @@ struct address_device {
 	struct strlist of_node; /* the node's addresses and next hops, in spans; none of them is requested */
 	char *client_mac; /* stands for the link's address in all messages; NULL: none does */
 	char *host_name;  /* NULL: none is sent */
+	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone: RFC 2132, 9.14 */
+	char *address;          /* of an earlier lease, which is asked for; NULL: there was none */
+	struct rec_int seconds; /* that are left of it; unset: unknown */
 };
 struct address_leased {
 	char *id, *address;
 	struct rec_int iaid; /* both as of address.lease; without client_mac the client identifier is id */
 	char *client_mac;
 	char *host_name;
+	struct rec_bool has_plain_id;
+	struct rec_int seconds;      /* that are left of the lease; unset: unknown */
+	struct rec_bool is_withheld; /* the link waits for the address, so a server is asked at once */
 };
 struct address_lost {
-	char *id, *reason; /* NULL: there is a lease again */
+	char *id, *reason;       /* NULL: there is a lease */
+	struct rec_bool is_over; /* with a reason: the lease has ended or is refused, and is not only unconfirmed */
+	struct rec_int seconds;  /* without a reason: of the lease, if a server has just granted it */
 };
 
 struct front_hello {
@@ -863,6 +913,7 @@ enum api_method {
 	API_DEVICE_RECLAIM,
 	API_DEVICE_VERIFY,
 	API_DEVICE_WATCH,
+	API_DEVICE_INSPECT,
 	API_DEVICE_AUDIT,
 	API_DEVICE_COUNT,
 	/* statd -> netnsd */
@@ -909,6 +960,7 @@ enum api_method {
 	API_HISTORY,
 	API_MONITORS,
 	API_TRAFFIC,
+	API_DIAGNOSE,
 	/* statd -> a watcher */
 	API_TABLE_EVENT,
 	API_METHOD_MAX

@@ -36,7 +36,10 @@ RECORD(rec_address_result, struct address_result, "addresses", NULL, "what the d
 		"routers of their subnets"),
 	REC_INT(struct address_result, mtu, "mtu", REC_OPTIONAL, 68, 65535, "of a DHCP server's network"),
 	REC_STR(struct address_result, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
-		"in the client identifier, if the request has an IAID"));
+		"in the client identifier, if the request has an IAID"),
+	REC_INT(struct address_result, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a DHCP lease"),
+	REC_BOOL(struct address_result, is_unanswered, "unanswered", REC_OPTIONAL,
+		"no DHCP server has answered, and the earlier lease still runs"));
 
 RECORD(rec_address_plugins, struct address_plugins, "plugins", NULL,
 	"the plugins of a node's address pools",
@@ -68,7 +71,11 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 	REC_STR(struct address_device, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
 		"by which servers are to know a link that shares its own MAC address"),
 	REC_STR(struct address_device, host_name, "hostName", REC_OPTIONAL, MAX_LABEL, check_dns_label,
-		"that is sent to servers"));
+		"that is sent to servers"),
+	REC_BOOL(struct address_device, has_plain_id, "plainClientID", REC_OPTIONAL,
+		"the client identifier is the MAC address alone"),
+	REC_STR(struct address_device, address, "address", REC_OPTIONAL, 0, check_ip_prefix, "of an earlier lease"),
+	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of that lease"));
 
 RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	"an address that a device has",
@@ -78,12 +85,18 @@ RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	REC_STR(struct address_leased, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
 		"from address.lease; unset: the client identifier is id"),
 	REC_STR(struct address_leased, host_name, "hostName", REC_OPTIONAL, MAX_LABEL, check_dns_label,
-		"as in address.lease"));
+		"as in address.lease"),
+	REC_BOOL(struct address_leased, has_plain_id, "plainClientID", REC_OPTIONAL, "as in address.lease"),
+	REC_INT(struct address_leased, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of the lease"),
+	REC_BOOL(struct address_leased, is_withheld, "withheld", REC_OPTIONAL,
+		"the link waits for the address. If it is set at all, address.lost reports each renewal"));
 
 RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that has ended",
 	ID_FIELD(struct address_lost),
 	REC_STR(struct address_lost, reason, "reason", REC_OPTIONAL, MAX_ERROR, NULL,
-		"why there is no lease; unset: there is one again"));
+		"why there is no lease; unset: there is one"),
+	REC_BOOL(struct address_lost, is_over, "over", REC_OPTIONAL, "the lease has ended, or a server refuses it"),
+	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"));
 
 /* --- addresses that others have ----------------------------------------------------------- */
 
@@ -115,9 +128,13 @@ RECORD(rec_device_ask, struct device_ask, "question", NULL,
 	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
 	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc, &rec_device_alloc,
 		"whose uplink asks for addresses outside the node's subnets"),
-	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"));
+	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"),
+	REC_STRMAP(struct device_ask, hosts, "hosts", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
+		"address -> MAC address, for those that are asked by unicast"));
 
 RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
 	"the hosts that have answered",
 	REC_STRMAP(struct device_ask_result, answers, "answers", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"address -> MAC address of the host that has it"));
+		"address -> MAC address of the host that has it"),
+	REC_STR(struct device_ask_result, no_carrier, "noCarrier", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"a link that could not ask"));

@@ -73,6 +73,11 @@ RECORD(rec_multus_device, struct multus_device, "device of Multus", NULL,
 	REC_ENUM(struct multus_device, contract, "contract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names, "where Multus reads the ID; unset: attributes"));
 
+static RECORD(rec_address_probe, struct address_probe, "probe", NULL, "addresses that other hosts are being asked for",
+	REC_INT(struct address_probe, asked, "asked", REC_REQUIRED, 0, UINT32_MAX, "a bit for each address"),
+	REC_INT(struct address_probe, n_static, "static", REC_REQUIRED, 0, MAX_LINK_ADDRESSES, "how many are the claim's own"),
+	REC_INT(struct address_probe, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT, "in milliseconds of 1970"));
+
 RECORD(rec_link_view, struct link_view, "view", NULL, "what a link's settings depend on",
 	REC_INT(struct link_view, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the node's addresses, and of hostAccess"),
 	REC_INT(struct link_view, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "the most that the link's parent allows"));
@@ -91,7 +96,8 @@ RECORD(rec_link_change, struct link_change, "change", NULL, "what a link in a po
 
 bool change_has_rules(const struct link_change *change)
 {
-	return strlist_has(&change->paths, "rules") || strlist_has(&change->paths, "interface.sourceRouting");
+	return strlist_has(&change->paths, "rules") || strlist_has(&change->paths, "interface.sourceRouting") ||
+	       strlist_has(&change->paths, CHANGE_LEASE);
 }
 
 RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
@@ -228,6 +234,7 @@ FIELDS_OF(alloc_row_fields){
 		"why it could not be freed"),
 	REC_STR(struct alloc_row, leased, "LeasedIP", REC_OPTIONAL, 0, check_ip_prefix,
 		"its address from a DHCP server"),
+	REC_BOOL(struct alloc_row, is_lease_new, "LeaseIsNew", REC_OPTIONAL, "no pod has used that address yet"),
 	REC_SUB(struct alloc_row, link, "Link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"where its counters are read"),
 	REC_SUB(struct alloc_row, filter, "Filter", REC_OPTIONAL, struct row_filter, &rec_row_filter,
@@ -242,6 +249,10 @@ FIELDS_OF(alloc_row_fields){
 		"of the cluster's subnets that its pod is to reach by eth0"),
 	REC_SUB(struct alloc_row, answers, "Answers", REC_OPTIONAL, struct udp_answers, &rec_udp_answers,
 		"the addresses whose UDP answers need rules because of its link"),
+	REC_BOOL(struct alloc_row, is_inspection_due, "InspectionDue", REC_OPTIONAL,
+		"its link has not been found well since its attach, or since a problem"),
+	REC_SUB(struct alloc_row, probe, "Probe", REC_OPTIONAL, struct address_probe, &rec_address_probe,
+		"what its attach must still ask other hosts"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -44,3 +44,6 @@ extern const struct rec_desc rec_netns_filter, rec_netns_guard, rec_netns_drops;
 extern const struct rec_desc rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost,
 	rec_address_plugins, rec_address_plugins_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
 	rec_device_ask_result;
+
+/* api_inspect.c */
+extern const struct rec_desc rec_device_inspect, rec_link_findings, rec_diagnose_request;

@@ -182,6 +182,21 @@ spec:
                         must run ipam-dhcp.'
                       type: object
                       properties:
+                        clientID:
+                          description: 'The client identifier: by default duid, as in RFC 4361; mac: the MAC address
+                            alone.'
+                          type: string
+                          enum:
+                          - duid
+                          - mac
+                        hostName:
+                          description: 'Instead of sendHostName: which host name is sent. Leases are kept as with
+                            sendHostName.'
+                          type: string
+                          enum:
+                          - pod
+                          - podAndNamespace
+                          - none
                         sendHostName:
                           description: Send the pod's name as its host name, and keep the lease of a StatefulSet's
                             pod with a fixed MAC address for its successor.
@@ -638,6 +653,21 @@ spec:
                     dhcp:
                       description: Addresses come from the network's DHCP server, which learns the pod's name.
                       type: boolean
+                    dhcpClientID:
+                      description: 'The client identifier of DHCP: by default duid; mac for a server that ignores
+                        reservations by MAC address, such as that of Windows.'
+                      type: string
+                      enum:
+                      - duid
+                      - mac
+                    dhcpHostName:
+                      description: 'The host name that the DHCP server gets: by default the pod''s name; with podAndNamespace
+                        as in db-0-shop; or none.'
+                      type: string
+                      enum:
+                      - pod
+                      - podAndNamespace
+                      - none
                     egress:
                       description: The same for the connections that pods may open.
                       type: array
@@ -825,7 +855,8 @@ spec:
                       type: string
                     range:
                       description: 'Addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR,
-                        or one address; unset: the whole subnet.'
+                        or one address; unset: the subnet without its first and last host, where routers usually
+                        are.'
                       type: string
                     ranges:
                       description: Further ranges, such as one of IPv6 or one for a StatefulSet.
@@ -860,6 +891,10 @@ spec:
                         Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in its
                         annotation k8s.v1.cni.cncf.io/resourceName.'
                       type: string
+                    routerAdvertisements:
+                      description: 'False: its pods take no IPv6 address or route from a router''s advertisement;
+                        default true.'
+                      type: boolean
                     routes:
                       description: Routes for pods whose claims ask for no routes.
                       type: array

@@ -206,6 +206,27 @@ static bool has_bond_of(const struct alloc_row *row, const struct alloc_row *mem
 	return config_is_first_member(row->config) && bond_is_same(row->config, member->config);
 }
 
+/* The problem because of which an attached interface has no traffic, or NULL. A bond goes on without one member's carrier. */
+static const struct problem *find_outage(const struct alloc_row *row, const char **ret_reason)
+{
+	const struct {
+		enum problem_kind kind;
+		bool applies;
+		const char *reason;
+	} outages[] = {
+		{PROBLEM_NO_CARRIER, !config_is_member(row->config), "NoCarrier"},
+		{PROBLEM_NO_LEASE, config_withholds_lease(row->config), "NoLease"},
+		{PROBLEM_ROUTER_SILENT, true, "RouterSilent"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(outages); i++)
+		if (outages[i].applies && problem_find(row, outages[i].kind)) {
+			*ret_reason = outages[i].reason;
+			return problem_find(row, outages[i].kind);
+		}
+	return NULL;
+}
+
 /* NetworkReady is of a device with an interface: what the sandbox has. */
 static json_t *conditions_of(const struct alloc_row *row, bool has_interface, int64_t now)
 {
@@ -213,6 +234,8 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 	cleanup_free char *failures = problems_describe(row, PROBLEM_LOST, PROBLEM_NOT_RESTORED);
 	cleanup_free char *notes = problems_describe(row, PROBLEM_IMPAIRED, PROBLEM_INCOMPLETE);
 	const struct problem *lost = problem_find(row, PROBLEM_LOST);
+	const char *outage_reason = NULL;
+	const struct problem *outage = find_outage(row, &outage_reason);
 	json_t *list = json_array();
 
 	if (lost)
@@ -223,6 +246,8 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 	else
 		add_row_condition(list, row, "Ready", true,
 			problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"
+			: problem_find(row, PROBLEM_CONFLICT) ? "AddressConflict"
+			: problem_find(row, PROBLEM_NOT_RENEWED) || problem_find(row, PROBLEM_NO_LEASE) ? "LeaseLost"
 			: problem_find(row, PROBLEM_FILTER)   ? "FilterOutdated"
 			: problem_find(row, PROBLEM_OUTDATED) ? "DeviceOutdated"
 							      : "Ready",
@@ -234,6 +259,8 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 		return list;
 	if (lost)
 		add_row_condition(list, row, "NetworkReady", false, "DeviceLost", failures, &lost->since_ms, now);
+	else if (row->attached_ms.set && outage)
+		add_row_condition(list, row, "NetworkReady", false, outage_reason, outage->message, &outage->since_ms, now);
 	else if (row->attached_ms.set)
 		add_row_condition(list, row, "NetworkReady", true, "Attached", of_member ? of_member : "The pod has the interface",
 			&row->attached_ms, now);

@@ -5,7 +5,8 @@
 
 #include "common/record/json_member.h"
 
-JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL});
+JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL},
+	{"ownerReferences", NULL});
 JSON_MASK(container_mask, {"ports", NULL});
 JSON_MASK(spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask});
 

@@ -3,8 +3,9 @@
 
 #include <string.h>
 
-#define MAX_NAMED   3 /* hosts in one description */
-#define MIN_PROXIED 8 /* addresses of one host that suggest a proxy */
+#define GIVEN_AGAIN_MS 5000
+#define MAX_NAMED      3 /* hosts in one description */
+#define MIN_PROXIED    8 /* addresses of one host that suggest a proxy */
 
 void taken_addresses_fini(struct taken_addresses *t)
 {
@@ -35,6 +36,34 @@ const char *taken_node_use(const struct taken_addresses *t, const char *address)
 	if (ip_set_has(&t->of_node, ip))
 		return "the node has it";
 	return ip_set_has(&t->next_hops, ip) ? "the node uses it as a next hop" : NULL;
+}
+
+bool taken_is_next_hop(const struct taken_addresses *t, const char *address)
+{
+	struct ip ip;
+
+	return ip_parse(address, &ip) && ip_set_has(&t->next_hops, ip) &&
+	       !ip_set_has(&t->of_node, ip);
+}
+
+bool taken_is_given_again(struct taken_addresses *t, const char *address)
+{
+	const struct taken_answer before = t->last_given;
+
+	(void)ip_parse(address, &t->last_given.ip);
+	t->last_given.at_ms = now_ms();
+	return before.at_ms && ip_compare(before.ip, t->last_given.ip) == 0 &&
+	       t->last_given.at_ms - before.at_ms < GIVEN_AGAIN_MS;
+}
+
+void taken_add_living_node(const struct taken_addresses *t, struct ip_set *to)
+{
+	cleanup_ip_set struct ip_set answered = {0}, living = {0};
+
+	taken_add_answers(t, TAKEN_SKIP_MS, &answered);
+	living = ip_set_common(&answered, &t->next_hops);
+	ip_set_add(to, &living);
+	ip_set_add(to, &t->of_node);
 }
 
 void taken_add_node(const struct taken_addresses *t, struct ip_set *to)
@@ -69,6 +98,30 @@ void taken_set_answer(struct taken_addresses *t, const char *address, const char
 	str_sanitize(answer.mac);
 	t->answers.v = array_grown(t->answers.v, t->answers.n, &t->answers.max, sizeof(answer));
 	t->answers.v[t->answers.n++] = answer;
+}
+
+size_t taken_count_answers(const struct taken_addresses *t, const char *mac)
+{
+	size_t n = 0;
+
+	LIST_FOR_EACH (const struct taken_answer, answer, &t->answers)
+		n += strcmp(answer->mac, mac) == 0;
+	return n;
+}
+
+void taken_set_proxy(struct taken_addresses *t, const char *mac)
+{
+	for (size_t i = t->answers.n; i-- > 0;)
+		if (strcmp(t->answers.v[i].mac, mac) == 0)
+			drop_answer(t, i);
+	(void)snprintf(t->proxy.mac, sizeof(t->proxy.mac), "%s", mac);
+	t->proxy.at_ms = now_ms();
+}
+
+bool taken_is_by_proxy(const struct taken_addresses *t, const char *address, const char *mac)
+{
+	return strcmp(t->proxy.mac, mac) == 0 && now_ms() - t->proxy.at_ms <= TAKEN_SKIP_MS &&
+	       !taken_node_use(t, address);
 }
 
 static size_t first_recent(const struct taken_addresses *t, uint64_t max_age_ms)

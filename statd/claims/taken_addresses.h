@@ -28,6 +28,10 @@ struct taken_addresses {
 		struct taken_answer *v;
 		size_t n, max;
 	} answers; /* the oldest first */
+	struct taken_answer
+		proxy; /* the host that answers for all addresses; only mac and at_ms are set */
+	struct taken_answer
+		last_given; /* the next hop that a plugin has given last; without mac */
 };
 
 void taken_addresses_fini(struct taken_addresses *t);
@@ -35,8 +39,21 @@ void taken_set_node(struct taken_addresses *t, const struct device_survey_result
 /* mac: of the host that has answered; NULL: none has. */
 void taken_set_answer(struct taken_addresses *t, const char *address, const char *mac);
 
+/* The number of addresses for which this host has answered. */
+size_t taken_count_answers(const struct taken_addresses *t, const char *mac);
+/* Forgets the answers of this host, and ignores its further ones for TAKEN_SKIP_MS. */
+void taken_set_proxy(struct taken_addresses *t, const char *mac);
+/* Whether this answer is to be ignored. One for a next hop is not: the proxy may be that router. */
+bool taken_is_by_proxy(const struct taken_addresses *t, const char *address, const char *mac);
+
 /* Why the node needs the address, as in "the node has it"; NULL: it does not. */
 const char *taken_node_use(const struct taken_addresses *t, const char *address);
+/* Whether the address is a next hop of the node, and none of its own. */
+bool taken_is_next_hop(const struct taken_addresses *t, const char *address);
+/* Notes that a plugin has given this address. Returns whether it has just given the same one. */
+bool taken_is_given_again(struct taken_addresses *t, const char *address);
+/* Adds the node's addresses, and those of its next hops for which a host has answered. */
+void taken_add_living_node(const struct taken_addresses *t, struct ip_set *to);
 /* Adds the node's addresses and next hops. */
 void taken_add_node(const struct taken_addresses *t, struct ip_set *to);
 /* Adds the addresses for which a host has answered in the last max_age_ms. */

@@ -104,9 +104,22 @@ static int check_one_range_each(const struct address_pool *pool, struct err *err
 
 /* --- records ------------------------------------------------------------------------------ */
 
-static RECORD(rec_pool_dhcp, struct pool_dhcp, "dhcp", NULL, "how DHCP servers are asked",
+static int check_dhcp(const void *rec, struct err *err)
+{
+	const struct pool_dhcp *dhcp = rec;
+
+	if (dhcp->host_name.set && dhcp->send_host_name.set)
+		return err_set(err, ERR_INVALID, "hostName: cannot be used with sendHostName: remove one of them");
+	return 0;
+}
+
+static RECORD(rec_pool_dhcp, struct pool_dhcp, "dhcp", check_dhcp, "how DHCP servers are asked",
 	REC_BOOL(struct pool_dhcp, send_host_name, "sendHostName", REC_OPTIONAL,
-		"send the pod's name as its host name, and keep the lease of a StatefulSet's pod with a fixed MAC address for its successor"));
+		"send the pod's name as its host name, and keep the lease of a StatefulSet's pod with a fixed MAC address for its successor"),
+	REC_ENUM(struct pool_dhcp, host_name, "hostName", REC_OPTIONAL, enum dhcp_host_name, dhcp_host_name_names,
+		"instead of sendHostName: which host name is sent. Leases are kept as with sendHostName"),
+	REC_ENUM(struct pool_dhcp, client_id, "clientID", REC_OPTIONAL, enum dhcp_client_id, dhcp_client_id_names,
+		"the client identifier: by default duid, as in RFC 4361; mac: the MAC address alone"));
 
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name,

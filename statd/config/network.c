@@ -55,6 +55,9 @@ static int check_addresses(const struct network *n, struct err *err)
 					? "; other routes belong into parameters"
 					: "");
 	}
+	if (!n->dhcp.v && (n->of_dhcp.host_name.set || n->of_dhcp.client_id.set))
+		return err_set(err, ERR_INVALID, "%s: needs dhcp: true",
+			n->of_dhcp.host_name.set ? "dhcpHostName" : "dhcpClientID");
 	return check_ranges(n, err);
 }
 
@@ -70,6 +73,11 @@ static int check_parameters(const struct network *n, struct err *err)
 
 	if (!c)
 		return 0;
+	if (n->router_advertisements.set && !n->router_advertisements.v &&
+		(config_interface(c)->addressing.v == ADDRESSING_SLAAC ||
+			strmap_get(&c->sysctl_ipv6, "accept_ra")))
+		return err_set(err, ERR_INVALID,
+			"routerAdvertisements: cannot be false with addressing SLAAC or the sysctl accept_ra in parameters: remove one of them");
 	if (c->vlan.set || (c->vf && c->vf->vlan.set))
 		return err_set(err, ERR_INVALID,
 			"parameters.vlan: write it beside the network's name");
@@ -128,7 +136,7 @@ RECORD(rec_network, struct network, "a network", check_network,
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
 		"subnet of the pods' addresses, such as 192.168.1.0/24"),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,
-		"addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR, or one address; unset: the whole subnet"),
+		"addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR, or one address; unset: the subnet without its first and last host, where routers usually are"),
 	REC_STRLIST(struct network, exclude, "exclude", REC_OPTIONAL, MAX_EXCLUDED, NULL,
 		"addresses that its pods do not get, each written as a range is"),
 	REC_STR(struct network, address, "address", REC_OPTIONAL, 0, NULL,
@@ -140,6 +148,14 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"further ranges, such as one of IPv6 or one for a StatefulSet"),
 	REC_BOOL(struct network, dhcp, "dhcp", REC_OPTIONAL,
 		"addresses come from the network's DHCP server, which learns the pod's name"),
+	REC_ENUM(struct network, of_dhcp.host_name, "dhcpHostName", REC_OPTIONAL,
+		enum dhcp_host_name, dhcp_host_name_names,
+		"the host name that the DHCP server gets: by default the pod's name; with podAndNamespace as in db-0-shop; or none"),
+	REC_ENUM(struct network, of_dhcp.client_id, "dhcpClientID", REC_OPTIONAL,
+		enum dhcp_client_id, dhcp_client_id_names,
+		"the client identifier of DHCP: by default duid; mac for a server that ignores reservations by MAC address, such as that of Windows"),
+	REC_BOOL(struct network, router_advertisements, "routerAdvertisements", REC_OPTIONAL,
+		"false: its pods take no IPv6 address or route from a router's advertisement; default true"),
 	REC_STR(struct network, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
 		"addresses come from this entry of addressPools, or from this other network"),
 	ADDRESS_POOL_SHARED_FIELDS(struct network, addresses.),

@@ -258,6 +258,10 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 		(void)json_object_set_new(interface, "stableMAC", json_true());
 	if (address_pool && !given->address_pool)
 		(void)json_object_set_new(interface, "addressPool", json_string(address_pool));
+	if (n->router_advertisements.set && !n->router_advertisements.v)
+		(void)json_object_set_new(
+			own_member(parameters, "interfaceSysctlIPv6", json_object()),
+			"accept_ra", json_string("0"));
 	if (n->type.v == NETWORK_SRIOV)
 		json_copy_member(parameters, x->written, "vlan");
 	if (json_object_size(interface) == 0)

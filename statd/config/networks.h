@@ -23,7 +23,8 @@ struct network {
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
-	struct rec_bool dhcp;
+	struct rec_bool dhcp, router_advertisements;
+	struct pool_dhcp of_dhcp;
 	char *address_pool;
 	/* Only their form is checked here; the long form gets them as they were written. */
 	char *mode;

@@ -11,6 +11,8 @@
 #include <strings.h>
 
 #include "common/record/check.h"
+#include "statd/claims/claim_defaults.h"
+#include "statd/claims/claim_lease.h"
 #include "statd/goals/rows.h"
 
 #define MAX_HOST_NAME      63
@@ -53,27 +55,39 @@ char *row_address_source(const struct alloc_row *row)
 char *row_host_name(const struct statd *s, const struct alloc_row *row)
 {
 	const struct address_pool *pool = row_address_pool(s, row);
-	const char *name = row_is_of_command(s, row) ? row->pod_claim_name : row->pod_name;
+	const bool is_command = row_is_of_command(s, row);
+	const char *name = is_command ? row->pod_claim_name : row->pod_name;
+	cleanup_free char *with_namespace = NULL;
 
-	if (!pool || !pool->dhcp || !pool->dhcp->send_host_name.v || !name)
+	if (!pool_knows_clients(pool) || pool->dhcp->host_name.v == HOST_NAME_NONE || !name)
 		return NULL;
+	if (pool->dhcp->host_name.v == HOST_NAME_POD_AND_NAMESPACE && !is_command)
+		name = with_namespace = xasprintf("%s-%s", name, row->claim_namespace);
 	return dns_label_of(name, MAX_HOST_NAME);
+}
+
+/* For a lease of a release that did not read the pod's owner. */
+static bool seems_to_return(const struct statd *s, const struct alloc_row *row)
+{
+	const char *mac = config_mac(row->config),
+		   *client_mac = learnt_of(row->config)->client_mac;
+	int64_t ordinal;
+
+	if (!mac || !client_mac || strcasecmp(mac, client_mac) != 0)
+		return false;
+	return row_is_of_command(s, row) ||
+	       (pod_name_ordinal(row->pod_name, &ordinal) && ordinal <= MAX_LIKELY_ORDINAL);
 }
 
 /* A server may give a released address to any client, and after a forced deletion the release would
  * end the lease of the next pod. But a lease for each pod of a Deployment or Job would soon fill
- * the server's range, so it is kept only for names that return. */
+ * the server's range, so it is kept only for clients that return (claim_lease.h). */
 bool row_keeps_lease(const struct statd *s, const struct alloc_row *row)
 {
-	cleanup_free char *host_name = row_host_name(s, row);
-	const char *mac = config_mac(row->config);
-	int64_t ordinal;
+	const struct rec_bool returns = learnt_of(row->config)->returns;
 
-	if (!host_name || !mac || !row->config->learnt || !row->config->learnt->client_mac ||
-		strcasecmp(mac, row->config->learnt->client_mac) != 0)
-		return false;
-	return row_is_of_command(s, row) ||
-	       (pod_name_ordinal(row->pod_name, &ordinal) && ordinal <= MAX_LIKELY_ORDINAL);
+	return pool_knows_clients(row_address_pool(s, row)) &&
+	       (returns.set ? returns.v : seems_to_return(s, row));
 }
 
 bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row)
@@ -84,6 +98,20 @@ bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row)
 	       (address_pool_range_of_pod(pool, row->claim_namespace, row->pod_name, false) ||
 		       address_pool_range_of_pod(
 			       pool, row->claim_namespace, row->pod_name, true));
+}
+
+bool row_has_only_address(const struct statd *s, const struct alloc_row *row)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+	cleanup_ip_set struct ip_set all = pool ? address_pool_set(pool) : (struct ip_set){0};
+
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		cleanup_ip_set struct ip_set own = ip_set_of_family(&all, is_v6);
+
+		if (ip_set_count(&own) == 1)
+			return true;
+	}
+	return row_has_ordinal_address(s, row);
 }
 
 void row_remember_addresses(struct statd *s, const struct alloc_row *row)

@@ -18,6 +18,8 @@ char *row_host_name(const struct statd *s, const struct alloc_row *row);
 bool row_keeps_lease(const struct statd *s, const struct alloc_row *row);
 /* Whether the row has an address of a StatefulSet's range. */
 bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row);
+/* Whether the row has an address of a range that has no other one for it. */
+bool row_has_only_address(const struct statd *s, const struct alloc_row *row);
 /* Whether a row from before a boot has an address that the operator may have given to another node.
  * claim_created: metadata.creationTimestamp of its claim, or NULL. */
 bool row_has_released_address(

@@ -13,6 +13,8 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_names.h"
 #include "statd/goals/follow.h"
+#include "statd/goals/inspection.h"
+#include "statd/goals/leases.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -197,6 +199,7 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 	/* a restart forgets the problem of a pending change, which the status may still show */
 	if (a->was_there && row_is_behind(g->s, allocation_row(g, a)))
 		allocation_changes_status(a, STATUS_DELAY_MS);
+	address_probe_resume(g, a);
 	link_describe(g, a);
 	link_reach(g, a, LINK_UNSEEN);
 	return a;
@@ -214,8 +217,10 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
 		/* its manager needs a socket in the namespace, which statd has only now */
-		if (!is_attached(g, row) && config_needs_advertised_router(row->config))
+		if (!is_attached(g, row) && config_takes_advertisements(row->config))
 			settle_suspect(g->s, row->claim_uid, key);
+		if (row->is_inspection_due.v)
+			inspection_resume(g->s, key);
 		++*ret_there;
 		return 0;
 	}
@@ -307,8 +312,17 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 			pod && pod->name ? pod->name : row.pod_name, row.pod_uid,
 			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
 	row_end_loss(g, a, &row);
-	if (row.leased)
-		settle_soon(g->s, row.claim_uid)->chores |= DUE(STEP_RENEW);
+	if (a->stage != LINK_IN_USE)
+		inspection_start(g->s, a->key, &row);
+	else if (row.is_inspection_due.v)
+		inspection_resume(g->s, a->key);
+	if (a->stage == LINK_IN_USE && config_takes_advertisements(row.config))
+		settle_suspect(g->s, row.claim_uid, a->key); /* for the watch, as above */
+	if (carrier_follow(g->s, a->key, &row))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	row.is_lease_new = (struct rec_bool){0};
+	if (row.leased || config_is_member(row.config))
+		leases_renew_soon(g->s, row.claim_uid);
 	(void)allocation_put(g, a, &row);
 	if (row_has_service_address(g->s, allocation_row(g, a)))
 		settle_descriptions(g->s);

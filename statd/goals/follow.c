@@ -8,6 +8,7 @@
 #include "statd/claims/claim_filter.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
+#include "statd/goals/leases.h"
 #include "statd/goals/steps.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
@@ -213,6 +214,7 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 	facts.needs_probe = a->stage == LINK_DOWN && config_has_addresses(row->config) &&
 			    manager_can(g, a, ABILITY_PROBE) &&
 			    !manager_can(g, a, ABILITY_UPDATE);
+	facts.needs_lease = lease_is_due(a, row);
 	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
 	a->stage = stage;
 	a->due |= steps_of_link(stage, &facts);
@@ -229,6 +231,7 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 		strlist_add_all(&names, &row->change->paths);
 	strlist_remove(&names, CHANGE_NODE);
 	strlist_remove(&names, CHANGE_CLUSTER);
+	strlist_remove(&names, CHANGE_LEASE);
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");

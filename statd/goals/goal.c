@@ -91,8 +91,10 @@ struct allocation *goal_add(struct goal *g, const char *key, enum aim aim)
 
 void goal_drop_allocations(struct goal *g)
 {
-	FOR_EACH_ALLOCATION (a, g)
+	FOR_EACH_ALLOCATION (a, g) {
 		free(a->key);
+		free(a->search.doubt);
+	}
 	free(take_ptr(g->allocations.v));
 	g->allocations.n = g->allocations.max = 0;
 }

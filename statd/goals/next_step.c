@@ -111,6 +111,9 @@ static struct wish toward_attached(
 		return leave(a);
 	if (goal->has_failed)
 		return nothing;
+	if (a->due & DUE(STEP_ASK))
+		return a->due & DUE(STEP_LISTEN) ? (struct wish){PHASE_DHCP, STEP_LISTEN}
+						 : (struct wish){PHASE_ADDRESS, STEP_ASK};
 	if (!a->has_socket)
 		return (struct wish){PHASE_CHECK, STEP_SOCKET};
 	if (a->due & DUE(STEP_CHECK))
@@ -125,6 +128,8 @@ static struct wish toward_attached(
 		return entering;
 	if (a->due & DUE(STEP_PROBE))
 		return first_due(a->due, PHASE_PROBE, STEP_PAUSE, STEP_PROBE);
+	if (a->due & DUE(STEP_LEASE))
+		return (struct wish){PHASE_PROBE, dhcp(goal, a).step};
 	if (a->due & DUE(STEP_ANSWERS))
 		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
 	if (a->due & DUE(STEP_RDMA))
@@ -167,8 +172,10 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return change;
 	if (!is_lost && a->due & DUE(STEP_ANSWERS))
 		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
-	if (!is_lost && a->due & DUE(STEP_RENEW))
+	if ((!is_lost || a->is_member) && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
+	if (!is_lost && a->due & DUE(STEP_INSPECT))
+		return (struct wish){PHASE_FILES, a->has_socket ? STEP_INSPECT : STEP_SOCKET};
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
 }
 
@@ -225,7 +232,9 @@ uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
 	case LINK_DOWN:
 		return once_there | DUE_IF(f->has_sysctls || f->lacks_sysctls, STEP_SYSCTL) |
 		       DUE_IF(f->has_bandwidth, STEP_GUARD) | DUE(STEP_UP);
-	case LINK_UP: return once_there | DUE_IF(f->needs_probe, STEP_PROBE);
+	case LINK_UP:
+		return once_there | DUE_IF(f->needs_probe, STEP_PROBE) |
+		       DUE_IF(f->needs_lease, STEP_LEASE);
 	case LINK_IN_USE: break;
 	}
 	return once_there | DUE_IF(f->lacks_settings, STEP_UPDATE) |

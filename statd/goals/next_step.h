@@ -69,8 +69,9 @@ enum goal_step {
 	STEP_RDMA,     /* give the sandbox its RDMA device */
 	STEP_VERIFY,   /* whether it still is as it was set up */
 	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
-	STEP_WATCH,  /* give its manager a socket in the sandbox, for its carrier or routers */
-	STEP_RESUME, /* it is prepared again, after RECOVER */
+	STEP_WATCH,   /* give its manager a socket in the sandbox, for its carrier or routers */
+	STEP_INSPECT, /* one round of checking its router and its addresses */
+	STEP_RESUME,  /* it is prepared again, after RECOVER */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
 	STEP_READ,   /* what it needs of the API server */
@@ -98,6 +99,7 @@ struct allocation_view {
 	bool has_namespace, has_socket, has_rdma_socket;
 	bool is_rdma_first; /* struct device_needs */
 	bool is_rdma_away;  /* its RDMA device may be where the device is */
+	bool is_member;     /* of a bond */
 };
 
 struct goal_view {
@@ -128,6 +130,7 @@ struct link_facts {
 	bool enters; /* the link needs a free name in a sandbox that has not had it */
 	bool has_sysctls, has_bandwidth, has_rdma;
 	bool needs_probe; /* it has addresses, and no call has probed it */
+	bool needs_lease; /* its pod would start without its address from DHCP */
 	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls, lacks_answers;
 	bool has_problem; /* with a filter, which may be over */
 };

@@ -6,6 +6,8 @@
 #include "statd/goals/monitor.h"
 #include "statd/goals/rows.h"
 
+#define SPACE_PAUSE_MS 2000
+
 /* --- the record --------------------------------------------------------------------------- */
 
 /* Fills the record, which borrows everything but the lists themselves from the rows. */
@@ -49,7 +51,8 @@ static int64_t version_of_row(const struct alloc_row *row)
 {
 	const struct device_config *c = row->config;
 
-	if (c && (config_interface(c)->source_routing_only.v ||
+	if (c && (config_interface(c)->source_routing_only.v || config_withholds_lease(c) ||
+			 (c->learnt && c->learnt->has_plain_id.v) ||
 			 packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
 			 packet_rules_use_from(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
 		return RECORD_VERSION;
@@ -68,6 +71,27 @@ static int64_t version_of(const struct claim_record *record)
 	return version;
 }
 
+static void watch_space(struct statd *s);
+
+static void on_space_due(struct retry *retry)
+{
+	struct statd *s = container_of(retry, struct statd, space_retry);
+
+	config_status_changed(&s->cluster.status);
+	watch_space(s);
+}
+
+/* The node's condition shows a full state directory. The kernel does not report when there is room again. */
+static void watch_space(struct statd *s)
+{
+	struct err err;
+
+	if (s->space_retry.is_waiting || records_check_space(&s->records, &err) == 0)
+		return;
+	s->space_retry.run = on_space_due;
+	retry_in(&s->goals.retries, &s->space_retry, SPACE_PAUSE_MS);
+}
+
 int record_write(struct statd *s, const char *claim_uid, struct err *err)
 {
 	struct claim_record record = {.uid = (char *)(uintptr_t)claim_uid};
@@ -80,6 +104,8 @@ int record_write(struct statd *s, const char *claim_uid, struct err *err)
 	free(record.monitors.v);
 	if (rc == 0)
 		strlist_remove(&s->broken, claim_uid);
+	else
+		watch_space(s);
 	return rc;
 }
 

@@ -29,6 +29,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "statd/claims/claim_lease.h"
 #include "statd/claims/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
 #include "statd/goals/addresses.h"
@@ -58,7 +59,7 @@ struct prepare {
 	struct prepare_try {
 		struct claim claim;
 		uint64_t read_ms; /* when reading the claim began */
-		json_t *pod;      /* NULL: not read; only ports with names need it */
+		json_t *pod; /* NULL: not read; only ports with names and leases that may be kept need it */
 		struct plan plan;
 		struct strlist holders; /* keys of rows that are in its way */
 		size_t n_new;
@@ -161,19 +162,23 @@ static void on_claim_read(void *ctx, const struct err *err, const json_t *object
 	goal_resume(&p->goal);
 }
 
+/* A pod that does not exist has no owner. */
 static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 {
 	struct prepare *p = ctx;
+	const bool is_for_ports = plan_names_ports(&p->try.plan);
 	struct err wrapped;
 
-	if (err) {
+	if (err && (is_for_ports || err->kind != ERR_NOT_FOUND)) {
 		wrapped = *err;
-		(void)err_wrap(&wrapped,
-			"parameters.rxQueue.podEndpoint.port: is a name, and needs the ports of pod %s/%s",
+		(void)err_wrap(&wrapped, "%s of pod %s/%s",
+			is_for_ports
+				? "parameters.rxQueue.podEndpoint.port: is a name, and needs the ports"
+				: "reading the owner",
 			p->ref.namespace, p->try.plan.pod_name);
 		goal_fail(&p->goal, &wrapped);
 	}
-	p->try.pod = json_deep_copy(pod);
+	p->try.pod = pod ? json_deep_copy(pod) : json_object();
 	goal_resume(&p->goal);
 }
 
@@ -277,6 +282,8 @@ static void choose(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
 	struct prepare_try *try = &p->try;
+	const struct address_pool_list *pools = &g->s->config.spec.address_pools;
+	const bool is_command = rpc_call_is_local(g->call);
 	struct err err;
 	const int rc = make_plan(p, &err);
 
@@ -306,7 +313,9 @@ static void choose(struct goal *g)
 		cluster_id_read(&g->s->cluster, on_cluster_id_read, g);
 		return;
 	}
-	if (rc == 0 && !try->pod && plan_names_ports(&try->plan)) {
+	if (rc == 0 && !try->pod &&
+		(plan_names_ports(&try->plan) ||
+			(!is_command && plan_needs_owner(&try->plan, pools)))) {
 		goal_repeat_step(g);
 		goal_wait(g);
 		g->s->store->ops->get_pod(
@@ -321,6 +330,7 @@ static void choose(struct goal *g)
 			holders_find(g->s, &try->claim, &try->holders);
 		return;
 	}
+	plan_learn_clients(&try->plan, pools, is_command || pod_is_of_stateful_set(try->pod));
 	try->n_new = prepare_rows_put(g, &try->plan);
 	try->has_rows = true;
 	wake_later_ones(p);

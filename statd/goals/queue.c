@@ -36,6 +36,14 @@ static void make_ready(struct goal *g)
 	(void)uv_timer_start(&all->timer, on_timer, 0, 0);
 }
 
+void node_claim_drop_leases(struct node_claim *claim)
+{
+	while (claim->leases.n > 0)
+		rec_fini(api_method_info(API_ADDRESS_LOST)->request,
+			&claim->leases.v[--claim->leases.n]);
+	free(take_ptr(claim->leases.v));
+}
+
 void queue_init(struct statd *s, void (*run)(struct goal *g))
 {
 	s->goals.run = run;
@@ -99,7 +107,7 @@ static void drop_claim(struct goal *g, struct node_claim *claim)
 	strlist_fini(&claim->suspects);
 	strlist_fini(&claim->orphans);
 	strlist_fini(&claim->returned);
-	strmap_fini(&claim->leases);
+	node_claim_drop_leases(claim);
 	strmap_fini(&claim->absences);
 	free(claim);
 }

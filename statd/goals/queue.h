@@ -11,6 +11,7 @@ void queue_init(struct statd *s, void (*run)(struct goal *g));
 void queue_close(struct statd *s);
 
 /* Returns NULL if the claim has no goal. */
+void node_claim_drop_leases(struct node_claim *claim);
 struct node_claim *node_claim_find(const struct statd *s, const char *uid);
 /* Makes the claim one of the goal's, which must not be queued. Can be repeated. */
 struct node_claim *queue_add_claim(struct goal *g, const char *uid);

@@ -160,6 +160,13 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 	row->unfinished = (struct rec_bool){is_unfinished, is_unfinished};
 	if (!row->ready_ms.set && (state == STATE_PREPARED || state == STATE_ATTACHED))
 		row->ready_ms = row->state_ms;
+	if (state == STATE_ATTACHED)
+		return;
+	/* these are of a link in a running pod */
+	(void)problem_set(row, PROBLEM_NO_CARRIER, NULL);
+	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
+	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
+	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 }
 
 void row_set_problem(struct alloc_row *row, const char *problem)

@@ -15,6 +15,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
+#include "statd/goals/inspection.h"
 #include "statd/goals/repair.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
@@ -86,6 +87,7 @@ static const struct {
 	[STEP_LOOK_FOR] = {step_look_for, NEEDS_LANE},
 	[STEP_VERIFY] = {step_verify, NEEDS_LANE},
 	[STEP_WATCH] = {step_watch, NEEDS_LANE},
+	[STEP_INSPECT] = {step_inspect, NEEDS_LANE},
 	[STEP_RESUME] = {step_resume, 0},
 	[STEP_FILES] = {step_files, 0},
 	[STEP_READ] = {step_of_kind, 0},
@@ -108,6 +110,7 @@ static struct allocation_view view_of(const struct goal *g, const struct allocat
 		return view;
 	row = allocation_row(g, a);
 	view.state = row->state.v;
+	view.is_member = config_is_member(row->config);
 	view.place = allocation_place(g, a);
 	allocation_fds(g, a, fds);
 	view.has_namespace = fds[0] >= 0;

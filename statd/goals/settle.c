@@ -17,6 +17,8 @@
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
 #include "statd/goals/follow.h"
+#include "statd/goals/inspection.h"
+#include "statd/goals/leases.h"
 #include "statd/goals/steps.h"
 
 #define DHCP_PAUSES 3
@@ -39,12 +41,6 @@ static bool is_in_ended_sandbox(const struct statd *s, const struct alloc_row *r
 		row_is_in_a_sandbox(row) ? sandbox_find(&s->sandboxes, row->sandbox_id) : NULL;
 
 	return sandbox && sandbox->has_ended;
-}
-
-static bool can_renew(const struct statd *s, const struct alloc_row *row)
-{
-	return row->leased && row_is_attached(s, row, row->sandbox_id) &&
-	       peer_conn(&s->peers, PEER_NETNSD_DHCP) && peer_conn(&s->peers, PEER_IPAM_DHCP);
 }
 
 /* After a restart the daemons connect in any order. A free that begins without those of DHCP
@@ -89,26 +85,19 @@ static void report_interrupted(struct settle *st, const struct alloc_row *row)
 	event_claim(&st->goal.s->events, &ref, EVENT_LEFTOVER_FREED, note);
 }
 
-/* The pod keeps an address without a lease: to take it away would break what may still work. */
 static void take_news(struct goal *g, const char *key)
 {
-	const char *lease = strmap_get(&goal_claim(g)->leases, key),
-		   *absence = strmap_get(&goal_claim(g)->absences, key);
-	cleanup_free char *note = lease && *lease ? xasprintf(NO_LEASE_TEXT "%s", lease) : NULL;
-	struct allocation *a;
+	const char *absence = strmap_get(&goal_claim(g)->absences, key);
+	struct allocation *a = goal_add(g, key, AIM_NONE);
 	struct alloc_row row;
 
-	if (!lease && !absence)
-		return;
-	a = goal_add(g, key, AIM_NONE);
+	if (goal_claim(g)->leases.n > 0)
+		lease_take_news(g, a);
 	allocation_take(g, a, &row);
 	if (absence)
 		row.pod_absent = (struct rec_bool){*absence != '\0', *absence != '\0'};
-	if (lease && problem_set(&row, PROBLEM_NO_LEASE, note))
+	if (carrier_follow(g->s, key, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
-	if (note)
-		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
-			EVENT_LEASE_LOST, problem_text(&row, PROBLEM_NO_LEASE));
 	(void)allocation_put(g, a, &row);
 	goal_drop_allocations(g);
 }
@@ -138,7 +127,8 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
-	       (claim->chores & (DUE_IF(can_renew(g->s, row), STEP_RENEW) |
+	       (claim->chores & (DUE_IF(lease_can_be_renewed(g->s, row), STEP_RENEW) |
+					DUE_IF(inspection_is_due(g->s, at->key), STEP_INSPECT) |
 					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 
@@ -197,7 +187,7 @@ static void choose(struct goal *g)
 	strlist_fini(&claim->appeared);
 	strlist_fini(&claim->suspects);
 	strlist_fini(&claim->orphans);
-	strmap_fini(&claim->leases);
+	node_claim_drop_leases(claim);
 	strmap_fini(&claim->absences);
 }
 
@@ -300,22 +290,11 @@ void settle_after(struct goal *g)
 	}
 }
 
-static void add_chore(struct statd *s, enum goal_step step,
-	bool (*is_needed)(const struct statd *s, const struct alloc_row *row))
-{
-	TABLE_FOR_EACH (at, s->tables.allocations)
-		if (is_needed(s, alloc_row_of(at)))
-			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(step);
-}
-
 void settle_files(struct statd *s)
 {
-	add_chore(s, STEP_FILES, lacks_files);
-}
-
-void settle_leases(struct statd *s)
-{
-	add_chore(s, STEP_RENEW, can_renew);
+	TABLE_FOR_EACH (at, s->tables.allocations)
+		if (lacks_files(s, alloc_row_of(at)))
+			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(STEP_FILES);
 }
 
 void settle_descriptions(struct statd *s)
@@ -335,17 +314,6 @@ void settle_appeared(struct statd *s, const struct table_row *at)
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key)
 {
 	strlist_add_once(&settle_soon(s, claim_uid)->suspects, key);
-}
-
-void settle_lease(struct statd *s, const struct address_lost *lost)
-{
-	const struct table_row *at = row_of_address_id(s, lost->id);
-
-	if (at)
-		strmap_set(&settle_soon(s, alloc_row_of(at)->claim_uid)->leases, at->key,
-			!lost->reason   ? ""
-			: *lost->reason ? lost->reason
-					: "no reason given");
 }
 
 void settle_absence(struct statd *s, const struct table_row *at, bool is_absent)

@@ -12,16 +12,12 @@ void settle_after(struct goal *g);
 
 /* draplugind has connected: has it write the files that are due. */
 void settle_files(struct statd *s);
-/* ipam-dhcp or its netnsd has connected: has the leases of all pods renewed. */
-void settle_leases(struct statd *s);
 /* An input of the descriptions has changed, or statd has started: brings all pods up to date (follow.h). */
 void settle_descriptions(struct statd *s);
 /* The link of this row's device has appeared on the host. */
 void settle_appeared(struct statd *s, const struct table_row *at);
 /* Has the row of this key verified. */
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key);
-/* ipam-dhcp has lost a lease, or has it again. */
-void settle_lease(struct statd *s, const struct address_lost *lost);
 /* The runtime has no sandbox of the row's pod, or has one. */
 void settle_absence(struct statd *s, const struct table_row *at, bool is_absent);
 /* The claim's object is deleted, or no longer of this node. */

@@ -23,6 +23,7 @@
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
 #include "statd/goals/follow.h"
+#include "statd/goals/leases.h"
 
 /* --- BEGIN -------------------------------------------------------------------------------- */
 
@@ -114,6 +115,8 @@ static void take_answer(struct goal *g, struct allocation *a,
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
 	if (takes_place(g, &row, r))
 		row_set_link(&row, r->link);
+	if (is_down)
+		lease_see_new_link(a, &row);
 	if (r->answers)
 		row_want_answers(&row, &r->answers->addresses);
 	is_other = take_device(&row, r);
@@ -283,17 +286,23 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 	take_change(g, a, result);
 }
 
-/* A link that the pod has set down stays down. */
+/* A link that the pod has set down stays down. The probe announces an address that returns. */
 void step_update(struct goal *g, struct allocation *a)
 {
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool gets_address = row->change &&
+				  strlist_has(&row->change->paths, CHANGE_LEASE) &&
+				  !config_withholds_lease(row->config);
+	struct device_probe probe = {.if_name = row->pod_if_name};
 	struct err err;
 
 	if (goal_record(g, &err) < 0)
 		link_step_failed(g, a, &err, NULL, true);
 	else
 		call_attach(g, a,
-			(struct device_attach){
-				.in_place = {true, true}, .keep_down = {true, true}},
+			(struct device_attach){.in_place = {true, true},
+				.keep_down = {true, true},
+				.probe = gets_address ? &probe : NULL},
 			on_updated);
 }
 

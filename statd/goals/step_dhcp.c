@@ -11,7 +11,8 @@
  *
  * LEASE follows the setup, which decides the link's MAC address and VLAN. RELEASE precedes the
  * free. While the pod runs, ipam-dhcp has a socket in the pod's namespace (RENEW). Only the first
- * depends on the pool: the row has the address, whatever the configuration says later.
+ * depends on the pool: the row has the address, whatever the configuration says later. An attach
+ * repeats LEASE in the pod's namespace if an earlier sandbox has had the address (leases.h).
  *
  * For a pool with conflictDetection the link makes the same visit to ask other hosts (step_ask.c).
  *
@@ -20,10 +21,16 @@
  */
 #include "statd/goals/steps.h"
 
+#include <string.h>
+#include <strings.h>
+
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
+#include "statd/claims/claim_defaults.h"
 #include "statd/goals/address_rivals.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/follow.h"
+#include "statd/goals/leases.h"
 
 #define DUE_OF_DHCP                                                                            \
 	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
@@ -55,18 +62,16 @@ static void forget_lease(struct goal *g, struct allocation *a)
 	(void)allocation_put(g, a, &row);
 }
 
+/* A daemon that has ended gets all leases when it connects again. */
 static void renewal_failed(struct goal *g, struct allocation *a, const struct err *err)
 {
-	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *id = row_address_id(row);
-
-	LOG(WARN, FIELDS(F("err", err->message)), "the DHCP lease of %s, %s, is not renewed",
-		id, row->leased);
-	/* a daemon that has ended gets all leases when it connects again */
-	if (err->kind != ERR_DEADLINE && err->kind != ERR_BUSY)
-		return;
-	a->claim->chores |= DUE(STEP_RENEW);
-	g->silent = g->peer;
+	if (err->kind == ERR_DEADLINE || err->kind == ERR_BUSY) {
+		a->claim->chores |= DUE(STEP_RENEW);
+		g->silent = g->peer;
+	} else {
+		g->silent = PEER_NONE;
+	}
+	lease_set_renewal(g, a, err);
 }
 
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
@@ -74,6 +79,8 @@ void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
 	a->due &= ~DUE_OF_DHCP;
 	if (a->aim == AIM_PREPARED) {
 		goal_fail(g, err);
+	} else if (a->aim == AIM_ATTACHED) {
+		attach_failed(g, a, err, NULL);
 	} else if (a->aim == AIM_KEEP) {
 		renewal_failed(g, a, err);
 	} else {
@@ -217,24 +224,92 @@ void step_packet_socket(struct goal *g, struct allocation *a)
 	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
 }
 
-static void take_lease(
-	struct goal *g, struct allocation *a, const struct address_result *result)
+static void drop_leased_address(struct alloc_row *row)
 {
-	const char *why = taken_node_use(&g->s->address_turns.taken, result->addresses.v[0]);
-	struct alloc_row row;
+	struct interface_options *options = row->config->interface;
+	struct address_option *old = LIST_FIND(&options->addresses, address, row->leased);
+	const struct address_option *end = options->addresses.v + options->addresses.n;
+
+	if (!old)
+		return;
+	rec_fini(&rec_address_option, old);
+	memmove(old, old + 1, (size_t)(end - old - 1) * sizeof(*old));
+	options->addresses.n--;
+}
+
+/* A client whose identifier is not the pod's stable MAC address is another one for the next pod. */
+static bool is_stable_client(const struct device_config *config, const char *client_mac)
+{
+	const char *stable =
+		config_mac(config) ? config_mac(config) : learnt_of(config)->client_mac;
+
+	return stable && client_mac && strcasecmp(stable, client_mac) == 0;
+}
+
+static void learn_lease(
+	struct goal *g, struct alloc_row *row, const struct address_result *result)
+{
+	const struct taken_addresses *taken = &g->s->address_turns.taken;
+	const char *why = taken_is_next_hop(taken, result->addresses.v[0])
+				  ? NULL
+				  : taken_node_use(taken, result->addresses.v[0]);
+	struct learnt *learnt = config_learnt(row->config);
 	struct err err;
 
-	allocation_take(g, a, &row);
+	if (row->leased)
+		drop_leased_address(row);
 	if (why)
 		(void)err_set(&err, ERR_BUSY, "the DHCP server has given %s, but %s",
 			result->addresses.v[0], why);
-	if (why || row_learn(g->s, &row, result, &err) < 0)
+	if (why || row_learn(g->s, row, result, &err) < 0)
 		goal_fail(g, &err);
 	/* also of a lease that is refused, so that the undo gives it back */
-	row.leased = xstrdup(result->addresses.v[0]);
-	config_learnt(row.config)->lease = xstrdup(row.leased);
-	str_replace(&row.config->learnt->client_mac, result->client_mac);
+	str_replace(&row->leased, result->addresses.v[0]);
+	str_replace(&learnt->lease, row->leased);
+	learnt->returns.v &= is_stable_client(row->config, result->client_mac);
+	str_replace(&learnt->client_mac, result->client_mac);
+	learnt->lease_end = lease_end_after(result->seconds);
+}
+
+/* The server may have reserved the address for a pod that is the node's router. If a host answers for it, the next
+ * try refuses it. */
+static void ask_if_next_hop(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!taken_is_next_hop(&g->s->address_turns.taken, row->leased))
+		return;
+	a->search.asked = 1u << (row->config->interface->addresses.n - 1);
+	a->search.round = 0;
+	a->due |= DUE(STEP_ASK);
+}
+
+/* In a pod the link is up already, and gets the address as an update. */
+static void take_lease(
+	struct goal *g, struct allocation *a, const struct address_result *result)
+{
+	struct alloc_row row;
+
+	lease_drop_news(g, a);
+	allocation_take(g, a, &row);
+	if (!result->is_unanswered.v)
+		learn_lease(g, &row, result);
+	row.is_lease_new = (struct rec_bool){true, true};
+	if (a->aim == AIM_ATTACHED && !goal_has_failed(g)) {
+		lease_set_withheld(&row, false);
+		(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
+		if (row.filter)
+			row.filter->rules.v = 0;
+	}
 	(void)allocation_put(g, a, &row);
+	if (a->aim == AIM_PREPARED && !goal_has_failed(g))
+		ask_if_next_hop(g, a);
+	if (a->aim != AIM_ATTACHED || goal_has_failed(g))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	link_describe(g, a);
+	link_reach(g, a, LINK_UP);
+	a->due |= DUE(STEP_UPDATE);
 }
 
 static void on_asked(struct goal *g, struct allocation *a, const struct err *err,
@@ -252,6 +327,8 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 		take_lease(g, a, result);
 	} else if (g->now.step == STEP_RELEASE) {
 		forget_lease(g, a);
+	} else {
+		lease_set_renewal(g, a, NULL);
 	}
 }
 
@@ -271,6 +348,12 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 		.iaid = iaid_of(row),
 		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
 		.host_name = host_name,
+		.has_plain_id = learnt_of(row->config)->has_plain_id,
+		.seconds = method == API_ADDRESS_RENEW ? lease_seconds_left(row)
+						       : (struct rec_int){0},
+		.is_withheld = {method == API_ADDRESS_RENEW &&
+					config_withholds_lease(row->config),
+			true},
 	};
 
 	goal_call(g, PEER_IPAM_DHCP, method, &request, &g->sockets.packet_fd, on_asked);
@@ -287,11 +370,14 @@ void step_lease(struct goal *g, struct allocation *a)
 		.broadcast = row->prepared->shares_mac,
 		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
 		.host_name = host_name,
+		.has_plain_id = learnt_of(row->config)->has_plain_id,
+		.address = row->leased,
+		.seconds = lease_seconds_left(row),
 	};
 	cleanup_ip_set struct ip_set of_node = {0};
 
 	row_rival_addresses(g->s, row, &request.taken);
-	taken_add_node(&g->s->address_turns.taken, &of_node);
+	taken_add_living_node(&g->s->address_turns.taken, &of_node);
 	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
 	ip_set_format(&of_node, &request.of_node);
 	goal_call(g, PEER_IPAM_DHCP, API_ADDRESS_LEASE, &request, &g->sockets.packet_fd,

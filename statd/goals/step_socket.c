@@ -20,11 +20,14 @@ static void socket_failed(struct goal *g, struct allocation *failed, const struc
 
 	if (failed->aim == AIM_KEEP) {
 		const bool is_for_watch = failed->due & DUE(STEP_WATCH);
+		const bool is_for_update = !is_for_watch && failed->due & DUE(STEP_UPDATE);
 
-		failed->due &= ~DUE(is_for_watch ? STEP_WATCH : STEP_UPDATE);
+		/* an inspection repeats its round by itself */
+		failed->due &=
+			~(DUE(is_for_watch ? STEP_WATCH : STEP_UPDATE) | DUE(STEP_INSPECT));
 		if (is_for_watch)
 			watch_failed(g, failed, err);
-		else
+		else if (is_for_update)
 			link_step_failed(g, failed, err, NULL, true);
 	} else if (place == PLACE_VISIT && failed->due & DUE(STEP_VISIT_ATTACH)) {
 		dhcp_failed(g, failed, err);

@@ -8,6 +8,9 @@
  *	of a plugin    fails this try: the plugin is asked again
  *	of the claim   is refused if the node has it in the device's network, and else reported
  *
+ * A next hop may be the pod itself, as a router. So the pod gets that address if its source has no
+ * other one, and no host answers for it.
+ *
  * The manager is asked for each device, so its answer also has what the node got a moment ago. It
  * decides which addresses other hosts are asked for (step_ask.c).
  */
@@ -65,6 +68,10 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	swap.claim_name = row.claim_name;
 	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
 		&swap, row.config, err);
+	if (rc == 0 && a->aim == AIM_ATTACHED) {
+		row_outdate_files(&row);
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
 	(void)allocation_put(g, a, &row);
 	/* the operator enlarges a part whose addresses are taken */
 	if (rc < 0 && s->cluster.object.is_operators && !pool->node_local.v)
@@ -73,41 +80,22 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	return rc;
 }
 
-int address_wait_if_ordinal(struct goal *g, struct allocation *a, size_t i, const char *why)
+int address_skip(
+	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
-	struct err err;
+	const char *address = address_at(g, a, i);
+	cleanup_free char *source = row_address_source(row);
 
-	if (!pool || !address_pool_range_of_pod(pool, row->claim_namespace, row->pod_name,
-			     is_ipv6(address_at(g, a, i))))
-		return 0;
-	(void)err_set(&err, ERR_BUSY,
-		"address pool %s: pod %s waits for its address %s, because %s", pool->name,
-		row->pod_name, address_at(g, a, i), why);
-	goal_fail(g, &err);
-	return -1;
-}
-
-int address_skip(struct goal *g, struct allocation *a, size_t i, const char *why)
-{
-	const struct address_pool *pool = row_address_pool(g->s, allocation_row(g, a));
-	struct err err;
-
-	if (address_wait_if_ordinal(g, a, i, why) < 0)
-		return -1;
-	if (pool && pool->ranges.n > 0) {
-		if (replace(g, a, pool, i, &err) == 0)
-			return 0;
-	} else {
-		cleanup_free char *source = row_address_source(allocation_row(g, a));
-
-		(void)err_set(&err, ERR_BUSY, "%s has given %s, but %s", source,
-			address_at(g, a, i), why);
-		g->gets_other_address = true;
-	}
-	goal_fail(g, &err);
-	return -1;
+	if (pool && address_pool_range_of_pod(
+			    pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
+		return err_set(err, ERR_BUSY, "%s: pod %s waits for its address %s, because %s",
+			source, row->pod_name, address, why);
+	if (pool && pool->ranges.n > 0)
+		return replace(g, a, pool, i, err);
+	g->gets_other_address = true;
+	return err_set(err, ERR_BUSY, "%s has given %s, but %s", source, address, why);
 }
 
 /* --- the survey --------------------------------------------------------------------------- */
@@ -137,18 +125,36 @@ static int check_static(struct goal *g, struct allocation *a, size_t i,
 	return why ? 1 : 0;
 }
 
+/* Whether the address is a next hop of the node, and the only one that the pod's source gives it. */
+static bool may_be_router(struct goal *g, const struct allocation *a, const char *address)
+{
+	struct taken_addresses *taken = &g->s->address_turns.taken;
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+
+	if (!pool || !taken_is_next_hop(taken, address))
+		return false;
+	return pool->ipam ? taken_is_given_again(taken, address)
+			  : row_has_only_address(g->s, row);
+}
+
 /* Returns 1 if one was replaced, and -1 if the goal has failed. */
 static int skip_those_of_node(struct goal *g, struct allocation *a)
 {
 	int n_skipped = 0;
+	struct err err;
 
 	for (size_t i = a->search.n_static; i < count_addresses(g, a); i++) {
 		const char *why =
 			taken_node_use(&g->s->address_turns.taken, address_at(g, a, i));
 
-		if (why && address_skip(g, a, i, why) < 0)
+		if (!why || may_be_router(g, a, address_at(g, a, i)))
+			continue;
+		if (address_skip(g, a, i, why, &err) < 0) {
+			goal_fail(g, &err);
 			return -1;
-		n_skipped += why != NULL;
+		}
+		n_skipped++;
 	}
 	return n_skipped > 0;
 }
@@ -178,7 +184,10 @@ static void choose_questions(
 			goal_fail(g, &err);
 			return;
 		}
-		if (rc > 0 || !is_asked_for(pool, is_static, is_near))
+		if (rc > 0 ||
+			!(is_asked_for(pool, is_static, is_near) ||
+				(!is_static && taken_is_next_hop(&g->s->address_turns.taken,
+						       address_at(g, a, i)))))
 			continue;
 		a->search.asked |= 1u << i;
 		has_far |= !is_near;

@@ -13,6 +13,7 @@
 #include "statd/goals/steps.h"
 
 #include "common/base/log.h"
+#include "common/record/check.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/goals/follow.h"
 
@@ -141,6 +142,21 @@ static void follow_node(struct goal *g, struct allocation *a)
 		link_reach(g, a, LINK_IN_USE);
 }
 
+static bool has_ipv6_beyond(const struct strlist *addresses, const struct strlist *others)
+{
+	for (size_t i = 0; i < addresses->n; i++)
+		if (is_ipv6(addresses->v[i]) && !strlist_has(others, addresses->v[i]))
+			return true;
+	return false;
+}
+
+/* An advertised address has come or gone. The update reads it into the row. */
+static bool ipv6_differs(const struct alloc_row *row, const struct strlist *present)
+{
+	return has_ipv6_beyond(present, &row->addresses) ||
+	       has_ipv6_beyond(&row->addresses, present);
+}
+
 static void on_verified(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
@@ -163,7 +179,9 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 	set_impaired(g, a, verdict->lost ? NULL : verdict->impaired);
 	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
 		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
-	else if (verdict->is_outdated.v)
+	else if (verdict->is_outdated.v ||
+		 (verdict->link &&
+			 ipv6_differs(allocation_row(g, a), &verdict->link->addresses)))
 		follow_node(g, a);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&

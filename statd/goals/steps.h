@@ -79,15 +79,16 @@ step_fn step_survey;
 void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err);
 /* An address of the allocation's parameters, borrowed until the row changes. */
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
-/* For an address of a pool that is taken; why: "the node has it". Replaces it, or fails the goal and returns -1. */
-int address_skip(struct goal *g, struct allocation *a, size_t i, const char *why);
-/* If the address is that of the pod's ordinal, which has no replacement, fails the goal and returns -1. */
-int address_wait_if_ordinal(struct goal *g, struct allocation *a, size_t i, const char *why);
+/* Replaces an address of a pool that is taken; why: "the node has it". Fails if the source has no other one now. */
+int address_skip(
+	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err);
 /* For a static address that is taken, which stays. */
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
+/* Makes the rounds due that the prepare has left to the attach. */
+void address_probe_resume(struct goal *g, struct allocation *a);
 
 /* step_dhcp.c */
 step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;

@@ -12,6 +12,7 @@
 #include "statd/goals/next_step.h"
 #include "statd/node/node.h"
 
+struct address_doubt;
 struct audit;
 
 /* A claim that has a goal. It works on one goal at a time, in the order of their arrival. */
@@ -30,7 +31,8 @@ struct node_claim {
 	struct strlist suspects; /* keys of rows that are to be verified */
 	struct strlist orphans;  /* keys of rows that the claim's object no longer has */
 	bool is_gone;            /* its object is deleted, or no longer of this node */
-	struct strmap leases;    /* key -> why its address has no lease; "": it has one again */
+	struct REC_LIST(
+		struct address_lost) leases; /* the last report of ipam-dhcp for each ID */
 	struct strmap
 		absences; /* key -> "yes" if the runtime has no sandbox of its pod, or "" */
 	/* for repair.c */
@@ -48,6 +50,9 @@ struct turn {
 	struct turn *sibling;     /* of the same goal */
 };
 
+/* How long other hosts are listened to: step_ask.c. */
+enum search_pace { PACE_USUAL, PACE_SLOW, PACE_DOUBT };
+
 /* The search for addresses that neither the node nor another host has. */
 struct address_search {
 	uint64_t since_ms;
@@ -55,6 +60,8 @@ struct address_search {
 	size_t n_static;     /* the first addresses of the parameters are the claim's own */
 	uint32_t asked;      /* a bit for each address that other hosts are asked for */
 	unsigned round, n_skipped;
+	enum search_pace pace;
+	struct address_doubt *doubt; /* NULL: no answer is being checked */
 };
 
 /* What a goal wants of one row of the allocations table, and how far it is. */

@@ -66,6 +66,8 @@ struct goals {
 	struct lane lanes[MANAGERS_MAX];
 	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
 	struct retries retries;
+	struct inspection *inspections;
+	struct retry lease_alarm; /* runs while nothing renews a lease: leases.c */
 };
 
 struct offer {
@@ -127,6 +129,7 @@ struct statd {
 	struct publisher publisher;
 	struct offer offer;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
+	struct retry space_retry; /* runs while the state directory is full */
 	struct retry health_retry;
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */

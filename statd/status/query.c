@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
+#include "statd/goals/leases.h"
 #include "statd/goals/rows.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
@@ -210,8 +211,12 @@ static void add_missing_slices(const struct statd *s, struct strlist *missing)
 
 void query_missing(const struct statd *s, struct strlist *missing)
 {
+	struct err err;
+
 	if (s->waiting)
 		strlist_printf(missing, "waiting for %s", s->waiting);
+	if (records_check_space(&s->records, &err) < 0)
+		strlist_printf(missing, "%s, so no device can be prepared, repaired or freed", err.message);
 	if (!s->configured)
 		return;
 	for (int m = 0; manager_types[m]; m++)
@@ -397,6 +402,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);
 	address_notes(s, &r.notes);
+	leases_note(s, &r.notes);
 	problem_notes(s, &r.notes);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);

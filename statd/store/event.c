@@ -39,6 +39,8 @@ static const struct {
 	[EVENT_FILTER_FAILED] = {"FilterOutdated", "Warning", "Configure"},
 	[EVENT_DEVICE_UPDATED] = {"DeviceUpdated", "Normal", "Configure"},
 	[EVENT_DEVICE_OUTDATED] = {"DeviceOutdated", "Warning", "Configure"},
+	[EVENT_NO_CARRIER] = {"NoCarrier", "Warning", "Verify"},
+	[EVENT_ROUTER_SILENT] = {"RouterSilent", "Warning", "Verify"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

@@ -24,13 +24,15 @@ enum event_reason {
 	EVENT_ATTACH_WAITS,   /* pod: what its attach waits for */
 	EVENT_OUTSIDE_LIMITS, /* pod: its device would be refused under the present limits */
 	EVENT_ADDRESS_SKIPPED,  /* pod: another host has an address of its pool */
-	EVENT_ADDRESS_CONFLICT, /* pod: something else has its static address */
+	EVENT_ADDRESS_CONFLICT, /* pod: something else has its address */
 	EVENT_DEVICE_LOST,      /* pod: the kernel has taken its device */
 	EVENT_DEVICE_REPAIRED,  /* pod: it has that again */
 	EVENT_DEVICE_IMPAIRED,  /* pod: its device lacks something that it had */
 	EVENT_FILTER_FAILED,    /* pod: it runs without the filter that it is to have */
 	EVENT_DEVICE_UPDATED,   /* pod: its device has got a change of the configuration */
 	EVENT_DEVICE_OUTDATED,  /* pod: its device cannot get a change */
+	EVENT_NO_CARRIER,       /* pod */
+	EVENT_ROUTER_SILENT,    /* pod: its router answers the node only */
 	EVENT_REASON_MAX
 };
 

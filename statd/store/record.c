@@ -13,6 +13,7 @@
 #include <linux/magic.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -485,6 +486,19 @@ int records_write(const struct records *r, const struct claim_record *record, st
 		rc = file_write_unsynced(
 			r->claims_fd, file, line.data + 1, line.len - 1, 0600, err);
 	return rc < 0 ? err_wrap(err, "state directory %s", r->path) : 0;
+}
+
+int records_check_space(const struct records *r, struct err *err)
+{
+	struct statfs fs;
+
+	if (r->dir_fd < 0 || fstatfs(r->dir_fd, &fs) < 0)
+		return 0;
+	if ((unsigned long)fs.f_flags & ST_RDONLY)
+		return err_set(err, ERR_UNAVAILABLE, "the state directory %s is read-only", r->path);
+	if ((fs.f_blocks > 0 && fs.f_bavail == 0) || (fs.f_files > 0 && fs.f_ffree == 0))
+		return err_set(err, ERR_UNAVAILABLE, "the file system of the state directory %s is full", r->path);
+	return 0;
 }
 
 int records_remove(const struct records *r, const char *uid, struct err *err)

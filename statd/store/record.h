@@ -30,7 +30,8 @@
 #include "common/wire/api.h"
 
 /* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
- * 4 has sourceRoutingOnly, and protocols without ports in a claim's filter. A record gets the lowest version that it needs. */
+ * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, and a plain client identifier.
+ * A record gets the lowest version that it needs. */
 #define RECORD_VERSION            4
 #define RECORD_VERSION_FILTERED   3
 #define RECORD_VERSION_UNFILTERED 2
@@ -80,6 +81,8 @@ int records_set_complete(struct records *r, struct err *err);
 /* Writes a new version of the claim's record. */
 int records_write(const struct records *r, const struct claim_record *record, struct err *err);
 /* Succeeds if there is none. */
+/* Fails if its file system is full or read-only. */
+int records_check_space(const struct records *r, struct err *err);
 int records_remove(const struct records *r, const char *uid, struct err *err);
 /* Whether the claim has a record, readable or not. */
 bool records_has(const struct records *r, const char *uid);

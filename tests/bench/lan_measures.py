@@ -5,7 +5,10 @@ The claims take turns with those of the last release, so that the machine's othe
 """
 
 import contextlib
+import json
 import os
+import subprocess
+import time
 import types
 from collections import defaultdict
 
@@ -16,6 +19,8 @@ from children_measures import PARENT, ip, pause
 from node import Node, daemons_with
 from world import add_pod_network
 
+PLUGINS = "/usr/lib/cni"
+SANDBOX_SECONDS = 0.1
 OTHERS = 8  # claims that are prepared at the same time as the one that is timed
 LAN = {"subnet": "192.0.2.0/24", "rangeStart": "192.0.2.100"}
 OUTSIDE = {"name": "outside", "ranges": [{"subnet": "172.20.0.0/24"}]}
@@ -74,6 +79,57 @@ def prepare_behind(node, pool):
     return took
 
 
+def start_with_sandbox(node):
+    """Nanoseconds of the two calls for the README's network, with the runtime's work between them."""
+    claim = node.claim("lan-0")
+    pause()
+    took = claim.prepare()
+    time.sleep(SANDBOX_SECONDS)
+    took += claim.run(node.pod)
+    claim.stop(node.pod)
+    claim.unprepare()
+    node.wait_status_written()
+    return took
+
+
+def add_by_plugins(node):
+    """Nanoseconds of the ADD of Debian's macvlan with host-local, in the same pod."""
+    ipam = {"type": "host-local", "dataDir": str(node.directory / "cni"), "ranges": [[LAN]]}
+    network = {"cniVersion": "1.0.0", "name": "lan", "master": PARENT, "ipam": ipam}
+    variables = {"CONTAINERID": "bench", "NETNS": str(node.pod), "IFNAME": "net1", "PATH": PLUGINS}
+
+    def call(command):
+        environment = {f"CNI_{k}": v for k, v in (variables | {"COMMAND": command}).items()}
+        text, began = json.dumps(network).encode(), time.perf_counter_ns()
+        subprocess.run(
+            [f"{PLUGINS}/macvlan"], input=text, env=environment, check=True, capture_output=True
+        )
+        return time.perf_counter_ns() - began
+
+    pause()
+    time.sleep(SANDBOX_SECONDS)
+    took = call("ADD")
+    call("DEL")
+    return took
+
+
+def beside_plugins(report, chosen):
+    network = {"name": "lan", "parent": PARENT, "subnet": LAN["subnet"], "range": "192.0.2.200-239"}
+    with Node(directory=chosen.dir, build=procs.BUILD) as node:
+        node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
+        node.daemon_names = daemons_with("dmgr-macvlan")
+        node.start()
+        node.pod = node.netns("pod")
+        add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
+        times = [
+            (add_by_plugins(node), start_with_sandbox(node)) for _ in range(min(chosen.reps, 100))
+        ]
+    of_plugins, own = zip(*times, strict=True)
+    name = "ADD of macvlan and host-local"
+    rows = [(name, of_plugins, None), ("prepare and RunPodSandbox, 100 ms apart", own, name)]
+    report.latencies("lan_plugins", "The README's network; the ratio should be at most 0.7", rows)
+
+
 def lan(report, chosen):
     version = releases.LAST
     old_build = releases.released(version).build
@@ -83,6 +139,9 @@ def lan(report, chosen):
     ip(f"address add 192.0.2.10/24 dev {PARENT}")
     with contextlib.ExitStack() as stack:
         stack.callback(ip, f"link delete {PARENT}")
+        ip(f"route add default via 192.0.2.1 dev {PARENT}")
+        beside_plugins(report, chosen)
+        ip("route delete default")
         old = stack.enter_context(node_on_lan(chosen.dir, old_build, [OUTSIDE]))
         new = stack.enter_context(node_on_lan(chosen.dir, procs.BUILD, POOLS))
         for _ in range(min(chosen.reps, 100)):

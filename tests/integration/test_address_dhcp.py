@@ -202,15 +202,16 @@ def test_renewal_after_an_attach_without_an_answer(node, server):
     with Pod() as pod:
         node.netnsd_dhcp.suspend()
         node.attach(pod)
-        node.statd.wait_log("the DHCP lease of .* is not renewed")
+        node.statd.wait_log("its DHCP lease is not renewed")
         before = server.count("DHCPACK")
         node.netnsd_dhcp.resume()
         wait_for(lambda: server.count("DHCPACK") > before, 10, "a renewal")
+        assert not node.rows()[0].get("Problems")
         node.detach()
 
 
 def test_lease_is_lost(node, server):
-    """The pod keeps its address, and the claim says what is wrong."""
+    """The claim says what is wrong, also if its manager is too old to remove the address."""
     server.start("--dhcp-option=58,3", "--dhcp-option=59,4", "--dhcp-authoritative", lease="2m")
     node.prepare()
     with Pod() as pod:
@@ -219,7 +220,7 @@ def test_lease_is_lost(node, server):
         server.leases.unlink()
         server.start("--dhcp-authoritative", addresses="10.8.0.200,10.8.0.209")
         wait_for(lambda: "has no DHCP lease" in str(node.claim.status), 30, lambda: node.claim.status)
-        assert [problem["kind"] for problem in node.rows()[0]["Problems"]] == ["no-lease"]
+        assert "no-lease" in [problem["kind"] for problem in node.rows()[0]["Problems"]]
         assert "has no DHCP lease" in str(node.status()["notes"])
         node.detach()
     node.unprepare()

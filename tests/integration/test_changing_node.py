@@ -9,7 +9,7 @@ import pytest
 
 import netclaim as nc
 from child_node import link_in
-from lan_node import LanNode
+from lan_node import LanNode, kinds, power_off
 from node_builder import Use
 from procs import wait_for
 from world import LAN, LAN_SUBNETS, PEER, ROUTER, UPLINK, WIRE, configure, reaches, source_seen
@@ -28,21 +28,6 @@ def node(procs, rundir, world):
 def start(node, network):
     node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
     node.start_daemons("netnsd", "dmgr-macvlan")
-
-
-def kinds(node):
-    return [problem["kind"] for row in node.rows() for problem in row.get("Problems", ())]
-
-
-def power_off(node, use):
-    """Only the claim's status is left, and the pod will get a new sandbox."""
-    node.wait_status_written()
-    for name in node.daemons:
-        node.kill(name)
-    shutil.rmtree(node.state_dir)
-    use.pod.ip("link delete net1")
-    use.pod = None
-    use.sandbox["sandboxID"] += "-2"
 
 
 def plug(world, name, mac, to):

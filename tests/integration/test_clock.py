@@ -3,12 +3,10 @@
 comes sooner. Only what is shown to people has the new time. The other clock jumps where a test would take minutes."""
 import datetime
 import itertools
-import mmap
-import struct
-import subprocess
 
 import pytest
 
+from clock import Clock
 from procs import BUILD, wait_for
 from test_faults import Life, netns, node  # noqa: F401 (fixtures)
 from test_kube import (  # noqa: F401 (fixtures)
@@ -18,55 +16,7 @@ from test_starved import wait_asleep
 pytestmark = [pytest.mark.needs_root,
               pytest.mark.skipif("asan" in BUILD.name, reason="the sanitizer's library is to be the first")]
 
-LIBRARY = r"""
-#include <fcntl.h>
-#include <stdlib.h>
-#include <sys/mman.h>
-#include <sys/syscall.h>
-#include <time.h>
-#include <unistd.h>
-static const long *jump; /* of the wall clock, and of the others */
-__attribute__((constructor)) static void begin(void)
-{
-	jump = mmap(NULL, 2 * sizeof(*jump), PROT_READ, MAP_SHARED, open(getenv("CLOCK_JUMP"), O_RDONLY), 0);
-}
-int clock_gettime(clockid_t id, struct timespec *now)
-{
-	int r = (int)syscall(SYS_clock_gettime, id, now);
-	now->tv_sec += jump[id != CLOCK_REALTIME && id != CLOCK_REALTIME_COARSE];
-	return r;
-}
-time_t time(time_t *ret)
-{
-	struct timespec now;
-	clock_gettime(CLOCK_REALTIME, &now);
-	if (ret)
-		*ret = now.tv_sec;
-	return now.tv_sec;
-}
-"""
 HOUR, YEAR = 3600, 365 * 24 * 3600
-
-
-class Clock:
-    """Of each process that is started with its environment."""
-
-    def __init__(self, directory):
-        source, library, jump = (directory / name for name in ("clock.c", "clock.so", "clock.jump"))
-        source.write_text(LIBRARY)
-        subprocess.run(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, source], check=True)
-        jump.write_bytes(bytes(16))
-        self.environment = {"LD_PRELOAD": str(library), "CLOCK_JUMP": str(jump)}
-        with open(jump, "r+b") as file:
-            self.memory = mmap.mmap(file.fileno(), 16)
-
-    def jump(self, seconds):
-        """From the time that it is."""
-        self.memory[:8] = struct.pack("q", seconds)
-
-    def let_pass(self, seconds):
-        """Since the start, by all clocks but that."""
-        self.memory[8:] = struct.pack("q", seconds)
 
 
 @pytest.fixture

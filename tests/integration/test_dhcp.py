@@ -70,7 +70,7 @@ def test_lease(statd, server, pod):
     server.start("--dhcp-option=121,10.0.0.0/8,10.8.0.2,0.0.0.0/0,10.8.0.1")
     got = statd.call("address.lease", pod)
     address = server.given()[DEVICE]
-    assert got == {"addresses": [f"{address}/24"],
+    assert got == {"addresses": [f"{address}/24"], "seconds": 3600,
                    "routes": [{"destination": "10.0.0.0/8", "gateway": "10.8.0.2"}, {"destination": "0.0.0.0/0", "gateway": SERVER}]}
     # another device has another one, and the first the same again, also from a process that knows nothing of it
     other = statd.call("address.lease", pod, "other.eth1")["addresses"]

@@ -286,7 +286,7 @@ def test_parent_that_stays_takes_nothing(node, world, change):
         node.wait_peer("dmgr-macvlan", "missing")
         node.start_manager()
         use.attach()  # behind all goals of the claim
-        assert (kinds(node), link_in(use.pod)["ifindex"]) == ([[]], index)
+        assert kinds(node) in ([[]], [["no-carrier"]]) and link_in(use.pod)["ifindex"] == index
 
 
 @pytest.mark.in_vm

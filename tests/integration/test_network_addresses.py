@@ -27,9 +27,9 @@ def check(networks, *options, head=""):
         ([f"{LAN}, range: 10.0.0.0/24"], "-"),
         (["name: lan, subnet: 'fd00::/64', range: 'fd00::a - ff'"], "fd00::a-fd00::ff"),
         ([f"{LAN}, address: 10.0.0.53"], "53-53"),
-        ([f"{LAN}, exclude: [10.0.0.0/25, 10.0.0.200, 10.0.0.240-250]"], "128-199 201-239 251-254"),
-        ([LAN, "name: dns, address: 10.0.0.53/24"], "1-52 54-254"),
-        ([LAN, "name: dns, subnet: 10.0.0.0/24, range: 10.0.0.1-10.0.0.1"], "2-254"),
+        ([f"{LAN}, exclude: [10.0.0.0/25, 10.0.0.200, 10.0.0.240-250]"], "128-199 201-239 251-253"),
+        ([LAN, "name: dns, address: 10.0.0.53/24"], "2-52 54-253"),
+        ([LAN, "name: dns, subnet: 10.0.0.0/24, range: 10.0.0.2-10.0.0.2"], "3-253"),
     ],
 )
 def test_ranges(networks, ends):

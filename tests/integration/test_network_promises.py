@@ -77,8 +77,9 @@ def test_hosts_have_time_to_answer_an_address_probe(node, world):
     for number in range(10):
         use = Use(node, f"lan-{number}", None)
         with frames.packet_socket(world.peer, f"far-{UPLINK}") as wire:
-            began = time.monotonic()
+            use.pod, began = world.pod(), time.monotonic()
             use.prepare()
+            use.attach()
             assert time.monotonic() - began >= 0.030
             target = bytes(6) + frames.packed(f"192.0.2.{200 + number}")  # of an ARP request
             while wire.recv(2000)[32:42] != target:

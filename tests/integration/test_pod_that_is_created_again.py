@@ -16,7 +16,7 @@ import mprpc
 import netclaim as nc
 from child_node import link_in
 from dhcpd import Dhcpd
-from lan_node import RANGE, RANGE6, addresses_of
+from lan_node import RANGE, RANGE6, addresses_of, write_pod
 from node_builder import Node
 from procs import BUILD, STATD_USER, wait_for
 from world import HOST, LAN, NODE, UPLINK, reaches
@@ -88,6 +88,7 @@ def replica(node, name="db-0", interface=STABLE | OF_POOL, device=0, parameters=
     claim.path.unlink()
     claim.path = node.claims_dir / f"{claim.namespace}_{claim.name}.json"
     claim.write()
+    write_pod(claim, "db" if name.startswith("db-") else None)
     return use
 
 

@@ -1227,13 +1227,13 @@ def options_of(text):
 
 
 def commands_of(text):
-    return set(re.findall(r"^  (\w+)(?: \[\w+\](?:\.\.\.)?)?  +", text.split("Commands:\n")[1], re.MULTILINE))
+    return set(re.findall(r"^  (\w+)(?: [A-Z]+)?(?: \[\w+\](?:\.\.\.)?)?  +", text.split("Commands:\n")[1], re.MULTILINE))
 
 
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 35 and len(commands) == 17
+    assert len(options) == 35 and len(commands) == 18
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:

@@ -2,8 +2,10 @@
 """netclaim on the node of a World, with devices of each kind on the LAN of the node's uplink."""
 
 import json
+import shutil
 
 import netclaim as nc
+import node_builder
 from adapter_node import Use
 from adapters import Simulation
 from child_node import ChildNode
@@ -52,11 +54,12 @@ class LanNode(ChildNode):
             {"parentIfName": UPLINK} | (parent or {}), sriov=sriov, address_pools=pools, **more
         )
 
-    def start_networks(self, *networks, **spec):
+    def start_networks(self, *networks, statd=(), **spec):
         """Macvlan networks in the short form."""
         self.configure(nc.config({}, []) | {"spec": {"networks": list(networks)} | spec})
         has_dhcp = any(network.get("dhcp") for network in networks)
-        self.start_daemons("netnsd", "dmgr-macvlan", *("netnsd-dhcp", "ipam-dhcp") * has_dhcp)
+        of_dhcp = ("netnsd-dhcp", "ipam-dhcp") * has_dhcp
+        self.start_daemons("netnsd", "dmgr-macvlan", *of_dhcp, statd=statd)
 
     def claim(self, interface, child=0, **parameters):
         """A claim for the device, or for another child. interface: that part of its parameters."""
@@ -72,6 +75,63 @@ class LanNode(ChildNode):
 
     def plugin_state(self):
         return {"dataDir": str(self.directory / "cni")}
+
+
+def kinds(node):
+    return [problem["kind"] for row in node.rows() for problem in row.get("Problems", ())]
+
+
+def power_off(node, use):
+    """Only the claim's status is left, and the pod will get a new sandbox."""
+    node.wait_status_written()
+    for name in node.daemons:
+        node.kill(name)
+    shutil.rmtree(node.state_dir)
+    use.pod.ip("link delete net1")
+    use.pod = None
+    use.sandbox["sandboxID"] += "-2"
+
+
+def write_pod(claim, stateful_set=None):
+    """Writes the object of the pod that the claim is reserved for."""
+    (user,) = claim.object["status"]["reservedFor"]
+    owner = {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": stateful_set}
+    metadata = {"name": user["name"], "namespace": claim.namespace, "uid": user["uid"]}
+    metadata |= {"ownerReferences": [owner]} if stateful_set else {}
+    path = claim.netclaim.claims_dir / f"pod-{claim.namespace}-{user['name']}.json"
+    path.write_text(json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": metadata}))
+
+
+def pod_named(node, name, device="lan-0", namespace="default", stateful_set=None):
+    """A pod with a claim from a template."""
+    use = node_builder.Use(node, device, None)
+    claim = use.claim
+    claim.object["status"]["reservedFor"][0]["name"] = name
+    claim.object["metadata"]["annotations"] = {"resource.kubernetes.io/pod-claim-name": "lan"}
+    claim.namespace = claim.object["metadata"]["namespace"] = namespace
+    claim.path.unlink()
+    claim.path = node.claims_dir / f"{namespace}_{claim.name}.json"
+    claim.status_path = claim.path.with_suffix(".status.json")
+    claim.write()
+    write_pod(claim, stateful_set)
+    return use
+
+
+def network_ready(use):
+    """The status and the reason of that condition."""
+    conditions = use.claim.status[0]["conditions"]
+    return next((c["status"], c["reason"]) for c in conditions if c["type"] == "NetworkReady")
+
+
+def drop_foreign_macs(world):
+    """As the virtual switches of vSphere, Hyper-V and OpenStack do by default."""
+    own = world.node.links()[UPLINK]["address"]
+    world.peer.run(
+        "nft",
+        "add table netdev port; add chain netdev port in "
+        f'{{ type filter hook ingress device "far-{UPLINK}" priority 0; }}; '
+        f"add rule netdev port in ether saddr != {own} drop",
+    )
 
 
 def addresses_of(pod):

@@ -10,8 +10,8 @@ import yaml
 import lan_pods
 from lan_pods import SECONDS
 from local_cluster import NODES, ip
-from procs import ROOT, wait_for
-from real_cluster import DRIVER
+from procs import ROOT, Process, wait_for
+from real_cluster import DRIVER, ENDS_WITH_US
 
 [LAN] = yaml.safe_load((ROOT / "k8s/lan/values.yaml").read_text())["networks"]
 DNS = {"name": "dns", "address": "192.168.1.53/24"}
@@ -76,6 +76,32 @@ def test_node_without_the_parent_does_not_stop_later_changes(cluster, upgrade):
         assert "later" in cluster.allocations(NODES[1])
     finally:
         ip("link delete storage")
+
+
+def test_diagnose_from_the_desk(cluster):
+    name, _ = cluster.pods_of("peer")
+    assert plugin(cluster, f"diagnose {name} to 192.168.1.1:80").endswith("No fault was found.\n")
+    assert "leave by eth0" in plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
+
+
+def test_lease_of_a_pod_whose_network_is_deleted(cluster, upgrade):
+    """The chart removes ipam-dhcp with the network, and the pod keeps its address."""
+    argv = ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--port=0", "--interface=br0"]
+    argv += ["--dhcp-range=192.168.1.20,192.168.1.29,1h", "--no-ping", "--leasefile-ro"]
+    server = Process("dnsmasq", [*ENDS_WITH_US, *argv], cluster.job / "dnsmasq.log")
+
+    def set_networks(*networks):
+        upgrade(*networks)
+        cluster.kubectl("-n=kube-system", "rollout", "status", "ds/netclaim", "--timeout=5m")
+
+    try:
+        set_networks({"name": "iot", "dhcp": True})
+        create_pod(cluster, "sensor", "iot")
+        lan_pods.wait_running(cluster, "sensor")
+        set_networks()
+        wait_plugin(cluster, "pods", "LeaseLost: its DHCP lease is not renewed")
+    finally:
+        server.kill()
 
 
 def test_explain_finds_the_pod_of_an_address(cluster):

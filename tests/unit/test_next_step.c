@@ -37,7 +37,7 @@ enum {
 	FAILED = 8,
 };
 
-enum { RDMA_SOCKET = 0x100, RDMA_FIRST = 0x200, RDMA_AWAY = 0x400 };
+enum { RDMA_SOCKET = 0x100, RDMA_FIRST = 0x200, RDMA_AWAY = 0x400, MEMBER = 0x800 };
 
 #define ROW(aim, state, place, due, has, step)                                                 \
 	{AIM_##aim, STATE_##state, PLACE_##place, due, has, STEP_##step}
@@ -138,6 +138,11 @@ static const struct single {
 	ROW(KEEP, HELD, HOST, D(RESUME) | D(FILES), 0, RESUME),
 	ROW(KEEP, ATTACHED, OTHER, D(RENEW) | D(FILES), NETNS, PACKET_SOCKET),
 	ROW(KEEP, ATTACHED, OTHER, D(RENEW) | D(FILES), PACKETS, RENEW),
+	ROW(KEEP, ATTACHING, OTHER, D(RENEW), PACKETS | MEMBER, RENEW),
+	ROW(KEEP, ATTACHED, OTHER, D(INSPECT), NETNS, SOCKET),
+	ROW(KEEP, ATTACHED, OTHER, D(INSPECT), SOCKET, INSPECT),
+	ROW(ATTACHED, PREPARED, HOST, D(ASK) | D(CHECK) | D(ATTACH), NETNS, ASK),
+	ROW(ATTACHED, ATTACHING, SANDBOX, D(LEASE) | D(ANSWERS), SOCKET, PACKET_SOCKET),
 	ROW(KEEP, ATTACHED, OTHER, D(FILES), 0, FILES),
 	ROW(KEEP, ATTACHED, OTHER, 0, 0, END),
 };
@@ -147,7 +152,8 @@ START_TEST(test_single)
 	const struct single *row = &singles[_i];
 	const struct allocation_view a = {row->state, row->aim, row->place, row->due,
 		(row->has & NETNS) == NETNS, (row->has & SOCKET) == SOCKET,
-		row->has & RDMA_SOCKET, row->has & RDMA_FIRST, row->has & RDMA_AWAY};
+		row->has & RDMA_SOCKET, row->has & RDMA_FIRST, row->has & RDMA_AWAY,
+		row->has & MEMBER};
 	const struct goal_view goal = {
 		&a, 1, 0, row->has & FAILED, (row->has & PACKETS) == PACKETS};
 
@@ -158,7 +164,7 @@ END_TEST
 /* --- two allocations, and the goal itself ------------------------------------------------- */
 
 #define VIEW(aim, state, place, due)                                                           \
-	{STATE_##state, AIM_##aim, PLACE_##place, due, true, true, false, false, false}
+	{STATE_##state, AIM_##aim, PLACE_##place, due, true, true, false, false, false, false}
 
 static const struct pair {
 	const char *rule;

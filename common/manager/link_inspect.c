@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/manager/link_inspect.h"
+
+#include <strings.h>
+
+#include "common/manager/link_ask.h"
+#include "common/manager/link_probe.h"
+#include "common/manager/link_setup.h"
+#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/nl_route.h"
+#include "common/record/check.h"
+
+#define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */
+
+static struct rec_bool known(bool value)
+{
+	return (struct rec_bool){value, true};
+}
+
+static char *text_of(const struct ip_prefix *ip)
+{
+	return ip->bits ? xstrdup(ip_address_text(ip).s) : NULL;
+}
+
+/* --- the router --------------------------------------------------------------------------- */
+
+/* NULL: the node has no address in a subnet with this one. */
+static const struct own_address *node_address_near(const struct node_net *node, struct ip ip)
+{
+	LIST_FOR_EACH (const struct own_address, own, &node->own)
+		if (own_address_has_subnet(own) && ip_compare(own->subnet.first, ip) <= 0 &&
+			ip_compare(ip, own->subnet.last) <= 0)
+			return own;
+	return NULL;
+}
+
+/* The router of the address's source, or else the gateway of a route, or else the node's router in that subnet. */
+static struct ip_prefix router_of_address(
+	const struct link_inspection *k, const struct ip_prefix *address)
+{
+	const struct device_config *config = k->request->allocation->config;
+	const struct own_address *near = node_address_near(k->node, ip_of(address));
+	struct ip_prefix router =
+		ip_prefix_from(config_router(config, ip_prefix_is_v6(address)));
+
+	if (config_refuses_routes(config))
+		return (struct ip_prefix){0};
+	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
+		const struct ip_prefix gateway = ip_prefix_from(route->gateway);
+
+		if (!router.bits && ip_prefix_has(address, &gateway))
+			router = gateway;
+	}
+	if (router.bits || !near)
+		return router;
+	router = node_net_router(k->node, near);
+	return ip_prefix_has(address, &router) || ip_prefix_is_link_local(&router)
+		       ? router
+		       : (struct ip_prefix){0};
+}
+
+/* Of the first address that the link has now, and that has a router. The pod or the node may be the router itself. */
+static struct ip_prefix find_link_router(
+	const struct link_inspection *k, const struct strlist *present)
+{
+	const struct interface_options *options =
+		config_interface(k->request->allocation->config);
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address);
+		const struct ip_prefix router = router_of_address(k, &address);
+
+		if (router.bits && strlist_has(present, ip_prefix_text(&address).s) &&
+			!ip_address_equal(&router, &address) &&
+			!ip_set_has(&k->node->addresses, ip_of(&router)))
+			return router;
+	}
+	return (struct ip_prefix){0};
+}
+
+/* The node goes on using its entry meanwhile. */
+static int ask_router_from_node(const struct link_inspection *k, const struct ip_prefix *router,
+	struct link_findings *to, struct err *err)
+{
+	const struct own_address *near = node_address_near(k->node, ip_of(router));
+	struct link_neighbor neighbor = {.address = *router};
+	struct neighbor_entry entry;
+
+	if (!near || ip_prefix_is_link_local(router))
+		return 0;
+	if (nl_neighbor_get(k->host, near->ifindex, router, &entry, err) < 0)
+		return -1;
+	if (entry.is_static)
+		return 0;
+	if (k->request->round.v > ROUND_OF_NODE) {
+		to->router_answers_node = known(entry.is_reachable);
+		return 0;
+	}
+	memcpy(neighbor.mac, entry.mac, sizeof(neighbor.mac));
+	if (*entry.mac)
+		return nl_neighbor_probe(k->host, near->ifindex, &neighbor, err);
+	if (nl_neighbor_remove(k->host, near->ifindex, &neighbor, err) < 0)
+		return -1;
+	return nl_neighbor_resolve(k->host, near->ifindex, router, err);
+}
+
+static int ask_router(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct link_neighbor router = {.address = find_link_router(k, &to->addresses)};
+	const bool is_first = k->request->round.v == 0;
+	struct neighbor_entry entry;
+
+	if (!router.address.bits)
+		return 0;
+	to->router = text_of(&router.address);
+	if (nl_neighbor_get(k->pod, link->ifindex, &router.address, &entry, err) < 0)
+		return -1;
+	if (entry.is_static)
+		return 0;
+	if (!is_first)
+		to->router_answers = known(*entry.mac != '\0');
+	if (to->router_answers.v) {
+		to->router_mac = xstrdup(entry.mac);
+		return 0;
+	}
+	if ((entry.exists && nl_neighbor_remove(k->pod, link->ifindex, &router, err) < 0) ||
+		nl_neighbor_resolve(k->pod, link->ifindex, &router.address, err) < 0)
+		return -1;
+	return is_first ? 0 : ask_router_from_node(k, &router.address, to, err);
+}
+
+/* --- other hosts with the same address ---------------------------------------------------- */
+
+/* A link cannot ask for an address that it has, so the node asks, in its own subnets. The link's own answer does not count. */
+static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct interface_options *options =
+		config_interface(k->request->allocation->config);
+	struct device_ask ask = {.is_first = known(k->request->round.v == 0),
+		.is_last = known(k->request->round.v > 0)};
+	struct device_ask_result result = {0};
+	int rc;
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (!config_withholds(k->request->allocation->config, option->address))
+			strlist_add(&ask.addresses, option->address);
+	rc = link_ask_on_host(k->host, k->node, NULL, &ask, &result, err);
+	for (size_t i = 0; i < result.answers.n; i++)
+		if (strcasecmp(result.answers.v[i].value, link->mac) != 0)
+			strmap_set(&to->rivals, result.answers.v[i].key,
+				result.answers.v[i].value);
+	rec_fini(api_method_info(API_DEVICE_ASK)->result, &result);
+	strlist_fini(&ask.addresses);
+	return rc;
+}
+
+/* --- the route ---------------------------------------------------------------------------- */
+
+static int look_up_destination(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct ip_prefix destination = ip_prefix_from(k->request->destination);
+	cleanup_link_info struct link_info way = {0};
+	struct neighbor_entry entry;
+	struct link_route route;
+
+	to->is_node = known(ip_set_has(&k->node->addresses, ip_of(&destination)));
+	if (!nl_route_look_up(k->pod, &destination, &route))
+		return 0;
+	if (nl_link_get_by_index(k->pod, route.ifindex, &way, err) < 0)
+		return -1;
+	to->route_link = xstrdup(way.name);
+	str_sanitize(to->route_link);
+	to->route_gateway = text_of(&route.gateway);
+	to->route_is_own = known(route.ifindex == link->ifindex);
+	if (nl_neighbor_get(k->pod, route.ifindex,
+		    route.gateway.bits ? &route.gateway : &destination, &entry, err) < 0)
+		return -1;
+	to->next_hop_is_silent = known(entry.exists && !entry.is_static && !*entry.mac);
+	return 0;
+}
+
+/* --- the link ----------------------------------------------------------------------------- */
+
+/* The pod may have renamed it. The place of a member is not that of its bond. */
+static int read_inspected_link(
+	const struct link_inspection *k, struct link_info *ret, struct err *err)
+{
+	const struct device_alloc *a = k->request->allocation;
+
+	if (a->link && !config_is_member(a->config))
+		return nl_link_get_by_index(k->pod, (int)a->link->ifindex.v, ret, err);
+	return nl_link_get(k->pod, k->request->if_name, ret, err);
+}
+
+int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
+{
+	const struct device_inspect *r = k->request;
+	cleanup_address_list struct address_list addresses = {0};
+	cleanup_link_info struct link_info link = {0};
+
+	if (read_inspected_link(k, &link, err) < 0)
+		return err->kind == ERR_NOT_FOUND ? 0 : -1;
+	ret->is_up = known(link.up);
+	ret->has_carrier = known(link.flags & LINK_CARRIER);
+	if (nl_address_list_all(k->pod, link.ifindex, &addresses, err) < 0 ||
+		(r->destination && look_up_destination(k, &link, ret, err) < 0))
+		return -1;
+	link_address_texts(&addresses, &ret->addresses);
+	if (!link.up || !ret->has_carrier.v || link.flags & IFF_NOARP || !r->allocation->config)
+		return 0;
+	if (r->announces.v)
+		return link_setup_is_complete(&link) && *link.broadcast
+			       ? link_announce(k->pod, &link, err)
+			       : 0;
+	if (ask_router(k, &link, ret, err) < 0)
+		return -1;
+	return r->asks_rivals.v ? ask_for_rivals(k, &link, ret, err) : 0;
+}

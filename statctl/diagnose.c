@@ -1,0 +1,390 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `statctl diagnose`: why a pod has no traffic. Each check prints a line, from the cable up to the filter. A fault
+ * of a lower layer explains those above it, so the first one of a device is named as its likely cause.
+ */
+#include <inttypes.h>
+#include <stdarg.h>
+
+#include "common/record/json_member.h"
+#include "statctl/commands.h"
+#include "statctl/diagnose_peer.h"
+#include "statctl/output.h"
+
+/* Of one device. */
+struct diagnosis {
+	const struct alloc_row *row;
+	const struct pool_status *pool; /* may be NULL */
+	const struct diagnosed_peer *peer;
+	struct link_findings found;
+	bool is_checked; /* found is set */
+	char *cause;
+	const char *cure;
+};
+
+__attribute__((format(printf, 4, 5))) static void blame(
+	struct diagnosis *d, const char *label, const char *cure, const char *format, ...)
+{
+	char text[2 * ERR_MESSAGE_MAX];
+	va_list args;
+
+	va_start(args, format);
+	(void)vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	output_field(label, TINT_BAD, "%s", text);
+	if (d->cause)
+		return;
+	d->cause = xstrdup(text);
+	d->cure = cure;
+}
+
+/* --- the link ----------------------------------------------------------------------------- */
+
+/* Returns whether the other checks make sense. */
+static bool check_link(struct diagnosis *d)
+{
+	const char *fault = problem_text(d->row, PROBLEM_NO_CARRIER);
+
+	if (problem_find(d->row, PROBLEM_LOST))
+		blame(d, "link",
+			"bring its parent or adapter back; netclaim then repairs the pod by itself",
+			"the pod has lost the device: %s", problem_text(d->row, PROBLEM_LOST));
+	else if (alloc_state(d->row) != ALLOC_ATTACHED)
+		blame(d, "link",
+			"'statctl explain' with the pod's name shows what it waits for",
+			"the device is not in the pod; it is %s",
+			alloc_state_name(alloc_state(d->row)));
+	else if (!d->found.is_up.set)
+		blame(d, "link", "delete the pod",
+			"a process in the pod has deleted the interface, or moved it away");
+	else if (!d->found.is_up.v && !fault)
+		blame(d, "link", "set it up in the pod, or delete the pod",
+			"a process in the pod has set the interface down");
+	else if (!d->found.has_carrier.v)
+		blame(d, "link",
+			"check that the node's interface is up, its cable, and its port on the switch",
+			"%s", fault ? fault : "the interface has no carrier");
+	else
+		output_field("link", TINT_GOOD, "is up and has a carrier");
+	return !d->cause;
+}
+
+/* --- addresses ---------------------------------------------------------------------------- */
+
+static void check_lease(struct diagnosis *d)
+{
+	const char *lost = problem_text(d->row, PROBLEM_NO_LEASE);
+	const char *not_renewed = problem_text(d->row, PROBLEM_NOT_RENEWED);
+	const struct learnt *learnt = d->row->config ? d->row->config->learnt : NULL;
+
+	if (!d->row->leased)
+		return;
+	if (lost)
+		blame(d, "lease",
+			"check that the DHCP server runs; if it has given the address to another host, delete the pod",
+			"%s", lost);
+	else if (not_renewed)
+		output_field("lease", TINT_BAD, "%s", not_renewed);
+	else if (learnt && learnt->lease_end.set &&
+		 learnt->lease_end.v - wall_ms() / 1000 < INT32_MAX)
+		output_field("lease", TINT_GOOD, "is renewed, and runs for %" PRId64 " min",
+			MAX(learnt->lease_end.v - wall_ms() / 1000, 0) / 60);
+	else
+		output_field("lease", TINT_GOOD, "is renewed");
+}
+
+static void check_addresses(struct diagnosis *d)
+{
+	const struct interface_options *options = config_interface(d->row->config);
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address);
+
+		if (!option->peer && !option->valid_lifetime.set &&
+			!config_withholds(d->row->config, option->address) &&
+			!strlist_has(&d->found.addresses, ip_prefix_text(&address).s))
+			blame(d, "address", "add it again, or delete the pod",
+				"a process in the pod has removed the address %s",
+				option->address);
+	}
+	for (size_t i = 0; i < d->found.addresses.n; i++)
+		output_field(i ? "" : "address", TINT_NONE, "%s", d->found.addresses.v[i]);
+	LIST_FOR_EACH (const struct strmap_entry, rival, &d->found.rivals)
+		blame(d, "conflict",
+			"give that host another address, or put this one into the network's exclude and delete the pod",
+			"the host %s also has the address %s", rival->value, rival->key);
+}
+
+/* --- the router --------------------------------------------------------------------------- */
+
+/* A macvlan has its VLAN in the manager's state, and a VF in its parameters. */
+static int64_t vlan_of(const struct alloc_row *row)
+{
+	json_auto_t *state = packed_open(row->prepared_device);
+	const int64_t of_child = json_integer_value(json_object_get(state, "VLAN"));
+
+	return row->config && row->config->vlan.v ? row->config->vlan.v : of_child;
+}
+
+static void check_router(struct diagnosis *d)
+{
+	const struct link_findings *f = &d->found;
+	const int64_t vlan = vlan_of(d->row);
+
+	if (!f->router)
+		output_field("router", TINT_NONE, "none is known");
+	else if (!f->router_answers.set)
+		output_field("router", TINT_NONE, "%s, which has a static neighbor entry",
+			f->router);
+	else if (f->router_answers.v)
+		output_field("router", TINT_GOOD, "%s answers", f->router);
+	else if (vlan)
+		blame(d, "router",
+			"check the network's vlan and gateway, and that the node's port on the switch carries that VLAN with tags. Beside Cilium, add the VLAN to its bpf.vlanBypass",
+			"the router %s does not answer in VLAN %" PRId64 "%s", f->router, vlan,
+			f->router_answers_node.v
+				? ", but it answers the node outside of that VLAN"
+				: "");
+	else if (f->router_answers_node.v && !d->row->prepared->shares_mac.v)
+		blame(d, "router",
+			"let the node's port use further MAC addresses (vSphere: forged transmits and MAC learning; Hyper-V: MAC address spoofing; OpenStack: allowed address pairs), or give the network the type ipvlan",
+			"the router %s answers the node but not the pod, so a hypervisor or switch probably drops frames with the pod's MAC address",
+			f->router);
+	else if (f->router_answers_node.v)
+		blame(d, "router",
+			"assign the pod's address to the node's port in the cloud or on the switch, and check the network's parent",
+			"the router %s answers the node but not the pod, so a cloud or switch probably drops packets from the pod's address",
+			f->router);
+	else
+		blame(d, "router",
+			"check the network's gateway and parent, and the router itself",
+			"the router %s does not answer%s", f->router,
+			f->router_answers_node.set ? ", neither the pod nor the node" : "");
+}
+
+/* --- one connection ----------------------------------------------------------------------- */
+
+static bool is_in_subnet(const struct diagnosis *d)
+{
+	for (size_t i = 0; i < d->found.addresses.n; i++) {
+		const struct ip_prefix own = ip_prefix_from(d->found.addresses.v[i]);
+
+		if (ip_prefix_has(&own, &d->peer->address))
+			return true;
+	}
+	return false;
+}
+
+static bool is_hidden_from_node(const struct alloc_row *row)
+{
+	json_auto_t *state = packed_open(row->prepared_device);
+
+	return str_equal(row->manager, "macvlan") &&
+	       !str_equal(text_at(state, "Type"), "vlan") &&
+	       !json_is_true(json_object_get(state, "HostAccess"));
+}
+
+static void check_way_back(struct diagnosis *d)
+{
+	const struct ip_text address = ip_address_text(&d->peer->address);
+
+	if (d->found.is_node.v && is_hidden_from_node(d->row))
+		blame(d, "route",
+			"set hostAccess: true in a macvlan network, or call the pod's cluster address",
+			"%s is the pod's own node, which cannot reach a macvlan or ipvlan on its interface",
+			address.s);
+	else if (is_in_subnet(d) || d->found.route_is_own.v)
+		output_field(
+			"route", TINT_GOOD, "answers to %s leave by this interface", address.s);
+	else if (d->found.router)
+		output_field("route", TINT_GOOD, "answers to %s go by the router", address.s);
+	else if (!ip_prefix_is_v6(&d->peer->address))
+		blame(d, "route", "set the network's gateway",
+			"%s is in another subnet, and the network has no router for the answers",
+			address.s);
+}
+
+/* by_other: another device of the pod has the route. */
+static void check_way_out(struct diagnosis *d, bool by_other)
+{
+	const struct ip_text address = ip_address_text(&d->peer->address);
+	const struct link_findings *f = &d->found;
+	const char *add_route =
+		"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]";
+
+	if (!f->route_link)
+		blame(d, "route", add_route, "the pod has no route to %s", address.s);
+	else if (!f->route_is_own.v && (by_other || f->is_node.v))
+		output_field("route", TINT_NONE, "to %s by %s", address.s, f->route_link);
+	else if (!f->route_is_own.v)
+		blame(d, "route",
+			is_in_subnet(d)
+				? "bind the program's socket to this interface's address, if it is not meant to use the cluster's network"
+				: add_route,
+			"packets to %s leave by %s, and not by this interface", address.s,
+			f->route_link);
+	else if (f->next_hop_is_silent.v)
+		blame(d, "route", "check that this host is switched on, and in the pod's VLAN",
+			"the pod has asked for %s on this interface, and no host has answered",
+			f->route_gateway ? f->route_gateway : address.s);
+	else
+		output_field("route", TINT_GOOD, "to %s by this interface%s%s", address.s,
+			f->route_gateway ? ", via " : "",
+			f->route_gateway ? f->route_gateway : "");
+}
+
+static void check_filter(
+	struct diagnosis *d, const char *owner, const struct packet_filter *filter)
+{
+	const struct diagnosed_peer *peer = d->peer;
+	const char *list = peer->is_client ? "ingress" : "egress";
+	cleanup_free char *connection = NULL;
+
+	if (!packet_filter_field(filter))
+		return;
+	if (!peer->address.bits && filter->egress.v && filter->ingress.v &&
+		filter->egress.n + filter->ingress.n == 0) {
+		blame(d, "filter", "add rules to its ingress or egress",
+			"netclaim's filter of %s allows no connection at all", owner);
+	} else if (!peer->address.bits) {
+		output_field("filter", TINT_NONE,
+			"%s has one; to check it, add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'",
+			owner);
+	} else if (peer->is_client || d->found.route_is_own.v) {
+		connection = diagnosed_peer_describe(peer);
+		if (diagnosed_peer_passes(peer, filter))
+			output_field("filter", TINT_GOOD, "%s allows %sconnections %s", owner,
+				peer->port ? "" : "some or all ", connection);
+		else
+			blame(d, "filter",
+				peer->is_client ? "add a rule to that ingress"
+						: "add a rule to that egress",
+				"netclaim's filter drops connections %s: no rule in %s of %s allows them",
+				connection, list, owner);
+	}
+}
+
+/* --- a pod -------------------------------------------------------------------------------- */
+
+static void show_diagnosis(struct diagnosis *d, bool is_routed)
+{
+	const struct alloc_row *row = d->row;
+	cleanup_free char *pool = d->pool ? xasprintf("pool %s", d->pool->name) : NULL;
+
+	output_line(TINT_HEAD, "device %s%s%s", row->device_name,
+		row->pod_if_name ? " as " : "", row->pod_if_name ? row->pod_if_name : "");
+	if (!d->is_checked && !problem_find(row, PROBLEM_LOST) &&
+		(alloc_state(row) == ALLOC_ATTACHED || alloc_state(row) == ALLOC_MULTUS ||
+			!row->prepared->if_name || config_driver(row->config))) {
+		output_field("link", TINT_NONE,
+			"netclaim gives the pod no interface of this device to check");
+		return;
+	}
+	if (!check_link(d))
+		return;
+	check_lease(d);
+	check_addresses(d);
+	check_router(d);
+	if (d->peer->address.bits && d->peer->is_client)
+		check_way_back(d);
+	else if (d->peer->address.bits)
+		check_way_out(d, is_routed);
+	if (d->pool)
+		check_filter(d, pool, &d->pool->packets);
+	if (row->config)
+		check_filter(d, "the claim", &row->config->packets);
+}
+
+static int inspect_device(struct statctl *s, struct diagnosis *d, struct err *err)
+{
+	const struct ip_text address = ip_address_text(&d->peer->address);
+	const struct diagnose_request request = {d->row->claim_uid, d->row->device_name,
+		d->row->share_id, d->peer->address.bits ? address.s : NULL};
+
+	if (alloc_state(d->row) != ALLOC_ATTACHED || str_equal(d->row->manager, "rxQueue"))
+		return 0;
+	output_progress("asking the router and other hosts");
+	d->is_checked = statctl_call(s, API_DIAGNOSE, &request, &d->found, err) == 0;
+	output_progress_end();
+	return d->is_checked ? 0 : err_wrap(err, "checking device %s", d->row->device_name);
+}
+
+static int show_causes(const struct diagnosis *all, size_t n)
+{
+	int status = 0;
+
+	output_blank();
+	ARRAY_FOR_EACH (const struct diagnosis, d, all, n) {
+		if (!d->cause)
+			continue;
+		output_line(TINT_BAD, "Likely cause%s%s: %s.", n > 1 ? " for " : "",
+			n > 1 ? d->row->device_name : "", d->cause);
+		output_line(TINT_NONE, "Cure: %s.", d->cure);
+		status = EXIT_DEGRADED;
+	}
+	if (status == 0)
+		output_line(TINT_GOOD, "No fault was found.");
+	return status;
+}
+
+static bool is_named_by(const struct alloc_row *row, const char *name)
+{
+	return filter_object(name, row->claim_namespace, row->pod_name, row->pod_uid) ||
+	       filter_object(name, row->claim_namespace, row->claim_name, row->claim_uid) ||
+	       str_equal(name, row->device_name);
+}
+
+static int diagnose_rows(struct statctl *s, const char *name, const struct diagnosed_peer *peer,
+	const struct table_list_result *rows, const struct pools_result *pools, struct err *err)
+{
+	cleanup_free struct diagnosis *all = xcalloc(rows->allocations.n + 1, sizeof(*all));
+	bool is_routed = false;
+	int status = 0;
+	size_t n = 0;
+
+	LIST_FOR_EACH (const struct alloc_row, row, &rows->allocations) {
+		if (status < 0 || !is_named_by(row, name))
+			continue;
+		all[n] = (struct diagnosis){.row = row, .peer = peer};
+		if (row->logical_pool)
+			all[n].pool = LIST_FIND(&pools->pools, name, row->logical_pool);
+		status = inspect_device(s, &all[n], err);
+		is_routed |= all[n++].found.route_is_own.v;
+	}
+	if (n == 0)
+		return err_set(err, ERR_NOT_FOUND,
+			"no pod, command or claim named %.64s has a device on this node; 'explain %.64s' shows whether it waits for one",
+			name, name);
+	for (size_t i = 0; status == 0 && i < n; i++)
+		show_diagnosis(&all[i], is_routed);
+	if (status == 0)
+		status = show_causes(all, n);
+	for (size_t i = 0; i < n; i++) {
+		rec_fini(api_method_info(API_DIAGNOSE)->result, &all[i].found);
+		free(all[i].cause);
+	}
+	return status;
+}
+
+int run_diagnose(struct statctl *s, const struct request *request, struct err *err)
+{
+	const struct table_list allocations = {TABLE_ALLOCATIONS};
+	struct table_list_result rows = {0};
+	struct pools_result pools = {0};
+	struct diagnosed_peer peer;
+	int status = -1;
+
+	if (!request->operands[0]) {
+		(void)err_set(err, ERR_INVALID,
+			"diagnose needs the name of a pod, command, claim or device");
+		return RUN_USAGE;
+	}
+	if (diagnosed_peer_parse(request->operands + 1, &peer, err) < 0)
+		return RUN_USAGE;
+	if (statctl_call(s, API_TABLE_LIST, &allocations, &rows, err) == 0 &&
+		statctl_call(s, API_POOLS, NULL, &pools, err) == 0)
+		status = diagnose_rows(s, request->operands[0], &peer, &rows, &pools, err);
+	rec_fini(api_method_info(API_TABLE_LIST)->result, &rows);
+	rec_fini(api_method_info(API_POOLS)->result, &pools);
+	return status;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Inspects a link in a running pod: two seconds after its attach, when its carrier returns, and for
+ * `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the same address,
+ * and a router that answers the node but not the pod.
+ *
+ *	ask ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
+ *
+ * Each round is a step of a settle, and the pauses are outside of any goal, so no call for the claim
+ * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
+ */
+
+#include "statd/goals/goal.h"
+
+/* For the copy of a row whose link is new in its pod. */
+void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
+/* After a restart, for a row whose inspection had not ended. */
+void inspection_resume(struct statd *s, const char *key);
+bool inspection_is_due(const struct statd *s, const char *key);
+step_fn step_inspect;
+
+/* Serves the method diagnose. */
+void inspection_diagnose(void *statd, struct rpc_call *call, const void *request, int *fds);
+
+/* Gives the copy of a row the problem of its device's carrier. Returns whether that has changed. */
+bool carrier_follow(struct statd *s, const char *key, struct alloc_row *row);
+/* The devices' faults have changed: settles the claims for which carrier_follow() has news. */
+void carriers_changed(struct statd *s);

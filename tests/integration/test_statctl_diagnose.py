@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: Apache-2.0
+"""statctl diagnose names the cause of a broken network, and none for a healthy one."""
+
+import socket
+
+import pytest
+
+from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, pod_named
+from procs import wait_for
+from world import HOST, NODE, OUTSIDE, PEER, ROUTER, UPLINK, configure, reaches
+
+pytestmark = pytest.mark.needs_root
+
+OWN = "192.0.2.200"
+ON_WIRE = {"name": "lan", "parent": "second", "subnet": "10.8.0.0/24"}
+ETH_P_ALL = 3
+WEB = [{"ports": [{"port": 80}, {"protocol": "UDP", "port": 500, "endPort": 510}]}]
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    world.cable("second")
+    configure(world.node, "link set second up", "link show second")
+    return LanNode(procs, rundir, world)
+
+
+def web(node, network):
+    node.start_networks(network)
+    return pod_named(node, "web")
+
+
+def cause(node, *peer):
+    """The last two lines; None: it has found no fault."""
+    done = node.run_statctl("diagnose", "default/web", *peer)
+    lines = done.stdout.splitlines()
+    if done.returncode == 0:
+        assert lines[-1] == "No fault was found."
+        return None
+    assert done.returncode == 4, done.stderr
+    assert lines[-2].startswith("Likely cause: ") and lines[-1].startswith("Cure: ")
+    return "\n".join(lines[-2:])
+
+
+@pytest.mark.parametrize(
+    ("network", "neighbor"), [(NETWORK, HOST[0]), (ON_WIRE, PEER[0])], ids=["router", "no router"]
+)
+def test_healthy_network(node, network, neighbor):
+    with web(node, network):
+        assert cause(node) is None
+        assert cause(node, neighbor) is None and cause(node, "from", f"{neighbor}:80") is None
+        assert cause(node, "to", NODE[0]) is None
+
+
+def test_no_carrier(node, world):
+    with web(node, NETWORK):
+        world.peer.ip(f"link set far-{UPLINK} down")
+        wait_for(lambda: "no carrier" in (cause(node) or ""), 10, "the cause")
+
+
+def test_lost_parent(node, world):
+    with web(node, NETWORK):
+        world.node.ip(f"link delete {UPLINK}")
+        wait_for(lambda: "lost" in kinds(node))
+        assert "does not exist" in cause(node)
+
+
+@pytest.mark.parametrize(
+    ("command", "text"),
+    [
+        ("link set net1 down", "has set the interface down"),
+        ("link delete net1", "has deleted the interface"),
+        (f"address delete {OWN}/24 dev net1", f"has removed the address {OWN}/24"),
+    ],
+)
+def test_pod_breaks_its_interface(node, command, text):
+    with web(node, NETWORK) as use:
+        use.pod.ip(command)
+        assert text in cause(node)
+
+
+def test_port_that_drops_foreign_mac_addresses(node, world):
+    drop_foreign_macs(world)
+    with web(node, NETWORK):
+        assert "drops frames with the pod's MAC address" in cause(node)
+        assert kinds(node) == ["router-silent"]
+
+
+@pytest.mark.in_vm
+def test_wrong_vlan(node):
+    with web(node, ON_WIRE | {"vlan": 30, "gateway": PEER[0]}):
+        assert f"the router {PEER[0]} does not answer in VLAN 30" in cause(node)
+
+
+def test_wrong_gateway(node):
+    with web(node, ON_WIRE | {"gateway": "10.8.0.254"}):
+        assert "the router 10.8.0.254 does not answer" in cause(node)
+
+
+def test_address_that_another_host_has(node, world):
+    with web(node, NETWORK):
+        world.host.ip(f"address add {OWN}/24 dev {UPLINK}")
+        assert f"{world.host.links()[UPLINK]['address']} also has the address" in cause(node)
+
+
+def test_refused_lease(node):
+    server = node.serve("--dhcp-option=58,3", "--dhcp-option=59,60")
+    with web(node, {"name": "lan", "dhcp": True}) as use:
+        assert cause(node) is None
+        server.stop()
+        server.leases.write_text("")
+        server.start("--dhcp-authoritative", addresses="192.0.2.30,192.0.2.40")
+        wait_for(lambda: not addresses_of(use.pod), 10, "the refusal")
+        assert "refuses the address" in cause(node)
+
+
+def test_filter(node):
+    with web(node, NETWORK | {"egress": WEB, "ingress": []}):
+        assert cause(node) is None
+        for allowed in HOST[0], f"{HOST[0]}:80", f"{HOST[0]}:510/udp":
+            assert cause(node, "to", allowed) is None
+        for dropped in f"{HOST[0]}:81", f"{HOST[0]}:80/UDP":
+            assert "no rule in egress of pool lan" in cause(node, "to", dropped)
+        assert "no rule in ingress of pool lan" in cause(node, "from", HOST[0])
+
+
+def test_routes(node, world):
+    with web(node, NETWORK) as use:
+        assert "leave by eth0" in cause(node, OUTSIDE[0])
+        assert cause(node, "from", OUTSIDE[0]) is None
+        assert "hostAccess" in cause(node, "from", NODE[0])
+        use.pod.run("sh", "-c", "/bin/busybox ping -c1 -W1 192.0.2.99 || true")
+        assert "no host has answered" in cause(node, "192.0.2.99")
+
+
+def test_client_behind_a_router_that_the_network_lacks(node):
+    with web(node, ON_WIRE):
+        assert "has no router for the answers" in cause(node, "from", OUTSIDE[0])
+
+
+def test_no_packet_goes_to_the_named_address(node, world):
+    with web(node, NETWORK) as use, world.host.entered():
+        listener = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
+        listener.bind((UPLINK, ETH_P_ALL))
+        with listener:
+            assert cause(node, "192.0.2.77:80") is None and reaches(use.pod, HOST[0])
+            packets = []
+            while not packets or socket.inet_aton(HOST[0]) not in packets[-1]:
+                packets.append(listener.recv(2000))
+    assert any(socket.inet_aton(ROUTER[0]) in packet for packet in packets)
+    assert not any(socket.inet_aton("192.0.2.77") in packet for packet in packets)
+
+
+@pytest.mark.parametrize(
+    "words",
+    [["nas.local"], ["to"], ["10.0.0.1:0"], ["10.0.0.1:80/icmp"], ["10.0.0.0/24"], ["::1", "::2"]],
+    ids=" ".join,
+)
+def test_mistakes(node, words):
+    done = node.run_statctl("diagnose", "web", *words)
+    assert done.returncode == 2 and "192.168.1.20" in done.stderr
