@@ -13,7 +13,7 @@
  * In BOUND the time alone decides what is sent: nothing before renew_s, then requests to the server of the lease, from
  * rebind_s on to all servers.
  *
- * A client that waits for its earlier address asks by DISCOVER, too, before it takes silence for consent: a server that has
+ * A client that waits for its earlier address asks by DISCOVER, too, before it reuses the lease unconfirmed: a server that has
  * forgotten the client does not answer its REQUEST (RFC 2131, 4.3.2).
  */
 #include "ipam-dhcp/client.h"
@@ -33,7 +33,8 @@
 #define DECLINE_PAUSE_MS  10000 /* RFC 2131, 3.1 */
 #define MAX_REQUESTS      3     /* for one offer */
 #define WITHHELD_DISCOVERS 2    /* without an answer, before a lease that still runs is used */
-#define MIN_RENEW_PAUSE_S 60 /* RFC 2131, 4.4.5 */
+#define RENEW_PAUSE_MS    60000 /* the least of RFC 2131, 4.4.5, so that the pod's problem ends soon after a server is back */
+#define QUICK_REQUESTS    2  /* of a renewal, with a short pause: one lost packet is no reason for an alarm */
 
 static const struct in_addr everyone = {INADDR_BROADCAST};
 
@@ -149,14 +150,6 @@ static enum client_news decline(struct client *c, uint64_t now_ms, struct reques
 	return CLIENT_SENDS;
 }
 
-/* The next one is sent after half of the time that is left, at the latest when the next phase begins. */
-static uint64_t next_renewal(uint64_t now_ms, uint64_t end_ms)
-{
-	const uint64_t half = (end_ms - now_ms) / 2;
-
-	return MIN(now_ms + MAX(half, MIN_RENEW_PAUSE_S * 1000), end_ms);
-}
-
 static enum client_news renew(struct client *c, uint64_t now_ms, struct request *ret, struct in_addr *ret_to)
 {
 	const uint64_t rebind_ms = end_of(c, c->lease.rebind_s), end_ms = end_of(c, c->lease.seconds);
@@ -171,13 +164,25 @@ static enum client_news renew(struct client *c, uint64_t now_ms, struct request 
 	ret->own = c->lease.address;
 	if (now_ms < rebind_ms)
 		*ret_to = c->lease.server;
-	c->due_ms = next_renewal(now_ms, now_ms < rebind_ms ? rebind_ms : end_ms);
+	c->due_ms = MIN(now_ms + (c->requests < QUICK_REQUESTS ? FIRST_PAUSE_MS : RENEW_PAUSE_MS),
+		now_ms < rebind_ms ? rebind_ms : end_ms);
 	return CLIENT_SENDS;
+}
+
+/* For a pod that uses its address, under a lease with a known end. */
+static bool is_renewal_overdue(const struct client *c, uint64_t now_ms)
+{
+	return c->is_in_use && !c->is_withheld && !c->is_over && c->requests >= QUICK_REQUESTS &&
+	       now_ms < client_lease_end(c);
 }
 
 /* What follows from the end of an earlier lease when a request has had no answer. */
 static enum client_news take_silence(struct client *c, uint64_t now_ms)
 {
+	if (!c->is_overdue && is_renewal_overdue(c, now_ms)) {
+		c->is_overdue = true;
+		return CLIENT_OVERDUE;
+	}
 	if (c->state == CLIENT_BOUND || !c->has_asked || c->is_over)
 		return CLIENT_NO_NEWS;
 	if (c->is_in_use && c->ends_ms && now_ms >= c->ends_ms)
@@ -212,6 +217,7 @@ enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *
 	else
 		news = renew(c, now_ms, ret, ret_to);
 	c->has_asked = news == CLIENT_SENDS;
+	c->requests += c->has_asked;
 	if (c->state != CLIENT_BOUND && c->is_in_use && now_ms < c->ends_ms)
 		c->due_ms = MIN(c->due_ms, c->ends_ms);
 	return news;
@@ -268,7 +274,7 @@ static enum client_news take_offer(struct client *c, const struct lease *lease, 
 {
 	if (is_useless(c, lease))
 		return end_lease(c);
-	c->is_withheld &= c->is_in_use; /* a server lives, so the earlier lease is not used without it */
+	c->is_withheld &= c->is_in_use; /* a server has answered, so the earlier lease is not reused unconfirmed */
 	if (!c->is_in_use && is_in_set(c->of_node, lease->address)) {
 		avoid_node_address(c, lease, now_ms);
 		return CLIENT_NO_NEWS;
@@ -299,7 +305,8 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 		c->leased_ms = c->since_ms;
 	c->lease = *lease;
 	c->wanted = lease->address;
-	c->is_over = c->is_withheld = false;
+	c->is_over = c->is_withheld = c->is_overdue = false;
+	c->requests = 0;
 	enter(c, CLIENT_BOUND, now_ms);
 	c->due_ms = end_of(c, lease->renew_s);
 	err_clear(&c->problem);

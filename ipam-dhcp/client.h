@@ -38,6 +38,8 @@ struct client {
 	uint16_t seconds;  /* "secs" of the last DISCOVER, which a REQUEST for its offer repeats: RFC 2131, 3.1 */
 	uint64_t due_ms;   /* when to call client_wake() */
 	unsigned tries;
+	unsigned requests; /* sent since the last lease was granted */
+	bool is_overdue;   /* CLIENT_OVERDUE was returned for them */
 	bool has_asked; /* an answer is expected */
 	struct err problem; /* why there is no lease yet; ERR_NONE: no server has answered */
 };
@@ -47,6 +49,7 @@ enum client_news {
 	CLIENT_SENDS,  /* client_wake(): the request is to be sent */
 	CLIENT_LEASED, /* client_receive(): there is a lease, or it is renewed */
 	CLIENT_LOST,   /* the lease is over, or no server confirms one whose end is unknown; the client goes on asking */
+	CLIENT_OVERDUE, /* client_wake(): no server renews the lease, which still runs; the client goes on asking */
 	CLIENT_KEPT,   /* client_wake(): no server answers, so a withheld address may be used until ends_ms */
 	CLIENT_FAILED, /* client_wake(): it has stopped asking for an address that is not in use; problem says why */
 };

@@ -36,10 +36,11 @@ struct device_lease {
 
 static void on_leased(void *ctx);
 static void on_lost(void *ctx, bool is_over);
+static void on_overdue(void *ctx);
 static void on_failed(void *ctx);
 
 static const struct session_events session_events = {
-	.leased = on_leased, .kept = on_leased, .lost = on_lost, .failed = on_failed};
+	.leased = on_leased, .kept = on_leased, .overdue = on_overdue, .lost = on_lost, .failed = on_failed};
 
 static struct device_lease *find(const struct leases *l, const char *id)
 {
@@ -153,6 +154,17 @@ static void on_lost(void *ctx, bool is_over)
 	LOG(WARN, FIELDS(F("err", why.message)), "%s has no lease for its address; trying to get it again", d->id);
 	d->is_lost = true;
 	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_over = {is_over, is_over}});
+}
+
+static void on_overdue(void *ctx)
+{
+	struct device_lease *d = ctx;
+	struct err why;
+
+	if (d->asked || !d->reports_all)
+		return;
+	(void)session_problem(d->session, &why);
+	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_overdue = {true, true}});
 }
 
 static void on_failed(void *ctx)

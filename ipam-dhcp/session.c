@@ -160,6 +160,8 @@ static void send_due(struct session *s)
 			send_request(s, &request, to);
 		else if (news == CLIENT_LOST)
 			s->events->lost(s->ctx, s->client.is_over);
+		else if (news == CLIENT_OVERDUE)
+			s->events->overdue(s->ctx);
 		else if (news == CLIENT_KEPT)
 			s->events->kept(s->ctx);
 		else if (news == CLIENT_FAILED)
@@ -327,7 +329,7 @@ static void use_node_id(struct client_id *id, const struct rec_int *iaid, const 
 	memcpy(id->duid_mac, mac, MAC_SIZE);
 }
 
-/* A link without an IAID shares its MAC address, and never has that one in its identifier. */
+/* An ipvlan has no IAID. It shares the node's MAC address, so its identifier has a substitute. */
 static void use_stored_id(struct client_id *id, const struct rec_int *iaid, const char *client_mac)
 {
 	struct ether_addr mac;
@@ -417,6 +419,10 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 	}
 	set_host_name(&s->client.id, request->host_name);
 	s->client.is_in_use = true;
+	if (s->client.is_overdue) { /* this call clears statd's problem, so it is reported again */
+		s->client.is_overdue = false;
+		s->client.due_ms = now_ms();
+	}
 	return watch(s, err);
 }
 

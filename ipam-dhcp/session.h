@@ -16,6 +16,7 @@ struct session;
 struct session_events {
 	void (*leased)(void *ctx); /* there is a lease, or it is renewed */
 	void (*kept)(void *ctx);   /* no server answers, and the earlier lease still runs */
+	void (*overdue)(void *ctx); /* no server renews the lease, which still runs */
 	void (*lost)(void *ctx, bool is_over); /* the lease is over, or is not confirmed; session_problem() says why */
 	void (*failed)(void *ctx); /* session_begin() gets no lease; likewise */
 };

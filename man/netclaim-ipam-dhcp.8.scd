@@ -17,7 +17,8 @@ the claim is unprepared. Nodes without such claims do not need it. On the others
 *netclaim-netnsd*(8), which _netclaim-ipam-dhcp.service_ starts, opens its sockets.
 
 If ipam-dhcp is not running, claims that need it wait, and pods end as usual: their leases end
-by themselves. If a server refuses the address of a running pod or offers another one, or if the lease
+by themselves. A renewal without an answer is reported after 8 seconds, and repeated each minute.
+If a server refuses the address of a running pod or offers another one, or if the lease
 ends, the address is removed from the pod until a server leases it again. A new link gets an earlier
 address only when a server has confirmed it, or has been silent for 8 seconds while the lease still
 runs. No lease is renewed while statd is down: the sockets in the pods are closed then, because an open

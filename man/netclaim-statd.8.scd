@@ -196,7 +196,7 @@ Events
 	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,
 	_AttachWaiting_), a parameter that was ignored, an address that another host has
 	(_AddressSkipped_, _AddressConflict_), a link without traffic (_NoCarrier_, _RouterSilent_,
-	_LeaseLost_), a device that the kernel has taken (_DeviceLost_,
+	_LeaseLost_) and its recovery (_NetworkRecovered_), a device that the kernel has taken (_DeviceLost_,
 	_DeviceRepaired_, _DeviceImpaired_), a change that a running pod has got (_DeviceUpdated_) or lacks
 	(_DeviceOutdated_, _FilterOutdated_), an attachment that came late, and a leftover that
 	was freed. Each is sent at most once in five minutes, unless it reports another change of the configuration, and at most 20

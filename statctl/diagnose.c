@@ -14,7 +14,9 @@
 /* Of one device. */
 struct diagnosis {
 	const struct alloc_row *row;
-	const struct pool_status *pool; /* may be NULL */
+	const struct pool_status *pool;  /* may be NULL */
+	const struct device_row *device; /* likewise */
+	bool has_dhcp_client;            /* ipam-dhcp is connected */
 	const struct diagnosed_peer *peer;
 	struct link_findings found;
 	bool is_checked; /* found is set */
@@ -44,6 +46,7 @@ __attribute__((format(printf, 4, 5))) static void blame(
 static bool check_link(struct diagnosis *d)
 {
 	const char *fault = problem_text(d->row, PROBLEM_NO_CARRIER);
+	const char *failure = problem_text(d->row, PROBLEM_FAILED);
 
 	if (problem_find(d->row, PROBLEM_LOST))
 		blame(d, "link",
@@ -51,9 +54,9 @@ static bool check_link(struct diagnosis *d)
 			"the pod has lost the device: %s", problem_text(d->row, PROBLEM_LOST));
 	else if (alloc_state(d->row) != ALLOC_ATTACHED)
 		blame(d, "link",
-			"'statctl explain' with the pod's name shows what it waits for",
-			"the device is not in the pod; it is %s",
-			alloc_state_name(alloc_state(d->row)));
+			"run 'explain' instead of 'diagnose' to see what the pod waits for",
+			"the device is not in the pod%s%s", failure ? ": " : " yet",
+			failure ? failure : "");
 	else if (!d->found.is_up.set)
 		blame(d, "link", "delete the pod",
 			"a process in the pod has deleted the interface, or moved it away");
@@ -74,23 +77,30 @@ static bool check_link(struct diagnosis *d)
 static void check_lease(struct diagnosis *d)
 {
 	const char *lost = problem_text(d->row, PROBLEM_NO_LEASE);
-	const char *not_renewed = problem_text(d->row, PROBLEM_NOT_RENEWED);
+	const char *problem = lost ? lost : problem_text(d->row, PROBLEM_NOT_RENEWED);
 	const struct learnt *learnt = d->row->config ? d->row->config->learnt : NULL;
+	const int64_t left_s = learnt && learnt->lease_end.set
+				       ? MAX(learnt->lease_end.v - wall_ms() / 1000, 0)
+				       : INT32_MAX;
 
 	if (!d->row->leased)
 		return;
-	if (lost)
+	if (problem && !d->has_dhcp_client)
+		blame(d, "lease",
+			"run ipam-dhcp on the node (the chart value ipamDhcp.enabled), or delete the pod",
+			"%s", problem);
+	else if (problem)
 		blame(d, "lease",
 			"check that the DHCP server runs; if it has given the address to another host, delete the pod",
-			"%s", lost);
-	else if (not_renewed)
-		output_field("lease", TINT_BAD, "%s", not_renewed);
-	else if (learnt && learnt->lease_end.set &&
-		 learnt->lease_end.v - wall_ms() / 1000 < INT32_MAX)
-		output_field("lease", TINT_GOOD, "is renewed, and runs for %" PRId64 " min",
-			MAX(learnt->lease_end.v - wall_ms() / 1000, 0) / 60);
+			"%s", problem);
+	if (lost)
+		return;
+	if (left_s >= INT32_MAX)
+		output_field("lease", TINT_GOOD, "has no known end");
 	else
-		output_field("lease", TINT_GOOD, "is renewed");
+		output_field(problem ? "" : "lease", problem ? TINT_BAD : TINT_GOOD,
+			"ends in %" PRId64 " min %" PRId64 " s%s", left_s / 60, left_s % 60,
+			problem ? "" : ", and is renewed before that");
 }
 
 static void check_addresses(struct diagnosis *d)
@@ -111,7 +121,7 @@ static void check_addresses(struct diagnosis *d)
 		output_field(i ? "" : "address", TINT_NONE, "%s", d->found.addresses.v[i]);
 	LIST_FOR_EACH (const struct strmap_entry, rival, &d->found.rivals)
 		blame(d, "conflict",
-			"give that host another address, or put this one into the network's exclude and delete the pod",
+			"give that host another address, or add this address to 'exclude' of the network and delete the pod",
 			"the host %s also has the address %s", rival->value, rival->key);
 }
 
@@ -147,7 +157,7 @@ static void check_router(struct diagnosis *d)
 				: "");
 	else if (f->router_answers_node.v && !d->row->prepared->shares_mac.v)
 		blame(d, "router",
-			"let the node's port use further MAC addresses (vSphere: forged transmits and MAC learning; Hyper-V: MAC address spoofing; OpenStack: allowed address pairs), or give the network the type ipvlan",
+			"let the node's port use further MAC addresses (vSphere: forged transmits and MAC learning; Hyper-V: MAC address spoofing; OpenStack: allowed address pairs), or give all networks of this parent the type ipvlan and delete their pods",
 			"the router %s answers the node but not the pod, so a hypervisor or switch probably drops frames with the pod's MAC address",
 			f->router);
 	else if (f->router_answers_node.v)
@@ -158,8 +168,9 @@ static void check_router(struct diagnosis *d)
 	else
 		blame(d, "router",
 			"check the network's gateway and parent, and the router itself",
-			"the router %s does not answer%s", f->router,
-			f->router_answers_node.set ? ", neither the pod nor the node" : "");
+			"the router %s %s", f->router,
+			f->router_answers_node.set ? "answers neither the pod nor the node"
+						   : "does not answer");
 }
 
 /* --- one connection ----------------------------------------------------------------------- */
@@ -175,28 +186,50 @@ static bool is_in_subnet(const struct diagnosis *d)
 	return false;
 }
 
-static bool is_hidden_from_node(const struct alloc_row *row)
+static bool has_family(const struct diagnosis *d)
 {
-	json_auto_t *state = packed_open(row->prepared_device);
+	for (size_t i = 0; i < d->found.addresses.n; i++)
+		if (ip_prefix_from(d->found.addresses.v[i]).bits == d->peer->address.bits)
+			return true;
+	return false;
+}
 
-	return str_equal(row->manager, "macvlan") &&
-	       !str_equal(text_at(state, "Type"), "vlan") &&
-	       !json_is_true(json_object_get(state, "HostAccess"));
+/* hostAccess follows the configuration, so only the device's row has it. */
+static bool is_hidden_from_node(const struct diagnosis *d)
+{
+	json_auto_t *prepared = packed_open(d->row->prepared_device);
+	json_auto_t *offered = d->device ? packed_open(d->device->dev) : NULL;
+
+	return str_equal(d->row->manager, "macvlan") &&
+	       !str_equal(text_at(prepared, "Type"), "vlan") &&
+	       !json_is_true(json_object_get(offered, "HostAccess"));
+}
+
+static void blame_family(struct diagnosis *d)
+{
+	const char *family = ip_prefix_is_v6(&d->peer->address) ? "IPv6" : "IPv4";
+
+	blame(d, "route", "give the network a subnet of that family, and delete the pod",
+		"the interface has no %s address", family);
 }
 
 static void check_way_back(struct diagnosis *d)
 {
 	const struct ip_text address = ip_address_text(&d->peer->address);
+	const struct link_findings *f = &d->found;
 
-	if (d->found.is_node.v && is_hidden_from_node(d->row))
+	if (!has_family(d))
+		blame_family(d);
+	else if ((f->is_node.v || f->is_local_pod.v) && is_hidden_from_node(d))
 		blame(d, "route",
 			"set hostAccess: true in a macvlan network, or call the pod's cluster address",
-			"%s is the pod's own node, which cannot reach a macvlan or ipvlan on its interface",
-			address.s);
-	else if (is_in_subnet(d) || d->found.route_is_own.v)
+			"%s is %s, which cannot reach a macvlan or ipvlan on the node's interface",
+			address.s,
+			f->is_node.v ? "the pod's own node" : "a pod of the same node");
+	else if (is_in_subnet(d) || f->route_is_own.v || f->is_node.v || f->is_local_pod.v)
 		output_field(
 			"route", TINT_GOOD, "answers to %s leave by this interface", address.s);
-	else if (d->found.router)
+	else if (f->router)
 		output_field("route", TINT_GOOD, "answers to %s go by the router", address.s);
 	else if (!ip_prefix_is_v6(&d->peer->address))
 		blame(d, "route", "set the network's gateway",
@@ -204,32 +237,61 @@ static void check_way_back(struct diagnosis *d)
 			address.s);
 }
 
+static bool is_multicast(const struct ip_prefix *address)
+{
+	const struct ip_prefix groups =
+		ip_prefix_from(ip_prefix_is_v6(address) ? "ff00::/8" : "224.0.0.0/4");
+
+	return ip_prefix_has(&groups, address);
+}
+
+/* The cluster and the default route stay on the pod's first interface, so that is no fault. */
+static void show_other_way(const struct diagnosis *d, bool by_other)
+{
+	const struct link_findings *f = &d->found;
+	const struct ip_text address = ip_address_text(&d->peer->address);
+
+	if (str_equal(f->route_link, "lo")) {
+		output_field("route", TINT_NONE, "%s is the pod's own address", address.s);
+		return;
+	}
+	output_field("route", TINT_NONE, "to %s by %s, and not by this interface", address.s,
+		f->route_link);
+	if (by_other || f->is_node.v || f->is_local_pod.v)
+		return;
+	if (is_multicast(&d->peer->address))
+		output_field(
+			"", TINT_NONE, "a program must choose the interface for its multicast");
+	else if (is_in_subnet(d))
+		output_field("", TINT_NONE,
+			"that is right for an address of the cluster, as of a load balancer, and with sourceRoutingOnly");
+	else
+		output_field("", TINT_NONE,
+			"that is right for the cluster and the internet. For a host behind this network's router, add routes: [{destination: SUBNET, viaRouter: true}]");
+}
+
 /* by_other: another device of the pod has the route. */
 static void check_way_out(struct diagnosis *d, bool by_other)
 {
 	const struct ip_text address = ip_address_text(&d->peer->address);
 	const struct link_findings *f = &d->found;
-	const char *add_route =
-		"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]";
 
-	if (!f->route_link)
-		blame(d, "route", add_route, "the pod has no route to %s", address.s);
-	else if (!f->route_is_own.v && (by_other || f->is_node.v))
-		output_field("route", TINT_NONE, "to %s by %s", address.s, f->route_link);
-	else if (!f->route_is_own.v)
+	if (!f->route_link && !has_family(d))
+		blame_family(d);
+	else if (!f->route_link)
 		blame(d, "route",
-			is_in_subnet(d)
-				? "bind the program's socket to this interface's address, if it is not meant to use the cluster's network"
-				: add_route,
-			"packets to %s leave by %s, and not by this interface", address.s,
-			f->route_link);
+			"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]",
+			"the pod has no route to %s", address.s);
+	else if (!f->route_is_own.v)
+		show_other_way(d, by_other);
 	else if (f->next_hop_is_silent.v)
 		blame(d, "route", "check that this host is switched on, and in the pod's VLAN",
 			"the pod has asked for %s on this interface, and no host has answered",
 			f->route_gateway ? f->route_gateway : address.s);
 	else
-		output_field("route", TINT_GOOD, "to %s by this interface%s%s", address.s,
-			f->route_gateway ? ", via " : "",
+		output_field("route", TINT_GOOD,
+			"to %s by this interface%s%s; that host itself was not asked",
+			address.s, f->route_gateway ? ", via " : "",
 			f->route_gateway ? f->route_gateway : "");
 }
 
@@ -248,13 +310,15 @@ static void check_filter(
 			"netclaim's filter of %s allows no connection at all", owner);
 	} else if (!peer->address.bits) {
 		output_field("filter", TINT_NONE,
-			"%s has one; to check it, add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'",
+			"%s has a filter; to check it, add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'",
 			owner);
 	} else if (peer->is_client || d->found.route_is_own.v) {
 		connection = diagnosed_peer_describe(peer);
 		if (diagnosed_peer_passes(peer, filter))
-			output_field("filter", TINT_GOOD, "%s allows %sconnections %s", owner,
-				peer->port ? "" : "some or all ", connection);
+			output_field("filter", TINT_GOOD, "%s allows connections %s%s", owner,
+				connection,
+				peer->port ? ""
+					   : " on at least one port; name a port to check it");
 		else
 			blame(d, "filter",
 				peer->is_client ? "add a rule to that ingress"
@@ -334,9 +398,17 @@ static bool is_named_by(const struct alloc_row *row, const char *name)
 	       str_equal(name, row->device_name);
 }
 
+struct node_facts {
+	struct table_list_result rows, devices;
+	struct pools_result pools;
+	struct status_result status;
+};
+
 static int diagnose_rows(struct statctl *s, const char *name, const struct diagnosed_peer *peer,
-	const struct table_list_result *rows, const struct pools_result *pools, struct err *err)
+	const struct node_facts *node, struct err *err)
 {
+	const struct table_list_result *rows = &node->rows;
+	const struct status_peer *dhcp = LIST_FIND(&node->status.peers, role, "ipam-dhcp");
 	cleanup_free struct diagnosis *all = xcalloc(rows->allocations.n + 1, sizeof(*all));
 	bool is_routed = false;
 	int status = 0;
@@ -345,9 +417,12 @@ static int diagnose_rows(struct statctl *s, const char *name, const struct diagn
 	LIST_FOR_EACH (const struct alloc_row, row, &rows->allocations) {
 		if (status < 0 || !is_named_by(row, name))
 			continue;
-		all[n] = (struct diagnosis){.row = row, .peer = peer};
+		all[n] = (struct diagnosis){.row = row,
+			.peer = peer,
+			.device = LIST_FIND(&node->devices.devices, name, row->device_name),
+			.has_dhcp_client = dhcp && !str_equal(dhcp->state, "missing")};
 		if (row->logical_pool)
-			all[n].pool = LIST_FIND(&pools->pools, name, row->logical_pool);
+			all[n].pool = LIST_FIND(&node->pools.pools, name, row->logical_pool);
 		status = inspect_device(s, &all[n], err);
 		is_routed |= all[n++].found.route_is_own.v;
 	}
@@ -368,9 +443,8 @@ static int diagnose_rows(struct statctl *s, const char *name, const struct diagn
 
 int run_diagnose(struct statctl *s, const struct request *request, struct err *err)
 {
-	const struct table_list allocations = {TABLE_ALLOCATIONS};
-	struct table_list_result rows = {0};
-	struct pools_result pools = {0};
+	const struct table_list allocations = {TABLE_ALLOCATIONS}, devices = {TABLE_DEVICES};
+	struct node_facts node = {0};
 	struct diagnosed_peer peer;
 	int status = -1;
 
@@ -381,10 +455,14 @@ int run_diagnose(struct statctl *s, const struct request *request, struct err *e
 	}
 	if (diagnosed_peer_parse(request->operands + 1, &peer, err) < 0)
 		return RUN_USAGE;
-	if (statctl_call(s, API_TABLE_LIST, &allocations, &rows, err) == 0 &&
-		statctl_call(s, API_POOLS, NULL, &pools, err) == 0)
-		status = diagnose_rows(s, request->operands[0], &peer, &rows, &pools, err);
-	rec_fini(api_method_info(API_TABLE_LIST)->result, &rows);
-	rec_fini(api_method_info(API_POOLS)->result, &pools);
+	if (statctl_call(s, API_TABLE_LIST, &allocations, &node.rows, err) == 0 &&
+		statctl_call(s, API_TABLE_LIST, &devices, &node.devices, err) == 0 &&
+		statctl_call(s, API_POOLS, NULL, &node.pools, err) == 0 &&
+		statctl_call(s, API_STATUS, NULL, &node.status, err) == 0)
+		status = diagnose_rows(s, request->operands[0], &peer, &node, err);
+	rec_fini(api_method_info(API_TABLE_LIST)->result, &node.rows);
+	rec_fini(api_method_info(API_TABLE_LIST)->result, &node.devices);
+	rec_fini(api_method_info(API_POOLS)->result, &node.pools);
+	rec_fini(api_method_info(API_STATUS)->result, &node.status);
 	return status;
 }

@@ -12,7 +12,7 @@
 #include "statd/goals/addresses.h"
 #include "statd/goals/handover.h"
 #include "statd/goals/inspection.h"
-#include "statd/goals/leases.h"
+#include "statd/goals/renewals.h"
 #include "statd/goals/requests.h"
 #include "statd/goals/run.h"
 #include "statd/goals/sandboxes.h"
@@ -59,7 +59,7 @@ static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 	const enum peer_role role = peer_disconnected(&s->peers, conn, reason);
 
 	if (role == PEER_IPAM_DHCP)
-		leases_renew_soon(s, NULL);
+		renewals_soon(s, NULL);
 	if (role != PEER_NONE) {
 		config_status_changed(&s->cluster.status);
 		offer_update(s);
@@ -136,7 +136,7 @@ static void serve_manager_hello(
 			addresses_keep(s);
 			addresses_check_plugins(s);
 		} else if (role == PEER_NETNSD_DHCP) {
-			leases_renew_soon(s, NULL);
+			renewals_soon(s, NULL);
 		}
 		if (role >= PEER_NETNSD) /* a manager cannot serve yet */
 			retries_wake(&s->goals.retries, WAKE_PEER);
@@ -255,7 +255,7 @@ static void serve_front_hello(
 		settle_files(s);
 	}
 	if (role == PEER_IPAM_DHCP)
-		leases_renew_soon(s, NULL);
+		renewals_soon(s, NULL);
 	retries_wake(&s->goals.retries, WAKE_PEER);
 	offer_update(s);
 }
@@ -389,7 +389,7 @@ static void serve_address_lost(
 	struct statd *s = ctx;
 
 	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_IPAM_DHCP && !s->stopping)
-		lease_add_news(s, request);
+		settle_lease(s, request);
 }
 
 static const struct rpc_service front_services[] = {

@@ -64,7 +64,7 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 static void on_devices_changed(void *ctx)
 {
 	health_tell(ctx);
-	carriers_changed(ctx);
+	inspection_see_carriers(ctx);
 	empty_pools_update(ctx);
 }
 

@@ -48,7 +48,7 @@ static int ask_by(struct nl *nl, const struct link_info *link, const struct devi
 
 	if (nl_neighbor_get(nl, link->ifindex, &ip, &entry, err) < 0)
 		return -1;
-	if (!(link->flags & LINK_CARRIER)) {
+	if (!(link->flags & LINK_CARRIER) || !(link->flags & IFF_RUNNING)) {
 		str_replace(&to->no_carrier, link->name);
 		str_sanitize(to->no_carrier);
 		return 0;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/link_inspect.h"
 
+#include <limits.h>
+#include <linux/rtnetlink.h>
 #include <strings.h>
 
 #include "common/manager/link_ask.h"
@@ -78,12 +80,24 @@ static struct ip_prefix find_link_router(
 	return (struct ip_prefix){0};
 }
 
-/* The node goes on using its entry meanwhile. */
+/* A known host is asked by unicast, so that its entry stays in use meanwhile. */
+static int ask_neighbor(struct nl *nl, int ifindex, const struct ip_prefix *address,
+	const char *known_mac, struct err *err)
+{
+	struct link_neighbor neighbor = {.address = *address};
+
+	(void)snprintf(neighbor.mac, sizeof(neighbor.mac), "%s", known_mac);
+	if (*known_mac)
+		return nl_neighbor_probe(nl, ifindex, &neighbor, err);
+	if (nl_neighbor_remove(nl, ifindex, &neighbor, err) < 0)
+		return -1;
+	return nl_neighbor_resolve(nl, ifindex, address, err);
+}
+
 static int ask_router_from_node(const struct link_inspection *k, const struct ip_prefix *router,
 	struct link_findings *to, struct err *err)
 {
 	const struct own_address *near = node_address_near(k->node, ip_of(router));
-	struct link_neighbor neighbor = {.address = *router};
 	struct neighbor_entry entry;
 
 	if (!near || ip_prefix_is_link_local(router))
@@ -96,38 +110,33 @@ static int ask_router_from_node(const struct link_inspection *k, const struct ip
 		to->router_answers_node = known(entry.is_reachable);
 		return 0;
 	}
-	memcpy(neighbor.mac, entry.mac, sizeof(neighbor.mac));
-	if (*entry.mac)
-		return nl_neighbor_probe(k->host, near->ifindex, &neighbor, err);
-	if (nl_neighbor_remove(k->host, near->ifindex, &neighbor, err) < 0)
-		return -1;
-	return nl_neighbor_resolve(k->host, near->ifindex, router, err);
+	return ask_neighbor(k->host, near->ifindex, router, entry.mac, err);
 }
 
+/* After the first round the pod asks by broadcast: the router may have another MAC address by now. */
 static int ask_router(const struct link_inspection *k, const struct link_info *link,
 	struct link_findings *to, struct err *err)
 {
-	const struct link_neighbor router = {.address = find_link_router(k, &to->addresses)};
-	const bool is_first = k->request->round.v == 0;
+	const struct ip_prefix router = find_link_router(k, &to->addresses);
 	struct neighbor_entry entry;
 
-	if (!router.address.bits)
+	if (!router.bits)
 		return 0;
-	to->router = text_of(&router.address);
-	if (nl_neighbor_get(k->pod, link->ifindex, &router.address, &entry, err) < 0)
+	to->router = text_of(&router);
+	if (nl_neighbor_get(k->pod, link->ifindex, &router, &entry, err) < 0)
 		return -1;
 	if (entry.is_static)
 		return 0;
-	if (!is_first)
-		to->router_answers = known(*entry.mac != '\0');
-	if (to->router_answers.v) {
+	if (k->request->round.v == 0)
+		return ask_neighbor(k->pod, link->ifindex, &router, entry.mac, err);
+	to->router_answers = known(entry.is_reachable);
+	if (entry.is_reachable) {
 		to->router_mac = xstrdup(entry.mac);
 		return 0;
 	}
-	if ((entry.exists && nl_neighbor_remove(k->pod, link->ifindex, &router, err) < 0) ||
-		nl_neighbor_resolve(k->pod, link->ifindex, &router.address, err) < 0)
+	if (ask_neighbor(k->pod, link->ifindex, &router, "", err) < 0)
 		return -1;
-	return is_first ? 0 : ask_router_from_node(k, &router.address, to, err);
+	return ask_router_from_node(k, &router, to, err);
 }
 
 /* --- other hosts with the same address ---------------------------------------------------- */
@@ -158,6 +167,33 @@ static int ask_for_rivals(const struct link_inspection *k, const struct link_inf
 
 /* --- the route ---------------------------------------------------------------------------- */
 
+/*
+ * Whether an address is probably that of another pod of this node. own: the pod's address in the cluster.
+ * Flannel has the node's pods on one bridge, and Calico gives each a veth with a route. Cilium sends to
+ * the pods of all nodes by a gateway that is the node itself, and gives each node a /24 or /120.
+ */
+static bool is_local_pod(const struct link_inspection *k, const struct ip_prefix *address,
+	const struct ip_prefix *own)
+{
+	cleanup_link_info struct link_info way = {0};
+	struct ip_prefix near = *own;
+	struct link_route route, to_own;
+	struct err ignored;
+
+	if (!own->bits || !nl_route_look_up(k->host, address, &route) ||
+		route.type != RTN_UNICAST)
+		return false;
+	near.length = near.bits - CHAR_BIT;
+	if (route.gateway.bits)
+		return ip_set_has(&k->node->addresses, ip_of(&route.gateway)) &&
+		       ip_prefix_has(&near, address);
+	if (nl_route_look_up(k->host, own, &to_own) && to_own.ifindex == route.ifindex)
+		return true;
+	return !ip_set_has(&k->node->subnets, ip_of(address)) &&
+	       nl_link_get_by_index(k->host, route.ifindex, &way, &ignored) == 0 &&
+	       str_equal(way.kind, "veth");
+}
+
 static int look_up_destination(const struct link_inspection *k, const struct link_info *link,
 	struct link_findings *to, struct err *err)
 {
@@ -175,6 +211,8 @@ static int look_up_destination(const struct link_inspection *k, const struct lin
 	str_sanitize(to->route_link);
 	to->route_gateway = text_of(&route.gateway);
 	to->route_is_own = known(route.ifindex == link->ifindex);
+	to->is_local_pod = known(route.type == RTN_UNICAST && !to->route_is_own.v &&
+				 is_local_pod(k, &destination, &route.source));
 	if (nl_neighbor_get(k->pod, route.ifindex,
 		    route.gateway.bits ? &route.gateway : &destination, &entry, err) < 0)
 		return -1;
@@ -184,7 +222,7 @@ static int look_up_destination(const struct link_inspection *k, const struct lin
 
 /* --- the link ----------------------------------------------------------------------------- */
 
-/* The pod may have renamed it. The place of a member is not that of its bond. */
+/* By index, since the pod may have renamed it. A member's index is not its bond's, so a bond is read by name. */
 static int read_inspected_link(
 	const struct link_inspection *k, struct link_info *ret, struct err *err)
 {

@@ -170,7 +170,7 @@ static bool needs_withheld_lease(const struct device_config *c, const struct lin
 	struct ip_prefix lease;
 	size_t n_ipv4 = 0;
 
-	if (!config_withholds_lease(c) || ip_prefix_is_v6(&route->destination))
+	if (!c->learnt || !config_withholds_lease(c) || ip_prefix_is_v6(&route->destination))
 		return false;
 	lease = ip_prefix_from(c->learnt->lease);
 	LIST_FOR_EACH (const struct address_option, option, &config_interface(c)->addresses)

@@ -287,6 +287,46 @@ static int update_lease(const struct link_setup *s, int ifindex, struct err *err
 	return 0;
 }
 
+static bool is_configured_subnet(const struct device_config *config, const struct ip_prefix *subnet)
+{
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(config)->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address), own = ip_prefix_subnet(&address);
+
+		if (ip_prefix_equal(&own, subnet))
+			return true;
+	}
+	return false;
+}
+
+/* The kernel keeps what a link has taken from a router until its lifetime ends, also if accept_ra is 0 by then. */
+static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
+{
+	cleanup_address_list struct address_list addresses = {0};
+	cleanup_route_list struct route_list routes = {0};
+
+	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
+		return 0;
+	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_list_unicast(s->pod, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (route->ifindex == ifindex && route->proto == RTPROT_RA && nl_route_del(s->pod, route, err) < 0)
+			return -1;
+	LIST_FOR_EACH (const struct link_address, a, &addresses) {
+		const struct ip_prefix subnet = ip_prefix_subnet(&a->local);
+
+		if (!(a->flags & IFA_F_MANAGETEMPADDR))
+			continue;
+		if (nl_address_del(s->pod, ifindex, a, err) < 0)
+			return -1;
+		LIST_FOR_EACH (const struct link_route, route, &routes)
+			if (route->ifindex == ifindex && route->proto == RTPROT_KERNEL &&
+				ip_prefix_equal(&route->destination, &subnet) && !is_configured_subnet(s->config, &subnet) &&
+				nl_route_del(s->pod, route, err) < 0)
+				return -1;
+	}
+	return 0;
+}
+
 /* --- neighbors ---------------------------------------------------------------------------- */
 
 static void neighbor_of(const struct neighbor_option *option, struct link_neighbor *ret)
@@ -504,6 +544,7 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 		try_learnt_mtu(s, link);
 	keep_first(set_flags(s, link, false, &err), &err, first);
 	keep_first(update_lease(s, link->ifindex, &err), &err, first);
+	keep_first(drop_advertised(s, link->ifindex, &err), &err, first);
 	return update_routing(s, link, first);
 }
 

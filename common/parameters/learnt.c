@@ -21,6 +21,8 @@ PARTS_OF(learnt_fields){
 			      check_ip_prefix, "address from a DHCP server")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0,
 				     check_mac, "by which the DHCP server knows the client")),
+	PARAMETER_PART(NULL, REC_STR(struct learnt, host_name, "hostName", REC_OPTIONAL, 0,
+				     check_dns_label, "with which the lease was taken")),
 	PARAMETER_PART(NULL,
 		REC_INT(struct learnt, lease_end, "leaseEnd", REC_OPTIONAL, 0, INT64_C(1) << 52,
 			"in seconds of 1970; a renewal may have extended it")),
@@ -106,17 +108,18 @@ bool config_needs_advertised_router(const struct device_config *config)
 	       (has_ipv6 && !config_router(config, true));
 }
 
+bool config_refuses_advertisements(const struct device_config *config)
+{
+	const char *accept_ra = strmap_get(&config->sysctl_ipv6, "accept_ra");
+
+	return accept_ra ? str_equal(accept_ra, "0")
+			 : config_interface(config)->source_routing_only.v;
+}
+
 bool config_takes_advertisements(const struct device_config *config)
 {
-	const char *accept_ra = config ? strmap_get(&config->sysctl_ipv6, "accept_ra") : NULL;
-
-	if (config_needs_advertised_router(config))
-		return true;
-	if (!config_has_addresses(config) ||
-		str_equal(strmap_get(&config->sysctl_ipv6, "disable_ipv6"), "1"))
-		return false;
-	return accept_ra ? !str_equal(accept_ra, "0")
-			 : !config_interface(config)->source_routing_only.v;
+	return config_has_addresses(config) && !config_refuses_advertisements(config) &&
+	       !str_equal(strmap_get(&config->sysctl_ipv6, "disable_ipv6"), "1");
 }
 
 struct learnt *config_learnt(struct device_config *config)

@@ -184,6 +184,7 @@ struct learnt {
 	struct rec_int mtu; /* of a DHCP server */
 	char *lease;        /* the address from a DHCP server */
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
+	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
 	struct rec_bool is_withheld; /* the link is to be without the address: statd/goals/leases.h */
 	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
@@ -250,6 +251,8 @@ const char *config_driver(const struct device_config *config);
 bool config_has_addresses(const struct device_config *config);
 /* Whether such a link may also get addresses or a router from router advertisements. */
 bool config_takes_advertisements(const struct device_config *config);
+/* Whether its sysctl accept_ra is 0. config must not be NULL. */
+bool config_refuses_advertisements(const struct device_config *config);
 /* Whether the link has addresses or routes. */
 bool config_has_routing(const struct device_config *config);
 /* Whether the link has a routing table of its own, by sourceRouting or sourceRoutingOnly. */

@@ -253,11 +253,6 @@ static RECORD(rec_device_audit_result, struct device_audit_result, "leftovers", 
 const char *const netns_protocol_names[] = {
 	[NETNS_ROUTE] = "route", [NETNS_GENERIC] = "generic", [NETNS_DHCP] = "dhcp",
 	[NETNS_RDMA] = "rdma", NULL};
-const char *const sysctl_family_names[] = {[SYSCTL_IPV4] = "ipv4",
-	[SYSCTL_IPV6] = "ipv6",
-	[SYSCTL_NEIGH_IPV4] = "ipv4.neigh",
-	[SYSCTL_NEIGH_IPV6] = "ipv6.neigh",
-	NULL};
 
 FIELDS_OF(netns_socket_fields){
 	REC_ENUM(struct netns_socket, protocol, "protocol", REC_REQUIRED, enum netns_protocol,
@@ -280,16 +275,6 @@ static REC_DESC(rec_netns_socket, struct netns_socket, "socket", netns_socket_fi
 static RECORD(rec_netns_rdma, struct netns_rdma, "RDMA device", NULL,
 	"an RDMA device in a namespace",
 	REC_INT(struct netns_rdma, index, "index", REC_REQUIRED, 0, UINT32_MAX, "of the RDMA device"));
-
-RECORD(rec_sysctl_setting, struct sysctl_setting, "setting", NULL,
-	"one sysctl of an interface",
-	REC_ENUM(struct sysctl_setting, family, "family", REC_REQUIRED, enum sysctl_family,
-		sysctl_family_names, "below net.<family>.conf, or net.<family>.neigh"),
-	REC_STR(struct sysctl_setting, leaf, "leaf", REC_REQUIRED, MAX_TEXT, check_sysctl_leaf,
-		"below the interface"),
-	REC_STR(struct sysctl_setting, value, "value", REC_OPTIONAL, 0, NULL, "to be written; unset: that of a new interface"),
-	REC_BOOL(struct sysctl_setting, if_present, "ifPresent", REC_OPTIONAL,
-		"skipped if the kernel does not have it for the interface"));
 
 static RECORD(rec_netns_sysctl, struct netns_sysctl, "settings", NULL,
 	"sysctls of one interface",

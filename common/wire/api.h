@@ -128,6 +128,7 @@ extern const struct rec_desc rec_sysctl_setting;
 #define CHANGE_CLUSTER "clusterSubnets"
 #define CHANGE_ROUTER  "gateway"
 #define CHANGE_LEASE   "lease"
+#define CHANGE_ADVERTISED "advertisements" /* the link no longer takes them */
 struct link_change {
 	struct strlist paths; /* of parameters that a manager applies, or CHANGE_* */
 	struct REC_LIST(struct sysctl_setting) sysctls;
@@ -218,7 +219,7 @@ struct device_row {
 extern const struct rec_desc rec_device_row;         /* all */
 extern const struct rec_desc rec_device_row_statedb; /* the columns of the Cilium Network Driver */
 
-/* Addresses that the attach must still hold against other hosts: statd/goals/step_ask.c. */
+/* Addresses that the attach must still check for conflicts: statd/goals/step_ask.c. */
 struct address_probe {
 	struct rec_int asked;    /* a bit for each address of the parameters */
 	struct rec_int n_static; /* the first of them are the claim's own */
@@ -281,7 +282,7 @@ struct alloc_row {
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
 	struct udp_answers *answers; /* NULL: its link needs none */
-	struct rec_bool is_inspection_due; /* statd/goals/inspection.h: none has found the link well yet */
+	struct rec_bool is_inspection_due; /* statd/goals/inspection.h: no inspection has passed yet */
 	struct address_probe *probe; /* NULL: no question is open */
 };
 extern const struct rec_desc rec_alloc_row;
@@ -500,7 +501,7 @@ struct link_findings {
 	struct rec_bool router_answers, router_answers_node;
 	/* of the destination */
 	char *route_link, *route_gateway;
-	struct rec_bool route_is_own, next_hop_is_silent, is_node;
+	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;
 };
 struct diagnose_request {
 	const char *claim_uid, *device, *share_id, *destination;
@@ -639,6 +640,7 @@ struct address_leased {
 struct address_lost {
 	char *id, *reason;       /* NULL: there is a lease */
 	struct rec_bool is_over; /* with a reason: the lease has ended or is refused, and is not only unconfirmed */
+	struct rec_bool is_overdue; /* with a reason: the lease still runs, but is not renewed */
 	struct rec_int seconds;  /* without a reason: of the lease, if a server has just granted it */
 };
 

@@ -89,13 +89,14 @@ RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	REC_BOOL(struct address_leased, has_plain_id, "plainClientID", REC_OPTIONAL, "as in address.lease"),
 	REC_INT(struct address_leased, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of the lease"),
 	REC_BOOL(struct address_leased, is_withheld, "withheld", REC_OPTIONAL,
-		"the link waits for the address. If it is set at all, address.lost reports each renewal"));
+		"the link waits for the address. If present, even as false, address.lost reports renewals too"));
 
 RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that has ended",
 	ID_FIELD(struct address_lost),
 	REC_STR(struct address_lost, reason, "reason", REC_OPTIONAL, MAX_ERROR, NULL,
 		"why there is no lease; unset: there is one"),
 	REC_BOOL(struct address_lost, is_over, "over", REC_OPTIONAL, "the lease has ended, or a server refuses it"),
+	REC_BOOL(struct address_lost, is_overdue, "overdue", REC_OPTIONAL, "the lease still runs, but no server renews it"),
 	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"));
 
 /* --- addresses that others have ----------------------------------------------------------- */
@@ -128,7 +129,7 @@ RECORD(rec_device_ask, struct device_ask, "question", NULL,
 	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
 	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc, &rec_device_alloc,
 		"whose uplink asks for addresses outside the node's subnets"),
-	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that is alone"),
+	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that asks, in a namespace of its own"),
 	REC_STRMAP(struct device_ask, hosts, "hosts", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
 		"address -> MAC address, for those that are asked by unicast"));
 

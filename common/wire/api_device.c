@@ -82,6 +82,22 @@ RECORD(rec_link_view, struct link_view, "view", NULL, "what a link's settings de
 	REC_INT(struct link_view, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the node's addresses, and of hostAccess"),
 	REC_INT(struct link_view, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "the most that the link's parent allows"));
 
+const char *const sysctl_family_names[] = {[SYSCTL_IPV4] = "ipv4",
+	[SYSCTL_IPV6] = "ipv6",
+	[SYSCTL_NEIGH_IPV4] = "ipv4.neigh",
+	[SYSCTL_NEIGH_IPV6] = "ipv6.neigh",
+	NULL};
+
+RECORD(rec_sysctl_setting, struct sysctl_setting, "setting", NULL,
+	"one sysctl of an interface",
+	REC_ENUM(struct sysctl_setting, family, "family", REC_REQUIRED, enum sysctl_family,
+		sysctl_family_names, "below net.<family>.conf, or net.<family>.neigh"),
+	REC_STR(struct sysctl_setting, leaf, "leaf", REC_REQUIRED, MAX_TEXT, check_sysctl_leaf,
+		"below the interface"),
+	REC_STR(struct sysctl_setting, value, "value", REC_OPTIONAL, 0, NULL, "to be written; unset: that of a new interface"),
+	REC_BOOL(struct sysctl_setting, if_present, "ifPresent", REC_OPTIONAL,
+		"skipped if the kernel does not have it for the interface"));
+
 RECORD(rec_link_change, struct link_change, "change", NULL, "what a link in a pod is still to get",
 	REC_STRLIST(struct link_change, paths, "paths", REC_OPTIONAL, 0, NULL,
 		"of parameters that have changed, or " CHANGE_NODE " or " CHANGE_CLUSTER),

@@ -46,7 +46,9 @@ RECORD(rec_link_findings, struct link_findings, "findings", NULL,
 	REC_BOOL(struct link_findings, next_hop_is_silent, "nextHopIsSilent", REC_OPTIONAL,
 		"the pod has asked for the route's next hop, and has no answer"),
 	REC_BOOL(struct link_findings, is_node, "destinationIsNode", REC_OPTIONAL,
-		"the destination is an address of the node"));
+		"the destination is an address of the node"),
+	REC_BOOL(struct link_findings, is_local_pod, "destinationIsLocalPod", REC_OPTIONAL,
+		"the destination is another pod of the node, by the node's routes"));
 
 RECORD(rec_diagnose_request, struct diagnose_request, "allocation", NULL,
 	"the device that is to be checked",

@@ -248,6 +248,7 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, in
 			problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"
 			: problem_find(row, PROBLEM_CONFLICT) ? "AddressConflict"
 			: problem_find(row, PROBLEM_NOT_RENEWED) || problem_find(row, PROBLEM_NO_LEASE) ? "LeaseLost"
+			: outage                              ? outage_reason
 			: problem_find(row, PROBLEM_FILTER)   ? "FilterOutdated"
 			: problem_find(row, PROBLEM_OUTDATED) ? "DeviceOutdated"
 							      : "Ready",

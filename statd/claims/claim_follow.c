@@ -265,6 +265,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 	}
 	if (!strlist_has_same(&learnt_of(row->config)->routers, &learnt_of(config)->routers))
 		strlist_add_once(&row_change(row)->paths, CHANGE_ROUTER);
+	if (config_takes_advertisements(row->config) && config_refuses_advertisements(config))
+		strlist_add_once(&row_change(row)->paths, CHANGE_ADVERTISED);
 	if (config_withholds_lease(row->config) != config_withholds_lease(config))
 		strlist_add_once(&row_change(row)->paths, CHANGE_LEASE);
 	change_sysctls(row, config);

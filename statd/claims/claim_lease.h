@@ -9,7 +9,7 @@
 /* Whether the pool has DHCP with sendHostName or hostName, and so keeps the lease of a client that returns. pool may be NULL. */
 bool pool_knows_clients(const struct address_pool *pool);
 
-/* Whether it depends on the pod's owner if a lease is kept. */
+/* Whether the pod's owner must be read to decide if the lease is kept. */
 bool plan_needs_owner(const struct plan *plan, const struct address_pool_list *pools);
 /* pod may be NULL. */
 bool pod_is_of_stateful_set(const json_t *pod);

@@ -59,11 +59,13 @@ char *row_host_name(const struct statd *s, const struct alloc_row *row)
 	const char *name = is_command ? row->pod_claim_name : row->pod_name;
 	cleanup_free char *with_namespace = NULL;
 
+	if (!pool || !pool->dhcp) /* the configuration has changed under the lease */
+		return xstrdup_opt(learnt_of(row->config)->host_name);
 	if (!pool_knows_clients(pool) || pool->dhcp->host_name.v == HOST_NAME_NONE || !name)
 		return NULL;
 	if (pool->dhcp->host_name.v == HOST_NAME_POD_AND_NAMESPACE && !is_command)
-		name = with_namespace = xasprintf("%s-%s", name, row->claim_namespace);
-	return dns_label_of(name, MAX_HOST_NAME);
+		with_namespace = xasprintf("%s-%s", name, row->claim_namespace);
+	return dns_label_of(with_namespace ? with_namespace : name, MAX_HOST_NAME);
 }
 
 /* For a lease of a release that did not read the pod's owner. */

@@ -13,8 +13,9 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_names.h"
 #include "statd/goals/follow.h"
+#include "statd/goals/findings.h"
 #include "statd/goals/inspection.h"
-#include "statd/goals/leases.h"
+#include "statd/goals/renewals.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -318,11 +319,11 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 		inspection_resume(g->s, a->key);
 	if (a->stage == LINK_IN_USE && config_takes_advertisements(row.config))
 		settle_suspect(g->s, row.claim_uid, a->key); /* for the watch, as above */
-	if (carrier_follow(g->s, a->key, &row))
+	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	row.is_lease_new = (struct rec_bool){0};
 	if (row.leased || config_is_member(row.config))
-		leases_renew_soon(g->s, row.claim_uid);
+		renewals_soon(g->s, row.claim_uid);
 	(void)allocation_put(g, a, &row);
 	if (row_has_service_address(g->s, allocation_row(g, a)))
 		settle_descriptions(g->s);

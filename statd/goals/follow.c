@@ -232,6 +232,7 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	strlist_remove(&names, CHANGE_NODE);
 	strlist_remove(&names, CHANGE_CLUSTER);
 	strlist_remove(&names, CHANGE_LEASE);
+	strlist_remove(&names, CHANGE_ADVERTISED);
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");

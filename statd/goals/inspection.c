@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/findings.h"
 #include "statd/goals/settle.h"
 #include "statd/goals/steps.h"
 
@@ -44,12 +45,6 @@ static struct inspection *find_inspection(const struct statd *s, const char *key
 	return k;
 }
 
-static bool can_be_inspected(const struct statd *s, const struct alloc_row *row)
-{
-	return row && row_is_attached(s, row, row->sandbox_id) &&
-	       manager_type_parse(row->manager)->moves_link;
-}
-
 /* --- the life of an inspection ------------------------------------------------------------ */
 
 static void refuse_diagnosis(struct inspection *k, const struct err *err)
@@ -82,7 +77,7 @@ static void on_round_due(struct retry *retry)
 	const struct alloc_row *row = table_get(k->s->tables.allocations, k->key);
 	struct err err;
 
-	if (!can_be_inspected(k->s, row)) {
+	if (!row_can_be_inspected(k->s, row)) {
 		(void)err_set(
 			&err, ERR_CONFLICT, "the device is not attached to a running pod");
 		refuse_diagnosis(k, &err);
@@ -123,10 +118,15 @@ static struct inspection *inspect_anew(struct statd *s, const char *key, uint64_
 	return k;
 }
 
+static bool manager_inspects(const struct statd *s, const struct alloc_row *row)
+{
+	return manager_type_parse(row->manager)->moves_link &&
+	       peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_INSPECT);
+}
+
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 {
-	if (!manager_type_parse(row->manager)->moves_link || s->stopping ||
-		!peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_INSPECT) ||
+	if (s->stopping || !manager_inspects(s, row) ||
 		(!config_has_addresses(row->config) && !row->is_inspection_due.v))
 		return;
 	row->is_inspection_due = (struct rec_bool){true, true};
@@ -139,11 +139,19 @@ void inspection_resume(struct statd *s, const char *key)
 		inspect_anew(s, key, FIRST_PAUSE_MS)->is_resumed = true;
 }
 
-bool inspection_is_due(const struct statd *s, const char *key)
+/* Another host may have taken an address while the cable was out. */
+void inspection_see_carriers(struct statd *s)
 {
-	const struct inspection *k = find_inspection(s, key);
+	TABLE_FOR_EACH (at, s->tables.allocations) {
+		const struct alloc_row *row = alloc_row_of(at);
+		const char *fault = carrier_fault(s, row);
 
-	return k && k->is_due && can_be_inspected(s, table_get(s->tables.allocations, key));
+		if (s->stopping || str_equal(fault, problem_text(row, PROBLEM_NO_CARRIER)))
+			continue;
+		(void)settle_soon(s, row->claim_uid); /* which calls carrier_follow() */
+		if (!fault && manager_inspects(s, row))
+			inspect_anew(s, at->key, FIRST_PAUSE_MS)->announces = true;
+	}
 }
 
 static const char *or_empty(const char *text)
@@ -220,22 +228,6 @@ static char *describe_silence(const struct alloc_row *row, const struct link_fin
 			: "A hypervisor or switch may drop frames from the pod's MAC address: allow them, or use the type ipvlan. Otherwise check the network's parent and vlan");
 }
 
-/* text NULL: the problem is over. Returns whether it has changed. */
-static bool set_finding(struct statd *s, struct alloc_row *row, enum problem_kind kind,
-	enum event_reason reason, const char *text)
-{
-	cleanup_free char *note = NULL;
-
-	if (!problem_set(row, kind, text))
-		return false;
-	if (!text)
-		return true;
-	note = xasprintf("device %s: %s", row->device_name, problem_text(row, kind));
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid, reason, note);
-	return true;
-}
-
 /* Returns whether there is a problem. */
 static bool take_findings(struct goal *g, struct allocation *a, struct inspection *k,
 	const struct link_findings *found)
@@ -247,9 +239,9 @@ static bool take_findings(struct goal *g, struct allocation *a, struct inspectio
 
 	allocation_take(g, a, &row);
 	has_changed |=
-		set_finding(g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
+		finding_set(g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
 	has_changed |=
-		set_finding(g->s, &row, PROBLEM_ROUTER_SILENT, EVENT_ROUTER_SILENT, silence);
+		finding_set(g->s, &row, PROBLEM_ROUTER_SILENT, EVENT_ROUTER_SILENT, silence);
 	if (has_changed)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	row.is_inspection_due.v = row.is_inspection_due.set =
@@ -336,41 +328,4 @@ void step_inspect(struct goal *g, struct allocation *a)
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_INSPECT, &request, &fds[1],
 		on_inspected);
-}
-
-/* --- the carrier -------------------------------------------------------------------------- */
-
-/* NULL: the row's link has a carrier, or is in no pod. */
-static const char *carrier_fault(const struct statd *s, const struct alloc_row *row)
-{
-	const struct device_row *device = device_row_get(&s->tables, row->device_name);
-
-	if (!device || row->state.v != STATE_ATTACHED ||
-		!manager_type_parse(row->manager)->moves_link)
-		return NULL;
-	LIST_FOR_EACH (const struct device_fault, fault, &device->faults)
-		if (fault->fault.v == FAULT_NO_CARRIER)
-			return fault->message;
-	return NULL;
-}
-
-/* Another host may have taken the address while the cable was out. */
-bool carrier_follow(struct statd *s, const char *key, struct alloc_row *row)
-{
-	const char *fault = carrier_fault(s, row);
-
-	if (!set_finding(s, row, PROBLEM_NO_CARRIER, EVENT_NO_CARRIER, fault))
-		return false;
-	row->is_inspection_due = (struct rec_bool){true, true};
-	if (!fault)
-		inspection_start(s, key, row);
-	return true;
-}
-
-void carriers_changed(struct statd *s)
-{
-	FOR_EACH_ALLOC_ROW (row, &s->tables)
-		if (!s->stopping && !str_equal(carrier_fault(s, row),
-					    problem_text(row, PROBLEM_NO_CARRIER)))
-			(void)settle_soon(s, row->claim_uid);
 }

@@ -18,13 +18,9 @@
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
 /* After a restart, for a row whose inspection had not ended. */
 void inspection_resume(struct statd *s, const char *key);
-bool inspection_is_due(const struct statd *s, const char *key);
+/* The devices' faults have changed: updates the rows whose carrier is lost or back. */
+void inspection_see_carriers(struct statd *s);
 step_fn step_inspect;
 
 /* Serves the method diagnose. */
 void inspection_diagnose(void *statd, struct rpc_call *call, const void *request, int *fds);
-
-/* Gives the copy of a row the problem of its device's carrier. Returns whether that has changed. */
-bool carrier_follow(struct statd *s, const char *key, struct alloc_row *row);
-/* The devices' faults have changed: settles the claims for which carrier_follow() has news. */
-void carriers_changed(struct statd *s);

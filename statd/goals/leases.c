@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/goals/leases.h"
 
+#include <string.h>
+
 #include "common/base/log.h"
 #include "statd/claims/claim_defaults.h"
 #include "statd/claims/claim_follow.h"
 #include "statd/goals/addresses.h"
-#include "statd/goals/settle.h"
-
-#define DAEMON_WAIT_MS 10000 /* a daemon that restarts is back by then */
+#include "statd/goals/findings.h"
 
 #define NOT_CONFIRMED "the DHCP server has not confirmed it for the new link yet"
 
@@ -74,10 +74,28 @@ static void end_lease(
 	lease_set_withheld(row, true);
 	config_learnt(row->config)->lease_end = (struct rec_int){0, true};
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
+	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 	set_no_lease(a, row, text);
 	if (is_news)
 		report_loss(g, row, problem_text(row, PROBLEM_NO_LEASE));
 	a->claim->chores |= DUE(STEP_UPDATE);
+}
+
+/* why NULL: the lease is renewed. */
+static void set_not_renewed(
+	struct goal *g, struct allocation *a, struct alloc_row *row, const char *why)
+{
+	cleanup_free char *text =
+		why ? xasprintf(
+			      "its DHCP lease is not renewed, and the pod loses %s when the lease ends: %s",
+			      row->leased, why)
+		    : NULL;
+
+	if (!problem_set(row, PROBLEM_NOT_RENEWED, text))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (text)
+		report_loss(g, row, text);
 }
 
 bool lease_is_due(const struct allocation *a, const struct alloc_row *row)
@@ -115,27 +133,31 @@ void lease_drop_news(struct goal *g, struct allocation *a)
 	drop_news(a->claim, id);
 }
 
-void lease_add_news(struct statd *s, const struct address_lost *news)
+void lease_add_news(struct node_claim *claim, const struct address_lost *news)
 {
-	const struct table_row *at = row_of_address_id(s, news->id);
-	struct node_claim *claim = at ? settle_soon(s, alloc_row_of(at)->claim_uid) : NULL;
 	struct address_lost copy;
 
-	if (!claim)
-		return;
 	drop_news(claim, news->id);
 	rec_copy(api_method_info(API_ADDRESS_LOST)->request, &copy, news);
 	LIST_ADD(&claim->leases, copy);
 }
 
-static void take_lease_back(struct allocation *a, struct alloc_row *row, struct rec_int seconds)
+/* A lease that is only overdue still runs. */
+static void take_lease_back(struct goal *g, struct allocation *a, struct alloc_row *row,
+	const struct address_lost *news)
 {
+	const char *lost = problem_text(row, PROBLEM_NO_LEASE);
+
+	if (!news->is_overdue.v && (problem_find(row, PROBLEM_NOT_RENEWED) ||
+					   (lost && !strstr(lost, NOT_CONFIRMED))))
+		finding_report_end(g->s, row, "it has its DHCP lease again");
 	if (config_withholds_lease(row->config))
 		a->claim->chores |= DUE(STEP_UPDATE);
 	lease_set_withheld(row, false);
-	if (seconds.set)
-		config_learnt(row->config)->lease_end = lease_end_after(seconds);
+	if (news->seconds.set)
+		config_learnt(row->config)->lease_end = lease_end_after(news->seconds);
 	set_no_lease(a, row, NULL);
+	set_not_renewed(g, a, row, news->reason);
 }
 
 /* If a server only fails to confirm a lease whose end is unknown, the pod keeps the address. */
@@ -148,8 +170,8 @@ void lease_take_news(struct goal *g, struct allocation *a)
 	if (!news || !allocation_row(g, a)->leased)
 		return;
 	allocation_take(g, a, &row);
-	if (!news->reason) {
-		take_lease_back(a, &row, news->seconds);
+	if (!news->reason || news->is_overdue.v) {
+		take_lease_back(g, a, &row, news);
 	} else if (news->is_over.v) {
 		end_lease(g, a, &row, news->reason);
 	} else {
@@ -161,11 +183,6 @@ void lease_take_news(struct goal *g, struct allocation *a)
 
 /* --- renewals ----------------------------------------------------------------------------- */
 
-static bool has_dhcp_daemons(const struct statd *s)
-{
-	return peer_conn(&s->peers, PEER_NETNSD_DHCP) && peer_conn(&s->peers, PEER_IPAM_DHCP);
-}
-
 /* A bond has its address also while the member with the lease is lost. */
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row)
 {
@@ -176,92 +193,17 @@ bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row)
 	return row_is_attached(s, row, row->sandbox_id);
 }
 
-static void renew_leases(struct statd *s, const char *claim_uid)
-{
-	FOR_EACH_ALLOC_ROW (row, &s->tables)
-		if (row->leased && (!claim_uid || str_equal(row->claim_uid, claim_uid)))
-			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_RENEW);
-}
-
-/* Without the daemons each renewal fails, and lease_set_renewal() reports that. */
-static void on_lease_alarm(struct retry *alarm)
-{
-	renew_leases(container_of(alarm, struct statd, goals.lease_alarm), NULL);
-}
-
-static void set_lease_alarm(struct statd *s, uint64_t delay_ms)
-{
-	struct retry *alarm = &s->goals.lease_alarm;
-
-	alarm->run = on_lease_alarm;
-	if (!alarm->is_waiting || alarm->due_ms > now_ms() + delay_ms)
-		retry_in(&s->goals.retries, alarm, delay_ms);
-}
-
-static size_t count_leases(const struct statd *s)
-{
-	size_t n = 0;
-
-	FOR_EACH_ALLOC_ROW (row, &s->tables)
-		n += row->leased != NULL;
-	return n;
-}
-
-void leases_renew_soon(struct statd *s, const char *claim_uid)
-{
-	if (s->stopping)
-		return;
-	if (!has_dhcp_daemons(s)) {
-		if (count_leases(s) > 0)
-			set_lease_alarm(s, DAEMON_WAIT_MS);
-		return;
-	}
-	if (!claim_uid)
-		(void)retry_cancel(&s->goals.retries, &s->goals.lease_alarm);
-	renew_leases(s, claim_uid);
-}
-
-static void report_not_renewed(
-	struct goal *g, struct allocation *a, struct alloc_row *row, const struct err *err)
-{
-	const struct rec_int left = lease_seconds_left(row);
-	cleanup_free char *text = xasprintf(
-		"its DHCP lease is not renewed, and the pod loses %s when the lease ends: %s",
-		row->leased, err->message);
-
-	if (has_ended(row)) {
-		(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
-		str_replace(&text, NULL);
-		text = xasprintf("the lease was not renewed, and has ended: %s", err->message);
-		end_lease(g, a, row, text);
-		return;
-	}
-	if (problem_set(row, PROBLEM_NOT_RENEWED, text)) {
-		allocation_changes_status(a, STATUS_DELAY_MS);
-		report_loss(g, row, text);
-	}
-	if (left.set)
-		set_lease_alarm(g->s, (uint64_t)left.v * 1000);
-}
-
 void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err)
 {
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	if (err)
-		report_not_renewed(g, a, &row, err);
-	else if (problem_set(&row, PROBLEM_NOT_RENEWED, NULL))
-		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (err && has_ended(&row)) {
+		cleanup_free char *why = xasprintf("it has expired, because %s", err->message);
+
+		end_lease(g, a, &row, why);
+	} else {
+		set_not_renewed(g, a, &row, err ? err->message : NULL);
+	}
 	(void)allocation_put(g, a, &row);
-}
-
-void leases_note(const struct statd *s, struct strlist *to)
-{
-	const size_t n = count_leases(s);
-
-	if (n > 0 && !has_dhcp_daemons(s) && !s->peers.peer[PEER_IPAM_DHCP].expected)
-		strlist_printf(to,
-			"no network uses DHCP any more, but %zu devices still have a lease, which needs ipam-dhcp and netnsd-dhcp: delete their pods, or %s",
-			n, peer_advice(PEER_IPAM_DHCP));
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Keeps a pod's DHCP address true. A link has the address only while there is a lease for it. At all
+ * Keeps a DHCP address on a pod's link only while there is a lease for it. At all
  * other times the address is withheld: it stays in the row, and the manager leaves it off the link.
  *
  *	the lease is refused, or ends   withheld until ipam-dhcp has the same address again
@@ -13,14 +13,12 @@
 
 #include "statd/goals/goal.h"
 
-/* Has the leases of a claim renewed, or with NULL all leases. Waits some seconds for a DHCP daemon that is not connected. */
-void leases_renew_soon(struct statd *s, const char *claim_uid);
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
-/* The result of STEP_RENEW. err NULL: ipam-dhcp renews the lease. */
+/* Gives the row the problem that its lease is not renewed. err NULL: it is renewed. */
 void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err);
 
 /* Keeps a report of ipam-dhcp for the claim's next settle, which calls lease_take_news(). */
-void lease_add_news(struct statd *s, const struct address_lost *news);
+void lease_add_news(struct node_claim *claim, const struct address_lost *news);
 void lease_take_news(struct goal *g, struct allocation *a);
 /* Forgets the reports about an allocation's earlier lease. */
 void lease_drop_news(struct goal *g, struct allocation *a);
@@ -35,6 +33,3 @@ void lease_set_withheld(struct alloc_row *row, bool is_withheld);
 /* Converts between the end of a lease in a row, and the seconds until then that ipam-dhcp uses. Unset stays unset. */
 struct rec_int lease_end_after(struct rec_int seconds);
 struct rec_int lease_seconds_left(const struct alloc_row *row);
-
-/* Adds a note if pods have leases, and the configuration no longer has DHCP. */
-void leases_note(const struct statd *s, struct strlist *to);

@@ -240,6 +240,22 @@ static bool is_over(struct run *run)
 	return true;
 }
 
+/* The attach may have replaced an address that the prepare had chosen. */
+static void take_addresses(struct run *run, const char *claim_uid)
+{
+	struct claim_prepare_result now;
+
+	rows_result(&run->s->tables, claim_uid, &now);
+	LIST_FOR_EACH (struct prepared_device, device, &run->result.devices)
+		LIST_FOR_EACH (struct prepared_device, attached, &now.devices)
+			if (str_equal(device->device, attached->device) &&
+				str_equal(device->share_id, attached->share_id)) {
+				strlist_fini(&device->addresses);
+				strlist_add_all(&device->addresses, &attached->addresses);
+			}
+	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &now);
+}
+
 static void on_attached(
 	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
 {
@@ -252,6 +268,8 @@ static void on_attached(
 	if (is_over(run))
 		return;
 	strlist_fini(&run->devices); /* they have rows now */
+	for (size_t i = 0; i < run->claims.n; i++)
+		take_addresses(run, run->claims.v[i]);
 	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
 		"a command has its devices");
 	rpc_reply(take_ptr(run->call), &run->result, NULL);

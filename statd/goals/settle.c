@@ -16,8 +16,8 @@
 
 #include "common/base/log.h"
 #include "statd/goals/addresses.h"
+#include "statd/goals/findings.h"
 #include "statd/goals/follow.h"
-#include "statd/goals/inspection.h"
 #include "statd/goals/leases.h"
 #include "statd/goals/steps.h"
 
@@ -96,7 +96,7 @@ static void take_news(struct goal *g, const char *key)
 	allocation_take(g, a, &row);
 	if (absence)
 		row.pod_absent = (struct rec_bool){*absence != '\0', *absence != '\0'};
-	if (carrier_follow(g->s, key, &row))
+	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	(void)allocation_put(g, a, &row);
 	goal_drop_allocations(g);
@@ -128,7 +128,7 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
 	       (claim->chores & (DUE_IF(lease_can_be_renewed(g->s, row), STEP_RENEW) |
-					DUE_IF(inspection_is_due(g->s, at->key), STEP_INSPECT) |
+					DUE_IF(row_can_be_inspected(g->s, row), STEP_INSPECT) |
 					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 
@@ -324,6 +324,14 @@ void settle_absence(struct statd *s, const struct table_row *at, bool is_absent)
 		(claim && strmap_get(&claim->absences, at->key)))
 		strmap_set(&settle_soon(s, alloc_row_of(at)->claim_uid)->absences, at->key,
 			is_absent ? "yes" : "");
+}
+
+void settle_lease(struct statd *s, const struct address_lost *news)
+{
+	const struct table_row *at = row_of_address_id(s, news->id);
+
+	if (at)
+		lease_add_news(settle_soon(s, alloc_row_of(at)->claim_uid), news);
 }
 
 void settle_gone(struct statd *s, const char *claim_uid)

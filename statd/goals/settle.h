@@ -20,6 +20,8 @@ void settle_appeared(struct statd *s, const struct table_row *at);
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key);
 /* The runtime has no sandbox of the row's pod, or has one. */
 void settle_absence(struct statd *s, const struct table_row *at, bool is_absent);
+/* ipam-dhcp has lost a lease, or has it again. */
+void settle_lease(struct statd *s, const struct address_lost *news);
 /* The claim's object is deleted, or no longer of this node. */
 void settle_gone(struct statd *s, const char *claim_uid);
 

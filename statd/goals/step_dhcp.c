@@ -31,6 +31,7 @@
 #include "statd/goals/addresses.h"
 #include "statd/goals/follow.h"
 #include "statd/goals/leases.h"
+#include "statd/goals/renewals.h"
 
 #define DUE_OF_DHCP                                                                            \
 	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
@@ -65,13 +66,18 @@ static void forget_lease(struct goal *g, struct allocation *a)
 /* A daemon that has ended gets all leases when it connects again. */
 static void renewal_failed(struct goal *g, struct allocation *a, const struct err *err)
 {
+	struct err why = *err;
+
+	if (!peer_conn(&g->s->peers, PEER_IPAM_DHCP))
+		(void)err_set(&why, ERR_UNAVAILABLE, "ipam-dhcp does not run on this node; %s",
+			peer_advice(PEER_IPAM_DHCP));
 	if (err->kind == ERR_DEADLINE || err->kind == ERR_BUSY) {
 		a->claim->chores |= DUE(STEP_RENEW);
 		g->silent = g->peer;
 	} else {
 		g->silent = PEER_NONE;
 	}
-	lease_set_renewal(g, a, err);
+	renewal_end(g, a, &why);
 }
 
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
@@ -237,7 +243,7 @@ static void drop_leased_address(struct alloc_row *row)
 	options->addresses.n--;
 }
 
-/* A client whose identifier is not the pod's stable MAC address is another one for the next pod. */
+/* Without a stable MAC address in the client identifier, the next pod is another client. */
 static bool is_stable_client(const struct device_config *config, const char *client_mac)
 {
 	const char *stable =
@@ -254,6 +260,7 @@ static void learn_lease(
 				  ? NULL
 				  : taken_node_use(taken, result->addresses.v[0]);
 	struct learnt *learnt = config_learnt(row->config);
+	cleanup_free char *host_name = NULL;
 	struct err err;
 
 	if (row->leased)
@@ -269,6 +276,8 @@ static void learn_lease(
 	learnt->returns.v &= is_stable_client(row->config, result->client_mac);
 	str_replace(&learnt->client_mac, result->client_mac);
 	learnt->lease_end = lease_end_after(result->seconds);
+	host_name = row_host_name(g->s, row);
+	str_replace(&learnt->host_name, host_name);
 }
 
 /* The server may have reserved the address for a pod that is the node's router. If a host answers for it, the next
@@ -328,7 +337,7 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	} else if (g->now.step == STEP_RELEASE) {
 		forget_lease(g, a);
 	} else {
-		lease_set_renewal(g, a, NULL);
+		renewal_end(g, a, NULL);
 	}
 }
 

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
-#include "statd/goals/leases.h"
+#include "statd/goals/renewals.h"
 #include "statd/goals/rows.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
@@ -402,7 +402,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);
 	address_notes(s, &r.notes);
-	leases_note(s, &r.notes);
+	renewals_note(s, &r.notes);
 	problem_notes(s, &r.notes);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);

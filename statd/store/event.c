@@ -41,6 +41,7 @@ static const struct {
 	[EVENT_DEVICE_OUTDATED] = {"DeviceOutdated", "Warning", "Configure"},
 	[EVENT_NO_CARRIER] = {"NoCarrier", "Warning", "Verify"},
 	[EVENT_ROUTER_SILENT] = {"RouterSilent", "Warning", "Verify"},
+	[EVENT_NETWORK_RECOVERED] = {"NetworkRecovered", "Normal", "Verify"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

@@ -33,6 +33,7 @@ enum event_reason {
 	EVENT_DEVICE_OUTDATED,  /* pod: its device cannot get a change */
 	EVENT_NO_CARRIER,       /* pod */
 	EVENT_ROUTER_SILENT,    /* pod: its router answers the node only */
+	EVENT_NETWORK_RECOVERED, /* pod: it has a carrier, a router or a lease again, or a conflict is over */
 	EVENT_REASON_MAX
 };
 

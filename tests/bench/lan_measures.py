@@ -80,7 +80,7 @@ def prepare_behind(node, pool):
 
 
 def start_with_sandbox(node):
-    """Nanoseconds of the two calls for the README's network, with the runtime's work between them."""
+    """Nanoseconds of the two calls for the README's network, with a pause between them."""
     claim = node.claim("lan-0")
     pause()
     took = claim.prepare()

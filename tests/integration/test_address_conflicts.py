@@ -2,13 +2,16 @@
 """Asking other hosts for an address, on LANs that are more than a plain switch with one router."""
 
 import copy
+import json
 import threading
+import uuid
 
 import pytest
 
 import mprpc
 import netclaim as nc
 from lan_node import NETWORK, OF_POOL, RANGE, LanNode, addresses_of, kinds, pod_named
+from netns import Netns
 from node_builder import Node
 from procs import wait_for
 from slow_host import SlowHost
@@ -138,6 +141,20 @@ def test_slow_host_keeps_its_address(node, world):
         assert addresses_of(use.pod) == [SECOND] and host.announcements == 0
     assert use.claim.status[0]["networkData"]["ips"] == [f"{SECOND}/24"]
     assert use.prepare()["devices"][0]["ips"] == [f"{SECOND}/24"]
+
+
+def test_command_is_told_the_address_that_it_has(node, world):
+    """The host answers between the prepare and the attach, unless the machine is very busy."""
+    node.start_networks(NETWORK)
+    requests = [{"name": "nic", "exactly": {"deviceClassName": f"lan.{nc.DRIVER}"}}]
+    claim = {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim", "metadata": {"name": "c"}}
+    text = json.dumps(claim | {"spec": {"devices": {"requests": requests}}})
+    start = {"name": "web", "uid": str(uuid.uuid4()), "claims": [{"file": "c", "text": text}]}
+    front = mprpc.connect(node.runtime_dir / "front.sock")
+    with SlowHost(world, FIRST, 0.015), Netns() as netns, open(netns.path, "rb") as file:
+        (device,) = front.call("run.start", start, fds=[file.fileno()])["devices"]
+        assert f"inet {device['ips'][0]} " in netns.ip("address", "show", device["ifName"])
+        front.call("run.end", {})
 
 
 @pytest.mark.parametrize("restarted", ["statd", "dmgr-macvlan"])

@@ -196,7 +196,8 @@ def test_repair_without_the_server_uses_a_lease_that_still_runs(node, world):
         unplug(node, world)
         server.stop()
         plug(node, world)
-        wait_for(lambda: addresses_of(use.pod) == address and not kinds(node), 20, "the address")
+        wait_for(lambda: addresses_of(use.pod) == address, 20, "the address")
+        wait_for(lambda: kinds(node) == ["not-renewed"], 10, "the problem")
         server.start(addresses=ADDRESSES)
 
 
@@ -223,7 +224,7 @@ def test_repair_after_the_end_of_the_lease(node, world, rundir, monkeypatch):
 @pytest.mark.slow
 def test_lease_that_nothing_renews(node, rundir, monkeypatch):
     """The chart removes both daemons with the last network that has dhcp."""
-    node.serve()
+    server = node.serve()
     node.start_networks(BY_DHCP)
     with db_0(node) as use:
         address = addresses_of(use.pod)
@@ -235,6 +236,10 @@ def test_lease_that_nothing_renews(node, rundir, monkeypatch):
         assert "still have a lease" in node.statctl("status")
         wait_for(lambda: kinds(node) == ["not-renewed"], 20, "the problem")
         assert addresses_of(use.pod) == address
+        assert "Cure: run ipam-dhcp" in node.statctl("diagnose", "db-0")
+        server.stop()
+        server.leases.write_text("")
+        server.start("--dhcp-authoritative", addresses=ADDRESSES)
 
         clock.jump(3600)
         clock.let_pass(3600)
@@ -243,6 +248,7 @@ def test_lease_that_nothing_renews(node, rundir, monkeypatch):
         node.start_daemon("netnsd-dhcp")
         node.start_daemon("ipam-dhcp")
         wait_for(lambda: not kinds(node) and addresses_of(use.pod) == address, 10, "the lease")
+        wait_for(lambda: " db-0 " in server.leases.read_text(), 5, "the host name")
 
 
 @pytest.mark.in_vm

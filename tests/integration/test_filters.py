@@ -219,7 +219,7 @@ def test_most_rules(node, counts):
 
 
 def test_filter_that_takes_long_on_a_busy_node(node):
-    """strace(1) delays the second request of each child of netnsd, which is a transaction of nftables."""
+    """strace(1) delays the second request of each child of netnsd: a transaction of nftables."""
     node.start_filtered(ingress=WEB)
     delay = node.procs.start(
         shutil.which("strace"),

@@ -65,6 +65,8 @@ def test_port_that_drops_foreign_mac_addresses(node, world, restarts):
             node.restart("statd")
             use.attach()
         wait_for(lambda: network_ready(use) == READY and not kinds(node), 20, "its end")
+        if not restarts:
+            node.statd.wait_log("the problem router-silent is over")
 
 
 def test_router_that_is_off_is_not_blamed_on_the_pod(node, world):
@@ -135,6 +137,11 @@ def test_network_refuses_advertisements(node, world, rundir):
     with node.use("shut-0") as shut, node.use("open-0") as other:
         wait_for(lambda: len(published(other)) == 2, 30, "the other pod's address")
         assert addresses_of(shut.pod) == published(shut) == ["10.8.0.20"]
+        node.change_spec(networks=[refusing, refusing | {"name": "open", "range": "10.8.0.30"}])
+        other.attach()
+        wait_for(lambda: published(other) == ["10.8.0.30"], 10, "the end of that address")
+        assert "fd00:8:" not in other.pod.ip("-6 route show table all dev net1")
+        assert "default" not in other.pod.ip("-6 route show table all dev net1")
 
 
 # --- the state directory --------------------------------------------------------------------------

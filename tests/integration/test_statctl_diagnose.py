@@ -2,12 +2,13 @@
 """statctl diagnose names the cause of a broken network, and none for a healthy one."""
 
 import socket
+import subprocess
 
 import pytest
 
 from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, pod_named
-from procs import wait_for
-from world import HOST, NODE, OUTSIDE, PEER, ROUTER, UPLINK, configure, reaches
+from procs import BUILD, STATD_USER, wait_for
+from world import HOST, NODE, OUTSIDE, PEER, ROUTER, UPLINK, World, configure, reaches
 
 pytestmark = pytest.mark.needs_root
 
@@ -49,6 +50,16 @@ def test_healthy_network(node, network, neighbor):
         assert cause(node) is None
         assert cause(node, neighbor) is None and cause(node, "from", f"{neighbor}:80") is None
         assert cause(node, "to", NODE[0]) is None
+
+
+def test_command_on_a_host(node, world):
+    node.start_networks(NETWORK)
+    options = ["--runtime-dir", node.runtime_dir, "--statd-user", STATD_USER]
+    command = [BUILD / "netclaim-run", *options, "--network", "lan", "--name", "web", "--"]
+    command += [BUILD / "statctl", "--runtime-dir", node.runtime_dir, "diagnose", "web"]
+    done = subprocess.run(world.node.inside(*command), capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    assert ROUTER[0] in done.stdout and done.stdout.endswith("No fault was found.\n")
 
 
 def test_no_carrier(node, world):
@@ -113,6 +124,17 @@ def test_refused_lease(node):
         assert "refuses the address" in cause(node)
 
 
+@pytest.mark.slow
+def test_server_that_does_not_renew(node):
+    server = node.serve("--dhcp-option=58,10", "--dhcp-option=59,23")
+    with web(node, {"name": "lan", "dhcp": True}) as use:
+        server.stop()
+        wait_for(lambda: kinds(node) == ["not-renewed"], 30, "the problem")
+        server.start(addresses="192.0.2.100,192.0.2.150")
+        assert "no DHCP server has answered" in cause(node) and addresses_of(use.pod)
+        wait_for(lambda: not kinds(node), 10, "the renewal")
+
+
 def test_filter(node):
     with web(node, NETWORK | {"egress": WEB, "ingress": []}):
         assert cause(node) is None
@@ -125,11 +147,28 @@ def test_filter(node):
 
 def test_routes(node, world):
     with web(node, NETWORK) as use:
-        assert "leave by eth0" in cause(node, OUTSIDE[0])
+        for by_cluster in OUTSIDE[0], "10.96.0.1:443", "224.0.0.251:5353/udp", OWN:
+            assert cause(node, by_cluster) is None
+        assert "viaRouter" in node.statctl("diagnose", "web", OUTSIDE[0])
         assert cause(node, "from", OUTSIDE[0]) is None
-        assert "hostAccess" in cause(node, "from", NODE[0])
         use.pod.run("sh", "-c", "/bin/busybox ping -c1 -W1 192.0.2.99 || true")
         assert "no host has answered" in cause(node, "192.0.2.99")
+
+
+@pytest.mark.parametrize("plugin", ["cilium", "calico", "flannel"])
+def test_clients_on_the_same_node(procs, rundir, plugin):
+    with World(plugin) as world:
+        node = LanNode(procs, rundir, world)
+        neighbor = world.pod()
+        with web(node, NETWORK) as use:
+            assert not reaches(neighbor, OWN)
+            for client in NODE[0], neighbor.addresses[0]:
+                assert "hostAccess" in cause(node, "from", client)
+            node.change_spec(networks=[NETWORK | {"hostAccess": True}])
+            use.attach()
+            wait_for(lambda: reaches(world.node, OWN), 10, "hostAccess")
+            for client in NODE[0], neighbor.addresses[0]:
+                assert cause(node, "from", client) is None
 
 
 def test_client_behind_a_router_that_the_network_lacks(node):

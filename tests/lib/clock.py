@@ -15,7 +15,8 @@ LIBRARY = r"""
 static const long *jump; /* of the wall clock, and of the others */
 __attribute__((constructor)) static void begin(void)
 {
-	jump = mmap(NULL, 2 * sizeof(*jump), PROT_READ, MAP_SHARED, open(getenv("CLOCK_JUMP"), O_RDONLY), 0);
+	int fd = open(getenv("CLOCK_JUMP"), O_RDONLY);
+	jump = mmap(NULL, 2 * sizeof(*jump), PROT_READ, MAP_SHARED, fd, 0);
 }
 int clock_gettime(clockid_t id, struct timespec *now)
 {

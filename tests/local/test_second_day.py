@@ -81,7 +81,7 @@ def test_node_without_the_parent_does_not_stop_later_changes(cluster, upgrade):
 def test_diagnose_from_the_desk(cluster):
     name, _ = cluster.pods_of("peer")
     assert plugin(cluster, f"diagnose {name} to 192.168.1.1:80").endswith("No fault was found.\n")
-    assert "leave by eth0" in plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
+    assert "by eth0, and not by this" in plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
 
 
 def test_lease_of_a_pod_whose_network_is_deleted(cluster, upgrade):

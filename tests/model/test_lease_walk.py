@@ -89,7 +89,7 @@ class Walk:
         self.world.cable(UPLINK, LAN)
         self.world.node.ip(f"link set {UPLINK} up")
         wait_for(lambda: "lost" not in kinds(self.node), 30, "the repair")
-        wait_for(lambda: self.node.offered(), 20, "the devices")
+        wait_for(self.node.offered, 20, "the devices")
         self.assert_no_conflict()
 
     def boot(self):

@@ -491,7 +491,8 @@ static const char network_examples[] =
 	" 'mode': ['vepa', {}], 'hostAccess': [true, {}], 'resourceName': ['a.com/b', {}],"
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
-	" 'antiSpoofing': [true, {}]}";
+	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
+	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";
 
 static json_t *long_form_of(json_t *network)
 {

@@ -189,6 +189,10 @@ START_TEST(end_of_a_lease)
 	uint64_t now = 30 * MINUTE;
 
 	c.is_in_use = true;
+	for (int i = 0; i < 2; i++, now = c.due_ms)
+		expect_sent(&c, DHCP_REQUEST, "10.0.0.1", now);
+	ck_assert_uint_eq(now, 30 * MINUTE + 8000);
+	ck_assert_int_eq(client_wake(&c, now, &sent, &sent_to), CLIENT_OVERDUE);
 	for (; now < LEASE_S * 875ull; now = c.due_ms)
 		expect_sent(&c, DHCP_REQUEST, "10.0.0.1", now);
 	ck_assert_uint_eq(now, LEASE_S * 875ull);
