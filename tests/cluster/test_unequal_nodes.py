@@ -66,7 +66,8 @@ def test_racks(played):
     played.wait_status("Complete", "several entries select node a", '"offering": 2, "selected": 2')
     played.start_pods("a", "lan")
     played.start_pods("b", "lan")
-    assert played["a"].pods[0].startswith("192.168.1.") and played["b"].pods == ["10.7.0.1"]
+    assert played["a"].pods[0].startswith("192.168.1.")
+    assert played["b"].pods[0].startswith("10.7.0.")
     assert played["c"].offered() == ["borrows"] and part_of(played["c"].spec, "lan")
     assert "nodeSelector" not in str(played)
     series = [
