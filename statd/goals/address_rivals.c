@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "statd/goals/addresses.h"
+#include "statd/goals/rows.h"
 
 static const char *vrf_of(const struct alloc_row *row)
 {
@@ -22,13 +23,21 @@ static bool is_rival(const struct alloc_row *row, const struct alloc_row *other)
 		       str_equal(vrf_of(row), vrf_of(other)));
 }
 
+/* A leased address that no link has is used again only after a server was asked, which may have given it away. */
+static bool is_only_remembered(const struct alloc_row *row, const char *address)
+{
+	return str_equal(row->leased, address) && !row->is_lease_new.v &&
+	       (config_withholds_lease(row->config) || !row_was_attached(row));
+}
+
 void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
 {
 	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct interface_options *i = config_interface(alloc_row_of(at)->config);
 
 		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
-			if (to->n < REC_MAX_ITEMS)
+			if (to->n < REC_MAX_ITEMS && !is_only_remembered(alloc_row_of(at),
+							     i->addresses.v[n].address))
 				strlist_add(to, i->addresses.v[n].address);
 	}
 }
@@ -39,7 +48,8 @@ static bool has_address(const struct alloc_row *row, struct ip ip)
 	struct ip own;
 
 	for (size_t n = 0; n < i->addresses.n; n++)
-		if (ip_parse(i->addresses.v[n].address, &own) && ip_compare(own, ip) == 0)
+		if (ip_parse(i->addresses.v[n].address, &own) && ip_compare(own, ip) == 0 &&
+			!is_only_remembered(row, i->addresses.v[n].address))
 			return true;
 	return false;
 }

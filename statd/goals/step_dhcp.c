@@ -347,6 +347,14 @@ static struct rec_int iaid_of(const struct alloc_row *row)
 	return (struct rec_int){row->config->vlan.v, !row->prepared->shares_mac.v};
 }
 
+/* A lease is over if a server has given its withheld address to another device of the node. */
+static struct rec_int seconds_of(const struct statd *s, const struct alloc_row *row)
+{
+	if (config_withholds_lease(row->config) && row_find_rival(s, row, row->leased))
+		return (struct rec_int){0, true};
+	return lease_seconds_left(row);
+}
+
 static void ask(struct goal *g, const struct allocation *a, enum api_method method)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -358,7 +366,7 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
-		.seconds = method == API_ADDRESS_RENEW ? lease_seconds_left(row)
+		.seconds = method == API_ADDRESS_RENEW ? seconds_of(g->s, row)
 						       : (struct rec_int){0},
 		.is_withheld = {method == API_ADDRESS_RENEW &&
 					config_withholds_lease(row->config),
@@ -381,7 +389,7 @@ void step_lease(struct goal *g, struct allocation *a)
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.address = row->leased,
-		.seconds = lease_seconds_left(row),
+		.seconds = seconds_of(g->s, row),
 	};
 	cleanup_ip_set struct ip_set of_node = {0};
 

@@ -2,6 +2,7 @@
 """A pod uses an address only under a lease, and a lease is kept only for a pod that returns."""
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -96,6 +97,27 @@ def test_boot_after_the_lease_went_to_another_host(node, world, options):
         assert way(use.pod, OUTSIDE[0], new) == "net1"
         assert source_seen(world.peer, world.host, address)
         assert not kinds(node)
+
+
+@pytest.mark.slow
+def test_boot_after_the_lease_went_to_another_pod(node):
+    """The server has no offer for the earlier holder at first, whose lease seems to run."""
+    server = node.serve()
+    node.start_networks(BY_DHCP)
+    first = db_0(node).__enter__()
+    (address,) = addresses_of(first.pod)
+    server.stop()
+    server.leases.write_text("")
+    server.start(addresses=f"{address},{address}")
+    boot(node, first)
+    with pod_named(node, "web", "lan-1") as second, ThreadPoolExecutor() as threads:
+        assert addresses_of(second.pod) == [address]
+        before = server.count("DHCPDISCOVER")
+        start = threads.submit(first.__enter__)
+        wait_for(lambda: start.done() or server.count("DHCPDISCOVER") > before + 2, 20, "a third")
+        server.stop()
+        server.start(addresses=ADDRESSES)
+        assert addresses_of(start.result().pod) not in ([], [address])
 
 
 def test_boot_keeps_the_address_that_the_server_confirms(node):
