@@ -146,7 +146,13 @@ void step_up(struct goal *g, struct allocation *a)
 {
 	struct device_probe probe = probe_request(g, a);
 	const bool has_addresses = config_has_addresses(allocation_row(g, a)->config);
+	struct err err;
 
+	/* the next statd must know that this link has come up without its address */
+	if (config_withholds_lease(allocation_row(g, a)->config) && goal_record(g, &err) < 0) {
+		attach_failed(g, a, &err, NULL);
+		return;
+	}
 	call_attach(g, a,
 		(struct device_attach){
 			.in_place = {true, true}, .probe = has_addresses ? &probe : NULL},
