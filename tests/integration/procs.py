@@ -264,7 +264,9 @@ class Processes:
                 process.stop()
             except (AssertionError, ProcessLookupError) as e:
                 problems.append(f"{process.name}: {e}")
-        sessions = {process.session for process in self.all}
+        # in a long test the pid of a process that has ended may be that of another test's by now
+        sessions = {process.session for process in self.all
+                    if process.running() or not os.path.exists(f"/proc/{process.session}")}
         try:
             wait_for(lambda: not session_members(sessions), 2, "the end of the last child")
         except AssertionError:

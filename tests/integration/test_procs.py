@@ -115,3 +115,14 @@ def test_program_behind_a_wrapper_is_not_its_passing_child(processes, rundir, mo
     process.wait_log("started")
     process.kill()
     processes.finish()
+
+
+def test_process_of_another_test_with_a_reused_pid_is_left_alone(processes, rundir):
+    others = procs_module.Processes(rundir)
+    other = others.start("/bin/sleep", "600")
+    ended = shell(processes, "exit 0")
+    ended.wait_exit()
+    ended.session = other.pid
+    processes.finish()
+    assert other.running()
+    other.kill()
