@@ -345,6 +345,15 @@ static void warn_of_routes(const struct doc *doc, const json_t *object, const st
 		}
 }
 
+/* As when the last rule is commented out. fields: the entry, or its parameters. */
+static void warn_of_bare_filter(const struct doc *doc, const json_t *object, const char *list, size_t at, const json_t *fields, struct strlist *to)
+{
+	for (const char *const *key = (const char *const[]){"ingress", "egress", NULL}; *key; key++)
+		if (json_is_null(json_object_get(fields, *key)))
+			warn_of_pool(doc, object, list, at, "",
+				xasprintf("%s has no value, so it allows everything: write \"%s: []\" to allow nothing, or remove the line", *key, *key), to);
+}
+
 /* What a node runs with is no mistake. */
 static void check_config(const struct doc *doc, const json_t *object, struct strlist *warnings)
 {
@@ -378,6 +387,11 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 			warn_of_pool(doc, object, "networks", i, ".mode",
 				xstrdup("with source a pod receives only from sourceMACs, which a network does not have: use deviceManagerConfigs.macvlan"),
 				warnings);
+	for (const char *const *list = (const char *const[]){"pools", "networks", NULL}; *list; list++)
+		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list)) {
+			warn_of_bare_filter(doc, object, *list, i, entry, warnings);
+			warn_of_bare_filter(doc, object, *list, i, json_object_get(entry, "parameters"), warnings);
+		}
 	warn_of_routes(doc, object, &config.spec, warnings);
 	examples_fini(&examples);
 	config_fini(&config);

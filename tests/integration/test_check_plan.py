@@ -89,3 +89,10 @@ def test_unusable_network_gets_a_warning(fields, warning):
 def test_other_networks_get_no_warning(fields):
     done = check({"name": "lan", "parent": PARENT} | fields)
     assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.parametrize("fields", [{"ingress": None}, {"parameters": {"egress": None}}], ids=str)
+def test_filter_without_a_value(fields):
+    done = check(LAN | fields, "--strict")
+    assert done.returncode == 1 and "has no value, so it allows everything" in done.stderr
+    assert check(LAN | fields).returncode == 0
