@@ -7,7 +7,7 @@
 
 /* row may be NULL. */
 bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row);
-/* Tells the pod by an Event that a problem is over. */
+/* Reports the end of a problem as an Event of the pod. */
 void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text);
 /* Sets a problem in the copy of a row, and reports each change to the pod. text NULL: the problem is over.
  * Returns whether it has changed. */
