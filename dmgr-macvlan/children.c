@@ -26,6 +26,20 @@
 
 /* --- the prepared children ---------------------------------------------------------------- */
 
+bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface)
+{
+	return str_equal(iface->group, c->group) && c->is_share != iface->shared.v;
+}
+
+/* Such a child counts against the devices that its group offers. */
+static bool changes_offer(const struct macvlan *m, const struct child *c)
+{
+	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces)
+		if (child_has_other_form(c, iface))
+			return true;
+	return false;
+}
+
 static void keep(struct macvlan *m, const struct manager_device *d)
 {
 	const struct child_state *s = d->state;
@@ -47,6 +61,8 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	(void)snprintf(c->parent, sizeof(c->parent), "%s", s->parent);
 	(void)snprintf(c->mac, sizeof(c->mac), "%s", s->mac ? s->mac : "");
 	(void)snprintf(c->group, sizeof(c->group), "%s", s->group ? s->group : "");
+	c->is_share = d->alloc->share_id != NULL;
+	m->host.is_changed |= changes_offer(m, c);
 	host_access_choose(m, c);
 }
 
@@ -274,7 +290,7 @@ int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
 	had_access = c->has_access;
 	host_access_detach(m, c);
 	/* the inventory may have a note on it */
-	m->host.is_changed |= m->lacks_parent;
+	m->host.is_changed |= m->lacks_parent || changes_offer(m, c);
 	drop(m, c);
 	return child_is_on_vlan(s) || (had_access && !host_access_is_needed(m, s->parent)) ? 1
 											   : 0;

@@ -61,6 +61,7 @@ struct child {
 	char *mark;
 	char parent[IFNAMSIZ], mac[VF_MAC_SIZE];
 	char group[CHILD_LABEL_SIZE]; /* "": none */
+	bool is_share;                /* of a shared device */
 	enum child_type type;
 	enum child_mode mode;
 	enum ipvlan_flag flag;
@@ -135,6 +136,8 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 /* Sets the parent in the state of a child. */
 void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent);
 void macvlan_forget(void *ctx);
+/* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
+bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface);
 
 /* lost_children.c */
 /* NULL: it is not prepared. */

@@ -265,22 +265,44 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 	return device;
 }
 
-static void add_devices(const struct macvlan_iface *iface, struct child_state *s,
-	const struct parent *p, struct device_list *to)
+/* How many children new claims can get, beside those from before a change of "shared". */
+static int64_t count_offered(const struct macvlan *m, const struct macvlan_iface *iface)
 {
-	const int64_t count = iface_count(iface);
-	struct device *shared;
+	int64_t left = iface_count(iface);
+
+	LIST_FOR_EACH (const struct child, c, &m->children)
+		left -= child_has_other_form(c, iface);
+	return left;
+}
+
+static void set_form(struct device *device, enum device_form form)
+{
+	device->form.v = form;
+	device->form.set = true;
+}
+
+/* A group has both forms, and those that it does not offer are spare. */
+static void add_devices(const struct macvlan *m, const struct macvlan_iface *iface,
+	struct child_state *s, const struct parent *p, struct device_list *to)
+{
+	const int64_t count = iface_count(iface), n_offered = count_offered(m, iface);
+	const bool offers_shared = iface->shared.v && n_offered > 0;
+	struct device *device;
 	char number[24];
 
-	for (int64_t i = 0; !iface->shared.v && i < count; i++) {
+	for (int64_t i = 0; (iface->group || !iface->shared.v) && i < count; i++) {
 		(void)snprintf(number, sizeof(number), "%" PRId64, i);
-		(void)add_device(s, number, p, to);
+		device = add_device(s, number, p, to);
+		if (iface->shared.v || i >= n_offered)
+			set_form(device, FORM_SPARE);
 	}
-	if (!iface->shared.v)
+	if (count == 0 || !(iface->group || iface->shared.v))
 		return;
-	shared = add_device(s, "shared", p, to);
-	shared->capacity = capacity_of(iface, count, p);
-	shared->allow_multiple = iface->shared;
+	device = add_device(s, "shared", p, to);
+	device->capacity = capacity_of(iface, offers_shared ? n_offered : count, p);
+	device->allow_multiple = (struct rec_bool){true, true};
+	if (iface->group)
+		set_form(device, offers_shared ? FORM_SHARED : FORM_SPARE);
 }
 
 static void note_limits(
@@ -402,7 +424,7 @@ static void offer(struct offering *o, struct parent_choice *choice)
 	}
 	s.parent_device = *parent->device ? parent->device : NULL;
 	note_limits(m, iface, o->to);
-	add_devices(iface, &s, shown, o->to);
+	add_devices(m, iface, &s, shown, o->to);
 	if (iface_count(iface) > 0)
 		LIST_ADD(&o->offered, s);
 }
@@ -415,7 +437,7 @@ int macvlan_discover(void *ctx, struct device_list *ret, struct err *err)
 	size_t n_devices = 0;
 
 	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
-		n_devices += (size_t)iface_count(iface);
+		n_devices += (size_t)iface_count(iface) + 1;
 		has_vlans |= iface->vlan.set;
 	}
 	if (has_vlans && node_vlans_read(&m->host.nl, &o.vlans, err) < 0)

@@ -411,6 +411,7 @@ static void add_example(const struct macvlan_iface *iface, struct device_list *t
 			json_pack("{ss}", "string", child_mode_names[s.mode.v]));
 	s.if_name = s.parent;
 	device->shares_mac.set = device->shares_mac.v = s.type.v == CHILD_IPVLAN;
+	device->allow_multiple = iface->shared;
 	device->state = rec_packed(&rec_child_state, &s);
 	device->attributes = packed_take(attributes);
 }

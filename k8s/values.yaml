@@ -8,6 +8,10 @@ networks: []
 #    subnet: 192.168.1.0/24
 #    range: 192.168.1.200-192.168.1.239
 
+# true: each macvlan and ipvlan network is one shared device on a node, unless it has "shared: false". That costs the control plane
+# far less, and needs Kubernetes 1.36; see docs/large-clusters.md.
+# sharedNetworks: false
+
 # Namespaces that get a ResourceClaimTemplate for each network, for clusters without extended resources.
 templateNamespaces: []
 

@@ -43,6 +43,7 @@ struct checking {
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
 	struct address_warnings addresses;
 	struct strlist warnings; /* for standard error */
+	struct strlist advice;   /* for standard error; it is no warning, so --strict ignores it */
 	bool is_refused;         /* an object */
 	bool has_warned;
 	json_t *expanded; /* the result of --expand */
@@ -89,6 +90,8 @@ static json_t *node_of_values(const json_t *values)
 	(void)json_object_update(spec, json_object_get(values, "nodeConfig"));
 	json_copy_member(spec, values, "driverName");
 	json_copy_member(spec, values, "networks");
+	if (json_is_boolean(json_object_get(values, "sharedNetworks")))
+		json_copy_member(spec, values, "sharedNetworks");
 	return json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", "any", "spec", spec);
 }
 
@@ -463,6 +466,7 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 		check_node_groups(doc, of_node, warnings);
 	else
 		check_config(doc, of_node, warnings);
+	advise_sharing(doc, of_node, &c->advice);
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
@@ -635,6 +639,8 @@ static void print(struct checking *c)
 			c->pools.unknown.v[i]);
 	for (size_t i = 0; i < c->warnings.n; i++)
 		cli_print_error("warning: %s", c->warnings.v[i]);
+	for (size_t i = 0; i < c->advice.n && c->mistakes.n == 0 && !prints_objects(c); i++)
+		cli_print_error("advice: %s", c->advice.v[i]);
 	for (size_t i = 0; i < c->mistakes.n; i++)
 		cli_print_error("%s", c->mistakes.v[i]);
 }
@@ -686,6 +692,7 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	json_decref(c.objects);
 	strlist_fini(&c.mistakes);
 	strlist_fini(&c.warnings);
+	strlist_fini(&c.advice);
 	address_warnings_fini(&c.addresses);
 	json_decref(c.others);
 	known_pools_fini(&c.pools);

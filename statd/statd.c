@@ -290,6 +290,7 @@ static void on_connected(void *ctx)
 		daemon_fail(&s->daemon);
 		return;
 	}
+	s->sink->is_sorted = s->cluster.sorts_slices;
 	features_ask(s);
 	offer_update(s);
 }

@@ -8,6 +8,8 @@
  */
 
 #include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
 
 /* Both arguments are the addressPools of a NodeConfig, and may be NULL. Returns the older pools with
  * the ranges of the newer ones, owned by the caller, or NULL if that changes nothing.
@@ -15,3 +17,9 @@
  * A pool takes the ranges of the newer pool that shares a subnet with it, and has the same name or one
  * that the older spec lacks. It keeps its families, its gateways, its ranges of StatefulSets and all other settings. */
 json_t *address_pools_with_parts(const json_t *older, const json_t *newer);
+
+/* Whether a node's part of n addresses is large enough while so many of them are in use. */
+static inline bool part_has_room(uint64_t n, uint64_t n_used)
+{
+	return n - n_used > n / 4;
+}

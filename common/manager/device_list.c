@@ -56,6 +56,7 @@ struct fitting {
 	struct strlist *notes;
 	struct buf bytes; /* of the device at hand */
 	size_t n, total_bytes;
+	size_t n_forms;  /* of n: shared devices that have dedicated ones as their other form */
 	size_t n_beyond; /* the limits */
 	uint64_t hash;
 };
@@ -76,6 +77,8 @@ static void add_to_hash(struct fitting *f)
 
 static void fit_one(struct fitting *f, struct device *device)
 {
+	const bool is_form = device->form.set && device->allow_multiple.v;
+	const bool is_full = is_form ? f->n_forms == DEVICE_LIST_MAX_FORMS : f->n - f->n_forms == DEVICE_LIST_MAX_DEVICES;
 	struct err err = ERR_INIT;
 
 	f->bytes.len = 0;
@@ -84,11 +87,12 @@ static void fit_one(struct fitting *f, struct device *device)
 		leave_out(f, device, &err);
 		return;
 	}
-	if (f->n == DEVICE_LIST_MAX_DEVICES || f->total_bytes + f->bytes.len > MAX_BYTES) {
+	if (is_full || f->total_bytes + f->bytes.len > MAX_BYTES) {
 		f->n_beyond++;
 		rec_fini(&rec_device, device);
 		return;
 	}
+	f->n_forms += is_form;
 	f->total_bytes += f->bytes.len;
 	add_to_hash(f);
 	f->list->devices.v[f->n++] = *device;

@@ -69,7 +69,7 @@ static int check_note(const char *text, struct err *err)
 }
 
 RECORD(rec_device_list, struct device_list, "inventory", NULL, "devices of a manager",
-	REC_RECS(struct device_list, devices, "devices", REC_OPTIONAL, MAX_DEVICES,
+	REC_RECS(struct device_list, devices, "devices", REC_OPTIONAL, MAX_DEVICES + DEVICE_LIST_MAX_FORMS,
 		struct device, &rec_device, "the complete inventory"),
 	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
 		check_note, "what an operator should know, a sentence each"),

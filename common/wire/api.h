@@ -38,6 +38,13 @@ struct device_fault {
 	struct rec_int since_ms;                      /* wall clock */
 };
 
+/* A manager may offer the same thing as one shared device or as several dedicated ones. It reports
+ * both forms, so that claims keep their devices when the configuration chooses the other form. */
+enum device_form {
+	FORM_SHARED, /* the shared device that is offered */
+	FORM_SPARE,  /* not offered, but prepared for a claim that has it */
+};
+
 /* A device as its manager reports it: in the inventory, or prepared for one allocation. */
 struct device {
 	char *name;           /* in the ResourceSlice: a DNS label */
@@ -49,6 +56,7 @@ struct device {
 				      {"version": …} */
 	struct packed *capacity;   /* name -> {"value": …, "requestPolicy": …} */
 	struct rec_bool allow_multiple;
+	struct REC_ENUM_OF(enum device_form) form; /* unset: offered, whatever the API server supports */
 	/* how it was before its setup cannot be read from it afterwards: device.observe comes first, and
 	 * its answer is recorded */
 	struct rec_bool observe;
@@ -261,6 +269,7 @@ struct alloc_row {
 	struct rec_bool has_left;  /* it has been in a sandbox of pod_uid that has ended since */
 	struct rec_int left_ms;    /* wall clock: then */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
+	struct rec_bool is_of_limit; /* the scheduler made the claim for an extended resource; it ends with its pod, too */
 	char *note;           /* what its manager had to say when it was attached */
 	struct rec_int generation; /* of the claim as it was prepared */
 	struct rec_int ready_ms;   /* wall clock: prepared since */
@@ -336,6 +345,7 @@ struct manager_record {
 
 extern const struct rec_desc rec_device_list; /* the inventory */
 #define DEVICE_LIST_MAX_DEVICES 4096 /* 64 slices of 64 */
+#define DEVICE_LIST_MAX_FORMS   256  /* shared devices with a form, which come on top of these */
 /* Notes are read by people, all at once, in `statctl status`. */
 #define DEVICE_LIST_MAX_NOTES   64
 #define DEVICE_LIST_NOTE_SIZE   (2 * ERR_MESSAGE_MAX) /* an error message, and as much around it */

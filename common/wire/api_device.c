@@ -29,6 +29,8 @@ static RECORD(rec_device_fault, struct device_fault, "fault", NULL,
 	REC_INT(struct device_fault, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"in milliseconds of 1970, in the devices table"));
 
+static const char *const form_names[] = {[FORM_SHARED] = "shared", [FORM_SPARE] = "spare", NULL};
+
 RECORD(rec_device, struct device, "device", NULL, "a device of a manager",
 	REC_STR(struct device, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"name in the ResourceSlice"),
@@ -58,6 +60,8 @@ RECORD(rec_device, struct device, "device", NULL, "a device of a manager",
 	REC_STR(struct device, parent, "parent", REC_OPTIONAL, MAX_LABEL, check_dns_label,
 		"device that it is a child of, which no claim gets meanwhile"),
 	REC_BOOL(struct device, shares_mac, "sharesMAC", REC_OPTIONAL, "other interfaces have the same MAC address"),
+	REC_ENUM(struct device, form, "form", REC_OPTIONAL, enum device_form, form_names,
+		"spare: only for claims that have it already; shared: offered in place of spare devices"),
 	REC_SUB(struct device, needs, "needs", REC_OPTIONAL, struct device_needs, &rec_device_needs,
 		"what containers need of it when it is prepared"));
 
@@ -228,6 +232,8 @@ FIELDS_OF(alloc_row_fields){
 		"when that ended, in milliseconds of 1970"),
 	REC_STR(struct alloc_row, pod_claim_name, "PodClaimName", REC_OPTIONAL, MAX_LABEL, NULL,
 		"name of the claim in its pod, if a template made it"),
+	REC_BOOL(struct alloc_row, is_of_limit, "ExtendedResource", REC_OPTIONAL,
+		"the scheduler made the claim for a container's limit"),
 	REC_STR(struct alloc_row, note, "Note", REC_OPTIONAL, MAX_ERROR, NULL,
 		"what its manager said when it was attached"),
 	REC_INT(struct alloc_row, generation, "ClaimGeneration", REC_OPTIONAL, 0, MAX_ANY_INT,

@@ -934,6 +934,10 @@ spec:
                             description: The next hop is the router of the DHCP lease, range or IPAM plugin; gateway
                               is used only if there is none.
                             type: boolean
+                    shared:
+                      description: 'Publish one device that count pods share, which costs the control plane far
+                        less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks.'
+                      type: boolean
                     subnet:
                       description: Subnet of the pods' addresses, such as 192.168.1.0/24.
                       type: string
@@ -1244,3 +1248,6 @@ spec:
                       - group
                       - cdev
                 x-kubernetes-list-type: atomic
+              sharedNetworks:
+                description: The default of shared, for all networks that support it; default false.
+                type: boolean

@@ -13,6 +13,12 @@
 {{- if and $definition (or .nodeSelector .exclude .address) (not (contains "\"exclude\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop nodeSelector, exclude and address: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}
+{{- if and $definition (or .shared $.Values.sharedNetworks) (not (contains "\"sharedNetworks\":" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop shared and sharedNetworks: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
+{{- if and .shared (or (has .type (list "sriov" "nic")) (eq (toString .mode) "passthru")) }}
+{{- fail (printf "network %s: shared is not supported with the types sriov and nic or with mode passthru, where each pod needs a device of its own" .name) }}
+{{- end }}
 {{- end }}
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
@@ -24,7 +30,7 @@ spec:
     matchLabels: {{ toJson . }}
   {{- end }}
   spec:
-    {{- merge (dict "driverName" $driver "networks" .Values.networks) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
+    {{- merge (dict "driverName" $driver "networks" .Values.networks) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
 {{- else if .Values.nodeConfig }}
 {{- fail "nodeConfig has no effect without networks" }}
 {{- end }}

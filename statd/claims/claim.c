@@ -163,6 +163,13 @@ const char *claim_pod_claim_name(const struct claim *claim)
 	return *name ? name : NULL;
 }
 
+static struct rec_bool is_of_limit(const struct claim *claim)
+{
+	const bool is_extended = *text_at(claim->metadata->annotations, CLAIM_EXTENDED);
+
+	return (struct rec_bool){is_extended, is_extended};
+}
+
 static const struct alloc_row *row_of(
 	const struct tables *tables, const char *claim_uid, const struct claim_result *result)
 {
@@ -360,6 +367,7 @@ void plan_row(const struct plan *plan, const struct plan_item *item, struct allo
 		.generation = {meta->generation.v, meta->generation.v != 0},
 	};
 	ret->pod_claim_name = xstrdup_opt(claim_pod_claim_name(plan->claim));
+	ret->is_of_limit = is_of_limit(plan->claim);
 	rec_copy(&rec_device_config, ret->config, &item->config);
 	rec_copy(&rec_device, ret->prepared, item->prepared);
 	for (size_t i = 0; i < r->consumed_capacity.n; i++)
@@ -561,6 +569,7 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 		.request = xstrdup_opt(request_of(claim, d)),
 		.dra_pool = xstrdup(d->pool),
 		.pod_claim_name = xstrdup_opt(claim_pod_claim_name(claim)),
+		.is_of_limit = is_of_limit(claim),
 		.generation = {claim->metadata->generation.v,
 			claim->metadata->generation.v != 0},
 	};

@@ -323,6 +323,29 @@ static void check_count(const struct examining *x, const char *name, json_int_t 
 	add_merge_mistake(x, name, err.message);
 }
 
+static bool is_one_shared_device(const struct known_pool *known)
+{
+	return known->examples.n == 1 && known->examples.v[0].device.allow_multiple.v && known->pool.is_preferred.v;
+}
+
+/* The scheduler gives a request at most one share of a device. */
+static void check_shares(const struct examining *x, const char *name, const char *class_name, json_int_t count)
+{
+	const struct asking a = {.pools = json_object_get(x->context.pools_of_class, class_name)};
+	struct examining warning = *x;
+	cleanup_free char *message = NULL;
+
+	if (count < 2 || json_array_size(a.pools) == 0)
+		return;
+	for (size_t i = 0; i < json_array_size(a.pools); i++)
+		if (!is_one_shared_device(pool_at(x, &a, i)))
+			return;
+	message = xasprintf("network %s is shared, so a request gets one interface and this pod would stay Pending: write a request for each interface, or set \"shared: false\"",
+		pool_at(x, &a, 0)->pool.name);
+	warning.found = &x->ret->warnings;
+	add_request_mistake(&warning, name, message);
+}
+
 /* Alternatives, and all requests before resource.k8s.io/v1, have the fields of `exactly` themselves. */
 static void examine_one(struct examining *x, const char *name, const json_t *request)
 {
@@ -335,6 +358,7 @@ static void examine_one(struct examining *x, const char *name, const json_t *req
 	}
 	strlist_add(&x->held, name);
 	examine_request(x, name, text_at(fields, "deviceClassName"));
+	check_shares(x, name, text_at(fields, "deviceClassName"), json_integer_value(json_object_get(fields, "count")));
 	check_count(x, name, json_integer_value(json_object_get(fields, "count")),
 		strcmp(text_at(fields, "allocationMode"), "All") == 0);
 }

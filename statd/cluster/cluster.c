@@ -23,6 +23,7 @@
 
 #define NEEDS_MAJOR      1
 #define NEEDS_MINOR      34
+#define SORTS_SLICES_MINOR 36 /* k8s.io/dynamic-resource-allocation, sortSlicesByName() */
 /* The interval for checking whether the server was upgraded. */
 #define VERSION_RETRY_MS 300000
 
@@ -107,11 +108,11 @@ static long version_part(const json_t *version, const char *name)
 	return strtol(text_at(version, name), NULL, 10);
 }
 
-static bool is_new_enough(const json_t *version)
+static bool is_at_least(const json_t *version, long least_minor)
 {
 	long major = version_part(version, "major"), minor = version_part(version, "minor");
 
-	return major > NEEDS_MAJOR || (major == NEEDS_MAJOR && minor >= NEEDS_MINOR);
+	return major > NEEDS_MAJOR || (major == NEEDS_MAJOR && minor >= least_minor);
 }
 
 static void on_version(void *ctx, const struct kube_error *error, const json_t *object)
@@ -126,7 +127,7 @@ static void on_version(void *ctx, const struct kube_error *error, const json_t *
 	text = json_string_value(json_object_get(object, "gitVersion"));
 	if (!text)
 			text = "of an unknown version";
-	if (!is_new_enough(object)) {
+	if (!is_at_least(object, NEEDS_MINOR)) {
 		LOG(WARN, FIELDS(F("version", text)),
 				"Kubernetes v%d.%d or later is required; waiting for an upgrade", NEEDS_MAJOR,
 			NEEDS_MINOR);
@@ -137,6 +138,7 @@ static void on_version(void *ctx, const struct kube_error *error, const json_t *
 	}
 	c->attempts = 0;
 	c->version = xstrdup(text);
+	c->sorts_slices = is_at_least(object, SORTS_SLICES_MINOR);
 	LOG(INFO, FIELDS(F("server", c->access.description), F("version", text)),
 		"connected to the API server");
 	ask_node(c);

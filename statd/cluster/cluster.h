@@ -46,6 +46,7 @@ struct cluster {
 	uv_timer_t retry;
 	unsigned attempts; /* number of consecutive failures */
 	char *version;     /* of the server: "v1.34.3" */
+	bool sorts_slices; /* its scheduler reads a node's ResourceSlices in the order of their names */
 	char *node_uid;
 	char *host_id;     /* of a host without a cluster: cluster_id.h */
 	char *system_uid;  /* of the namespace kube-system: cluster_id.h */

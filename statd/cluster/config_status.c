@@ -3,15 +3,18 @@
  * The status is computed anew a moment after each change, and compared with the object's. While the
  * configuration is not applied it is computed again and again, because not every change is reported
  * here. What may pass is written only after a while: each restart of a process would otherwise be two
- * writes on each node.
+ * writes on each node. A freed address is reported with the next change, so that a pod costs one
+ * write here and not two.
  */
 #include "statd/cluster/config_status.h"
 
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 
 #define MOMENT_MS   200   /* changes come several at a time */
 #define AGAIN_MS    2000
 #define LATER_MS    30000 /* while it is reported that something is missing */
+#define FREED_MS    30000 /* that a freed address waits for another change */
 #define PATIENCE_MS 10000 /* longer than a process of netclaim needs to restart */
 
 static void look(struct config_status *r);
@@ -93,6 +96,21 @@ static bool is_settled(struct config_status *r, const struct verdict *v)
 	return now_ms() - r->since_ms >= PATIENCE_MS;
 }
 
+/* Whether the status is new only in freed addresses, and these can still wait. */
+static bool waits_for_more(struct config_status *r, const struct verdict *v, const json_t *status)
+{
+	json_auto_t *rest = status && v->may_report_later ? json_deep_copy(status) : NULL;
+
+	json_copy_member(rest, r->object->status, STATUS_IN_USE);
+	if (!json_equal(rest, r->object->status))
+		r->freed_until_ms = 0;
+	else if (!r->freed_until_ms)
+		r->freed_until_ms = now_ms() + FREED_MS;
+	else if (r->freed_until_ms <= now_ms())
+		r->freed_until_ms = 0;
+	return r->freed_until_ms != 0;
+}
+
 /* Sets the timer if the verdict can change without an event. */
 static void look_again(struct config_status *r, const struct verdict *v, bool is_reported)
 {
@@ -103,6 +121,8 @@ static void look_again(struct config_status *r, const struct verdict *v, bool is
 		delay_ms = is_reported ? LATER_MS : AGAIN_MS;
 	if (v->wanted_until_ms)
 		delay_ms = MIN(delay_ms, MAX(v->wanted_until_ms, now) - now + MOMENT_MS);
+	if (r->freed_until_ms)
+		delay_ms = MIN(delay_ms, MAX(r->freed_until_ms, now) - now + MOMENT_MS);
 	if (delay_ms != UINT64_MAX)
 		look_in(r, delay_ms);
 }
@@ -124,6 +144,8 @@ static void look(struct config_status *r)
 	settled = is_settled(r, &v);
 	if (settled)
 		status = verdict_status(&v, o->status, wall_ms());
+	if (waits_for_more(r, &v, status))
+		json_decref(take_ptr(status));
 	look_again(r, &v, settled && !status);
 	if (status)
 		write_status(r, status);

@@ -33,6 +33,7 @@ struct node_config_spec {
 	struct rec_int retry_interval_s; /* between attempts to register with the kubelet */
 	struct rec_int registration_timeout_s; /* of each */
 	struct rec_int max_attempts;
+	struct rec_bool shared_networks; /* unset once the networks are expanded */
 	struct network_list networks; /* once it is loaded, the other members have their long form too */
 	struct manager_configs *managers;
 	struct pool_list pools;

@@ -89,6 +89,11 @@ static int check_parameters(const struct network *n, struct err *err)
 	return parameters_fit(c, kinds[n->type.v], subject, err);
 }
 
+bool network_can_be_shared(const struct network *n)
+{
+	return n->type.v < NETWORK_SRIOV && !str_equal(n->mode, "passthru");
+}
+
 static int check_network(const void *rec, struct err *err)
 {
 	const struct network *n = rec;
@@ -104,6 +109,10 @@ static int check_network(const void *rec, struct err *err)
 	if (n->type.v >= NETWORK_SRIOV && (n->mode || n->host_access.set))
 		return err_set(err, ERR_INVALID, "%s: is for macvlan%s, and the type is %s",
 			n->mode ? "mode" : "hostAccess", n->mode ? " and ipvlan" : "", type);
+	if (n->shared.v && !network_can_be_shared(n))
+		return err_set(err, ERR_INVALID,
+			"shared: not supported with %s %s, where each pod needs a device of its own",
+			n->mode ? "mode" : "type", n->mode ? n->mode : type);
 	if (n->type.v == NETWORK_NIC && (n->vlan.set || n->count.set))
 		return err_set(err, ERR_INVALID,
 			"%s: is not for the type nic, of which a pod gets a whole adapter",
@@ -133,6 +142,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"VLAN of all its pods; unset: none"),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
 		"devices on a node, by default 64; with sriov the VFs of each adapter, by default those that it has, or 8"),
+	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,
+		"publish one device that count pods share, which costs the control plane far less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks"),
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
 		"subnet of the pods' addresses, such as 192.168.1.0/24"),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,

@@ -159,6 +159,9 @@ static int add_children(const struct expansion *x, json_t *section,
 							      : x->default_children));
 
 	network_copy_fields(iface, x->written, table);
+	if (!n->shared.set && network_can_be_shared(n) &&
+		json_is_true(json_object_get(x->spec, "sharedNetworks")))
+		(void)json_object_set_new(iface, "shared", json_true());
 	(void)json_object_set_new(filter, "groups", json_pack("[s]", n->name));
 	return add_part(x, section, "ifaces", table, iface);
 }
@@ -420,6 +423,7 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		for_each(&x, spec, networks, check_references) < 0)
 		return -1;
 	(void)json_object_del(result, "networks");
+	(void)json_object_del(result, "sharedNetworks");
 	if (json_object_size(address_pools) == 0)
 		(void)json_object_del(result, "addressPools");
 	*ret = json_incref(result);

@@ -20,6 +20,7 @@ struct network {
 	struct REC_ENUM_OF(enum network_type) type;
 	char *parent;
 	struct rec_int vlan, count;
+	struct rec_bool shared;
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
@@ -44,6 +45,8 @@ struct network_list {
 int networks_expand(const json_t *spec, const struct network_list *networks,
 	const struct rec_source *source, json_t **ret, struct err *err);
 
+/* Whether one device with capacity can stand for all that the network has on a node. */
+bool network_can_be_shared(const struct network *n);
 /* The name of the manager that offers its devices. */
 const char *network_manager(const struct network *n);
 /* lack is a problem that this manager reports. If it is about the network, returns the cause within it.

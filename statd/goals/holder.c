@@ -44,14 +44,14 @@ static void consider_namesakes(struct search *search, const struct claim *claim)
 			consider(search, row);
 }
 
-void holders_find(const struct statd *s, const struct claim *claim, struct strlist *ret)
+void holders_find(const struct statd *s, const struct claim *claim, bool has_devices, struct strlist *ret)
 {
 	struct search search = {.s = s, .keys = ret};
 	cleanup_strlist struct strlist devices = {0};
 
 	strlist_add(&search.claims, claim->metadata->uid);
 	claim_list_devices(claim, s->config.spec.driver_name, s->config.node_name, &devices);
-	for (size_t i = 0; i < devices.n; i++) {
+	for (size_t i = 0; i < devices.n && !has_devices; i++) {
 		const struct device_row *known = device_row_get(&s->tables, devices.v[i]);
 
 		FOR_EACH_ROW (at, s, ALLOC_BY_DEVICE, devices.v[i])

@@ -327,7 +327,7 @@ static void choose(struct goal *g)
 		goal_fail(g, &err);
 		if ((err.kind == ERR_BUSY || err.kind == ERR_CONFLICT) &&
 			str_equal(try->claim.metadata->uid, p->ref.uid))
-			holders_find(g->s, &try->claim, &try->holders);
+			holders_find(g->s, &try->claim, rc == 0, &try->holders);
 		return;
 	}
 	plan_learn_clients(&try->plan, pools, is_command || pod_is_of_stateful_set(try->pod));

@@ -38,6 +38,7 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 	/* only this state says how to restore an unfinished device, until it is set up again */
 	rec_copy(&rec_device, item->prepared,
 		item->unfinished ? item->unfinished->prepared : row->device);
+	memset(&item->prepared->form, 0, sizeof(item->prepared->form));
 	return 0;
 }
 

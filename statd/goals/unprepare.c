@@ -29,7 +29,7 @@ struct unprepare {
 	struct claim_ref ref; /* own copies */
 	struct audit audit;
 	bool had_monitors;
-	bool is_of_template;
+	bool ends_with_pod;
 };
 
 static struct unprepare *unprepare_of(struct goal *g)
@@ -42,7 +42,7 @@ static void choose(struct goal *g)
 	struct unprepare *u = unprepare_of(g);
 
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, u->ref.uid) {
-		u->is_of_template = alloc_row_of(at)->pod_claim_name != NULL;
+		u->ends_with_pod = alloc_row_of(at)->pod_claim_name || alloc_row_of(at)->is_of_limit.v;
 		(void)goal_add(g, at->key, AIM_FREE);
 	}
 	u->had_monitors = claim_has_monitors(g->s, u->ref.uid);
@@ -53,8 +53,8 @@ static void choose(struct goal *g)
 		audit_claim(g, &u->audit, u->ref.uid);
 }
 
-/* The status of a claim that a template has made is deleted with the claim, and the claim with its
- * pod. A record without rows means that the status is still to be removed. */
+/* The status of a claim from a template or an extended resource is deleted with the claim, and the
+ * claim with its pod. A record without rows means that the status is still to be removed. */
 static void remove_status(struct goal *g)
 {
 	const struct unprepare *u = unprepare_of(g);
@@ -62,7 +62,7 @@ static void remove_status(struct goal *g)
 	const bool is_in_cluster = !s->options->claims_dir;
 
 	monitors_drop(s, u->ref.uid);
-	if (is_in_cluster && u->is_of_template)
+	if (is_in_cluster && u->ends_with_pod)
 		status_queue_forget(&s->status, u->ref.uid);
 	else if (!is_in_cluster || g->allocations.n > 0 || records_has(&s->records, u->ref.uid))
 		status_queue_remove(&s->status, &u->ref);

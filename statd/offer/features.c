@@ -26,6 +26,7 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 	(void)slice_features_note(s->sink->status.features, asked, object);
 	if (s->sink->status.features[SLICE_TAINTS] == FEATURE_OFF)
 		LOG(WARN, NO_FIELDS, "%s", slice_features[SLICE_TAINTS].lost);
+	publisher_features_changed(&s->publisher);
 	config_status_changed(&s->cluster.status);
 }
 

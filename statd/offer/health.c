@@ -44,7 +44,8 @@ static void list_devices(const struct statd *s, struct devices_health *ret)
 	ret->devices.v =
 		xcalloc(table_count(s->tables.devices) + table_count(s->tables.allocations), sizeof(*ret->devices.v));
 	TABLE_FOR_EACH (at, s->tables.devices)
-		add_device(s, at->key, device_row_of(at), ret);
+		if (device_is_listed(&s->tables, device_row_of(at)))
+			add_device(s, at->key, device_row_of(at), ret);
 	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const char *name = alloc_row_of(at)->device_name;
 
@@ -85,6 +86,15 @@ static void on_due(struct retry *retry)
 	health_tell(container_of(retry, struct statd, health_retry));
 }
 
+/* A spare device is listed only while it has an allocation. */
+static bool is_of_spare(const struct statd *s, const struct table_change *change)
+{
+	const struct alloc_row *row = change->new_rec ? change->new_rec : change->old_rec;
+	const struct device_row *device = change->op == TABLE_UPDATE ? NULL : device_row_get(&s->tables, row->device_name);
+
+	return device && device->device->form.v == FORM_SPARE;
+}
+
 void health_changed(struct statd *s, const struct table_commit *commit)
 {
 	for (size_t i = 0; i < commit->n_changes && !s->health_retry.is_waiting; i++) {
@@ -92,7 +102,7 @@ void health_changed(struct statd *s, const struct table_commit *commit)
 		cleanup_free char *before = change->old_rec ? describe_ailment(change->old_rec) : NULL;
 		cleanup_free char *after = change->new_rec ? describe_ailment(change->new_rec) : NULL;
 
-		if (str_equal(before, after))
+		if (str_equal(before, after) && !is_of_spare(s, change))
 			continue;
 		s->health_retry.run = on_due;
 		retry_in(&s->goals.retries, &s->health_retry, GATHER_MS);

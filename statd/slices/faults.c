@@ -55,7 +55,8 @@ static void find_faults(const struct tables *tables, const struct device_row *ro
 		if (reported)
 			add(ret, row, (enum fault)fault, reported->message);
 	}
-	if (held)
+	/* One share must not withdraw a whole network from the node. */
+	if (held && !(device && device->form.set && device->allow_multiple.v))
 		add(ret, row, FAULT_NOT_CLEAN, held->not_clean);
 }
 

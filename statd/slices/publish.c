@@ -312,6 +312,13 @@ static void mind_parent(const struct tables *tables, const struct device_row *ro
 		hide(ret, xasprintf("device is a part of %s, which a claim has", held->device_name));
 }
 
+static bool is_spare(const struct flaws *flaws, const struct device *device)
+{
+	if (!device->form.set)
+		return false;
+	return flaws->no_shares ? device->allow_multiple.v : device->form.v == FORM_SPARE;
+}
+
 /* Without regard to its parts, or to the device that it is a part of. */
 static void place_alone(const struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const struct device_row *row, struct placement *ret)
@@ -319,6 +326,11 @@ static void place_alone(const struct tables *tables, const struct pool_list *poo
 	const struct table_row *allocation =
 		table_index_first(tables->allocations, ALLOC_BY_DEVICE, row->name);
 
+	if (is_spare(flaws, row->device)) {
+		*ret = (struct placement){.level = LOG_DEBUG,
+			.note = xstrdup("device is not offered to new claims, because the setting \"shared\" has changed")};
+		return;
+	}
 	*ret = (struct placement){.level = LOG_INFO};
 	if (allocation)
 		place_allocated(pools, tables, alloc_row_of(allocation), ret);

@@ -80,6 +80,7 @@ static void on_published(void *ctx)
 {
 	struct publisher *p = ctx;
 
+	publisher_features_changed(p);
 	filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, true);
 }
 
@@ -91,8 +92,13 @@ static void on_timer(uv_timer_t *timer)
 	annotate_touched(p);
 	if (p->sink)
 		filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, false);
-	if (!p->sink || p->sent == table_revision(p->tables->devices))
+	if (!p->sink)
 		return;
+	if (p->sent == table_revision(p->tables->devices)) {
+		if (p->sink->ops->review_order && p->spec->pools.pools.n > 1)
+			p->sink->ops->review_order(p->sink);
+		return;
+	}
 	p->sent = table_revision(p->tables->devices);
 	slice_sink_update(p->sink);
 	if (p->changed)
@@ -169,6 +175,16 @@ void publisher_spec_changed(struct publisher *p)
 	p->flaws.no_counters = false; /* the server is tried again */
 	annotate_all(p);
 	wake(p);
+}
+
+void publisher_features_changed(struct publisher *p)
+{
+	const bool no_shares = p->sink->status.features[SLICE_SHARES] == FEATURE_OFF;
+
+	if (p->stopped || p->flaws.no_shares == no_shares)
+		return;
+	p->flaws.no_shares = no_shares;
+	annotate_all(p);
 }
 
 static void log_withheld(bool was, bool is, const char *why, const char *front)

@@ -37,6 +37,8 @@ void publisher_init(struct publisher *p, uv_loop_t *loop, struct tables *tables,
 void publisher_changed(struct publisher *p, const struct table_commit *commit);
 /* Call this when spec has been replaced, at the same address. */
 void publisher_spec_changed(struct publisher *p);
+/* Call this when the sink has learnt which features the API server has. */
+void publisher_features_changed(struct publisher *p);
 /* Sets the flaws of these names. */
 void publisher_withhold(struct publisher *p, bool no_kubelet, bool no_runtime);
 /* Starts publication to this sink. Both tables must be complete. */

@@ -18,9 +18,8 @@
  * this process knows that: after a restart they count as obsolete, as they do to any other
  * publisher.
  *
- * Slices are found again by the index that their names begin with. The scheduler goes through
- * them by name and takes the first device that fits, so that the order of the indexes is the
- * order of preference.
+ * Slices are found again by the index that their names begin with. slice_order.h decides in which
+ * order the scheduler meets the devices.
  */
 #include "statd/slices/slice_plan.h"
 
@@ -30,6 +29,7 @@
 #include "statd/slices/faults.h"
 #include "statd/slices/publish.h"
 #include "statd/slices/slice_form.h"
+#include "statd/slices/slice_order.h"
 
 /* --- layout ------------------------------------------------------------------------------- */
 
@@ -244,8 +244,31 @@ static void put_counters(struct slice_plan *plan, size_t n_slots_before,
 	}
 }
 
+/* slots: the slice that each device has so far. */
+static void put_devices(struct slice_plan *plan, const struct tables *tables,
+	const struct table_row *const *rows, const size_t *slots, size_t n, bool is_sorted)
+{
+	cleanup_free struct order_device *devices = xcalloc(n + 1, sizeof(*devices));
+	cleanup_free size_t *order = xcalloc(n + 1, sizeof(*order));
+
+	for (size_t i = 0; i < n; i++) {
+		const struct device_row *row = device_row_of(rows[i]);
+
+		devices[i] = (struct order_device){.pool = row->pool,
+			.is_taken = !row->device->allow_multiple.v &&
+				    table_index_first(tables->allocations, ALLOC_BY_DEVICE, row->name),
+			.slice = slots[i]};
+	}
+	plan->moves_devices = slice_order(devices, n, is_sorted, order);
+	for (size_t i = 0; i < n; i++) {
+		struct slice_slot *slot = &plan->slots[devices[order[i]].slice];
+
+		slot->rows[slot->n_rows++] = rows[order[i]];
+	}
+}
+
 void slice_plan_init(struct slice_plan *ret, const struct tables *tables,
-	struct slice_record *const *records, size_t n, struct slice_bump bump)
+	struct slice_record *const *records, size_t n, struct slice_bump bump, bool is_sorted)
 {
 	const size_t max = table_count(tables->devices) + 1;
 	cleanup_free const struct table_row **rows = xcalloc(max, sizeof(*rows));
@@ -267,11 +290,7 @@ void slice_plan_init(struct slice_plan *ret, const struct tables *tables,
 	ret->revision = table_revision(tables->devices);
 	hints = collect_hints(ret, n_members, &n_hints);
 	slice_layout(names, n_devices, hints, n_hints, slots);
-	for (size_t i = 0; i < n_devices; i++) {
-		struct slice_slot *slot = &ret->slots[slots[i]];
-
-		slot->rows[slot->n_rows++] = rows[i];
-	}
+	put_devices(ret, tables, rows, slots, n_devices, is_sorted);
 	put_counters(ret, slice_count(n_devices), rows, n_devices);
 }
 

@@ -61,7 +61,7 @@ struct slice_slot {
 	bool changed;                /* its devices differ from the table */
 	bool has_counters;           /* it has the counters of its devices, not these themselves */
 	size_t n_rows;
-	const struct table_row *rows[SLICE_MAX_DEVICES]; /* its devices, in the order of their names */
+	const struct table_row *rows[SLICE_MAX_DEVICES]; /* its devices, in their published order */
 };
 
 struct slice_plan {
@@ -74,6 +74,7 @@ struct slice_plan {
 	int64_t highest;             /* highest existing generation; 0: none */
 	int64_t generation;          /* generation of all slices when the plan is complete */
 	size_t n_changed, n_missing; /* valid after slice_plan_decide() */
+	bool moves_devices;          /* slice_order() has put devices into other slices */
 	bool no_taints;              /* the server drops them */
 };
 
@@ -81,9 +82,10 @@ struct slice_plan {
  * slice_plan_fini() frees it. */
 void slice_plan_match(struct slice_plan *ret, struct slice_record *const *records, size_t n,
 	size_t n_slices, struct slice_bump bump);
-/* The same, and puts the offered devices of the table into the slots, and in further slots those with counters. */
+/* The same, and puts the offered devices of the table into the slots, and in further slots those with counters.
+ * is_sorted is as for slice_order(). */
 void slice_plan_init(struct slice_plan *ret, const struct tables *tables,
-	struct slice_record *const *records, size_t n, struct slice_bump bump);
+	struct slice_record *const *records, size_t n, struct slice_bump bump, bool is_sorted);
 /* Determines what to write, and with which generation. `changed` of each slot must be set. */
 void slice_plan_decide(struct slice_plan *plan);
 

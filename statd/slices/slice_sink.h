@@ -42,6 +42,8 @@ struct slice_sink_status {
 
 struct slice_sink_ops {
 	void (*update)(struct slice_sink *sink);
+	/* Only allocations have changed, after which another order of the devices may be better. May be NULL. */
+	void (*review_order)(struct slice_sink *sink);
 	void (*free)(struct slice_sink *sink);
 };
 
@@ -57,6 +59,7 @@ typedef bool slice_no_counters_cb(void *ctx);
 struct slice_sink {
 	const struct slice_sink_ops *ops;
 	struct slice_sink_status status;
+	bool is_sorted;            /* set by the owner: the scheduler reads slices in the order of their names */
 	slice_refused_cb *refused; /* the owner's; NULL: none */
 	slice_no_counters_cb *no_counters; /* the same */
 	void (*published)(void *ctx);      /* the same; the slices match the table now */

@@ -355,15 +355,19 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 
 /* --- the plan ----------------------------------------------------------------------------- */
 
-static void make_plan(struct sink_kube *s)
+static void plan_from_mirror(const struct sink_kube *s, struct slice_plan *ret)
 {
 	size_t n;
-	struct slice_record **records = slice_mirror_list(&s->mirror, &n);
+	cleanup_free struct slice_record **records = slice_mirror_list(&s->mirror, &n);
 
+	slice_plan_init(ret, s->tables, records, n, s->bump, s->base.is_sorted);
+}
+
+static void make_plan(struct sink_kube *s)
+{
 	if (slice_pace_begin(&s->pace))
 		LOG(INFO, NO_FIELDS, "ResourceSlices were changed by another client");
-	slice_plan_init(&s->plan, s->tables, records, n, s->bump);
-	free(records);
+	plan_from_mirror(s, &s->plan);
 	s->plan.no_taints = drops_taints(s);
 	s->has_plan = true;
 	s->decided = false;
@@ -544,6 +548,19 @@ static void kube_update(struct slice_sink *base)
 	wake(s);
 }
 
+static void kube_review_order(struct slice_sink *base)
+{
+	const struct sink_kube *s = container_of(base, struct sink_kube, base);
+	struct slice_plan plan;
+
+	if (!base->is_sorted || base->status.n_slices < 2 || s->dirty || !mirror_is_current(s))
+		return;
+	plan_from_mirror(s, &plan);
+	if (plan.moves_devices)
+		kube_update(base);
+	slice_plan_fini(&plan);
+}
+
 static void on_closed(uv_handle_t *handle)
 {
 	struct sink_kube *s = handle->data;
@@ -568,7 +585,8 @@ static void kube_sink_free(struct slice_sink *base)
 	uv_close((uv_handle_t *)&s->timer, on_closed);
 }
 
-static const struct slice_sink_ops kube_ops = {.update = kube_update, .free = kube_sink_free};
+static const struct slice_sink_ops kube_ops = {
+	.update = kube_update, .review_order = kube_review_order, .free = kube_sink_free};
 
 struct slice_sink *slice_sink_kube_new(uv_loop_t *loop, struct kube *kube,
 	const struct tables *tables, const char *driver_name, const char *node_name,

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/status/judge_addresses.h"
 
+#include "common/kube/address_parts.h"
+#include "common/record/json_member.h"
+
 #define LOOKUP_MS 10000 /* between two checks that a waiting claim still exists */
 
 /* --- addresses in use --------------------------------------------------------------------- */
@@ -17,24 +20,58 @@ static void add_kept_ranges(const struct statd *s, struct ip_set *to)
 	}
 }
 
+static struct ip_set reported_in_use(const struct statd *s)
+{
+	struct ip_set reported = {0};
+	struct ip_span span;
+
+	JSON_FOR_EACH (text, json_object_get(s->cluster.object.status, STATUS_IN_USE))
+		if (json_is_string(text) && ip_span_parse(json_string_value(text), &span))
+			ip_set_append(&reported, span);
+	ip_set_sort(&reported);
+	return reported;
+}
+
+/* Whether addresses were only freed, and each in a part that has many unused ones. The operator must
+ * learn of the last address at once: it holds the part of a deleted node that had any. */
+static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
+{
+	cleanup_ip_set struct ip_set reported = reported_in_use(s), freed = {0};
+
+	if (in_use->n == 0 || ip_set_count_common(in_use, &reported) != ip_set_count(in_use))
+		return false;
+	ip_set_add(&freed, &reported);
+	ip_set_remove(&freed, in_use);
+	LIST_FOR_EACH (const struct address_pool, pool, &s->config.spec.address_pools.pools) {
+		cleanup_ip_set struct ip_set both = address_pool_set(pool);
+
+		for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+			cleanup_ip_set struct ip_set part = ip_set_of_family(&both, is_v6);
+
+			if (part_has_room(ip_set_count(&part), ip_set_count_common(&part, &reported)))
+				ip_set_remove(&freed, &part);
+		}
+	}
+	return freed.n == 0;
+}
+
 /* The operator gives an address to another node if it is not in this list. So omit the list until all claims are known. */
-static json_t *addresses_in_use(const struct statd *s)
+static void judge_in_use(const struct statd *s, struct verdict *ret)
 {
 	cleanup_ip_set struct ip_set in_use = {0};
 	char text[IP_SPAN_TEXT_SIZE];
-	json_t *list;
 
 	if (!s->ready || s->has_unreadable || s->broken.n > 0)
-		return NULL;
+		return;
 	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
 	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &in_use);
 	if (s->cluster.object.refused)
 		add_kept_ranges(s, &in_use);
-	list = json_array();
+	ret->in_use = json_array();
 	for (size_t i = 0; i < in_use.n; i++)
 		(void)json_array_append_new(
-			list, json_string(ip_span_format(&in_use.v[i], text)));
-	return list;
+			ret->in_use, json_string(ip_span_format(&in_use.v[i], text)));
+	ret->may_report_later = only_frees_spare(s, &in_use);
 }
 
 /* --- claims that wait --------------------------------------------------------------------- */
@@ -95,7 +132,7 @@ void judge_addresses(struct statd *s, struct verdict *ret)
 	address_wants_expire(&s->address_turns.wants, &s->config.spec.address_pools, now_ms());
 	if (!s->cluster.object.is_operators)
 		return;
-	ret->in_use = addresses_in_use(s);
+	judge_in_use(s, ret);
 	if (address_pools_are_divided(&s->config.spec.address_pools))
 		judge_wants(s, ret);
 }

@@ -77,6 +77,13 @@ void judge_networks(const struct statd *s, struct verdict *ret)
 		if (device_row_of(at)->pool)
 			(void)json_object_set_new(
 				offered, device_row_of(at)->pool, json_true());
+	/* A network is full, not lost, while pods from before a change of "shared" have all its devices. */
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		const struct device_row *device = device_row_get(&s->tables, row->device_name);
+
+		if (device && device->device->form.v == FORM_SPARE)
+			(void)json_object_set_new(offered, row->logical_pool, json_true());
+	}
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks) {
 		cleanup_free char *problem = json_object_get(offered, network->name)
 						     ? NULL

@@ -64,7 +64,8 @@ static void reply_rows(struct statd *s, struct rpc_call *call, const struct tabl
 	r.allocations.v = xcalloc(table_count(t->allocations), sizeof(*r.allocations.v));
 	if (!only || only == t->devices)
 		TABLE_FOR_EACH (row, t->devices)
-			r.devices.v[r.devices.n++] = *device_row_of(row);
+			if (device_is_listed(t, device_row_of(row)))
+				r.devices.v[r.devices.n++] = *device_row_of(row);
 	if (!only || only == t->allocations)
 		TABLE_FOR_EACH (row, t->allocations)
 			r.allocations.v[r.allocations.n++] = *alloc_row_of(row);
@@ -147,6 +148,15 @@ static void tell_change(const struct statd *s, struct rpc_conn *conn,
 		.allocation = devices ? NULL : rec,
 	};
 
+	if (devices) {
+		const bool was_listed = change->old_rec && device_is_listed(&s->tables, change->old_rec);
+		const bool is_listed = change->new_rec && device_is_listed(&s->tables, change->new_rec);
+
+		if (!was_listed && !is_listed)
+			return;
+		if (was_listed != is_listed)
+			event.op.v = is_listed ? TABLE_INSERT : TABLE_DELETE;
+	}
 	rpc_notify(conn, API_TABLE_EVENT, &event);
 }
 
@@ -305,13 +315,23 @@ static void add_left_open(const struct statd *s, struct strlist *ret)
 	}
 }
 
-/* Problems of the records and of the claims' status. */
+static bool has_shared_form(const struct tables *tables)
+{
+	TABLE_FOR_EACH (at, tables->devices)
+		if (device_row_of(at)->device->form.set && device_row_of(at)->device->form.v == FORM_SHARED)
+			return true;
+	return false;
+}
+
+/* Problems of the records and with the API server. */
 static void add_own_notes(const struct statd *s, struct strlist *notes)
 {
 	const size_t due = status_queue_count(&s->status);
 
 	if (due > 0 && s->status.trouble)
 		strlist_printf(notes, "the status of %zu claims is not written yet: %s", due, s->status.trouble);
+	if (s->publisher.flaws.no_shares && has_shared_form(&s->tables))
+		strlist_add(notes, "\"shared: true\" has no effect, and the node offers numbered devices: " PUBLISH_NO_SHARES);
 	if (s->records.on_disk)
 		strlist_printf(notes, "the state directory %s is not on a tmpfs: each step of a claim waits for a disk",
 			s->records.path);
@@ -362,6 +382,15 @@ static int64_t count_attach_due(const struct statd *s)
 	return n;
 }
 
+static int64_t count_listed(const struct tables *tables)
+{
+	int64_t n = 0;
+
+	TABLE_FOR_EACH (at, tables->devices)
+		n += device_is_listed(tables, device_row_of(at));
+	return n;
+}
+
 static char *describe_config(const struct statd *s)
 {
 	if (s->options->config)
@@ -384,7 +413,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 		.slices = slices,
 		.started_ms = {s->started_ms, true},
 		.ready = {s->ready, true},
-		.devices = {(int64_t)table_count(s->tables.devices), true},
+		.devices = {count_listed(&s->tables), true},
 		.allocations = {(int64_t)table_count(s->tables.allocations), true},
 		.revision = {(int64_t)db_revision(s->tables.db), true},
 		.status_due = {(int64_t)status_queue_count(&s->status), true},
@@ -433,10 +462,12 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 static void add_device(
 	const struct statd *s, const struct device_row *device, struct pools_result *r)
 {
-	struct pool_status *p = device->pool ? LIST_FIND(&r->pools, name, device->pool) : NULL;
+	const struct alloc_row *claimed = alloc_row_of(table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name));
+	const char *pool = !device->pool && claimed && device->device->form.v == FORM_SPARE ? claimed->logical_pool : device->pool;
+	struct pool_status *p = pool ? LIST_FIND(&r->pools, name, pool) : NULL;
 
 	strlist_add(p ? &p->devices : &r->unmatched, device->name);
-	if (p && table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name))
+	if (p && claimed)
 		strlist_add(&p->allocated, device->name);
 }
 
@@ -462,7 +493,8 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 		strlist_add_all(&r.pools.v[i].offer, &p->offer);
 	}
 	TABLE_FOR_EACH (row, s->tables.devices)
-		add_device(s, device_row_of(row), &r);
+		if (device_is_listed(&s->tables, device_row_of(row)))
+			add_device(s, device_row_of(row), &r);
 	rpc_reply(call, &r, NULL);
 	rec_fini(api_method_info(API_POOLS)->result, &r);
 }

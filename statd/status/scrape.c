@@ -74,7 +74,7 @@ static void put_faults(const struct scraping *to)
 	TABLE_FOR_EACH (at, to->s->tables.devices) {
 		const struct device_row *row = device_row_of(at);
 
-		for (size_t i = 0; i < row->faults.n; i++)
+		for (size_t i = 0; i < row->faults.n && device_is_listed(&to->s->tables, row); i++)
 			n[row->faults.v[i].fault.v]++;
 	}
 	for (int fault = 0; fault < FAULT_MAX; fault++)
@@ -127,7 +127,7 @@ static void count_rows(const struct scraping *to)
 {
 	TABLE_FOR_EACH (at, to->s->tables.devices)
 		find_tally(to, device_row_of(at)->manager, device_row_of(at)->pool)
-			->n[TALLY_DEVICES]++;
+			->n[TALLY_DEVICES] += device_is_listed(&to->s->tables, device_row_of(at));
 	FOR_EACH_ALLOC_ROW (row, &to->s->tables) {
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 

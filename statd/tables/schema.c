@@ -151,6 +151,12 @@ void schema_alloc_key(
 		share_id ? share_id : "");
 }
 
+bool device_is_listed(const struct tables *tables, const struct device_row *row)
+{
+	return row->pool || !row->device || row->device->form.v != FORM_SPARE ||
+	       table_index_first(tables->allocations, ALLOC_BY_DEVICE, row->name);
+}
+
 const struct device_row *device_row_get(const struct tables *tables, const char *name)
 {
 	return table_get(tables->devices, name);

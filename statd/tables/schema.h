@@ -51,6 +51,8 @@ void schema_alloc_key(
 
 /* The records of rows with their types, borrowed; NULL if the row does not exist. */
 const struct device_row *device_row_get(const struct tables *tables, const char *name);
+/* Whether users and the kubelet see the device. They see a spare one only while a claim has it. */
+bool device_is_listed(const struct tables *tables, const struct device_row *row);
 const struct device_row *device_row_of(const struct table_row *row);
 const struct alloc_row *alloc_row_of(const struct table_row *row);
 const struct monitor_row *monitor_row_of(const struct table_row *row);
