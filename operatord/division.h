@@ -18,10 +18,10 @@
 
 #include "operatord/world.h"
 
-/* Sets the draft of each row, whether it waits for the ledger, and the results of each supply. The
+/* Sets the draft of each row, whether the ledger is due, and the results of each supply. The
  * owners must be determined. hold_s: how long a deleted node keeps addresses that pods may still have.
  * Returns the time at which the result may change without an event, on the wall clock like now_s;
  * INT64_MAX: never. */
 int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s);
-/* Whether the ledger has the annotation LEDGER_RELEASE, and the drafts leave nothing to do for it. */
-bool division_has_released(const struct world *w);
+/* Whether division_decide() would change nothing. Takes time only for the nodes that events have touched. */
+bool division_is_current(struct world *w, int64_t now_s);

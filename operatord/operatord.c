@@ -7,14 +7,14 @@
  *	end of a write ────┤               ▲
  *	election ──────────┘───────────────┘ only the leader writes
  *
- * Every event has the same effect: a little later everything is decided anew from what is
- * known. All replicas decide, so that a new leader knows how long a node has been busy.
+ * An event has one effect: a little later everything is decided anew from what is known. Only a
+ * report that changes nothing but counts waits until these are due. All replicas decide, so that a new leader knows how long a node has been busy.
  */
 #include "operatord/operatord.h"
 
 #include "common/base/log.h"
 #include "operatord/division.h"
-#include "operatord/ledger.h"
+#include "operatord/ledger_calls.h"
 
 #define LEASE_NAME   "netclaim-operator"
 #define SETTLE_MS    10     /* events that come together are one decision */
@@ -74,6 +74,8 @@ static void decide(struct operatord *o)
 	next = rollout_decide(&o->world, &o->limits, now_ms());
 	if (next_s - now_s < REFRESH_MS / 1000)
 		next = MIN(next, now_ms() + (uint64_t)(next_s - now_s) * 1000);
+	if (!o->stopping)
+		next = MIN(next, ledger_read_pages(&o->writer, now_ms()));
 	if (election_holds(&o->election) && !o->stopping)
 		next = MIN(next, writer_run(&o->writer));
 	if (next != UINT64_MAX)
@@ -92,10 +94,13 @@ static void on_begin(void *ctx)
 static void on_event(void *ctx, enum kube_event event, const json_t *object)
 {
 	const struct watched *watched = ctx;
+	struct operatord *o = watched->o;
 
-	world_event(&watched->o->world, watched->source, event, object);
-	if (watched->source != SOURCE_SERVICES || watched->o->world.services.is_outdated)
-		decide_soon(watched->o);
+	if (world_event(&o->world, watched->source, event, object) ||
+		!division_is_current(&o->world, wall_ms() / 1000))
+		decide_soon(o);
+	else if (watched->source == SOURCE_OBJECTS && election_holds(&o->election))
+		decide_at(o, MAX(writer_counts_due(&o->writer), now_ms() + SETTLE_MS));
 }
 
 static void on_synced(void *ctx, const char *resource_version)

@@ -191,10 +191,12 @@ static void read_networks(struct node_status *s, const json_t *networks)
 {
 	json_decref(s->networks);
 	s->networks = networks ? json_object() : NULL;
+	s->lacks_networks = false;
 	JSON_FOR_EACH (network, networks) {
 		cleanup_free char *problem =
 			bounded_text(text_at(network, "problem"), MAX_CAUSE);
 
+		s->lacks_networks |= *problem != '\0';
 		set_bounded(s->networks, text_at(network, "name"),
 			*problem ? json_string(problem) : json_true());
 	}

@@ -31,6 +31,7 @@ struct node_status {
 	bool reports_in_use;    /* there was a report with in_use */
 	bool is_in_use_current; /* in_use is that of this generation */
 	bool reports_wants;     /* it says whether pods wait for addresses */
+	bool lacks_networks;    /* networks has one that is not offered */
 	struct ip_set in_use;   /* from the last report that listed addresses */
 	struct ip_set wants;    /* the subnets in which pods wait for an address */
 	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */

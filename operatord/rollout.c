@@ -17,6 +17,7 @@ int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *
 }
 
 struct pass {
+	const struct world *world;
 	const struct rollout_limits *limits;
 	uint64_t now, next;
 };
@@ -145,7 +146,7 @@ static void keep_turn(const struct pass *p, const struct row *row)
 
 static enum step decide(struct pass *p, const struct row *row)
 {
-	if (row->is_waiting || is_written(row) || !has_come(p, row->write.not_before_ms)) {
+	if (row_waits_for_ledger(p->world, row) || is_written(row) || !has_come(p, row->write.not_before_ms)) {
 		keep_turn(p, row);
 		return STEP_NONE;
 	}
@@ -168,7 +169,7 @@ static bool has_trouble(const struct row *row)
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)
 {
-	struct pass p = {.limits = limits, .now = now, .next = UINT64_MAX};
+	struct pass p = {.world = w, .limits = limits, .now = now, .next = UINT64_MAX};
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->tally = (struct tally){0};

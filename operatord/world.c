@@ -10,11 +10,11 @@
 #include <assert.h>
 #include <string.h>
 #include <time.h>
+#include <utlist.h>
 
 #include "common/base/log.h"
 #include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
-#include "operatord/ledger.h"
 
 #define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"
 /* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
@@ -57,14 +57,36 @@ const struct json_mask *world_mask(enum source source)
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-static struct row *row_get(struct world *w, const char *name)
+struct row *world_row(struct world *w, const char *name)
 {
 	struct row *row = HASH_GET(w->rows, name);
 
 	if (row)
 		return row;
-	row = NEW(struct row, .name = xstrdup(name));
+	row = NEW(struct row, .name = xstrdup(name), .page = ledger_page_of(name));
 	HASH_ADD_KEYPTR(hh, w->rows, row->name, strlen(row->name), row);
+	return row;
+}
+
+void world_touch(struct world *w, struct row *row)
+{
+	if (!row->prev_touched)
+		DL_APPEND2(w->touched, row, prev_touched, next_touched);
+}
+
+static void untouch(struct world *w, struct row *row)
+{
+	if (row->prev_touched)
+		DL_DELETE2(w->touched, row, prev_touched, next_touched);
+	row->prev_touched = NULL;
+}
+
+struct row *world_next_touched(struct world *w)
+{
+	struct row *row = w->touched;
+
+	if (row)
+		untouch(w, row);
 	return row;
 }
 
@@ -89,8 +111,10 @@ static void row_free(struct row *row)
 static void drop_if_unused(struct world *w, struct row *row)
 {
 	if (row->is_node || row->is_down || row->exists || row->write.call || !holding_is_empty(&row->holding) ||
-		row->node_addresses.n > 0)
+		row->node_addresses.n > 0 || row->is_in_head)
 		return;
+	untouch(w, row);
+	w->divided.is_current = false;
 	assert(w->rows);
 	HASH_DELETE(hh, w->rows, row);
 	row_free(row);
@@ -98,11 +122,12 @@ static void drop_if_unused(struct world *w, struct row *row)
 
 /* --- nodes -------------------------------------------------------------------------------- */
 
-static void read_node_addresses(struct row *row, const json_t *status)
+static void read_node_addresses(struct world *w, struct row *row, const json_t *status)
 {
 	const json_t *list = json_object_get(status, "addresses");
+	cleanup_ip_set struct ip_set before = row->node_addresses;
 
-	ip_set_fini(&row->node_addresses);
+	row->node_addresses = (struct ip_set){0};
 	for (size_t i = 0; i < json_array_size(list) && row->node_addresses.n < MAX_NODE_ADDRESSES; i++) {
 		const json_t *entry = json_array_get(list, i);
 		const char *type = text_at(entry, "type");
@@ -113,10 +138,11 @@ static void read_node_addresses(struct row *row, const json_t *status)
 			ip_set_append(&row->node_addresses, (struct ip_span){ip, ip});
 	}
 	ip_set_sort(&row->node_addresses);
+	w->divided.is_current &= ip_set_equal(&before, &row->node_addresses);
 }
 
 /* Reads a Node of Kubernetes. A node that has not reported yet is not down. */
-static void node_status_event(struct row *row, const json_t *object)
+static void node_status_event(struct world *w, struct row *row, const json_t *object)
 {
 	const json_t *ready = find_condition(json_object_get(object, "status"), "Ready");
 	const bool is_down = ready && strcmp(text_at(ready, "status"), "True") != 0;
@@ -126,13 +152,13 @@ static void node_status_event(struct row *row, const json_t *object)
 	row->is_down = is_down;
 	row->is_out_of_service =
 		is_down && json_find_by(json_object_get(json_object_get(object, "spec"), "taints"), "key", OUT_OF_SERVICE);
-	read_node_addresses(row, json_object_get(object, "status"));
+	read_node_addresses(w, row, json_object_get(object, "status"));
 }
 
-static void node_status_deleted(struct row *row)
+static void node_status_deleted(struct world *w, struct row *row)
 {
 	row->is_down = false;
-	ip_set_fini(&row->node_addresses);
+	read_node_addresses(w, row, NULL);
 }
 
 static void node_event(struct world *w, struct row *row, const json_t *object)
@@ -140,7 +166,7 @@ static void node_event(struct world *w, struct row *row, const json_t *object)
 	struct labels labels;
 
 	if (!w->has_cilium)
-		node_status_event(row, object);
+		node_status_event(w, row, object);
 	labels_init(&labels, json_object_get(metadata_of(object), "labels"));
 	if (row->is_node && labels_equal(&labels, &row->labels)) {
 		labels_fini(&labels);
@@ -156,7 +182,7 @@ static void node_deleted(struct world *w, struct row *row)
 	w->replan |= row->is_node;
 	row->is_node = false;
 	if (!w->has_cilium)
-		node_status_deleted(row);
+		node_status_deleted(w, row);
 	labels_fini(&row->labels);
 }
 
@@ -211,11 +237,26 @@ static void take_report(struct row *row, const json_t *object, uint64_t spec)
 		row->unanswered_ms = row->exists ? now_ms() : row->since_ms;
 }
 
-static void object_event(struct row *row, const json_t *object)
+/* Of all that is read of a NodeConfig but its addresses in use and its version. */
+static uint64_t hash_beside_addresses(const json_t *object, uint64_t spec)
 {
-	const uint64_t spec = json_hash(json_object_get(object, "spec"));
-	const char *uid = text_at(metadata_of(object), "uid");
+	const json_t *metadata = metadata_of(object), *status = json_object_get(object, "status");
+	json_auto_t *facts = json_pack("[I b O? O? O? O? O?]", (json_int_t)spec, is_written_by_operator(object),
+		json_object_get(metadata, "uid"), json_object_get(metadata, "generation"), json_object_get(metadata, "annotations"),
+		json_object_get(status, "observedGeneration"), json_object_get(status, "conditions"));
 
+	return json_hash(facts);
+}
+
+/* Returns as world_event() does. */
+static bool object_event(struct row *row, const json_t *object)
+{
+	const uint64_t spec = json_hash(json_object_get(object, "spec")), rest = hash_beside_addresses(object, spec);
+	const char *uid = text_at(metadata_of(object), "uid");
+	const bool is_news = !row->exists || !row->owner || row->rest != rest || row->write.expected != 0 ||
+			     row->write.attempts > 0;
+
+	row->rest = rest;
 	take_report(row, object, spec);
 	if (!row->exists || row->spec != spec)
 		read_ranges(row, json_object_get(object, "spec"));
@@ -230,6 +271,7 @@ static void object_event(struct row *row, const json_t *object)
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
 	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
 	row->services = services_hash(find_annotation(object, ANNOTATION_SERVICES));
+	return is_news;
 }
 
 /* version: by which it does not exist; what we have written later may still come. */
@@ -311,64 +353,6 @@ static void config_event(struct world *w, const char *name, const json_t *object
 		c->write.expected = 0;
 }
 
-/* --- the ledger --------------------------------------------------------------------------- */
-
-static void take_holding(void *ctx, const char *node, struct holding *holding)
-{
-	struct row *row = row_get(ctx, node);
-
-	row->draft = *holding;
-}
-
-/* The drafts hold the new content for a moment, so that rows whose part is the same are known. object NULL: it is deleted. */
-static void ledger_event(struct world *w, const json_t *object, uint64_t version)
-{
-	struct world_ledger *l = &w->ledger;
-	struct err err;
-
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		holding_fini(&row->draft);
-	free(take_ptr(l->invalid));
-	if (ledger_decode(text_at(json_object_get(object, "data"), LEDGER_KEY), take_holding, w, &err) < 0) {
-		l->invalid = xasprintf("ConfigMap " LEDGER_NAME ": " LEDGER_KEY ": %s", err.message);
-		str_sanitize(l->invalid);
-		LOG(ERROR, FIELDS(F("err", l->invalid)), "no addresses are divided until this is corrected, or the ConfigMap is deleted");
-	}
-	for (struct row *row = w->rows; row && !l->invalid; row = row->hh.next) {
-		if (!ip_set_equal(&row->holding.part, &row->draft.part))
-			row->compared = 0;
-		holding_copy(&row->holding, &row->draft);
-	}
-	str_replace(&l->released, find_annotation(object, LEDGER_RELEASE));
-	l->exists = l->seen = object != NULL;
-	l->version = version;
-	l->is_usable = w->synced[SOURCE_LEDGER] && !l->invalid;
-	if (version >= l->write.expected)
-		l->write.expected = 0;
-}
-
-static void ledger_synced(struct world *w, uint64_t version)
-{
-	free(take_ptr(w->ledger.trouble));
-	if (!w->ledger.seen)
-		ledger_event(w, NULL, version);
-	w->ledger.is_usable = !w->ledger.invalid;
-}
-
-void world_doubt_ledger(struct world *w)
-{
-	w->synced[SOURCE_LEDGER] = w->ledger.is_usable = false;
-}
-
-const char *world_ledger_problem(const struct world *w)
-{
-	const struct world_ledger *l = &w->ledger;
-
-	if (l->invalid)
-		return l->invalid;
-	return l->is_due || !l->is_usable ? l->trouble : NULL;
-}
-
 /* --- watches ------------------------------------------------------------------------------ */
 
 void world_begin(struct world *w, enum source source)
@@ -384,45 +368,48 @@ void world_begin(struct world *w, enum source source)
 
 static void row_deleted(struct world *w, struct row *row, enum source source, uint64_t version)
 {
+	world_touch(w, row);
 	if (source == SOURCE_NODES)
 		node_deleted(w, row);
 	else if (source == SOURCE_READINESS)
-		node_status_deleted(row);
+		node_status_deleted(w, row);
 	else
 		object_deleted(row, version);
 	drop_if_unused(w, row);
 }
 
-void world_event(struct world *w, enum source source, enum kube_event event, const json_t *object)
+bool world_event(struct world *w, enum source source, enum kube_event event, const json_t *object)
 {
 	const char *name = text_at(metadata_of(object), "name");
 	struct row *row;
 
 	if (source == SOURCE_LEDGER) {
-		ledger_event(w, event == KUBE_DELETED ? NULL : object, version_of(object));
-		return;
+		world_ledger_event(w, event == KUBE_DELETED ? NULL : object, version_of(object));
+		return true;
 	}
 	if (source == SOURCE_SERVICES) {
 		services_event(&w->services, object, event == KUBE_DELETED);
-		return;
+		return w->services.is_outdated;
 	}
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
 		else if (config_find(w, name))
 			config_free(w, config_find(w, name));
-		return;
+		return true;
 	}
-	row = row_get(w, name);
+	row = world_row(w, name);
 	row->seen[source] = true;
+	world_touch(w, row);
 	if (event == KUBE_DELETED)
 		row_deleted(w, row, source, version_of(object));
 	else if (source == SOURCE_NODES)
 		node_event(w, row, object);
 	else if (source == SOURCE_READINESS)
-		node_status_event(row, object);
+		node_status_event(w, row, object);
 	else
-		object_event(row, object);
+		return object_event(row, object);
+	return true;
 }
 
 void world_synced(struct world *w, enum source source, const char *resource_version)
@@ -435,7 +422,7 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 		return;
 	}
 	if (source == SOURCE_LEDGER) {
-		ledger_synced(w, version);
+		world_ledger_synced(w, version);
 		return;
 	}
 	HASH_FOR_EACH (struct config, c, w->configs)
@@ -500,6 +487,9 @@ void world_fini(struct world *w)
 	free(w->ledger.invalid);
 	free(w->ledger.trouble);
 	free(w->ledger.released);
+	free(w->ledger.page_trouble);
+	ip_set_fini(&w->divided.ranges);
+	ip_set_fini(&w->divided.scarce);
 	services_fini(&w->services);
 	ip_set_fini(&w->reserved);
 	HASH_FOR_EACH (struct config, c, w->configs)

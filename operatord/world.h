@@ -17,7 +17,7 @@
 #include "common/base/hash.h"
 #include "common/kube/kube.h"
 #include "common/kube/node_config.h"
-#include "operatord/holding.h"
+#include "operatord/ledger.h"
 #include "operatord/node_spec.h"
 #include "operatord/report.h"
 #include "operatord/services.h"
@@ -81,6 +81,7 @@ struct row {
 	enum report report;
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
+	uint64_t rest;          /* hash of all but its addresses in use */
 	char *message;     /* why it is pending or refused; may be NULL */
 	uint64_t since_ms; /* when spec or report last changed, on our clock */
 	uint64_t unanswered_ms; /* since when its status is stale */
@@ -92,6 +93,12 @@ struct row {
 	struct node_status status;
 
 	struct holding holding; /* by the ledger */
+	unsigned page;          /* ledger_page_of() its name */
+	bool is_in_head;        /* the ledger's head has it, which then counts in place of its page */
+	bool is_decoded;        /* by the running world_ledger_event() or world_page_read() */
+	uint64_t changed_at;    /* version of the head since which that has this holding */
+
+	struct row *prev_touched, *next_touched; /* prev_touched NULL: it is not touched */
 
 	/* decisions */
 	struct config *owner; /* NULL: no configuration has the node */
@@ -108,7 +115,8 @@ struct row {
 	struct holding draft; /* what the ledger should have */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
-	bool is_waiting;      /* for the ledger: its NodeConfig is not written before */
+	bool has_draft;       /* that differs from its holding */
+	uint64_t facts;       /* division_facts_of() at the last division */
 	bool recreate; /* the server does not let this NodeConfig become what it should be */
 	enum step step;
 	struct write write;
@@ -146,20 +154,47 @@ struct config {
 	struct write write;
 };
 
-/* The ConfigMap of ledger.h. Its content is in the rows. */
+/* A page of the ledger. No watch reports it: the head says when it has changed. */
+struct ledger_page {
+	uint64_t listed;  /* its stamp in the head; 0: the head does not list it, and it does not count */
+	uint64_t written; /* the stamp with which we have written it; 0: we have not */
+	bool is_outdated; /* it must be read */
+	struct kube_call *read; /* NULL: none is under way */
+	/* We may write it when its version is known, and a write of the head has succeeded since. */
+	uint64_t version;
+	enum { PAGE_UNCONFIRMED, PAGE_CONFIRMING, PAGE_CONFIRMED } trust;
+	struct write write;
+};
+
+/* The ConfigMaps of ledger.h. Their content is in the rows. */
 struct world_ledger {
-	bool exists, seen;
+	bool exists, seen; /* the head */
 	uint64_t version;
 	char *invalid;  /* what is wrong with its content; NULL: nothing */
 	char *trouble;  /* why it was not read or written; NULL: it was */
 	char *released; /* the node in its annotation LEDGER_RELEASE, or NULL */
-	bool is_usable; /* it is known and valid */
+	bool is_usable; /* it is known and valid, with all its pages */
 	bool is_due;    /* a draft differs from it */
+	bool is_full;   /* the head has no room for any draft */
 	struct write write;
+	struct ledger_page pages[LEDGER_PAGES];
+	char *page_trouble; /* why a page was not read or written; NULL: all were */
+	uint64_t pages_not_before_ms;
+	unsigned page_attempts;
+};
+
+/* The last division. */
+struct divided {
+	bool is_current; /* nothing but the touched rows has changed since */
+	int64_t at_s, next_s; /* wall clock: when it was made, and when it must be repeated */
+	struct ip_set ranges; /* of all ClusterConfigs */
+	struct ip_set scarce; /* ranges in which a node lacks addresses, or that several NodeConfigs have */
 };
 
 struct world {
 	struct world_ledger ledger;
+	struct divided divided;
+	struct row *touched; /* by events since the division last looked */
 	struct services services;
 	struct ip_set reserved; /* addresses of Nodes, Services and StatefulSets; a result of the division */
 	bool has_cilium; /* the nodes are CiliumNodes */
@@ -171,23 +206,45 @@ struct world {
 	size_t n_writes;      /* that are under way */
 };
 
+#define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
+
 /* The server may have done it all the same. */
 void world_cancel(struct world *w, struct write *write);
 void world_fini(struct world *w);
 
 /* The callbacks of a watch. */
 void world_begin(struct world *w, enum source source);
-void world_event(struct world *w, enum source source, enum kube_event event,
+/* Returns false if nothing has changed that matters, or only the addresses that a node reports as in use. */
+bool world_event(struct world *w, enum source source, enum kube_event event,
 	const json_t *object);
 void world_synced(struct world *w, enum source source, const char *resource_version);
 /* What the watch has to decode. */
 const struct json_mask *world_mask(enum source source);
 
 bool world_is_synced(const struct world *w);
+/* Creates the row if there is none. */
+struct row *world_row(struct world *w, const char *name);
+/* Has the division look at the row. */
+void world_touch(struct world *w, struct row *row);
+/* Removes a row from the touched ones, and returns it; NULL if there is none. */
+struct row *world_next_touched(struct world *w);
+
+/* world_ledger.c. head is NULL if it is deleted. */
+void world_ledger_event(struct world *w, const json_t *head, uint64_t version);
+void world_ledger_synced(struct world *w, uint64_t version);
+/* Takes the answer to a read of a page, or NULL if it does not exist. If it is invalid it stays outdated. */
+int world_page_read(struct world *w, unsigned page, const json_t *object, struct err *err);
 /* The ledger is listed anew, and not used until then. */
 void world_doubt_ledger(struct world *w);
+/* Sets is_due from the drafts. */
+void world_ledger_find_due(struct world *w);
+/* Whether the ledger has the annotation LEDGER_RELEASE, and the drafts leave nothing to do for it. */
+bool world_has_released(const struct world *w);
 /* Why no addresses can be divided; NULL: they can, or that is not known yet. */
 const char *world_ledger_problem(const struct world *w);
+/* Whether the node's NodeConfig must not be written before the ledger is. */
+bool row_waits_for_ledger(const struct world *w, const struct row *row);
+
 /* world_plan.c. Determines the owner of each node, if anything has changed that decides about it, and the spec that it should have. */
 void world_plan(struct world *w);
 /* Frees the rows of which nothing exists any more. */

@@ -161,10 +161,16 @@ void world_plan(struct world *w)
 
 	world_drop_unused(w);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
+		const bool is_silent = row->status.is_stale && row->unanswered_ms + SILENT_MS <= now;
+
 		w->replan |= row->is_off != is_declared_off(w, row);
 		row->is_off = is_declared_off(w, row);
-		row->is_silent = row->status.is_stale && row->unanswered_ms + SILENT_MS <= now;
+		if (row->is_off || row->is_silent != is_silent)
+			world_touch(w, row);
+		row->is_silent = is_silent;
 	}
+	if (w->replan || w->has_new_specs || w->services.is_outdated)
+		w->divided.is_current = false;
 	if (w->has_new_specs)
 		share_fixed_addresses(w);
 	if (w->replan)
@@ -172,8 +178,13 @@ void world_plan(struct world *w)
 	w->replan = w->has_new_specs = false;
 	compare_services(w);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
+		const bool was_kept = row->is_kept,
+			   must_compare = row->variant && row->compared != row->variant->hash;
+
 		row->is_kept = !row->owner && is_kept(w, row);
-		if (row->variant && row->compared != row->variant->hash)
+		if (must_compare)
 			compare_spec(row);
+		if (must_compare || row->is_kept != was_kept)
+			world_touch(w, row);
 	}
 }

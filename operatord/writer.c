@@ -7,26 +7,16 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/kube/kube_event.h"
-#include "operatord/division.h"
-#include "operatord/ledger.h"
+#include "operatord/ledger_calls.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
 
 #define MAX_WRITES 16   /* at once */
-#define PACE_MS    1000 /* between two writes of an object: others may change it as often as we */
-#define LEDGER_PACE_MS 200 /* only we write it, and pods may wait for it */
 #define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
+#define COUNTS_IDLE_FACTOR 200 /* counts that have not changed take at most 1/200 of the time */
 #define MAX_EVENTS 20   /* in five minutes */
 
-#define MANAGED "fieldManager=" OPERATOR_FIELD_MANAGER
-
 /* --- failures ----------------------------------------------------------------------------- */
-
-/* Whether any other call would fail in the same way. */
-static bool is_of_server(int status)
-{
-	return status == 0 || status == 401 || status == 403 || status == 429 || status == 503;
-}
 
 static void failed(struct writer *w, struct write *write, const char *name,
 	const struct kube_error *error)
@@ -37,29 +27,11 @@ static void failed(struct writer *w, struct write *write, const char *name,
 	/* an object that has changed or is gone: the watch reports it */
 	if (error->status != 409 && error->status != 404)
 		kube_log_retry(w->kube, error, message);
-	if (!is_of_server(error->status))
+	if (!write_failure_is_general(error))
 		write->not_before_ms = now + kube_backoff_ms(write->attempts++,
 			error->retry_after_ms);
 	else if (now >= w->not_before_ms) /* else it is one of several that failed together */
 		w->not_before_ms = now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
-}
-
-/* Returns the writer. */
-static struct writer *ended(struct write *write, enum writer_target target,
-	const struct kube_error *error)
-{
-	struct writer *w = write->writer;
-
-	write->call = NULL;
-	w->world->n_writes--;
-	if (error) {
-		w->counts[target].failed++;
-		return w;
-	}
-	w->counts[target].succeeded++;
-	w->attempts = write->attempts = 0;
-	write->not_before_ms = now_ms() + PACE_MS;
-	return w;
 }
 
 /* After a write: known is the version that the watch has reported. */
@@ -70,16 +42,6 @@ static void expect(struct write *write, const json_t *answer, const char *part, 
 	write->expected = version > known ? version : 0;
 	write->sent = write->sending;
 	write->stored = json_hash(json_object_get(answer, part));
-}
-
-static void start(struct writer *w, struct write *write, const struct kube_request *request,
-	kube_cb *cb)
-{
-	if (!election_holds(w->election))
-		return;
-	write->writer = w;
-	write->call = kube_start(w->kube, request, cb, write);
-	w->world->n_writes++;
 }
 
 /* --- what was not made by us -------------------------------------------------------------- */
@@ -135,7 +97,7 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 {
 	struct write *write = ctx;
 	struct row *row = container_of(write, struct row, write);
-	struct writer *w = ended(write, TARGET_NODE_CONFIG, error);
+	struct writer *w = write_ended(write, TARGET_NODE_CONFIG, error);
 
 	if (error && needs_recreation(write, error)) {
 		row->recreate = true;
@@ -158,7 +120,7 @@ static void start_create(struct writer *w, struct row *row)
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, w->world->services.annotation,
 		"spec", variant_render(row->variant, &row->holding.part));
 
-	start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .body = object},
+	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .body = object},
 		on_node_written);
 }
 
@@ -194,7 +156,7 @@ static void start_patch(struct writer *w, struct row *row)
 		patch_set(patch, "/spec", variant_render(row->variant, &row->holding.part));
 	else if (row_needs_part(row) && (pools = row_new_address_pools(row)))
 		patch_set(patch, "/spec/addressPools", pools);
-	start(w, &row->write,
+	write_start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
 			.content_type = "application/json-patch+json"},
 		on_node_written);
@@ -206,7 +168,7 @@ static void start_withdraw(struct writer *w, struct row *row)
 	json_auto_t *patch = json_pack("{s{so} s{sn sn sn}}", "metadata", "resourceVersion",
 		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools", "networks");
 
-	start(w, &row->write,
+	write_start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
 			.content_type = "application/merge-patch+json"},
 		on_node_written);
@@ -218,7 +180,7 @@ static void start_delete(struct writer *w, struct row *row)
 	json_auto_t *body = json_pack("{ss ss s{ss so}}", "apiVersion", "v1", "kind", "DeleteOptions", "preconditions",
 		"uid", row->uid, "resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
 
-	start(w, &row->write, &(struct kube_request){.method = "DELETE", .path = path, .body = body},
+	write_start(w, &row->write, &(struct kube_request){.method = "DELETE", .path = path, .body = body},
 		on_node_written);
 }
 
@@ -245,78 +207,13 @@ static void start_step(struct writer *w, struct row *row)
 	row->step = STEP_NONE;
 }
 
-/* --- the ledger --------------------------------------------------------------------------- */
-
-static void on_ledger_written(void *ctx, const struct kube_error *error, const json_t *answer)
-{
-	struct write *write = ctx;
-	struct world_ledger *l = container_of(write, struct world_ledger, write);
-	struct writer *w = ended(write, TARGET_LEDGER, error);
-
-	free(take_ptr(l->trouble));
-	if (!error) {
-		write->expected = version_of(answer) > l->version ? version_of(answer) : 0;
-		write->not_before_ms = now_ms() + LEDGER_PACE_MS;
-	} else {
-		/* its permissions are others than those for NodeConfigs, which go on */
-		write->not_before_ms = now_ms() + kube_backoff_ms(write->attempts++, error->retry_after_ms);
-	}
-	if (error && error->status != 409) {
-		l->trouble = xstrdup(error->err.message);
-		kube_log_retry(w->kube, error, "cannot write which addresses the nodes have; retrying");
-	}
-	w->ended(w->ctx);
-}
-
-/* An empty one, which changes nothing if it exists. Unlike a POST, RBAC can allow this for one name. */
-static json_t *ledger_creation(void)
-{
-	return json_pack("{ss ss s{ss s{ss}}}", "apiVersion", "v1", "kind", "ConfigMap", "metadata", "name", LEDGER_NAME,
-		"labels", "app.kubernetes.io/name", "netclaim-operator");
-}
-
-static json_t *ledger_change(const struct world *world)
-{
-	cleanup_buf struct buf text = BUF_INIT;
-
-	for (const struct row *row = world->rows; row; row = row->hh.next)
-		if (!holding_is_empty(&row->draft))
-			ledger_put(&text, row->name, &row->draft);
-	ledger_end(&text);
-	return json_pack("{s{so so*} s{ss}}", "metadata", "resourceVersion",
-		json_sprintf("%llu", (unsigned long long)world->ledger.version), "annotations",
-		division_has_released(world) ? json_pack("{sn}", LEDGER_RELEASE) : NULL,
-	 "data", LEDGER_KEY, text.data);
-}
-
-/* Returns when to come back. */
-static uint64_t write_ledger(struct writer *w, uint64_t now)
-{
-	struct world_ledger *l = &w->world->ledger;
-	cleanup_free char *path = NULL;
-	json_auto_t *body = NULL;
-
-	if (!l->is_due || l->write.call || l->write.expected != 0)
-		return UINT64_MAX;
-	if (now < l->write.not_before_ms)
-		return l->write.not_before_ms;
-	path = kube_path("v1", w->namespace, "configmaps", LEDGER_NAME, NULL);
-	body = l->exists ? ledger_change(w->world) : ledger_creation();
-	start(w, &l->write,
-		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = body,
-			.mask = world_mask(SOURCE_NODES),
-			.content_type = l->exists ? "application/merge-patch+json" : "application/apply-patch+yaml"},
-		on_ledger_written);
-	return UINT64_MAX;
-}
-
 /* --- the status of ClusterConfigs --------------------------------------------------------- */
 
 static void on_status_written(void *ctx, const struct kube_error *error, const json_t *answer)
 {
 	struct write *write = ctx;
 	struct config *c = container_of(write, struct config, write);
-	struct writer *w = ended(write, TARGET_CLUSTER_STATUS, error);
+	struct writer *w = write_ended(write, TARGET_CLUSTER_STATUS, error);
 
 	c->counts_ms = now_ms() + COUNTS_PACE_MS;
 	if (error)
@@ -332,7 +229,7 @@ static void start_status(struct writer *w, struct config *c, const json_t *statu
 	json_auto_t *patch = json_pack("{s{so} sO}", "metadata", "resourceVersion",
 		json_sprintf("%llu", (unsigned long long)c->version), "status", status);
 
-	start(w, &c->write,
+	write_start(w, &c->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
 			.content_type = "application/merge-patch+json"},
 		on_status_written);
@@ -364,6 +261,7 @@ static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 	if (now < due_ms)
 		return due_ms;
 	status = status_make(w->world, c, wall_ms());
+	c->counts_ms = now + MIN((now_ms() - now) * COUNTS_IDLE_FACTOR, (uint64_t)COUNTS_PACE_MS);
 	wanted = json_hash(status);
 	present = json_hash(c->status);
 	if (wanted == present || (c->write.sent == wanted && c->write.stored == present)) {
@@ -384,7 +282,7 @@ uint64_t writer_run(struct writer *w)
 
 	if (now < w->not_before_ms)
 		return w->not_before_ms;
-	next = write_ledger(w, now);
+	next = ledger_write(w, now);
 	for (struct row *row = w->world->rows; row; row = row->hh.next) {
 		if (row->step == STEP_NONE)
 			continue;
@@ -397,9 +295,19 @@ uint64_t writer_run(struct writer *w)
 	return next;
 }
 
+uint64_t writer_counts_due(const struct writer *w)
+{
+	uint64_t due = UINT64_MAX;
+
+	for (const struct config *c = w->world->configs; c; c = c->hh.next)
+		if (c->spec.n_entries > 0 && c->tally.selected > 0)
+			due = MIN(due, c->counts_ms);
+	return due;
+}
+
 void writer_cancel(struct writer *w)
 {
-	world_cancel(w->world, &w->world->ledger.write);
+	ledger_cancel_writes(w->world);
 	for (struct config *c = w->world->configs; c; c = c->hh.next)
 		world_cancel(w->world, &c->write);
 	for (struct row *row = w->world->rows; row; row = row->hh.next)

@@ -166,13 +166,22 @@ static int compare_spans(const void *a, const void *b)
 	return ip_compare(x->first, y->first);
 }
 
+static bool is_ascending(const struct ip_set *set)
+{
+	for (size_t i = 1; i < set->n; i++)
+		if (compare_spans(&set->v[i - 1], &set->v[i]) > 0)
+			return false;
+	return true;
+}
+
 void ip_set_sort(struct ip_set *set)
 {
 	size_t n = 1;
 
 	if (set->n < 2)
 		return;
-	qsort(set->v, set->n, sizeof(*set->v), compare_spans);
+	if (!is_ascending(set))
+		qsort(set->v, set->n, sizeof(*set->v), compare_spans);
 	for (size_t i = 1; i < set->n; i++) {
 		struct ip_span *before = &set->v[n - 1];
 		const struct ip_span span = set->v[i];
@@ -188,8 +197,7 @@ void ip_set_sort(struct ip_set *set)
 
 void ip_set_add(struct ip_set *set, const struct ip_set *other)
 {
-	for (size_t i = 0; i < other->n; i++)
-		ip_set_append(set, other->v[i]);
+	ip_set_append_all(set, other);
 	if (other->n > 0)
 		ip_set_sort(set);
 }
@@ -225,34 +233,55 @@ static void append_without(struct ip_set *to, struct ip_span span, const struct 
 	ip_set_append(to, span);
 }
 
-void ip_set_remove(struct ip_set *set, const struct ip_set *other)
+struct ip_set ip_set_without(const struct ip_set *set, const struct ip_set *other)
 {
 	struct ip_set rest = {0};
 
-	if (other->n == 0)
-		return;
 	for (size_t i = 0; i < set->n; i++)
 		append_without(&rest, set->v[i], other);
+	return rest;
+}
+
+void ip_set_remove(struct ip_set *set, const struct ip_set *other)
+{
+	struct ip_set rest;
+
+	if (other->n == 0)
+		return;
+	rest = ip_set_without(set, other);
 	ip_set_fini(set);
 	*set = rest;
+}
+
+/* Counts the common addresses, and appends them to `to` unless that is NULL. */
+static uint64_t find_common(const struct ip_set *a, const struct ip_set *b, struct ip_set *to)
+{
+	const struct ip_set *small = a->n <= b->n ? a : b, *large = small == a ? b : a;
+	uint64_t count = 0;
+
+	LIST_FOR_EACH (const struct ip_span, span, small) {
+		for (size_t at = search(large, span->first);
+			at < large->n && ip_compare(large->v[at].first, span->last) <= 0; at++) {
+			struct ip_span both = large->v[at];
+
+			if (ip_compare(span->first, both.first) > 0)
+				both.first = span->first;
+			if (ip_compare(span->last, both.last) < 0)
+				both.last = span->last;
+			if (to)
+				ip_set_append(to, both);
+			if (__builtin_add_overflow(count, span_count(&both), &count))
+				count = UINT64_MAX;
+		}
+	}
+	return count;
 }
 
 struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other)
 {
 	struct ip_set common = {0};
 
-	LIST_FOR_EACH (const struct ip_span, a, set) {
-		for (size_t at = search(other, a->first);
-			at < other->n && ip_compare(other->v[at].first, a->last) <= 0; at++) {
-			struct ip_span both = other->v[at];
-
-			if (ip_compare(a->first, both.first) > 0)
-				both.first = a->first;
-			if (ip_compare(a->last, both.last) < 0)
-				both.last = a->last;
-			ip_set_append(&common, both);
-		}
-	}
+	(void)find_common(set, other, &common);
 	return common;
 }
 
@@ -330,9 +359,7 @@ void ip_set_append_all(struct ip_set *set, const struct ip_set *other)
 
 uint64_t ip_set_count_common(const struct ip_set *a, const struct ip_set *b)
 {
-	cleanup_ip_set struct ip_set both = ip_set_common(a, b);
-
-	return ip_set_count(&both);
+	return find_common(a, b, NULL);
 }
 
 struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6)

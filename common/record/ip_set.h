@@ -72,6 +72,7 @@ void ip_set_format(const struct ip_set *set, struct strlist *to);
 void ip_set_add(struct ip_set *set, const struct ip_set *other);
 /* These take logarithmic time in the spans of other that they do not touch. */
 void ip_set_remove(struct ip_set *set, const struct ip_set *other);
+struct ip_set ip_set_without(const struct ip_set *set, const struct ip_set *other);
 struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other);
 bool ip_set_has(const struct ip_set *set, struct ip ip);
 

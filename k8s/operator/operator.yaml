@@ -115,6 +115,40 @@ rules:
       - watch
       - create
       - patch
+  # Further ConfigMaps for the addresses of a large cluster. A Role has no patterns, so it names each.
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      [
+        netclaim-addresses-0, netclaim-addresses-1, netclaim-addresses-2, netclaim-addresses-3, netclaim-addresses-4, netclaim-addresses-5,
+        netclaim-addresses-6, netclaim-addresses-7, netclaim-addresses-8, netclaim-addresses-9, netclaim-addresses-10, netclaim-addresses-11,
+        netclaim-addresses-12, netclaim-addresses-13, netclaim-addresses-14, netclaim-addresses-15, netclaim-addresses-16, netclaim-addresses-17,
+        netclaim-addresses-18, netclaim-addresses-19, netclaim-addresses-20, netclaim-addresses-21, netclaim-addresses-22, netclaim-addresses-23,
+        netclaim-addresses-24, netclaim-addresses-25, netclaim-addresses-26, netclaim-addresses-27, netclaim-addresses-28, netclaim-addresses-29,
+        netclaim-addresses-30, netclaim-addresses-31, netclaim-addresses-32, netclaim-addresses-33, netclaim-addresses-34, netclaim-addresses-35,
+        netclaim-addresses-36, netclaim-addresses-37, netclaim-addresses-38, netclaim-addresses-39, netclaim-addresses-40, netclaim-addresses-41,
+        netclaim-addresses-42, netclaim-addresses-43, netclaim-addresses-44, netclaim-addresses-45, netclaim-addresses-46, netclaim-addresses-47,
+        netclaim-addresses-48, netclaim-addresses-49, netclaim-addresses-50, netclaim-addresses-51, netclaim-addresses-52, netclaim-addresses-53,
+        netclaim-addresses-54, netclaim-addresses-55, netclaim-addresses-56, netclaim-addresses-57, netclaim-addresses-58, netclaim-addresses-59,
+        netclaim-addresses-60, netclaim-addresses-61, netclaim-addresses-62, netclaim-addresses-63, netclaim-addresses-64, netclaim-addresses-65,
+        netclaim-addresses-66, netclaim-addresses-67, netclaim-addresses-68, netclaim-addresses-69, netclaim-addresses-70, netclaim-addresses-71,
+        netclaim-addresses-72, netclaim-addresses-73, netclaim-addresses-74, netclaim-addresses-75, netclaim-addresses-76, netclaim-addresses-77,
+        netclaim-addresses-78, netclaim-addresses-79, netclaim-addresses-80, netclaim-addresses-81, netclaim-addresses-82, netclaim-addresses-83,
+        netclaim-addresses-84, netclaim-addresses-85, netclaim-addresses-86, netclaim-addresses-87, netclaim-addresses-88, netclaim-addresses-89,
+        netclaim-addresses-90, netclaim-addresses-91, netclaim-addresses-92, netclaim-addresses-93, netclaim-addresses-94, netclaim-addresses-95,
+        netclaim-addresses-96, netclaim-addresses-97, netclaim-addresses-98, netclaim-addresses-99, netclaim-addresses-100, netclaim-addresses-101,
+        netclaim-addresses-102, netclaim-addresses-103, netclaim-addresses-104, netclaim-addresses-105, netclaim-addresses-106, netclaim-addresses-107,
+        netclaim-addresses-108, netclaim-addresses-109, netclaim-addresses-110, netclaim-addresses-111, netclaim-addresses-112, netclaim-addresses-113,
+        netclaim-addresses-114, netclaim-addresses-115, netclaim-addresses-116, netclaim-addresses-117, netclaim-addresses-118, netclaim-addresses-119,
+        netclaim-addresses-120, netclaim-addresses-121, netclaim-addresses-122, netclaim-addresses-123, netclaim-addresses-124, netclaim-addresses-125,
+        netclaim-addresses-126, netclaim-addresses-127
+      ]
+    verbs:
+      - get
+      - create
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -257,7 +291,7 @@ spec:
               cpu: 10m
               memory: 16Mi
             limits:
-              memory: 128Mi
+              memory: 256Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

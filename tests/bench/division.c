@@ -1,93 +1,190 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Prints how long operatord computes when one range of each family is divided among nodes that have nothing
- * yet, and for each later decision: nodes, nanoseconds of both, bytes of the ledger, and whether the Nodes'
- * own addresses are scattered through the ranges. The first includes writing and reading the ledger, and
- * the spec of every node.
+ * Prints how long operatord's own code takes, without an API server. Each line has: nodes, networks,
+ * whether the Nodes' own addresses are scattered through the ranges; the nanoseconds until all nodes
+ * have a NodeConfig and have reported, of one report of a pod, and of a whole division; the bytes of
+ * the ledger, and of its largest ConfigMap; the KiB that are allocated.
  */
+#include <malloc.h>
+
 #include "operatord/division.h"
-#include "operatord/ledger.h"
+#include "operatord/ledger_plan.h"
+#include "operatord/rollout.h"
 
-#define SMALLEST 1250
-#define LARGEST  10000
-#define TIMES    15
+#define SMALLEST   1250
+#define TIMES      5
+#define REPORTS    200
+#define WRITES     16 /* NodeConfigs between two decisions */
 
-static void tell(struct world *w, enum source source, json_t *object)
+struct cluster {
+	struct world w;
+	unsigned version;
+	size_t head_bytes, page_bytes[LEDGER_PAGES];
+};
+
+/* Returns as world_event() does. Takes the object. */
+static bool tell(struct cluster *c, enum source source, json_t *object)
 {
-	world_event(w, source, KUBE_ADDED, object);
+	bool is_news;
+
+	(void)json_object_set_new(json_object_get(object, "metadata"), "resourceVersion",
+		json_sprintf("%u", ++c->version));
+	is_news = world_event(&c->w, source, KUBE_ADDED, object);
 	json_decref(object);
+	return is_news;
 }
 
-static void decide(struct world *w)
+static void decide(struct cluster *c)
 {
-	world_plan(w);
-	(void)division_decide(w, 0, 0);
+	const struct rollout_limits limits = {.max_busy = 10, .is_percent = true, .deadline_ms = UINT32_MAX};
+
+	world_plan(&c->w);
+	(void)division_decide(&c->w, 0, 0);
+	(void)rollout_decide(&c->w, &limits, now_ms());
 }
 
-static size_t divide(struct world *w)
+static void write_ledger(struct cluster *c)
 {
-	cleanup_buf struct buf text = BUF_INIT;
+	do {
+		cleanup_free char *head = ledger_plan_head(&c->w, true);
+		unsigned pages[LEDGER_PAGES];
 
-	decide(w);
-	for (const struct row *row = w->rows; row; row = row->hh.next)
-		ledger_put(&text, row->name, &row->draft);
-	ledger_end(&text);
-	tell(w, SOURCE_LEDGER, json_pack("{s{ss}}", "data", LEDGER_KEY, text.data));
-	decide(w);
-	for (const struct row *row = w->rows; row; row = row->hh.next) {
-		if (row->is_waiting || row->holding.part.n < 2)
+		c->head_bytes = strlen(head);
+		(void)tell(c, SOURCE_LEDGER, json_pack("{s{} s{ss}}", "metadata", "data", LEDGER_KEY, head));
+		for (size_t n = ledger_plan_folds(&c->w, LEDGER_PAGES, pages); n-- > 0;) {
+			cleanup_free char *text = ledger_plan_page(&c->w, pages[n]);
+
+			c->page_bytes[pages[n]] = strlen(text);
+			c->w.ledger.pages[pages[n]].written = c->w.ledger.version;
+		}
+		decide(c);
+	} while (c->w.ledger.is_due || ledger_head_needs_tidying(&c->w));
+}
+
+/* The node's NodeConfig as the node has applied it, with one pod or none. */
+static json_t *node_config_of(const struct row *row, bool has_pod)
+{
+	json_t *networks = json_array();
+	char address[IP_TEXT_SIZE];
+
+	for (size_t i = 0; i < row->owner->spec.n_entries; i++)
+		(void)json_array_append_new(networks, json_pack("{ss}", "name", row->owner->spec.entries[i].name));
+	return json_pack("{s{ss si} so s{si s[s*] s[{ss ss} {ss ss} {ss ss} {ss ss so}]}}", "metadata", "name",
+		row->name, "generation", 1, "spec", variant_render(row->variant, &row->holding.part), "status",
+		"observedGeneration", 1, STATUS_IN_USE,
+		has_pod ? ip_format(row->holding.part.v[0].first, address) : NULL, "conditions", "type",
+		"Accepted", "status", "True", "type", "Applied", "status", "True", "type", CONDITION_ADDRESSES,
+		"status", "True", "type", CONDITION_OFFERED, "status", "True", CONDITION_NETWORKS, networks);
+}
+
+static void install(struct cluster *c)
+{
+	size_t n = 0;
+
+	decide(c);
+	write_ledger(c);
+	FOR_EACH_NODE (row, &c->w) {
+		if (row->step != STEP_CREATE || row->holding.part.n < 2 * row->owner->spec.n_entries)
 			abort();
-		(void)variant_hash(row->variant, &row->holding.part);
+		(void)tell(c, SOURCE_OBJECTS, node_config_of(row, false));
+		if (++n % WRITES == 0)
+			decide(c);
 	}
-	return text.len;
+	decide(c);
+	if (!rollout_is_complete(c->w.configs))
+		abort();
 }
 
-/* Gaps of 0 to some 200 addresses. */
+/* Returns the nanoseconds of one. */
+static uint64_t start_pods(struct cluster *c)
+{
+	const struct row *row = c->w.rows;
+	uint64_t spent = 0;
+
+	for (int i = 0; i < REPORTS; i++, row = row->hh.next) {
+		json_t *report = node_config_of(row, true);
+		const uint64_t begun = now_ns();
+
+		if (tell(c, SOURCE_OBJECTS, report) || !division_is_current(&c->w, 0))
+			decide(c);
+		spent += now_ns() - begun;
+	}
+	return spent / REPORTS;
+}
+
+static uint64_t divide_again(struct cluster *c)
+{
+	const uint64_t begun = now_ns();
+
+	for (int i = 0; i < TIMES; i++) {
+		c->w.divided.is_current = false;
+		decide(c);
+	}
+	return (now_ns() - begun) / TIMES;
+}
+
+/* Gaps of 0 to some 200 addresses, in the first network. */
 static json_t *scattered_addresses(size_t node)
 {
 	const size_t host = 2 + 100 * node + node * node % 97;
 
 	return json_pack("[{ss so} {ss so}]", "type", "InternalIP", "address",
-		json_sprintf("10.%zu.%zu.%zu", 32 + (host >> 16), host >> 8 & 255, host & 255),
-		"type", "InternalIP", "address",
-		json_sprintf("fd00:32::%zx:%zx", host >> 16, host & 0xffff));
+		json_sprintf("10.%zu.%zu.%zu", host >> 16, host >> 8 & 255, host & 255), "type",
+		"InternalIP", "address", json_sprintf("fd00::%zx:%zx", host >> 16, host & 0xffff));
 }
 
-static void measure(size_t n_nodes, bool is_scattered)
+static void add_objects(struct cluster *c, size_t n_nodes, size_t n_networks, bool is_scattered)
 {
-	struct world w = {0};
-	uint64_t begun, first;
-	size_t bytes;
+	json_t *networks = json_array();
 
-	tell(&w, SOURCE_CONFIGS,
-		json_pack("{s{ss} s{s{s[{ss s{s[s]}}] s[{ss s[{ss ss} {ss}]}]}}}", "metadata",
-			"name", "all", "spec", "spec", "pools", "name", "lan", "filter",
-			"pfNames", "ens1f0", "addressPools", "name", "storage", "ranges",
-			"subnet", "10.32.0.0/12", "gateway", "10.32.0.1", "subnet",
-			"fd00:32::/64"));
+	for (size_t i = 0; i < n_networks; i++)
+		(void)json_array_append_new(networks,
+			json_pack("{so so s[{so}]}", "name", json_sprintf("net%zu", i), "subnet",
+				json_sprintf("%zu.0.0.0/11", 10 + i), "ranges", "subnet",
+				json_sprintf("fd00:%zx::/64", i)));
+	(void)tell(c, SOURCE_CONFIGS,
+		json_pack("{s{ss} s{s{so}}}", "metadata", "name", "all", "spec", "spec", "networks", networks));
 	for (size_t i = 0; i < n_nodes; i++)
-		tell(&w, SOURCE_NODES,
+		(void)tell(c, SOURCE_NODES,
 			json_pack("{s{so} s{so*}}", "metadata", "name",
-				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40),
-				"status", "addresses",
-				is_scattered ? scattered_addresses(i) : NULL));
-	world_synced(&w, SOURCE_LEDGER, "0");
-	begun = now_ns();
-	bytes = divide(&w);
-	first = now_ns() - begun;
-	begun = now_ns();
-	for (int i = 0; i < TIMES; i++)
-		decide(&w);
-	printf("%zu %llu %llu %zu %d\n", n_nodes, (unsigned long long)first,
-		(unsigned long long)(now_ns() - begun) / TIMES, bytes, is_scattered);
-	world_fini(&w);
+				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40), "status",
+				"addresses", is_scattered ? scattered_addresses(i) : NULL));
+	world_synced(&c->w, SOURCE_LEDGER, "0");
 }
 
-int main(void)
+static void measure(size_t n_nodes, size_t n_networks, bool is_scattered)
 {
-	for (size_t n = SMALLEST; n <= LARGEST; n *= 2)
-		measure(n, false);
-	for (size_t n = SMALLEST; n <= LARGEST; n *= 2)
-		measure(n, true);
+	struct cluster c = {0};
+	uint64_t begun, first, report, division;
+	size_t bytes, largest;
+
+	add_objects(&c, n_nodes, n_networks, is_scattered);
+	begun = now_ns();
+	install(&c);
+	first = now_ns() - begun;
+	report = start_pods(&c);
+	division = divide_again(&c);
+	bytes = largest = c.head_bytes;
+	for (size_t i = 0; i < LEDGER_PAGES; i++) {
+		bytes += c.page_bytes[i];
+		largest = MAX(largest, c.page_bytes[i]);
+	}
+	printf("%zu %zu %d %llu %llu %llu %zu %zu %zu\n", n_nodes, n_networks, is_scattered,
+		(unsigned long long)first, (unsigned long long)report, (unsigned long long)division,
+		bytes, largest, mallinfo2().uordblks >> 10);
+	world_fini(&c.w);
+}
+
+/* With any argument, only the smallest cluster. */
+int main(int argc, char **argv UNUSED)
+{
+	const size_t largest = argc > 1 ? SMALLEST : 4 * SMALLEST;
+
+	for (size_t n = SMALLEST; n <= largest; n *= 2)
+		measure(n, 1, false);
+	for (size_t n = SMALLEST; n <= largest; n *= 2)
+		measure(n, 1, true);
+	for (size_t n = SMALLEST; n <= largest; n *= 2)
+		measure(n, argc > 1 ? 2 : 50, false);
 	return 0;
 }

@@ -22,6 +22,7 @@ ROOT_PATH = "/apis/cilium.io/v2alpha1"
 NODES, CONFIGS = f"{ROOT_PATH}/{NODE_CONFIGS}", f"{ROOT_PATH}/{CLUSTER_CONFIGS}"
 LEASE = f"/apis/coordination.k8s.io/v1/namespaces/{ACCOUNT[0]}/leases/netclaim-operator"
 LEDGER = f"/api/v1/namespaces/{ACCOUNT[0]}/configmaps/netclaim-addresses"
+LEDGER_AND_PAGES = f"{LEDGER.rpartition('/')[0]}?labelSelector=app.kubernetes.io/name%3Dnetclaim-operator"
 USER = "64703:64703"
 LEASE_SECONDS = 6
 CONFLICT = "cilium.io/ConflictingClusterConfiguration"
@@ -154,4 +155,4 @@ class OperatorNetclaim:
         for path in (CONFIGS, NODES):
             self.cluster.delete_all(path)
         self.cluster.api("DELETE", LEASE)
-        self.cluster.api("DELETE", LEDGER)
+        self.cluster.delete_all(LEDGER_AND_PAGES)

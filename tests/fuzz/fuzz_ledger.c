@@ -15,16 +15,18 @@ static void put(void *ctx, const char *node, struct holding *holding)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	cleanup_free char *text = xmemdup0(data, size);
-	cleanup_buf struct buf once = BUF_INIT, twice = BUF_INIT;
+	cleanup_buf struct buf lines = BUF_INIT, lines_again = BUF_INIT;
+	cleanup_free char *once = NULL, *twice = NULL;
+	uint64_t stamps[LEDGER_PAGES];
 	struct err err;
 
-	if (ledger_decode(text, put, &once, &err) < 0) {
-		assert(once.len == 0);
+	if (ledger_decode(text, put, &lines, stamps, &err) < 0) {
+		assert(lines.len == 0);
 		return 0;
 	}
-	ledger_end(&once);
-	assert(ledger_decode(once.data, put, &twice, &err) == 0);
-	ledger_end(&twice);
-	assert(strcmp(once.data, twice.data) == 0);
+	once = ledger_head_text(&lines, stamps);
+	assert(ledger_decode(once, put, &lines_again, stamps, &err) == 0);
+	twice = ledger_head_text(&lines_again, stamps);
+	assert(strcmp(once, twice) == 0);
 	return 0;
 }

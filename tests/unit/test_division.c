@@ -4,13 +4,14 @@
  * decides, and nodes that give addresses to pods from the NodeConfig that they have seen last.
  */
 #include <check.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "common/kube/network_addresses.h"
 #include "common/record/address_range.h"
 #include "operatord/division.h"
-#include "operatord/ledger.h"
+#include "operatord/ledger_plan.h"
 #include "operatord/rollout.h"
 #include "tests/unit/unit.h"
 
@@ -27,13 +28,14 @@ static struct node {
 	struct ip_set addresses;    /* in the status of its Node */
 	bool is_older;              /* its release does not report pods that wait */
 	bool pod_waits;
+	unsigned n_waiting; /* beside that one; with any, the node reports their number */
 } nodes[N_NODES];
 
 static struct {
 	struct world w;
 	json_t *spec; /* of the ClusterConfig */
 	char *ledger;
-	unsigned version;
+	unsigned version, n_divisions;
 	int64_t now_s;
 	bool drops_subnets; /* the definition of the NodeConfig is older */
 } t;
@@ -130,14 +132,8 @@ static void store(struct node *n, json_t *spec)
 
 static void write_ledger(void)
 {
-	struct buf text = BUF_INIT;
-
-	for (const struct row *row = t.w.rows; row; row = row->hh.next)
-		if (!holding_is_empty(&row->draft))
-			ledger_put(&text, row->name, &row->draft);
-	ledger_end(&text);
 	free(t.ledger);
-	t.ledger = buf_take(&text);
+	t.ledger = ledger_plan_head(&t.w, true);
 	tell_ledger();
 }
 
@@ -146,13 +142,44 @@ static bool write_object(struct node *n)
 	struct row *row;
 
 	HASH_FIND_STR(t.w.rows, n->name, row);
-	if (!row || row->step == STEP_NONE)
+	if (!row || row->step == STEP_NONE || row->step == STEP_ADDRESSES) /* only annotations */
 		return false;
 	if (row->step == STEP_CREATE || row->step == STEP_REPLACE)
 		store(n, variant_render(row->variant, &row->holding.part));
 	else
 		store(n, row->step == STEP_WITHDRAW ? json_object() : NULL);
 	return true;
+}
+
+/* All that a division has decided, as text. */
+static char *results(void)
+{
+	struct buf text = BUF_INIT;
+
+	buf_puts(&text, "results:");
+	for (const struct row *row = t.w.rows; row; row = row->hh.next) {
+		ledger_put(&text, row->name, &row->draft);
+		buf_puts(&text, row->wanted_shortages ? row->wanted_shortages : "");
+	}
+	for (const struct config *c = t.w.configs; c; c = c->hh.next)
+		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
+			buf_printf(&text, " %zu short, %zu free, %zu retired: %s", s->n_short,
+				(size_t)s->n_free, (size_t)s->n_retired, s->shortage ? s->shortage : "");
+	return buf_take(&text);
+}
+
+/* A division that is left out would have changed nothing. */
+static void divide(void)
+{
+	const bool is_left_out = division_is_current(&t.w, t.now_s) && !t.w.ledger.is_due;
+	cleanup_free char *before = is_left_out ? results() : NULL, *after = NULL;
+
+	t.n_divisions += !is_left_out;
+	t.w.divided.is_current &= !is_left_out;
+	(void)division_decide(&t.w, HOLD_S, t.now_s);
+	after = is_left_out ? results() : NULL;
+	if (!str_equal(before, after))
+		ck_abort_msg("a division was left out: %.1900s\n\n%.1900s", before, after);
 }
 
 /* One decision, of whose writes each is made with this chance. Returns whether any was made. */
@@ -162,7 +189,7 @@ static bool decide(long percent)
 	bool has_written = false;
 
 	world_plan(&t.w);
-	(void)division_decide(&t.w, HOLD_S, t.now_s);
+	divide();
 	(void)rollout_decide(&t.w, &limits, now_ms());
 	if (t.w.ledger.is_due && random() % 100 < percent) {
 		write_ledger();
@@ -178,9 +205,12 @@ static bool decide(long percent)
 
 static json_t *addresses_condition(const struct node *n)
 {
-	return json_pack("{ss ss so*}", "type", CONDITION_ADDRESSES, "status",
-		n->pod_waits ? "False" : "True", CONDITION_SUBNETS,
-		n->pod_waits && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL);
+	const unsigned count = n->pod_waits + n->n_waiting;
+
+	return json_pack("{ss ss so* so*}", "type", CONDITION_ADDRESSES, "status",
+		count ? "False" : "True", CONDITION_SUBNETS,
+		count && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL, CONDITION_WAITING,
+		n->n_waiting ? json_pack("{si}", "net", count) : NULL);
 }
 
 /* The node sees its NodeConfig, and reports. */
@@ -357,6 +387,27 @@ static unsigned start_pods(struct node *n, unsigned most)
 	return started;
 }
 
+/* Lets the waiting pods of all nodes take addresses. Returns how often they had to. */
+static unsigned serve_bursts(void)
+{
+	for (unsigned rounds = 0; rounds < 50; rounds++) {
+		bool any = false;
+
+		for (size_t i = 0; i < N_NODES; i++)
+			any |= nodes[i].n_waiting > 0;
+		if (!any)
+			return rounds;
+		settle();
+		assert_disjoint();
+		for (struct node *n = nodes; n < nodes + N_NODES; n++) {
+			while (n->n_waiting > 0 && start_pod(n))
+				n->n_waiting--;
+			n->pod_waits = false;
+		}
+	}
+	return UINT_MAX;
+}
+
 /* --- tests -------------------------------------------------------------------------------- */
 
 START_TEST(one_node_can_use_the_whole_range)
@@ -372,6 +423,60 @@ START_TEST(one_node_can_use_the_whole_range)
 	ck_assert_uint_eq(supply()->n_short, 0);
 	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 199);
 	assert_disjoint();
+}
+END_TEST
+
+/* The last address of the range, and the pods that start at once on each of the first nodes. */
+static const struct {
+	const char *last;
+	unsigned n_pods, n_busy;
+} bursts[] = {{"10.0.0.12", 11, 1}, {"10.0.0.52", 51, 1}, {"10.0.0.52", 17, 3},
+	{"10.0.0.241", 20, N_NODES}, {"10.0.9.1", 200, 2}};
+
+START_TEST(burst_gets_its_addresses_in_one_round)
+{
+	configure("10.0.0.1", bursts[_i].last, 0);
+	add_nodes(N_NODES);
+	for (size_t i = 0; i < bursts[_i].n_busy; i++)
+		nodes[i].n_waiting = bursts[_i].n_pods;
+	ck_assert_uint_eq(serve_bursts(), 1);
+}
+END_TEST
+
+/* Each node holds every second address of its part, so the free ones are in more spans than a part can have. */
+START_TEST(burst_in_a_scattered_range)
+{
+	configure("10.0.0.1", "10.0.0.201", 0);
+	add_nodes(2);
+	ck_assert_uint_eq(start_pods(&nodes[1], 1000), 200);
+	nodes[1].pod_waits = false;
+	set_addresses(&nodes[N_NODES - 1], 1, 2, 101);
+	ip_set_remove(&nodes[1].pods, &nodes[N_NODES - 1].addresses);
+	nodes[0].n_waiting = 100;
+	ck_assert_uint_le(serve_bursts(), 100 / 24 + 1);
+}
+END_TEST
+
+START_TEST(node_that_lies_about_its_pods_takes_few_addresses)
+{
+	configure("10.0.0.1", "10.0.255.254", 0);
+	add_nodes(2);
+	nodes[0].n_waiting = 60000;
+	settle();
+	ck_assert_uint_le(ip_set_count(&nodes[0].ranges), 2 * 256);
+}
+END_TEST
+
+START_TEST(pods_in_a_part_with_room_need_no_division)
+{
+	add_nodes(3);
+	t.n_divisions = 0;
+	ck_assert_uint_eq(start_pods(&nodes[1], 11), 11);
+	end_pod(&nodes[1]);
+	settle();
+	ck_assert_uint_eq(t.n_divisions, 0);
+	ck_assert_uint_eq(start_pods(&nodes[1], 2), 2);
+	ck_assert_uint_eq(ip_set_count(&nodes[1].ranges), 2 * 16);
 }
 END_TEST
 
@@ -689,6 +794,7 @@ static void random_event(struct node *n)
 		end_pod(n);
 	} else if (event < 50) {
 		n->pod_waits = false;
+		n->n_waiting = random() % 3 || t.drops_subnets ? 0 : (unsigned)random() % 9;
 	} else if (event < 82) {
 		if (n->exists)
 			sync_node(n);
@@ -746,8 +852,8 @@ static void assert_no_pod_waits_in_vain(void)
 
 		if (!n->exists || !n->is_selected || n->is_older)
 			continue;
-		pod_waits |= n->pod_waits && unused.n == 0;
-		has_unused |= !n->pod_waits && unused.n > 0;
+		pod_waits |= n->pod_waits + n->n_waiting > ip_set_count(&unused);
+		has_unused |= n->pod_waits + n->n_waiting < ip_set_count(&unused);
 	}
 	if (pod_waits && has_unused && !is_release_delayed())
 		ck_abort_msg("a pod waits beside an unused address: %s", t.ledger);
@@ -779,6 +885,7 @@ START_TEST(random_events)
 	/* nothing is lost */
 	for (size_t i = 0; i < N_NODES; i++) {
 		ip_set_fini(&nodes[i].pods);
+		nodes[i].n_waiting = 0;
 		set_node(&nodes[i], true, true);
 	}
 	configure("10.0.0.1", "10.0.0.200", 0);
@@ -798,6 +905,10 @@ int main(void)
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
 	tcase_add_loop_test(tests, one_node_can_use_the_whole_range, 0, 2);
+	tcase_add_loop_test(tests, burst_gets_its_addresses_in_one_round, 0, ARRAY_SIZE(bursts));
+	tcase_add_test(tests, burst_in_a_scattered_range);
+	tcase_add_test(tests, node_that_lies_about_its_pods_takes_few_addresses);
+	tcase_add_test(tests, pods_in_a_part_with_room_need_no_division);
 	tcase_add_test(tests, older_nodes_keep_their_last_address);
 	tcase_add_test(tests, last_address_moves_only_for_a_pod_that_waits);
 	tcase_add_test(tests, pod_that_waits_in_another_subnet_takes_nothing);
