@@ -192,6 +192,7 @@ static int try_claim(const struct node_config_spec *spec, const struct pool *poo
 			.device = xcalloc(1, sizeof(*row.device))};
 
 		rec_copy(&rec_device, row.device, &example->device);
+		row.device->allow_multiple.v = false; /* a share has the same parameters */
 		(void)json_array_append_new(
 			results, json_pack("{ss ss ss ss}", "request", name, "driver", name,
 					 "pool", name, "device", row.name));

@@ -130,6 +130,7 @@ void publisher_open(struct publisher *p, struct slice_sink *sink)
 	sink->published = on_published;
 	sink->refused_ctx = p;
 	p->sink = sink;
+	publisher_features_changed(p);
 	/* The registrations with kubelet and runtime come first. The moment may have passed over a large inventory. */
 	(void)uv_timer_stop(&p->timer);
 	uv_update_time(p->timer.loop);
@@ -179,7 +180,7 @@ void publisher_spec_changed(struct publisher *p)
 
 void publisher_features_changed(struct publisher *p)
 {
-	const bool no_shares = p->sink->status.features[SLICE_SHARES] == FEATURE_OFF;
+	const bool no_shares = p->sink && p->sink->status.features[SLICE_SHARES] == FEATURE_OFF;
 
 	if (p->stopped || p->flaws.no_shares == no_shares)
 		return;

@@ -5,14 +5,14 @@
  * first free one. The pools therefore take turns: a-0, b-0, a-1, b-1.
  *
  * From Kubernetes 1.36 the scheduler reads the slices by name. A pool's first slices then fill up,
- * and its next free device is ever further back. So a pool gets one more turn for each device that
+ * and its next free device is ever further back. So a pool gets more turns for each device that
  * claims have, and its devices move forward.
  *
  * An older scheduler reads the slices in random order. There each slice gets the same share of
  * each pool, and allocations change nothing.
  *
  * To move a device, statd must write all slices of the node. So devices stay where they are until
- * a pool has become expensive. A pool that fills alone causes about one move.
+ * a pool has become expensive. A pool that fills alone causes one move.
  */
 #include "statd/slices/slice_order.h"
 
@@ -20,7 +20,8 @@
 #include "statd/slices/slice_limits.h"
 
 /* With many pools, a pool is expensive when its first free device is so many turns back. */
-#define MAX_TURNS 6
+#define MAX_TURNS 9
+#define TURNS_PER_CLAIM 2
 
 struct pool_count {
 	const char *name;
@@ -75,17 +76,17 @@ static size_t count_in_pool(struct ordering *o, const char *name, bool is_taken)
 	return at - 1;
 }
 
-/* Lets the pools take turns within each slice. The result depends only on which devices the slice
+/* Spreads each pool evenly through each slice. The result depends only on which devices the slice
  * has, so that an allocation does not change a slice. The places must be in the order of names. */
 static void interleave_in_slices(struct ordering *o)
 {
-	cleanup_free size_t *ranks =
-		xcalloc((o->n / SLICE_MAX_DEVICES + 1) * o->pools.n, sizeof(*ranks));
+	cleanup_free size_t *counts =
+		xcalloc((o->n / SLICE_MAX_DEVICES + 1) * o->pools.n, sizeof(*counts));
 
-	ARRAY_FOR_EACH (struct place, p, o->places, o->n) {
-		p->rank = ranks[p->slice * o->pools.n + p->pool]++;
-		p->weight = 1;
-	}
+	ARRAY_FOR_EACH (struct place, p, o->places, o->n)
+		p->rank = counts[p->slice * o->pools.n + p->pool]++;
+	ARRAY_FOR_EACH (struct place, p, o->places, o->n)
+		p->weight = counts[p->slice * o->pools.n + p->pool];
 	qsort(o->places, o->n, sizeof(*o->places), compare_places);
 }
 
@@ -117,7 +118,7 @@ static void choose_slices(struct ordering *o, bool is_sorted)
 
 		p->slice = !p->is_taken;
 		p->rank = p->is_taken ? 0 : ranks[p->pool]++;
-		p->weight = is_sorted ? pool->n_taken + 1 : pool->n;
+		p->weight = is_sorted ? TURNS_PER_CLAIM * pool->n_taken + 1 : pool->n;
 	}
 	qsort(o->places, o->n, sizeof(*o->places), compare_places);
 	for (size_t i = 0; i < o->n; i++)
