@@ -28,6 +28,7 @@ import names_measures  # noqa: E402
 import node as node_module  # noqa: E402
 import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
+import scale_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
@@ -42,6 +43,7 @@ ALL = {
     "filters": filter_measures.filters,
     "answers": answer_measures.answers,
     "names": names_measures.names,
+    "scale": scale_measures.scale,
 }
 VM_SECONDS = 3600
 IN_NAMESPACE = "NETCLAIM_BENCH"  # set in the network namespace that is the node's
@@ -72,6 +74,7 @@ def arguments():
     parser.add_argument("--dir", metavar="DIR", help="where claims, metadata and CDI files are")
     parser.add_argument("--json", metavar="FILE", help="write all figures there, too")
     parser.add_argument("--vm", action="store_true", help="in the test VM, whose kernel has dummy links")
+    scale_measures.add_options(parser)
     chosen = parser.parse_args()
     if chosen.smoke:
         chosen.runs, chosen.reps, chosen.many, chosen.burst, chosen.idle, chosen.cycles = 2, 5, 20, 10, 0.5, 40
