@@ -301,6 +301,7 @@ wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(1))
 comma := ,
 WRAP_dummy := $(call wrap,nl_link_get nl_link_get_by_index nl_link_find nl_link_find_all nl_link_add \
 	nl_link_del nl_link_del_group nl_link_set_alias_and_group)
+WRAP_ledger := $(call wrap,now_ms kube_start kube_cancel kube_log_retry election_holds)
 WRAP_nrihookd := $(call wrap,now_ms uv_timer_start uv_timer_stop statd_client_conn rpc_start rpc_cancel record_find \
 	pod_netns_open runtime_reply runtime_answer_list)
 WRAP_link_table := $(call wrap,nl_link_get nl_link_find_all)

@@ -87,6 +87,8 @@ _sourceMACs_
 _shared_
 	Whether the parent is one device, _eth0-shared_, of which up to _count_ claims have a child.
 	It has the capacities _interfaces_, of which each takes one, and _bandwidth_.
+	With _group_ the setting can change while claims have devices: the manager reports both forms, and
+	marks those that are not offered as _spare_. *statctl* lists a spare device while a claim has it.
 
 _bandwidth_
 	Of a shared parent: the bits per second that claims can book, like _10G_. The default is the

@@ -77,10 +77,10 @@ operatord then deletes its NodeConfig, frees its addresses, and no longer counts
 _netclaim-release-node_ of the ConfigMap below does the same once, for the node that it names, if that
 was deleted or has never reported. *kubectl netclaim release* sets the taint or the annotation.
 
-When no address is free, the nodes with most unused addresses give up half of them. A node gives up
-its last unused address only for a pod that waits on another node, which that node reports in its
-condition _PodsHaveAddresses_. A node whose own pod waits keeps its last address, and so does a node
-that does not have this condition.
+When no address is free, the nodes with most unused addresses give up half of them. A node reports in
+its condition _PodsHaveAddresses_ how many of its pods wait, and gets addresses for up to 256 of them in
+one round. Only for such pods do other nodes give up their last unused address. A node keeps as many
+addresses as its own pods wait for, and one if it does not have this condition.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each
@@ -88,15 +88,20 @@ Node the first 64 addresses count, because a node writes its own status. The sam
 _externalIPs_, _loadBalancerIP_ and load balancer addresses of each Service.
 
 A part has at most 8 spans of consecutive addresses for each family of a pool, or 24 if
-_addressesPerNode_ needs more. Where the addresses of Nodes cut a range into small spans, a node
+_addressesPerNode_ or waiting pods need more. Where the addresses of Nodes cut a range into small spans, a node
 gets the largest ones.
 
-The parts are recorded in the ConfigMap _netclaim-addresses_, in the namespace of the Lease. While
-that cannot be read or written, no part changes, and _RolledOut_ has the reason
-_AddressesNotDivided_.
+The parts are recorded in the ledger: the ConfigMap _netclaim-addresses_, in the namespace of the Lease.
+While the ledger cannot be read or written, no part changes, and _RolledOut_ has the reason
+_AddressesNotDivided_. A ConfigMap of the ledger that is deleted is rebuilt from the NodeConfigs.
+
+From about 2,000 spans of addresses on, operatord moves entries from that ConfigMap to
+_netclaim-addresses-0_ to _netclaim-addresses-127_. The ledger then has version 2. Each of the 128 has the
+nodes of one hash value, so with 5,000 nodes each node has room for about 500 spans. Without the
+permission for them all entries stay in _netclaim-addresses_, which holds 1 MiB.
 
 The condition _AddressesExhausted_ of a ClusterConfig is _True_ while no address is free and a node
-needs one: it has fewer than _addressesPerNode_, or it has no unused address and a pod waits there.
+needs one: it has fewer than _addressesPerNode_, or it has fewer unused addresses than pods that wait.
 A node without an unused address also counts if no other node can give one up, or if it does not have
 the condition _PodsHaveAddresses_; for a fixed address only a waiting pod counts. The annotation
 _netclaim-address-shortages_ of a NodeConfig has the explanation that the node gives its waiting pods.

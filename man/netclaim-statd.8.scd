@@ -191,6 +191,12 @@ ResourceSlices
 	Only slices that differ are written. If another client changes or deletes a slice,
 	statd corrects it.
 
+	The scheduler evaluates a class for each free device until one fits. So if a node has several
+	slices and pools, the pools take turns in each slice, and the devices of one pool are in the order
+	of their names. From Kubernetes 1.36 statd also moves the devices of a busy pool forward, when
+	its next free device is behind 64 other free ones, or 9 for each pool if that is more. A move
+	writes all slices of the node.
+
 Events
 	statd reports these as an Event of the claim or pod: a preparation or an attachment
 	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,

@@ -58,6 +58,9 @@ _spec.draRegistrationMaxAttempts_
 _spec.networks_
 	Up to 256 networks for pods, a shorthand for the next three fields.
 
+_spec.sharedNetworks_
+	The default of _shared_ for the networks that support it. The default is _false_.
+
 _spec.deviceManagerConfigs_
 	One section per device manager. A manager is used if its section has _enabled:
 	true_; the driver is ready when all of these managers have sent their inventory.
@@ -112,6 +115,15 @@ _count_
 	4096. For _sriov_ it is the number of VFs of each adapter; networks with the same _parent_ get
 	them in their order, by default 8 each, and one that is alone gets all. An adapter without VFs
 	gets so many, and is brought up. Not for _nic_.
+
+_shared_
+	With _true_ a node publishes one device, _NAME-shared_, of which _count_ claims get an interface,
+	in place of the devices _NAME-0_, _NAME-1_ and so on. A limit or a request then gets one interface;
+	a pod that asks for more in one stays Pending. Not for _sriov_, _nic_ and the mode _passthru_.
+
+	A change disturbs no pod that runs or is scheduled, and these pods count against _count_. If the
+	API server lacks the feature _DRAConsumableCapacity_, the node publishes the numbered devices, and
+	*statctl status* reports that.
 
 _mode_, _hostAccess_
 	As for the manager _macvlan_.

@@ -181,6 +181,9 @@ Control characters in names do not reach the terminal.
 	file, line and field. Parameters that fit no kind of device, or not into the claim's status, are
 	refused; whether a certain adapter supports them is known on its node only.
 
+	For a configuration with four or more networks that could be shared, the command advises
+	_sharedNetworks_ on standard error. That is no warning, and _sharedNetworks: false_ ends it.
+
 	An accepted object can have warnings, which change the exit status only with *--strict*. Each
 	names the file, the line and the remedy. They go to standard error, or with *-o json* and
 	*-o yaml* into the object's list _warnings_; *--policy* alone leaves them out. The command warns of:
@@ -190,6 +193,7 @@ Control characters in names do not reach the terminal.
 	  makes the node's plan for an example device, and holds routes and MTU against the first
 	  address of its ranges
 	- a network with _mode: source_, whose pods receive nothing
+	- a request for several devices of a shared network
 	- address ranges that two NodeConfigs in the files share
 	- a DeviceClass that selects a pool which no configuration in the files has
 	- parameters that only a device bound to vfio-pci beforehand takes, if the pool does not ask for one

@@ -24,9 +24,9 @@
 #define SETTLE_S 60
 
 /* A draft has times that count from its decision, so one that waits for the ledger is made again. */
-#define DRAFT_S 5
+#define DRAFT_S    5
 /* Addresses in use outside a node's own that are kept from the others. A compromised node could name all. */
-#define MAX_STRAYS      256
+#define MAX_STRAYS 256
 
 static int compare_spans(const void *a, const void *b)
 {
@@ -150,7 +150,8 @@ static void retire_reserved(struct division *d)
 static void retire_strays(const struct division *d, struct row *row)
 {
 	cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->status.in_use);
-	cleanup_ip_set struct ip_set strays = ip_set_common(&unknown, &d->w->divided.ranges), kept = {0};
+	cleanup_ip_set struct ip_set strays = ip_set_common(&unknown, &d->w->divided.ranges),
+				     kept = {0};
 	const uint64_t n_kept =
 		strays.n ? ip_set_count_common(&row->draft.retired, &row->status.in_use) : 0;
 
@@ -172,7 +173,8 @@ static void release(struct division *d, struct row *row)
 		return;
 	if (h->is_gone ? row->exists || !division_time_has_come(d, h->until_s)
 		       : !row->status.is_in_use_current ||
-				 (row->generation <= h->generation && !division_time_has_come(d, h->until_s)))
+				 (row->generation <= h->generation &&
+					 !division_time_has_come(d, h->until_s)))
 		return;
 	unused = ip_set_without(&h->retired, &row->status.in_use);
 	ip_set_remove(&unused, &row->ranges);
@@ -226,7 +228,8 @@ static bool may_have_pods(const struct row *row)
 static void set_times(const struct division *d, struct row *row)
 {
 	struct holding *draft = &row->draft;
-	cleanup_ip_set struct ip_set more = ip_set_without(&draft->retired, &row->holding.retired);
+	cleanup_ip_set struct ip_set more =
+		ip_set_without(&draft->retired, &row->holding.retired);
 
 	if (more.n == 0 && draft->is_gone != row->is_node)
 		return;
@@ -293,6 +296,7 @@ int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 
 	if (division_is_current(w, now_s))
 		return w->divided.next_s;
+	w->n_changes++;
 	forget_last_division(w, now_s);
 	if (w->ledger.is_usable)
 		divide(&d);

@@ -42,7 +42,8 @@ static void add_use_of(struct facts *f, const struct row *row, const struct ip_s
 
 static void add_outside_part(struct facts *f, const struct world *w, const struct row *row)
 {
-	cleanup_ip_set struct ip_set used = ip_set_common(&row->status.in_use, &w->divided.ranges);
+	cleanup_ip_set struct ip_set used =
+		ip_set_common(&row->status.in_use, &w->divided.ranges);
 	cleanup_ip_set struct ip_set outside = ip_set_without(&row->ranges, &row->draft.part);
 
 	ip_set_remove(&used, &row->draft.part);
@@ -61,7 +62,8 @@ static bool has_room(const struct row *row, const struct supply *supply)
 		return false;
 	if (supply->per_node)
 		return stock.n == supply->per_node;
-	return supply->is_fixed ? stock.n == 0 : part_has_room(stock.n, stock.n - stock.n_unused);
+	return supply->is_fixed ? stock.n == 0
+				: part_has_room(stock.n, stock.n - stock.n_unused);
 }
 
 static void add_supplies(struct facts *f, const struct row *row)

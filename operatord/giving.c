@@ -27,7 +27,7 @@ struct giving {
 	struct ip_set given;
 	uint64_t n_free;
 	uint64_t n_waiting; /* pods that are left without an address */
-	size_t n_idle;      /* nodes that are left without an unused address, and report no such pod */
+	size_t n_idle; /* nodes that are left without an unused address, and report no such pod */
 	const char *idle_node;
 };
 
@@ -190,7 +190,10 @@ static void grow(struct giving *g, struct row *row, size_t n_busy)
 	const uint64_t n_waiting = MIN(pods_waiting(row, g->supply), stock.n_unused);
 
 	if (!part_has_room(stock.n, stock.n - stock.n_unused + n_waiting))
-		give(g, row, MIN(stock.n, g->n_free / 2 / (n_waiting > 0 && n_busy > 0 ? n_busy : g->n_rows)),
+		give(g, row,
+			MIN(stock.n,
+				g->n_free / 2 /
+					(n_waiting > 0 && n_busy > 0 ? n_busy : g->n_rows)),
 			spans_left(row, g->supply, false));
 }
 
@@ -294,7 +297,8 @@ static void spare_last(const struct giving *g, uint64_t n)
 	struct free_spans spans;
 
 	FOR_EACH_NODE (row, g->d->w) {
-		cleanup_ip_set struct ip_set unused = unused_of(&row->draft.part, row, g->supply);
+		cleanup_ip_set struct ip_set unused =
+			unused_of(&row->draft.part, row, g->supply);
 
 		if (count_spare(row, g->supply) > 0)
 			ip_set_append_all(&all, &unused);
@@ -329,7 +333,8 @@ static uint64_t survey_spare(const struct giving *g, uint64_t *ret_coming)
 }
 
 /* Halves the nodes that have more than most / 2, until `wanted` addresses are on their way. */
-static void halve_richest(const struct giving *g, uint64_t most, uint64_t coming, uint64_t wanted)
+static void halve_richest(
+	const struct giving *g, uint64_t most, uint64_t coming, uint64_t wanted)
 {
 	for (struct row *row = g->d->w->rows; row && coming < wanted; row = row->hh.next) {
 		const uint64_t before = count_coming(g->d, row, g->supply);
@@ -427,7 +432,8 @@ static void serve_supply(struct division *d, const struct config *c, struct supp
 		give_per_node(&g, row);
 	if (!supply->per_node && g.n_rows > 0 && !waits_for_pod(&g) && !is_kept_for_pods(&g))
 		give_as_needed(&g);
-	for (const struct row *row = g.rows; row && !supply->per_node; row = row->next_of_supply)
+	for (const struct row *row = g.rows; row && !supply->per_node;
+		row = row->next_of_supply)
 		count_unserved(&g, row);
 	if (supply->n_short + g.n_idle > 0) {
 		ip_set_add(&d->w->divided.scarce, &supply->ranges);

@@ -48,7 +48,8 @@ static int decode_stamps(const json_t *pages, uint64_t *stamps, struct err *err)
 	JSON_FOR_EACH_MEMBER (name, stamp, pages) {
 		int64_t page;
 
-		if (parse_i64(name, 0, LEDGER_PAGES - 1, &page) < 0 || json_integer_value(stamp) < 1)
+		if (parse_i64(name, 0, LEDGER_PAGES - 1, &page) < 0 ||
+			json_integer_value(stamp) < 1)
 			return err_set(err, ERR_INVALID,
 				"pages: each key must be a number below %d, and its value a number above 0",
 				LEDGER_PAGES);
@@ -105,8 +106,8 @@ char *ledger_head_text(const struct buf *lines, const uint64_t stamps[static LED
 
 	for (unsigned i = 0; i < LEDGER_PAGES; i++)
 		if (stamps[i] != 0)
-			buf_printf(&pages, ",%s\"%u\":%" PRIu64, pages.len ? "" : "\"pages\":{", i,
-				stamps[i]);
+			buf_printf(&pages, ",%s\"%u\":%" PRIu64, pages.len ? "" : "\"pages\":{",
+				i, stamps[i]);
 	if (pages.len == 0)
 		return text_of(VERSION_OF_HEAD_ALONE, lines, "");
 	buf_puts(&pages, "}");

@@ -17,8 +17,8 @@
 #include "common/base/log.h"
 #include "operatord/ledger_plan.h"
 
-#define HEAD_PACE_MS   200 /* only we write it, and pods may wait for it */
-#define PAGES_AT_ONCE  8
+#define HEAD_PACE_MS  200 /* only we write it, and pods may wait for it */
+#define PAGES_AT_ONCE 8
 
 JSON_MASK(version_mask, {"resourceVersion", NULL});
 JSON_MASK(written_mask, {"metadata", &version_mask});
@@ -35,17 +35,16 @@ static char *name_of_page(unsigned page)
 
 /* Replaces the text, if the ConfigMap has this version. With text NULL it creates an empty ConfigMap,
  * and changes nothing if that exists: unlike a POST, RBAC can allow this for one name. */
-static void start_patch(struct writer *w, struct write *write, const char *name, uint64_t version,
-	const char *text, json_t *annotations, kube_cb *cb)
+static void start_patch(struct writer *w, struct write *write, const char *name,
+	uint64_t version, const char *text, json_t *annotations, kube_cb *cb)
 {
 	cleanup_free char *path = kube_path("v1", w->namespace, "configmaps", name, NULL);
-	json_auto_t *body =
-		text ? json_pack("{s{so sO*} s{ss}}", "metadata", "resourceVersion",
-			       json_sprintf("%" PRIu64, version), "annotations", annotations, "data",
-			       LEDGER_KEY, text)
-		     : json_pack("{ss ss s{ss s{ss}}}", "apiVersion", "v1", "kind", "ConfigMap",
-			       "metadata", "name", name, "labels", "app.kubernetes.io/name",
-			       "netclaim-operator");
+	json_auto_t *body = text ? json_pack("{s{so sO*} s{ss}}", "metadata", "resourceVersion",
+					   json_sprintf("%" PRIu64, version), "annotations",
+					   annotations, "data", LEDGER_KEY, text)
+				 : json_pack("{ss ss s{ss s{ss}}}", "apiVersion", "v1", "kind",
+					   "ConfigMap", "metadata", "name", name, "labels",
+					   "app.kubernetes.io/name", "netclaim-operator");
 
 	write_start(w, write,
 		&(struct kube_request){.method = "PATCH",
@@ -62,7 +61,8 @@ static void start_patch(struct writer *w, struct write *write, const char *name,
 
 static void pause_pages(struct world_ledger *l, unsigned retry_after_ms)
 {
-	if (now_ms() >= l->pages_not_before_ms) /* else it is one of several that failed together */
+	if (now_ms() >=
+		l->pages_not_before_ms) /* else it is one of several that failed together */
 		l->pages_not_before_ms =
 			now_ms() + kube_backoff_ms(l->page_attempts++, retry_after_ms);
 }
@@ -112,7 +112,8 @@ static void on_page_read(void *ctx, const struct kube_error *error, const json_t
 		page->is_outdated = true;
 		set_page_trouble(&w->world->ledger, error);
 		pause_pages(&w->world->ledger, error->retry_after_ms);
-		kube_log_retry(w->kube, error, "cannot read which addresses the nodes have; retrying");
+		kube_log_retry(
+			w->kube, error, "cannot read which addresses the nodes have; retrying");
 	}
 	w->ended(w->ctx);
 }
@@ -151,7 +152,8 @@ uint64_t ledger_read_pages(struct writer *w, uint64_t now)
 
 /* --- writing pages ------------------------------------------------------------------------ */
 
-static void page_failed(struct writer *w, struct ledger_page *page, const struct kube_error *error)
+static void page_failed(
+	struct writer *w, struct ledger_page *page, const struct kube_error *error)
 {
 	struct world_ledger *l = &w->world->ledger;
 
@@ -164,7 +166,8 @@ static void page_failed(struct writer *w, struct ledger_page *page, const struct
 		pause_pages(l, error->retry_after_ms);
 	if (!l->page_trouble)
 		kube_log_retry(w->kube, error,
-			"cannot move addresses from the ConfigMap " LEDGER_NAME " to further ones; retrying");
+			"cannot move addresses from the ConfigMap " LEDGER_NAME
+			" to further ones; retrying");
 	set_page_trouble(l, error);
 }
 
@@ -193,7 +196,8 @@ static void on_page_written(void *ctx, const struct kube_error *error, const jso
 
 	if (error) {
 		page_failed(w, page, error);
-	} else if (page->write.sending == l->version) { /* else another client has changed the head */
+	} else if (page->write.sending ==
+		   l->version) { /* else another client has changed the head */
 		page->version = version_of(answer);
 		page->written = page->write.sending;
 		page->write.not_before_ms = 0;
@@ -261,7 +265,8 @@ static void on_head_written(void *ctx, const struct kube_error *error, const jso
 	}
 	if (error && error->status != 409) {
 		l->trouble = xstrdup(error->err.message);
-		kube_log_retry(w->kube, error, "cannot write which addresses the nodes have; retrying");
+		kube_log_retry(w->kube, error,
+			"cannot write which addresses the nodes have; retrying");
 	}
 	w->ended(w->ctx);
 }

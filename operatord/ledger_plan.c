@@ -12,7 +12,7 @@
 #define SPAN_BYTES 32 /* about, in the text */
 
 /* Of a head: its frame, and the list of all pages with stamps of 20 digits. */
-#define FRAME_BYTES      32
+#define FRAME_BYTES     32
 #define PAGE_LIST_BYTES ((size_t)LEDGER_PAGES * 28)
 
 static const struct ledger_page *page_of(const struct world *w, const struct row *row)
@@ -28,7 +28,8 @@ static bool is_folded(const struct world *w, const struct row *row)
 
 static size_t estimate_bytes(const struct row *row)
 {
-	return strlen(row->name) + SPAN_BYTES * (1 + row->holding.part.n + row->holding.retired.n);
+	return strlen(row->name) +
+	       SPAN_BYTES * (1 + row->holding.part.n + row->holding.retired.n);
 }
 
 /* --- the head ----------------------------------------------------------------------------- */
@@ -57,8 +58,8 @@ static int compare_pages(const void *a, const void *b)
 
 /* Appends the drafts of the first rows while they fit beside the present lines of the others.
  * Returns the number of drafts. */
-static size_t put_drafts(
-	struct buf *lines, const struct world *w, const struct row **rows, size_t n, size_t room)
+static size_t put_drafts(struct buf *lines, const struct world *w, const struct row **rows,
+	size_t n, size_t room)
 {
 	cleanup_buf struct buf present = BUF_INIT;
 	cleanup_free size_t *ends = xcalloc(n + 1, sizeof(*ends));
@@ -84,7 +85,8 @@ static size_t put_drafts(
 
 char *ledger_plan_head(const struct world *w, bool is_forced)
 {
-	cleanup_free const struct row **changed = xcalloc(HASH_COUNT(w->rows) + 1, sizeof(struct row *));
+	cleanup_free const struct row **changed =
+		xcalloc(HASH_COUNT(w->rows) + 1, sizeof(struct row *));
 	cleanup_buf struct buf lines = BUF_INIT;
 	size_t n = 0, room = LEDGER_MAX_TEXT - FRAME_BYTES;
 	uint64_t stamps[LEDGER_PAGES];

@@ -6,7 +6,7 @@
 /* For addressesPerNode and for pods that wait. Releases after 0.2.0 accept 64 ranges, for both families. */
 #define MAX_SPANS_IF_NEEDED 24
 /* Waiting pods of a node that count at a time. A compromised node could name any number. */
-#define MAX_WAITING 256
+#define MAX_WAITING         256
 
 struct stock stock_of(const struct row *row, const struct supply *supply)
 {

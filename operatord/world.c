@@ -70,6 +70,7 @@ struct row *world_row(struct world *w, const char *name)
 
 void world_touch(struct world *w, struct row *row)
 {
+	w->n_changes++;
 	if (!row->prev_touched)
 		DL_APPEND2(w->touched, row, prev_touched, next_touched);
 }
@@ -248,8 +249,20 @@ static uint64_t hash_beside_addresses(const json_t *object, uint64_t spec)
 	return json_hash(facts);
 }
 
+/* Most nodes report the same networks, so one copy saves memory, and time when they are counted. */
+static void share_networks(struct world *w, struct node_status *status)
+{
+	if (json_equal(status->networks, w->networks)) {
+		json_decref(status->networks);
+		status->networks = json_incref(w->networks);
+	} else if (status->networks && !status->lacks_networks) {
+		json_decref(w->networks);
+		w->networks = json_incref(status->networks);
+	}
+}
+
 /* Returns as world_event() does. */
-static bool object_event(struct row *row, const json_t *object)
+static bool object_event(struct world *w, struct row *row, const json_t *object)
 {
 	const uint64_t spec = json_hash(json_object_get(object, "spec")), rest = hash_beside_addresses(object, spec);
 	const char *uid = text_at(metadata_of(object), "uid");
@@ -258,6 +271,7 @@ static bool object_event(struct row *row, const json_t *object)
 
 	row->rest = rest;
 	take_report(row, object, spec);
+	share_networks(w, &row->status);
 	if (!row->exists || row->spec != spec)
 		read_ranges(row, json_object_get(object, "spec"));
 	row->exists = true;
@@ -348,6 +362,7 @@ static void config_event(struct world *w, const char *name, const json_t *object
 	c->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	json_decref(c->status);
 	c->status = json_deep_copy(json_object_get(object, "status"));
+	c->present = json_hash(c->status);
 	c->seen = true;
 	if (c->version >= c->write.expected)
 		c->write.expected = 0;
@@ -408,7 +423,7 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 	else if (source == SOURCE_READINESS)
 		node_status_event(w, row, object);
 	else
-		return object_event(row, object);
+		return object_event(w, row, object);
 	return true;
 }
 
@@ -488,6 +503,7 @@ void world_fini(struct world *w)
 	free(w->ledger.trouble);
 	free(w->ledger.released);
 	free(w->ledger.page_trouble);
+	json_decref(w->networks);
 	ip_set_fini(&w->divided.ranges);
 	ip_set_fini(&w->divided.scarce);
 	services_fini(&w->services);

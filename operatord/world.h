@@ -132,6 +132,7 @@ struct config {
 	struct selector selector;
 	char *invalid;  /* what is wrong with the selector; NULL: nothing */
 	json_t *status; /* NULL: none */
+	uint64_t present; /* its hash */
 	bool seen;
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,
@@ -150,7 +151,8 @@ struct config {
 	const struct row *awaited;  /* the first busy node by name, or NULL */
 	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */
 	uint64_t counts_ms; /* before this time the status is not written for its counts alone */
-	uint64_t judged; /* hash of the facts for which the status was right */
+	uint64_t judged; /* hash of the facts for which the status was last made */
+	uint64_t wanted; /* hash of that status */
 	struct write write;
 };
 
@@ -195,6 +197,8 @@ struct world {
 	struct world_ledger ledger;
 	struct divided divided;
 	struct row *touched; /* by events since the division last looked */
+	uint64_t n_changes;  /* grows whenever a row is touched, and with each division */
+	json_t *networks;    /* as the last node reported that offers all; equal reports share it */
 	struct services services;
 	struct ip_set reserved; /* addresses of Nodes, Services and StatefulSets; a result of the division */
 	bool has_cilium; /* the nodes are CiliumNodes */

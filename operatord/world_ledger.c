@@ -77,7 +77,8 @@ static void follow_page(struct world *w, struct row *row)
 	if (!page->listed) {
 		page->written = row->is_in_head ? 0 : page->written;
 		clear_holding(w, row);
-	} else if (row->is_in_head && (page->listed != page->written || row->changed_at > page->written)) {
+	} else if (row->is_in_head &&
+		   (page->listed != page->written || row->changed_at > page->written)) {
 		page->is_outdated = true;
 	}
 	row->is_in_head = false;
@@ -100,7 +101,8 @@ void world_ledger_event(struct world *w, const json_t *head, uint64_t version)
 	FOR_EACH_NODE (row, w)
 		row->is_decoded = false;
 	if (ledger_decode(text_of(head), take_from_head, w, stamps, &err) < 0) {
-		l->invalid = xasprintf("ConfigMap " LEDGER_NAME ": " LEDGER_KEY ": %s", err.message);
+		l->invalid =
+			xasprintf("ConfigMap " LEDGER_NAME ": " LEDGER_KEY ": %s", err.message);
 		str_sanitize(l->invalid);
 		LOG(ERROR, FIELDS(F("err", l->invalid)),
 			"no addresses are divided until this is corrected, or the ConfigMap is deleted");

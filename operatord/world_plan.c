@@ -161,7 +161,8 @@ void world_plan(struct world *w)
 
 	world_drop_unused(w);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
-		const bool is_silent = row->status.is_stale && row->unanswered_ms + SILENT_MS <= now;
+		const bool is_silent =
+			row->status.is_stale && row->unanswered_ms + SILENT_MS <= now;
 
 		w->replan |= row->is_off != is_declared_off(w, row);
 		row->is_off = is_declared_off(w, row);

@@ -223,6 +223,9 @@ static void on_status_written(void *ctx, const struct kube_error *error, const j
 	w->ended(w->ctx);
 }
 
+JSON_MASK(version_mask, {"resourceVersion", NULL});
+JSON_MASK(status_mask, {"metadata", &version_mask}, {"status", NULL});
+
 static void start_status(struct writer *w, struct config *c, const json_t *status)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, CLUSTER_CONFIGS, c->name, "status");
@@ -231,30 +234,34 @@ static void start_status(struct writer *w, struct config *c, const json_t *statu
 
 	write_start(w, &c->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
-			.content_type = "application/merge-patch+json"},
+			.content_type = "application/merge-patch+json", .mask = &status_mask},
 		on_status_written);
 }
 
-/* Of all that the status depends on beside the condition RolledOut, if it has no networks and no supplies. */
-static uint64_t facts_of(const struct config *c)
+/* Of all that the status depends on beside the condition RolledOut. */
+static uint64_t facts_of(const struct world *w, const struct config *c)
 {
-	const uint64_t facts[] = {c->version, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
-		c->tally.down, (uintptr_t)c->contested};
+	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
+		c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0};
 
 	return hash_bytes_64(facts, sizeof(facts));
+}
+
+/* Whether the ClusterConfig has the status that was last made, or what the server makes of it. */
+static bool has_wanted_status(const struct config *c)
+{
+	return c->wanted == c->present || (c->write.sent == c->wanted && c->write.stored == c->present);
 }
 
 /* Returns when to come back. */
 static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 {
 	const bool has_rollout = status_has_rollout(w->world, c);
-	const uint64_t facts = facts_of(c);
+	const uint64_t facts = facts_of(w->world, c);
 	const uint64_t due_ms = MAX(c->write.not_before_ms, has_rollout && c->spec.n_entries > 0 ? c->counts_ms : 0);
-	uint64_t wanted, present;
 	json_auto_t *status = NULL;
 
-	if (c->write.call || c->write.expected != 0 ||
-		(has_rollout && c->judged == facts && c->spec.n_entries + c->spec.n_supplies == 0))
+	if (c->write.call || c->write.expected != 0 || (has_rollout && c->judged == facts && has_wanted_status(c)))
 		return UINT64_MAX;
 	if (c->spec.n_supplies > 0 && !w->world->ledger.is_usable && !world_ledger_problem(w->world))
 		return UINT64_MAX; /* it is being listed */
@@ -262,12 +269,10 @@ static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
 		return due_ms;
 	status = status_make(w->world, c, wall_ms());
 	c->counts_ms = now + MIN((now_ms() - now) * COUNTS_IDLE_FACTOR, (uint64_t)COUNTS_PACE_MS);
-	wanted = json_hash(status);
-	present = json_hash(c->status);
-	if (wanted == present || (c->write.sent == wanted && c->write.stored == present)) {
-		c->judged = facts;
-	} else if (w->world->n_writes < MAX_WRITES) {
-		c->write.sending = wanted;
+	c->judged = facts;
+	c->wanted = json_hash(status);
+	if (!has_wanted_status(c) && w->world->n_writes < MAX_WRITES) {
+		c->write.sending = c->wanted;
 		start_status(w, c, status);
 	}
 	return UINT64_MAX;

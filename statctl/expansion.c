@@ -41,12 +41,15 @@ void advise_sharing(const struct doc *doc, const json_t *node_config, struct str
 		json_auto_t *for_any_node = json_copy((json_t *)(uintptr_t)entry);
 
 		(void)json_object_del(for_any_node, "nodeSelector");
-		if (rec_decode(&rec_network, for_any_node, REC_LENIENT, "", NULL, &n, &err) == 0 &&
-			network_can_be_shared(&n) && !n.shared.set && (!n.count.set || n.count.v >= MANY_DEVICES))
+		if (rec_decode(&rec_network, for_any_node, REC_LENIENT, "", NULL, &n, &err) ==
+				0 &&
+			network_can_be_shared(&n) && !n.shared.set &&
+			(!n.count.set || n.count.v >= MANY_DEVICES))
 			(void)json_object_set_new(names, n.name, json_true());
 		rec_fini(&rec_network, &n);
 	}
-	if (json_object_size(names) >= MANY_NETWORKS && !json_is_boolean(json_object_get(spec, "sharedNetworks")))
+	if (json_object_size(names) >= MANY_NETWORKS &&
+		!json_is_boolean(json_object_get(spec, "sharedNetworks")))
 		strlist_printf(to,
 			"%s: each of %zu networks costs the control plane up to 2 MiB on each node; from Kubernetes 1.36, \"sharedNetworks: true\" saves most of that",
 			doc_name(doc), json_object_size(names));

@@ -261,7 +261,8 @@ static uint64_t find_common(const struct ip_set *a, const struct ip_set *b, stru
 
 	LIST_FOR_EACH (const struct ip_span, span, small) {
 		for (size_t at = search(large, span->first);
-			at < large->n && ip_compare(large->v[at].first, span->last) <= 0; at++) {
+			at < large->n && ip_compare(large->v[at].first, span->last) <= 0;
+			at++) {
 			struct ip_span both = large->v[at];
 
 			if (ip_compare(span->first, both.first) > 0)

@@ -68,7 +68,8 @@ spec:
                   type: string
                 description: The addresses that claims on the node have from address pools, each as one address
                   or as FIRST-LAST. The operator gives them to no other node. Absent if the operator has not made
-                  this object, or if the node does not know all of its claims yet.
+                  this object, or if the node does not know all of its claims yet. A freed address may stay in the
+                  list for 30 seconds.
               conditions:
                 description: Accepted is True if the configuration is valid on the node; if not, the node continues
                   with the last valid one. Applied is True if the node runs this configuration, all of it; if not,

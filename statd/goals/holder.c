@@ -44,7 +44,8 @@ static void consider_namesakes(struct search *search, const struct claim *claim)
 			consider(search, row);
 }
 
-void holders_find(const struct statd *s, const struct claim *claim, bool has_devices, struct strlist *ret)
+void holders_find(
+	const struct statd *s, const struct claim *claim, bool has_devices, struct strlist *ret)
 {
 	struct search search = {.s = s, .keys = ret};
 	cleanup_strlist struct strlist devices = {0};

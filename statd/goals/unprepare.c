@@ -42,7 +42,8 @@ static void choose(struct goal *g)
 	struct unprepare *u = unprepare_of(g);
 
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, u->ref.uid) {
-		u->ends_with_pod = alloc_row_of(at)->pod_claim_name || alloc_row_of(at)->is_of_limit.v;
+		u->ends_with_pod =
+			alloc_row_of(at)->pod_claim_name || alloc_row_of(at)->is_of_limit.v;
 		(void)goal_add(g, at->key, AIM_FREE);
 	}
 	u->had_monitors = claim_has_monitors(g->s, u->ref.uid);

@@ -20,7 +20,7 @@
 #include "statd/slices/slice_limits.h"
 
 /* With many pools, a pool is expensive when its first free device is so many turns back. */
-#define MAX_TURNS 9
+#define MAX_TURNS       9
 #define TURNS_PER_CLAIM 2
 
 struct pool_count {

@@ -48,7 +48,8 @@ static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
 		for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 			cleanup_ip_set struct ip_set part = ip_set_of_family(&both, is_v6);
 
-			if (part_has_room(ip_set_count(&part), ip_set_count_common(&part, &reported)))
+			if (part_has_room(
+				    ip_set_count(&part), ip_set_count_common(&part, &reported)))
 				ip_set_remove(&freed, &part);
 		}
 	}

@@ -11,10 +11,10 @@
 #include "operatord/ledger_plan.h"
 #include "operatord/rollout.h"
 
-#define SMALLEST   1250
-#define TIMES      5
-#define REPORTS    200
-#define WRITES     16 /* NodeConfigs between two decisions */
+#define SMALLEST 1250
+#define TIMES    5
+#define REPORTS  200
+#define WRITES   16 /* NodeConfigs between two decisions */
 
 struct cluster {
 	struct world w;
@@ -36,7 +36,8 @@ static bool tell(struct cluster *c, enum source source, json_t *object)
 
 static void decide(struct cluster *c)
 {
-	const struct rollout_limits limits = {.max_busy = 10, .is_percent = true, .deadline_ms = UINT32_MAX};
+	const struct rollout_limits limits = {
+		.max_busy = 10, .is_percent = true, .deadline_ms = UINT32_MAX};
 
 	world_plan(&c->w);
 	(void)division_decide(&c->w, 0, 0);
@@ -50,7 +51,8 @@ static void write_ledger(struct cluster *c)
 		unsigned pages[LEDGER_PAGES];
 
 		c->head_bytes = strlen(head);
-		(void)tell(c, SOURCE_LEDGER, json_pack("{s{} s{ss}}", "metadata", "data", LEDGER_KEY, head));
+		(void)tell(c, SOURCE_LEDGER,
+			json_pack("{s{} s{ss}}", "metadata", "data", LEDGER_KEY, head));
 		for (size_t n = ledger_plan_folds(&c->w, LEDGER_PAGES, pages); n-- > 0;) {
 			cleanup_free char *text = ledger_plan_page(&c->w, pages[n]);
 
@@ -68,13 +70,16 @@ static json_t *node_config_of(const struct row *row, bool has_pod)
 	char address[IP_TEXT_SIZE];
 
 	for (size_t i = 0; i < row->owner->spec.n_entries; i++)
-		(void)json_array_append_new(networks, json_pack("{ss}", "name", row->owner->spec.entries[i].name));
-	return json_pack("{s{ss si} so s{si s[s*] s[{ss ss} {ss ss} {ss ss} {ss ss so}]}}", "metadata", "name",
-		row->name, "generation", 1, "spec", variant_render(row->variant, &row->holding.part), "status",
+		(void)json_array_append_new(
+			networks, json_pack("{ss}", "name", row->owner->spec.entries[i].name));
+	return json_pack("{s{ss si} so s{si s[s*] s[{ss ss} {ss ss} {ss ss} {ss ss so}]}}",
+		"metadata", "name", row->name, "generation", 1, "spec",
+		variant_render(row->variant, &row->holding.part), "status",
 		"observedGeneration", 1, STATUS_IN_USE,
-		has_pod ? ip_format(row->holding.part.v[0].first, address) : NULL, "conditions", "type",
-		"Accepted", "status", "True", "type", "Applied", "status", "True", "type", CONDITION_ADDRESSES,
-		"status", "True", "type", CONDITION_OFFERED, "status", "True", CONDITION_NETWORKS, networks);
+		has_pod ? ip_format(row->holding.part.v[0].first, address) : NULL, "conditions",
+		"type", "Accepted", "status", "True", "type", "Applied", "status", "True",
+		"type", CONDITION_ADDRESSES, "status", "True", "type", CONDITION_OFFERED,
+		"status", "True", CONDITION_NETWORKS, networks);
 }
 
 static void install(struct cluster *c)
@@ -84,7 +89,8 @@ static void install(struct cluster *c)
 	decide(c);
 	write_ledger(c);
 	FOR_EACH_NODE (row, &c->w) {
-		if (row->step != STEP_CREATE || row->holding.part.n < 2 * row->owner->spec.n_entries)
+		if (row->step != STEP_CREATE ||
+			row->holding.part.n < 2 * row->owner->spec.n_entries)
 			abort();
 		(void)tell(c, SOURCE_OBJECTS, node_config_of(row, false));
 		if (++n % WRITES == 0)
@@ -130,7 +136,8 @@ static json_t *scattered_addresses(size_t node)
 
 	return json_pack("[{ss so} {ss so}]", "type", "InternalIP", "address",
 		json_sprintf("10.%zu.%zu.%zu", host >> 16, host >> 8 & 255, host & 255), "type",
-		"InternalIP", "address", json_sprintf("fd00::%zx:%zx", host >> 16, host & 0xffff));
+		"InternalIP", "address",
+		json_sprintf("fd00::%zx:%zx", host >> 16, host & 0xffff));
 }
 
 static void add_objects(struct cluster *c, size_t n_nodes, size_t n_networks, bool is_scattered)
@@ -139,16 +146,18 @@ static void add_objects(struct cluster *c, size_t n_nodes, size_t n_networks, bo
 
 	for (size_t i = 0; i < n_networks; i++)
 		(void)json_array_append_new(networks,
-			json_pack("{so so s[{so}]}", "name", json_sprintf("net%zu", i), "subnet",
-				json_sprintf("%zu.0.0.0/11", 10 + i), "ranges", "subnet",
-				json_sprintf("fd00:%zx::/64", i)));
+			json_pack("{so so s[{so}]}", "name", json_sprintf("net%zu", i),
+				"subnet", json_sprintf("%zu.0.0.0/11", 10 + i), "ranges",
+				"subnet", json_sprintf("fd00:%zx::/64", i)));
 	(void)tell(c, SOURCE_CONFIGS,
-		json_pack("{s{ss} s{s{so}}}", "metadata", "name", "all", "spec", "spec", "networks", networks));
+		json_pack("{s{ss} s{s{so}}}", "metadata", "name", "all", "spec", "spec",
+			"networks", networks));
 	for (size_t i = 0; i < n_nodes; i++)
 		(void)tell(c, SOURCE_NODES,
 			json_pack("{s{so} s{so*}}", "metadata", "name",
-				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40), "status",
-				"addresses", is_scattered ? scattered_addresses(i) : NULL));
+				json_sprintf("worker-%zu.rack-%zu.example.com", i, i / 40),
+				"status", "addresses",
+				is_scattered ? scattered_addresses(i) : NULL));
 	world_synced(&c->w, SOURCE_LEDGER, "0");
 }
 
@@ -170,8 +179,8 @@ static void measure(size_t n_nodes, size_t n_networks, bool is_scattered)
 		largest = MAX(largest, c.page_bytes[i]);
 	}
 	printf("%zu %zu %d %llu %llu %llu %zu %zu %zu\n", n_nodes, n_networks, is_scattered,
-		(unsigned long long)first, (unsigned long long)report, (unsigned long long)division,
-		bytes, largest, mallinfo2().uordblks >> 10);
+		(unsigned long long)first, (unsigned long long)report,
+		(unsigned long long)division, bytes, largest, mallinfo2().uordblks >> 10);
 	world_fini(&c.w);
 }
 

@@ -348,14 +348,16 @@ def plan(report, _chosen):
                  [[str(nodes), configs, took / 1e6, took // nodes] for nodes, configs, took in rows])
 
 
-def division(report, _chosen):
-    """How long operatord computes for the division of a range."""
-    printed = subprocess.run([procs_module.BUILD / "tests/bench/division"], check=True, capture_output=True, text=True).stdout
+def division(report, chosen):
+    """How operatord's own work grows with the nodes."""
+    argv = [procs_module.BUILD / "tests/bench/division", *["small"] * chosen.smoke]
+    printed = subprocess.run(argv, check=True, capture_output=True, text=True).stdout
     rows = [[int(word) for word in line.split()] for line in printed.splitlines()]
-    report.table("division", "one range of each family, divided by operatord; without the writes of the API server",
-                 ["nodes", "first ms", "ns/node", "later ms", "ledger KiB"],
-                 [[f"{nodes} in the ranges" if scattered else str(nodes), first / 1e6, first // nodes, later / 1e6, size >> 10]
-                  for nodes, first, later, size, scattered in rows])
+    report.table("division", "operatord's own code with dual-stack networks, without an API server",
+                 ["nodes", "networks", "install ms", "us/node", "report us", "division ms", "ledger KiB", "largest KiB", "heap KiB"],
+                 [[f"{nodes} in the ranges" if scattered else str(nodes), networks, first / 1e6, first // nodes // 1000, one / 1e3,
+                   later / 1e6, size >> 10, largest >> 10, heap]
+                  for nodes, networks, scattered, first, one, later, size, largest, heap in rows])
 
 
 ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "rails": eight_rails, "cluster": cluster,

@@ -6,14 +6,18 @@ after it. NETCLAIM_CLUSTER_VERSIONS says which versions; if it is not set, the n
 are built.
 """
 import os
+import shlex
+import subprocess
 
 import pytest
 
 import controlplane
 import faults
 import servers
+from cluster_netclaim import ClusterNetclaim
 from operator_netclaim import OperatorNetclaim
 from played_nodes import PlayedNodes
+from procs import ROOT
 
 # off by default in the oldest version that we support, and needed for what the tests are about
 FEATURE_GATES = {"DRAConsumableCapacity": True, "DRAExtendedResource": True}
@@ -103,3 +107,35 @@ def played(cluster, procs, rundir):
     procs.finish()
     procs.all.clear()
     operator.clean()
+
+
+@pytest.fixture
+def real_node(played, cluster, procs, rundir):
+    """A ClusterNetclaim among the played nodes; real_node.start() starts it."""
+    (rundir / "node").mkdir()
+    made = ClusterNetclaim(procs, rundir / "node", cluster)
+    yield made
+    if hasattr(made, "plugin"):
+        made.plugin.close()
+
+
+@pytest.fixture
+def plugin(cluster, tmp_path):
+    """Runs kubectl netclaim as an administrator, and returns its output."""
+    kubectl = tmp_path / "kubectl"
+    kubectl.write_text(
+        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
+    )
+    kubectl.chmod(0o755)
+    access = cluster.kubeconfig(
+        tmp_path / "access", certificate=cluster.authority.client("root", ["system:masters"])
+    )
+
+    def run(words, status=0):
+        argv = [ROOT / "k8s/kubectl-netclaim", *words.split(), "--kubeconfig", access]
+        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+        done = subprocess.run(argv, capture_output=True, text=True, check=False, env=environment)
+        assert done.returncode == status, done.stderr
+        return done.stdout + done.stderr
+
+    return run

@@ -9,6 +9,7 @@
 """
 import contextlib
 import http.client
+import json
 
 import yaml
 
@@ -96,6 +97,19 @@ class OperatorNetclaim:
                         content_type="application/json-patch+json")
 
     # --- what has become of them
+
+    def ledger_texts(self):
+        """Of the head and the pages, by the name of the ConfigMap."""
+        found = self.cluster.items(LEDGER_AND_PAGES)
+        return {one["metadata"]["name"]: one["data"]["parts.json"] for one in found if one.get("data")}
+
+    def ledger(self):
+        """The holding of each node."""
+        maps = {name: json.loads(text) for name, text in self.ledger_texts().items()}
+        head, holdings = maps.get("netclaim-addresses", {"nodes": {}}), {}
+        for page in head.get("pages", ()):
+            holdings |= maps[f"netclaim-addresses-{page}"]["nodes"]
+        return {name: holding for name, holding in (holdings | head["nodes"]).items() if holding}
 
     def owners(self):
         return {found["metadata"]["name"]: found["spec"]["pools"][0]["name"] for found in self.cluster.items(NODES)}

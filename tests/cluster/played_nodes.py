@@ -10,7 +10,7 @@ import ipaddress
 import json
 
 from controlplane import MERGE_PATCH
-from operator_netclaim import CONFIGS, LEDGER, NODES
+from operator_netclaim import CONFIGS, NODES
 from procs import wait_for
 
 TAINT = {"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}
@@ -152,10 +152,8 @@ class PlayedNodes(dict):
         self.wait(lambda: network not in self[name].waiting)
 
     def ledger(self):
-        text = (self.cluster.get(LEDGER) or {}).get("data", {}).get("parts.json", '{"nodes": {}}')
         spans = {
-            n: h.get("part", []) + h.get("retired", [])
-            for n, h in json.loads(text)["nodes"].items()
+            n: h.get("part", []) + h.get("retired", []) for n, h in self.operator.ledger().items()
         }
         return {name: set().union(*map(span, found)) for name, found in spans.items()}
 

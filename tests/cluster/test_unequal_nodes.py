@@ -3,44 +3,18 @@
 
 import itertools
 import json
-import os
-import shlex
 import subprocess
 import time
 
-import pytest
-
-import servers
 from manifest_cases import CLUSTER_CONFIGS
 from operator_netclaim import LEDGER, NODES, USER
 from played_nodes import REFUSED, TAINT, part_of, span
-from procs import BUILD, ROOT
+from procs import BUILD
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-209"}
 DNS = {"name": "dns", "address": "192.168.1.200/24"}
 STORAGE = {"name": "storage", "parent": "eth1", "subnet": "10.7.0.0/24"}
-
-
-@pytest.fixture
-def plugin(cluster, tmp_path):
-    kubectl = tmp_path / "kubectl"
-    kubectl.write_text(
-        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
-    )
-    kubectl.chmod(0o755)
-    access = cluster.kubeconfig(
-        tmp_path / "access", certificate=cluster.authority.client("root", ["system:masters"])
-    )
-
-    def run(words, status=0):
-        argv = [ROOT / "k8s/kubectl-netclaim", *words.split(), "--kubeconfig", access]
-        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
-        done = subprocess.run(argv, capture_output=True, text=True, check=False, env=environment)
-        assert done.returncode == status, done.stderr
-        return done.stdout + done.stderr
-
-    return run
 
 
 def start(played, *networks, nodes="ab"):

@@ -32,6 +32,7 @@ class Walk:
             "subnet": f"10.{net}.0.0/24",
             "range": ends,
             "count": self.rng.randint(60, 64),
+            "shared": self.rng.random() < 0.5,
         }
         return entry | ({"nodeSelector": {"rack": rack}} if rack else {}) | more
 
@@ -110,7 +111,7 @@ class Walk:
 
     def is_served(self, machine, taken):
         def counts(entries):
-            return {name: entry["count"] for name, entry in entries.items()}
+            return {name: (entry["count"], entry["shared"]) for name, entry in entries.items()}
 
         entries = self.entries_of(machine)
         fixed = {"lan": {FIXED}} if "dns" in entries else {}

@@ -1,14 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """One node with the real daemons among played ones: what it reports, and what its pods are told."""
 
-from concurrent.futures import ThreadPoolExecutor
-
 import pytest
 
-import mprpc
-from cluster_netclaim import ClusterNetclaim
 from played_nodes import REFUSED, TAINT
 from procs import wait_for
+from real_node import refusals, start
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-192.168.1.250"}
@@ -18,44 +15,8 @@ pytestmark = pytest.mark.needs_root
 
 
 @pytest.fixture
-def node(played, cluster, procs, rundir):
-    (rundir / "node").mkdir()
-    made = ClusterNetclaim(procs, rundir / "node", cluster)
-    yield made
-    if hasattr(made, "plugin"):
-        made.plugin.close()
-
-
-def start(node, played, world, *networks, wait=30):
-    played.configure(*networks)
-    played.operator.start("operatord", "--max-unavailable", 1)
-    node.start_statd("--prepare-wait", str(wait))
-    node.start_netnsd(via=world.node.inside())
-    node.start_macvlan(via=world.node.inside())
-    node.start_draplugind()
-    node.plugin = node.kubelet()
-    node.plugin.register()
-    played.wait(lambda: node.published() and node.conditions())
-    for network in networks:
-        node.template(network["name"], network["name"])
-
-
-def refusals(node, played, network, names):
-    """Of pods that start at once."""
-
-    def prepare(name):
-        try:
-            node.hook.call(
-                "claim.prepare", node.ref(node.pod_with_claim(name, network)), timeout=60
-            )
-        except mprpc.Error as e:
-            return str(e)
-        return ""
-
-    with ThreadPoolExecutor(len(names)) as pool:
-        results = [pool.submit(prepare, name) for name in names]
-        played.wait(lambda: all(result.done() for result in results))
-    return "".join(result.result() for result in results)
+def node(real_node):
+    return real_node
 
 
 def test_lack_of_a_new_network_and_loss_of_an_old_one(node, played, world):

@@ -98,6 +98,8 @@ def test_defaults_of_a_release(helm, version, tmp_path):
         ("ranges: [{subnet: 'fd00::/64', rangeStart: 'fd00::5/64'}]", "rangeStart"),
         ("vlan: '20'", "vlan"),
         ("vlan: 4095", "vlan"),
+        ("{shared: true, type: sriov, parent: eth1}", "a device of its own"),
+        ("{shared: true, mode: passthru}", "a device of its own"),
     ],
 )
 def test_mistake_is_not_installed(helm, line, hint):
@@ -147,3 +149,37 @@ def test_options_of_the_operator(helm):
 
 def test_unknown_field_of_node_config_is_left_to_the_api_server(helm):
     assert "comment: mine" in rendered(helm, LAN + "nodeConfig: {comment: mine}")
+
+
+def test_shared_networks(helm):
+    objects = yaml.safe_load_all(rendered(helm, LAN + "sharedNetworks: true\n"))
+    (config,) = (one for one in objects if one and one["kind"].endswith("ClusterConfig"))
+    assert config["spec"]["spec"]["sharedNetworks"] is True
+    assert rendered(helm, LAN + "sharedNetworks: false\n") == rendered(helm, LAN)
+
+
+@pytest.mark.parametrize(
+    "count, each, more, is_advised",
+    [
+        (4, {}, {}, True),
+        (3, {}, {}, False),
+        (4, {"count": 8}, {}, False),
+        (4, {"shared": False}, {}, False),
+        (4, {}, {"sharedNetworks": False}, False),
+        (4, {}, {"sharedNetworks": True}, False),
+    ],
+)
+def test_notes_and_check_advise_shared_networks(helm, count, each, more, is_advised, tmp_path):
+    values = json.dumps({"networks": [{"name": f"n{i}"} | each for i in range(count)]} | more)
+    chart = shutil.copytree(K8S, tmp_path / "chart")
+    notes = (chart / "templates/NOTES.txt").read_text()
+    shown = (
+        f'{{{{- define "notes" }}}}{notes}{{{{ end }}}}notes: {{{{ include "notes" . | quote }}}}'
+    )
+    (chart / "templates/shown.yaml").write_text(shown)  # helm template prints no notes
+    options = "--kube-version=1.36.0", "--values=-"
+    done = with_input(values, helm_path(helm), "template", "netclaim", chart, *options)
+    assert "resources.limits" in done.stdout, done.stderr
+    checked = with_input(values, BUILD / "statctl", "check", "--strict", "-")
+    assert checked.returncode == 0, checked.stderr
+    assert ["saves most" in text for text in (done.stdout, checked.stderr)] == [is_advised] * 2

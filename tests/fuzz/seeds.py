@@ -379,6 +379,7 @@ def world():
     ledger = json.dumps({"version": 1, "nodes": {"n1": {"part": ["10.30.0.2-10.30.0.5"]}}})
     write("world", "divided", node + event(1, 0, "c1", spec={"spec": divided}) + event(4, 0, "netclaim-addresses", data={"parts.json": ledger})
           + event(2, 0, "n1", spec=divided, status={"observedGeneration": 1, "addressesInUse": ["10.30.0.2"]}) + event(0, 2, "n1"))
+    write("ledger", "pages", json.dumps({"version": 2, "nodes": {"n1": {}}, "pages": {"0": 17, "127": 9}}).encode())
     write("world", "conflict", node + config + event(1, 0, "c2", spec={"spec": spec}) + event(1, 2, "c1"))
     write("world", "bad-selector", node + event(1, 0, "c1", spec={"nodeSelector": {"matchExpressions": [
         {"key": "-", "operator": "Near", "values": [1]}]}, "spec": spec}) + made + event(0, 2, "n1"))

@@ -54,6 +54,14 @@ class Use:
         self.claim.write()
         return self
 
+    def book_shared(self):
+        """Takes one interface of each device of a shared network, as the scheduler does."""
+        for result in self.claim.object["status"]["allocation"]["devices"]["results"]:
+            if result["device"].endswith("-shared"):
+                result |= {"shareID": str(uuid.uuid4()), "consumedCapacity": {"interfaces": "1"}}
+        self.claim.write()
+        return self
+
     def _call(self, method, *arguments):
         return self.node.hook.call(method, *arguments, timeout=patient(30))
 

@@ -86,7 +86,7 @@ def fields_of(network, kind):
     segment, has_ipv6 = SEGMENTS[network["name"]], "ranges" in network
     fields = FILTERS | {"antiSpoofing": [True, True, False], "routes": routes_of(segment, has_ipv6)}
     if kind == "macvlan":
-        fields["hostAccess"] = [True, True, False]
+        fields["hostAccess"] = fields["shared"] = [True, True, False]
     if "subnet" in network:
         fields["gateway"] = [segment.ipv4(1), segment.ipv4(3)]
         fields["range"] = [f"{segment.ipv4(n)}-{segment.ipv4(n + 19)}" for n in (200, 220)]

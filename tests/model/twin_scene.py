@@ -176,7 +176,7 @@ class Scene(contextlib.ExitStack):
         )
 
     def rows_of(self, pod):
-        return [row for row in self.node.rows() if row["DeviceName"] in pod.devices]
+        return [row for row in self.node.rows() if row["ClaimUID"] == pod.use.claim.uid]
 
     def is_attached(self, pod):
         return all(
@@ -209,7 +209,8 @@ class Scene(contextlib.ExitStack):
         taken = [row["DeviceName"] for row in self.node.rows()]
         for network in networks:
             parent = self.parents[network]
-            name = next((d for d in parent.devices() if d in offered and d not in taken), None)
+            free = [d for d in parent.devices() if d not in taken] + [f"{network}-shared"]
+            name = next((d for d in free if d in offered), None)
             attributes = offered[name]["attributes"] if name else {}
             shown = attributes.get("parentIfName") or attributes.get("pfName")
             if shown != {"string": parent.name}:
@@ -225,7 +226,7 @@ class Scene(contextlib.ExitStack):
             pod.devices = self._free_devices(networks)
             if not pod.devices:
                 return False
-            pod.use = Use(self.node, pod.devices, parameters)
+            pod.use = Use(self.node, pod.devices, parameters).book_shared()
             pod.use.pod = Pod(self.world.node, network=self.world.network)
             try:
                 pod.use.prepare()

@@ -477,7 +477,7 @@ END_TEST
 /* A value for each field of a network, and the other fields that it needs. */
 static const char network_examples[] =
 	"{'name': ['other', {}], 'type': ['ipvlan', {}], 'parent': ['eth1', {}],"
-	" 'vlan': [5, {}], 'count': [3, {}], 'subnet': ['10.0.0.0/24', {}],"
+	" 'vlan': [5, {}], 'count': [3, {}], 'shared': [true, {}], 'subnet': ['10.0.0.0/24', {}],"
 	" 'range': ['10.0.0.5-9', {'subnet': '10.0.0.0/24'}],"
 	" 'exclude': [['10.0.0.5'], {'subnet': '10.0.0.0/24'}],"
 	" 'address': ['10.0.0.5/24', {}], 'gateway': ['10.0.0.1', {'subnet': '10.0.0.0/24'}],"

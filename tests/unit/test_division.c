@@ -142,7 +142,8 @@ static bool write_object(struct node *n)
 	struct row *row;
 
 	HASH_FIND_STR(t.w.rows, n->name, row);
-	if (!row || row->step == STEP_NONE || row->step == STEP_ADDRESSES) /* only annotations */
+	if (!row || row->step == STEP_NONE ||
+		row->step == STEP_ADDRESSES) /* only annotations */
 		return false;
 	if (row->step == STEP_CREATE || row->step == STEP_REPLACE)
 		store(n, variant_render(row->variant, &row->holding.part));
@@ -164,7 +165,8 @@ static char *results(void)
 	for (const struct config *c = t.w.configs; c; c = c->hh.next)
 		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
 			buf_printf(&text, " %zu short, %zu free, %zu retired: %s", s->n_short,
-				(size_t)s->n_free, (size_t)s->n_retired, s->shortage ? s->shortage : "");
+				(size_t)s->n_free, (size_t)s->n_retired,
+				s->shortage ? s->shortage : "");
 	return buf_take(&text);
 }
 
@@ -209,8 +211,8 @@ static json_t *addresses_condition(const struct node *n)
 
 	return json_pack("{ss ss so* so*}", "type", CONDITION_ADDRESSES, "status",
 		count ? "False" : "True", CONDITION_SUBNETS,
-		count && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL, CONDITION_WAITING,
-		n->n_waiting ? json_pack("{si}", "net", count) : NULL);
+		count && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL,
+		CONDITION_WAITING, n->n_waiting ? json_pack("{si}", "net", count) : NULL);
 }
 
 /* The node sees its NodeConfig, and reports. */
@@ -905,7 +907,8 @@ int main(void)
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
 	tcase_add_loop_test(tests, one_node_can_use_the_whole_range, 0, 2);
-	tcase_add_loop_test(tests, burst_gets_its_addresses_in_one_round, 0, ARRAY_SIZE(bursts));
+	tcase_add_loop_test(
+		tests, burst_gets_its_addresses_in_one_round, 0, ARRAY_SIZE(bursts));
 	tcase_add_test(tests, burst_in_a_scattered_range);
 	tcase_add_test(tests, node_that_lies_about_its_pods_takes_few_addresses);
 	tcase_add_test(tests, pods_in_a_part_with_room_need_no_division);

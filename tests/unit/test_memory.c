@@ -28,7 +28,7 @@
 #define N_DEVICES 4096
 #define N_ALLOCS  1000
 
-#define MAX_DUMMY_ROW   416  /* bytes: a name, its state and two attributes */
+#define MAX_DUMMY_ROW   432  /* bytes: a name, its state and two attributes */
 #define MAX_VF_ROW      700  /* a state of 200 bytes and six attributes of 250 */
 #define MAX_ALLOC_ROW   1330 /* such a device, two UIDs, a sandbox's id, and what its interface is like */
 #define MAX_VF_UNPACKED 640  /* a device of a message that was read */
