@@ -155,6 +155,10 @@ these names only with _honor\_labels_.
 	1 if statd accepts claims and pods, otherwise 0. *statctl status* shows what is
 	missing. Absent on a node without a configuration and without claims.
 
+*netclaim_config_fields_hidden* (gauge)
+	1 while the API server hides fields of the node's configuration, because
+	another CRD has replaced netclaim's. *statctl status* names the fields.
+
 *netclaim_daemon_connected*{daemon} (gauge)
 	1 if this daemon of netclaim is connected to statd, otherwise 0. Only daemons that
 	the configuration needs are listed.

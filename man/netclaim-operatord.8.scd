@@ -242,6 +242,9 @@ when a selected pod runs.
 *netclaim_operator_stopped*{config} (gauge)
 	1 if no further node gets a changed ClusterConfig, because one does not run it.
 
+*netclaim_operator_fields_hidden*{config} (gauge)
+	1 while the CRDs lack fields that a ClusterConfig uses.
+
 *netclaim_operator_addresses_free*{config,pool,family} (gauge)
 	Addresses of an address pool that no node has. _family_ is _ipv4_ or _ipv6_.
 

@@ -77,8 +77,12 @@ static void count(struct pass *p, struct row *row)
 {
 	struct config *c = row->owner;
 
+	if (row->unstorable && (!c || row_is_current(row)))
+		free(take_ptr(row->unstorable));
 	if (!c)
 		return;
+	if (row->unstorable)
+		c->unstorable = row_first_by_name(c->unstorable, row);
 	c->tally.selected++;
 	c->tally.down += row->is_down;
 	if (row->has_spec || row_is_current(row)) {
@@ -152,9 +156,12 @@ static enum step decide(struct pass *p, const struct row *row)
 	}
 	if (!row->owner)
 		return decide_without_owner(row);
+	/* The CRD lacks a field. One node finds out when that is over; any other write could erase the field. */
+	if (row->owner->unstorable && row->owner->unstorable != row)
+		return STEP_NONE;
 	if (!row->exists)
 		return STEP_CREATE;
-	if (row_is_current(row) || !may_change(p, row))
+	if (row_is_current(row) || (!row->unstorable && !may_change(p, row)))
 		return row_needs_part(row) || row->lacks_services || !str_equal(row->shortages, row->wanted_shortages)
 			? STEP_ADDRESSES : STEP_NONE;
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;
@@ -173,7 +180,7 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->tally = (struct tally){0};
-		c->obstacle = c->awaited = c->degraded = NULL;
+		c->obstacle = c->unstorable = c->awaited = c->degraded = NULL;
 	}
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		count(&p, row);

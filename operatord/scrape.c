@@ -39,6 +39,12 @@ static void put_stopped(const struct scraping *to)
 		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || c->spec.invalid);
 }
 
+static void put_fields_hidden(const struct scraping *to)
+{
+	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
+		metric_put(to->out, to->metric, VALUES(c->name), c->hidden || c->unstorable);
+}
+
 /* Entries of one network share its name, and their supplies are added up. With once_per_range,
  * those with the same ranges count once. */
 static void put_supply(const struct scraping *to, const struct config *c, const struct supply *first,
@@ -164,6 +170,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
 			 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
 			.put = put_stopped},
+		{{"netclaim_operator_fields_hidden", METRIC_GAUGE, {"config"},
+			 "Whether the CRDs lack fields that a ClusterConfig uses."},
+			.put = put_fields_hidden},
 		{{"netclaim_operator_addresses_free", METRIC_GAUGE, {"config", "pool", "family"},
 			 "Addresses of an address pool that no node has."},
 			.put = put_free},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status.h"
 
+#include "common/kube/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/network_status.h"
 #include "operatord/rollout.h"
@@ -66,6 +67,12 @@ static char *obstacle_text(const struct row *row)
 								: "does not run the configuration in time");
 }
 
+char *status_explain_unstorable(const struct config *c)
+{
+	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields (%s). Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
+		c->unstorable->name, c->unstorable->unstorable);
+}
+
 /* *ret_text has the message, the caller's. */
 static struct wanted rollout_condition(const struct config *c, const char *ledger_problem, char **ret_text)
 {
@@ -78,6 +85,9 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 		wanted.reason = "Conflict";
 		*ret_text = xasprintf("node %s belongs to %s, which is older", c->contested->name,
 			c->contested->owner ? c->contested->owner->name : "another configuration");
+	} else if (c->unstorable) {
+		wanted.reason = REASON_FIELDS_HIDDEN;
+		*ret_text = status_explain_unstorable(c);
 	} else if (ledger_problem && c->spec.n_supplies > 0) {
 		wanted.reason = "AddressesNotDivided";
 		*ret_text = xstrdup(ledger_problem);
@@ -142,7 +152,7 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 {
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
 	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
-	json_t *conditions = json_object_get(status, "conditions");
+	json_t *conditions = json_object_get(status, "conditions"), *own;
 	cleanup_free char *text = NULL;
 	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
 	cleanup_buf struct buf shortage = BUF_INIT;
@@ -154,6 +164,8 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 	}
 	set_condition(conditions, &conflict, c->generation, wall_now_ms);
 	set_condition(conditions, &rollout, c->generation, wall_now_ms);
+	own = json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT));
+	(void)(c->fields ? json_object_set(own, CONDITION_FIELDS, c->fields) : json_object_del(own, CONDITION_FIELDS));
 	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
 	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	(void)json_object_set_new(status, "nodes",

@@ -14,6 +14,7 @@
 
 #include "common/base/log.h"
 #include "common/kube/network_addresses.h"
+#include "common/kube/own_fields.h"
 #include "common/record/json_member.h"
 
 #define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"
@@ -38,6 +39,12 @@ JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, 
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
+JSON_MASK(managed_conditions_mask, {"f:conditions", NULL});
+JSON_MASK(managed_status_mask, {"f:status", &managed_conditions_mask});
+JSON_MASK(managed_fields_mask, {"fieldsV1", &managed_status_mask});
+JSON_MASK(cluster_metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
+	{"creationTimestamp", NULL}, {"managedFields", &managed_fields_mask});
+JSON_MASK(cluster_config_mask, {"metadata", &cluster_metadata_mask}, {"spec", NULL}, {"status", NULL});
 JSON_MASK(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
 JSON_MASK(address_mask, {"type", NULL}, {"address", NULL});
@@ -52,6 +59,8 @@ const struct json_mask *world_mask(enum source source)
 		return &ledger_mask;
 	if (source == SOURCE_SERVICES)
 		return services_mask;
+	if (source == SOURCE_CONFIGS)
+		return &cluster_config_mask;
 	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
 }
 
@@ -97,6 +106,7 @@ static void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
+	free(row->unstorable);
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	node_status_fini(&row->status);
@@ -308,6 +318,8 @@ static void config_clear(struct config *c)
 	node_spec_fini(&c->spec);
 	free(c->invalid);
 	selector_fini(&c->selector);
+	json_decref(c->fields);
+	json_decref(c->guard);
 }
 
 static void config_free(struct world *w, struct config *c)
@@ -317,6 +329,7 @@ static void config_free(struct world *w, struct config *c)
 	config_clear(c);
 	json_decref(c->status);
 	free(c->name);
+	free(c->hidden);
 	free(c);
 	w->replan = w->has_new_specs = true;
 }
@@ -335,6 +348,8 @@ static void read_spec(struct config *c, const json_t *object)
 	c->uid = xstrdup(text_at(metadata_of(object), "uid"));
 	c->created = xstrdup(text_at(metadata_of(object), "creationTimestamp"));
 	node_spec_init(&c->spec, json_object_get(spec, "spec"));
+	c->fields = own_fields_of(json_object_get(spec, "spec"));
+	c->guard = own_fields_guard(json_object_get(spec, "spec"), "/spec/spec");
 	c->whole_hash = json_hash(spec);
 	c->invalid = NULL;
 	if (selector_init(&c->selector, json_object_get(spec, "nodeSelector"), &err) == 0)
@@ -344,22 +359,40 @@ static void read_spec(struct config *c, const json_t *object)
 		"invalid node selector: the configuration applies to no node");
 }
 
+static void check_fields(struct config *c, const json_t *object, bool is_same_generation)
+{
+	cleanup_free char *before = c->hidden, *text = NULL;
+
+	c->hidden = own_fields_hidden(object, json_object_get(json_object_get(object, "spec"), "spec"), CONDITION_ROLLOUT,
+		is_same_generation ? c->fields : NULL);
+	if (c->hidden && !before) {
+		text = own_fields_explain(CLUSTER_KIND, c->name, c->hidden);
+		LOG(ERROR, NO_FIELDS, "%s. " UNTIL_FIELDS_RETURN, text);
+	} else if (before && !c->hidden) {
+		LOG(INFO, FIELDS(F("config", c->name)), "the configuration is complete again");
+	}
+}
+
 static void config_event(struct world *w, const char *name, const json_t *object)
 {
+	const int64_t generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	struct config *c = config_find(w, name);
-	const char *uid = text_at(metadata_of(object), "uid");
+	bool is_known;
 
 	if (!c) {
 		c = NEW(struct config, .name = xstrdup(name));
 		HASH_ADD_KEYPTR(hh, w->configs, c->name, strlen(c->name), c);
 	}
+	is_known = str_equal(c->uid, text_at(metadata_of(object), "uid"));
+	check_fields(c, object, is_known && c->generation == generation);
 	/* another spec has the same generation if the API server's data was restored from a backup */
-	if (!str_equal(c->uid, uid) || c->whole_hash != json_hash(json_object_get(object, "spec"))) {
+	if (!is_known || (!c->hidden && c->whole_hash != json_hash(json_object_get(object, "spec")))) {
 		read_spec(c, object);
 		w->replan = w->has_new_specs = true;
 	}
 	c->version = version_of(object);
-	c->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
+	if (!c->hidden || !is_known)
+		c->generation = generation;
 	json_decref(c->status);
 	c->status = json_deep_copy(json_object_get(object, "status"));
 	c->present = json_hash(c->status);
@@ -452,6 +485,14 @@ bool world_is_synced(const struct world *w)
 {
 	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
 	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_READINESS]);
+}
+
+bool world_has_hidden_fields(const struct world *w)
+{
+	for (const struct config *c = w->configs; c; c = c->hh.next)
+		if (c->hidden)
+			return true;
+	return false;
 }
 
 void world_drop_unused(struct world *w)

@@ -24,8 +24,12 @@
 
 #define CILIUM_VERSION "cilium.io/v2alpha1"
 #define NODE_KIND      "CiliumNetworkDriverNodeConfig"
+#define CLUSTER_KIND   "CiliumNetworkDriverClusterConfig"
 #define NODE_CONFIGS   "ciliumnetworkdrivernodeconfigs"
 #define CLUSTER_CONFIGS "ciliumnetworkdriverclusterconfigs"
+
+#define CONDITION_ROLLOUT "RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
+#define UNTIL_FIELDS_RETURN "Until then the operator changes nothing, and no node gets more addresses"
 
 enum source {
 	SOURCE_NODES,
@@ -117,6 +121,7 @@ struct row {
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
 	uint64_t facts;       /* division_facts_of() at the last division */
+	char *unstorable;     /* the server's message if it does not know a field of that spec, or NULL */
 	bool recreate; /* the server does not let this NodeConfig become what it should be */
 	enum step step;
 	struct write write;
@@ -133,6 +138,9 @@ struct config {
 	char *invalid;  /* what is wrong with the selector; NULL: nothing */
 	json_t *status; /* NULL: none */
 	uint64_t present; /* its hash */
+	json_t *fields, *guard; /* own_fields_of() the spec, and own_fields_guard() */
+	char *hidden;           /* the names of the fields that the server hides, or NULL */
+	bool has_told;          /* by an Event, of hidden or unstorable */
 	bool seen;
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,
@@ -148,6 +156,7 @@ struct config {
 		size_t down, down_behind; /* nodes that are not Ready, and those of them without the spec */
 	} tally;
 	const struct row *obstacle; /* a node that keeps the others from getting the spec; NULL: none */
+	const struct row *unstorable; /* the first node by name that has this problem, or NULL */
 	const struct row *awaited;  /* the first busy node by name, or NULL */
 	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */
 	uint64_t counts_ms; /* before this time the status is not written for its counts alone */
@@ -226,6 +235,8 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 const struct json_mask *world_mask(enum source source);
 
 bool world_is_synced(const struct world *w);
+/* Whether the server hides fields of a ClusterConfig. The operator may then know too little to write anything. */
+bool world_has_hidden_fields(const struct world *w);
 /* Creates the row if there is none. */
 struct row *world_row(struct world *w, const char *name);
 /* Has the division look at the row. */

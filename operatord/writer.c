@@ -7,6 +7,7 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/kube/kube_event.h"
+#include "common/kube/own_fields.h"
 #include "operatord/ledger_calls.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"
@@ -15,6 +16,8 @@
 #define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
 #define COUNTS_IDLE_FACTOR 200 /* counts that have not changed take at most 1/200 of the time */
 #define MAX_EVENTS 20   /* in five minutes */
+/* The server refuses a field that its CRD lacks. Otherwise a node would get its pools without their filters. */
+#define STRICT MANAGED "&fieldValidation=Strict"
 
 /* --- failures ----------------------------------------------------------------------------- */
 
@@ -93,12 +96,24 @@ static bool needs_recreation(const struct write *write, const struct kube_error 
 	return write->step == STEP_REPLACE && error->status == 422 && strstr(error->err.message, "immutable");
 }
 
+/* The part of the server's message that names unknown fields, owned by the caller; NULL if there is none. */
+static char *unknown_fields(const struct kube_error *error)
+{
+	const char *text = error && (error->status == 400 || error->status == 422) ? strstr(error->err.message, "unknown field") : NULL;
+
+	return text ? xasprintf("%.300s", text) : NULL;
+}
+
 static void on_node_written(void *ctx, const struct kube_error *error, const json_t *answer)
 {
 	struct write *write = ctx;
 	struct row *row = container_of(write, struct row, write);
 	struct writer *w = write_ended(write, TARGET_NODE_CONFIG, error);
 
+	if (!error || !write_failure_is_general(error)) {
+		free(row->unstorable);
+		row->unstorable = unknown_fields(error);
+	}
 	if (error && needs_recreation(write, error)) {
 		row->recreate = true;
 	} else if (error) {
@@ -120,7 +135,7 @@ static void start_create(struct writer *w, struct row *row)
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, w->world->services.annotation,
 		"spec", variant_render(row->variant, &row->holding.part));
 
-	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = MANAGED, .body = object},
+	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
 		on_node_written);
 }
 
@@ -157,7 +172,7 @@ static void start_patch(struct writer *w, struct row *row)
 	else if (row_needs_part(row) && (pools = row_new_address_pools(row)))
 		patch_set(patch, "/spec/addressPools", pools);
 	write_start(w, &row->write,
-		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
+		&(struct kube_request){.method = "PATCH", .path = path, .query = STRICT, .body = patch,
 			.content_type = "application/json-patch+json"},
 		on_node_written);
 }
@@ -226,16 +241,35 @@ static void on_status_written(void *ctx, const struct kube_error *error, const j
 JSON_MASK(version_mask, {"resourceVersion", NULL});
 JSON_MASK(status_mask, {"metadata", &version_mask}, {"status", NULL});
 
-static void start_status(struct writer *w, struct config *c, const json_t *status)
+/* The server stores the whole object, so the write would erase the fields that it has begun to hide before the
+ * watch reports that. */
+static void start_status(struct writer *w, struct config *c, json_t *status)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, CLUSTER_CONFIGS, c->name, "status");
-	json_auto_t *patch = json_pack("{s{so} sO}", "metadata", "resourceVersion",
-		json_sprintf("%llu", (unsigned long long)c->version), "status", status);
+	json_auto_t *patch = json_deep_copy(c->guard);
 
+	patch_set(patch, "/metadata/resourceVersion", json_sprintf("%llu", (unsigned long long)c->version));
+	patch_set(patch, "/status", json_incref(status));
 	write_start(w, &c->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
-			.content_type = "application/merge-patch+json", .mask = &status_mask},
+			.content_type = "application/json-patch+json", .mask = &status_mask},
 		on_status_written);
+}
+
+static void tell_hidden_fields(struct writer *w, struct config *c)
+{
+	struct event event = {.api_version = CILIUM_VERSION, .kind = CLUSTER_KIND, .name = c->name, .uid = c->uid,
+		.is_warning = true, .reason = REASON_FIELDS_HIDDEN, .action = "Reconcile",
+		.controller = OPERATOR_FIELD_MANAGER, .instance = w->election->identity};
+	cleanup_free char *why = NULL, *note = NULL;
+	const bool has_told = c->has_told;
+
+	c->has_told = c->hidden || c->unstorable;
+	if (has_told || !c->has_told)
+		return;
+	why = c->hidden ? own_fields_explain(CLUSTER_KIND, c->name, c->hidden) : status_explain_unstorable(c);
+	event.note = note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
+	(void)event_send(w->kube, &event, NULL, NULL);
 }
 
 /* Of all that the status depends on beside the condition RolledOut. */
@@ -285,6 +319,10 @@ uint64_t writer_run(struct writer *w)
 	const uint64_t now = now_ms();
 	uint64_t next;
 
+	for (struct config *c = w->world->configs; c; c = c->hh.next)
+		tell_hidden_fields(w, c);
+	if (world_has_hidden_fields(w->world))
+		return UINT64_MAX;
 	if (now < w->not_before_ms)
 		return w->not_before_ms;
 	next = ledger_write(w, now);

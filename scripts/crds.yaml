@@ -135,6 +135,12 @@ definitions:
                 <<: *texts
                 description: >-
                   Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which pods wait for an address.
+              fields:
+                description: >-
+                  Only in the conditions Accepted and RolledOut: the fields of the spec that Cilium's definition lacks.
+                  By this list netclaim notices that another definition hides them.
+                type: object
+                additionalProperties: {type: boolean}
               waiting:
                 description: "Only in the condition PodsHaveAddresses: the number of waiting claims, by address pool."
                 type: object
@@ -279,7 +285,7 @@ definitions:
           description: >-
             cilium.io/ConflictingClusterConfiguration has status True while an older configuration applies to one of the
             nodes, and is absent otherwise. RolledOut has status True if all nodes have the configuration and none is
-            still busy with it; else its reason is InProgress, Stopped, Conflict, InvalidNodeSelector or
+            still busy with it; else its reason is InProgress, Stopped, Conflict, InvalidNodeSelector, FieldsHidden or
             AddressesNotDivided, and its message names the node or the mistake. AddressesExhausted has status True while
             an address pool has no address left for a node that needs one, or no unused address at all; it is absent if
             there are no ranges to divide.

@@ -9,6 +9,8 @@
 #define OPERATOR_FIELD_MANAGER                                                                 \
 	"netclaim-operatord" /* as which it writes, in metadata.managedFields */
 
+#define CONDITION_ACCEPTED "Accepted" /* it also has the list of own_fields.h */
+
 /* A member of the status: the addresses that claims have from pools, as texts of spans. statd writes it
  * only if it knows all claims. */
 #define STATUS_IN_USE       "addressesInUse"

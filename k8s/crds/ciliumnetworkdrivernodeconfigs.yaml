@@ -126,6 +126,12 @@ spec:
                         type: string
                       description: 'Only in the condition PodsHaveAddresses of a NodeConfig: the subnets in which
                         pods wait for an address.'
+                    fields:
+                      description: 'Only in the conditions Accepted and RolledOut: the fields of the spec that Cilium''s
+                        definition lacks. By this list netclaim notices that another definition hides them.'
+                      type: object
+                      additionalProperties:
+                        type: boolean
                     waiting:
                       description: 'Only in the condition PodsHaveAddresses: the number of waiting claims, by address
                         pool.'

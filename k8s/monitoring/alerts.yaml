@@ -32,6 +32,16 @@ spec:
             description: statd waits for something and refuses all claims, so no pod with a claim starts on this node.
             runbook: Run "statctl status" on the node. It shows what is missing, such as a device manager, the API server or the configuration.
 
+        - alert: NetclaimNodeFieldsHidden
+          expr: netclaim_config_fields_hidden > 0
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The API server hides fields of the configuration of {{ $labels.instance }}
+            description: Cilium has probably replaced netclaim's CRDs. The node keeps its last configuration, but after a reboot no pod with a claim starts on it.
+            runbook: Run "kubectl apply --server-side --force-conflicts -f k8s/crds". If "statctl status" still names missing fields, apply the configuration again.
+
         - alert: NetclaimDaemonMissing
           expr: netclaim_daemon_connected == 0
           for: 5m
@@ -133,6 +143,16 @@ spec:
             summary: The rollout of ClusterConfig {{ $labels.config }} has stopped
             description: A change broke something on a node, so the other nodes keep the previous configuration.
             runbook: Run "kubectl describe ndcc". The condition RolledOut names the node and the cause.
+
+        - alert: NetclaimClusterFieldsHidden
+          expr: max by (config) (netclaim_operator_fields_hidden) > 0
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The CRDs lack fields that ClusterConfig {{ $labels.config }} uses
+            description: Cilium has probably replaced netclaim's CRDs. No node gets a change or more addresses, and a new node gets no configuration.
+            runbook: Run "kubectl apply --server-side --force-conflicts -f k8s/crds". If the alert stays, apply the ClusterConfig again.
 
         - alert: NetclaimNetworkNotOffered
           expr: max by (config, network) (netclaim_operator_network_nodes{state="selected"} - ignoring (state) netclaim_operator_network_nodes{state="offering"}) > 0

@@ -12,12 +12,15 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/kube/address_parts.h"
+#include "common/kube/kube_event.h"
 #include "common/kube/network_addresses.h"
 #include "common/kube/node_config.h"
+#include "common/kube/own_fields.h"
 #include "common/record/json_member.h"
 
 #define SAVED_FILE      "config.json"
 #define SAVED_MODE      0644
+#define MAX_INSTANCE    128 /* bytes of an Event's reportingInstance */
 
 /* --- the saved configuration -------------------------------------------------------------- */
 
@@ -32,18 +35,16 @@ static void write_saved(const struct config_object *o, const json_t *saved)
 			"the accepted configuration cannot be saved for a restart");
 }
 
-/* What the saved configuration keeps of the object's metadata. */
-static json_t *metadata_to_save(const struct config_object *o, const json_t *object)
+static json_t *annotations_to_save(const json_t *object)
 {
-	return json_pack("{ss s{ss*}}", "name", o->node_name, "annotations", ANNOTATION_SERVICES,
-		find_annotation(object, ANNOTATION_SERVICES));
+	return json_pack("{ss*}", ANNOTATION_SERVICES, find_annotation(object, ANNOTATION_SERVICES));
 }
 
 static void save(const struct config_object *o, const json_t *object)
 {
-	json_auto_t *saved = json_pack("{ss ss so sO}", "apiVersion", CONFIG_API_VERSION, "kind",
-		CONFIG_KIND, "metadata", metadata_to_save(o, object), "spec",
-		json_object_get(object, "spec"));
+	json_auto_t *saved = json_pack("{ss ss s{ss ss sI so} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
+		CONFIG_KIND, "metadata", "name", o->node_name, "uid", o->uid, "generation", (json_int_t)o->generation,
+		"annotations", annotations_to_save(object), "spec", json_object_get(object, "spec"));
 
 	write_saved(o, saved);
 }
@@ -143,7 +144,7 @@ static void take_parts(struct config_object *o, const json_t *refused)
 		json_object_get(json_object_get(refused, "spec"), "addressPools"));
 	if (!pools && str_equal(find_annotation(saved, ANNOTATION_SERVICES), find_annotation(refused, ANNOTATION_SERVICES)))
 		return;
-	(void)json_object_set_new(saved, "metadata", metadata_to_save(o, refused));
+	(void)json_object_set_new(json_object_get(saved, "metadata"), "annotations", annotations_to_save(refused));
 	if ((pools && json_object_set_new(spec, "addressPools", pools) < 0) ||
 		config_decode(saved, NULL, o->node_name, &config, &err) < 0)
 		return;
@@ -170,6 +171,73 @@ static void check_spec(struct config_object *o, const json_t *object, char *spec
 	use(o, &config);
 }
 
+/* --- hidden fields ------------------------------------------------------------------------ */
+
+static void set_fields(struct config_object *o, const json_t *object)
+{
+	const json_t *spec = json_object_get(object, "spec");
+
+	json_decref(o->fields);
+	json_decref(o->guard);
+	o->fields = own_fields_of(spec);
+	o->guard = spec ? own_fields_guard(spec, "/spec") : NULL;
+	o->fields_generation = json_integer_value(json_object_get(json_object_get(object, "metadata"), "generation"));
+}
+
+/* For an object that this process has not seen yet. */
+static void recall_fields(struct config_object *o)
+{
+	json_auto_t *saved = NULL;
+	struct err err;
+	const bool is_same = read_saved(o, &saved, &err) == 0 &&
+			     str_equal(text_at(json_object_get(saved, "metadata"), "uid"), o->uid);
+
+	set_fields(o, is_same ? saved : NULL);
+}
+
+static char *explain_hidden(const struct config_object *o)
+{
+	cleanup_free char *why = own_fields_explain(CONFIG_KIND, o->node_name, o->hidden);
+
+	return xasprintf("%s. Until then %s", why,
+		o->is_used ? "the node keeps its last complete configuration" : "no pod with a claim starts on the node");
+}
+
+static void report_hidden(struct config_object *o)
+{
+	cleanup_free char *instance = xasprintf("%.*s", MAX_INSTANCE, o->node_name);
+	cleanup_free char *note = explain_hidden(o);
+	cleanup_free char *what = xasprintf("a complete configuration: %s", note);
+	const struct event event = {.api_version = CONFIG_API_VERSION, .kind = CONFIG_KIND, .name = o->node_name,
+		.uid = o->uid, .is_warning = true, .reason = REASON_FIELDS_HIDDEN, .action = "Configure", .note = note,
+		.controller = "netclaim-statd", .instance = instance};
+
+	LOG(ERROR, NO_FIELDS, "%s", note);
+	(void)event_send(o->kube, &event, NULL, NULL);
+	if (!o->is_used)
+		o->owner->waiting(o->ctx, what);
+}
+
+/* Returns whether the server hides fields of the object. */
+static bool check_fields(struct config_object *o, const json_t *object)
+{
+	cleanup_free char *before = take_ptr(o->hidden);
+
+	o->hidden = own_fields_hidden(object, json_object_get(object, "spec"), CONDITION_ACCEPTED,
+		o->fields_generation == o->generation ? o->fields : NULL);
+	if (!o->hidden) {
+		if (before)
+			LOG(INFO, NO_FIELDS, "the node's configuration is complete again");
+		set_fields(o, object);
+		return false;
+	}
+	if (!o->is_used)
+		config_object_use_saved(o);
+	if (!before)
+		report_hidden(o);
+	return true;
+}
+
 /* --- the object --------------------------------------------------------------------------- */
 
 static void forget_object(struct config_object *o)
@@ -179,6 +247,8 @@ static void forget_object(struct config_object *o)
 	free(take_ptr(o->created));
 	json_decref(take_ptr(o->shortages));
 	free(take_ptr(o->refused));
+	free(take_ptr(o->hidden));
+	set_fields(o, NULL);
 	json_decref(take_ptr(o->status));
 	ip_set_fini(&o->ranges);
 }
@@ -186,27 +256,32 @@ static void forget_object(struct config_object *o)
 static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
+	const int64_t generation = json_integer_value(json_object_get(meta, "generation"));
 	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	const char *services = find_annotation(object, ANNOTATION_SERVICES);
 	cleanup_free char *text = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
-	char *spec = xasprintf("%s%s", text ? text : "", services ? services : "");
+	cleanup_free char *spec = xasprintf("%s%s", text ? text : "", services ? services : "");
 
 	o->is_idle = false;
 	o->is_read = true;
-	str_replace(&o->uid, text_at(meta, "uid"));
-	o->generation = json_integer_value(json_object_get(meta, "generation"));
+	if (!str_equal(o->uid, text_at(meta, "uid"))) {
+		str_replace(&o->uid, text_at(meta, "uid"));
+		recall_fields(o);
+	}
+	o->epoch += o->generation != generation;
+	o->generation = generation;
 	o->is_operators = is_written_by_operator(object);
-	ip_set_fini(&o->ranges);
 	str_replace(&o->created, text_at(meta, "creationTimestamp"));
 	json_decref(o->shortages);
 	o->shortages = shortages ? json_loads(shortages, 0, NULL) : NULL;
-	o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
 	json_decref(o->status);
 	o->status = json_deep_copy(json_object_get(object, "status"));
-	if (o->spec && strcmp(o->spec, spec) == 0)
-		free(spec);
-	else
-		check_spec(o, object, spec);
+	if (check_fields(o, object))
+		return;
+	ip_set_fini(&o->ranges);
+	o->ranges = address_ranges_of_spec(json_object_get(object, "spec"));
+	if (!str_equal(o->spec, spec))
+		check_spec(o, object, take_ptr(spec));
 }
 
 static void missing(struct config_object *o)
@@ -242,6 +317,8 @@ char *config_object_note(const struct config_object *o)
 		return NULL;
 	if (!o->uid)
 		return xstrdup("the node's " CONFIG_KIND " was deleted: the node offers no devices, and claims keep theirs");
+	if (o->hidden)
+		return explain_hidden(o);
 	if (o->refused)
 		return xasprintf("the node's " CONFIG_KIND " is invalid, and the last accepted one stays in use: %s",
 			o->refused);
@@ -255,6 +332,7 @@ static void on_begin(void *ctx)
 	struct config_object *o = ctx;
 
 	o->is_listed = false;
+	o->epoch++;
 }
 
 static void on_event(void *ctx, enum kube_event event, const json_t *object)

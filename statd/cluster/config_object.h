@@ -5,7 +5,8 @@
  * The node's CiliumNetworkDriverNodeConfig in the API server: watches it, and passes each valid
  * configuration on. If it is invalid, the last accepted one stays in use. If it is deleted, the node offers
  * no devices any more, as with a configuration without device managers, and claims keep theirs. What is in use
- * is saved in the state directory, so that this is also true after a restart of statd.
+ * is saved in the state directory, so that this is also true after a restart of statd. An object whose fields
+ * the server hides (common/kube/own_fields.h) is not used either.
  */
 
 #include "common/kube/kube.h"
@@ -38,9 +39,14 @@ struct config_object {
 	/* the object; uid is NULL if it does not exist */
 	char *uid;
 	int64_t generation;
+	int64_t epoch;  /* grows with the generation, and with each list, which may follow a change of the CRD */
 	json_t *status; /* or NULL */
 	char *spec;	/* as text, with ANNOTATION_SERVICES */
 	char *refused;	/* why the spec is not used; NULL: it is */
+	char *hidden;	/* the names of the fields that the server hides, or NULL */
+	json_t *fields;	/* own_fields_of() the last spec that was whole */
+	json_t *guard;	/* own_fields_guard() of that spec */
+	int64_t fields_generation;
 	bool is_operators; /* operatord has written it */
 	struct ip_set ranges; /* of its address pools */
 	char *created;        /* metadata.creationTimestamp */

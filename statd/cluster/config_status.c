@@ -49,36 +49,38 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 		json_decref(r->object->status);
 		r->object->status = json_deep_copy(json_object_get(object, "status"));
 		r->dropped |= r->sent & ~verdict_optional_members(r->object->status);
-		r->dropped_at = r->object->generation;
+		r->dropped_at = r->object->epoch;
 		config_status_changed(r);
 	} else if (error->status == 404) {
-		r->no_status = r->object->generation;
+		r->no_status = r->object->epoch;
 		if (!r->has_told)
 			LOG(INFO, NO_FIELDS,
 				"the API server has no status for a " CONFIG_KIND ", as with Cilium's definition of it; statctl status shows the same");
 		r->has_told = true;
 	} else {
-		tell_trouble(r, error);
+		if (error->status != 422 || r->attempts > 0) /* the spec has just changed, and the watch reports it */
+			tell_trouble(r, error);
 		look_in(r, kube_backoff_ms(r->attempts++, error->retry_after_ms));
 	}
 }
 
-/* The UID prevents a write to another object of the same name. */
+/* The UID prevents a write to another object of the same name. The server stores the whole object, so the
+ * write would erase the fields that it has begun to hide before the watch reports that. */
 static void write_status(struct config_status *r, json_t *status)
 {
 	const struct config_object *o = r->object;
 	cleanup_free char *path = kube_path(
 		CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, o->node_name, "status");
-	json_auto_t *body = json_pack("{s{ss} so}", "metadata", "uid", o->uid, "status", status);
+	json_auto_t *patch = json_pack("[{ss ss ss} {ss ss so}]", "op", "test", "path", "/metadata/uid", "value", o->uid,
+		"op", "add", "path", "/status", "value", status);
 
 	r->sent = verdict_optional_members(status);
-	if (!json_object_get(status, STATUS_IN_USE) && json_object_get(o->status, STATUS_IN_USE))
-		(void)json_object_set_new(status, STATUS_IN_USE, json_null()); /* deletes an earlier list */
+	(void)json_array_extend(patch, o->guard);
 	r->call = kube_start(o->kube,
 		&(struct kube_request){.method = "PATCH",
 			.path = path,
-			.content_type = "application/merge-patch+json",
-			.body = body},
+			.content_type = "application/json-patch+json",
+			.body = patch},
 		on_written, r);
 }
 
@@ -130,15 +132,17 @@ static void look_again(struct config_status *r, const struct verdict *v, bool is
 static void look(struct config_status *r)
 {
 	const struct config_object *o = r->object;
-	struct verdict v = {.generation = o->generation, .refused = o->refused};
+	struct verdict v = {.generation = o->generation, .fields = o->fields, .refused = o->refused};
 	json_t *status = NULL;
 	bool settled;
 
-	if (!o->uid || r->call || r->no_status == o->generation)
+	if (o->hidden)
+		r->attempts = 0;
+	if (!o->uid || o->hidden || r->call || r->no_status == o->epoch)
 		return;
 	if (o->is_used)
 		r->judge(r->ctx, &v);
-	if (r->dropped_at != o->generation)
+	if (r->dropped_at != o->epoch)
 		r->dropped = 0;
 	v.omitted = r->dropped;
 	settled = is_settled(r, &v);

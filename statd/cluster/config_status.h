@@ -21,10 +21,10 @@ struct config_status {
 	unsigned attempts;      /* number of consecutive failures */
 	uint64_t freed_until_ms; /* freed addresses are reported then; 0: there are none */
 	uint64_t since_ms;      /* now_ms() when it was first found to be not applied; 0: it is */
-	int64_t no_status;      /* generation at which the API server had no status for the object */
+	int64_t no_status;      /* epoch of the object at which the API server had no status for it */
 	unsigned sent;          /* the verdict_optional_members() of the running write */
 	unsigned dropped;       /* those that the API server has dropped, because its CRD is older, */
-	int64_t dropped_at;     /* at this generation */
+	int64_t dropped_at;     /* at this epoch */
 	bool has_told;          /* that it has none */
 	char *trouble;          /* the last failure, to log each once */
 	bool is_open;

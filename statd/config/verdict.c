@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
+#include "common/kube/own_fields.h"
 #include "common/record/json_member.h"
 
 /* Shortens the text between two characters. */
@@ -102,6 +103,7 @@ static const struct {
 	{CONDITION_ADDRESSES, CONDITION_SUBNETS},
 	{CONDITION_ADDRESSES, CONDITION_WAITING},
 	{CONDITION_OFFERED, CONDITION_NETWORKS},
+	{CONDITION_ACCEPTED, CONDITION_FIELDS},
 };
 
 static const json_t *owner_of_member(const json_t *status, size_t i)
@@ -136,11 +138,13 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 					 : v->message;
 	json_auto_t *status = json_pack("{sI s[oo]}", "observedGeneration", (json_int_t)v->generation,
 		"conditions",
-		make_condition(v, present, "Accepted", "Valid", v->refused ? "Invalid" : NULL,
+		make_condition(v, present, CONDITION_ACCEPTED, "Valid", v->refused ? "Invalid" : NULL,
 			v->refused, now_ms),
 		make_condition(v, present, "Applied", "Applied", reason, message, now_ms));
 	json_t *conditions = json_object_get(status, "conditions");
 
+	if (v->fields)
+		(void)json_object_set(json_array_get(conditions, 0), CONDITION_FIELDS, v->fields);
 	if (v->overlap)
 		(void)json_array_append_new(conditions,
 			make_condition(v, present, "AddressesUnique", NULL, "RangesOverlap", v->overlap, now_ms));

@@ -24,6 +24,7 @@
 
 struct verdict {
 	int64_t generation;  /* metadata.generation of the spec that it is about */
+	json_t *fields;      /* own_fields_of() that spec; borrowed */
 	const char *refused; /* why it is not valid; NULL: it is */
 	/* If it is not applied completely, the reason as one word, and the details, which the owner of
 	 * the verdict frees; both NULL: it is. */

@@ -43,6 +43,11 @@ static void put_ready(const struct scraping *to)
 		put(to, NULL, to->s->ready);
 }
 
+static void put_fields_hidden(const struct scraping *to)
+{
+	put(to, NULL, to->s->cluster.object.hidden != NULL);
+}
+
 static void put_operations(const struct scraping *to)
 {
 	for (int o = 0; o < OPERATION_MAX; o++)
@@ -271,6 +276,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_ready", METRIC_GAUGE, {0},
 			 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
 			.put = put_ready},
+		{{"netclaim_config_fields_hidden", METRIC_GAUGE, {0},
+			 "Whether the API server hides fields of the node's configuration."},
+			.put = put_fields_hidden},
 		{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
 			 "Calls of the kubelet and of the container runtime that were answered."},
 			.put = put_operations},

@@ -15,28 +15,36 @@ PODS = 5
 # The operator delays the counts in a ClusterConfig's status by up to 5 s. That write is part of
 # the cost of a report.
 REPORT_SECONDS = 6
+STREAM, STREAM_GAP_SECONDS = 50, 0.1
 
 
 class Costs(NamedTuple):
     rollout_seconds: float
     rollout_cpu_seconds: float
-    report_ms: float
+    single_ms: float
+    in_stream_ms: float
     peak_mib: float
     n_scheduled: int | None
 
 
 def report_ms(comparison, fleet, operator, network):
-    """Returns the median of the operator's processor time after a pod's start on a played node."""
-    n_reports, seconds = comparison.size((3, REPORT_SECONDS), (1, 1))
-    spent = []
-    time.sleep(seconds)  # the rollout's last delayed write must not count
-    for name in list(fleet.played.machines)[:n_reports]:
-        before = cpu_of(operator.pid)
-        fleet.played.start_pod(name, network)
-        time.sleep(seconds)  # this is what is measured
-        spent.append((cpu_of(operator.pid) - before) / 1e6)
-    comparison.progress(f"  reports: {', '.join(f'{ms:.2f}' for ms in spent)} ms")
-    return median(spent)
+    """Returns the operator's processor time for the report of a pod's start on a played node:
+    of a single one, and of one in a stream."""
+    n_single, seconds = comparison.size((3, REPORT_SECONDS), (1, 1))
+    names = list(fleet.played.machines)
+
+    def spent_on(nodes):
+        before, end = cpu_of(operator.pid), time.monotonic() + seconds
+        for name in nodes:
+            fleet.played.start_pod(name, network)
+            time.sleep(STREAM_GAP_SECONDS)
+        time.sleep(max(0, end - time.monotonic()))  # this is what is measured
+        return (cpu_of(operator.pid) - before) / 1e6
+
+    spent_on([])  # the rollout's last delayed write must not count
+    single = median([spent_on([name]) for name in names[:n_single]])
+    stream = names[n_single:][:STREAM]
+    return single, spent_on(stream) / len(stream)
 
 
 def measure(comparison, build, n_nodes, shared):
@@ -51,13 +59,13 @@ def measure(comparison, build, n_nodes, shared):
         operator = fleet.roll_out()
         rollout = time.monotonic() - begin, cpu_of(operator.pid) / 1e9
         comparison.progress("  pods start, one at a time")
-        one_report = report_ms(comparison, fleet, operator, last)
+        reports = report_ms(comparison, fleet, operator, last)
         if shared:
             slices = fleet.real[0].slices()
             comparison.progress(f"  copying {len(slices)} slices to each node")
             fleet.copy_slices(slices)
             n_scheduled = len(fleet.schedule(PODS, last))
-        return Costs(*rollout, one_report, Sample(operator.pid).peak / 1024, n_scheduled)
+        return Costs(*rollout, *reports, Sample(operator.pid).peak / 1024, n_scheduled)
 
 
 def operator(comparison):
@@ -65,7 +73,8 @@ def operator(comparison):
     old = measure(comparison, RELEASE, n_nodes, shared=False)
     new = measure(comparison, THIS_BUILD, n_nodes, comparison.can_share)
     rows = [
-        ("processor time for one node's report, ms", old.report_ms, new.report_ms, "ratio 0.1"),
+        ("processor time for a single report, ms", old.single_ms, new.single_ms, "ratio 0.1"),
+        ("for one of 10 reports a second, ms", old.in_stream_ms, new.in_stream_ms, "ratio 0.1"),
         ("peak memory, MiB", old.peak_mib, new.peak_mib, 64),
         ("until the first rollout is complete, s", old.rollout_seconds, new.rollout_seconds, None),
         ("processor time for it, s", old.rollout_cpu_seconds, new.rollout_cpu_seconds, None),

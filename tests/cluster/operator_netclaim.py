@@ -50,7 +50,7 @@ class OperatorNetclaim:
     def __init__(self, procs, rundir, cluster):
         install_operator(cluster)
         self.procs, self.cluster, self.rundir = procs, cluster, rundir
-        self.token = rundir / "token"
+        self.token = rundir / "operator-token"
         self.token.write_text(cluster.service_account_token(*ACCOUNT))
         self.token.chmod(0o644)
         self.ports = {}

@@ -51,6 +51,7 @@ HEALTHY = {
 TROUBLE = {
     "NetclaimDown": ({f"up{{{AT}}}": "0x90"}, 4, 6, {}),
     "NetclaimNotReady": ({f"netclaim_ready{{{AT}}}": "0x90"}, 4, 6, {}),
+    "NetclaimNodeFieldsHidden": ({f"netclaim_config_fields_hidden{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimDaemonMissing": ({f'netclaim_daemon_connected{{{AT},daemon="netnsd"}}': "0x90"}, 4, 6,
                               {"daemon": "netnsd"}),
     "NetclaimDaemonRestarts": ({f'netclaim_daemon_connections_total{{{AT},daemon="netnsd"}}': "1+1x90"}, 3, 60,
@@ -68,6 +69,7 @@ TROUBLE = {
     "NetclaimSlicesOutdated": ({f"netclaim_slices_current{{{AT}}}": "0x90"}, 14, 16, {}),
     "NetclaimStatusNotWritten": ({f"netclaim_claim_statuses_due{{{AT}}}": "2x90"}, 14, 16, {}),
     "NetclaimRolloutStopped": ({'netclaim_operator_stopped{config="all"}': "1x90"}, 4, 6, {"config": "all"}),
+    "NetclaimClusterFieldsHidden": ({'netclaim_operator_fields_hidden{config="all"}': "1x90"}, 4, 6, {"config": "all"}),
     "NetclaimNetworkNotOffered": ({of_network("nodes", "offering"): "2x90"}, 29, 31, LAN),
     "NetclaimAddressesLow": ({of_network("addresses", "free"): "3x90"}, 14, 16, LAN | {"family": "ipv4"}),
     "NetclaimAddressesHeld": ({of_network("addresses", "held"): "1x90"}, 29, 31, LAN),
