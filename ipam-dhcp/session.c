@@ -106,7 +106,7 @@ void session_result(const struct session *s, struct address_result *ret)
 int session_problem(const struct session *s, struct err *err)
 {
 	if (s->client.problem.kind == ERR_NONE)
-		return err_set(err, ERR_BUSY, "no DHCP server has answered");
+		return err_set(err, ERR_BUSY, DHCP_NO_ANSWER);
 	*err = s->client.problem;
 	return -1;
 }

@@ -84,6 +84,11 @@ _ifaces_
 	none has a note. So have two entries with different numbers for one function, of which the first
 	applies. In both cases the configuration does not count as applied.
 
+_onlyIfaces_
+	Whether only the functions of the adapters in _ifaces_ and _nics_ are offered. Set it if
+	another program owns the virtual functions of other adapters. The default is false.
+	A claim keeps a function that it has.
+
 _resetFunctions_
 	Whether a virtual function is unbound from its driver and bound again when its claim
 	is unprepared. The default is false. See *RESTORED SETTINGS*.
@@ -94,7 +99,7 @@ _nics_
 dmgr-sriov creates virtual functions once, when it has received its configuration:
 
 - For an interface without virtual functions it creates _vfCount_. It offers all virtual
-  functions of all interfaces, also of those that are not in the list.
+  functions of all interfaces, also of those that are not in the list, unless _onlyIfaces_ is set.
 - An interface that has virtual functions is not changed, whatever their number, because
   pods may be using them. To change the number, remove them when no pod uses one, with _echo
   0 > /sys/bus/pci/devices/ADDRESS/sriov\_numvfs_, and restart dmgr-sriov.

@@ -31,8 +31,12 @@ of a divided range, its NodeConfig stays, without pools and networks.
 
 All NodeConfigs are also compared every five minutes. While the selector of a ClusterConfig is invalid,
 its nodes keep their configuration. A node that moves to a ClusterConfig with another _vfCount_ gets a new
-NodeConfig, because the API server refuses that change. If the server stores a spec differently than it was
-sent, as with another definition of the resource, operatord accepts the result.
+NodeConfig, because the API server refuses that change. If the server adds defaults to a spec,
+as with another definition of the resource, operatord accepts the result.
+
+If the CRD of the NodeConfig lacks a field of the spec, no NodeConfig of that ClusterConfig is written, and
+_RolledOut_ has the reason _FieldsHidden_. If the CRD of the ClusterConfig hides fields that an object
+had, operatord writes nothing at all until they are back. In both cases it sends the Event _FieldsHidden_.
 
 It runs once for a cluster, not on the nodes. Of several operators one writes, which a Lease
 named _netclaim-operator_ elects; another takes over when that one ends or cannot reach the API

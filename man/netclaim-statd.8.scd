@@ -219,6 +219,12 @@ A configuration with a mistake is refused as a whole, and the last accepted one 
 also when statd is restarted before the next boot. The status of the object, the log and
 *statctl status* report the mistake.
 
+If another CRD replaces netclaim's, the API server hides the fields that it lacks. statd then keeps
+the last complete configuration, also over a restart, and writes no status, which would erase them.
+After a boot it has no such configuration, and is not ready until the fields are back. The log,
+*statctl status* and the Event _FieldsHidden_ name the fields. statd knows them from the saved
+configuration and from the member _fields_ of the condition *Accepted*.
+
 The object's status has two conditions, which _kubectl get ndnc_ shows. *Accepted* is _False_
 if the configuration is invalid, with the field and the mistake. *Applied* is _True_ if the
 node runs this configuration, all of it. Otherwise its message has the details, and its reason

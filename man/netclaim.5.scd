@@ -175,6 +175,7 @@ _sriov_
 	_vfCount_, the number of virtual functions to create if it has none, by default 0,
 	_anyCount_, whether any other number of them is accepted, by default false, and
 	_bringUp_, whether the interface is brought up whenever it is down, by default false;
+	_onlyIfaces_, whether the functions of other adapters are left alone, by default false;
 	_sysBusPCIDevPath_, the path of sysfs, which must be the one that the manager was
 	started with; _resetFunctions_, whether a function is reset after each claim, by
 	default false; _nics_, the adapters without virtual functions that are offered whole.

@@ -127,19 +127,15 @@ static void check_addresses(struct diagnosis *d)
 
 /* --- the router --------------------------------------------------------------------------- */
 
-/* A macvlan has its VLAN in the manager's state, and a VF in its parameters. */
-static int64_t vlan_of(const struct alloc_row *row)
-{
-	json_auto_t *state = packed_open(row->prepared_device);
-	const int64_t of_child = json_integer_value(json_object_get(state, "VLAN"));
-
-	return row->config && row->config->vlan.v ? row->config->vlan.v : of_child;
-}
+#define CHECK_VLAN                                                                             \
+	"check the network's vlan and gateway, and that the node's port on the switch carries that VLAN with tags"
 
 static void check_router(struct diagnosis *d)
 {
 	const struct link_findings *f = &d->found;
-	const int64_t vlan = vlan_of(d->row);
+	const int64_t of_host = alloc_row_host_vlan(d->row);
+	const int64_t vlan =
+		d->row->config && d->row->config->vlan.v ? d->row->config->vlan.v : of_host;
 
 	if (!f->router)
 		output_field("router", TINT_NONE, "none is known");
@@ -149,8 +145,7 @@ static void check_router(struct diagnosis *d)
 	else if (f->router_answers.v)
 		output_field("router", TINT_GOOD, "%s answers", f->router);
 	else if (vlan)
-		blame(d, "router",
-			"check the network's vlan and gateway, and that the node's port on the switch carries that VLAN with tags. Beside Cilium, add the VLAN to its bpf.vlanBypass",
+		blame(d, "router", of_host ? CHECK_VLAN ". " ADVICE_VLAN_BYPASS : CHECK_VLAN,
 			"the router %s does not answer in VLAN %" PRId64 "%s", f->router, vlan,
 			f->router_answers_node.v
 				? ", but it answers the node outside of that VLAN"

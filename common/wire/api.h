@@ -296,6 +296,11 @@ struct alloc_row {
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
+/* The VLAN in which the node's kernel receives the frames of a macvlan, ipvlan or VLAN interface, or 0. */
+int64_t alloc_row_host_vlan(const struct alloc_row *row);
+/* Cilium drops the frames of VLANs that it does not know. It looks for their interfaces only at its start, and
+ * netclaim creates one later, so only the wildcard 0 helps. */
+#define ADVICE_VLAN_BYPASS "If the node runs Cilium, set bpf.vlanBypass to [0] in Cilium's chart"
 
 /* A device that a claim sees and does not hold, because its request has adminAccess. Nothing is
  * changed for it, so other claims can hold or see the device at the same time. */
@@ -601,6 +606,7 @@ struct address_take {
 	char *pod_namespace, *pod_name, *pod_uid; /* for the plugin's own records; the name may be NULL */
 	char *if_name; /* of the device in the pod; NULL: "net1", as in the records of release 0.2.0 */
 };
+#define DHCP_NO_ANSWER "no DHCP server has answered" /* the whole message of that failure */
 struct address_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
 	struct REC_LIST(struct route_option) routes;

@@ -308,3 +308,10 @@ RECORD(rec_monitor_row, struct monitor_row, "monitor", NULL,
 		"of the claim as it was prepared"),
 	REC_INT(struct monitor_row, since_ms, "Since", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when it was prepared, in milliseconds of 1970"));
+
+int64_t alloc_row_host_vlan(const struct alloc_row *row)
+{
+	json_auto_t *state = packed_open(row->prepared_device);
+
+	return json_integer_value(json_object_get(state, "VLAN"));
+}

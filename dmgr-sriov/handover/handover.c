@@ -490,6 +490,8 @@ int sriov_free(void *ctx, struct manager_device *d, struct err *err)
 		return -1;
 	/* its port could not be read while it was in the pod */
 	d->host->is_changed |= vf_state_is_physical(t.state);
+	/* its adapter may have left ifaces, and then only its claim kept it in the inventory */
+	d->host->is_changed |= t.s->config.only_ifaces.v;
 	rc = vf_state_rebinds(t.state) ? free_rebound(&t, err) : free_function(&t, err);
 	if (rc < 0 && err->sys == ENODEV)
 		err->kind = ERR_BUSY;

@@ -251,10 +251,23 @@ static void note_why(struct offering *o, const struct function *f)
 	manager_note(&o->s->host, o->to, f->why.kind == ERR_BUSY ? LOG_INFO : LOG_WARN, text);
 }
 
+/* With onlyIfaces the functions of other adapters have another owner. A claim keeps the one that it has. */
+static bool is_ours(struct sriov *s, const struct pci_vf *vf)
+{
+	const struct seen_pf *pf;
+
+	if (!s->config.only_ifaces.v || vf->is_named || held_by_claim(s, vf->addr))
+		return true;
+	pf = uplinks_find(s, vf->pf_addr);
+	return pf && ports_include(s, pf);
+}
+
 static void offer(struct offering *o, const struct pci_vf *vf)
 {
 	struct function f;
 
+	if (!is_ours(o->s, vf))
+		return;
 	open_function(o, vf, &f);
 	if (f.why.kind != ERR_NONE)
 		note_why(o, &f);

@@ -34,6 +34,14 @@ static bool is_in_pod(const struct sriov *s, const char *pattern)
 	return false;
 }
 
+bool ports_include(const struct sriov *s, const struct seen_pf *pf)
+{
+	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
+		if (pattern_matches_link(iface->if_name, pf->name, &pf->altnames, pf->mac))
+			return true;
+	return false;
+}
+
 /* link is zeroed if it is missing. Of several entries for a port, the first with a vfCount decides. */
 static void add_port(struct sriov *s, const struct sriov_iface *iface,
 	const struct link_info *link, struct ports *to, struct strlist *notes)

@@ -16,3 +16,5 @@ struct ports {
 /* Finds the ports that are on the host, and brings up those with bringUp. Adds a note for what is not as configured. *ret is
  * zeroed. */
 void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes);
+/* Whether an entry names this physical function. */
+bool ports_include(const struct sriov *s, const struct seen_pf *pf);

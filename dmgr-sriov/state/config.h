@@ -19,6 +19,6 @@ struct sriov_config {
 	 * started */
 	char *sysfs_root;
 	struct REC_LIST(struct sriov_iface) ifaces;
-	struct rec_bool reset_functions;
+	struct rec_bool only_ifaces, reset_functions;
 	struct strlist nics; /* patterns */
 };

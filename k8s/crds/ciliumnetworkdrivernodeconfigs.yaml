@@ -516,7 +516,7 @@ spec:
                         default: false
                       ifaces:
                         description: Physical functions that get virtual functions. Existing ones of others are
-                          offered too.
+                          offered too, unless onlyIfaces is set.
                         type: array
                         items:
                           type: object
@@ -552,6 +552,10 @@ spec:
                         items:
                           type: string
                         maxItems: 1024
+                      onlyIfaces:
+                        description: Offer no function of an adapter that neither ifaces nor nics names; default
+                          false.
+                        type: boolean
                       resetFunctions:
                         description: Bind a function to its driver again after each claim, so that no setting of
                           a pod remains; default false.

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/goals/inspection.h"
 
+#include <inttypes.h>
+
 #include <strings.h>
 #include <utlist.h>
 
@@ -222,6 +224,11 @@ static char *describe_silence(const struct alloc_row *row, const struct link_fin
 {
 	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
 		return NULL;
+	if (alloc_row_host_vlan(row))
+		return xasprintf(
+			"the router %s answers the node, but not the pod in VLAN %" PRId64
+			". Check the network's parent and vlan. " ADVICE_VLAN_BYPASS,
+			found->router, alloc_row_host_vlan(row));
 	return xasprintf("the router %s answers the node, but not the pod. %s", found->router,
 		row->prepared->shares_mac.v
 			? "Check the network's parent and vlan, and whether the switch or the cloud drops addresses that it has not assigned"

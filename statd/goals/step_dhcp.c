@@ -21,6 +21,7 @@
  */
 #include "statd/goals/steps.h"
 
+#include <inttypes.h>
 #include <string.h>
 #include <strings.h>
 
@@ -328,8 +329,16 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 
 	if (err) {
 		cleanup_free char *source = row_address_source(allocation_row(g, a));
+		const int64_t vlan = alloc_row_host_vlan(allocation_row(g, a));
 
 		wrapped = *err;
+		if (vlan && g->now.step == STEP_LEASE &&
+			str_equal(err->message, DHCP_NO_ANSWER))
+			(void)err_set(&wrapped, err->kind,
+				DHCP_NO_ANSWER
+				" in VLAN %" PRId64
+				". Check that the node's port on the switch carries that VLAN with tags. " ADVICE_VLAN_BYPASS,
+				vlan);
 		(void)err_wrap(&wrapped, "%s", source);
 		dhcp_failed(g, a, &wrapped);
 	} else if (g->now.step == STEP_LEASE) {

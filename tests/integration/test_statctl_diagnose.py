@@ -6,6 +6,7 @@ import subprocess
 
 import pytest
 
+import mprpc
 from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, pod_named
 from procs import BUILD, STATD_USER, wait_for
 from world import HOST, NODE, OUTSIDE, PEER, ROUTER, UPLINK, World, configure, reaches
@@ -100,6 +101,28 @@ def test_port_that_drops_foreign_mac_addresses(node, world):
 def test_wrong_vlan(node):
     with web(node, ON_WIRE | {"vlan": 30, "gateway": PEER[0]}):
         assert f"the router {PEER[0]} does not answer in VLAN 30" in cause(node)
+        assert "bpf.vlanBypass to [0]" in cause(node)
+
+
+@pytest.mark.in_vm
+@pytest.mark.slow
+def test_vlan_without_a_dhcp_server(node):
+    with (
+        pytest.raises(mprpc.Error, match=r"has answered in VLAN 30\..* bpf.vlanBypass to \[0\]"),
+        web(node, {"name": "lan", "vlan": 30, "dhcp": True}),
+    ):
+        pass
+        assert "bpf.vlanBypass to [0]" in cause(node)
+
+
+@pytest.mark.in_vm
+@pytest.mark.slow
+def test_vlan_without_a_dhcp_server(node):
+    with (
+        pytest.raises(mprpc.Error, match=r"has answered in VLAN 30\..* bpf.vlanBypass to \[0\]"),
+        web(node, {"name": "lan", "vlan": 30, "dhcp": True}),
+    ):
+        pass
 
 
 def test_wrong_gateway(node):
