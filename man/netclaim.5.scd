@@ -99,6 +99,11 @@ _nodeSelector_
 	values, as in a pod, or _matchLabels_ and _matchExpressions_. The operator applies it; a node
 	refuses a NodeConfig that has it.
 
+_definitions_
+	The NetworkAttachmentDefinitions that the network stands for in the annotation of Multus, at most 64.
+	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. Only the chart uses them, with
+	its value _multusAnnotation_.
+
 _type_
 	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
 

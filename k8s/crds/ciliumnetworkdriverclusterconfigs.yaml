@@ -810,6 +810,12 @@ spec:
                           type: integer
                           minimum: 1
                           maximum: 4096
+                        definitions:
+                          description: 'The NetworkAttachmentDefinitions that it stands for in the annotation of
+                            Multus: NAMESPACE/NAME, or NAME for all namespaces.'
+                          type: array
+                          items:
+                            type: string
                         dhcp:
                           description: Addresses come from the network's DHCP server, which learns the pod's name.
                           type: boolean

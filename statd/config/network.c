@@ -8,9 +8,10 @@
 
 #define MAX_NAME                                                                               \
 	40 /* with a number it is the name of a device, and with the driver's of a class */
-#define MAX_PARENT   127
-#define MAX_EXCLUDED 256
-#define MAX_COUNT    4096
+#define MAX_PARENT      127
+#define MAX_EXCLUDED    256
+#define MAX_COUNT       4096
+#define MAX_DEFINITIONS 64
 
 static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_IPVLAN] = "ipvlan",
@@ -128,12 +129,27 @@ static int check_parent(const char *text, struct err *err)
 		err, ERR_INVALID, "must be one name, a pattern like ens2f*, or a MAC address");
 }
 
+static int check_definition(const char *text, struct err *err)
+{
+	static const char allowed[] = "abcdefghijklmnopqrstuvwxyz0123456789-.";
+	const size_t first = strspn(text, allowed);
+	const char *name = text[first] == '/' ? text + first + 1 : text;
+
+	if (first > 0 && *name && !name[strspn(name, allowed)] && strlen(text) < 320)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"must be NAMESPACE/NAME of a NetworkAttachmentDefinition, or NAME for all namespaces");
+}
+
 RECORD(rec_network, struct network, "a network", check_network,
 	"devices, addresses and settings that pods get by one name",
 	REC_STR(struct network, name, "name", REC_REQUIRED, MAX_NAME, check_dns_label,
 		"name by which pods ask for it, also of its pool and its address pool; unique on a node"),
 	REC_OBJECT(struct network, node_selector, "nodeSelector", REC_OPTIONAL,
 		"in a ClusterConfig, the nodes that get this entry: labels with their values, or matchLabels and matchExpressions; unset: all"),
+	REC_STRLIST(struct network, definitions, "definitions", REC_OPTIONAL, MAX_DEFINITIONS,
+		check_definition,
+		"the NetworkAttachmentDefinitions that it stands for in the annotation of Multus: NAMESPACE/NAME, or NAME for all namespaces"),
 	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type, type_names,
 		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a whole adapter"),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,

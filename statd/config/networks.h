@@ -24,6 +24,8 @@ struct network {
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
+	struct strlist
+		definitions; /* only the chart uses them, for its DeviceClass and its policy */
 	struct rec_bool dhcp, router_advertisements;
 	struct pool_dhcp of_dhcp;
 	char *address_pool;

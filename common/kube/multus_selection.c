@@ -4,15 +4,16 @@
  * in the short form, and addresses only in JSON. The CNI library checks the name of the interface in both forms, before it
  * calls a plugin.
  */
-#include "statctl/multus/selection.h"
+#include "common/kube/multus_selection.h"
 
 #include <arpa/inet.h>
 #include <net/if.h>
 #include <string.h>
+#include <strings.h>
 
 #include "common/base/util.h"
 #include "common/record/ip_set.h"
-#include "statctl/multus/shape.h"
+#include "common/kube/json_shape.h"
 
 static void selection_fini(struct selection *s)
 {
@@ -20,6 +21,10 @@ static void selection_fini(struct selection *s)
 	free(s->name);
 	free(s->interface);
 	free(s->device_id);
+	strlist_fini(&s->ips);
+	strlist_fini(&s->gateways);
+	free(s->mac);
+	free(s->other_key);
 }
 
 void selections_fini(struct selections *s)
@@ -264,6 +269,51 @@ static const struct shape selection_members[] = {
 	{0},
 };
 
+static void read_texts(struct json_text list, struct strlist *to)
+{
+	struct json_text_walk walk;
+	struct json_text none, item;
+
+	if (!json_text_is(list, '['))
+		return;
+	walk = json_text_walk(list);
+	while (json_text_next(&walk, &none, &item)) {
+		cleanup_free char *text = shape_text(item);
+
+		strlist_add(to, text);
+	}
+}
+
+/* Programs in Go write null, or an empty text, list or object, for what they do not set. */
+static bool has_value(struct json_text value)
+{
+	struct json_text_walk walk;
+	struct json_text key, item;
+
+	if (!json_text_is(value, '[') && !json_text_is(value, '{'))
+		return !json_text_is(value, 'n') && !json_text_equal(value, "");
+	walk = json_text_walk(value);
+	return json_text_next(&walk, &key, &item) > 0;
+}
+
+static char *find_other_key(struct json_text object)
+{
+	static const char *const read[] = {"name", "namespace", "interface", "interfaceRequest", "ips", "mac", "default-route"};
+	struct json_text_walk walk = json_text_walk(object);
+	struct json_text key, value;
+
+	while (json_text_next(&walk, &key, &value)) {
+		cleanup_free char *name = shape_text(key);
+		size_t i = 0;
+
+		while (i < ARRAY_SIZE(read) && strcasecmp(read[i], name) != 0)
+			i++;
+		if (i == ARRAY_SIZE(read) && has_value(value))
+			return take_ptr(name);
+	}
+	return NULL;
+}
+
 static int parse_object(struct json_text object, const char *namespace, struct selections *ret, struct err *err)
 {
 	struct selection s = {0};
@@ -285,6 +335,11 @@ static int parse_object(struct json_text object, const char *namespace, struct s
 		s.interface = shape_get_text(object, "interfaceRequest");
 	s.device_id = shape_get_text(object, "deviceID");
 	s.has_cni_args = json_text_is(shape_get(object, "cni-args"), '{');
+	read_texts(shape_get(object, "ips"), &s.ips);
+	read_texts(shape_get(object, "default-route"), &s.gateways);
+	s.has_default_route = json_text_is(shape_get(object, "default-route"), '[');
+	s.mac = shape_get_text(object, "mac");
+	s.other_key = find_other_key(object);
 	if (check_interface(s.interface, err) < 0) {
 		selection_fini(&s);
 		return -1;
@@ -318,4 +373,9 @@ int selections_parse(const char *annotation, const char *namespace, struct selec
 	while (status < 0 && ret->n > before)
 		selection_fini(&ret->v[--ret->n]);
 	return status;
+}
+
+char *selection_if_name(const struct selections *s, size_t index)
+{
+	return s->v[index].interface ? xstrdup(s->v[index].interface) : xasprintf("net%zu", index + 1);
 }

@@ -11,9 +11,15 @@
 #include <stddef.h>
 
 #include "common/base/err.h"
+#include "common/base/util.h"
 
 #define MULTUS_NETWORKS "k8s.v1.cni.cncf.io/networks"
 #define MULTUS_DEFAULT  "v1.multus-cni.io/default-network"
+
+/* Beside Multus, the admission policy moves the text here, so that Multus attaches nothing. */
+#define MULTUS_TAKEN    "netclaim-networks"
+/* The policy asks for each network by the extended resource DRIVER/NETWORK and this suffix. */
+#define MULTUS_RESOURCE_SUFFIX ".multus"
 
 #define MULTUS_MAX_NETWORKS 256
 
@@ -23,6 +29,10 @@ struct selection {
 	char *device_id; /* what the annotation itself asks for; NULL: nothing */
 	size_t v4_gateway_count, v6_gateway_count; /* of default-route */
 	bool has_cni_args;
+	struct strlist ips, gateways; /* gateways: those of default-route */
+	bool has_default_route;       /* also an empty list asks for it */
+	char *mac;                    /* NULL: none */
+	char *other_key; /* the first key with a value beside these, the names and the interface; or NULL */
 };
 
 struct selections {
@@ -34,3 +44,5 @@ struct selections {
  * the element, or line and column of broken JSON. */
 int selections_parse(const char *annotation, const char *namespace, struct selections *ret, struct err *err);
 void selections_fini(struct selections *s);
+/* The name of the interface of the entry with this index, as Multus chooses it. The caller frees it. */
+char *selection_if_name(const struct selections *s, size_t index);
