@@ -652,6 +652,12 @@ _pool_
 	The device is refused unless it is in this pool when the claim is prepared. The DeviceClass of a
 	network has it, because a changed configuration can move a device that the scheduler has chosen.
 
+_multusDefinitions_
+	NetworkAttachmentDefinitions, each as _NAMESPACE/NAME_ or _NAME_. The device stands for an entry of the
+	pod's annotation _k8s.v1.cni.cncf.io/networks_ that names one of them, and gets its _interface_, _ips_,
+	_mac_ and _default-route_ as parameters of the claim. The claim is refused unless it has exactly one such
+	device for each entry. The chart's value _multusAnnotation_ sets this in a DeviceClass.
+
 _ipv4Addr_, _ipv6Addr_
 	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.
 

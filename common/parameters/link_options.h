@@ -180,6 +180,7 @@ struct learnt {
 	/* true: the routes are from a pool, a plugin or a DHCP server; false: there are to be none from there */
 	struct rec_bool routes;
 	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
+	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	char *lease;        /* the address from a DHCP server */
@@ -223,6 +224,7 @@ struct device_config {
 	struct bond_options *bond; /* pod_if_name and what the interface gets are the bond's */
 	char *driver; /* config_driver() */
 	char *pool;   /* of which the device must be; unset once that is checked */
+	struct strlist definitions; /* multusDefinitions; unset once the annotation is applied */
 	struct rec_bool add_vhost_mount;
 	struct rec_bool rdma, umad;
 	struct learnt *learnt;

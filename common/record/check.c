@@ -456,3 +456,15 @@ char *dns_label_of(const char *name, size_t max_len)
 		free(take_ptr(label));
 	return label;
 }
+
+int check_definition(const char *text, struct err *err)
+{
+	static const char allowed[] = "abcdefghijklmnopqrstuvwxyz0123456789-.";
+	const size_t first = strspn(text, allowed);
+	const char *name = text[first] == '/' ? text + first + 1 : text;
+
+	if (first > 0 && *name && !name[strspn(name, allowed)] && strlen(text) < 320)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"must be NAMESPACE/NAME of a NetworkAttachmentDefinition, or NAME for all namespaces");
+}

@@ -48,6 +48,9 @@ int check_mac(const char *text, struct err *err);
 int check_dns_label(const char *text, struct err *err);
 /* RFC 1123 subdomain of at most 253 bytes: Kubernetes object names. */
 int check_dns_subdomain(const char *text, struct err *err);
+/* A NetworkAttachmentDefinition: "namespace/name" or "name". */
+#define MAX_DEFINITIONS 64 /* of one network */
+int check_definition(const char *text, struct err *err);
 /* A driver name: a subdomain of at most 63 bytes that starts with a letter, since it also is
  * a CDI vendor. */
 int check_driver_name(const char *text, struct err *err);

@@ -7,6 +7,7 @@
  * function of records.
  */
 
+#include "common/kube/multus_selection.h"
 #include "common/wire/api.h"
 #include "statd/claims/parameters.h"
 #include "statd/config/config.h"
@@ -101,6 +102,9 @@ struct plan_item {
 	const struct manager_type *manager;
 	struct multus_device *multus; /* of a device that is to be set up; NULL: netclaim attaches it */
 	char *logical_pool;           /* likewise; "": none */
+	const struct selection *entry; /* of the plan's annotation, or NULL */
+	char *entry_if_name;
+	bool has_all_addresses; /* its address pool gives only the routes */
 	/* set while the plan is carried out */
 	struct device *prepared; /* for a device that is to be set up: from the inventory */
 	size_t n_static; /* addresses of config that are not from its pool */
@@ -119,13 +123,16 @@ struct plan {
 	 * claims that swapped devices would wait for each other for ever. */
 	struct strlist stale;
 	struct strlist warnings; /* problems that were tolerated, one sentence each */
-	bool lacks_cluster_id;   /* that is why it could not be made */
+	struct selections annotation; /* empty unless a device has multusDefinitions */
+	bool lacks_cluster_id, lacks_pod; /* that is why it could not be made */
 };
 
 /* The settings for making plans. */
 struct plan_rules {
 	const char *driver_name;
 	const struct pool_list *pools; /* NULL: none */
+	const struct address_pool_list *address_pools; /* NULL: none */
+	const json_t *pod; /* NULL: it was not read */
 	const struct filtered_offers *filtered; /* NULL: none */
 	const char *node_name; /* also the name of the DRA pool; examine(): or NULL, any */
 	/* Warn about an unknown parameter and ignore it, instead of refusing the claim. */
@@ -139,7 +146,7 @@ struct plan_rules {
  * Each result of this driver must be for this node and have no unknown
  * fields. The parameters, devices and shares must be valid, unless they are already prepared,
  * and no other claim may hold the devices. Changes nothing. On failure err names request,
- * device and field, and *ret contains only lacks_cluster_id, and stale if the claim's results could be read. The
+ * device and field, and *ret contains only what it lacks, and stale if the claim's results could be read. The
  * plan borrows from claim. */
 int plan_make(const struct tables *tables, const struct plan_rules *rules,
 	const struct claim *claim, const char *uid, struct plan *ret, struct err *err);

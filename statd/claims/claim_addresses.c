@@ -6,6 +6,7 @@
 
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "statd/claims/claim_defaults.h"
 #include "statd/claims/link_sysctls.h"
 
 #define AWAITS_OPERATOR "the node has asked for more; if this lasts, check that netclaim-operator runs, and see the status of the ClusterConfig"
@@ -36,6 +37,25 @@ static void add_gateway(struct device_config *to, char *gateway)
 	if ((config_routes_by_source(to) || (i->default_route.set && i->default_route.v != DEFAULT_ROUTE_NONE)) &&
 		to->routes.n < MAX_LINK_ROUTES && !has_default_route(to, is_ipv6(gateway)))
 		add_route(to, &(struct route_option){.destination = everything, .gateway = gateway});
+}
+
+void config_use_default_gateways(struct device_config *config)
+{
+	const struct strlist *gateways = &learnt_of(config)->default_gateways;
+
+	for (size_t i = 0; i < gateways->n && config_interface(config)->addresses.n > 0; i++) {
+		size_t n = 0;
+
+		if (config->routes.n == 0)
+			config->learnt->routes = (struct rec_bool){true, true};
+		LIST_FOR_EACH (struct route_option, route, &config->routes)
+			if (route_is_default(route) && route_is_ipv6(route) == is_ipv6(gateways->v[i]))
+				rec_fini(&rec_route_option, route);
+			else
+				config->routes.v[n++] = *route;
+		config->routes.n = n;
+		LIST_ADD(&config->routes, (struct route_option){.destination = xstrdup("default"), .gateway = xstrdup(gateways->v[i])});
+	}
 }
 
 static bool subnet_has(const char *subnet_text, const char *text)
@@ -150,13 +170,14 @@ static void learn_routes(struct device_config *to, const struct address_result *
 
 	learn_routers(to, result);
 	resolve_via_router(to);
-	if (has_own_routes(to))
-		return;
-	use_gateways(to, &result->gateways);
-	for (size_t i = 0; !has_routes && i < result->routes.n; i++)
-		add_route(to, &result->routes.v[i]);
-	for (size_t i = 0; i < result->gateways.n; i++)
-		add_gateway(to, result->gateways.v[i]);
+	if (!has_own_routes(to)) {
+		use_gateways(to, &result->gateways);
+		for (size_t i = 0; !has_routes && i < result->routes.n; i++)
+			add_route(to, &result->routes.v[i]);
+		for (size_t i = 0; i < result->gateways.n; i++)
+			add_gateway(to, result->gateways.v[i]);
+	}
+	config_use_default_gateways(to);
 }
 
 /* An address of IPv6 skips duplicate address detection, which takes a second: it has come from the one place that gives them out. */
@@ -502,6 +523,7 @@ void claim_take_routes(const struct address_pool *pool, const struct address_res
 		take_routes(pool, count_static(pool, config->interface), config);
 	if (offer && (!pool || pool->ranges.n == 0))
 		learn_routes(config, offer);
+	config_use_default_gateways(config);
 	if (!pool || pool->ranges.n == 0 || has_own_routes(config))
 		return;
 	LIST_FOR_EACH (struct route_option, route, &config->routes)
@@ -543,8 +565,13 @@ static int take_from_pool(
 	const size_t n_static = config->interface->addresses.n;
 	cleanup_free char *source = xasprintf("address pool %s", pool->name);
 
-	if (check_part(r, err) < 0 || address_pool_check_safe(pool, err) < 0 ||
-		take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
+	if (check_part(r, err) < 0 || address_pool_check_safe(pool, err) < 0)
+		return -1;
+	if (r->use->has_all_addresses) {
+		take_routes(pool, 0, config);
+		return config_check_routers(config, source, err);
+	}
+	if (take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
 		return -1;
 	if (pool->ranges.n > 0 && ret->addresses.n == 0)
 		return err_set(err, ERR_INVALID,

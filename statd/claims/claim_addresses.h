@@ -28,6 +28,7 @@ struct address_use {
 	struct address_owner owner;
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
+	bool has_all_addresses;           /* it needs only the pool's routes */
 	bool has_operator;                /* the operator divides the node's ranges */
 	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
 };
@@ -53,6 +54,8 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 /* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or
  * are to be none; the MTU, unless the claim has one. Fails if the interface cannot have that many addresses. */
 int config_learn(struct device_config *config, const struct address_result *result, struct err *err);
+/* Replaces the default routes by those of the pod's annotation, as soon as the device has an address. */
+void config_use_default_gateways(struct device_config *config);
 /* Refuses a route with viaRouter that has got no gateway. source: of the device's addresses, for the message. */
 int config_check_routers(const struct device_config *config, const char *source, struct err *err);
 

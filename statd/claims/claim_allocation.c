@@ -12,6 +12,7 @@
  * Unknown input is refused, because it may change the meaning of the rest: a new field of a
  * result in a later API, or a misspelt parameter.
  */
+#include "statd/claims/claim_addresses.h"
 #include "statd/claims/claim_defaults.h"
 #include "statd/claims/claim_internal.h"
 
@@ -330,6 +331,8 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;
+	strlist_fini(&item->config.definitions);
+	config_use_default_gateways(&item->config);
 	return check_merged(&item->config, err);
 }
 

@@ -111,8 +111,8 @@ int allocation_read_results(struct plan *plan, const struct plan_rules *rules, s
  * afterwards. */
 int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
 	struct own_configs *ret, struct err *err);
-/* Merges the parameters that apply to the item into its config, which must be zeroed. pool: whose parameters are the
- * defaults, or NULL. */
+/* Merges the parameters that apply to the item into its config, where the pod's annotation may have set some. pool: whose
+ * parameters are the defaults, or NULL. */
 int own_configs_merge(const struct own_configs *configs, const struct pool *pool, struct plan_item *item, struct err *err);
 void own_configs_fini(struct own_configs *configs);
 

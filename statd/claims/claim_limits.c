@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "common/record/mp.h"
-#include "statd/claims/claim_internal.h"
+#include "statd/claims/claim_annotation.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
 
@@ -257,6 +257,7 @@ int plan_check_limits(const struct pool *pool, const char *namespace,
 		namespace, &item->config, &own, false, item->manager->kinds == KIND_CHILD};
 
 	own_configs_list(configs, item->result->request, &own);
+	annotation_list(item, &own);
 	free(item->own_parameters);
 	item->own_parameters = own.n > 0 ? strlist_join(&own, " ") : NULL;
 	return limits_check(pool, &use, err);

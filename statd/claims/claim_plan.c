@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "statd/claims/claim_annotation.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_capacity.h"
 #include "statd/claims/claim_fit.h"
@@ -403,7 +404,8 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 			"device %s is no longer in a pool, so it is unknown which limits and filters apply: delete the pod to get another device",
 			device->name);
 	item->logical_pool = xstrdup(pool ? pool->name : "");
-	if (own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)
+	if (annotation_apply(item, pool, m->rules->address_pools, err) < 0 ||
+		own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)
 		return -1;
 	plan_number_names(m->tables, m->plan, item);
 	limits_bind_vlan(device, &item->config);
@@ -411,6 +413,7 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 		plan_fit(pool, item, &candidate, err) != 0)
 		return -1;
 	limits_bind_port(pool, namespace, &candidate, &item->config);
+	annotation_keep_routes(item, pool, m->rules->address_pools);
 	if (plan_settle_identity(m->plan, m->rules, m->tables, item, err) < 0)
 		return -1;
 	return plan_check_size(item, device, err);
@@ -463,7 +466,8 @@ static int make(struct making *m, struct err *err)
 	if ((!is_all_prepared(plan) || plan_has_new_monitor(plan, m->tables)) &&
 		allocation_read_configs(plan, m->rules, &m->configs, err) < 0)
 		return -1;
-	if (plan_check_monitor_configs(plan, &m->configs, err) < 0 ||
+	if (annotation_assign(plan, &m->configs, m->rules->pod, err) < 0 ||
+		plan_check_monitor_configs(plan, &m->configs, err) < 0 ||
 		plan_find_monitored(plan, m->tables, err) < 0)
 		return -1;
 	for (size_t i = 0; i < plan->n_items; i++)
@@ -475,13 +479,14 @@ static int make(struct making *m, struct err *err)
 /* Reduces a plan that could not be made to its stale allocations. */
 static void keep_stale(struct plan *plan)
 {
-	const bool lacks_cluster_id = plan->lacks_cluster_id;
+	const bool lacks_cluster_id = plan->lacks_cluster_id, lacks_pod = plan->lacks_pod;
 	struct strlist stale = plan->stale;
 
 	plan->stale = (struct strlist){0};
 	plan_fini(plan);
 	plan->stale = stale;
 	plan->lacks_cluster_id = lacks_cluster_id;
+	plan->lacks_pod = lacks_pod;
 }
 
 int plan_make(const struct tables *tables, const struct plan_rules *rules,
@@ -519,7 +524,9 @@ void plan_fini(struct plan *plan)
 		multus_free(item->multus);
 		free(item->logical_pool);
 		free(item->own_parameters);
+		free(item->entry_if_name);
 	}
+	selections_fini(&plan->annotation);
 	for (size_t i = 0; i < plan->n_monitors; i++)
 		rec_fini(&rec_monitor_row, &plan->monitors[i]);
 	free(plan->monitors);

@@ -5,8 +5,9 @@
 
 #include "common/record/json_member.h"
 
+JSON_MASK(annotations_mask, {MULTUS_NETWORKS, NULL}, {MULTUS_TAKEN, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL},
-	{"ownerReferences", NULL});
+	{"ownerReferences", NULL}, {"annotations", &annotations_mask});
 JSON_MASK(container_mask, {"ports", NULL});
 JSON_MASK(spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask});
 

@@ -11,7 +11,6 @@
 #define MAX_PARENT      127
 #define MAX_EXCLUDED    256
 #define MAX_COUNT       4096
-#define MAX_DEFINITIONS 64
 
 static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_IPVLAN] = "ipvlan",
@@ -127,18 +126,6 @@ static int check_parent(const char *text, struct err *err)
 		return 0;
 	return err_set(
 		err, ERR_INVALID, "must be one name, a pattern like ens2f*, or a MAC address");
-}
-
-static int check_definition(const char *text, struct err *err)
-{
-	static const char allowed[] = "abcdefghijklmnopqrstuvwxyz0123456789-.";
-	const size_t first = strspn(text, allowed);
-	const char *name = text[first] == '/' ? text + first + 1 : text;
-
-	if (first > 0 && *name && !name[strspn(name, allowed)] && strlen(text) < 320)
-		return 0;
-	return err_set(err, ERR_INVALID,
-		"must be NAMESPACE/NAME of a NetworkAttachmentDefinition, or NAME for all namespaces");
 }
 
 RECORD(rec_network, struct network, "a network", check_network,

@@ -17,6 +17,7 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 		.owner = plan_address_owner(plan, item, rpc_call_is_local(g->call)),
 		.replaced = item->unfinished,
 		.given = given,
+		.has_all_addresses = item->has_all_addresses,
 		.has_operator = s->cluster.object.is_operators,
 		.shortages = s->cluster.object.shortages,
 	};
