@@ -62,6 +62,11 @@ operator:
 names:
   enabled: false
 
+# Pods ask for networks by Multus's annotation k8s.v1.cni.cncf.io/networks; see docs/multus.md.
+multusAnnotation:
+  enabled: false
+  networkStatus: true # with enabled: they get the annotation k8s.v1.cni.cncf.io/network-status; see docs/network-status.md
+
 # keeps a second pod that uses a claim Pending, see one-pod.yaml
 onePodPolicy: false
 

@@ -7,7 +7,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- define "netclaim.defaults" }}
 {{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
   "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
-{{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "resources" "extraArgs" }}
+{{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "resources" "extraArgs" }}
 {{- $_ := set $defaults . dict }}
 {{- end }}
 {{- range $name, $default := $defaults }}
@@ -16,8 +16,11 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 {{- end }}
 {{- $_ := merge .Values.image (dict "repository" "localhost/netclaim" "pullPolicy" "IfNotPresent") }}
-{{- range list .Values.ipamCni .Values.ipamDhcp .Values.operator .Values.names }}
+{{- range list .Values.ipamCni .Values.ipamDhcp .Values.operator .Values.names .Values.multusAnnotation }}
 {{- $_ := set . "enabled" (.enabled | default false) }}
+{{- end }}
+{{- if kindIs "invalid" .Values.multusAnnotation.networkStatus }}
+{{- $_ := set .Values.multusAnnotation "networkStatus" true }}
 {{- end }}
 {{- end }}
 
