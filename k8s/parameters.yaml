@@ -61,7 +61,7 @@ spec:
         ["addvhostmount", "rdma", "rdmaumad", "requirequeuelease"]
     - name: lists
       expression: >-
-        ["egress", "ingress", "neighbors", "routes", "rules"]
+        ["egress", "ingress", "multusdefinitions", "neighbors", "routes", "rules"]
     - name: maps
       expression: >-
         ["bond", "ethtool", "interface", "interfacesysctlipv4", "interfacesysctlipv6", "neighborsysctlipv4",

@@ -97,8 +97,8 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 			}
 			return err_set(err, ERR_CONFLICT,
 				"interface name collision: \"%s\" already exists in pod "
-				"namespace (possibly from CNI)",
-				name);
+				"namespace (possibly from CNI)%s",
+				name, strstr(name, "net") ? "; if Multus and netclaim both serve the pod's annotation, set multusAnnotation.besideMultus in the chart" : "");
 		}
 		if (err->kind != ERR_NOT_FOUND)
 			return -1;

@@ -11,8 +11,10 @@ PARTS_OF(learnt_fields){
 		NULL, REC_STRLIST(struct learnt, routers, "routers", REC_OPTIONAL, 2,
 			      check_ip_address,
 			      "of the range, plugin or DHCP server, by which answers leave")),
-	PARAMETER_PART(NULL, REC_STRLIST(struct learnt, default_gateways, "defaultGateways", REC_OPTIONAL, 2, check_ip_address,
-		"from the pod's annotation; they replace the gateway of the default route")),
+	PARAMETER_PART(NULL,
+		REC_STRLIST(struct learnt, default_gateways, "defaultGateways", REC_OPTIONAL, 2,
+			check_ip_address,
+			"from the pod's annotation; they replace the gateway of the default route")),
 	PARAMETER_PART(
 		NULL, REC_STR(struct learnt, name_pattern, "namePattern", REC_OPTIONAL, 0,
 			      check_pod_if_name, "podIfName before it got its number")),

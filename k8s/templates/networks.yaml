@@ -20,6 +20,9 @@
 {{- fail (printf "network %s: shared is not supported with the types sriov and nic or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}
 {{- end }}
+{{- /* Only multus.yaml needs the definitions, so a change of them is no rollout. */}}
+{{- $networks := list }}
+{{- range .Values.networks }}{{ $networks = append $networks (omit . "definitions") }}{{ end }}
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:
@@ -30,7 +33,7 @@ spec:
     matchLabels: {{ toJson . }}
   {{- end }}
   spec:
-    {{- merge (dict "driverName" $driver "networks" .Values.networks) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
+    {{- merge (dict "driverName" $driver "networks" $networks) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
 {{- else if .Values.nodeConfig }}
 {{- fail "nodeConfig has no effect without networks" }}
 {{- end }}

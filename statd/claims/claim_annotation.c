@@ -8,31 +8,39 @@
 /* --- entries and devices ------------------------------------------------------------------ */
 
 /* NULL if the item is not for the annotation. */
-static const struct strlist *definitions_of(const struct own_configs *configs, const struct plan_item *item)
+static const struct strlist *definitions_of(
+	const struct own_configs *configs, const struct plan_item *item)
 {
 	ARRAY_FOR_EACH (const struct own_config, own, configs->v, configs->n)
-		if (own->parameters.definitions.n > 0 && config_applies(&own->config, item->result->request))
+		if (own->parameters.definitions.n > 0 &&
+			config_applies(&own->config, item->result->request))
 			return &own->parameters.definitions;
 	return NULL;
 }
 
 static int parse(struct plan *plan, const json_t *pod, struct err *err)
 {
-	const json_t *metadata = json_object_get(pod, "metadata"), *annotations = json_object_get(metadata, "annotations");
+	const json_t *metadata = json_object_get(pod, "metadata"),
+		     *annotations = json_object_get(metadata, "annotations");
 	const json_t *taken = json_object_get(annotations, MULTUS_TAKEN);
 	const char *text = text_at(annotations, taken ? MULTUS_TAKEN : MULTUS_NETWORKS);
 
 	if (!str_equal(text_at(metadata, "uid"), plan->pod_uid))
-		return err_set(err, ERR_NOT_FOUND, "cannot be read, because pod %s is not on this node", plan->pod_name);
+		return err_set(err, ERR_NOT_FOUND,
+			"cannot be read, because pod %s is not on this node", plan->pod_name);
 	if (!*text)
-		return err_set(err, ERR_INVALID, "is missing, but the pod asks for a resource that ends in " MULTUS_RESOURCE_SUFFIX ": remove that limit");
+		return err_set(err, ERR_INVALID,
+			"is missing, but the pod asks for a resource that ends in " MULTUS_RESOURCE_SUFFIX
+			": remove that limit");
 	if (strlen(text) > ANNOTATION_MAX_BYTES)
-		return err_set(err, ERR_INVALID, "has %zu bytes, and at most %d are supported", strlen(text), ANNOTATION_MAX_BYTES);
+		return err_set(err, ERR_INVALID, "has %zu bytes, and at most %d are supported",
+			strlen(text), ANNOTATION_MAX_BYTES);
 	return selections_parse(text, plan->claim->metadata->namespace, &plan->annotation, err);
 }
 
 /* Gives the entry the first free item whose network stands for this definition. */
-static bool assign(struct plan *plan, const struct own_configs *configs, const struct selection *entry, const char *definition)
+static bool assign(struct plan *plan, const struct own_configs *configs,
+	const struct selection *entry, const char *definition)
 {
 	ARRAY_FOR_EACH (struct plan_item, item, plan->items, plan->n_items) {
 		const struct strlist *definitions = definitions_of(configs, item);
@@ -40,7 +48,8 @@ static bool assign(struct plan *plan, const struct own_configs *configs, const s
 		if (item->entry || !definitions || !strlist_has(definitions, definition))
 			continue;
 		item->entry = entry;
-		item->entry_if_name = selection_if_name(&plan->annotation, (size_t)(entry - plan->annotation.v));
+		item->entry_if_name = selection_if_name(
+			&plan->annotation, (size_t)(entry - plan->annotation.v));
 		return true;
 	}
 	return false;
@@ -50,14 +59,17 @@ static bool assign(struct plan *plan, const struct own_configs *configs, const s
 static int assign_all(struct plan *plan, const struct own_configs *configs, struct err *err)
 {
 	LIST_FOR_EACH (const struct selection, entry, &plan->annotation) {
-		cleanup_free char *full_name = xasprintf("%s/%s", entry->namespace, entry->name);
+		cleanup_free char *full_name =
+			xasprintf("%s/%s", entry->namespace, entry->name);
 		const size_t number = (size_t)(entry - plan->annotation.v) + 1;
 
 		if (entry->other_key)
 			return err_set(err, ERR_INVALID,
 				"network %zu (%.128s): the key \"%.64s\" is not supported; netclaim reads name, namespace, interface, ips, mac and default-route",
 				number, full_name, entry->other_key);
-		if (!assign(plan, configs, entry, full_name) && (strchr(entry->name, '/') || !assign(plan, configs, entry, entry->name)))
+		if (!assign(plan, configs, entry, full_name) &&
+			(strchr(entry->name, '/') ||
+				!assign(plan, configs, entry, entry->name)))
 			return err_set(err, ERR_INVALID,
 				"network %zu (%.128s) has got no device: write its name and namespace plainly, once each, and create the pod again",
 				number, full_name);
@@ -65,12 +77,14 @@ static int assign_all(struct plan *plan, const struct own_configs *configs, stru
 	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
 		if (!item->entry && definitions_of(configs, item))
 			return err_set(err, ERR_INVALID,
-				"has no entry for device %s: remove the limits that end in " MULTUS_RESOURCE_SUFFIX " from the pod's manifest",
+				"has no entry for device %s: remove the limits that end in " MULTUS_RESOURCE_SUFFIX
+				" from the pod's manifest",
 				item->result->device);
 	return 0;
 }
 
-int annotation_assign(struct plan *plan, const struct own_configs *configs, const json_t *pod, struct err *err)
+int annotation_assign(struct plan *plan, const struct own_configs *configs, const json_t *pod,
+	struct err *err)
 {
 	bool is_needed = false;
 
@@ -87,7 +101,8 @@ int annotation_assign(struct plan *plan, const struct own_configs *configs, cons
 
 /* --- the settings of an entry ------------------------------------------------------------- */
 
-static const struct address_pool *address_pool_of(const struct pool *pool, const struct address_pool_list *address_pools)
+static const struct address_pool *address_pool_of(
+	const struct pool *pool, const struct address_pool_list *address_pools)
 {
 	const char *name = pool ? config_interface(pool->parameters)->address_pool : NULL;
 
@@ -96,7 +111,8 @@ static const struct address_pool *address_pool_of(const struct pool *pool, const
 
 static bool is_in_subnet(const char *subnet_text, const char *address_text)
 {
-	const struct ip_prefix subnet = ip_prefix_from(subnet_text), address = ip_prefix_from(address_text);
+	const struct ip_prefix subnet = ip_prefix_from(subnet_text),
+			       address = ip_prefix_from(address_text);
 
 	return ip_prefix_has(&subnet, &address);
 }
@@ -114,7 +130,8 @@ static const char *subnet_of(const struct address_pool *source, const char *addr
 }
 
 /* An address without a length gets that of its subnet. IPv4 comes first, as with addresses of a range. */
-static int add_addresses(json_t *to, const struct strlist *ips, bool v6, const struct address_pool *source, struct err *err)
+static int add_addresses(json_t *to, const struct strlist *ips, bool v6,
+	const struct address_pool *source, struct err *err)
 {
 	for (size_t i = 0; i < ips->n; i++) {
 		const char *ip = ips->v[i], *subnet = subnet_of(source, ip);
@@ -122,36 +139,44 @@ static int add_addresses(json_t *to, const struct strlist *ips, bool v6, const s
 		if (is_ipv6(ip) != v6)
 			continue;
 		if (!strchr(ip, '/') && !subnet)
-			return err_set(err, ERR_INVALID, "ips: %s is in no subnet of the network, so it needs a length, as in %s/%d", ip, ip, v6 ? 64 : 24);
-		(void)json_array_append_new(to, json_sprintf("%s%s", ip, strchr(ip, '/') ? "" : strchr(subnet, '/')));
+			return err_set(err, ERR_INVALID,
+				"ips: %s is in no subnet of the network, so it needs a length, as in %s/%d",
+				ip, ip, v6 ? 64 : 24);
+		(void)json_array_append_new(to,
+			json_sprintf("%s%s", ip, strchr(ip, '/') ? "" : strchr(subnet, '/')));
 	}
 	return 0;
 }
 
-static int read_settings(const struct selection *entry, const struct address_pool *source, struct device_config *ret, struct err *err)
+static int read_settings(const struct selection *entry, const struct address_pool *source,
+	struct device_config *ret, struct err *err)
 {
 	json_auto_t *addresses = json_array(), *parameters = NULL;
 	cleanup_free char *mac = xstrdup_opt(entry->mac);
 
-	if (add_addresses(addresses, &entry->ips, false, source, err) < 0 || add_addresses(addresses, &entry->ips, true, source, err) < 0)
+	if (add_addresses(addresses, &entry->ips, false, source, err) < 0 ||
+		add_addresses(addresses, &entry->ips, true, source, err) < 0)
 		return -1;
 	for (char *dash = mac; dash && (dash = strchr(dash, '-'));)
 		*dash = ':';
-	parameters = json_pack("{s{sO* ss* ss*}}", "interface", "addresses", entry->ips.n > 0 ? addresses : NULL, "hardwareAddr", mac,
-		"defaultRoute", entry->has_default_route ? "Preferred" : NULL);
+	parameters = json_pack("{s{sO* ss* ss*}}", "interface", "addresses",
+		entry->ips.n > 0 ? addresses : NULL, "hardwareAddr", mac, "defaultRoute",
+		entry->has_default_route ? "Preferred" : NULL);
 	if (parameters_read(parameters, ret, err) != 0)
 		return -1;
 	for (size_t i = 0; i < entry->gateways.n; i++) {
-		if (!*entry->gateways.v[i] || entry->v4_gateway_count > 1 || entry->v6_gateway_count > 1)
-			return err_set(err, ERR_INVALID, "default-route: must have at most one address of each family");
+		if (!*entry->gateways.v[i] || entry->v4_gateway_count > 1 ||
+			entry->v6_gateway_count > 1)
+			return err_set(err, ERR_INVALID,
+				"default-route: must have at most one address of each family");
 		strlist_add(&config_learnt(ret)->default_gateways, entry->gateways.v[i]);
 	}
 	return 0;
 }
 
 /* A device for user space has no interface to name. */
-int annotation_apply(struct plan_item *item, const struct pool *pool, const struct address_pool_list *address_pools,
-	struct err *err)
+int annotation_apply(struct plan_item *item, const struct pool *pool,
+	const struct address_pool_list *address_pools, struct err *err)
 {
 	struct device_config settings = {0};
 	int rc;
@@ -162,7 +187,8 @@ int annotation_apply(struct plan_item *item, const struct pool *pool, const stru
 	if (!pool || !config_driver(pool->parameters))
 		settings.pod_if_name = xstrdup(item->entry_if_name);
 	if (rc == 0 && strchr(item->entry_if_name, '%'))
-		rc = err_set(err, ERR_INVALID, "interface: \"%s\" has a percent sign", item->entry_if_name);
+		rc = err_set(err, ERR_INVALID, "interface: \"%s\" has a percent sign",
+			item->entry_if_name);
 	if (rc == 0)
 		rec_merge(&rec_device_config, &item->config, &settings);
 	rec_fini(&rec_device_config, &settings);
@@ -187,7 +213,8 @@ void annotation_list(const struct plan_item *item, struct strlist *to)
 		strlist_add_once(to, "routes");
 }
 
-void annotation_keep_routes(struct plan_item *item, const struct pool *pool, const struct address_pool_list *address_pools)
+void annotation_keep_routes(struct plan_item *item, const struct pool *pool,
+	const struct address_pool_list *address_pools)
 {
 	const struct address_pool *source = address_pool_of(pool, address_pools);
 

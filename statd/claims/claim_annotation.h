@@ -13,12 +13,14 @@
 
 /* Sets the member `entry` of the items. pod is NULL if it was not read; if it is needed, the call
  * then sets plan->lacks_pod and fails. */
-int annotation_assign(struct plan *plan, const struct own_configs *configs, const json_t *pod, struct err *err);
+int annotation_assign(struct plan *plan, const struct own_configs *configs, const json_t *pod,
+	struct err *err);
 
 /* Adds the settings of item->entry to the item's parameters, before these get the pool's defaults. */
-int annotation_apply(struct plan_item *item, const struct pool *pool, const struct address_pool_list *address_pools,
-	struct err *err);
+int annotation_apply(struct plan_item *item, const struct pool *pool,
+	const struct address_pool_list *address_pools, struct err *err);
 /* Adds the paths of these settings. They are the tenant's, so the pool's limits apply. */
 void annotation_list(const struct plan_item *item, struct strlist *to);
 /* After the limits: addresses in a subnet of the network get its gateway and routes. */
-void annotation_keep_routes(struct plan_item *item, const struct pool *pool, const struct address_pool_list *address_pools);
+void annotation_keep_routes(struct plan_item *item, const struct pool *pool,
+	const struct address_pool_list *address_pools);

@@ -59,7 +59,7 @@ struct prepare {
 	struct prepare_try {
 		struct claim claim;
 		uint64_t read_ms; /* when reading the claim began */
-		json_t *pod; /* NULL: not read; few plans need it */
+		json_t *pod;      /* NULL: not read; few plans need it */
 		struct plan plan;
 		struct strlist holders; /* keys of rows that are in its way */
 		size_t n_new;
@@ -175,7 +175,7 @@ static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 			is_for_ports
 				? "parameters.rxQueue.podEndpoint.port: is a name, and needs the ports"
 			: p->try.plan.lacks_pod ? "reading the annotations"
-				: "reading the owner",
+						: "reading the owner",
 			p->ref.namespace, p->pod_name);
 		goal_fail(&p->goal, &wrapped);
 	}
@@ -316,13 +316,14 @@ static void choose(struct goal *g)
 		cluster_id_read(&g->s->cluster, on_cluster_id_read, g);
 		return;
 	}
-	if (try->plan.lacks_pod || (rc == 0 && !try->pod &&
-		(plan_names_ports(&try->plan) ||
-			(!is_command && plan_needs_owner(&try->plan, pools))))) {
+	if (try->plan.lacks_pod ||
+		(rc == 0 && !try->pod &&
+			(plan_names_ports(&try->plan) ||
+				(!is_command && plan_needs_owner(&try->plan, pools))))) {
 		goal_repeat_step(g);
 		goal_wait(g);
-		g->s->store->ops->get_pod(
-			g->s->store, p->ref.namespace, rc == 0 ? try->plan.pod_name : p->pod_name, on_pod_read, p);
+		g->s->store->ops->get_pod(g->s->store, p->ref.namespace,
+			rc == 0 ? try->plan.pod_name : p->pod_name, on_pod_read, p);
 		return;
 	}
 	if (rc < 0 || plan_find_ports(&try->plan, try->pod, &err) < 0 ||

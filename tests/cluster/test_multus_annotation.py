@@ -1,0 +1,360 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The annotation of Multus without Multus: the chart's policies, the real scheduler, and a node."""
+
+import contextlib
+import itertools
+import json
+import os
+import random
+import subprocess
+
+import pytest
+import yaml
+
+import mprpc
+from cluster_netclaim import ACCOUNT
+from controlplane import MERGE_PATCH
+from helm_chart import helm_path
+from procs import ROOT, wait_for
+from real_node import start
+from world import HOST, OUTSIDE, ROUTER, reaches
+
+ONE_VERSION = True
+pytestmark = pytest.mark.needs_root
+
+KEY, TAKEN = "k8s.v1.cni.cncf.io/networks", "netclaim-networks"
+LAN = {
+    "name": "lan",
+    "subnet": "192.0.2.0/24",
+    "range": "192.0.2.200-192.0.2.250",
+    "gateway": ROUTER[0],
+    "routes": [{"destination": "198.51.100.0/24"}],
+    "definitions": ["lan", "infra/other"],
+}
+BARE = {"name": "bare", "definitions": ["infra/lan", "bare"]}
+MAC = "02:00:00:aa:bb:cc"
+
+
+def chart(*networks, **option):
+    values = {"networks": networks, "multusAnnotation": {"enabled": True, **option}}
+    command = helm_path("helm4"), "template", "netclaim", ROOT / "k8s", "--values=-"
+    return subprocess.run(
+        [*command, "--show-only=templates/multus.yaml"],
+        input=json.dumps(values),
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+
+
+class Annotated:
+    """Starts pods that have nothing but the annotation."""
+
+    def __init__(self, node, played, world):
+        self.node, self.played, self.world, self.cluster = node, played, world, played.cluster
+        self.names, self.installed = (f"pod-{n}" for n in itertools.count()), []
+
+    def install(self, *networks, **option):
+        done = chart(*networks, **option)
+        assert done.returncode == 0, done.stderr
+        self.installed = [found for found in yaml.safe_load_all(done.stdout) if found]
+        self.cluster.apply(*self.installed)
+        plain = [{k: v for k, v in network.items() if k != "definitions"} for network in networks]
+        start(self.node, self.played, self.world, *plain, wait=0)
+        wait_for(lambda: ".multus" in json.dumps(self.admit("lan", dry=True)), 30, "the policy")
+        if not option.get("besideMultus"):
+            wait_for(lambda: "message" in self.admit("none", dry=True), 30, "the refusals")
+
+    def remove(self):
+        for found in self.installed:
+            group, kind = found["apiVersion"], found["kind"].lower()
+            plural = kind.replace("policy", "policie") if kind.endswith("y") else kind
+            plural += "es" if kind.endswith("s") else "s"
+            self.cluster.ok("DELETE", f"/apis/{group}/{plural}/{found['metadata']['name']}")
+        wait_for(lambda: "spec" in self.admit("none", dry=True), 30, "the end of the policies")
+
+    def admit(self, text, dry=False, **spec):
+        """Returns the pod, or the server's refusal."""
+        text = text if isinstance(text, str) else json.dumps(text)
+        pod = {"metadata": {"name": next(self.names), "annotations": {KEY: text}}}
+        pod["spec"] = {"containers": [{"name": "main", "image": "localhost/none"}], **spec}
+        path = f"/api/v1/namespaces/{self.node.namespace}/pods{'?dryRun=All' if dry else ''}"
+        return self.cluster.api("POST", path, pod)[1]
+
+    def prepare(self, pod):
+        """Returns the claim."""
+        assert "spec" in pod, pod["message"]
+        bound = self.cluster.wait_bound(self.node.namespace, pod["metadata"]["name"])
+        claim = self.cluster.claims_of(bound)[""]
+        self.node.hook.call("claim.prepare", self.node.ref(claim))
+        return claim
+
+    def attach(self, pod, sandbox):
+        ids = {"podUID": pod["metadata"]["uid"], "sandboxID": pod["metadata"]["name"]}
+        self.node.hook.call("pod.attach", ids, [sandbox.fd])
+        return sandbox
+
+    def run(self, text, **spec):
+        """Returns the pod's sandbox."""
+        self.last = self.admit(text, **spec)
+        self.prepare(self.last)
+        return self.attach(self.last, self.world.pod())
+
+    def refusal(self, text):
+        pod = self.admit(text)
+        if "spec" not in pod:
+            return pod["message"]
+        with pytest.raises(mprpc.Error) as refused:
+            self.prepare(pod)
+        return str(refused.value)
+
+
+@pytest.fixture
+def pods(real_node, played, world):
+    if played.cluster.minor < 36:
+        pytest.skip("MutatingAdmissionPolicy is stable from Kubernetes 1.36")
+    made = Annotated(real_node, played, world)
+    yield made
+    made.remove()
+
+
+def addresses(sandbox, name):
+    (link,) = json.loads(sandbox.run("ip", "-j", "address", "show", name))
+    found = [a for a in link["addr_info"] if a["scope"] == "global" and not a.get("dynamic")]
+    return [f"{a['local']}/{a['prefixlen']}" for a in found]
+
+
+def way_to(sandbox, address):
+    (route,) = json.loads(sandbox.run("ip", "-j", "route", "get", address))
+    return route["dev"], route.get("gateway")
+
+
+def test_short_form_has_the_names_and_order_of_multus(pods):
+    pods.install(LAN, BARE)
+    sandbox = pods.run("bare, infra/other@side ,lan, infra/lan")
+    pools = {row["PodIfName"]: row["LogicalPool"] for row in pods.node.rows()}
+    assert pools == {"net1": "bare", "side": "lan", "net3": "lan", "net4": "bare"}
+    assert addresses(sandbox, "side") != addresses(sandbox, "net3")
+    assert not addresses(sandbox, "net1") and reaches(sandbox, ROUTER[0])
+
+
+def test_address_and_mac_of_an_entry(pods, world):
+    """The address is outside of the range, and has the network's routes all the same."""
+    pods.install(LAN, BARE)
+    since = pods.node.mark()
+    sandbox = pods.run([{"name": "lan", "ips": ["192.0.2.77"], "mac": MAC, "cni-args": None}])
+    assert [call.resource for call in pods.cluster.calls(ACCOUNT, since)].count("pods") == 1
+    assert (addresses(sandbox, "net1"), sandbox.links()["net1"]["address"]) == (
+        ["192.0.2.77/24"],
+        MAC,
+    )
+    assert way_to(sandbox, OUTSIDE[0]) == ("net1", ROUTER[0]) and reaches(world.host, "192.0.2.77")
+
+    changed = {k: v for k, v in LAN.items() if k != "definitions"}
+    pods.played.configure(
+        changed | {"routes": [{"destination": "203.0.113.0/24"}]}, {"name": "bare"}
+    )
+    pods.played.wait(lambda: way_to(sandbox, "203.0.113.1") == ("net1", ROUTER[0]))
+    assert addresses(sandbox, "net1") == ["192.0.2.77/24"]
+    assert not any(row.get("Problems") for row in pods.node.rows())
+
+
+@pytest.mark.parametrize("entry", [{"name": "lan"}, {"name": "bare", "ips": ["192.0.2.78/24"]}])
+def test_default_route_stays_when_the_network_changes(pods, entry):
+    pods.install(LAN, BARE)
+    sandbox = pods.run([entry | {"default-route": [HOST[0]]}])
+    assert way_to(sandbox, "203.0.113.1") == ("net1", HOST[0])
+    if entry["name"] == "lan":
+        assert way_to(sandbox, OUTSIDE[0]) == ("net1", ROUTER[0])
+
+    routes = {"routes": [{"destination": "198.18.0.0/24", "gateway": ROUTER[0]}]}
+    lan = {k: v for k, v in LAN.items() if k != "definitions"}
+    pods.played.configure(lan | routes, {"name": "bare", "parameters": routes})
+    pods.played.wait(lambda: way_to(sandbox, "198.18.0.1") == ("net1", ROUTER[0]))
+    assert way_to(sandbox, "203.0.113.1") == ("net1", HOST[0])
+
+
+def test_pod_with_a_node_name(pods):
+    """It starts on a cordoned node, as it would without the policy, and keeps its own affinity."""
+    pods.install(LAN)
+    name, path = pods.node.node, f"/api/v1/nodes/{pods.node.node}"
+    pods.cluster.ok("PATCH", path, {"spec": {"unschedulable": True}}, content_type=MERGE_PATCH)
+    assert "net1" in pods.run("lan", nodeName=name).links()
+
+    term = {"matchExpressions": [{"key": "none", "operator": "DoesNotExist"}]}
+    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term] * 2}}
+    own = {
+        "affinity": {"nodeAffinity": required},
+        "tolerations": [{"key": "a", "operator": "Exists"}],
+    }
+    spec = pods.admit("lan", dry=True, nodeName=name, **own)["spec"]
+    of_node = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]}
+    (selector,) = spec["affinity"]["nodeAffinity"].values()
+    assert selector["nodeSelectorTerms"] == [term | of_node] * 2
+    assert own["tolerations"][0] in spec["tolerations"] and "nodeName" not in spec
+
+
+def test_what_cannot_be_served_stops_the_pod(pods):
+    pods.install(LAN, BARE)
+    for text, cause in [
+        ("lan, lam", f'names "{pods.node.namespace}/lam", which no network'),
+        ("other", "/other"),
+        ('{"name"', "names no network"),
+        (",".join(["lan"] * 33), "more than 32 networks"),
+        ("lan@" + "x" * 9000, "longer than 8192 bytes"),
+        ([{"name": "lan", "portMappings": [{"hostPort": 80}]}], '"portMappings" is not supported'),
+        ([{"name": "bare", "ips": ["10.0.0.1"]}], "needs a length, as in 10.0.0.1/24"),
+        ([{"name": "lan", "mac": "ff:ff:ff:ff:ff:ff"}], "hardwareAddr"),
+        ('[{"name": "lan", "name": "bare"}]', "/bare) has got no device"),
+        ('[{"name": "lan"}, {"name": "lan"', "broken at line 1"),
+        ("lan@a, lan@a", 'have the name "a"'),
+    ]:
+        assert cause in pods.refusal(text), text
+    assert pods.node.rows() == []
+    for text in "[]", " ":
+        assert "limits" not in pods.admit(text)["spec"]["containers"][0]["resources"]
+    assert "spec" in pods.admit("lam", hostNetwork=True)
+
+
+def test_limits_for_tenants_apply(pods):
+    limit = {
+        "namespaces": [pods.node.namespace],
+        "subnets": ["192.0.2.64/28"],
+        "addressPools": ["lan"],
+    }
+    pods.install(LAN | {"limits": [limit]})
+    assert "192.0.2.9/24 is not allowed" in pods.refusal([{"name": "lan", "ips": ["192.0.2.9"]}])
+    assert "hardwareAddr: setting it" in pods.refusal([{"name": "lan", "mac": MAC}])
+    sandbox = pods.run([{"name": "lan", "ips": ["192.0.2.70"]}])
+    assert addresses(sandbox, "net1") == ["192.0.2.70/24"]
+    assert "net1" in pods.run("lan").links()
+    assert not any("limit" in note for note in pods.node.status().get("notes", ()))
+
+
+def test_annotation_of_an_existing_pod_stays(pods):
+    def change(annotations):
+        path = f"/api/v1/namespaces/{pods.node.namespace}/pods/{pod['metadata']['name']}?dryRun=All"
+        patch = {"metadata": {"annotations": annotations}}
+        return pods.cluster.api("PATCH", path, patch, content_type=MERGE_PATCH)[1].get(
+            "message", ""
+        )
+
+    pods.install(LAN)
+    pod = pods.admit("lan")
+    wait_for(lambda: "create the pod again" in change({KEY: "lan, lan"}), 30, "the refusal")
+    assert change({KEY: None}) and change({TAKEN: "lan@x"}) and not change({"other": "x"})
+
+
+def test_beside_multus_each_pod_has_one_owner(pods):
+    pods.install(LAN, besideMultus=True)
+    assert "side" in pods.run("lan@side").links()
+    assert pods.last["metadata"]["annotations"] == {TAKEN: "lan@side"}
+    for text in "ovs", "lan, ovs":
+        pod = pods.admit(text, nodeName=pods.node.node)
+        assert pod["metadata"]["annotations"] == {KEY: text} and pod["spec"]["nodeName"]
+        assert not pod["spec"]["containers"][0]["resources"]
+
+
+def test_pod_that_multus_has_attached_too_does_not_start(pods, world):
+    pods.install(LAN)
+    pod, sandbox = pods.admit("lan"), world.pod()
+    pods.prepare(pod)
+    sandbox.ip("link add net1 type veth")
+    with pytest.raises(mprpc.Error, match=r'"net1" already exists.*besideMultus'):
+        pods.attach(pod, sandbox)
+
+
+@pytest.mark.parametrize(
+    "networks, cause",
+    [
+        ([LAN, BARE | {"definitions": ["lan"]}], "lan and bare both list the definition lan"),
+        ([{"name": "lan"}], "no network has definitions"),
+        ([LAN | {"definitions": ['a"b']}], "must be NAMESPACE/NAME"),
+    ],
+)
+def test_chart_refuses(networks, cause):
+    assert cause in chart(*networks).stderr
+
+
+# --- the policy and the node read the same
+
+NAMES = [("", "lan"), ("", "bare"), ("infra", "lan"), ("infra", "other"), ("x", "lan"), ("", "no")]
+NETWORK_OF = {name: network["name"] for network in (LAN, BARE) for name in network["definitions"]}
+
+
+def random_member(rng, key, value):
+    def spelt(text):
+        escaped = "".join(f"\\u{ord(c):04x}" if rng.random() < 0.02 else c for c in text)
+        return f'"{escaped}"'
+
+    key = rng.choice([key] * 6 + [key.upper(), key.title()])
+    return f"{spelt(key)}{rng.choice([':', ' : ', ':' + chr(10)])}{spelt(value)}"
+
+
+def random_object(rng):
+    namespace, name = rng.choices(NAMES, [6, 6, 4, 4, 2, 1])[0]
+    members = [("name", name), *[("namespace", namespace)] * bool(namespace)]
+    extras = [
+        ("name", "bare"),
+        ("namespace", "infra"),
+        ("interface", rng.choice(["a}", "{b", "c"])),
+    ]
+    members += [extra for extra in extras if rng.random() < 0.1]
+    texts = [random_member(rng, *member) for member in members]
+    texts += ['"cni-args": {"name": "bare"}'] * (rng.random() < 0.05)
+    rng.shuffle(texts)
+    return f"{{{', '.join(texts)}}}"
+
+
+def random_text(rng):
+    count = rng.randint(1, 3)
+    if rng.random() < 0.7:
+        return f"[{','.join(random_object(rng) for _ in range(count))}]"
+    forms = ["{0}/{1}", " {0} / {1} ", "{0}/{1}@e{2}", "{0}/{1}@", "{0}/{1}/lan", "{0}/{1}@x/lan"]
+    entries = (
+        rng.choices(forms, [8, 4, 4, 2, 1, 1])[0].format(*rng.choice(NAMES[:5]), n)
+        for n in range(count)
+    )
+    return ",".join(entry.removeprefix("/") for entry in entries)
+
+
+def as_multus_reads(text, own_namespace):
+    """Returns the network of each interface. In Go the last member counts, in any case."""
+    if text.startswith("["):
+        entries = json.loads(text, object_pairs_hook=lambda pairs: {k.lower(): v for k, v in pairs})
+    else:
+        entries = []
+        for entry in text.split(","):
+            namespace, _, rest = entry.rpartition("/")
+            name, _, interface = rest.partition("@")
+            entries.append(
+                {"namespace": namespace.strip(), "name": name.strip(), "interface": interface}
+            )
+    return {
+        entry.get("interface") or f"net{n}": NETWORK_OF.get(
+            f"{entry.get('namespace') or own_namespace}/{entry['name']}",
+            NETWORK_OF.get(entry["name"]),
+        )
+        for n, entry in enumerate(entries, 1)
+    }
+
+
+def test_pod_has_what_multus_would_read_or_is_refused(pods):
+    rng, node = random.Random(int(os.environ.get("NETCLAIM_SEED", "1"))), pods.node
+    pods.install(LAN, BARE)
+    outcomes = []
+    for text in (random_text(rng) for _ in range(50)):
+        pod = pods.admit(text)
+        outcomes.append("refused by the policy")
+        if "spec" not in pod:
+            continue
+        outcomes[-1] = "refused by the node"
+        with contextlib.suppress(mprpc.Error):
+            claim = pods.prepare(pod)
+            found = {row["Config"]["podIfName"]: row["LogicalPool"] for row in node.rows()}
+            assert found == as_multus_reads(text, node.namespace), text
+            node.hook.call("claim.unprepare", node.ref(claim))
+            outcomes[-1] = "started"
+        assert node.rows() == []
+        pods.cluster.delete_pod(node.namespace, pod["metadata"]["name"])
+    assert len(set(outcomes)) == 3 and outcomes.count("started") >= 15, outcomes
