@@ -29,6 +29,12 @@ again, and refuses the pod if it reads other networks: statd/claims/claim_annota
 {{- $_ := set $definitionsOf $network.name (append (get $definitionsOf $network.name | default list) . | uniq) }}
 {{- end }}
 {{- end }}
+{{- /* A node knows only the definitions of the pod's devices, so it could not tell which of the two the pod means. */}}
+{{- range $definition, $name := $networkOf }}
+{{- if ne (get $networkOf (base $definition) | default $name) $name }}
+{{- fail (printf "network %s lists the definition %s, and network %s lists %s for all namespaces: give the second one its namespace" $name $definition (get $networkOf (base $definition)) (base $definition)) }}
+{{- end }}
+{{- end }}
 {{- if not $networkOf }}
 {{- fail "multusAnnotation is enabled, but no network has definitions: list there the names that pods have in their annotation" }}
 {{- end }}

@@ -55,7 +55,6 @@ static bool assign(struct plan *plan, const struct own_configs *configs,
 	return false;
 }
 
-/* A definition with a namespace goes before one for all namespaces, as in the policy. */
 static int assign_all(struct plan *plan, const struct own_configs *configs, struct err *err)
 {
 	LIST_FOR_EACH (const struct selection, entry, &plan->annotation) {

@@ -31,7 +31,7 @@ LAN = {
     "routes": [{"destination": "198.51.100.0/24"}],
     "definitions": ["lan", "infra/other"],
 }
-BARE = {"name": "bare", "definitions": ["infra/lan", "bare"]}
+BARE = {"name": "bare", "definitions": ["x/other", "bare"]}
 MAC = "02:00:00:aa:bb:cc"
 
 
@@ -131,7 +131,7 @@ def way_to(sandbox, address):
 
 def test_short_form_has_the_names_and_order_of_multus(pods):
     pods.install(LAN, BARE)
-    sandbox = pods.run("bare, infra/other@side ,lan, infra/lan")
+    sandbox = pods.run("bare, infra/other@side ,lan, x/other")
     pools = {row["PodIfName"]: row["LogicalPool"] for row in pods.node.rows()}
     assert pools == {"net1": "bare", "side": "lan", "net3": "lan", "net4": "bare"}
     assert addresses(sandbox, "side") != addresses(sandbox, "net3")
@@ -268,6 +268,7 @@ def test_pod_that_multus_has_attached_too_does_not_start(pods, world):
     "networks, cause",
     [
         ([LAN, BARE | {"definitions": ["lan"]}], "lan and bare both list the definition lan"),
+        ([LAN, BARE | {"definitions": ["x/lan"]}], "lists lan for all namespaces"),
         ([{"name": "lan"}], "no network has definitions"),
         ([LAN | {"definitions": ['a"b']}], "must be NAMESPACE/NAME"),
     ],
@@ -278,7 +279,7 @@ def test_chart_refuses(networks, cause):
 
 # --- the policy and the node read the same
 
-NAMES = [("", "lan"), ("", "bare"), ("infra", "lan"), ("infra", "other"), ("x", "lan"), ("", "no")]
+NAMES = [("", "lan"), ("", "bare"), ("infra", "lan"), ("infra", "other"), ("x", "other"), ("", "no")]
 NETWORK_OF = {name: network["name"] for network in (LAN, BARE) for name in network["definitions"]}
 
 
