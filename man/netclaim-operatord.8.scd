@@ -83,8 +83,8 @@ was deleted or has never reported. *kubectl netclaim release* sets the taint or 
 
 When no address is free, the nodes with most unused addresses give up half of them. A node reports in
 its condition _PodsHaveAddresses_ how many of its pods wait, and gets addresses for up to 256 of them in
-one round. Only for such pods do other nodes give up their last unused address. A node keeps as many
-addresses as its own pods wait for, and one if it does not have this condition.
+one round. Only for such pods do other nodes give up their last unused address. No node gives up addresses
+that its own waiting pods need. A node whose release lacks this condition always keeps one.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each

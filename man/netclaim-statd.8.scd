@@ -194,7 +194,7 @@ ResourceSlices
 	The scheduler evaluates a class for each free device until one fits. So if a node has several
 	slices and pools, the pools take turns in each slice, and the devices of one pool are in the order
 	of their names. From Kubernetes 1.36 statd also moves the devices of a busy pool forward, when
-	its next free device is behind 64 other free ones, or 9 for each pool if that is more. A move
+	more than max(64, 9 × pools) free devices are ahead of its next free one. A move
 	writes all slices of the node.
 
 Events

@@ -122,8 +122,8 @@ _count_
 	gets so many, and is brought up. Not for _nic_.
 
 _shared_
-	With _true_ a node publishes one device, _NAME-shared_, of which _count_ claims get an interface,
-	in place of the devices _NAME-0_, _NAME-1_ and so on. A limit or a request then gets one interface;
+	With _true_ a node publishes one device, _NAME-shared_, in place of the devices _NAME-0_, _NAME-1_
+	and so on. Up to _count_ claims can use it. A limit or a request then gets one interface;
 	a pod that asks for more in one stays Pending. Not for _sriov_, _nic_ and the mode _passthru_.
 
 	A change disturbs no pod that runs or is scheduled, and these pods count against _count_. If the

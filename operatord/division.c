@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Each decision begins with a copy of the ledger and changes that: first it takes from the nodes what they
- * are not to have, then giving.c gives them what they need. A decision on its own result changes nothing, so
- * the ledger is written only after news.
+ * are not to have, then giving.c gives them what they need. Deciding twice gives the same result, so
+ * the ledger is written only when an input changes.
  *
  * A decision takes time for every node. It is therefore made only if something has changed that it reads:
  * the configurations, the ledger, the time, or the division_facts_of() a node that an event has touched.

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Sums up what a division reads of one node. As long as the sum stays the same, another division
+ * Hashes what a division reads of one node. As long as the hash stays the same, another division
  * would change nothing. Most reports are of that kind: a pod has started or ended, and the node's
  * part has room.
  */

@@ -289,7 +289,7 @@ static void spare_half(struct row *row, const struct supply *supply)
 	retire(row, &own);
 }
 
-/* Takes the last address of n nodes: adjacent ones where possible, because a part has few spans. */
+/* Takes the last unused address of n nodes: adjacent ones where possible, because a part has few spans. */
 static void spare_last(const struct giving *g, uint64_t n)
 {
 	cleanup_ip_set struct ip_set chosen = {0};
@@ -332,7 +332,7 @@ static uint64_t survey_spare(const struct giving *g, uint64_t *ret_coming)
 	return most;
 }
 
-/* Halves the nodes that have more than most / 2, until `wanted` addresses are on their way. */
+/* Halves the unused addresses of nodes that have more than most / 2, until `wanted` addresses are on their way. */
 static void halve_richest(
 	const struct giving *g, uint64_t most, uint64_t coming, uint64_t wanted)
 {
@@ -346,7 +346,7 @@ static void halve_richest(
 	}
 }
 
-/* From the nodes of any ClusterConfig that have most; last addresses only for pods that wait. Returns
+/* Takes from the nodes with most unused addresses, of any ClusterConfig. A last one goes only to a pod that waits. Returns
  * whether any address is on its way, or would be for such a pod. */
 static bool ask_for_spare(const struct giving *g)
 {

@@ -14,7 +14,7 @@ struct division {
 	struct ip_set awaited; /* the ranges in which a pod waits, and gets no address yet */
 };
 
-/* Returns whether the time has come. If not, the division is repeated then. */
+/* Returns whether at_s has come. If not, the division is repeated at that time. */
 static inline bool division_time_has_come(const struct division *d, int64_t at_s)
 {
 	if (at_s > d->now_s)

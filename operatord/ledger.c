@@ -114,7 +114,7 @@ char *ledger_head_text(const struct buf *lines, const uint64_t stamps[static LED
 	return text_of(VERSION_WITH_PAGES, lines, pages.data);
 }
 
-/* The stamp makes each write a change, after which no earlier write of the page can succeed. */
+/* The stamp changes the resourceVersion with each write, so a delayed older write fails. */
 char *ledger_page_text(const struct buf *lines, uint64_t stamp)
 {
 	cleanup_free char *at = xasprintf(",\"at\":%" PRIu64, stamp);

@@ -259,7 +259,7 @@ static void on_head_written(void *ctx, const struct kube_error *error, const jso
 			if (l->pages[i].trust == PAGE_CONFIRMING)
 				l->pages[i].trust = PAGE_CONFIRMED;
 	} else {
-		/* its permissions are others than those for NodeConfigs, which go on */
+		/* the ledger has its own RBAC rule, so the writes of NodeConfigs continue */
 		write->not_before_ms =
 			now_ms() + kube_backoff_ms(write->attempts++, error->retry_after_ms);
 	}

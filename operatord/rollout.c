@@ -77,11 +77,10 @@ static void count(struct pass *p, struct row *row)
 {
 	struct config *c = row->owner;
 
-	if (row->unstorable && (!c || row_is_current(row)))
-		free(take_ptr(row->unstorable));
+	row->is_unstorable &= c && !row_is_current(row);
 	if (!c)
 		return;
-	if (row->unstorable)
+	if (row->is_unstorable)
 		c->unstorable = row_first_by_name(c->unstorable, row);
 	c->tally.selected++;
 	c->tally.down += row->is_down;
@@ -156,12 +155,12 @@ static enum step decide(struct pass *p, const struct row *row)
 	}
 	if (!row->owner)
 		return decide_without_owner(row);
-	/* The CRD lacks a field. One node finds out when that is over; any other write could erase the field. */
+	/* The CRD lacks a field. Only one NodeConfig is tried again; any other write could erase the field. */
 	if (row->owner->unstorable && row->owner->unstorable != row)
 		return STEP_NONE;
 	if (!row->exists)
 		return STEP_CREATE;
-	if (row_is_current(row) || (!row->unstorable && !may_change(p, row)))
+	if (row_is_current(row) || (!row->is_unstorable && !may_change(p, row)))
 		return row_needs_part(row) || row->lacks_services || !str_equal(row->shortages, row->wanted_shortages)
 			? STEP_ADDRESSES : STEP_NONE;
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;

@@ -69,8 +69,8 @@ static char *obstacle_text(const struct row *row)
 
 char *status_explain_unstorable(const struct config *c)
 {
-	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields (%s). Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
-		c->unstorable->name, c->unstorable->unstorable);
+	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields of this configuration. Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
+		c->unstorable->name);
 }
 
 /* *ret_text has the message, the caller's. */

@@ -56,6 +56,8 @@ void usage_describe_holder(const struct usage *u, struct buf *to)
 	buf_printf(to, "held by node %s, which %s", u->holder->name, row_absence(u->holder));
 	if (u->n_holders > 1)
 		buf_printf(to, ", and by %zu more", u->n_holders - 1);
+	if (row_is_muted(u->holder))
+		return;
 	buf_printf(to, "; if %s run 'kubectl netclaim release %s'",
 		u->holder->exists && u->holder->report == REPORT_NONE
 			? "netclaim is not meant to run there, leave it out by a nodeSelector and"

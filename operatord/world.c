@@ -106,7 +106,6 @@ static void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
-	free(row->unstorable);
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	node_status_fini(&row->status);
@@ -248,7 +247,7 @@ static void take_report(struct row *row, const json_t *object, uint64_t spec)
 		row->unanswered_ms = row->exists ? now_ms() : row->since_ms;
 }
 
-/* Of all that is read of a NodeConfig but its addresses in use and its version. */
+/* A hash of all that is read of a NodeConfig, except its addresses in use and its version. */
 static uint64_t hash_beside_addresses(const json_t *object, uint64_t spec)
 {
 	const json_t *metadata = metadata_of(object), *status = json_object_get(object, "status");
@@ -365,7 +364,7 @@ static void check_fields(struct config *c, const json_t *object, bool is_same_ge
 
 	c->hidden = own_fields_hidden(object, json_object_get(json_object_get(object, "spec"), "spec"), CONDITION_ROLLOUT,
 		is_same_generation ? c->fields : NULL);
-	if (c->hidden && !before) {
+	if (c->hidden && !str_equal(c->hidden, before)) {
 		text = own_fields_explain(CLUSTER_KIND, c->name, c->hidden);
 		LOG(ERROR, NO_FIELDS, "%s. " UNTIL_FIELDS_RETURN, text);
 	} else if (before && !c->hidden) {
@@ -476,6 +475,9 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 	HASH_FOR_EACH (struct config, c, w->configs)
 		if (source == SOURCE_CONFIGS && !c->seen)
 			config_free(w, c);
+	FOR_EACH_NODE (row, w)
+		if (source == SOURCE_OBJECTS && row->is_unstorable) /* a change of the CRD causes a new list */
+			row->write.not_before_ms = row->write.attempts = 0;
 	HASH_FOR_EACH (struct row, row, w->rows)
 		if (source != SOURCE_CONFIGS && !row->seen[source])
 			row_deleted(w, row, source, version);
@@ -501,6 +503,11 @@ void world_drop_unused(struct world *w)
 		drop_if_unused(w, row);
 }
 
+bool row_is_muted(const struct row *row)
+{
+	return row->is_node && !row->is_down && row->owner && row->owner->unstorable;
+}
+
 const char *row_absence(const struct row *row)
 {
 	if (!row->is_node)
@@ -508,7 +515,7 @@ const char *row_absence(const struct row *row)
 	if (row->is_down)
 		return "is not Ready";
 	if (!row->exists || row->report == REPORT_NONE)
-		return "has not reported yet";
+		return row_is_muted(row) ? "has no status while the CRD lacks fields" : "has not reported yet";
 	return row->is_silent ? "has stopped reporting" : NULL;
 }
 

@@ -29,7 +29,7 @@
 #define CLUSTER_CONFIGS "ciliumnetworkdriverclusterconfigs"
 
 #define CONDITION_ROLLOUT "RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
-#define UNTIL_FIELDS_RETURN "Until then the operator changes nothing, and no node gets more addresses"
+#define UNTIL_FIELDS_RETURN "Until the fields are back, the operator changes nothing, and no node gets more addresses"
 
 enum source {
 	SOURCE_NODES,
@@ -100,7 +100,7 @@ struct row {
 	unsigned page;          /* ledger_page_of() its name */
 	bool is_in_head;        /* the ledger's head has it, which then counts in place of its page */
 	bool is_decoded;        /* by the running world_ledger_event() or world_page_read() */
-	uint64_t changed_at;    /* version of the head since which that has this holding */
+	uint64_t changed_at;    /* the first version of the head with this holding */
 
 	struct row *prev_touched, *next_touched; /* prev_touched NULL: it is not touched */
 
@@ -121,7 +121,7 @@ struct row {
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
 	uint64_t facts;       /* division_facts_of() at the last division */
-	char *unstorable;     /* the server's message if it does not know a field of that spec, or NULL */
+	bool is_unstorable; /* the server refuses that spec, because its CRD lacks a field */
 	bool recreate; /* the server does not let this NodeConfig become what it should be */
 	enum step step;
 	struct write write;
@@ -140,7 +140,7 @@ struct config {
 	uint64_t present; /* its hash */
 	json_t *fields, *guard; /* own_fields_of() the spec, and own_fields_guard() */
 	char *hidden;           /* the names of the fields that the server hides, or NULL */
-	bool has_told;          /* by an Event, of hidden or unstorable */
+	uint64_t told; /* identifies what the last Event said of hidden or unstorable; 0: nothing */
 	bool seen;
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,
@@ -156,7 +156,7 @@ struct config {
 		size_t down, down_behind; /* nodes that are not Ready, and those of them without the spec */
 	} tally;
 	const struct row *obstacle; /* a node that keeps the others from getting the spec; NULL: none */
-	const struct row *unstorable; /* the first node by name that has this problem, or NULL */
+	const struct row *unstorable; /* the first node by name with is_unstorable, or NULL */
 	const struct row *awaited;  /* the first busy node by name, or NULL */
 	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */
 	uint64_t counts_ms; /* before this time the status is not written for its counts alone */
@@ -271,6 +271,8 @@ bool row_is_current(const struct row *row);
 json_t *row_new_address_pools(const struct row *row);
 /* Why the node cannot give up addresses, such as "is not Ready"; NULL if it is alive. */
 const char *row_absence(const struct row *row);
+/* Whether the node may be well, but another CRD keeps it from reporting. */
+bool row_is_muted(const struct row *row);
 /* Whether a NodeConfig with an older spec lacks the node's present part. */
 bool row_needs_part(const struct row *row);
 /* Chooses the node that a message names, in the same way in every operator. so_far may be NULL. */

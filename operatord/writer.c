@@ -14,7 +14,7 @@
 
 #define MAX_WRITES 16   /* at once */
 #define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
-#define COUNTS_IDLE_FACTOR 200 /* counts that have not changed take at most 1/200 of the time */
+#define COUNTS_IDLE_FACTOR 200 /* recounting takes at most 1/200 of the time */
 #define MAX_EVENTS 20   /* in five minutes */
 /* The server refuses a field that its CRD lacks. Otherwise a node would get its pools without their filters. */
 #define STRICT MANAGED "&fieldValidation=Strict"
@@ -96,12 +96,11 @@ static bool needs_recreation(const struct write *write, const struct kube_error 
 	return write->step == STEP_REPLACE && error->status == 422 && strstr(error->err.message, "immutable");
 }
 
-/* The part of the server's message that names unknown fields, owned by the caller; NULL if there is none. */
-static char *unknown_fields(const struct kube_error *error)
+/* Whether the CRD lacks a field. For a patch the server quotes the whole object before it says so, and the message is cut there. */
+static bool is_unknown_field(const struct kube_error *error)
 {
-	const char *text = error && (error->status == 400 || error->status == 422) ? strstr(error->err.message, "unknown field") : NULL;
-
-	return text ? xasprintf("%.300s", text) : NULL;
+	return error && (error->status == 400 || error->status == 422) &&
+	       (strstr(error->err.message, "unknown field") || strstr(error->err.message, "patch: Invalid value"));
 }
 
 static void on_node_written(void *ctx, const struct kube_error *error, const json_t *answer)
@@ -110,10 +109,8 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 	struct row *row = container_of(write, struct row, write);
 	struct writer *w = write_ended(write, TARGET_NODE_CONFIG, error);
 
-	if (!error || !write_failure_is_general(error)) {
-		free(row->unstorable);
-		row->unstorable = unknown_fields(error);
-	}
+	if (!error || !write_failure_is_general(error))
+		row->is_unstorable = is_unknown_field(error);
 	if (error && needs_recreation(write, error)) {
 		row->recreate = true;
 	} else if (error) {
@@ -262,17 +259,17 @@ static void tell_hidden_fields(struct writer *w, struct config *c)
 		.is_warning = true, .reason = REASON_FIELDS_HIDDEN, .action = "Reconcile",
 		.controller = OPERATOR_FIELD_MANAGER, .instance = w->election->identity};
 	cleanup_free char *why = NULL, *note = NULL;
-	const bool has_told = c->has_told;
+	const uint64_t told = c->told;
 
-	c->has_told = c->hidden || c->unstorable;
-	if (has_told || !c->has_told)
+	c->told = c->hidden ? hash_bytes_64(c->hidden, strlen(c->hidden)) : c->unstorable != NULL;
+	if (!c->told || c->told == told)
 		return;
 	why = c->hidden ? own_fields_explain(CLUSTER_KIND, c->name, c->hidden) : status_explain_unstorable(c);
 	event.note = note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
 	(void)event_send(w->kube, &event, NULL, NULL);
 }
 
-/* Of all that the status depends on beside the condition RolledOut. */
+/* A hash of all that the status depends on, beside the condition RolledOut. */
 static uint64_t facts_of(const struct world *w, const struct config *c)
 {
 	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,

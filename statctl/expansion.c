@@ -43,7 +43,7 @@ void advise_sharing(const struct doc *doc, const json_t *node_config, struct str
 		(void)json_object_del(for_any_node, "nodeSelector");
 		if (rec_decode(&rec_network, for_any_node, REC_LENIENT, "", NULL, &n, &err) ==
 				0 &&
-			network_can_be_shared(&n) && !n.shared.set &&
+			network_can_be_shared(&n) && !n.shared.set && !n.address &&
 			(!n.count.set || n.count.v >= MANY_DEVICES))
 			(void)json_object_set_new(names, n.name, json_true());
 		rec_fini(&rec_network, &n);

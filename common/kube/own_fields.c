@@ -9,7 +9,7 @@
 
 #define MAX_NAMED 8 /* fields in a message */
 
-/* The objects whose members count one by one, each with the members that Cilium's CRDs have. */
+/* The objects whose members are each compared with Cilium's CRDs, and the members that those have. */
 static const struct section {
 	const char *path, *of_cilium;
 } sections[] = {
@@ -179,6 +179,6 @@ char *own_fields_explain(const char *kind, const char *name, const char *hidden)
 {
 	return xasprintf(
 		"the API server hides fields of the %s %.100s (%s), probably because Cilium has replaced netclaim's CRDs. To restore them, " ADVICE_APPLY_CRDS
-		". If they stay missing, a write has erased them: apply the configuration again",
+		". If they stay missing, a write has erased them: apply the configuration again, or delete this object and create it without them",
 		kind, name, hidden);
 }

@@ -56,7 +56,7 @@ struct fitting {
 	struct strlist *notes;
 	struct buf bytes; /* of the device at hand */
 	size_t n, total_bytes;
-	size_t n_forms;  /* of n: shared devices that have dedicated ones as their other form */
+	size_t n_forms;  /* how many of the n devices are shared ones that also have numbered spares */
 	size_t n_beyond; /* the limits */
 	uint64_t hash;
 };

@@ -350,7 +350,7 @@ struct manager_record {
 
 extern const struct rec_desc rec_device_list; /* the inventory */
 #define DEVICE_LIST_MAX_DEVICES 4096 /* 64 slices of 64 */
-#define DEVICE_LIST_MAX_FORMS   256  /* shared devices with a form, which come on top of these */
+#define DEVICE_LIST_MAX_FORMS   256  /* shared devices with numbered spares; they do not count as devices above */
 /* Notes are read by people, all at once, in `statctl status`. */
 #define DEVICE_LIST_MAX_NOTES   64
 #define DEVICE_LIST_NOTE_SIZE   (2 * ERR_MESSAGE_MAX) /* an error message, and as much around it */

@@ -1104,8 +1104,8 @@ spec:
                                   gateway is used only if there is none.
                                 type: boolean
                         shared:
-                          description: 'Publish one device that count pods share, which costs the control plane
-                            far less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks.'
+                          description: 'Publish one device in place of one for each pod, which costs the control
+                            plane far less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks.'
                           type: boolean
                         subnet:
                           description: Subnet of the pods' addresses, such as 192.168.1.0/24.

@@ -9,7 +9,12 @@
 #include "statd/claims/claim_defaults.h"
 #include "statd/claims/link_sysctls.h"
 
-#define AWAITS_OPERATOR "the node has asked for more; if this lasts, check that netclaim-operator runs, and see the status of the ClusterConfig"
+static const char *why_no_more(const struct address_use *use)
+{
+	if (use->has_hidden_fields)
+		return "the node cannot ask for more while the API server hides fields of its configuration; 'kubectl netclaim status' has the cure";
+	return "the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'";
+}
 
 /* --- what comes with an address ----------------------------------------------------------- */
 
@@ -368,7 +373,7 @@ static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
 	cleanup_free char *who = NULL;
 
 	if (!*shortage && r->use->has_operator && address_pool_is_divided(r->pool))
-		shortage = AWAITS_OPERATOR;
+		shortage = why_no_more(r->use);
 	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace))
 		who = xasprintf(" (pod %s has %s)", holder->pod_name, address);
 	return err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
@@ -555,7 +560,7 @@ static int check_part(const struct pool_request *r, struct err *err)
 	if (*text_at(r->use->shortages, r->pool->name))
 		return refuse_full(r, is_ipv6(subnets->v[0]), err);
 	(void)address_pool_check_part(r->pool, &why);
-	return err_set(err, ERR_BUSY, "%s: " AWAITS_OPERATOR, why.message);
+	return err_set(err, ERR_BUSY, "%s: %s", why.message, why_no_more(r->use));
 }
 
 static int take_from_pool(

@@ -29,6 +29,7 @@ struct address_use {
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
 	bool has_all_addresses;           /* it needs only the pool's routes */
+	bool has_hidden_fields;           /* the node writes no status, so the operator does not hear of it */
 	bool has_operator;                /* the operator divides the node's ranges */
 	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
 };

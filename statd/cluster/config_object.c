@@ -199,7 +199,7 @@ static char *explain_hidden(const struct config_object *o)
 {
 	cleanup_free char *why = own_fields_explain(CONFIG_KIND, o->node_name, o->hidden);
 
-	return xasprintf("%s. Until then %s", why,
+	return xasprintf("%s. Until the fields are back, %s", why,
 		o->is_used ? "the node keeps its last complete configuration" : "no pod with a claim starts on the node");
 }
 
@@ -233,7 +233,7 @@ static bool check_fields(struct config_object *o, const json_t *object)
 	}
 	if (!o->is_used)
 		config_object_use_saved(o);
-	if (!before)
+	if (!str_equal(before, o->hidden))
 		report_hidden(o);
 	return true;
 }

@@ -14,7 +14,7 @@
 #define MOMENT_MS   200   /* changes come several at a time */
 #define AGAIN_MS    2000
 #define LATER_MS    30000 /* while it is reported that something is missing */
-#define FREED_MS    30000 /* that a freed address waits for another change */
+#define FREED_MS    30000 /* how long a freed address may wait to be reported */
 #define PATIENCE_MS 10000 /* longer than a process of netclaim needs to restart */
 
 static void look(struct config_status *r);

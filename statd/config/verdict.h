@@ -36,7 +36,7 @@ struct verdict {
 	const char *overlap; /* with whose address ranges the node's overlap; NULL: nobody's */
 	char *empty_pools;   /* why they are, which the owner of the verdict frees; NULL: none is */
 	json_t *in_use;      /* addresses, which the owner of the verdict frees; NULL: not known */
-	bool may_report_later; /* the object lists these and some that were freed, which no other node needs soon */
+	bool may_report_later; /* the status differs from in_use only by freed addresses that no other node needs soon */
 	/* Subnets in which pods wait for an address, which the owner of the verdict frees; NULL: the operator
 	 * divides no ranges of this node. */
 	json_t *wanted;

@@ -18,6 +18,7 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 		.replaced = item->unfinished,
 		.given = given,
 		.has_all_addresses = item->has_all_addresses,
+		.has_hidden_fields = s->cluster.object.hidden != NULL,
 		.has_operator = s->cluster.object.is_operators,
 		.shortages = s->cluster.object.shortages,
 	};

@@ -20,7 +20,7 @@ struct flaws {
 	uint64_t checked; /* devices that changed after this revision must be checked */
 	/* The API server does not keep counters, so that the scheduler might give away a device and parts of it. */
 	bool no_counters;
-	/* The API server does not keep shared devices, so their spare ones are offered instead. */
+	/* The API server does not support shared devices, so their spare ones are offered instead. */
 	bool no_shares;
 	/* Pods could not get any device, or none that must be attached (statd/offer/offer.c). */
 	bool no_kubelet, no_runtime;
@@ -28,7 +28,7 @@ struct flaws {
 #define PUBLISH_NO_COUNTERS                                                                    \
 	"the API server does not keep counters: it needs Kubernetes 1.35 or later, with the feature gate DRAPartitionableDevices"
 #define PUBLISH_NO_SHARES                                                                      \
-	"the API server does not keep shared devices: it needs Kubernetes 1.36 or later, or the feature gate DRAConsumableCapacity"
+	"the API server does not support shared devices: it needs Kubernetes 1.36 or later, or the feature gate DRAConsumableCapacity"
 #define PUBLISH_NO_KUBELET "draplugind is not registered with the kubelet, so no pod could get the device"
 #define PUBLISH_NO_RUNTIME "nrihookd is not registered with the container runtime, so no pod could get the device"
 void flaws_fini(struct flaws *flaws);

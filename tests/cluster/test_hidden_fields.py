@@ -34,9 +34,8 @@ operator = test_operator.netclaim
 
 def events_of(cluster, uid):
     found = cluster.items("/apis/events.k8s.io/v1/namespaces/default/events")
-    return [
-        e["note"] for e in found if (e["regarding"]["uid"], e["reason"]) == (uid, "FieldsHidden")
-    ]
+    own = [e for e in found if (e["regarding"]["uid"], e["reason"]) == (uid, "FieldsHidden")]
+    return [e["note"] for e in own if "hides fields" in e["note"]]
 
 
 class Node(ClusterNetclaim):
@@ -245,14 +244,29 @@ def test_no_node_gets_a_pool_without_its_filter(operator, cluster, change):
     version = cluster.get(f"{NODES}/n1")["metadata"]["resourceVersion"]
     with replaced(cluster, change, [NODE_CRD]):
         operator.make_node("n2")
-        found = operator.wait_rollout("all", "FieldsHidden", CURE)
-        assert "spec.pools[0].ingress" in found["message"]
+        operator.wait_rollout("all", "FieldsHidden", CURE)
         wait_metric(operator, 1)
         assert operator.owners() == {"n1": "guarded"}
     operator.wait_owners(n1="guarded", n2="guarded")
     assert cluster.get(f"{NODES}/n1")["metadata"]["resourceVersion"] == version
     assert all(found["spec"]["pools"] == GUARDED for found in cluster.items(NODES))
     wait_metric(operator, 0)
+
+
+def test_status_names_the_crd_and_blames_no_node(operator, cluster, plugin):
+    """The server's refusal of a patch quotes the whole NodeConfig, which is long here."""
+    nodes = PlayedNodes(operator)
+    nodes.join("n1")
+    nodes.configure(LAN, *({"name": f"other-{n}", "dhcp": True} for n in range(8)))
+    operator.start()
+    nodes.wait_status('"Complete"', '"offering": 1')
+    with replaced(cluster, paths=[NODE_CRD]):
+        operator.wait_rollout("all", "FieldsHidden", CURE)
+        printed = plugin("networks")
+        assert CURE in printed and "netclaim release" not in printed
+    operator.wait_rollout("all", "Complete")
+    with replaced(cluster, paths=[CLUSTER_CRD]):
+        wait_for(lambda: "hides fields" in plugin("networks"), 30, lambda: plugin("networks"))
 
 
 def test_operator_restores_what_another_client_has_erased(operator, cluster):

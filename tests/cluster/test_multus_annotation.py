@@ -279,7 +279,14 @@ def test_chart_refuses(networks, cause):
 
 # --- the policy and the node read the same
 
-NAMES = [("", "lan"), ("", "bare"), ("infra", "lan"), ("infra", "other"), ("x", "other"), ("", "no")]
+NAMES = [
+    ("", "lan"),
+    ("", "bare"),
+    ("infra", "lan"),
+    ("infra", "other"),
+    ("x", "other"),
+    ("", "no"),
+]
 NETWORK_OF = {name: network["name"] for network in (LAN, BARE) for name in network["definitions"]}
 
 
