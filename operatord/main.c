@@ -87,20 +87,13 @@ static int run_configurations(struct operatord *o)
 
 static int run_names(struct operatord *o)
 {
-	const struct names_setup setup = {.access = &o->access,
+	const struct controller_setup setup = {.access = &o->access,
 		.metrics = o->metrics,
 		.driver = o->options->names_driver,
 		.lease_namespace = o->options->lease_namespace,
 		.lease_s = o->options->lease_s};
-	struct names names;
-	int status;
 
-	daemon_init(&o->daemon, o->loop, names_stop, &names);
-	names_start(&names, o->loop, &setup);
-	daemon_ready(&o->daemon);
-	status = daemon_run(&o->daemon);
-	names_fini(&names);
-	return status;
+	return names_run(&o->daemon, o->loop, &setup);
 }
 
 int main(int argc, char **argv)

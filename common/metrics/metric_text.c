@@ -125,3 +125,12 @@ void metric_put_histogram(struct buf *out, const struct metric *metric,
 	put_sample(out, metric, "_sum", values, NULL, sum);
 	put_sample(out, metric, "_count", values, NULL, (double)total);
 }
+
+void metric_put_single(struct buf *out, const char *name, enum metric_type type,
+	const char *help, double value)
+{
+	const struct metric metric = {.name = name, .type = type, .help = help};
+
+	metric_put_head(out, &metric);
+	metric_put(out, &metric, NULL, value);
+}

@@ -30,6 +30,9 @@ void metric_put_head(struct buf *out, const struct metric *metric);
 /* values NULL: the metric has no labels. */
 void metric_put(
 	struct buf *out, const struct metric *metric, const char *const *values, double value);
+/* A whole metric without labels. */
+void metric_put_single(struct buf *out, const char *name, enum metric_type type,
+	const char *help, double value);
 /* For many samples with the same labels: the first writes the text that the second takes. */
 void metric_put_labels(struct buf *out, const struct metric *metric, const char *const *values);
 void metric_put_count(struct buf *out, const struct metric *metric, const char *labels, uint64_t count);

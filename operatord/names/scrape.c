@@ -3,7 +3,6 @@
 #include "operatord/names/scrape.h"
 
 #include "common/metrics/metric_text.h"
-#include "operatord/names/writer.h"
 
 struct totals {
 	size_t n_sound, n_failing, n_waiting, n_endpoints;
@@ -15,15 +14,6 @@ static void add_entry(struct totals *to, const struct names_entry *entry)
 	to->n_failing += entry->service && entry->has_problem;
 	to->n_waiting += entry->is_dirty || entry->n_calls > 0;
 	to->n_endpoints += entry->n_endpoints;
-}
-
-static void put_single(struct buf *out, const char *name, enum metric_type type,
-	const char *help, double value)
-{
-	const struct metric metric = {.name = name, .type = type, .help = help};
-
-	metric_put_head(out, &metric);
-	metric_put(out, &metric, NULL, value);
 }
 
 /* Only the leader plans, so the others report 0, and a sum over all operators is right. */
@@ -42,10 +32,10 @@ static void put_services(struct buf *out, const struct names_writer *w)
 	metric_put_head(out, &services);
 	metric_put(out, &services, VALUES("ok"), (double)totals.n_sound);
 	metric_put(out, &services, VALUES("problem"), (double)totals.n_failing);
-	put_single(out, "netclaim_names_services_waiting", METRIC_GAUGE,
+	metric_put_single(out, "netclaim_names_services_waiting", METRIC_GAUGE,
 		"Services whose EndpointSlices are being compared or written.",
 		(double)totals.n_waiting);
-	put_single(out, "netclaim_names_endpoints", METRIC_GAUGE,
+	metric_put_single(out, "netclaim_names_endpoints", METRIC_GAUGE,
 		"Addresses that the Services list, ready or not.", (double)totals.n_endpoints);
 }
 
@@ -65,19 +55,13 @@ static void put_calls(struct buf *out, const struct names_writer *w)
 	}
 }
 
-void names_scrape(void *ctx, const struct process_figures *process, struct buf *out)
+void names_scrape(const struct names_writer *w, struct buf *out)
 {
-	const struct names_writer *w = ctx;
-
-	put_single(out, "netclaim_names_leader", METRIC_GAUGE,
+	metric_put_single(out, "netclaim_names_leader", METRIC_GAUGE,
 		"Whether this operator is the one that writes.", election_holds(w->election));
-	put_single(out, "netclaim_names_synced", METRIC_GAUGE,
+	metric_put_single(out, "netclaim_names_synced", METRIC_GAUGE,
 		"Whether all Services, pods, claims and EndpointSlices are known.",
 		names_world_is_synced(w->world));
 	put_services(out, w);
 	put_calls(out, w);
-	put_single(out, "process_cpu_seconds_total", METRIC_COUNTER,
-		"Processor time of operatord, of user and system.", process->cpu_seconds);
-	put_single(out, "process_resident_memory_bytes", METRIC_GAUGE,
-		"Resident memory of operatord.", process->resident_bytes);
 }

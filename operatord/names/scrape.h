@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "common/metrics/endpoint.h"
+#include "operatord/names/writer.h"
 
-/* Writes the metrics of `operatord --names`; ctx is the struct names_writer. */
-metrics_write names_scrape;
+/* Appends the metrics of the names. */
+void names_scrape(const struct names_writer *w, struct buf *out);
