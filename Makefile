@@ -182,7 +182,7 @@ SHARED_statctl := claims slices tables config
 PARTS_statctl := multus
 
 # the layers inside operatord/
-PARTS_operatord := names leader
+PARTS_operatord := annotation names leader
 
 # the layers inside dmgr-sriov/
 PARTS_dmgr-sriov := handover inventory port state provision pci

@@ -10,6 +10,8 @@ netclaim-operatord - make the configurations of nodes from those of groups of no
 
 */usr/libexec/netclaim/operatord* *--names* [_OPTION_]...
 
+*/usr/libexec/netclaim/operatord* *--network-status* [_OPTION_]...
+
 */usr/libexec/netclaim/operatord* *--wait-applied* _SECONDS_ [*--cluster-config* _NAME_] [_OPTION_]...
 
 # DESCRIPTION
@@ -153,6 +155,24 @@ the leader: _InvalidService_, _UnknownAnnotation_, _NetworkNotFound_, _NoAddress
 _EndpointSliceRefused_. The Event _Published_ reports its end. Whether the network exists is known only
 when a selected pod runs.
 
+# NETWORK STATUS
+
+With *--network-status* operatord only writes the annotation _k8s.v1.cni.cncf.io/network-status_, in Multus's
+format. Its Lease is _netclaim-network-status_. _k8s/network-status_ in the source has the Deployment, the
+account and its policy.
+
+It writes to a pod that is on a node, has not finished, and has a limit _networkdriver.cilium.io/NETWORK.multus_.
+The networks are those of the annotation _netclaim-networks_ if the pod has it, otherwise those of
+_k8s.v1.cni.cncf.io/networks_. Their data is from the status of the pod's claim for extended resources.
+
+The annotation is written when that status shows that the pod has all its devices. It always has an entry for
+_eth0_ and for each network. The addresses of _eth0_ are added when the pod's status has them. While a device is
+lost or the pod has no sandbox, the annotation stays as it is.
+
+operatord restores the annotation if another client changes or deletes it. If that happens again within a minute,
+or if the API server refuses the write, it pauses for that pod, from half a second to 30 seconds. It logs the first
+refusal.
+
 # OPTIONS
 
 *--kubeconfig*=_FILE_
@@ -200,6 +220,14 @@ when a selected pod runs.
 *--names*
 	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see
 	*NAMES*. The options for rollouts and addresses then have no effect.
+
+*--network-status*
+	Write the annotation _k8s.v1.cni.cncf.io/network-status_ of pods instead of the configurations of
+	nodes; see *NETWORK STATUS*. The options for rollouts and addresses then have no effect. Not with
+	*--names*.
+
+*--network-status-driver*=_NAME_
+	With *--network-status*: the _driverName_ of the nodes. The default is _networkdriver.cilium.io_.
 
 *--wait-applied*=_SECONDS_
 	Write nothing. Wait at most this long until each node runs its NodeConfig, print the nodes
@@ -300,6 +328,24 @@ With *--names* it has the last two and the following. Only the leader counts Ser
 	Writes to the API server that have ended. _object_ is _endpointslice_ or _event_, _result_
 	is _ok_ or _error_.
 
+With *--network-status* it has the two of the process and the following. Only the leader counts pods.
+
+*netclaim_network_status_leader* (gauge)
+	1 if this operator is the one that writes.
+
+*netclaim_network_status_synced* (gauge)
+	1 if all pods and claims are known.
+
+*netclaim_network_status_pods* (gauge)
+	Pods whose networks netclaim attaches by their annotation.
+
+*netclaim_network_status_pods_waiting* (gauge)
+	Pods whose annotation is being compared or written, or waits for another attempt.
+
+*netclaim_network_status_writes_total*{result} (counter)
+	Writes to pods that have ended. _result_ is _ok_, _error_, or _conflict_ if the pod was changed
+	or deleted meanwhile.
+
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
@@ -326,6 +372,8 @@ With *--names* it has the last two and the following. Only the leader counts Ser
 operatord runs as a user of its own without any capability, with no new privileges and a system
 call filter. A client that has its account can change the configuration of every node. The account
 of *--names* reads all Services, pods, claims and EndpointSlices, and decides the addresses of the annotated Services.
+The account of *--network-status* reads all pods and claims, and decides that annotation of the pods that netclaim
+attaches by Multus's annotation.
 
 # SEE ALSO
 

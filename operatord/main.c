@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* operatord: makes the configurations of nodes from those of groups of nodes, or with --names the
- * EndpointSlices of Services on claimed devices. */
+/* operatord: makes the configurations of nodes from those of groups of nodes; or with --names the
+ * EndpointSlices of Services on claimed devices, or with --network-status that annotation of pods. */
 #include "common/base/util.h"
 #include "common/record/check.h"
+#include "operatord/annotation/annotation.h"
 #include "operatord/applied.h"
 #include "operatord/names/names.h"
 #include "operatord/operatord.h"
@@ -44,6 +45,10 @@ static const struct cli_option options_table[] = {
 		"write the EndpointSlices of annotated Services, instead of the configurations of nodes")},
 	{CLI_OPTION(struct operator_options, names_driver, "names-driver", CLI_TEXT, "NAME",
 		"with --names: the driver whose devices are listed, and the prefix of the annotations")},
+	{CLI_OPTION(struct operator_options, network_status, "network-status", CLI_FLAG, NULL,
+		"write Multus's annotation network-status on pods, instead of the configurations of nodes")},
+	{CLI_OPTION(struct operator_options, network_status_driver, "network-status-driver", CLI_TEXT, "NAME",
+		"with --network-status: the driver that attaches the networks")},
 	{CLI_OPTION(struct operator_options, wait_applied_s, "wait-applied", CLI_UINT, "SECONDS",
 		"write nothing: wait until the nodes run their configurations, print the result and exit"),
 		.min = 1, .max = 86400},
@@ -66,6 +71,10 @@ static int check_options(const struct operator_options *options, struct err *err
 		return err_set(err, ERR_INVALID, "--cluster-config and --then-status need --wait-applied");
 	if (options->wait_applied_s && (options->names || options->metrics_address))
 		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
+	if (options->network_status && (options->names || options->wait_applied_s))
+		return err_set(err, ERR_INVALID, "--network-status cannot be used with --names or --wait-applied");
+	if (check_driver_name(options->network_status_driver, err) < 0)
+		return -1;
 	return check_driver_name(options->names_driver, err);
 }
 
@@ -85,15 +94,16 @@ static int run_configurations(struct operatord *o)
 	return daemon_run(&o->daemon);
 }
 
-static int run_names(struct operatord *o)
+static int run_optional_part(struct operatord *o)
 {
+	const bool is_names = o->options->names;
 	const struct controller_setup setup = {.access = &o->access,
 		.metrics = o->metrics,
-		.driver = o->options->names_driver,
+		.driver = is_names ? o->options->names_driver : o->options->network_status_driver,
 		.lease_namespace = o->options->lease_namespace,
 		.lease_s = o->options->lease_s};
 
-	return names_run(&o->daemon, o->loop, &setup);
+	return is_names ? names_run(&o->daemon, o->loop, &setup) : annotation_run(&o->daemon, o->loop, &setup);
 }
 
 int main(int argc, char **argv)
@@ -109,6 +119,7 @@ int main(int argc, char **argv)
 		.silence_s = 60,
 		.address_hold_s = 86400,
 		.names_driver = "networkdriver.cilium.io",
+		.network_status_driver = "networkdriver.cilium.io",
 	};
 	struct identity who = {0};
 	struct err err = ERR_INIT;
@@ -126,8 +137,10 @@ int main(int argc, char **argv)
 	(void)uv_loop_init(&loop);
 	if (options.wait_applied_s)
 		status = applied_wait(&o);
+	else if (options.names || options.network_status)
+		status = run_optional_part(&o);
 	else
-		status = options.names ? run_names(&o) : run_configurations(&o);
+		status = run_configurations(&o);
 	operatord_fini(&o);
 	(void)uv_loop_close(&loop);
 	return status;

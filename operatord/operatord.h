@@ -21,6 +21,8 @@ struct operator_options {
 	const char *metrics_address; /* NULL: no metrics are served */
 	bool names;                  /* run names.h instead */
 	const char *names_driver;
+	bool network_status;         /* run annotation.h instead */
+	const char *network_status_driver;
 	int64_t wait_applied_s; /* 0 without --wait-applied */
 	const char *cluster_config;
 	bool then_status;

@@ -21,13 +21,13 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) "daemonset" | compact }}
+{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
 {{- $text = regexReplaceAll "localhost/netclaim:[0-9.]+" $text $image | replace "imagePullPolicy: IfNotPresent" (printf "imagePullPolicy: %s" $.Values.image.pullPolicy) }}
 {{- $text = $text | replace "kube-system" $namespace | replace "networkdriver.cilium.io" $.Values.driverName }}
 ---
-{{- if has $name (list "operator/operator" "names/names") }}
+{{- if has $name (list "operator/operator" "names/names" "network-status/network-status") }}
 {{- range splitList "\n---\n" $text }}
 {{- $object := fromYaml . }}
 {{- if eq $object.kind "Deployment" }}

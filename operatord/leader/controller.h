@@ -79,6 +79,14 @@ struct controller {
 void controller_start(struct controller *c, uv_loop_t *loop,
 	const struct controller_setup *setup, const struct controller_ops *ops, void *ctx);
 bool controller_is_synced(const struct controller *c);
+/* Whether any other call would fail in the same way. 403 and 500 may come from a quota or webhook of
+ * one namespace. */
+static inline bool controller_is_server_failure(const struct kube_error *error)
+{
+	return error->status == 0 || error->status == 401 || error->status == 429 ||
+	       error->status == 503;
+}
+
 /* ctx is the struct controller. The part calls this at the end of each of its calls. */
 void controller_call_ended(void *ctx);
 /* ctx is the struct controller. Completes the calls under way, and gives the Lease back. */

@@ -20,6 +20,7 @@
 #include "common/kube/kube_event.h"
 #include "common/kube/node_config.h"
 #include "common/record/json_member.h"
+#include "operatord/leader/controller.h"
 
 #define MAX_CALLS       16 /* no round begins while so many are under way */
 #define MAX_ROUND_CALLS 32
@@ -84,13 +85,6 @@ static void log_service(enum log_level level, const struct names_entry *entry,
 
 /* --- slices ------------------------------------------------------------------------------- */
 
-/* Whether any other call would fail in the same way. 403 and 500 may come from a quota or
- * webhook of one namespace. */
-static bool is_server_failure(int status)
-{
-	return status == 0 || status == 401 || status == 429 || status == 503;
-}
-
 static void slice_failed(struct names_call *call, const struct kube_error *error)
 {
 	struct names_writer *w = call->writer;
@@ -99,7 +93,7 @@ static void slice_failed(struct names_call *call, const struct kube_error *error
 
 	if (error->status == 404 || error->status == 409)
 		return; /* the slice has changed, which the watch reports */
-	if (is_server_failure(error->status)) {
+	if (controller_is_server_failure(error)) {
 		kube_log_retry(w->kube, error, "cannot write an EndpointSlice; retrying");
 		if (now >=
 			w->not_before_ms) /* else it is one of several that failed together */

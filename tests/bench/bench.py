@@ -25,6 +25,7 @@ import filter_measures  # noqa: E402
 import follow_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
+import network_status_measures  # noqa: E402
 import node as node_module  # noqa: E402
 import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
@@ -43,6 +44,7 @@ ALL = {
     "filters": filter_measures.filters,
     "answers": answer_measures.answers,
     "names": names_measures.names,
+    "network-status": network_status_measures.network_status,
     "scale": scale_measures.scale,
 }
 VM_SECONDS = 3600

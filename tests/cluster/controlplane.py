@@ -60,7 +60,8 @@ AUDIT_POLICY = {
     "rules": [
         {"level": "Metadata", "users": ["system:serviceaccount:kube-system:netclaim",
                                          "system:serviceaccount:kube-system:netclaim-operator",
-                                         "system:serviceaccount:kube-system:netclaim-names"]},
+                                         "system:serviceaccount:kube-system:netclaim-names",
+                                         "system:serviceaccount:kube-system:netclaim-network-status"]},
         {"level": "None", "users": ["system:kube-scheduler", "system:kube-controller-manager", "system:apiserver"]},
         {"level": "None", "userGroups": ["system:masters", "system:serviceaccounts:kube-system"]},
         {"level": "Metadata"},

@@ -20,15 +20,6 @@ NODE = "n1"
 SECONDS = 40
 
 
-def install_names(cluster):
-    if not getattr(cluster, "names_installed", False):
-        objects = yaml.safe_load_all((ROOT / "k8s/names/names.yaml").read_text())
-        cluster.apply(
-            *(o for o in objects if o["kind"] not in ("Deployment", "PodDisruptionBudget"))
-        )
-        cluster.names_installed = True
-
-
 def device(*ips, pool="lan", ready=True, name="d0"):
     """An entry of a claim's status.devices."""
     condition = {"type": "NetworkReady", "status": str(ready), "reason": "Attached", "message": ""}
@@ -42,27 +33,37 @@ def device(*ips, pool="lan", ready=True, name="d0"):
     }
 
 
-class Names:
-    """All objects are in one new namespace."""
+class OptionalPart:
+    """An optional part of the operator. All objects are in one new namespace."""
+
+    PART = ""  # its option, and its directory in k8s
+    WAITING = ""  # the end of the name of the metric of its queue
 
     def __init__(self, procs, rundir, cluster):
-        install_names(cluster)
+        self.account = ("kube-system", f"netclaim-{self.PART}")
+        if not getattr(cluster, f"{self.PART} installed", False):
+            objects = yaml.safe_load_all((ROOT / f"k8s/{self.PART}/{self.PART}.yaml").read_text())
+            cluster.apply(
+                *(o for o in objects if o["kind"] not in ("Deployment", "PodDisruptionBudget"))
+            )
+            setattr(cluster, f"{self.PART} installed", True)
         self.procs, self.rundir, self.cluster = procs, rundir, cluster
-        self.token = cluster.service_account_token(*ACCOUNT)
+        self.token = cluster.service_account_token(*self.account)
         self.namespace = cluster.make_namespace()
         self.ports = {}
 
-    def start(self, name="names", server=None, lease_seconds=15):
+    def start(self, name=None, server=None, lease_seconds=15):
+        name = name or self.PART
         path = self.rundir / f"{name}.kubeconfig"
         self.cluster.kubeconfig(path, token=self.token, server=server).chmod(0o644)
         self.ports[name] = free_port()
         options = ["--kubeconfig", path, "--user", "64703:64703", "--lease-duration", lease_seconds]
         options += ["--metrics-address", f"127.0.0.1:{self.ports[name]}"]
-        return self.procs.start("operatord", "--names", *options, name=name)
+        return self.procs.start("operatord", f"--{self.PART}", *options, name=name)
 
-    def metrics(self, name="names"):
+    def metrics(self, name=None):
         """Sample -> value; empty while it does not serve."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.ports[name])
+        connection = http.client.HTTPConnection("127.0.0.1", self.ports[name or self.PART])
         try:
             connection.request("GET", "/metrics")
             text = connection.getresponse().read().decode()
@@ -72,15 +73,16 @@ class Names:
             connection.close()
         return {key: float(value) for key, value in re.findall(r"^(\w\S*) (\S+)$", text, re.M)}
 
-    def wait_idle(self, name="names", seconds=SECONDS):
+    def wait_idle(self, name=None, seconds=SECONDS):
         """Until it leads, and has nothing to write."""
-        wanted = {"leader": 1, "synced": 1, "services_waiting": 0}
+        wanted = {"leader": 1, "synced": 1, self.WAITING: 0}
+        prefix = f"netclaim_{self.PART}".replace("-", "_")
 
         def look():
             found = self.metrics(name)
-            return all(found.get(f"netclaim_names_{key}") == v for key, v in wanted.items())
+            return all(found.get(f"{prefix}_{key}") == v for key, v in wanted.items())
 
-        wait_for(look, seconds, f"an idle leader {name}")
+        wait_for(look, seconds, f"an idle leader {name or self.PART}")
 
     # --- objects
 
@@ -94,6 +96,13 @@ class Names:
 
     def patch(self, resource, name, change):
         return self.cluster.ok("PATCH", self.path(resource, name), change, content_type=MERGE_PATCH)
+
+    def set_devices(self, name, *devices):
+        self.patch("resourceclaims", f"{name}/status", {"status": {"devices": devices}})
+
+
+class Names(OptionalPart):
+    PART, WAITING = "names", "services_waiting"
 
     def make_service(self, name, annotations=None, **spec):
         """By default for the pods with the label app=NAME, on the network lan."""
@@ -144,9 +153,6 @@ class Names:
     def set_ready(self, name, ready, **status):
         conditions = [{"type": "Ready", "status": str(ready)}]
         self.patch("pods", f"{name}/status", {"status": {"conditions": conditions, **status}})
-
-    def set_devices(self, name, *devices):
-        self.patch("resourceclaims", f"{name}/status", {"status": {"devices": devices}})
 
     # --- what has become of them
 

@@ -105,6 +105,20 @@ def test_chart_is_the_kustomization(kustomized, operator, names):
     assert rendered("--set", "names=null") == kustomized  # as after helm upgrade --reuse-values
 
 
+def test_network_status_comes_with_the_annotation():
+    own = by_name(objects_in(run("kustomize", "build", K8S / "network-status")))
+
+    def part(values):
+        return {key: found for key, found in rendered("--set", values).items() if key[1] == "netclaim-network-status"}
+
+    assert part("multusAnnotation.enabled=true") == own
+    assert part("multusAnnotation.enabled=true,multusAnnotation.networkStatus=null") == own
+    assert not part("multusAnnotation.enabled=true,multusAnnotation.networkStatus=false")
+    assert not part("multusAnnotation=null")  # as after helm upgrade --reuse-values
+    text = json.dumps(list(part("multusAnnotation.enabled=true,driverName=net.example.com,namespace.name=devices").values()))
+    assert "--network-status-driver=net.example.com" in text and DRIVER not in text and "kube-system" not in text
+
+
 def test_packed_chart(tmp_path):
     result = run("helm", "package", K8S, "--destination", tmp_path)
     assert result.returncode == 0, result.stderr

@@ -285,7 +285,7 @@ STATE_DIRECTORY = {"CHOWN", "DAC_OVERRIDE", "FOWNER"}
 def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
     optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "one-pod.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
-                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "lan/peers.yaml")
+                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "network-status/network-status.yaml", "lan/peers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]
 
 
@@ -367,6 +367,19 @@ def test_names():
     container["args"][:0] = ["--names", "--names-driver=networkdriver.cilium.io"]
     container["resources"]["limits"]["memory"] = "256Mi"
     assert ours == theirs
+
+
+def test_network_status():
+    """The same of operatord --network-status, whose pod is that of the names with other options."""
+    objects = documents("network-status/network-status.yaml")
+    rights = {(role["metadata"].get("namespace"), resource, *rule.get("resourceNames", ())): set(rule["verbs"])
+              for role in of_kind(objects, "ClusterRole") + of_kind(objects, "Role")
+              for rule in role["rules"] for resource in rule["resources"]}
+    assert rights == {
+        (None, "pods"): {"list", "watch"}, (None, "resourceclaims"): {"list", "watch"}, (None, "pods/status"): {"patch"},
+        ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-network-status"): {"get", "update"}}
+    [ours], [theirs] = (of_kind(found, "Deployment") for found in (objects, documents("names/names.yaml")))
+    assert ours == json.loads(json.dumps(theirs).replace("m-names", "m-network-status").replace("--names", "--network-status"))
 
 
 # --- the examples

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * The text of a pod's annotation network-status, from what is kept of the pod and of its claim
+ * (Kubernetes Network Custom Resource Definition De-facto Standard, section 5).
+ *
+ * The text exists as soon as the node has reported each network, even if the pod's status has no
+ * address yet. The kubelet often publishes that together with the phase Running, and some readers
+ * look at the annotation only at that moment.
+ */
+
+#include <jansson.h>
+
+#include "common/kube/json_mask.h"
+
+#define NETWORK_STATUS "k8s.v1.cni.cncf.io/network-status"
+
+/* A pod whose networks netclaim attaches by Multus's annotation. */
+struct status_pod {
+	char *namespace, *name, *version;
+	char *claim_key; /* NAMESPACE/NAME of its claim for extended resources */
+	struct strlist ips;
+	struct {
+		struct status_network {
+			char *name; /* NAMESPACE/NAME of the definition */
+			char *interface;
+			struct strlist gateways;
+		} *v;
+		size_t n;
+	} networks;
+	uint64_t status_hash; /* of the annotation that it has */
+};
+
+/* A claim for extended resources, whose pod has all devices of the driver now. */
+struct status_claim {
+	char *pod_uid;
+	struct {
+		struct status_device {
+			char *interface; /* "": none */
+			bool has_no_link;
+			char *mac, *pci_address, *pf_pci_address; /* NULL: none */
+			struct strlist ips;
+		} *v;
+		size_t n;
+	} devices;
+};
+
+extern const struct json_mask status_pod_mask, status_claim_mask;
+
+/* Both return false, and write nothing, for an object that cannot lead to a status. */
+bool status_pod_init(struct status_pod *ret, const json_t *object, const char *driver);
+bool status_claim_init(struct status_claim *ret, const json_t *object, const char *driver);
+void status_pod_fini(struct status_pod *pod);
+void status_claim_fini(struct status_claim *claim);
+
+/* The caller frees it. NULL while the claim lacks one of the pod's networks. */
+char *status_format(const struct status_pod *pod, const struct status_claim *claim);
