@@ -25,7 +25,7 @@ def interface(name, *ips, reason="Attached"):
 class NetworkStatus(OptionalPart):
     PART, WAITING = "network-status", "pods_waiting"
 
-    def make_pod(self, name, annotations, *devices, limit=LIMIT):
+    def make_pod(self, name, annotations, *devices, limit=LIMIT, claim=None):
         """A bound pod without an address. With devices it gets a claim of its own name."""
         container = {"name": "main", "image": "none", "resources": {"limits": {limit: "1"}}}
         pod = self.cluster.make_pod(
@@ -35,7 +35,7 @@ class NetworkStatus(OptionalPart):
             spec={"containers": [container], "schedulerName": "none"},
         )
         mapping = {"containerName": "main", "resourceName": limit, "requestName": "link"}
-        status = {"resourceClaimName": name, "requestMappings": [mapping]}
+        status = {"resourceClaimName": claim or name, "requestMappings": [mapping]}
         self.patch("pods", f"{name}/status", {"status": {"extendedResourceClaimStatus": status}})
         binding = {"metadata": {"name": name}, "target": {"kind": "Node", "name": NODE}}
         self.cluster.ok("POST", self.path("pods", f"{name}/binding"), binding)

@@ -171,13 +171,14 @@ def test_another_writer_is_undone_more_and_more_slowly(part):
 
 @pytest.mark.usefixtures("app")
 def test_a_new_pod_of_the_same_name_is_not_written(part, cluster, proxy):
-    """Neither by a write that is under way, nor from the claim of the old pod."""
+    """Neither by a write that is under way, nor from a claim that is reserved for another pod."""
     since = cluster.mark()
     held = proxy.rule("PATCH", "pods/app/status", faults.delay())
     part.start(server=proxy.url)
     held.wait()
     cluster.delete_pod(part.namespace, "app")
-    part.make_pod("app", {NETWORKS: "lan"})
+    part.make_pod("other", {NETWORKS: "lan"}, interface("net1"))
+    part.make_pod("app", {NETWORKS: "lan"}, claim="other")
     held.release()
     assert wait_for(lambda: part.patches("app", since), SECONDS, "the old write") != [200]
     part.settle()
