@@ -232,15 +232,18 @@ def test_outage_and_expired_watches(part, cluster, proxy):
 
 
 @pytest.mark.usefixtures("app")
-def test_a_standby_writes_only_when_it_leads(part):
-    first = part.start("first")
+def test_a_standby_writes_only_when_it_leads(part, proxy):
+    first = part.start("first", server=proxy.url)
     part.wait_idle("first")
     part.start("second")
     wait_for(
         lambda: part.metrics("second").get("netclaim_network_status_synced"), SECONDS, "the standby"
     )
+    # while the leader pauses, a standby that writes would come first
+    proxy.rule("PATCH", "pods/app/status", faults.answer(503), times=2)
     part.set_pod_ips("app", "10.244.0.2")
     part.wait_addresses("app", eth0=["10.244.0.2"], net1=[FIRST])
+    part.wait_idle("first")
     assert not any(v for key, v in part.metrics("second").items() if "writes_total" in key)
     first.stop()
     part.set_pod_ips("app", "10.244.0.3")
