@@ -137,7 +137,11 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent);
 void macvlan_forget(void *ctx);
 /* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
-bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface);
+static inline bool child_has_other_form(
+	const struct child *c, const struct macvlan_iface *iface)
+{
+	return str_equal(iface->group, c->group) && c->is_share != iface->shared.v;
+}
 
 /* lost_children.c */
 /* NULL: it is not prepared. */

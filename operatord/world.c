@@ -7,10 +7,8 @@
  */
 #include "operatord/world.h"
 
-#include <assert.h>
 #include <string.h>
 #include <time.h>
-#include <utlist.h>
 
 #include "common/base/log.h"
 #include "common/kube/network_addresses.h"
@@ -62,72 +60,6 @@ const struct json_mask *world_mask(enum source source)
 	if (source == SOURCE_CONFIGS)
 		return &cluster_config_mask;
 	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
-}
-
-/* --- rows --------------------------------------------------------------------------------- */
-
-struct row *world_row(struct world *w, const char *name)
-{
-	struct row *row = HASH_GET(w->rows, name);
-
-	if (row)
-		return row;
-	row = NEW(struct row, .name = xstrdup(name), .page = ledger_page_of(name));
-	HASH_ADD_KEYPTR(hh, w->rows, row->name, strlen(row->name), row);
-	return row;
-}
-
-void world_touch(struct world *w, struct row *row)
-{
-	w->n_changes++;
-	if (!row->prev_touched)
-		DL_APPEND2(w->touched, row, prev_touched, next_touched);
-}
-
-static void untouch(struct world *w, struct row *row)
-{
-	if (row->prev_touched)
-		DL_DELETE2(w->touched, row, prev_touched, next_touched);
-	row->prev_touched = NULL;
-}
-
-struct row *world_next_touched(struct world *w)
-{
-	struct row *row = w->touched;
-
-	if (row)
-		untouch(w, row);
-	return row;
-}
-
-static void row_free(struct row *row)
-{
-	labels_fini(&row->labels);
-	free(row->name);
-	free(row->uid);
-	free(row->message);
-	ip_set_fini(&row->node_addresses);
-	ip_set_fini(&row->ranges);
-	node_status_fini(&row->status);
-	free(row->address_pools);
-	free(row->shortages);
-	free(row->wanted_shortages);
-	holding_fini(&row->holding);
-	holding_fini(&row->draft);
-	free(row);
-}
-
-/* One whose write is under way stays until there is an answer: world_plan() looks again. */
-static void drop_if_unused(struct world *w, struct row *row)
-{
-	if (row->is_node || row->is_down || row->exists || row->write.call || !holding_is_empty(&row->holding) ||
-		row->node_addresses.n > 0 || row->is_in_head)
-		return;
-	untouch(w, row);
-	w->divided.is_current = false;
-	assert(w->rows);
-	HASH_DELETE(hh, w->rows, row);
-	row_free(row);
 }
 
 /* --- nodes -------------------------------------------------------------------------------- */
@@ -422,7 +354,7 @@ static void row_deleted(struct world *w, struct row *row, enum source source, ui
 		node_status_deleted(w, row);
 	else
 		object_deleted(row, version);
-	drop_if_unused(w, row);
+	row_drop_if_unused(w, row);
 }
 
 bool world_event(struct world *w, enum source source, enum kube_event event, const json_t *object)
@@ -500,7 +432,7 @@ bool world_has_hidden_fields(const struct world *w)
 void world_drop_unused(struct world *w)
 {
 	HASH_FOR_EACH (struct row, row, w->rows)
-		drop_if_unused(w, row);
+		row_drop_if_unused(w, row);
 }
 
 bool row_is_muted(const struct row *row)

@@ -237,12 +237,16 @@ const struct json_mask *world_mask(enum source source);
 bool world_is_synced(const struct world *w);
 /* Whether the server hides fields of a ClusterConfig. The operator may then know too little to write anything. */
 bool world_has_hidden_fields(const struct world *w);
-/* Creates the row if there is none. */
+
+/* world_rows.c. Creates the row if there is none. */
 struct row *world_row(struct world *w, const char *name);
 /* Has the division look at the row. */
 void world_touch(struct world *w, struct row *row);
 /* Removes a row from the touched ones, and returns it; NULL if there is none. */
 struct row *world_next_touched(struct world *w);
+/* A row whose write is under way stays until there is an answer: world_plan() looks again. */
+void row_drop_if_unused(struct world *w, struct row *row);
+void row_free(struct row *row);
 
 /* world_ledger.c. head is NULL if it is deleted. */
 void world_ledger_event(struct world *w, const json_t *head, uint64_t version);

@@ -153,6 +153,7 @@ static void serve_manager_devices(
 	const struct device_list nothing = {0};
 	struct empty none = {0};
 	char count[16];
+	size_t n_spare = 0;
 
 	if (role == PEER_NONE || role >= PEER_NETNSD) {
 		refuse(call, ERR_CONFLICT, "call manager.hello first");
@@ -163,7 +164,9 @@ static void serve_manager_devices(
 	/* The commit checks each device and finds its pool. The fronts register meanwhile; their calls come after it. */
 	db_begin(s->tables.db);
 	inventory_report(&s->tables, manager_types[role], list);
-	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n);
+	LIST_FOR_EACH (const struct device, device, &list->devices)
+		n_spare += device->form.set && device->form.v == FORM_SPARE;
+	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n - n_spare);
 	peer_set_state(&s->peers, role, "published", count);
 	peer_set_notes(&s->peers, role, &list->notes, &list->lacks);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),
