@@ -179,7 +179,7 @@ PARTS_statd := status reconfigure offer goals node cluster store claims slices t
 SHARED_statctl := claims slices tables config
 
 # the layers inside statctl/
-PARTS_statctl := multus
+PARTS_statctl := convert multus
 
 # the layers inside operatord/
 PARTS_operatord := names leader

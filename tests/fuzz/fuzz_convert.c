@@ -8,8 +8,8 @@
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
-#include "statctl/convert_names.h"
-#include "statctl/convert_plugins.h"
+#include "statctl/convert/names.h"
+#include "statctl/convert/plugins.h"
 #include "tests/fuzz/fuzz.h"
 
 static void check_range(const json_t *object)

@@ -8,7 +8,7 @@
 #include "common/kube/manifest.h"
 #include "common/parameters/packet_filter.h"
 #include "common/record/json_member.h"
-#include "statctl/convert_policy.h"
+#include "statctl/convert/policy.h"
 #include "tests/fuzz/fuzz.h"
 
 static void check_filter(const json_t *object)

@@ -37,6 +37,7 @@ void conversion_init(struct conversion *c, const char *file, unsigned line);
 void conversion_fini(struct conversion *c);
 #define cleanup_conversion __attribute__((cleanup(conversion_fini)))
 
+bool conversion_has_type(const struct conversion *c, const char *type);
 /* Both take the value. A parameter is in the object `group`, or at the top if that is NULL. */
 void conversion_set(struct conversion *c, const char *name, json_t *value);
 void conversion_set_parameter(
@@ -75,6 +76,9 @@ const json_t *section_any(struct section *s, const char *name);
 const char *section_text(struct section *s, const char *name);
 const char *section_checked(
 	struct section *s, const char *name, int (*check)(const char *, struct err *));
+/* The text in its usual spelling. The caller frees it. */
+char *section_spelled(struct section *s, const char *name, char *(*spelling)(const char *),
+	int (*check)(const char *, struct err *));
 /* choices is like "on|off". */
 const char *section_choice(struct section *s, const char *name, const char *choices);
 struct rec_int section_int(struct section *s, const char *name, int64_t min, int64_t max);

@@ -3,7 +3,7 @@
 
 /* MultiNetworkPolicies as filters of networks and of ResourceClaimTemplates, for `convert`. */
 
-#include "statctl/convert_fields.h"
+#include "statctl/convert/fields.h"
 
 #define POLICY_KIND "MultiNetworkPolicy"
 

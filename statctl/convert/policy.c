@@ -11,7 +11,7 @@
  * selector are a group. A claim can only narrow the filter of its network, but replaces the network's
  * `parameters`. That gives each direction one of three places: see enum place.
  */
-#include "statctl/convert_policy.h"
+#include "statctl/convert/policy.h"
 
 #include <strings.h>
 
@@ -19,7 +19,7 @@
 #include "common/parameters/packet_filter.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
-#include "statctl/convert_names.h"
+#include "statctl/convert/names.h"
 #include "statd/config/config.h"
 
 #define POLICY_FOR      "k8s.v1.cni.cncf.io/policy-for"

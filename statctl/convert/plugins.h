@@ -3,7 +3,7 @@
 
 /* A network from a configuration of CNI: one plugin, or a list of them. No input or output. */
 
-#include "statctl/convert_fields.h"
+#include "statctl/convert/fields.h"
 
 /* Fills c->network from the JSON of spec.config, unless c->worst becomes REMARK_ERROR. name is that
  * of the definition. */

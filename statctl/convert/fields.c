@@ -3,7 +3,7 @@
  * A section removes fields from a shallow copy of its object. The document does not change, so the
  * values that were read stay valid and keep their lines.
  */
-#include "statctl/convert_fields.h"
+#include "statctl/convert/fields.h"
 
 #include <inttypes.h>
 #include <strings.h>
@@ -33,6 +33,11 @@ void conversion_fini(struct conversion *c)
 	free(c->gateways[1]);
 	strlist_fini(&c->remarks);
 	*c = (struct conversion){0};
+}
+
+bool conversion_has_type(const struct conversion *c, const char *type)
+{
+	return str_equal(text_at(c->network, "type"), type);
 }
 
 void conversion_set(struct conversion *c, const char *name, json_t *value)
@@ -147,6 +152,21 @@ const char *section_checked(
 
 	if (!text || check(text, &err) == 0)
 		return text;
+	section_remark(s, name, REMARK_ERROR, "%s", err.message);
+	return NULL;
+}
+
+char *section_spelled(struct section *s, const char *name, char *(*spelling)(const char *),
+	int (*check)(const char *, struct err *))
+{
+	const char *given = section_text(s, name);
+	cleanup_free char *text = given ? spelling(given) : NULL;
+	struct err err;
+
+	if (!text)
+		text = xstrdup_opt(given);
+	if (!text || check(text, &err) == 0)
+		return take_ptr(text);
 	section_remark(s, name, REMARK_ERROR, "%s", err.message);
 	return NULL;
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The addresses and routes of a network, from the configuration of an IPAM plugin. */
+/* The routes of a network, and the routing table that gets them. */
 
-#include "statctl/convert_fields.h"
+#include "statctl/convert/fields.h"
 
-/* Reads the field `ipam` of a main plugin. */
-void convert_ipam(struct section *plugin);
+/* Reads the field `routes`, after the gateways are known. The caller owns the list; NULL if empty. */
+json_t *convert_routes(struct section *ipam);
 /* Sets up source routing for the addresses that convert_ipam() has found. */
 void convert_source_routing(const struct section *sbr);
 /* Call after all plugins: lets a default route of the network replace the pod's own. */

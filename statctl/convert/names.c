@@ -3,7 +3,7 @@
  * A name that is too long or taken ends in a hash of the original. The hash has no secret, so that
  * each run gives the same names.
  */
-#include "statctl/convert_names.h"
+#include "statctl/convert/names.h"
 
 #include <inttypes.h>
 

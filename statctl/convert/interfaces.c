@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The fields are those of containernetworking/plugins 1.1 to 1.9 and of sriov-cni.
+ *
+ * A parent that the definition does not name is written as an object. Every reader of a
+ * configuration refuses that, whereas a text could be taken for a name or a pattern.
+ */
+#include "statctl/convert/interfaces.h"
+
+#include "common/record/check.h"
+#include "common/record/json_member.h"
+#include "common/record/spelling.h"
+#include "statctl/convert/link.h"
+
+#define MAX_VLAN 4094
+
+/* In `parent` these characters would make a pattern. */
+static int check_parent_name(const char *text, struct err *err)
+{
+	if (strpbrk(text, "*?[\\:"))
+		return err_set(err, ERR_INVALID,
+			"\"%.64s\" would be read as a pattern or an address: use the interface's name",
+			text);
+	return check_any_if_name(text, err);
+}
+
+static void read_master(struct section *s, const char *type)
+{
+	conversion_set(s->c, "type", json_string(type));
+	conversion_set(
+		s->c, "parent", json_string(section_checked(s, "master", check_parent_name)));
+	convert_mtu(s);
+	if (section_bool(s, "linkInContainer").v)
+		section_remark(s, "linkInContainer", REMARK_ERROR,
+			"the parent of a network is on the node: name that interface as master, or keep this definition with Multus");
+	if (s->c->resource)
+		section_remark(s, "type", REMARK_INCOMPLETE,
+			"the annotation resourceName (%.253s) is left out: pods go to the nodes that have the parent; use a node selector if it meant more",
+			s->c->resource);
+}
+
+void convert_macvlan(struct section *s)
+{
+	const char *mode = section_choice(s, "mode", "bridge|private|vepa|passthru");
+
+	read_master(s, "macvlan");
+	conversion_set(s->c, "mode", json_string(mode));
+	convert_mac(s);
+	convert_runtime_mac(s);
+	section_drop(s, "bcqueuelen", REMARK_INCOMPLETE,
+		"is left out: the kernel takes the longest queue of a parent's macvlans, so set it on one that the node keeps");
+}
+
+void convert_ipvlan(struct section *s)
+{
+	read_master(s, "ipvlan");
+	conversion_set(s->c, "mode", json_string(section_choice(s, "mode", "l2|l3|l3s")));
+}
+
+void convert_vlan(struct section *s)
+{
+	const struct rec_int id = section_int(s, "vlanId", 1, MAX_VLAN);
+
+	read_master(s, "macvlan");
+	conversion_set(s->c, "vlan", json_integer(id.v));
+	if (s->c->worst == REMARK_ERROR)
+		return;
+	if (!id.set || !json_object_get(s->c->network, "parent"))
+		section_remark(s, id.set ? "master" : "vlanId", REMARK_ERROR, "is missing");
+	else
+		section_remark(s, "type", REMARK_NOTE,
+			"a pod gets a macvlan in this VLAN, so that a node can have many: let the switch accept a MAC address for each pod");
+}
+
+/* what: the device that the user is to name. */
+static void ask_for_parent(const struct section *s, const char *field, const char *what)
+{
+	conversion_set(s->c, "parent", json_pack("{ss}", "fillIn", what));
+	section_remark(s, field, REMARK_INCOMPLETE,
+		"the definition does not name the parent: replace its fillIn with %s; until then the network is refused",
+		what);
+}
+
+/* The plugin uses the first of device, hwaddr, kernelpath and pciBusID. Multus replaces pciBusID
+ * with the device of the resource. */
+void convert_host_device(struct section *s)
+{
+	static const char *const fields[] = {"device", "hwaddr", "kernelpath", "pciBusID"};
+	cleanup_section struct section runtime = section_object(s, "runtimeConfig");
+	cleanup_free char *mac = section_spelled(s, "hwaddr", spelling_of_mac, check_mac);
+	cleanup_free char *pci =
+		section_spelled(s, "pciBusID", spelling_of_pci_addr, check_pci_addr);
+	const char *path = section_text(s, "kernelpath"),
+		   *id = section_text(&runtime, "deviceID");
+	const char *name = section_checked(s, "device", check_parent_name);
+	const char *const values[] = {name, mac, path, pci};
+	const char *other = id ? id : s->c->resource;
+	const char *parent = name ? name : mac;
+	bool is_replaced = false;
+
+	conversion_set(s->c, "type", json_string("nic"));
+	if (!parent && !path && !other)
+		parent = pci;
+	if (parent) {
+		conversion_set(s->c, "parent", json_string(parent));
+		section_remark(s, "type", REMARK_NOTE,
+			"a network of the type nic takes a PCI adapter: for a virtual function use the type sriov, for any other interface a macvlan");
+	} else if (path || other) {
+		json_auto_t *what = json_sprintf(
+			"the name or PCI address of the adapter of %s", path ? path : other);
+
+		ask_for_parent(s, path ? "kernelpath" : "type", json_string_value(what));
+	} else if (s->c->worst != REMARK_ERROR) {
+		section_remark(s, "device", REMARK_ERROR,
+			"is missing, and so are hwaddr, kernelpath, pciBusID and the annotation resourceName");
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
+		if (values[i] && (is_replaced || (values[i] == pci && other)))
+			section_remark(s, fields[i], REMARK_NOTE,
+				"is left out, since the plugin finds the device by another field: remove it");
+		is_replaced = is_replaced || values[i];
+	}
+	if (other && (parent || path))
+		section_remark(s, "type", REMARK_INCOMPLETE,
+			"%.253s is left out, since the plugin finds the device by another field: check the parent",
+			other);
+}
+
+static void read_switch(struct section *s, const char *from, const char *to)
+{
+	const char *value = section_choice(s, from, "on|off");
+
+	if (value)
+		conversion_set_parameter(s->c, "vf", to, json_boolean(str_equal(value, "on")));
+}
+
+void convert_sriov(struct section *s)
+{
+	const struct rec_int vlan = section_int(s, "vlan", 0, MAX_VLAN);
+	const char *protocol = section_choice(s, "vlanProto", "802.1q|802.1Q|802.1ad|802.1AD");
+	const char *state = section_choice(s, "link_state", "auto|enable|disable");
+	const char *device = section_text(s, "deviceID");
+	const char *of = s->c->resource ? s->c->resource : device;
+	json_auto_t *what = json_sprintf(
+		"the name of the physical function%s%s", of ? " of " : "", of ? of : "");
+
+	conversion_set(s->c, "type", json_string("sriov"));
+	ask_for_parent(s, device ? "deviceID" : "type", json_string_value(what));
+	if (vlan.v)
+		conversion_set(s->c, "vlan", json_integer(vlan.v));
+	else if (vlan.set)
+		section_remark(s, "vlan", REMARK_NOTE,
+			"0 is left out, so a function keeps a VLAN that was set by hand: add limits with vlans: [0] to clear it");
+	convert_number(s, "vlanQoS", 7, "vf", "qos");
+	if (protocol)
+		conversion_set_parameter(s->c, "vf", "vlanProto",
+			json_string(strpbrk(protocol, "qQ") ? "802.1q" : "802.1ad"));
+	read_switch(s, "spoofchk", "spoofChk");
+	read_switch(s, "trust", "trust");
+	if (state)
+		conversion_set_parameter(s->c, "vf", "linkState", json_string(state));
+	convert_number(s, "min_tx_rate", UINT32_MAX, "vf", "minTxRate");
+	convert_number(s, "max_tx_rate", UINT32_MAX, "vf", "maxTxRate");
+	convert_mac(s);
+	convert_runtime_mac(s);
+	section_drop(
+		s, "logLevel|logFile", REMARK_NOTE, "is not needed: netclaim has its own log");
+	section_drop(s, "mtu", REMARK_NOTE,
+		"is left out, since sriov-cni does not set it either: use the parameter interface.mtu if it is meant");
+	section_drop(s, "master", REMARK_NOTE,
+		"is left out, since sriov-cni does not choose the function by it: use it as parent if it is right");
+}

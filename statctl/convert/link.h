@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Settings of the interface that several plugins have. */
+
+#include "statctl/convert/fields.h"
+
+void convert_mac(struct section *s);
+/* Reads the field runtimeConfig. */
+void convert_runtime_mac(struct section *plugin);
+void convert_mtu(struct section *s);
+/* Copies a number from 0 to max into a parameter. */
+void convert_number(
+	struct section *s, const char *from, int64_t max, const char *group, const char *to);
