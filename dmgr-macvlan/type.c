@@ -11,8 +11,11 @@
 
 #define MAX_IFACES 256
 
-const char *const child_type_names[] = {
-	[CHILD_MACVLAN] = "macvlan", [CHILD_IPVLAN] = "ipvlan", [CHILD_VLAN] = "vlan", NULL};
+const char *const child_type_names[] = {[CHILD_MACVLAN] = "macvlan",
+	[CHILD_IPVLAN] = "ipvlan",
+	[CHILD_VLAN] = "vlan",
+	[CHILD_BRIDGE] = "bridge",
+	NULL};
 const char *const child_mode_names[] = {
 	[MODE_PRIVATE] = "private",
 	[MODE_VEPA] = "vepa",
@@ -24,6 +27,11 @@ const char *const child_mode_names[] = {
 	[MODE_L3S] = "l3s",
 	NULL,
 };
+
+bool child_type_has_modes(enum child_type type)
+{
+	return type == CHILD_MACVLAN || type == CHILD_IPVLAN;
+}
 
 enum child_type child_type_of_mode(enum child_mode mode)
 {
@@ -86,7 +94,7 @@ static int check_iface(const void *rec, struct err *err)
 	if (!i->group && !iface_names_parent(i))
 		return err_set(err, ERR_INVALID,
 			"group: is missing; the devices need a name that stays, and parentIfName is not the name of an interface");
-	if (i->host_access.v && i->vlan.set)
+	if (i->host_access.v && i->vlan.set && i->type.v != CHILD_BRIDGE)
 		return err_set(err, ERR_INVALID,
 			"hostAccess: the node needs an address in the VLAN: give it a VLAN interface, and make that the parent in place of vlan");
 	if (i->mode.set && i->type.set && child_type_of_mode(i->mode.v) != i->type.v)
@@ -126,7 +134,8 @@ static RECORD(rec_macvlan_iface, struct macvlan_iface, "an interface", check_ifa
 	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
 		"number of children that pods can have at a time; default 0"),
 	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
-		child_type_names, "kind of children; default: the claim's, or macvlan"),
+		child_type_names,
+		"kind of children, where bridge is a veth on a parent that is a bridge; default: the claim's, or macvlan"),
 	REC_ENUM(struct macvlan_iface, mode, "mode", REC_OPTIONAL, enum child_mode,
 		child_mode_names, "mode of macvlan or ipvlan; default bridge or l2"),
 	REC_STRLIST(struct macvlan_iface, sources, "sourceMACs", REC_MAC, CHILD_MAX_SOURCES,
@@ -181,7 +190,7 @@ static int check_config(const void *rec, struct err *err)
 }
 
 static RECORD(rec_macvlan_config, struct macvlan_config, "macvlan", check_config,
-	"macvlan, ipvlan and VLAN children of interfaces of the host",
+	"macvlan, ipvlan and VLAN children of interfaces of the host, and ports of its bridges",
 	REC_BOOL(struct macvlan_config, enabled, "enabled", REC_OPTIONAL,
 		"whether children are offered; default false"),
 	REC_RECS(struct macvlan_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
@@ -249,7 +258,7 @@ struct child_state child_state_of(const struct macvlan_iface *iface)
 
 bool child_is_on_vlan(const struct child_state *s)
 {
-	return s->vlan.set && s->type.v != CHILD_VLAN;
+	return s->vlan.set && child_type_has_modes(s->type.v);
 }
 
 const char *child_family(const struct child_state *s)
@@ -275,6 +284,8 @@ static int check_configured_vlan(
 	(void)snprintf(number, sizeof(number), "%d", (int)s->vlan.v);
 	if (config && config->vlan.set && config->vlan.v != s->vlan.v)
 		return refuse_choice(s, "vlan", "the VLAN", number, err);
+	if (options->type.set && options->type.v == INTERFACE_VLAN && s->type.v == CHILD_BRIDGE)
+		return refuse_choice(s, "interface.type", "the type", "bridge", err);
 	if (options->type.set && options->type.v == INTERFACE_VLAN && s->type.v != CHILD_VLAN)
 		return refuse_choice(s, "interface.type",
 			"one VLAN interface to share, of VLAN", number, err);
@@ -335,7 +346,7 @@ int child_choose(struct child_state *s, const struct device_config *config, stru
 	} else if (!s->mode.set) {
 		s->mode.v = s->type.v == CHILD_IPVLAN ? MODE_L2 : MODE_BRIDGE;
 	}
-	s->mode.set = s->type.v != CHILD_VLAN;
+	s->mode.set = child_type_has_modes(s->type.v);
 	s->flag.v = ipvlan ? ipvlan->flag.v : IPVLAN_BRIDGE;
 	s->flag.set = s->type.v == CHILD_IPVLAN;
 	return 0;

@@ -7,8 +7,9 @@
 #define CHILD_LABEL_SIZE 41         /* of a group; a parent's is shorter */
 #define PARENT_DEFAULT   "@default" /* the interface of the default route */
 
-enum child_type { CHILD_MACVLAN, CHILD_IPVLAN, CHILD_VLAN };
-extern const char *const child_type_names[]; /* also the kernel's kinds of links */
+enum child_type { CHILD_MACVLAN, CHILD_IPVLAN, CHILD_VLAN, CHILD_BRIDGE };
+/* Also the kernel's kinds of links, but a child of a bridge is a veth. */
+extern const char *const child_type_names[];
 
 /* Those of macvlan, then those of ipvlan as in enum ipvlan_layer. */
 enum child_mode {
@@ -49,7 +50,7 @@ struct child_state {
 	char *group;
 	struct rec_int vlan; /* that a VLAN interface has, or that another child is in */
 	char *if_name;       /* in the pod, unless the claim has another */
-	/* as in struct macvlan_iface; of a prepared child both are set, but a VLAN has no mode */
+	/* as in struct macvlan_iface; of a prepared child both are set, but only macvlan and ipvlan have a mode */
 	struct REC_ENUM_OF(enum child_type) type;
 	struct REC_ENUM_OF(enum child_mode) mode;
 	struct strlist sources;
@@ -84,6 +85,7 @@ int child_check_options(
 
 extern const struct manager_type manager_macvlan;
 
+bool child_type_has_modes(enum child_type type);
 enum child_type child_type_of_mode(enum child_mode mode);
 /* What the names of a family's devices begin with: "eth0.100" -> "eth0-100". */
 void child_label(const char *family, char out[static CHILD_LABEL_SIZE]);

@@ -398,7 +398,7 @@ spec:
                         type: boolean
                         default: false
                   macvlan:
-                    description: Macvlan, ipvlan and VLAN children of interfaces of the host.
+                    description: Macvlan, ipvlan and VLAN children of interfaces of the host, and ports of its bridges.
                     type: object
                     properties:
                       enabled:
@@ -456,12 +456,14 @@ spec:
                                 type: string
                               maxItems: 64
                             type:
-                              description: 'Kind of children; default: the claim''s, or macvlan.'
+                              description: 'Kind of children, where bridge is a veth on a parent that is a bridge;
+                                default: the claim''s, or macvlan.'
                               type: string
                               enum:
                               - macvlan
                               - ipvlan
                               - vlan
+                              - bridge
                             vlan:
                               description: VLAN of the parent that the children are in; with the type vlan there
                                 is one child.
@@ -953,18 +955,19 @@ spec:
                             type: boolean
                     shared:
                       description: 'Publish one device that count pods share, which costs the control plane far
-                        less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks.'
+                        less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks.'
                       type: boolean
                     subnet:
                       description: Subnet of the pods' addresses, such as 192.168.1.0/24.
                       type: string
                     type:
-                      description: 'What a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic
-                        a whole adapter.'
+                      description: 'What a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge
+                        of the node; with sriov a VF; with nic a whole adapter.'
                       type: string
                       enum:
                       - macvlan
                       - ipvlan
+                      - bridge
                       - sriov
                       - nic
                     vlan:

@@ -13,8 +13,9 @@
 #define MAX_COUNT       4096
 #define MAX_DEFINITIONS 64
 
-static const char *const type_names[] = {[NETWORK_MACVLAN] = "macvlan",
+const char *const network_type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_IPVLAN] = "ipvlan",
+	[NETWORK_BRIDGE] = "bridge",
 	[NETWORK_SRIOV] = "sriov",
 	[NETWORK_NIC] = "nic",
 	NULL};
@@ -66,11 +67,12 @@ static int check_parameters(const struct network *n, struct err *err)
 {
 	static const unsigned kinds[] = {[NETWORK_MACVLAN] = KIND_CHILD,
 		[NETWORK_IPVLAN] = KIND_CHILD,
+		[NETWORK_BRIDGE] = KIND_CHILD,
 		[NETWORK_SRIOV] = KIND_VF | KIND_VFIO_VF,
 		[NETWORK_NIC] = KIND_NIC | KIND_VFIO_NIC};
 	const struct device_config *c = n->pool.parameters;
 	cleanup_free char *subject =
-		xasprintf("a device of the type %s", type_names[n->type.v]);
+		xasprintf("a device of the type %s", network_type_names[n->type.v]);
 
 	if (!c)
 		return 0;
@@ -98,7 +100,7 @@ bool network_can_be_shared(const struct network *n)
 static int check_network(const void *rec, struct err *err)
 {
 	const struct network *n = rec;
-	const char *type = type_names[n->type.v];
+	const char *type = network_type_names[n->type.v];
 
 	if (n->node_selector)
 		return err_set(err, ERR_INVALID,
@@ -107,7 +109,10 @@ static int check_network(const void *rec, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"parent: is missing: the type %s needs the name of an adapter, a pattern like ens2f*, or a MAC address",
 			type);
-	if (n->type.v >= NETWORK_SRIOV && (n->mode || n->host_access.set))
+	if (n->type.v == NETWORK_BRIDGE && !n->parent)
+		return err_set(err, ERR_INVALID,
+			"parent: is missing: the type bridge needs the name of a bridge that the node has");
+	if (n->type.v > NETWORK_IPVLAN && (n->mode || n->host_access.set))
 		return err_set(err, ERR_INVALID, "%s: is for macvlan%s, and the type is %s",
 			n->mode ? "mode" : "hostAccess", n->mode ? " and ipvlan" : "", type);
 	if (n->shared.v && !network_can_be_shared(n))
@@ -150,8 +155,9 @@ RECORD(rec_network, struct network, "a network", check_network,
 	REC_STRLIST(struct network, definitions, "definitions", REC_OPTIONAL, MAX_DEFINITIONS,
 		check_definition,
 		"the NetworkAttachmentDefinitions that it stands for in the annotation of Multus: NAMESPACE/NAME, or NAME for all namespaces"),
-	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type, type_names,
-		"what a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with nic a whole adapter"),
+	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type,
+		network_type_names,
+		"what a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge of the node; with sriov a VF; with nic a whole adapter"),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
 		"the node's interface: a name, a pattern or a MAC address. Default for macvlan and ipvlan: that of the default route"),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
@@ -159,7 +165,7 @@ RECORD(rec_network, struct network, "a network", check_network,
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
 		"devices on a node, by default 64; with sriov the VFs of each adapter, by default those that it has, or 8"),
 	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,
-		"publish one device that count pods share, which costs the control plane far less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks"),
+		"publish one device that count pods share, which costs the control plane far less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks"),
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
 		"subnet of the pods' addresses, such as 192.168.1.0/24"),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,

@@ -152,8 +152,8 @@ static int add_children(const struct expansion *x, json_t *section,
 {
 	const struct network *n = x->network;
 	json_t *iface = json_pack("{ss ss ss sI}", "group", n->name, "parentIfName",
-		n->parent ? n->parent : DEFAULT_ROUTE, "type",
-		n->type.v == NETWORK_IPVLAN ? "ipvlan" : "macvlan", "count",
+		n->parent ? n->parent : DEFAULT_ROUTE, "type", network_type_names[n->type.v],
+		"count",
 		(json_int_t)(n->count.set                     ? n->count.v
 			     : str_equal(n->mode, "passthru") ? 1
 							      : x->default_children));
@@ -226,7 +226,7 @@ static int add_devices(const struct expansion *x, json_t *filter)
 	(void)json_object_set_new(filter, "deviceManagers", json_pack("[s]", manager->name));
 	if (x->network->type.v == NETWORK_NIC)
 		return add_adapters(x, section, filter);
-	if (x->network->type.v != NETWORK_SRIOV && check_siblings(x) < 0)
+	if (x->network->type.v <= NETWORK_IPVLAN && check_siblings(x) < 0)
 		return -1;
 	return (x->network->type.v == NETWORK_SRIOV ? add_functions : add_children)(
 		x, section, iface_table(manager), filter);

@@ -12,7 +12,15 @@
 
 #define MAX_NETWORKS 256
 
-enum network_type { NETWORK_MACVLAN, NETWORK_IPVLAN, NETWORK_SRIOV, NETWORK_NIC };
+/* Those of dmgr-macvlan, then from NETWORK_SRIOV on those of dmgr-sriov. */
+enum network_type {
+	NETWORK_MACVLAN,
+	NETWORK_IPVLAN,
+	NETWORK_BRIDGE,
+	NETWORK_SRIOV,
+	NETWORK_NIC
+};
+extern const char *const network_type_names[];
 
 struct network {
 	struct pool pool; /* only its POOL_SHARED_FIELDS are set */

@@ -189,6 +189,7 @@ def test_final_address_pool(node):
 NET = "spec:\n  networks:\n    - name: lan\n"
 SUBNET = "      subnet: 10.0.0.0/24\n"
 # the text after the head, and the beginning of its one mistake
+BRIDGE = "      type: bridge\n      parent: br0\n"
 MISTAKES = [
     (
         NET + SUBNET + "      range: 10.0.1.5-10.0.1.9\n",
@@ -229,6 +230,9 @@ MISTAKES = [
         NET + "      limits: [{addressPools: [lam]}]\n",
         "7: spec.networks[0].limits: no address pool",
     ),
+    (NET + "      type: bridge\n", "6: spec.networks[0]: parent: is missing: the type bridge"),
+    (NET + BRIDGE + "      mode: vepa\n", "6: spec.networks[0]: mode: is for macvlan and ipvlan,"),
+    (NET + BRIDGE + "      hostAccess: true\n", "6: spec.networks[0]: hostAccess: is for macvlan,"),
     (NET + "      type: sriov\n", "6: spec.networks[0]: parent: is missing"),
     (
         NET + "      type: nic\n      parent: a\n      vlan: 3\n",
@@ -279,6 +283,21 @@ def test_recipes_of_the_manual_and_their_expansions_are_the_same():
         long_form, device_class = expanded(config_of(*yaml.safe_load(block)["networks"]))
         assert "networks" not in long_form["spec"] and expanded(long_form) == [long_form]
         assert device_class["spec"]["extendedResourceName"].startswith(f"{nc.DRIVER}/")
+
+
+def test_bridge_is_an_entry_of_macvlan_beside_others_on_its_parent():
+    ports = {"name": "vms", "type": "bridge", "parent": "br0", "vlan": 7, "shared": True}
+    spec = expanded(config_of(ports, LAN | {"type": "ipvlan", "parent": "br0", "vlan": 7}))[0][
+        "spec"
+    ]
+    assert spec["deviceManagerConfigs"]["macvlan"]["ifaces"][0] == {
+        "group": "vms",
+        "parentIfName": "br0",
+        "type": "bridge",
+        "count": 64,
+        "vlan": 7,
+        "shared": True,
+    }
 
 
 def test_values_of_the_chart():
