@@ -61,6 +61,10 @@ _spec.networks_
 _spec.sharedNetworks_
 	The default of _shared_ for the networks that support it. The default is _false_.
 
+_spec.multusAnnotation_
+	Accepted, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
+	makes the pods' annotation work, so *statctl check* warns of it in a configuration.
+
 _spec.deviceManagerConfigs_
 	One section per device manager. A manager is used if its section has _enabled:
 	true_; the driver is ready when all of these managers have sent their inventory.

@@ -377,7 +377,8 @@ _note_
 
 _incomplete_
 	The network lacks something that the definition has. This includes every unknown field, and
-	every other chained plugin than tuning and sbr. Or it lacks something of a policy.
+	every other chained plugin than tuning, sbr and rdma. Or it lacks something of a policy, or a node
+	would refuse it until you edit the output.
 
 _error_
 	The definition is invalid or has another main plugin, and gives no network. Or a part of a policy
@@ -385,20 +386,32 @@ _error_
 
 There is no remark for a field that is null, for a known one that is empty or switched off, for
 _cniVersion_ and _cniVersions_, for a _name_ that equals _metadata.name_, or for the records of the
-API server and kubectl in _metadata_. Each definition is checked by itself: *check* finds the conflicts
-between networks once they are in a configuration.
+API server and kubectl in _metadata_.
+
+The output is checked as a node checks its configuration. A conflict between networks, such as a macvlan
+and an ipvlan on one parent or more than 256 networks, is _incomplete_ at the later definition.
+
+The output has _multusAnnotation: {enabled: true}_ if pods get an IP or MAC address from their annotation:
+with _static_ without _addresses_, or the capability _ips_ or _mac_. That is a value of the chart. The _spec_
+of a configuration accepts it, but there it has no effect. The chart starts the operator, the DHCP client
+and the caller of IPAM plugins for the networks that need them.
 
 ## What is carried over
 
 _macvlan_, _ipvlan_, _vlan_
 	_master_, _mode_, _mtu_, _vlanId_, and _mac_ of macvlan. _linkInContainer_ is an error.
 
+_bridge_
+	_bridge_ (by default _cni0_), _vlan_ and _mtu_. The bridge must exist on the node, for a VLAN with
+	_vlan\_filtering_. _isGateway_, _isDefaultGateway_, _ipMasq_, _hairpinMode_, _macspoofchk_,
+	_portIsolation_ and _vlanTrunk_ are _incomplete_; _promiscMode_ is a note.
+
 _host-device_
 	The first of _device_, _hwaddr_ and _pciBusID_, as the parent of the type _nic_.
 
 _sriov_
 	_vlan_, _vlanQoS_, _vlanProto_, _mac_, _spoofchk_, _trust_, _link\_state_, _min\_tx\_rate_ and
-	_max\_tx\_rate_. The definition does not name the physical function, so _parent_ is an object
+	_max\_tx\_rate_; _isRDMA_ as _rdma_. The definition does not name the physical function, so _parent_ is an object
 	with _fillIn_, for which the configuration is refused until you replace it. So it is for
 	host-device with _kernelpath_ or a resource.
 
@@ -411,8 +424,19 @@ _whereabouts_
 	family in _ipRanges_. The network has ranges, and does not use whereabouts. Settings in
 	_whereabouts.conf_ on the nodes are not read.
 
-_static_, _dhcp_
-	_addresses_; the pod's name as host name. Any other IPAM plugin is kept as _ipam_.
+_static_
+	_addresses_. Without them a pod needs _ips_ in its annotation, or _interface.addresses_ in its claim.
+	Either replaces the network's addresses, and keeps its routes.
+
+_dhcp_
+	The pod's name as host name. netclaim always asks for the mask, the router, the MTU and the routes of
+	option 121, so _request_ is _incomplete_ only with _skipDefault_ or option 33.
+
+another IPAM plugin
+	It is kept as _ipam_.
+
+_capabilities_
+	_mac_, and _ips_ with _static_.
 
 _routes_
 	_dst_, _gw_ (by default the gateway of the address), _priority_, _table_, _scope_, _mtu_ and
@@ -420,19 +444,29 @@ _routes_
 
 _tuning_
 	_mac_, _mtu_, _promisc_, _allmulti_, _txQLen_, and each _sysctl_ of _conf_ or _neigh_ with
-	_IFNAME_; also from _args.cni_.
+	_IFNAME_ or a name like _net1_; also from _args.cni_. Of _net.ipv4.conf.all_, the network's interface
+	gets _accept\_local_, _arp\_accept_, _arp\_announce_, _arp\_filter_, _arp\_ignore_, _arp\_notify_,
+	_log\_martians_, _proxy\_arp_, _route\_localnet_ and _rp\_filter_. These are _incomplete_, because _eth0_
+	does not get them.
 
 _sbr_
-	As _interface.sourceRouting_, unless it has a _table_.
+	As _interface.sourceRoutingOnly_, with the sysctl _accept\_ra: "1"_, since sbr lets a pod follow IPv6
+	routers. _table_, _gateways_ and _addSourceHints_ are _incomplete_.
 
-A macvlan or ipvlan network with a fixed IP or MAC address gets _count: 1_. Nothing stops a
-second pod on another node from using the same address.
+_rdma_
+	As the parameter _rdma_, after _sriov_ or _host-device_.
+
+A macvlan, ipvlan or bridge network gets _count: 1_ if it has an IP or MAC address that no annotation can
+replace. Nothing stops a second pod on another node from using the same address.
 
 ## Names
 
 A network is named after _metadata.name_. Definitions of one name with the same result become one
 network; with different results each becomes _NAMESPACE-NAME_. Dots become dashes. A name that is
 longer than 40 characters or taken ends in a hash. A note has each changed name.
+
+_definitions_ of a network lists its definitions as _NAMESPACE/NAME_. It has _NAME_ alone, which stands for all
+namespaces, if neither the object nor *--namespace* names one, or if there are more than 64.
 
 ## Policies
 
@@ -485,20 +519,26 @@ The daemons that enforce policies for Multus differ from a filter:
 
 - A macvlan or virtual function has a MAC address that is derived from the pod's name, unless the
   definition has _mac_ or the mode _passthru_. Set _interface.stableMAC: false_ to turn that off.
-- The interface is _netN_ with the lowest free number, not with its place in an annotation.
+- Without _multusAnnotation_, the interface is _netN_ with the lowest free number.
 - The plugin vlan gives a VLAN interface with the parent's MAC address, to one pod on a node. The
   network gives each pod a macvlan in that VLAN.
 - The range of host-local is divided among the nodes, unless you add _nodeLocal: true_. No pod gets the
   gateway's or the node's address, or one for which another host answers. Addresses are not always
   given in the same order, and those of Multus's pods are not known.
 - The plugins put a default route, also one from DHCP, in front of the pod's own; in IPv6 both share the
-  traffic. The network gets _interface.defaultRoute: Preferred_, which adds the route as two halves, too.
+  traffic. Without sbr the network gets _interface.defaultRoute: Preferred_, which adds the route as two halves, too.
 - Another route to a destination that the pod has already gets a higher metric; with static addresses
-  it refuses the pod. With the plugins it has the same metric.
+  it refuses the pod. With the plugins it has the same metric. A route to the interface's own subnet
+  does not replace the direct one, even if it has a gateway.
 - Rules keep the node and the cluster on _eth0_ and send answers by the router, and some sysctls have other defaults: see _Routing_ and
   _interfaceSysctlIPv4_ in *netclaim*(5).
-- With sbr the table has another number, and the main table keeps the interface's routes.
-- A DHCP server sees another client identifier and the pod's name, and its MTU is used.
+- A socket that is bound to the interface's address uses the network's gateway, also without a default
+  route. With the plugins its packets leave by _eth0_.
+- With sbr the table has another number, and _rp\_filter_ is 2. An IPv6 default route is in that table,
+  too; sbr 1.1 leaves it in the main table if _eth0_ has one.
+- A port of a bridge has the bridge's MTU unless the definition has _mtu_, and with _vlan_ it is in no
+  other VLAN. The plugin's defaults are 1500, and the bridge's default VLAN beside _vlan_.
+- A DHCP server sees another client identifier and the pod's name, and its MTU and option 121 are used.
 - Networks of the type _sriov_ on one adapter get separate functions, _count_ each; definitions with one
   resource shared all of them. The adapter is brought up, and gets functions if it has none.
 - A whole NIC has another alias, and one that the node uses is not offered.

@@ -79,6 +79,12 @@ static json_t *node_of_group(const json_t *group)
 		"metadata", "name", "any", "spec", json_object_get(json_object_get(group, "spec"), "spec"));
 }
 
+/* fields: values of the chart, or a spec. */
+static bool enables_annotation(const json_t *fields)
+{
+	return json_is_true(json_object_get(json_object_get(fields, "multusAnnotation"), "enabled"));
+}
+
 /* The same of a file with values of the chart; NULL: it has no networks. */
 static json_t *node_of_values(const json_t *values)
 {
@@ -92,6 +98,8 @@ static json_t *node_of_values(const json_t *values)
 	json_copy_member(spec, values, "networks");
 	if (json_is_boolean(json_object_get(values, "sharedNetworks")))
 		json_copy_member(spec, values, "sharedNetworks");
+	if (enables_annotation(values))
+		(void)json_object_set_new(spec, "multusAnnotation", json_pack("{sb}", "enabled", true));
 	return json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", "any", "spec", spec);
 }
 
@@ -357,6 +365,13 @@ static void warn_of_bare_filter(const struct doc *doc, const json_t *object, con
 				xasprintf("%s has no value, so it allows everything: write \"%s: []\" to allow nothing, or remove the line", *key, *key), to);
 }
 
+/* Whether the network routes by addresses that only a pod's annotation brings. */
+static bool awaits_annotation(const json_t *spec, const struct network *network, const struct pool *pool)
+{
+	return enables_annotation(spec) && network->definitions.n > 0 && config_routes_by_source(pool->parameters) &&
+	       !config_has_addresses(pool->parameters);
+}
+
 /* What a node runs with is no mistake. */
 static void check_config(const struct doc *doc, const json_t *object, struct strlist *warnings)
 {
@@ -373,8 +388,9 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 	for (size_t i = 0; config.doubts.n == 0 && i < n_pools; i++)
 		warn_of_pool(doc, object, "pools", i, ": takes no device", pool_why_empty(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
 	for (size_t i = 0; i < config.spec.pools.pools.n; i++)
-		warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools,
-			": a claim without parameters is refused", pool_why_refusing(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
+		if (i < n_pools || !awaits_annotation(spec, &config.spec.networks.v[i - n_pools], &config.spec.pools.pools.v[i]))
+			warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools,
+				": a claim without parameters is refused", pool_why_refusing(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
 	for (const char *const *list = (const char *const[]){"addressPools", "networks", NULL}; *list; list++)
 		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list))
 			if (json_is_object(json_object_get(entry, "ipam")) &&
@@ -466,6 +482,9 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 		check_node_groups(doc, of_node, warnings);
 	else
 		check_config(doc, of_node, warnings);
+	if (!may_be_values(o) && enables_annotation(json_object_get(of_node, "spec")))
+		strlist_printf(warnings, "%s: spec.multusAnnotation: has no effect here: set it in the values of the chart, or give each pod a claim with its addresses",
+			doc_name(doc));
 	advise_sharing(doc, of_node, &c->advice);
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);

@@ -11,6 +11,7 @@
 #include "statctl/commands.h"
 #include "statctl/convert/networks.h"
 #include "statctl/convert/policy.h"
+#include "statctl/convert/verify.h"
 
 #define EXIT_INCOMPLETE 3
 #define DEFINITION_KIND "NetworkAttachmentDefinition"
@@ -94,13 +95,18 @@ static void print_result(struct converter *all)
 	json_auto_t *templates = policies_apply(&all->policies, networks,
 		all->networks.by_object, all->options.isolates_namespaces);
 
+	verify_networks(&all->networks, networks);
 	LIST_FOR_EACH (const struct definition, d, &all->networks.definitions)
 		report(&d->conversion, all->counts);
 	for (size_t i = 0; i < all->policies.n; i++)
 		report(policies_conversion(&all->policies, i), all->policy_counts);
 	/* An empty list would remove all networks where it is applied. */
 	if (all->networks.n > 0)
-		output_tree(format, json_pack("{sO}", "networks", networks));
+		output_tree(
+			format, json_pack("{sO so*}", "networks", networks, "multusAnnotation",
+					all->networks.needs_annotation
+						? json_pack("{sb}", "enabled", true)
+						: NULL));
 	for (size_t i = 0; i < json_array_size(templates); i++) {
 		if (format == OUTPUT_YAML)
 			(void)puts("---");

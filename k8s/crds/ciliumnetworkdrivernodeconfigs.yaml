@@ -629,6 +629,14 @@ spec:
                   you change the default, change the driver's RBAC rules and admission policies too.
                 type: string
                 default: networkdriver.cilium.io
+              multusAnnotation:
+                description: Accepted because statctl convert prints it beside the networks; only the chart's value
+                  of this name turns the annotation on.
+                type: object
+                properties:
+                  enabled:
+                    description: Whether the networks expect addresses from the pods' annotation.
+                    type: boolean
               networks:
                 description: Networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an
                   address pool.

@@ -7,3 +7,4 @@
 
 void convert_tuning(struct section *s);
 void convert_sbr(struct section *s);
+void convert_rdma(struct section *s);

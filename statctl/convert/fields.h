@@ -28,8 +28,11 @@ struct conversion {
 	json_t *parameters;
 	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
 	bool has_default_route[2]; /* in the main table, and without a metric */
-	bool has_exact_names;      /* case matters, as for the API server */
-	struct strlist remarks;    /* lines for standard error */
+	bool has_static_ipam;
+	bool annotation_has_ips, annotation_has_mac; /* a pod's annotation can bring these */
+	bool has_sbr;
+	bool has_exact_names;   /* case matters, as for the API server */
+	struct strlist remarks; /* lines for standard error */
 	enum remark_level worst;
 };
 

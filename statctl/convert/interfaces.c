@@ -12,7 +12,9 @@
 #include "common/record/spelling.h"
 #include "statctl/convert/link.h"
 
-#define MAX_VLAN 4094
+#define MAX_VLAN        4094
+#define DEFAULT_BRIDGE  "cni0"
+#define BRIDGE_RESOURCE "bridge.network.kubevirt.io/" /* and the name: of nodes that have it */
 
 /* In `parent` these characters would make a pattern. */
 static int check_parent_name(const char *text, struct err *err)
@@ -24,6 +26,14 @@ static int check_parent_name(const char *text, struct err *err)
 	return check_any_if_name(text, err);
 }
 
+static void report_resource(const struct section *s)
+{
+	if (s->c->resource)
+		section_remark(s, "type", REMARK_INCOMPLETE,
+			"the annotation resourceName (%.253s) is left out: pods go to the nodes that have the parent; use a node selector if it meant more",
+			s->c->resource);
+}
+
 static void read_master(struct section *s, const char *type)
 {
 	conversion_set(s->c, "type", json_string(type));
@@ -33,10 +43,7 @@ static void read_master(struct section *s, const char *type)
 	if (section_bool(s, "linkInContainer").v)
 		section_remark(s, "linkInContainer", REMARK_ERROR,
 			"the parent of a network is on the node: name that interface as master, or keep this definition with Multus");
-	if (s->c->resource)
-		section_remark(s, "type", REMARK_INCOMPLETE,
-			"the annotation resourceName (%.253s) is left out: pods go to the nodes that have the parent; use a node selector if it meant more",
-			s->c->resource);
+	report_resource(s);
 }
 
 void convert_macvlan(struct section *s)
@@ -70,6 +77,54 @@ void convert_vlan(struct section *s)
 	else
 		section_remark(s, "type", REMARK_NOTE,
 			"a pod gets a macvlan in this VLAN, so that a node can have many: let the switch accept a MAC address for each pod");
+}
+
+static void read_bridge_vlan(struct section *s)
+{
+	const struct rec_int vlan = section_int(s, "vlan", 0, MAX_VLAN);
+	const struct rec_bool keeps_default = section_bool(s, "preserveDefaultVlan");
+
+	section_drop(s, "vlanTrunk", REMARK_INCOMPLETE,
+		"is left out, since a port has one VLAN: make a network for each, or keep this definition with Multus");
+	if (!vlan.v)
+		return;
+	conversion_set(s->c, "vlan", json_integer(vlan.v));
+	if (vlan.v != 1 && (keeps_default.v || !keeps_default.set))
+		section_remark(s, "vlan", REMARK_NOTE,
+			"the plugin also leaves the port in the bridge's default VLAN, and netclaim does not: add a second network if the pod must hear that VLAN");
+}
+
+void convert_bridge(struct section *s)
+{
+	const char *given = section_checked(s, "bridge", check_parent_name);
+	const char *name = given ? given : DEFAULT_BRIDGE;
+	cleanup_free char *resource = xasprintf(BRIDGE_RESOURCE "%s", name);
+
+	conversion_set(s->c, "type", json_string("bridge"));
+	conversion_set(s->c, "parent", json_string(name));
+	read_bridge_vlan(s);
+	section_remark(s, "bridge", REMARK_NOTE,
+		"the plugin creates a missing bridge, and netclaim does not: let the nodes' own configuration create %s%s",
+		name, json_object_get(s->c->network, "vlan") ? " with vlan_filtering" : "");
+	if (!str_equal(s->c->resource, resource))
+		report_resource(s);
+	convert_mtu(s);
+	convert_runtime_mac(s);
+	section_drop(s, "isGateway|isDefaultGateway", REMARK_INCOMPLETE,
+		"is left out: let the nodes' own configuration give the bridge the gateway's address and forward packets; add nodeLocal: true to a range, and a default route if the pod needs it");
+	section_drop(s, "ipMasq", REMARK_INCOMPLETE,
+		"is left out: netclaim sets up no NAT, so add it to the nodes' firewall");
+	section_drop(s, "forceAddress|ipMasqBackend", REMARK_NOTE,
+		"is not needed: netclaim gives the bridge no address and no NAT");
+	section_drop(s, "promiscMode", REMARK_NOTE,
+		"is a setting of the bridge itself, and left out: set it in the nodes' own configuration if they need it");
+	section_drop(s, "enabledad", REMARK_NOTE,
+		"is left out: netclaim checks static addresses, and those of ranges as conflictDetection says");
+	section_drop(s, "macspoofchk", REMARK_INCOMPLETE,
+		"is left out: add antiSpoofing: true, which also refuses other IP addresses than the pod's");
+	section_drop(s, "hairpinMode|portIsolation|disableContainerInterface",
+		REMARK_INCOMPLETE,
+		"is left out, since netclaim has no such setting: keep this definition with Multus if the pod needs it");
 }
 
 /* what: the device that the user is to name. */
@@ -163,8 +218,11 @@ void convert_sriov(struct section *s)
 	convert_number(s, "max_tx_rate", UINT32_MAX, "vf", "maxTxRate");
 	convert_mac(s);
 	convert_runtime_mac(s);
-	section_drop(
-		s, "logLevel|logFile", REMARK_NOTE, "is not needed: netclaim has its own log");
+	if (section_bool(s, "isRDMA").v)
+		conversion_set_parameter(s->c, NULL, "rdma", json_true());
+	else if (json_object_size(section_any(s, "ipam")) == 0)
+		section_remark(s, "ipam", REMARK_NOTE,
+			"there is none: if the functions are for DPDK, add the parameter driver: vfio-pci");
 	section_drop(s, "mtu", REMARK_NOTE,
 		"is left out, since sriov-cni does not set it either: use the parameter interface.mtu if it is meant");
 	section_drop(s, "master", REMARK_NOTE,

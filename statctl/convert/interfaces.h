@@ -9,5 +9,6 @@
 void convert_macvlan(struct section *s);
 void convert_ipvlan(struct section *s);
 void convert_vlan(struct section *s);
+void convert_bridge(struct section *s);
 void convert_host_device(struct section *s);
 void convert_sriov(struct section *s);

@@ -271,9 +271,12 @@ static bool read_addresses(struct section *ipam)
 
 static void read_static(struct section *ipam)
 {
-	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR)
-		section_remark(ipam, "addresses", REMARK_INCOMPLETE,
-			"there are none, so they come from the pods' annotations: give each pod a claim with interface.addresses, or the network a subnet");
+	ipam->c->has_static_ipam = true;
+	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR) {
+		ipam->c->annotation_has_ips = true;
+		section_remark(ipam, "addresses", REMARK_NOTE,
+			"there are none, so a pod needs \"ips\" in its annotation, which the chart's value multusAnnotation lets netclaim read, or interface.addresses in its claim");
+	}
 	conversion_set_parameter(ipam->c, NULL, "routes", convert_routes(ipam));
 }
 
@@ -397,16 +400,37 @@ static void read_provided_options(struct section *ipam)
 	}
 }
 
+/* The plugin uses the mask, the router and the options 33 and 121, and ignores all others. Returns
+ * whether it asks for the router, as it does by default. */
+static bool read_requested_options(struct section *ipam)
+{
+	const struct section list = section_list(ipam, "request");
+	bool has_defaults = true;
+
+	for (size_t i = 0; i < json_array_size(list.value); i++) {
+		cleanup_section struct section s = section_element(&list, i, JSON_OBJECT);
+
+		if (str_equal(section_text(&s, "option"), "33"))
+			section_remark(&s, "option", REMARK_INCOMPLETE,
+				"netclaim does not ask for option 33: let the server send these routes as option 121");
+		if (!section_bool(&s, "skipDefault").v)
+			continue;
+		has_defaults = false;
+		section_remark(&s, "skipDefault", REMARK_INCOMPLETE,
+			"is left out: netclaim uses the server's address, routes and MTU; add routes: [] to refuse the routes");
+	}
+	return has_defaults;
+}
+
 static void read_dhcp(struct section *ipam)
 {
+	const bool has_metric = json_integer_value(section_any(ipam, "priority")) != 0;
+
 	conversion_set(ipam->c, "dhcp", json_true());
-	ipam->c->has_default_route[0] = json_array_size(section_any(ipam, "request")) == 0 &&
-					json_integer_value(section_any(ipam, "priority")) == 0;
+	ipam->c->has_default_route[0] = read_requested_options(ipam) && !has_metric;
 	read_provided_options(ipam);
 	section_drop(ipam, "daemonSocketPath", REMARK_NOTE,
 		"is not needed: netclaim has its own DHCP client");
-	section_drop(ipam, "request", REMARK_INCOMPLETE,
-		"is left out: netclaim uses the server's address, routes and MTU; add routes: [] to refuse the routes");
 	section_drop(ipam, "priority", REMARK_INCOMPLETE,
 		"is left out: the server's routes come after those of the pod; write routes with a metric if you need another order");
 }

@@ -6,6 +6,7 @@
 
 #include "common/record/json_member.h"
 #include "statctl/convert/names.h"
+#include "statd/config/networks.h"
 
 void converted_networks_init(struct converted_networks *all)
 {
@@ -75,7 +76,9 @@ static void join_network(struct converted_networks *all, struct definition *d)
 	}
 	(void)json_object_set_new(all->by_object, c->object, json_integer((json_int_t)index));
 	(void)json_object_set_new(all->by_content, content, json_integer((json_int_t)index));
-	(void)json_object_set_new(all->v[index].namespaces, d->namespace, json_true());
+	(void)json_object_set_new(all->v[index].namespaces, d->namespace,
+		json_string(d->has_namespace ? c->object : d->name));
+	all->needs_annotation |= c->annotation_has_ips || c->annotation_has_mac;
 }
 
 void converted_networks_add(struct converted_networks *all, struct definition *d)
@@ -117,6 +120,20 @@ static char *rename_network(struct definition *d, const json_t *uses, json_t *ta
 	return name;
 }
 
+/* The bare name stands for more namespaces than a network can list. */
+static json_t *definitions_of(const struct converted_network *network, const char *name)
+{
+	json_t *list = json_array();
+
+	if (json_object_size(network->namespaces) > MAX_DEFINITIONS) {
+		(void)json_array_append_new(list, json_string(name));
+		return list;
+	}
+	JSON_FOR_EACH_MEMBER (unused, entry, network->namespaces)
+		(void)json_array_append_new(list, json_deep_copy(entry));
+	return list;
+}
+
 static json_t *limits_of(const struct converted_network *network)
 {
 	json_t *namespaces = json_array();
@@ -148,7 +165,8 @@ json_t *converted_networks_list(struct converted_networks *all, bool isolates_na
 		struct definition *d = first_definition(all, network);
 		cleanup_free char *name =
 			keeps_name(d, uses) ? xstrdup(d->name) : rename_network(d, uses, taken);
-		json_t *tree = json_pack("{ss}", "name", name);
+		json_t *tree = json_pack("{ss so}", "name", name, "definitions",
+			definitions_of(network, d->name));
 
 		(void)json_object_update(tree, d->conversion.network);
 		if (isolates_namespaces &&

@@ -10,7 +10,7 @@
 
 struct converted_network {
 	size_t first;       /* the index of the first definition that gives it */
-	json_t *namespaces; /* as keys: of all definitions that give it */
+	json_t *namespaces; /* of all definitions that give it -> their entries of `definitions` */
 };
 
 struct converted_networks {
@@ -20,8 +20,9 @@ struct converted_networks {
 	} definitions;
 	struct converted_network *v;
 	size_t n, max;
-	json_t *by_object;  /* "namespace/name" -> index of the network */
-	json_t *by_content; /* name and network -> the same */
+	bool needs_annotation; /* pods get addresses from their annotation */
+	json_t *by_object;     /* "namespace/name" -> index of the network */
+	json_t *by_content;    /* name and network -> the same */
 };
 
 void converted_networks_init(struct converted_networks *all);

@@ -16,12 +16,14 @@ static void read_capabilities(struct section *plugin)
 {
 	cleanup_section struct section s = section_object(plugin, "capabilities");
 
-	section_drop(&s, "ips", REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: give a pod with \"ips\" a claim with interface.addresses");
-	section_drop(&s, "mac", REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: give a pod with \"mac\" a claim with interface.hardwareAddr");
+	if (plugin->c->has_static_ipam)
+		plugin->c->annotation_has_ips |= section_bool(&s, "ips").v;
+	else
+		section_drop(&s, "ips", REMARK_INCOMPLETE,
+			"a pod with \"ips\" gets neither the addresses nor the routes of the network's IPAM: give such pods a definition with the IPAM static");
+	plugin->c->annotation_has_mac |= section_bool(&s, "mac").v;
 	section_report_rest(&s, REMARK_INCOMPLETE,
-		"netclaim does not read a pod's annotation: put what a pod asks for into the parameters of its claim");
+		"netclaim does not read this from a pod's annotation: put what a pod asks for into the parameters of its claim");
 }
 
 /* The version and the name describe the format, and have no counterpart. */
@@ -30,6 +32,8 @@ static void read_header(struct section *s, const char *definition)
 	const char *name = section_text(s, "name");
 
 	(void)section_text(s, "cniVersion");
+	section_drop(
+		s, "logLevel|logFile", REMARK_NOTE, "is not needed: netclaim has its own log");
 	if (name && !str_equal(name, definition))
 		section_remark(s, "name", REMARK_NOTE,
 			"is not needed: the network is named after metadata.name, as pods know it");
@@ -43,19 +47,24 @@ static const struct plugin {
 	{"macvlan", true, convert_macvlan},
 	{"ipvlan", true, convert_ipvlan},
 	{"vlan", true, convert_vlan},
+	{"bridge", true, convert_bridge},
 	{"host-device", true, convert_host_device},
 	{"sriov", true, convert_sriov},
 	{"tuning", false, convert_tuning},
 	{"sbr", false, convert_sbr},
+	{"rdma", false, convert_rdma},
 };
 
 static void refuse_plugin(struct section *s, const char *type, bool is_first)
 {
 	if (!type)
 		section_remark(s, "type", REMARK_ERROR, "is missing");
+	else if (is_first && str_equal(type, "ib-sriov"))
+		section_remark(s, "type", REMARK_ERROR,
+			"a network has no InfiniBand functions: write a pool with offer: [infiniBandFunctions], see netclaim-dmgr-sriov(8)");
 	else if (is_first)
 		section_remark(s, "type", REMARK_ERROR,
-			"\"%.64s\" is not macvlan, ipvlan, vlan, host-device or sriov: keep this definition with Multus",
+			"\"%.64s\" is not macvlan, ipvlan, vlan, bridge, host-device or sriov: keep this definition with Multus",
 			type);
 	else
 		section_remark(s, "type", REMARK_INCOMPLETE,
@@ -110,13 +119,15 @@ static void read_list(struct section *s, const char *definition)
  * that of its parent. */
 static void complete_network(struct conversion *c)
 {
-	const bool has_mac = conversion_parameter(c, "interface", "hardwareAddr");
-	const bool has_addresses = conversion_parameter(c, "interface", "addresses");
+	const bool has_mac =
+		conversion_parameter(c, "interface", "hardwareAddr") && !c->annotation_has_mac;
+	const bool has_addresses =
+		conversion_parameter(c, "interface", "addresses") && !c->annotation_has_ips;
 
 	if (str_equal(text_at(c->network, "mode"), "passthru"))
 		conversion_set_parameter(c, "interface", "stableMAC", json_false());
-	if ((has_mac || has_addresses) &&
-		(conversion_has_type(c, "macvlan") || conversion_has_type(c, "ipvlan")))
+	if ((has_mac || has_addresses) && !conversion_has_type(c, "sriov") &&
+		!conversion_has_type(c, "nic"))
 		conversion_set(c, "count", json_integer(1));
 	if (json_object_size(c->parameters) > 0)
 		conversion_set(c, "parameters", json_incref(c->parameters));
@@ -139,7 +150,7 @@ void convert_plugins(struct conversion *c, const char *name, const char *config)
 	else
 		read_plugin(&s, name, true);
 	section_close(&s);
-	convert_default_route(&s);
+	convert_main_table(&s);
 	complete_network(c);
 	verify_network(&s);
 }

@@ -106,27 +106,40 @@ void convert_source_routing(const struct section *sbr)
 			      json_object_get(c->network, "dhcp") ||
 			      json_object_get(c->network, "ipam");
 
-	if (!has_pool && !conversion_parameter(c, "interface", "addresses")) {
+	c->has_sbr = true;
+	if (!has_pool && !c->has_static_ipam) {
 		section_remark(sbr, NULL, REMARK_INCOMPLETE,
-			"is left out, since the network has no addresses: set interface.sourceRouting in the claims that have them");
+			"is left out, since the network has no addresses: set interface.sourceRoutingOnly in the claims that have them");
 		return;
 	}
 	if (!has_pool)
 		add_default_routes(c);
-	conversion_set_parameter(c, "interface", "sourceRouting", json_true());
-	section_remark(sbr, NULL, REMARK_NOTE,
-		"sourceRouting keeps the interface's routes in the main table too, and sbr does not: remove routes that only bound sockets may use");
+	conversion_set_parameter(c, "interface", "sourceRoutingOnly", json_true());
 }
 
-/* The plugins add their default route in front of the pod's own, with the same metric, and sbr takes
- * it away again. Preferred also makes a default route of every other gateway of a range. */
-void convert_default_route(const struct section *config)
+/* sourceRoutingOnly ignores advertisements by default. sbr does not, and Matter relies on them. */
+static void keep_advertisements(const struct section *config)
+{
+	struct conversion *c = config->c;
+	const json_t *mtu = conversion_parameter(c, "interface", "mtu");
+
+	if (!conversion_parameter(c, "interface", "sourceRoutingOnly") ||
+		conversion_parameter(c, "interfaceSysctlIPv6", "accept_ra") ||
+		(mtu && json_integer_value(mtu) < IPV6_MTU_MIN))
+		return;
+	conversion_set_parameter(c, "interfaceSysctlIPv6", "accept_ra", json_string("1"));
+	section_remark(config, NULL, REMARK_NOTE,
+		"the routes that an IPv6 router advertises go into the main table, as with sbr: remove accept_ra to ignore them, and for nodes without IPv6");
+}
+
+/* The plugins add their default route in front of the pod's own, with the same metric. Preferred
+ * also makes a default route of every other gateway of a range. */
+static void prefer_default_route(const struct section *config)
 {
 	struct conversion *c = config->c;
 	const bool *has_route = c->has_default_route;
 
-	if (!(has_route[0] || has_route[1]) ||
-		conversion_parameter(c, "interface", "sourceRouting"))
+	if (!has_route[0] && !has_route[1])
 		return;
 	conversion_set_parameter(c, "interface", "defaultRoute", json_string("Preferred"));
 	section_remark(config, NULL, REMARK_NOTE,
@@ -137,4 +150,12 @@ void convert_default_route(const struct section *config)
 			section_remark(config, NULL, REMARK_INCOMPLETE,
 				"the gateway %s becomes a default route too, which the definition does not have: remove it from its range, or keep it if it is a router",
 				text_at(range, "gateway"));
+}
+
+void convert_main_table(const struct section *config)
+{
+	if (config->c->has_sbr)
+		keep_advertisements(config);
+	else
+		prefer_default_route(config);
 }

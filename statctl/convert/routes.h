@@ -9,5 +9,5 @@
 json_t *convert_routes(struct section *ipam);
 /* Sets up source routing for the addresses that convert_ipam() has found. */
 void convert_source_routing(const struct section *sbr);
-/* Call after all plugins: lets a default route of the network replace the pod's own. */
-void convert_default_route(const struct section *config);
+/* Call after all plugins: decides which routes the pod's main table gets. */
+void convert_main_table(const struct section *config);

@@ -5,6 +5,18 @@
 #include "statd/claims/parameters.h"
 #include "statd/config/config.h"
 
+/* A copy of a network, with this parent if the user has yet to name one. The caller owns it. */
+static json_t *with_parent(const json_t *network, const char *parent)
+{
+	json_t *copy = json_copy((json_t *)(uintptr_t)network);
+
+	if (json_is_object(json_object_get(copy, "parent")))
+		(void)json_object_set_new(copy, "parent", json_string(parent));
+	return copy;
+}
+
+/* --- one network -------------------------------------------------------------------------- */
+
 /* Checks the parameters as a node does, with those that the network adds. */
 static void check_parameters(const struct section *config)
 {
@@ -16,7 +28,7 @@ static void check_parameters(const struct section *config)
 	if (conversion_has_type(c, "sriov") && json_object_get(c->network, "vlan"))
 		(void)json_object_set(all, "vlan", json_object_get(c->network, "vlan"));
 	if (!conversion_parameter(c, "interface", "addresses"))
-		(void)json_object_del(json_object_get(all, "interface"), "sourceRouting");
+		(void)json_object_del(json_object_get(all, "interface"), "sourceRoutingOnly");
 	if (parameters_read(all, &decoded, &err) != 0 || parameters_check(&decoded, &err) < 0)
 		section_remark(
 			config, NULL, REMARK_ERROR, "netclaim would refuse %s", err.message);
@@ -26,13 +38,11 @@ static void check_parameters(const struct section *config)
 /* Checks the rest as a node does, with a name and a parent in place of those that come later. */
 static void check_network(const struct section *config)
 {
-	json_auto_t *tree = json_copy(config->c->network);
+	json_auto_t *tree = with_parent(config->c->network, "parent");
 	struct network network = {0};
 	struct err err;
 
 	(void)json_object_set_new(tree, "name", json_string("name"));
-	if (json_is_object(json_object_get(tree, "parent")))
-		(void)json_object_set_new(tree, "parent", json_string("parent"));
 	if (rec_decode(&rec_network, tree, REC_STRICT, "", NULL, &network, &err) < 0)
 		section_remark(
 			config, NULL, REMARK_ERROR, "netclaim would refuse %s", err.message);
@@ -45,4 +55,65 @@ void verify_network(const struct section *config)
 		check_parameters(config);
 	if (config->c->worst != REMARK_ERROR)
 		check_network(config);
+}
+
+/* --- all networks ------------------------------------------------------------------------- */
+
+/* The text of a NodeConfig with these networks. The caller frees it. */
+static char *format_config(const json_t *networks)
+{
+	json_t *list = json_array();
+	json_auto_t *config = json_pack("{ss ss s{ss} s{so}}", "apiVersion", CONFIG_API_VERSION,
+		"kind", CONFIG_KIND, "metadata", "name", "any", "spec", "networks", list);
+
+	JSON_FOR_EACH_AT (i, network, networks) {
+		cleanup_free char *parent = xasprintf("fillIn%zu", i);
+
+		(void)json_array_append_new(list, with_parent(network, parent));
+	}
+	return allocated(json_dumps(config, JSON_COMPACT));
+}
+
+static void find_mistakes(const json_t *networks, struct strlist *ret)
+{
+	cleanup_free char *text = format_config(networks);
+	const struct doc_text in = {.name = "output", .text = text, .len = strlen(text)};
+	struct node_config config;
+	struct doc *doc;
+	struct err err;
+
+	if (doc_parse(&in, NULL, NULL, &doc, &err) < 0) {
+		strlist_add(ret, err.message);
+		return;
+	}
+	doc_collect(doc, ret);
+	if (config_decode(doc_root(doc), doc, NULL, &config, &err) < 0 && ret->n == 0)
+		strlist_add(ret, err.message);
+	config_fini(&config);
+	doc_free(doc);
+}
+
+/* A mistake of no single network, such as their number, is reported at the last one. */
+void verify_networks(struct converted_networks *all, const json_t *networks)
+{
+	static const char entry[] = "spec.networks[";
+	cleanup_strlist struct strlist mistakes = {0};
+
+	if (all->n == 0)
+		return;
+	find_mistakes(networks, &mistakes);
+	for (size_t i = 0; i < mistakes.n; i++) {
+		const char *path = strstr(mistakes.v[i], "spec.");
+		const char *text = path ? path : mistakes.v[i];
+		const size_t index = str_has_prefix(text, entry)
+					     ? strtoul(text + strlen(entry), NULL, 10)
+					     : SIZE_MAX;
+		struct definition *d =
+			&all->definitions.v[all->v[MIN(index, all->n - 1)].first];
+		const struct section spec = section_open(&d->conversion, NULL, "spec");
+
+		section_remark(&spec, NULL, REMARK_INCOMPLETE,
+			"a node would refuse the output until you change it, or divide its networks among nodes by nodeSelector: %s",
+			text);
+	}
 }

@@ -3,7 +3,10 @@
 
 /* Checks of the result, with the code by which a node and `statctl check` read a configuration. */
 
-#include "statctl/convert/fields.h"
+#include "statctl/convert/networks.h"
 
 /* Adds an error if a node would refuse the definition's network. */
 void verify_network(const struct section *config);
+/* Adds a remark to each definition whose network a node would refuse beside the others. networks is
+ * from converted_networks_list(), and may have filters. */
+void verify_networks(struct converted_networks *all, const json_t *networks);

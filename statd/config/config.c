@@ -51,6 +51,11 @@ static void define_sections(void)
 	rec_manager_configs.n_fields = n;
 }
 
+static RECORD(rec_multus_annotation_value, struct multus_annotation_value, "multusAnnotation", NULL,
+	"the chart's value of this name",
+	REC_BOOL(struct multus_annotation_value, enabled, "enabled", REC_OPTIONAL,
+		"whether the networks expect addresses from the pods' annotation"));
+
 static int check_cluster_subnet(const char *text, struct err *err)
 {
 	if (check_ip_subnet(text, err) < 0)
@@ -77,6 +82,9 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 		"networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an address pool"),
 	REC_BOOL(struct node_config_spec, shared_networks, "sharedNetworks", REC_OPTIONAL,
 		"the default of shared, for all networks that support it; default false"),
+	REC_SUB(struct node_config_spec, multus_annotation, "multusAnnotation", REC_OPTIONAL,
+		struct multus_annotation_value, &rec_multus_annotation_value,
+		"accepted because statctl convert prints it beside the networks; only the chart's value of this name turns the annotation on"),
 	REC_SUB(struct node_config_spec, managers, "deviceManagerConfigs", REC_OPTIONAL,
 		struct manager_configs, &rec_manager_configs,
 		"a section for each kind of device, which is managed if its section is enabled"),

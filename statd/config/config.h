@@ -27,6 +27,11 @@ struct manager_configs {
 	void *sections[MANAGERS_MAX];
 };
 
+/* A value of the chart, which a spec may have so that the output of `statctl convert` is valid as both. */
+struct multus_annotation_value {
+	struct rec_bool enabled;
+};
+
 /* spec */
 struct node_config_spec {
 	char *driver_name;
@@ -35,6 +40,7 @@ struct node_config_spec {
 	struct rec_int max_attempts;
 	struct rec_bool shared_networks; /* unset once the networks are expanded */
 	struct network_list networks; /* once it is loaded, the other members have their long form too */
+	struct multus_annotation_value *multus_annotation;
 	struct manager_configs *managers;
 	struct pool_list pools;
 	struct address_pool_list address_pools;

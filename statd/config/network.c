@@ -8,10 +8,9 @@
 
 #define MAX_NAME                                                                               \
 	40 /* with a number it is the name of a device, and with the driver's of a class */
-#define MAX_PARENT      127
-#define MAX_EXCLUDED    256
-#define MAX_COUNT       4096
-#define MAX_DEFINITIONS 64
+#define MAX_PARENT   127
+#define MAX_EXCLUDED 256
+#define MAX_COUNT    4096
 
 const char *const network_type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_IPVLAN] = "ipvlan",

@@ -10,7 +10,8 @@
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 
-#define MAX_NETWORKS 256
+#define MAX_NETWORKS    256
+#define MAX_DEFINITIONS 64 /* of one network */
 
 /* Those of dmgr-macvlan, then from NETWORK_SRIOV on those of dmgr-sriov. */
 enum network_type {

@@ -6,6 +6,7 @@ Each difference that the comparison allows is in the section CONVERSION of statc
 
 import contextlib
 import json
+import socket
 import subprocess
 
 import pytest
@@ -19,7 +20,7 @@ from lan_node import addresses_of
 from node_builder import Node
 from procs import wait_for
 from sysfs_tree import SysfsTree
-from world import PEER, WIRE, configure, reaches
+from world import NODE, OUTSIDE, PEER, WIRE, configure, reaches
 
 pytestmark = pytest.mark.needs_root
 
@@ -44,6 +45,16 @@ TUNING = {"type": "tuning", "mtu": 1300, "promisc": True, "allmulti": True, "sys
 SBR = {"type": "sbr"}
 HALVES = ("0.0.0.0/1", "128.0.0.0/1")  # of a preferred default route
 MAC = {"mac": "02:00:00:00:00:0a"}
+BY_ROUTER = [{"dst": "0.0.0.0/0", "gw": PEER[0]}, {"dst": "fd00:9::/64", "gw": PEER[1]}]
+# A pod's annotation asks for these addresses where the plugin static has none.
+ASKED = ["10.8.0.20/24", "fd00:8::20/64"]
+DESTINATIONS = ("10.8.0.30", "10.9.0.7", "fd00:8::30", "fd00:9::7", *OUTSIDE)
+OPTION_121 = "--dhcp-option=121,10.9.0.0/16,10.8.0.9"
+
+
+def annotated(*routes):
+    return MACVLAN | {"capabilities": {"ips": True}, "ipam": {"type": "static", "routes": routes}}
+
 
 CHAINS = {
     "host-local": [MACVLAN | {"mtu": 1400, "ipam": RANGE}],
@@ -58,6 +69,16 @@ CHAINS = {
     "static-sbr": [
         MACVLAN | {"ipam": {"type": "static", "addresses": STATIC["addresses"][:1]}},
         SBR,
+    ],
+    "annotation": [annotated(ROUTES[1], {"dst": "fd00:9::/64"})],
+    "annotation-default": [annotated(BY_ROUTER[0])],
+    "annotation-sbr": [annotated(*BY_ROUTER), SBR],
+    "annotation-sbr-no-router": [annotated(), SBR],
+    "dhcp-121": [MACVLAN | {"ipam": {"type": "dhcp", "request": [{"option": "121"}]}}],
+    "dhcp-sbr": [MACVLAN | {"ipam": {"type": "dhcp"}}, SBR],
+    "sysctl-of-net1": [
+        MACVLAN,
+        {"type": "tuning", "sysctl": {"net.ipv4.conf.net1.arp_filter": "1"}},
     ],
     "host-device": [{"type": "host-device", "device": PARENT, "ipam": RANGE}],
     "ipvlan": [{"type": "ipvlan", "master": PARENT, "ipam": RANGE}],
@@ -83,9 +104,11 @@ def call_plugin(world, pod, command, config):
 
 
 @contextlib.contextmanager
-def pod_of_plugins(world, plugins):
+def pod_of_plugins(world, plugins, addresses):
     pod, result = world.pod(), None
     configs = [{"cniVersion": "1.0.0", "name": "lan"} | plugin for plugin in plugins]
+    if addresses:
+        configs[0]["runtimeConfig"] = {"ips": addresses}
     for config in configs:
         result = call_plugin(world, pod, "ADD", config | {"prevResult": result})
     yield pod
@@ -93,11 +116,11 @@ def pod_of_plugins(world, plugins):
         call_plugin(world, pod, "DEL", config | {"prevResult": result})
 
 
-def serve_dhcp(world, rundir):
+def serve_dhcp(world, rundir, options):
     """Starts a server with one address, and the plugin's daemon. Returns the daemon's socket."""
     server = Dhcpd(rundir, world.peer, WIRE)
     world.callback(server.stop)
-    server.start(addresses="10.8.0.77,10.8.0.77")
+    server.start(*options, addresses="10.8.0.77,10.8.0.77")
     path = rundir / "cni-dhcp.sock"
     daemon = subprocess.Popen(world.node.inside(f"{PLUGINS}/dhcp", "daemon", "-socketpath", path))
     world.callback(daemon.wait)
@@ -114,7 +137,8 @@ def with_own_files(plugins, world, rundir):
     if ipam.get("type") == "host-local":
         main = main | {"ipam": ipam | state}
     elif ipam.get("type") == "dhcp":
-        main = main | {"ipam": ipam | {"daemonSocketPath": serve_dhcp(world, rundir)}}
+        path = serve_dhcp(world, rundir, [OPTION_121] if "request" in ipam else [])
+        main = main | {"ipam": ipam | {"daemonSocketPath": path}}
     return [main, *(each | state if each["type"] == "tuning" else each for each in others)]
 
 
@@ -127,6 +151,19 @@ def routes_of(pod, table):
         for route in json.loads(text)
         if route.get("table", "main") == table and route["dst"] not in ("fe80::/64", *HALVES)
     )
+
+
+def way(pod, query):
+    (route,) = json.loads(pod.ip(f"-j route get {query}"))
+    return route["dev"], route.get("gateway")
+
+
+def ways_of(pod, addresses, destinations):
+    """For sockets that are not bound, and for those that are bound to each address."""
+    queries = list(destinations)
+    for own in addresses:
+        queries += [f"{to} from {own}" for to in destinations if (":" in to) == (":" in own)]
+    return {query: way(pod, query) for query in queries}
 
 
 def state_of(pod, has_fixed_mac):
@@ -152,7 +189,8 @@ def state_of(pod, has_fixed_mac):
         ),
         "routes": routes_of(pod, "main"),
         "source routes": {rule["src"]: routes_of(pod, rule["table"]) for rule in own_rules},
-        "way out": json.loads(pod.ip("-j route get 198.51.100.7"))[0]["dev"],
+        "ways": ways_of(pod, [each["local"] for each in addresses], DESTINATIONS),
+        "accept_ra": pod.sysctl("ipv6/conf/net1/accept_ra"),
     }
 
 
@@ -189,24 +227,61 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
             f"link add link {WIRE} name tagged up type vlan id 20",
             f"address add {PEER[0]}/24 dev tagged",
         )
-    with pod_of_plugins(world, plugins) as pod:
+    asked = ASKED if case.startswith("annotation") else []
+    with pod_of_plugins(world, plugins, asked) as pod:
         expected = state_of(pod, has_fixed_mac)
-    if SBR in plugins:
-        assert expected["routes"] == []
-        (expected["routes"],) = expected["source routes"].values()
 
     done = Converted(definition({"cniVersion": "1.0.0", "name": "lan", "plugins": plugins}))
     assert done.status == COMPLETE, done.errors
-    node.configure(nc.config({}, []) | {"spec": {"networks": done.networks}})
+    node.configure(nc.config({}, []) | {"spec": done.values})
     manager = "dmgr-sriov" if case == "host-device" else "dmgr-macvlan"
-    node.start_daemons("netnsd", manager, *(("netnsd-dhcp", "ipam-dhcp") if case == "dhcp" else ()))
-    with node.use(min(wait_for(node.offered, 10, "a device"))) as use:
+    node.start_daemons("netnsd", manager, *(("netnsd-dhcp", "ipam-dhcp") if "dhcp" in case else ()))
+    parameters = {"interface": {"addresses": asked}} if asked else None
+    with node.use(min(wait_for(node.offered, 10, "a device")), parameters) as use:
         found = state_of(use.pod, has_fixed_mac)
         if case == "vlan":
             expected |= {"kind": "macvlan", "mode": "bridge", "parent": found["parent"]}
+        if case == "two-families":  # a bound socket uses the range's gateway
+            for to, own, router in zip(OUTSIDE, ("10.8.0.2", "fd00:8::2"), PEER, strict=True):
+                expected["ways"][f"{to} from {own}"] = ("net1", router)
         assert found == expected
         if expected["addresses"] and case != "ipvlan-l3":  # that one needs a route on the peer
             wait_for(lambda: reaches(use.pod, PEER[0]), 10, "an answer of the peer")
+
+
+def is_answered_by_udp(client, server, address):
+    with server.entered():
+        listener = socket.socket(type=socket.SOCK_DGRAM)
+    with client.entered():
+        caller = socket.socket(type=socket.SOCK_DGRAM)
+    with listener, caller:
+        listener.settimeout(5)
+        caller.settimeout(3)
+        listener.bind(("", 5300))
+        caller.connect((address, 5300))
+        caller.send(b"?")
+        listener.sendto(*listener.recvfrom(1))
+        try:
+            return bool(caller.recv(1))
+        except TimeoutError:
+            return False
+
+
+def test_sbr_keeps_a_service_of_udp_for_clients_of_the_lan(rundir, world, procs):
+    """The Service keeps the client's address, as with externalTrafficPolicy: Local."""
+    ipam = {"type": "static", "addresses": [{"address": "192.0.2.200/24"}]}
+    done = Converted(definition({"plugins": [{"type": "macvlan", "ipam": ipam}, SBR]}))
+    node = Node(procs, rundir, world, nc.config({}, []) | {"spec": done.values})
+    node.tree = SysfsTree(rundir / "sys")
+    node.start_daemons("netnsd", "dmgr-macvlan")
+    use = node.use(min(wait_for(node.offered, 10, "a device")))
+    use.pod = world.pod()
+    rule = f"udp dport 5300 dnat ip to {use.pod.addresses[0]}"
+    hook = "type nat hook prerouting priority dstnat"
+    world.node.run("nft", f"table inet service {{ chain c {{ {hook}; {rule}; }}; }}")
+    assert is_answered_by_udp(world.host, use.pod, NODE[0])
+    with use:
+        assert is_answered_by_udp(world.host, use.pod, NODE[0])
 
 
 def test_function_has_the_settings_of_sriov(adapter_node):

@@ -17,10 +17,12 @@ from definitions import COMPLETE, FAILED, INCOMPLETE, USAGE, Converted, definiti
 from procs import ROOT
 
 MACVLAN = {"type": "macvlan", "master": "eth0"}
-LAN = {"name": "lan", "type": "macvlan", "parent": "eth0"}
+BRIDGE = {"type": "bridge", "bridge": "br0"}
+LAN = {"name": "lan", "definitions": ["lan"], "type": "macvlan", "parent": "eth0"}
 SUBNET = "10.0.0.0/24"
 MAC = "02:00:00:00:00:0a"
 PREFERRED = {"interface": {"defaultRoute": "Preferred"}}
+BY_SOURCE = {"interface": {"sourceRoutingOnly": True}, "interfaceSysctlIPv6": {"accept_ra": "1"}}
 RESOURCE = {"k8s.v1.cni.cncf.io/resourceName": "intel.com/sriov"}
 
 
@@ -123,6 +125,43 @@ COMPLETE_CASES = {
         with_ipam("dhcp", provide=[{"option": "host-name", "fromArg": "K8S_POD_NAME"}]),
         {"dhcp": True, "parameters": PREFERRED},
     ),
+    "dhcp asks for routes": (
+        with_ipam("dhcp", request=[{"option": "121"}, {"option": "routers"}]),
+        {"dhcp": True, "parameters": PREFERRED},
+    ),
+    "addresses from the annotation": (with_ipam("static"), {}),
+    "sbr with addresses from the annotation": (
+        chain(
+            {"type": "sbr"},
+            first=with_ipam("static", routes=[{"dst": "0.0.0.0/0", "gw": "10.0.0.1"}]),
+        ),
+        {
+            "parameters": BY_SOURCE
+            | {"routes": [{"destination": "0.0.0.0/0", "gateway": "10.0.0.1"}]}
+        },
+    ),
+    "sbr without room for IPv6": (
+        chain({"type": "sbr"}, {"type": "tuning", "mtu": 1200}, first=with_ipam("dhcp")),
+        {"dhcp": True, "parameters": {"interface": {"sourceRoutingOnly": True, "mtu": 1200}}},
+    ),
+    "the annotation can replace the address": (
+        with_ipam("static", addresses=[{"address": "10.0.0.7/24"}])
+        | {"capabilities": {"ips": True}},
+        {"parameters": {"interface": {"addresses": ["10.0.0.7/24"]}}},
+    ),
+    "MAC address from the annotation": (
+        chain({"type": "tuning", "capabilities": {"mac": True}}) | {"logLevel": "debug"},
+        {},
+    ),
+    "rdma": (
+        chain({"type": "rdma"}, first={"type": "host-device", "device": "eth0"}),
+        {"type": "nic", "parameters": {"rdma": True}},
+    ),
+    "bridge": (
+        BRIDGE | {"vlan": 20, "mtu": 9000, "promiscMode": True, "isGateway": False, "ipam": {}},
+        {"type": "bridge", "parent": "br0", "vlan": 20, "parameters": {"interface": {"mtu": 9000}}},
+    ),
+    "default bridge": ({"type": "bridge", "vlan": 0}, {"type": "bridge", "parent": "cni0"}),
     "tuning": (
         chain(
             {
@@ -149,14 +188,26 @@ INCOMPLETE_CASES = [
     (MACVLAN | {"MTU": 1300, "mtu": 1400}, ["MTU"]),
     (
         MACVLAN | {"capabilities": {"mac": True, "ips": False, "portMappings": True}},
-        ["capabilities.mac", "capabilities.portMappings"],
+        ["capabilities.portMappings"],
     ),
+    (
+        with_ipam("host-local", subnet=SUBNET) | {"capabilities": {"ips": True}},
+        ["capabilities.ips"],
+    ),
+    (BRIDGE | {"isGateway": True, "ipMasq": True}, ["isGateway", "ipMasq"]),
+    (BRIDGE | {"hairpinMode": True, "macspoofchk": True}, ["macspoofchk", "hairpinMode"]),
+    (BRIDGE | {"vlanTrunk": [{"id": 5}]}, ["vlanTrunk"]),
+    (chain({"type": "rdma"}), ["plugins[1]"]),
+    (
+        chain({"type": "sbr", "table": 5}, first=with_ipam("dhcp")),
+        ["plugins[1].table"],
+    ),
+    (with_ipam("dhcp", request=[{"option": "33"}]), ["ipam.request[0].option"]),
     (MACVLAN | {"runtimeConfig": {"ips": ["10.0.0.2/24"]}}, ["runtimeConfig.ips"]),
     (MACVLAN | {"args": {"cni": {"ips": ["10.0.0.2"]}}}, ["args"]),
     (MACVLAN | {"ipam": {"subnet": SUBNET}}, ["ipam.subnet"]),
-    (with_ipam("static"), ["ipam.addresses"]),
     (with_ipam("nv-ipam", poolName="a"), ["ipam.type"]),
-    (with_ipam("dhcp", request=[{"skipDefault": True}]), ["ipam.request"]),
+    (with_ipam("dhcp", request=[{"skipDefault": True}]), ["ipam.request[0].skipDefault"]),
     (with_ipam("dhcp", provide=[{"option": "user-class", "value": "a"}]), ["ipam.provide[0]"]),
     (with_ipam("host-local", subnet=SUBNET, gateway="10.0.1.1"), ["ipam.gateway"]),
     (with_ipam("host-local", ranges=[[part(2, 5)], [part(6, 9)]]), ["ipam.ranges[1][0]"]),
@@ -184,7 +235,8 @@ FAILED_CASES = [
     ("[]", "spec.config"),
     ('{"type": "macvlan",}', "spec.config"),
     ('{"type": "macvlan", "mtu": 1400, "mtu": 1500}', "spec.config"),
-    ({"type": "bridge", "bridge": "br0"}, "type"),
+    ({"type": "ovs", "bridge": "br0"}, "type"),
+    ({"type": "ib-sriov"}, "type"),
     ({"plugins": []}, "plugins"),
     ({"plugins": [None]}, "plugins[0]"),
     ({"type": "host-device"}, "device"),
@@ -234,6 +286,77 @@ def test_a_node_accepts_the_networks():
         assert done.returncode == 0, (config, done.stderr)
 
 
+def test_sbr_never_takes_the_default_route():
+    for ipam in with_ipam("dhcp"), with_ipam("static", routes=[{"dst": "0.0.0.0/0"}]):
+        for sbr in {}, {"table": 5}, {"gateways": ["10.0.0.1"]}:
+            (network,) = Converted(definition(chain({"type": "sbr"} | sbr, first=ipam))).networks
+            assert network["parameters"]["interface"] == BY_SOURCE["interface"]
+
+
+def test_sysctls_of_all_interfaces_apply_to_this_one():
+    """The kernel takes the greater of the two values."""
+    values = {"all.arp_ignore": "1", "all.rp_filter": "1", "net2.rp_filter": "2"}
+    values |= {"all.accept_local": "1", "IFNAME.accept_local": "0", "all.send_redirects": "0"}
+    values |= {"eth0.arp_filter": "1"}
+    sysctls = {f"net.ipv4.conf.{name}": value for name, value in values.items()}
+    done = Converted(definition(chain({"type": "tuning", "sysctl": sysctls})))
+    expected = {"arp_ignore": "1", "rp_filter": "2", "accept_local": "1"}
+    assert done.networks[0]["parameters"] == {"interfaceSysctlIPv4": expected}
+    assert len(done.fields("incomplete")) == 5
+    assert "allowedUnsafeSysctls" in done.errors
+
+
+def test_annotation_is_turned_on_where_addresses_come_from_it():
+    needing = {
+        case
+        for case, (config, _) in COMPLETE_CASES.items()
+        if Converted(definition(config)).values.get("multusAnnotation") == {"enabled": True}
+    }
+    assert needing == {case for case in COMPLETE_CASES if "annotation" in case}
+
+
+def test_output_is_values_and_spec():
+    config, _ = COMPLETE_CASES["sbr with addresses from the annotation"]
+    values = Converted(definition(config)).values
+    done = statctl("check", "--strict", "-", text=json.dumps(values))
+    assert done.returncode == 0, done.stderr
+    done = statctl("check", "--strict", "-", text=json.dumps({"networks": values["networks"]}))
+    assert "the interface has no address" in done.stderr
+    cluster = nc.config({}, []) | {"kind": "CiliumNetworkDriverClusterConfig"}
+    done = statctl("check", "-", text=json.dumps(cluster | {"spec": {"spec": values}}))
+    assert done.returncode == 0, done.stderr
+    assert "spec.spec.multusAnnotation: has no effect here" in done.stderr
+
+
+def test_networks_that_exclude_each_other():
+    others = [definition(MACVLAN | {"type": "ipvlan"}, name) for name in "ab"]
+    done = Converted(definition({"type": "sriov"}, "vf"), definition(MACVLAN), *others)
+    named = re.findall(r"incomplete: default/(\w+): .*both macvlan and ipvlan", done.errors)
+    assert named == ["a", "b"]
+    assert Converted(definition(MACVLAN), others[0]).status == INCOMPLETE
+
+
+def test_more_networks_than_a_node_takes():
+    many = [definition(MACVLAN, f"n{i}") for i in range(257)]
+    assert Converted(*many[:256]).status == COMPLETE
+    done = Converted(*many)
+    assert (done.status, len(done.networks)) == (INCOMPLETE, 257)
+    assert "a node would refuse" in done.errors
+
+
+def test_definitions_of_a_network():
+    def listed(*namespaces, options=()):
+        given = [definition(MACVLAN, namespace=each) for each in namespaces]
+        done = Converted(*given, options=options)
+        assert done.status == COMPLETE, done.errors
+        return done.networks[0]["definitions"]
+
+    assert listed("a", "default", "a") == ["a/lan", "default/lan"]
+    assert listed(None, "a") == ["lan", "a/lan"]
+    assert listed(None, options=["-n", "b"]) == ["b/lan"]
+    assert listed(*(f"n{i}" for i in range(65))) == ["lan"]
+
+
 def objects_in(value):
     if isinstance(value, dict):
         yield value
@@ -267,6 +390,22 @@ def test_sriov_is_refused_until_it_has_a_parent():
     assert "the physical function of intel.com/sriov" in done.errors
     assert "networks[0].parent" in check([network]).stderr
     assert (check([network]).returncode, check([filled_in]).returncode) == (1, 0)
+
+
+def test_sriov_for_rdma_or_dpdk():
+    ipam = {"ipam": {"type": "dhcp"}}
+    done = Converted(definition({"type": "sriov", "isRDMA": True} | ipam))
+    assert done.networks[0]["parameters"]["rdma"] is True
+    assert "vfio-pci" not in done.errors
+    assert "driver: vfio-pci" in Converted(definition({"type": "sriov"})).errors
+
+
+def test_the_resource_of_a_bridge():
+    def status(name):
+        annotations = dict.fromkeys(RESOURCE, f"bridge.network.kubevirt.io/{name}")
+        return Converted(definition(BRIDGE, annotations=annotations)).status
+
+    assert (status("br0"), status("br1")) == (COMPLETE, INCOMPLETE)
 
 
 def test_the_resource_replaces_the_pci_address():
@@ -310,12 +449,14 @@ def test_one_object_with_two_contents():
 def test_namespace_isolation():
     isolation = ["--namespace-isolation"]
     definitions = [definition(MACVLAN, namespace=name) for name in ("a", "b")]
-    limited = LAN | {"limits": [{"namespaces": ["a", "b"]}]}
+    both = LAN | {"definitions": ["a/lan", "b/lan"]}
+    limited = both | {"limits": [{"namespaces": ["a", "b"]}]}
     assert Converted(*definitions, options=isolation).networks == [limited]
     assert check([limited]).returncode == 0
-    assert Converted(*definitions).networks == [LAN]
+    assert Converted(*definitions).networks == [both]
     assert "metadata.namespace" in Converted(*definitions).fields("note")
-    assert Converted(definition(MACVLAN, namespace="default"), options=isolation).networks == [LAN]
+    done = Converted(definition(MACVLAN, namespace="default"), options=isolation)
+    assert done.networks == [LAN | {"definitions": ["default/lan"]}]
     assert Converted(definition(MACVLAN), options=isolation).status == INCOMPLETE
     done = Converted(definition(MACVLAN), definitions[1], options=[*isolation, "-n", "a"])
     assert (done.status, done.networks) == (COMPLETE, [limited])
@@ -325,7 +466,7 @@ def test_namespace_isolation():
 def test_text_stays_text(text):
     config = with_ipam("other", **{text: text})
     done = Converted(definition(config | {text: 1}, "123"))
-    assert done.networks == [LAN | {"name": "123", "ipam": config["ipam"]}]
+    assert done.networks == [LAN | {"name": "123", "definitions": ["123"], "ipam": config["ipam"]}]
     assert len(done.errors.splitlines()) == 3
     assert "\x1b" not in done.errors
 

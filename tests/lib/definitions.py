@@ -30,7 +30,8 @@ class Converted:
     def __init__(self, *definitions, options=()):
         done = statctl("convert", *options, "-", text=json.dumps({"items": definitions}))
         self.status, self.errors = done.returncode, done.stderr
-        self.networks = yaml.safe_load(done.stdout)["networks"] if done.stdout else []
+        self.values = yaml.safe_load(done.stdout) or {}
+        self.networks = self.values.get("networks", [])
 
     def fields(self, level):
         """The paths of the fields with a remark of this level."""
