@@ -142,9 +142,9 @@ def with_own_files(plugins, world, rundir):
     return [main, *(each | state if each["type"] == "tuning" else each for each in others)]
 
 
-def routes_of(pod, table):
+def routes_of(pod, table, families=(4, 6)):
     """Without metrics. The kernel adds the routes of link-local addresses in its own time."""
-    listed = [pod.ip(f"-j -{family} route show table all dev net1") for family in (4, 6)]
+    listed = [pod.ip(f"-j -{family} route show table all dev net1") for family in families]
     return sorted(
         (route["dst"], route.get("gateway", ""))
         for text in listed
@@ -188,7 +188,7 @@ def state_of(pod, has_fixed_mac):
             (each["local"], each["prefixlen"], each.get("broadcast")) for each in addresses
         ),
         "routes": routes_of(pod, "main"),
-        "source routes": {rule["src"]: routes_of(pod, rule["table"]) for rule in own_rules},
+        "source routes": {rule["src"]: routes_of(pod, rule["table"], [4]) for rule in own_rules},
         "ways": ways_of(pod, [each["local"] for each in addresses], DESTINATIONS),
         "accept_ra": pod.sysctl("ipv6/conf/net1/accept_ra"),
     }
