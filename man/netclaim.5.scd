@@ -61,6 +61,10 @@ _spec.networks_
 _spec.sharedNetworks_
 	The default of _shared_ for the networks that support it. The default is _false_.
 
+_spec.multusAttributes_
+	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_, which a pod needs beside a
+	device of Multus. By default the networks with _definitions_ get it, if it has at most 64 bytes.
+
 _spec.multusAnnotation_
 	Accepted, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
 	makes the pods' annotation work, so *statctl check* warns of it in a configuration.
@@ -105,8 +109,8 @@ _nodeSelector_
 
 _definitions_
 	The NetworkAttachmentDefinitions that the network stands for in the annotation of Multus, at most 64.
-	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. Only the chart uses them, with
-	its value _multusAnnotation_.
+	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses them with
+	its value _multusAnnotation_. They also turn on _spec.multusAttributes_ for the network.
 
 _type_
 	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
@@ -267,6 +271,12 @@ _resourceName_
 	A resource, like _intel.com/sriov_, by which the variables of containers are named, see
 	*Files and variables in containers*. Required with _attach: multus_: a
 	NetworkAttachmentDefinition names it in its annotation _k8s.v1.cni.cncf.io/resourceName_.
+
+_extendedResourceName_
+	That of the pool's DeviceClass, for a pool without _attach: multus_. Its devices get the attributes
+	_k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them. Without
+	these, Multus after 4.3 refuses a pod that has this resource in its limits and a
+	NetworkAttachmentDefinition with a _resourceName_.
 
 _multusContract_
 	Where Multus reads which device a pod has: _attributes_ of the ResourceSlice, the default,

@@ -637,6 +637,10 @@ spec:
                   enabled:
                     description: Whether the networks expect addresses from the pods' annotation.
                     type: boolean
+              multusAttributes:
+                description: 'Whether the devices of networks get the attributes that Multus after 4.3 demands of
+                  a pod''s extended resources; default: those of networks with definitions.'
+                type: boolean
               networks:
                 description: Networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an
                   address pool.
@@ -1081,6 +1085,10 @@ spec:
                                       type: array
                                       items:
                                         type: string
+                    extendedResourceName:
+                      description: That of the pool's DeviceClass. The devices get the attributes that Multus after
+                        4.3 demands of all extended resources of a pod.
+                      type: string
                     filter:
                       description: 'Selects the devices that every non-empty list matches; absent: none; empty:
                         all.'

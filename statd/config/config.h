@@ -20,7 +20,6 @@
 
 #define CONFIG_API_VERSION    "cilium.io/v2alpha1"
 #define CONFIG_KIND           "CiliumNetworkDriverNodeConfig"
-#define CONFIG_DEFAULT_DRIVER "networkdriver.cilium.io"
 
 /* deviceManagerConfigs: each manager's section, a record of its type's, in the order of the list; NULL: absent. */
 struct manager_configs {
@@ -39,6 +38,7 @@ struct node_config_spec {
 	struct rec_int registration_timeout_s; /* of each */
 	struct rec_int max_attempts;
 	struct rec_bool shared_networks; /* unset once the networks are expanded */
+	struct rec_bool multus_attributes; /* the same */
 	struct network_list networks; /* once it is loaded, the other members have their long form too */
 	struct multus_annotation_value *multus_annotation;
 	struct manager_configs *managers;

@@ -13,6 +13,7 @@
 #include "common/kube/network_addresses.h"
 #include "common/record/json_member.h"
 #include "common/record/pattern.h"
+#include "statd/config/pool_attributes.h"
 
 #define DEFAULT_CHILDREN 64
 #define NODE_CHILDREN    4096 /* the most that a node offers */
@@ -272,11 +273,28 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 	return json_incref(parameters);
 }
 
+/* The resource of the network's DeviceClass, if Multus is to find it in the slices; else NULL. A
+ * network with definitions comes from a cluster with Multus. */
+static json_t *resource_for_multus(const struct expansion *x)
+{
+	const json_t *is_wanted = json_object_get(x->spec, "multusAttributes");
+	const char *driver = text_at(x->spec, "driverName");
+	cleanup_free char *resource =
+		xasprintf("%s/%s", *driver ? driver : CONFIG_DEFAULT_DRIVER, x->network->name);
+	const bool by_default =
+		x->network->definitions.n > 0 && strlen(resource) <= ATTRIBUTE_MAX_BYTES;
+
+	return (json_is_boolean(is_wanted) ? json_is_true(is_wanted) : by_default)
+		       ? json_string(resource)
+		       : NULL;
+}
+
 static int add_pool(const struct expansion *x, json_t *filter, const char *address_pool)
 {
 	const struct network *n = x->network;
-	json_t *pool = json_pack("{ss sO sb so}", "name", n->name, "filter", filter,
-		"preferred", true, "parameters", parameters_of(x, address_pool));
+	json_t *pool = json_pack("{ss sO sb so so*}", "name", n->name, "filter", filter,
+		"preferred", true, "parameters", parameters_of(x, address_pool),
+		"extendedResourceName", resource_for_multus(x));
 
 	network_copy_fields(pool, x->written, &rec_pool);
 	if (n->type.v == NETWORK_NIC)
@@ -424,6 +442,7 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		return -1;
 	(void)json_object_del(result, "networks");
 	(void)json_object_del(result, "sharedNetworks");
+	(void)json_object_del(result, "multusAttributes");
 	if (json_object_size(address_pools) == 0)
 		(void)json_object_del(result, "addressPools");
 	*ret = json_incref(result);

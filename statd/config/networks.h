@@ -10,6 +10,8 @@
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 
+#define CONFIG_DEFAULT_DRIVER "networkdriver.cilium.io"
+
 #define MAX_NETWORKS    256
 #define MAX_DEFINITIONS 64 /* of one network */
 
@@ -33,8 +35,7 @@ struct network {
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
-	struct strlist
-		definitions; /* only the chart uses them, for its DeviceClass and its policy */
+	struct strlist definitions; /* the chart uses them for its DeviceClass and its policy */
 	struct rec_bool dhcp, router_advertisements;
 	struct pool_dhcp of_dhcp;
 	char *address_pool;

@@ -110,6 +110,8 @@ static const struct rec_field pool_fields[] = {
 	REC_ENUM(struct pool, multus_contract, "multusContract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names,
 		"where Multus reads a device's ID: by default in attributes; with cdi, for 4.1 to 4.3, in CDI names"),
+	REC_STR(struct pool, extended_resource, "extendedResourceName", REC_OPTIONAL, ATTRIBUTE_MAX_BYTES, check_resource_name,
+		"that of the pool's DeviceClass. The devices get the attributes that Multus after 4.3 demands of all extended resources of a pod"),
 	REC_STRLIST(struct pool, offer, "offer", REC_OPTIONAL, 4, check_offer,
 		"what the pool offers of SR-IOV adapters; default " POOL_VIRTUAL ". With " POOL_PHYSICAL " a claim can get a whole "
 		"port while none has a VF of it; that needs the feature gate DRAPartitionableDevices. With " POOL_NICS " alone it has only whole NICs"),
@@ -203,6 +205,8 @@ static int check_pool(const void *rec, struct err *err)
 		return err_set(err, ERR_INVALID, "resourceName: is missing; Multus finds devices by it");
 	if (pool->attach.v != POOL_ATTACH_MULTUS && pool->multus_contract.set)
 		return err_set(err, ERR_INVALID, "multusContract: has no effect without \"attach: multus\"");
+	if (pool->attach.v == POOL_ATTACH_MULTUS && pool->extended_resource)
+		return err_set(err, ERR_INVALID, "extendedResourceName: has no effect with \"attach: multus\": use resourceName");
 	if (pool->driver && pool->rdma.v)
 		return err_set(err, ERR_INVALID, "rdma: a function on %s has no RDMA device: set one of rdma and driver", pool->driver);
 	if (pool->allow_no_iommu.v && pool->vfio_interface.v == VFIO_CDEV)
@@ -502,9 +506,13 @@ struct packed *pool_attributes(const struct pool_list *pools, const char *pool_n
 	const struct pool *pool = pool_find(pools, pool_name);
 	json_auto_t *all = NULL;
 
-	if (!pool || (!pool->attributes && pools->attributes.n == 0))
+	if (!pool || (!pool->attributes && !pool->extended_resource && pools->attributes.n == 0))
 		return NULL;
 	all = json_object();
+	if (pool->extended_resource) { /* Multus uses the ID only for a definition that names the resource */
+		(void)json_object_set_new(all, MULTUS_DEVICE_ID, json_pack("{ss}", "string", device->name));
+		(void)json_object_set_new(all, MULTUS_RESOURCE_NAME, json_pack("{ss}", "string", pool->extended_resource));
+	}
 	attributes_put(all, pool->attributes);
 	for (size_t i = 0; i < pools->attributes.n; i++)
 		if (refusing_field(pools->attributes.v[i].filter, manager, device) == FILTER_MAX)

@@ -35,6 +35,7 @@ struct pool {
 	struct REC_ENUM_OF(enum pool_attach) attach;
 	char *resource_name; /* for Multus and the containers' variables; set if Multus attaches */
 	struct REC_ENUM_OF(enum multus_contract) multus_contract;
+	char *extended_resource; /* for Multus, of devices that netclaim attaches; may be NULL */
 	struct strlist offer;       /* of SR-IOV adapters: POOL_*; empty: virtual functions */
 	char *driver;               /* that all its functions are bound to for their claims; NULL: none */
 	struct strlist allowed_drivers; /* that a claim may ask for */

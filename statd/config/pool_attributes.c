@@ -9,7 +9,6 @@
 /* of resource.k8s.io/v1 */
 #define MAX_DOMAIN     63
 #define MAX_IDENTIFIER 32
-#define MAX_VALUE      64
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 
@@ -36,10 +35,11 @@ static int check_attribute_name(const char *name, struct err *err)
 static int check_value(const json_t *value, struct err *err)
 {
 	if (json_is_integer(value) || json_is_boolean(value) ||
-		(json_is_string(value) && json_string_length(value) <= MAX_VALUE))
+		(json_is_string(value) && json_string_length(value) <= ATTRIBUTE_MAX_BYTES))
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"must be a text of at most %d bytes, a whole number, true or false", MAX_VALUE);
+		"must be a text of at most %d bytes, a whole number, true or false",
+		ATTRIBUTE_MAX_BYTES);
 }
 
 int attributes_check(const struct packed *given, struct err *err)

@@ -7,6 +7,7 @@
 #include "common/record/packed.h"
 
 #define CONFIG_MAX_ATTRIBUTES 16 /* of one map: half of what a device has room for */
+#define ATTRIBUTE_MAX_BYTES   64 /* of a text, in resource.k8s.io/v1 */
 
 /* Checks a map from names to texts, whole numbers and booleans; NULL is fine. err begins with
  * "attributes". */

@@ -533,6 +533,10 @@ struct packed *publish_metadata(const struct device *device, const char *pool, c
 	json_auto_t *object = json_pack(
 		"{s:s, s:o}", "name", device->name, "attributes", all_attributes(device, pool, manager, multus, configured));
 
+	if (!multus) { /* draplugind knows the devices that Multus attaches by these */
+		(void)json_object_del(json_object_get(object, "attributes"), MULTUS_DEVICE_ID);
+		(void)json_object_del(json_object_get(object, "attributes"), MULTUS_RESOURCE_NAME);
+	}
 	slice_limits_filter(object);
 	return packed_new(json_object_get(object, "attributes"));
 }

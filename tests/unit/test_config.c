@@ -491,6 +491,7 @@ static const char network_examples[] =
 	" 'mode': ['vepa', {}], 'hostAccess': [true, {}], 'resourceName': ['a.com/b', {}],"
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
+	" 'definitions': [['default/lan'], {}],"
 	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
 	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";
 
