@@ -13,6 +13,7 @@
 #include <sys/random.h>
 
 #include "common/base/quantity.h"
+#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
@@ -176,6 +177,12 @@ static int choose_type_and_mode(struct macvlan *m, struct manager_device *d, str
 		       : 0;
 }
 
+static bool has_own_mac(const struct child_state *s)
+{
+	return s->type.v == CHILD_BRIDGE ||
+	       (s->type.v == CHILD_MACVLAN && s->mode.v != MODE_PASSTHRU);
+}
+
 /* It is chosen now, so that it stays when the pod gets a new sandbox, and is the one that a DHCP server has seen. */
 static int choose_mac(
 	const struct device_config *config, struct child_state *s, struct err *err)
@@ -183,7 +190,7 @@ static int choose_mac(
 	unsigned char b[ETH_ALEN];
 
 	str_replace(&s->mac, config_mac(config));
-	if (s->mac || s->type.v != CHILD_MACVLAN || s->mode.v == MODE_PASSTHRU)
+	if (s->mac || !has_own_mac(s))
 		return 0;
 	if (getrandom(b, sizeof(b), 0) != (ssize_t)sizeof(b))
 		return err_errno(err, errno, "getrandom");
@@ -229,20 +236,27 @@ static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 
 /* --- what is refused ---------------------------------------------------------------------- */
 
+int child_check_mtu(const struct device_config *config, const struct child_state *s,
+	const struct link_info *parent, struct err *err)
+{
+	const int64_t mtu = config_interface(config)->mtu.v;
+
+	if (mtu <= parent->numbers[LINK_MTU])
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"interface.mtu: %" PRId64 " is more than the %u of parent %s", mtu,
+		parent->numbers[LINK_MTU], s->parent);
+}
+
 static int check_options(const struct device_config *config, const struct child_state *s,
 	const struct link_info *parent, struct err *err)
 {
-	const struct interface_options *options = config_interface(config);
-
-	if (options->mtu.v > parent->numbers[LINK_MTU])
+	if (child_check_mtu(config, s, parent, err) < 0)
+		return -1;
+	if (has_own_mac(s) && s->mac && strcasecmp(s->mac, parent->mac) == 0)
 		return err_set(err, ERR_INVALID,
-			"interface.mtu: %" PRId64 " is more than the %u of parent %s",
-			options->mtu.v, parent->numbers[LINK_MTU], s->parent);
-	if (s->type.v == CHILD_MACVLAN && s->mode.v != MODE_PASSTHRU && s->mac &&
-		strcasecmp(s->mac, parent->mac) == 0)
-		return err_set(err, ERR_INVALID,
-			"interface.hardwareAddr: %s is the address of parent %s, and a macvlan needs its own",
-			s->mac, s->parent);
+			"interface.hardwareAddr: %s is the address of parent %s, and a %s needs its own",
+			s->mac, s->parent, child_kind(s->type.v));
 	return child_check_options(
 		s, config, err); /* the mode may be that of the node's links */
 }
@@ -278,7 +292,7 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 	return macvlan_restore(ctx, d, ret, err);
 }
 
-int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
+int macvlan_free(void *ctx, struct manager_device *d, struct err *err)
 {
 	struct macvlan *m = ctx;
 	struct child *c = child_find(m, d->mark);
@@ -287,6 +301,8 @@ int macvlan_free(void *ctx, struct manager_device *d, struct err *err UNUSED)
 
 	if (!c)
 		return 0;
+	if (c->type == CHILD_BRIDGE && bridge_port_delete(m, c->mark, err) < 0)
+		return -1;
 	had_access = c->has_access;
 	host_access_detach(m, c);
 	/* the inventory may have a note on it */

@@ -20,6 +20,7 @@
 #include "common/manager/link_restore.h"
 #include "common/manager/link_setup.h"
 #include "common/netdev/nl_child.h"
+#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
@@ -35,7 +36,7 @@ static struct link_origin origin_of(const struct manager_device *d)
 	return (struct link_origin){
 		.name = d->alloc->device->name,
 		.ifindex = s->ifindex,
-		.kind = (char *)(uintptr_t)child_type_names[s->type.v],
+		.kind = (char *)(uintptr_t)child_kind(s->type.v),
 	};
 }
 
@@ -75,7 +76,7 @@ static const uint32_t kernel_modes[] = {
 /* The causes that are left are links which netclaim has not made, or which end with a namespace. */
 static int explain(const struct child_state *s, struct err *err)
 {
-	const char *type = child_type_names[s->type.v];
+	const char *type = child_kind(s->type.v);
 
 	if (err->sys == EOPNOTSUPP && strstr(err->message, "Unknown device type"))
 		return err_set(err, ERR_INVALID,
@@ -154,7 +155,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 	cleanup_link_info struct link_info parent = {0};
 	const struct child_state *s = d->state;
 	struct new_child child = {
-		.kind = child_type_names[s->type.v],
+		.kind = child_kind(s->type.v),
 		.name = if_name,
 		.mac = s->mac,
 		.netns_fd = ends->pod_netns_fd,
@@ -164,11 +165,16 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		.vlan = (uint16_t)s->vlan.v,
 		.sources = &s->sources,
 	};
+	char port[IFNAMSIZ];
 
 	if (child_choose_parent(m, d, err) < 0 || lower_open(m, s, &parent, err) < 0 ||
 		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;
+	if (s->type.v == CHILD_BRIDGE &&
+		(child_check_mtu(d->alloc->config, s, &parent, err) < 0 ||
+			bridge_port_describe(m, d->mark, &parent, port, &child, err) < 0))
+		return -1;
 	if (d->alloc->config && d->alloc->config->ethtool) {
 		if (create_on_host(m, d, ends, &child, err) < 0)
 			return -1;
@@ -223,6 +229,23 @@ static bool add_host_access(struct macvlan *m, const struct manager_device *d,
 	return had_note && !child->has_note;
 }
 
+/* The kernel keeps the MTU of other children within their parent's. A bridge would drop the larger frames. */
+static int limit_mtu(struct nl *pod, const struct manager_device *d,
+	const struct link_info *link, const struct link_info *bridge,
+	struct device_attach_result *to, struct err *err)
+{
+	const struct device_config *config = d->alloc->config;
+	const uint32_t most = bridge->numbers[LINK_MTU];
+	const bool has_mtu = config_interface(config)->mtu.set;
+
+	if (has_mtu ? child_check_mtu(config, d->state, bridge, err) == 0
+		    : !config || !config->learnt || config->learnt->mtu.v <= most)
+		return 0;
+	if (has_mtu && !to->outdated)
+		to->outdated = xstrdup(err->message);
+	return nl_link_set_number(pod, link->ifindex, LINK_MTU, most, err);
+}
+
 static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
 	const struct device_attach *a, struct link_ends ends, struct link_info *link,
 	struct device_attach_result *ret, struct err *err)
@@ -232,8 +255,12 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	struct link_origin origin = origin_of(d);
 	const struct child_state *s = d->state;
 	cleanup_free struct packed *state = NULL;
+	cleanup_link_info struct link_info bridge = {0};
+	const bool is_port = child->type == CHILD_BRIDGE;
 	bool drops_note = false;
 
+	if (is_port && bridge_port_connect(m, d, child, &bridge, err) < 0)
+		return -1;
 	if (child->was_down && nl_link_set_up(ends.pod, link->ifindex, false, err) < 0)
 		return -1;
 	link->up &= !child->was_down;
@@ -241,11 +268,12 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	if (link->up || !a->keep_down.v)
 		drops_note = add_host_access(m, d, child, &of_node, &note);
 	ends.of_node = &of_node;
-	child_set_parent(m, child, (int)link->far_lower);
+	child_set_parent(m, child, is_port ? bridge.ifindex : (int)link->far_lower);
 	child->lowered_mtu = 0;
 	if (a->change && strlist_has(&a->change->paths, "interface.mtu"))
 		(void)macvlan_view(m, d, &origin.numbers[LINK_MTU]);
-	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0)
+	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0 ||
+		(is_port && limit_mtu(ends.pod, d, link, &bridge, ret, err) < 0))
 		return -1;
 	if (!*child->mac)
 		(void)snprintf(
@@ -268,24 +296,36 @@ static void leave_pod(struct macvlan *m, const struct manager_device *d)
 		return;
 	host_access_detach(m, child);
 	child_set_parent(m, child, 0);
+	child->port_ifindex = 0;
 }
 
 /* --- the operations ----------------------------------------------------------------------- */
+
+static int find_in_pod(const struct manager_device *d, const struct device_attach *a,
+	const struct link_ends *ends, struct link_info *ret, struct err *err)
+{
+	const struct link_origin origin = origin_of(d);
+	const struct child_state *s = d->state;
+
+	if (s->type.v == CHILD_BRIDGE)
+		return bridge_port_find_end(ends, d->mark, ret, err);
+	return (a->may_be_there.v ? link_find_made : link_find)(
+		ends->pod, d->mark, &origin, a->if_name, ret, err);
+}
 
 int macvlan_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {0};
-	const struct link_origin origin = origin_of(d);
 	const struct child_state *s = d->state;
 	struct child *child = child_find(ctx, d->mark);
-	const int found = (a->may_be_there.v ? link_find_made : link_find)(
-		ends->pod, d->mark, &origin, a->if_name, &link, err);
+	int found;
 
 	if (!s->ifindex.set || !child)
 		return err_set(err, ERR_NOT_FOUND, "it is not prepared");
 	if (child->was_down && attach_only_updates(a))
 		return err_set(err, ERR_NOT_FOUND, "its link has been down with its parent");
+	found = find_in_pod(d, a, ends, &link, err);
 	if (found < 0 && (err->kind != ERR_NOT_FOUND || a->in_place.v ||
 				 create(ctx, d, a->if_name, ends, &link, err) < 0))
 		return -1;
@@ -305,14 +345,19 @@ int macvlan_detach(void *ctx, struct manager_device *d, const struct device_atta
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = origin_of(d);
+	const struct child_state *s = d->state;
 
 	leave_pod(ctx, d);
+	if (s->type.v == CHILD_BRIDGE)
+		return bridge_port_delete(ctx, d->mark, err);
 	return link_delete_made(ends->pod, d->mark, &origin, a->if_name, err);
 }
 
-/* It ends with its namespace. */
-int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err UNUSED)
+/* It ends with its namespace. A port does not wait for that, since the next pod may have its MAC address. */
+int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err)
 {
+	const struct child_state *s = d->state;
+
 	leave_pod(ctx, d);
-	return 1;
+	return s->type.v == CHILD_BRIDGE && bridge_port_delete(ctx, d->mark, err) < 0 ? -1 : 1;
 }

@@ -5,6 +5,8 @@
  *
  * A VLAN interface also goes down with its parent. It comes up again by itself, without its routes
  * and its addresses of IPv6 (vlan_device_event(), net/8021q/vlan.c).
+ *
+ * A veth outlasts its bridge. It is suspected when its port does not work (bridge_port.h).
  */
 #include <linux/ipv6.h>
 #include <string.h>
@@ -12,6 +14,7 @@
 #include "common/base/siphash.h"
 #include "common/manager/link_count.h"
 #include "common/record/check.h"
+#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/vlan_link.h"
@@ -32,7 +35,8 @@ void child_suspect(struct macvlan *m, const struct child *child)
 /* A running pod keeps a parent that the configuration no longer has. */
 void parents_watch(const struct macvlan *m)
 {
-	cleanup_free int *indexes = xcalloc(m->parents.n + m->children.n + 1, sizeof(*indexes));
+	cleanup_free int *indexes =
+		xcalloc(m->parents.n + 2 * m->children.n + 1, sizeof(*indexes));
 	bool is_missing = m->lacks_parent || m->watches_all;
 	size_t n = 0;
 
@@ -42,6 +46,8 @@ void parents_watch(const struct macvlan *m)
 		is_missing |= c->waits_for_parent;
 		if (c->parent_ifindex && !parent_by_index(m, c->parent_ifindex))
 			indexes[n++] = c->parent_ifindex;
+		if (c->port_ifindex)
+			indexes[n++] = c->port_ifindex;
 	}
 	if (is_missing)
 		link_reports_watch_all(m->links_fd);
@@ -92,6 +98,10 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 	LIST_FOR_EACH (struct child, c, &m->children) {
 		const bool is_own = c->parent_ifindex == report->ifindex;
 
+		if (c->port_ifindex &&
+			(c->port_ifindex == report->ifindex || (is_own && c->vlan)) &&
+			!bridge_port_watch(m, c))
+			child_suspect(m, c);
 		if (is_own && report->mtu > 0)
 			see_mtu(c, report->mtu);
 		if (is_own && (report->is_gone ||
@@ -252,6 +262,35 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	}
 }
 
+/* Without a place the attach has not come so far. */
+static int verify_port(struct macvlan *m, struct manager_device *d, struct child *c,
+	struct device_verdict *ret, struct err *err)
+{
+	cleanup_link_info struct link_info parent = {0};
+	const struct child_state *s = d->state;
+	const char *why = NULL;
+	struct err unfit;
+	const int rc = bridge_port_examine(m, c, &why, err);
+
+	if (rc < 0 || !d->alloc->link)
+		return MIN(rc, 0);
+	if (rc == 0) {
+		follow_name(m, c);
+		verify_ipv6(m, d, c, ret);
+		return 0;
+	}
+	if (read_parent(m, c, false, &parent, err) < 0)
+		return -1;
+	if (!parent.up)
+		return explain_loss(s, &parent, false, ret);
+	c->waits_for_parent = bridge_check(&parent, c->vlan, &unfit) < 0;
+	ret->is_back = (struct rec_bool){!c->waits_for_parent, true};
+	ret->lost = c->waits_for_parent
+			    ? xasprintf("its parent %s %s", parent.name, unfit.message)
+			    : xasprintf("its port on %s %s", s->parent, why);
+	return 0;
+}
+
 int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
 {
@@ -263,6 +302,8 @@ int macvlan_verify(
 
 	if (!c || !d->alloc->in_sandbox.v)
 		return 0;
+	if (c->type == CHILD_BRIDGE)
+		return verify_port(m, d, c, ret, err);
 	is_there =
 		d->alloc->link && link_at_place(&m->host.nl, d->alloc->link, &link, err) == 0;
 	if (d->alloc->link && !is_there && err->kind != ERR_NOT_FOUND)

@@ -3,6 +3,7 @@
 #include "dmgr-macvlan/macvlan.h"
 
 #include "common/netdev/link_reports.h"
+#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/parent_choice.h"
@@ -49,8 +50,14 @@ static bool woken(void *ctx)
 	return macvlan_woken(m) || is_changed;
 }
 
+/* A port may have lost its bridge while no manager ran. */
 static int tidy(void *ctx, struct err *err)
 {
+	struct macvlan *m = ctx;
+
+	LIST_FOR_EACH (struct child, c, &m->children)
+		if (c->type == CHILD_BRIDGE)
+			(void)bridge_port_watch(m, c);
 	return host_access_tidy(ctx, err) < 0 ? -1 : vlan_links_tidy(ctx, err);
 }
 

@@ -25,7 +25,7 @@ struct parent {
 	char link_name[IFNAMSIZ]; /* as the kernel has it */
 	int ifindex;
 	uint32_t mtu;
-	bool is_up, has_carrier, has_master;
+	bool is_up, has_carrier, has_master, filters_vlans;
 	struct damper carrier, presence;
 	struct uplink uplink;
 	struct pci_function function; /* what the adapters below it have in common */
@@ -67,6 +67,7 @@ struct child {
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
 	bool is_on_vlan, on_node_vlan; /* as its state has them */
+	int port_ifindex;              /* bridge_port.h; 0: it is in no pod, or unknown */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	int64_t parent_mtu; /* of that link, in the child's last view */
@@ -135,6 +136,9 @@ int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);
 /* Sets the parent in the state of a child. */
 void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent);
+/* Refuses an MTU that is more than the parent's. */
+int child_check_mtu(const struct device_config *config, const struct child_state *s,
+	const struct link_info *parent, struct err *err);
 void macvlan_forget(void *ctx);
 /* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
 bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface);

@@ -12,6 +12,7 @@
 #include "common/manager/device_list.h"
 #include "common/manager/node_use.h"
 #include "common/netdev/link_reports.h"
+#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
 #include "dmgr-macvlan/parent_choice.h"
@@ -65,6 +66,8 @@ int parent_open(
 	if (rc == 0)
 		rc = check_link(
 			&m->host.nl, s->mode.v == MODE_PASSTHRU && !s->vlan.set, ret, err);
+	if (rc == 0 && s->type.v == CHILD_BRIDGE)
+		rc = bridge_check(ret, (int)s->vlan.v, err);
 	return rc < 0 ? err_wrap(err, "parent %s", s->parent) : 0;
 }
 
@@ -188,6 +191,7 @@ static void look(
 		.is_up = link->up,
 		.has_carrier = (link->flags & LINK_CARRIER) != 0,
 		.has_master = link->master != 0,
+		.filters_vlans = link->filters_vlans,
 		.function = PCI_FUNCTION_INIT,
 	};
 	(void)snprintf(ret->name, sizeof(ret->name), "%s", name);
@@ -257,7 +261,8 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 	if (!p->is_up)
 		device_add_fault(device, FAULT_NO_CARRIER,
 			"parent %s is down: ip link set %s up", p->name, p->name);
-	else if (p->carrier.is_bad)
+	else if (p->carrier.is_bad &&
+		 s->type.v != CHILD_BRIDGE) /* the first port gives it one */
 		device_add_fault(device, FAULT_NO_CARRIER, "parent %s has no carrier", p->name);
 	if (p->presence.is_bad)
 		device_add_fault(device, FAULT_PCI_ERROR,
@@ -412,7 +417,8 @@ static void offer(struct offering *o, struct parent_choice *choice)
 	rc = parent_open(m, &s, &link, &why);
 	shown = parent = link.ifindex ? see_link(o, s.parent, &link) : NULL;
 	if (rc < 0 || !parent ||
-		(s.vlan.set && check_vlan_offer(o, &s, &link, &shown, &why) < 0) ||
+		(s.vlan.set && s.type.v != CHILD_BRIDGE &&
+			check_vlan_offer(o, &s, &link, &shown, &why) < 0) ||
 		check_other_entries(o, &s, &why) < 0) {
 		m->lacks_parent = true;
 		if (s.group)
@@ -476,6 +482,17 @@ static bool is_configured(const struct macvlan *m, const struct link_report *rep
 	return false;
 }
 
+/* A report does not have this setting. */
+static bool stops_filtering(struct macvlan *m, const struct parent *p)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err gone;
+
+	return p->filters_vlans &&
+	       nl_link_get_by_index(&m->host.nl, p->ifindex, &link, &gone) == 0 &&
+	       !link.filters_vlans;
+}
+
 static void on_report(void *ctx, const struct link_report *report)
 {
 	struct waking *w = ctx;
@@ -493,7 +510,7 @@ static void on_report(void *ctx, const struct link_report *report)
 	w->matters |= w->m->lacks_parent || report->is_gone || report->mtu != p->mtu ||
 		      report->has_master != p->has_master ||
 		      ((report->flags & IFF_UP) != 0) != p->is_up ||
-		      strcmp(report->name, p->link_name) != 0;
+		      strcmp(report->name, p->link_name) != 0 || stops_filtering(w->m, p);
 	if (has_carrier == p->has_carrier)
 		return;
 	p->has_carrier = has_carrier;
@@ -507,7 +524,10 @@ bool macvlan_woken(void *ctx)
 
 	if (link_reports_drain(w.m->links_fd, on_report, &w))
 		return w.matters;
-	for (size_t i = 0; i < w.m->children.n; i++)
-		child_suspect(w.m, &w.m->children.v[i]);
+	LIST_FOR_EACH (struct child, c, &w.m->children) {
+		if (c->port_ifindex)
+			(void)bridge_port_watch(w.m, c);
+		child_suspect(w.m, c);
+	}
 	return true;
 }

@@ -18,9 +18,20 @@ bool is_same_parent(const struct macvlan *m, const char *a, const char *b)
 	return other && one->ifindex == other->ifindex;
 }
 
+static int check_mac_is_free(
+	const struct child_state *s, const struct child *other, struct err *err)
+{
+	if (s->mac && strcasecmp(s->mac, other->mac) == 0)
+		return err_set(
+			err, ERR_CONFLICT, "a child has the address %s already", other->mac);
+	return 0;
+}
+
 static int check_sibling(
 	const struct child_state *s, const struct child *other, struct err *err)
 {
+	if (s->type.v == CHILD_BRIDGE || other->type == CHILD_BRIDGE)
+		return s->vlan.v == other->vlan ? check_mac_is_free(s, other, err) : 0;
 	if (s->type.v == CHILD_VLAN || other->type == CHILD_VLAN)
 		return s->vlan.v == other->vlan ? err_set(err, ERR_CONFLICT,
 							  "VLAN %d exists already", other->vlan)
@@ -38,10 +49,7 @@ static int check_sibling(
 		return err_set(err, ERR_CONFLICT,
 			"all its children of ipvlan must have the mode %s and the flag %s",
 			child_mode_names[other->mode], ipvlan_flag_names[other->flag]);
-	if (s->mac && strcasecmp(s->mac, other->mac) == 0)
-		return err_set(
-			err, ERR_CONFLICT, "a child has the address %s already", other->mac);
-	return 0;
+	return check_mac_is_free(s, other, err);
 }
 
 static int name_sibling(const struct child_state *s, const struct child *other, struct err *err)

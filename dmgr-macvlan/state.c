@@ -17,7 +17,8 @@ int child_state_check(const void *state, const char *device, struct err *err)
 			device, child_family(s));
 	if (s->mode.set && (!s->type.set || child_type_of_mode(s->mode.v) != s->type.v))
 		return err_set(err, ERR_INVALID, "state.Mode: is none of its Type");
-	if (s->ifindex.set && !(s->type.v == CHILD_VLAN ? s->vlan.set : s->mode.set))
+	if (s->ifindex.set && s->type.v != CHILD_BRIDGE &&
+		!(s->type.v == CHILD_VLAN ? s->vlan.set : s->mode.set))
 		return err_set(
 			err, ERR_INVALID, "state: a prepared child needs a Mode or a VLAN");
 	return 0;
@@ -43,7 +44,7 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 	if (s->vlan.set)
 		attribute_put_int(&a, ATTRIBUTE_VLAN, s->vlan.v);
 	attribute_put_text(&a, "interfaceType", child_type_names[s->type.v]);
-	if (s->type.v != CHILD_VLAN)
+	if (child_type_has_modes(s->type.v))
 		attribute_put_text(&a,
 			s->type.v == CHILD_IPVLAN ? ATTRIBUTE_IPVLAN_MODE : "macvlanMode",
 			child_mode_names[s->mode.set ? s->mode.v : usual]);

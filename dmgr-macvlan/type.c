@@ -28,6 +28,11 @@ const char *const child_mode_names[] = {
 	NULL,
 };
 
+const char *child_kind(enum child_type type)
+{
+	return type == CHILD_BRIDGE ? "veth" : child_type_names[type];
+}
+
 bool child_type_has_modes(enum child_type type)
 {
 	return type == CHILD_MACVLAN || type == CHILD_IPVLAN;
@@ -357,6 +362,10 @@ int child_check_options(
 {
 	const enum addressing addressing = config_interface(config)->addressing.v;
 
+	if (s->type.v == CHILD_BRIDGE && config && (config->rdma.v || config->bond))
+		return err_set(err, ERR_INVALID,
+			"parameters.%s: not supported with type bridge",
+			config->bond ? "bond" : "rdma");
 	if (s->type.v != CHILD_IPVLAN)
 		return 0;
 	if (config_mac(config))

@@ -8,7 +8,6 @@
 #define PARENT_DEFAULT   "@default" /* the interface of the default route */
 
 enum child_type { CHILD_MACVLAN, CHILD_IPVLAN, CHILD_VLAN, CHILD_BRIDGE };
-/* Also the kernel's kinds of links, but a child of a bridge is a veth. */
 extern const char *const child_type_names[];
 
 /* Those of macvlan, then those of ipvlan as in enum ipvlan_layer. */
@@ -85,6 +84,8 @@ int child_check_options(
 
 extern const struct manager_type manager_macvlan;
 
+/* The kernel's kind of the link in the pod. */
+const char *child_kind(enum child_type type);
 bool child_type_has_modes(enum child_type type);
 enum child_type child_type_of_mode(enum child_mode mode);
 /* What the names of a family's devices begin with: "eth0.100" -> "eth0-100". */

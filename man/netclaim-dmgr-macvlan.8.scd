@@ -2,7 +2,7 @@ netclaim-dmgr-macvlan(8)
 
 # NAME
 
-netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN interfaces
+netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN interfaces, and veths on a bridge
 
 # SYNOPSIS
 
@@ -16,7 +16,7 @@ entry with the group _lan_ are _lan-0_ and _lan.0_, whatever the parent is.
 
 A child is created inside its pod when the sandbox starts, and deleted there when it ends; the
 container runtime does not wait for that. It keeps its MAC address as long as its claim is
-prepared. The parent is not changed.
+prepared. The parent is not changed, except as *BRIDGES* says.
 
 The children of a parent have its faults: no carrier, also while it is down, and an error of its
 adapter. A parent that is missing, is a port of a bridge, bond, team or Open vSwitch, or is not of
@@ -73,8 +73,8 @@ _count_
 	How many children pods can have at a time. The default is 0.
 
 _type_
-	_macvlan_, _ipvlan_ or _vlan_. Without _type_ and _mode_ each claim chooses, and the default
-	is _macvlan_.
+	_macvlan_, _ipvlan_, _vlan_, or _bridge_; see *BRIDGES*. Without _type_ and _mode_ each claim
+	chooses one of the first three, and the default is _macvlan_.
 
 _mode_
 	Of macvlan: _bridge_, the default, _private_, _vepa_, _source_ or _passthru_. Of ipvlan: _l2_,
@@ -145,6 +145,36 @@ the scheduler sends no second pod. It is not offered while the node uses that VL
 The _vlans_ of a pool's limits apply to the configured VLAN. Before an ipvlan child in a VLAN gets an address,
 other hosts are asked for it only if the node has an address in that subnet.
 
+# BRIDGES
+
+With _type: bridge_ the parent is a Linux bridge of the node, and a child is a veth. Its other end, the port,
+is on the host, and has the name _ncb_ and twelve hexadecimal digits. The port's alias names the device and the
+claim. dmgr-macvlan creates no bridge, and changes no firewall rule: with _br_netfilter_ the node's _FORWARD_
+chain must accept the bridge's packets. A bridge with STP delays each new port; nothing waits for that.
+
+With _vlan_ the port is an untagged member of that VLAN, has it as its PVID, and leaves the bridge's default VLAN.
+The entry has no devices unless the bridge has _vlan_filtering_. The VLANs of the bridge and of its other ports
+are not changed. Without _vlan_ the port is in the default VLAN, and a pod does not start if a filtering bridge
+has none. A bridge that does not filter passes the tags that a pod sends.
+
+The bridge keeps its MAC address and MTU. The kernel derives both from the ports unless they were set, so:
+
+- A port has the address _fe:ff:ff:ff:ff:ff_, which loses against any other, and the bridge's MTU, whatever the
+  pod's is.
+- Before a bridge without ports gets one, its present address and MTU are set, and no longer follow any port. For
+  that, an MTU other than 1500 is one higher within a single system call.
+- A bridge whose address is all zeros, as after the loss of its last port, has no devices until it has an address.
+- To raise the MTU under running pods, set it on the bridge too, not only on its uplink. Ports and pods follow.
+
+A bridge without a carrier is no fault, because the first port gives it one.
+
+A port that is released, moved to another bridge, set down, deleted or given another PVID is repaired. While its
+bridge is missing or does not filter its VLAN, the port is down, and the claim's status says _DeviceLost_. Unless the
+port was deleted, the pod keeps its interface as it is. The pod may rename that and make it a port of a bridge
+of its own, for guests with other MAC addresses. If the device has a filter, the frames of that bridge are dropped.
+
+_mode_, _hostAccess_, and the parameters _rdma_ and _bond_ are refused. The node reaches the pods by the bridge.
+
 # CLAIM PARAMETERS
 
 _interface.type_ and _interface.ipvlan_ choose what the configuration leaves open. _vlan_ makes the
@@ -160,7 +190,7 @@ Refused are
 - an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdmaUmad_;
 - _rdma_ if the kernel's mode of RDMA is exclusive, or unless the adapters below the parent have exactly one RDMA device;
 - a VLAN that the parent has already, or that the node uses on top of a macvlan or ipvlan of the parent;
-- a MAC address that another child of the parent has, or for macvlan the parent itself;
+- a MAC address that another child of the parent has, or for macvlan and veth the parent itself;
 - macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
   has one setting for all children;
 - ipvlan on a parent with _hostAccess_;
@@ -233,7 +263,7 @@ not run. If netclaim is uninstalled while pods have children, it stays until the
 :  the default name of the interface
 |  _interfaceType_
 :  string
-:  macvlan, ipvlan or vlan; in a ResourceSlice the default type
+:  macvlan, ipvlan, vlan or bridge; in a ResourceSlice the default type
 |  _macvlanMode_, _ipvlanMode_
 :  string
 :  the mode, likewise

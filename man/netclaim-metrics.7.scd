@@ -119,6 +119,10 @@ these names only with _honor\_labels_.
 	Packets that _ingress_, _egress_, _antiSpoofing_ and the booked bandwidth have dropped.
 	Each is missing for a device without that setting.
 
+*netclaim_pod_bridged_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Frames from or to a bridge in the pod that were dropped because the device has a filter. Only
+	for a device of the type _bridge_ with a filter.
+
 *netclaim_pod_carrier*{namespace,pod,claim,device,interface} (gauge)
 	1 if the interface is up and has a carrier, otherwise 0.
 

@@ -105,15 +105,17 @@ _definitions_
 	its value _multusAnnotation_.
 
 _type_
-	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
+	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on a bridge that the node
+	has, see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; or _nic_, a whole adapter.
 
 _parent_
 	An interface of the node by its name, a pattern or its MAC address; for _nic_ also a PCI
 	address or a pattern of one. For _macvlan_ and _ipvlan_ exactly one must match, and the default
-	is the interface of the default route. The other types need it, and take all that match.
+	is the interface of the default route. _bridge_ needs it, and exactly one must match. _sriov_ and
+	_nic_ need it, and take all that match.
 
 _vlan_
-	The VLAN of its pods, from 1 to 4094. Not for _nic_.
+	The VLAN of its pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
 
 _count_
 	The number of devices on a node. The default is 64, or an equal share of what a node has left of
@@ -131,7 +133,7 @@ _shared_
 	*statctl status* reports that.
 
 _mode_, _hostAccess_
-	As for the manager _macvlan_.
+	As for the manager _macvlan_. Not for _bridge_, _sriov_ and _nic_.
 
 _subnet_, _range_, _gateway_
 	Addresses from this subnet; _range_ is _192.168.1.200-192.168.1.239_, _192.168.1.200-239_, a
@@ -165,7 +167,7 @@ _addressPool_
 
 _parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
 	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
-	addresses and VLAN, and _interface.stableMAC_ for _sriov_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
+	addresses and VLAN, and _interface.stableMAC_ for _sriov_ and _bridge_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
 	also allows that driver.
 
 ## Device managers
@@ -974,6 +976,7 @@ _ingress_, _egress_
 	list all are allowed. A connection must pass the lists of its pool, too. Answers, ICMP errors,
 	neighbor discovery, multicast reports and a DHCP client's messages always pass. Refused with
 	VFIO, RDMA and ipvlan in mode _l3s_. A pod can bypass them with NET\_ADMIN or a packet socket.
+	With these or _antiSpoofing_, a device of the type _bridge_ carries no frames of a bridge in the pod.
 
 _ingress[].from_, _egress[].to_
 	The peers that the rule allows; without any, all. Each has an _ipBlock_ with the subnet _cidr_,

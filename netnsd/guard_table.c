@@ -465,7 +465,8 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 	const struct netns_guard *r = request;
 	struct guard g = {0};
 
-	if (nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)
+	if (bridged_table_set(r->if_name, r->unbridged, err) < 0 ||
+		nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)
 		return -1;
 	if ((r->anti_spoofing.v || r->bits_per_s.set) && add_chains(&g, r, err) < 0) {
 		if (err->kind ==

@@ -115,7 +115,8 @@ static int read_drops(const void *request, struct drops *ret, struct err *err)
 {
 	const struct netns_drops *r = request;
 
-	if (read_table(NFPROTO_INET, r->filter, ret, err) < 0)
+	if (read_table(NFPROTO_INET, r->filter, ret, err) < 0 ||
+		read_table(NFPROTO_BRIDGE, r->filter ? r->filter : r->guard, ret, err) < 0)
 		return -1;
 	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
 }

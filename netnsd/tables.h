@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The tables of nftables in a pod. A device can have two, both named netclaim-<link>. The
+ * The tables of nftables in a pod. A device can have three, all named netclaim-<link>. The
  * functions are jobs for a child in the pod's namespace (inside.h). Each call replaces its table
  * whole, or removes it if the request asks for nothing.
  */
@@ -16,6 +16,10 @@ inside_job filter_table_set;
 /* Family netdev: which frames a link may send. The request is a struct netns_guard. The kernel may
  * remove the chains with the link. */
 inside_job guard_table_set;
+
+/* Family bridge: the link with this index carries no frames of a bridge in the pod. A part of both jobs above.
+ * The index 0 removes the table, and without one nothing is done. */
+int bridged_table_set(const char *link, struct rec_int ifindex, struct err *err);
 
 /* Family inet, named netclaim, for all devices of the pod: the source of a UDP server's answers. The request is a
  * struct udp_answers. */

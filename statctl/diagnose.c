@@ -72,6 +72,17 @@ static bool check_link(struct diagnosis *d)
 	return !d->cause;
 }
 
+static void check_guests(struct diagnosis *d)
+{
+	if (d->row->filter && alloc_row_is_on_bridge(d->row))
+		blame(d, "guests",
+			"use a network without ingress, egress and antiSpoofing for guests",
+			"the interface is a port of a bridge in the pod, and netclaim drops the frames of that bridge, because its filter cannot examine them");
+	else
+		output_field("guests", TINT_NONE,
+			"the interface is a port of a bridge in the pod; check addresses and routes in the guest");
+}
+
 /* --- addresses ---------------------------------------------------------------------------- */
 
 static void check_lease(struct diagnosis *d)
@@ -197,6 +208,7 @@ static bool is_hidden_from_node(const struct diagnosis *d)
 
 	return str_equal(d->row->manager, "macvlan") &&
 	       !str_equal(text_at(prepared, "Type"), "vlan") &&
+	       !alloc_row_is_on_bridge(d->row) &&
 	       !json_is_true(json_object_get(offered, "HostAccess"));
 }
 
@@ -341,6 +353,13 @@ static void show_diagnosis(struct diagnosis *d, bool is_routed)
 	}
 	if (!check_link(d))
 		return;
+	if (alloc_row_is_on_bridge(row))
+		output_field("bridge", TINT_NONE,
+			"with br_netfilter the node's FORWARD chain filters its IP packets, which is not checked here");
+	if (d->found.is_bridged.v) {
+		check_guests(d);
+		return;
+	}
 	check_lease(d);
 	check_addresses(d);
 	check_router(d);

@@ -16,6 +16,7 @@
 #include <strings.h>
 #include <sys/random.h>
 
+#include "common/netdev/nl_bridge.h"
 #include "common/netdev/nl_neighbor.h"
 #include "common/record/check.h"
 
@@ -98,6 +99,15 @@ static int find_near_link(struct nl *host, const struct node_net *net, const cha
 	return best ? nl_link_get_by_index(host, best->ifindex, ret, err) : 1;
 }
 
+/* A bridge without ports has no carrier, and no host to ask. */
+static bool is_empty_bridge(struct nl *host, const struct link_info *link)
+{
+	struct err unknown;
+
+	return str_equal(link->kind, "bridge") && !(link->flags & LINK_CARRIER) &&
+	       nl_bridge_has_ports(host, link, &unknown) == 0;
+}
+
 int link_ask_on_host(struct nl *host, const struct node_net *net, const char *uplink,
 	const struct device_ask *ask, struct device_ask_result *ret, struct err *err)
 {
@@ -108,7 +118,7 @@ int link_ask_on_host(struct nl *host, const struct node_net *net, const char *up
 
 		if (rc > 0 && uplink)
 			rc = nl_link_get(host, uplink, &link, err);
-		if (rc == 0 && has_neighbors(&link))
+		if (rc == 0 && has_neighbors(&link) && !is_empty_bridge(host, &link))
 			rc = ask_by(host, &link, ask, address, ret, err);
 		if (rc < 0)
 			return err_wrap(err, "asking for %s", address);

@@ -233,6 +233,17 @@ static int read_inspected_link(
 	return nl_link_get(k->pod, k->request->if_name, ret, err);
 }
 
+/* The bridge takes the answers to such a link, and a guest may have its address by now. */
+static bool is_bridged(struct nl *pod, const struct link_info *link)
+{
+	cleanup_link_info struct link_info master = {0};
+	struct err gone;
+
+	return link->master &&
+	       nl_link_get_by_index(pod, (int)link->master, &master, &gone) == 0 &&
+	       str_equal(master.kind, "bridge");
+}
+
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
@@ -247,7 +258,10 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		(r->destination && look_up_destination(k, &link, ret, err) < 0))
 		return -1;
 	link_address_texts(&addresses, &ret->addresses);
-	if (!link.up || !ret->has_carrier.v || link.flags & IFF_NOARP || !r->allocation->config)
+	if (is_bridged(k->pod, &link))
+		ret->is_bridged = known(true);
+	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || link.flags & IFF_NOARP ||
+		!r->allocation->config)
 		return 0;
 	if (r->announces.v)
 		return link_setup_is_complete(&link) && *link.broadcast

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * libnl-route builds the request for a link. Its version 3.7 has neither the flags of ipvlan nor rates above 17 Gbit/s, so
- * IFLA_LINKINFO of ipvlan is added to the built message, and the request for tbf is made by hand.
+ * IFLA_LINKINFO of ipvlan is added to the built message, and the request for tbf is made by hand. IFLA_LINKINFO of veth
+ * is added likewise, because libnl-route keeps the two ends in objects that refer to each other.
  */
 #include "common/netdev/nl_child.h"
 
 #include <linux/if_link.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
+#include <linux/veth.h>
 #include <netlink/attr.h>
 #include <netlink/errno.h>
 #include <netlink/route/link.h>
@@ -50,7 +52,8 @@ static int describe(struct rtnl_link *link, const struct new_child *child)
 
 	rtnl_link_set_name(link, child->name);
 	rtnl_link_set_ifindex(link, child->ifindex);
-	rtnl_link_set_link(link, child->parent);
+	if (child->parent)
+		rtnl_link_set_link(link, child->parent);
 	if (child->group)
 		rtnl_link_set_group(link, child->group);
 	if (child->netns_fd >= 0)
@@ -78,6 +81,27 @@ static void put_ipvlan(struct nl_msg *msg, const struct new_child *child)
 	(void)nla_nest_end(msg, info);
 }
 
+static void put_veth(struct nl_msg *msg, const struct new_veth *veth)
+{
+	uint8_t mac[LINK_MAC_SIZE / 3];
+	struct nlattr *info, *data, *peer;
+
+	nl_put_u32(msg, IFLA_MTU, veth->mtu);
+	info = nl_nest(msg, IFLA_LINKINFO);
+	nl_put_text(msg, IFLA_INFO_KIND, "veth", LINK_KIND_SIZE);
+	data = nl_nest(msg, IFLA_INFO_DATA);
+	peer = nl_nest(msg, VETH_INFO_PEER);
+	(void)nlmsg_append(
+		msg, &(struct ifinfomsg){0}, sizeof(struct ifinfomsg), NLMSG_ALIGNTO);
+	nl_put_text(msg, IFLA_IFNAME, veth->peer_name, IFNAMSIZ);
+	nl_put(msg, IFLA_ADDRESS, mac, nl_parse_mac(veth->peer_mac, mac));
+	nl_put_u32(msg, IFLA_MTU, veth->mtu);
+	nl_put_u32(msg, IFLA_NET_NS_FD, (uint32_t)veth->peer_netns_fd);
+	(void)nla_nest_end(msg, peer);
+	(void)nla_nest_end(msg, data);
+	(void)nla_nest_end(msg, info);
+}
+
 int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err)
 {
 	struct rtnl_link *link = allocated(rtnl_link_alloc());
@@ -93,6 +117,8 @@ int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err)
 		return err_set(err, ERR_INTERNAL, "building the request: %s", nl_geterror(rc));
 	if (strcmp(child->kind, "ipvlan") == 0)
 		put_ipvlan(msg, child);
+	else if (strcmp(child->kind, "veth") == 0)
+		put_veth(msg, &child->veth);
 	return NL_APPLY(nl, msg, err, "adding %s link '%s'", child->kind, child->name);
 }
 

@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Links on top of another one: macvlan, ipvlan and VLAN. */
+/* Links on top of another one: macvlan, ipvlan and VLAN. Also pairs of veth. */
 
 #include "common/netdev/nl.h"
+
+struct new_veth {
+	const char *peer_name, *peer_mac;
+	int peer_netns_fd;
+	uint32_t mtu; /* of both ends */
+};
 
 struct new_child {
 	const char *kind, *name;
 	const char *mac; /* NULL: the kernel's choice */
-	int parent;      /* index in the namespace of the socket */
+	int parent;      /* index in the namespace of the socket; 0 for a veth */
 	int netns_fd;    /* where it is created; -1: beside its parent */
 	int ifindex;
 	uint32_t group;
@@ -16,6 +22,7 @@ struct new_child {
 	uint16_t flags; /* IPVLAN_F_* */
 	uint16_t vlan;
 	const struct strlist *sources; /* MAC addresses for MACVLAN_MODE_SOURCE */
+	struct new_veth veth;
 };
 
 /* It is down. The kernel loads the module for its kind if necessary. */

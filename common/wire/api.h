@@ -173,6 +173,7 @@ struct netns_filter {
 	struct strlist links; /* that link, or a bond and its members */
 	struct strlist addresses; /* its own: ingress holds for them on the pod's other links, too */
 	struct REC_LIST(struct packet_filter) filters;
+	struct rec_int unbridged; /* index of a link that must carry no frames of a bridge; 0: none; unset: no change */
 };
 struct netns_guard {
 	const char *if_name; /* of a bond it includes the members */
@@ -180,12 +181,13 @@ struct netns_guard {
 	struct strlist addresses; /* beside those that the link has now */
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
+	struct rec_int unbridged; /* as above */
 };
 struct netns_drops {
 	const char *filter, *guard; /* name and if_name of the above; NULL: that table is not read */
 };
 
-enum drop_cause { DROP_INGRESS, DROP_EGRESS, DROP_SPOOFING, DROP_BANDWIDTH, DROP_MAX };
+enum drop_cause { DROP_INGRESS, DROP_EGRESS, DROP_SPOOFING, DROP_BANDWIDTH, DROP_BRIDGED, DROP_MAX };
 extern const char *const drop_cause_names[];
 struct drops {
 	struct rec_int v[DROP_MAX]; /* packets; unset: the device has no such rule */
@@ -298,6 +300,8 @@ extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
 /* The VLAN in which the node's kernel receives the frames of a macvlan, ipvlan or VLAN interface, or 0. */
 int64_t alloc_row_host_vlan(const struct alloc_row *row);
+/* Whether the device is a veth on a bridge of the node. */
+bool alloc_row_is_on_bridge(const struct alloc_row *row);
 /* Cilium drops the frames of VLANs that it does not know. It looks for their interfaces only at its start, and
  * netclaim creates one later, so only the wildcard 0 helps. */
 #define ADVICE_VLAN_BYPASS "If the node runs Cilium, set bpf.vlanBypass to [0] in Cilium's chart"
@@ -509,7 +513,7 @@ struct device_inspect {
 	const char *destination;
 };
 struct link_findings {
-	struct rec_bool is_up, has_carrier;
+	struct rec_bool is_up, has_carrier, is_bridged;
 	struct strlist addresses;
 	struct strmap rivals;
 	char *router, *router_mac;

@@ -309,6 +309,14 @@ RECORD(rec_monitor_row, struct monitor_row, "monitor", NULL,
 	REC_INT(struct monitor_row, since_ms, "Since", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when it was prepared, in milliseconds of 1970"));
 
+bool alloc_row_is_on_bridge(const struct alloc_row *row)
+{
+	cleanup_free char *type =
+		row->prepared ? packed_text(row->prepared->attributes, "interfaceType", "string") : NULL;
+
+	return str_equal(type, "bridge");
+}
+
 int64_t alloc_row_host_vlan(const struct alloc_row *row)
 {
 	json_auto_t *state = packed_open(row->prepared_device);

@@ -7,11 +7,16 @@ const char *const drop_cause_names[] = {
 	[DROP_EGRESS] = "egress",
 	[DROP_SPOOFING] = "spoofing",
 	[DROP_BANDWIDTH] = "bandwidth",
+	[DROP_BRIDGED] = "bridged",
 	NULL,
 };
 
 #define LINK_NAME(s, member, name, flags, doc)                                                 \
 	REC_STR(s, member, name, flags, MAX_IF_NAME, check_kernel_if_name, doc)
+
+#define UNBRIDGED(type_)                                                                       \
+	REC_INT(type_, unbridged, "unbridgedIfIndex", REC_OPTIONAL, 0, INT32_MAX,              \
+		"the link that must carry no frames of a bridge in the pod; 0: none; unset: no change")
 
 RECORD(rec_netns_filter, struct netns_filter, "filter", NULL,
 	"the connections that a device allows",
@@ -24,7 +29,8 @@ RECORD(rec_netns_filter, struct netns_filter, "filter", NULL,
 		"its own: ingress holds for them on the pod's other links, too"),
 	REC_RECS(struct netns_filter, filters, "filters", REC_OPTIONAL, NETNS_MAX_FILTERS,
 		struct packet_filter, &rec_packet_filter,
-		"a connection must pass all of them; unset: the device has no filter"));
+		"a connection must pass all of them; unset: the device has no filter"),
+	UNBRIDGED(struct netns_filter));
 
 RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send",
 	LINK_NAME(struct netns_guard, if_name, "ifName", REC_REQUIRED,
@@ -36,7 +42,8 @@ RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send
 	REC_BOOL(struct netns_guard, autoconf, "autoconf", REC_OPTIONAL,
 		"it may get addresses in the prefixes that routers advertise"),
 	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,
-		"bits per second; unset: no limit"));
+		"bits per second; unset: no limit"),
+	UNBRIDGED(struct netns_guard));
 
 RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wanted",
 	LINK_NAME(
@@ -51,7 +58,9 @@ RECORD(rec_drops, struct drops, "drops", NULL, "packets that a device's filter h
 	DROPS(DROP_INGRESS, "ingress", "received, and not allowed by ingress"),
 	DROPS(DROP_EGRESS, "egress", "to be sent, and not allowed by egress"),
 	DROPS(DROP_SPOOFING, "spoofing", "to be sent, and not allowed by antiSpoofing"),
-	DROPS(DROP_BANDWIDTH, "bandwidth", "to be sent beyond the booked bandwidth"));
+	DROPS(DROP_BANDWIDTH, "bandwidth", "to be sent beyond the booked bandwidth"),
+	DROPS(DROP_BRIDGED, "bridged",
+		"from or to a bridge in the pod, which no filter can examine"));
 
 RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
 	"the tables of an allocation in its sandbox",

@@ -51,6 +51,8 @@ static int64_t version_of_row(const struct alloc_row *row)
 {
 	const struct device_config *c = row->config;
 
+	if (alloc_row_is_on_bridge(row))
+		return RECORD_VERSION;
 	if (c && (config_interface(c)->source_routing_only.v || config_withholds_lease(c) ||
 			 (c->learnt && c->learnt->has_plain_id.v) ||
 			 packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||

@@ -38,7 +38,7 @@ static bool differs(struct rec_int a, struct rec_int b)
 
 #define SETTING_FILTER "setting its filter"
 
-/* The table for sources hangs on one link, and has its MAC address. */
+/* The table for sources hangs on one link, and has its MAC address. That for bridged frames has its index. */
 void filter_see_link(
 	struct alloc_row *row, const struct device_attach_result *link, bool is_new)
 {
@@ -48,6 +48,9 @@ void filter_see_link(
 		return;
 	if (is_new || !str_equal(row->mac, link->mac))
 		row->filter->anti_spoofing.v = 0;
+	if (link->link && (!row->link || row->link->ifindex.v != link->link->ifindex.v) &&
+		alloc_row_is_on_bridge(row))
+		row->filter->rules.v = 0;
 	for (size_t i = 0; i < link->addresses.n; i++)
 		if (!strlist_has(&row->addresses, link->addresses.v[i]) &&
 			!LIST_FIND(&options->addresses, address, link->addresses.v[i]))
@@ -147,6 +150,17 @@ static void add_configured(const struct alloc_row *row, size_t max, struct strli
 			strlist_add(to, address->address);
 }
 
+/* A veth on a bridge is meant for guests behind a bridge in the pod, whose frames no filter could examine. */
+static struct rec_int unbridged_link(const struct statd *s, const struct alloc_row *row)
+{
+	const struct row_filter wanted = wanted_of(s, row);
+
+	if (!row->link || !alloc_row_is_on_bridge(row))
+		return (struct rec_int){0};
+	return wanted.rules.set || wanted.anti_spoofing.set ? row->link->ifindex
+							    : (struct rec_int){0, true};
+}
+
 /* --- FILTER ------------------------------------------------------------------------------- */
 
 /* A socket can be bound to a member of a bond. */
@@ -167,8 +181,9 @@ static void call_filter(struct goal *g, const struct allocation *a)
 		pool_find(&g->s->config.spec.pools, row->logical_pool ? row->logical_pool : "");
 	struct packet_filter filters[NETNS_MAX_FILTERS];
 	char member[BOND_NAME_SIZE];
-	struct netns_filter request = {
-		.name = filter_link_name(row, member), .filters.v = filters};
+	struct netns_filter request = {.name = filter_link_name(row, member),
+		.filters.v = filters,
+		.unbridged = unbridged_link(g->s, row)};
 
 	if (pool && packet_filter_field(&pool->packets))
 		filters[request.filters.n++] = pool->packets;
@@ -229,6 +244,7 @@ static void call_guard(struct goal *g, const struct allocation *a, step_answer_f
 		.anti_spoofing = {wanted_of(g->s, own).anti_spoofing.set, true},
 		.autoconf = {has_autoconf(row), true},
 		.bits_per_s = filter_bandwidth(own),
+		.unbridged = unbridged_link(g->s, own),
 	};
 
 	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
@@ -295,7 +311,7 @@ void filter_remove(struct goal *g, const struct alloc_row *row)
 	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
 	struct rpc_conn *netnsd = peer_conn(&g->s->peers, PEER_NETNSD);
 	char member[BOND_NAME_SIZE];
-	struct netns_filter filter = {0};
+	struct netns_filter filter = {.unbridged = {0, alloc_row_is_on_bridge(row)}};
 
 	if (netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
 		return;
@@ -309,6 +325,7 @@ void filter_remove(struct goal *g, const struct alloc_row *row)
 	if (filter_present(row).anti_spoofing.set || filter_bandwidth(row).set)
 		(void)rpc_start(g->s->loop, netnsd, API_NETNS_GUARD,
 			&(struct netns_guard){
-				.if_name = plan_if_name(row->config, row->prepared)},
+				.if_name = plan_if_name(row->config, row->prepared),
+				.unbridged = filter.unbridged},
 			&netns_fd, 0, on_removed, NULL);
 }

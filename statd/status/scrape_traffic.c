@@ -39,6 +39,8 @@ static const struct metric filter_drops[DROP_MAX] = {
 		"Packets to send that antiSpoofing has dropped."},
 	[DROP_BANDWIDTH] = {"netclaim_pod_bandwidth_drops_total", METRIC_COUNTER, LABELS,
 		"Packets to send that were dropped beyond the booked bandwidth, before the qdisc."},
+	[DROP_BRIDGED] = {"netclaim_pod_bridged_drops_total", METRIC_COUNTER, LABELS,
+		"Frames from or to a bridge in the pod that were dropped because the device has a filter."},
 };
 
 static const char *or_empty(const char *text)

@@ -242,6 +242,9 @@ static void on_drops(void *ctx, const struct err *err, const void *result, int *
 		if (row && lacks_table(row, result))
 			set_problem(at->row,
 				"the pod has removed its filter, which NET_ADMIN permits");
+		else if (at->row->drops->v[DROP_BRIDGED].v)
+			set_problem(at->row,
+				"frames of a bridge in the pod were dropped, because its filter cannot examine them");
 	}
 	go_on(t);
 }

@@ -31,7 +31,7 @@
 
 /* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
  * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, and a plain client identifier.
- * A record gets the lowest version that it needs. */
+ * It also has veths on a bridge. A record gets the lowest version that it needs. */
 #define RECORD_VERSION            4
 #define RECORD_VERSION_FILTERED   3
 #define RECORD_VERSION_UNFILTERED 2

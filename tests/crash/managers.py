@@ -6,6 +6,7 @@ what their links look like.
     manager = Dummy(STAND_IN)         ifb links instead, where the kernel makes no dummy ones
     manager = Ports()                 the same, which statd takes for a port with virtual functions
     manager = Children()              macvlan links, which exist only in pods
+    manager = BridgePorts()           veths on a bridge that has no other port
     manager = Bonded()                dummy links, of which each claim makes a bond
     manager = Nics()                  the real adapters whole
     manager = Sriov()                 functions of real adapters
@@ -154,6 +155,28 @@ class Children(Dummy):
     @staticmethod
     def settled(link):
         return {key: link.get(key) for key in ("ifname", "address", "mtu", "ifalias", "master")}
+
+
+class BridgePorts(Children):
+    """veths on a bridge without other ports, which would take their address and lose its MTU with them."""
+    kinds = ("veth",)
+
+    def configuration(self):
+        configuration = super().configuration()
+        configuration["spec"]["deviceManagerConfigs"]["macvlan"]["ifaces"][0]["type"] = "bridge"
+        return configuration
+
+    def equip(self, check):
+        check("sh", "-ec", "ip link delete lan || true; ip link add lan mtu 9000 type bridge; ip link set lan addrgenmode none up")
+
+    def is_device(self, link):
+        """Neither eth0 nor a port."""
+        return super().is_device(link) and link["ifname"] != "eth0" and not link["ifname"].startswith(("ncb", "pod"))
+
+    def unlike_attached(self, device, links):
+        ports = [link for link in links if f" device {device}," in link.get("ifalias", "")]
+        works = [(port.get("master"), "UP" in port["flags"]) for port in ports] == [("lan", True)]
+        return "" if works else f", with the ports {ports}"
 
 
 class Bonded(Dummy):
@@ -498,4 +521,4 @@ def dummy(kind=Dummy):
 
 
 LINKS = {"dummy": dummy, "macvlan": Children, "sriov": Sriov, "nics": Nics}  # what commands call those whose devices are links
-KINDS = {**LINKS, "ports": lambda: dummy(Ports), "bond": Bonded, "rdma": Rdma, "rxqueue": RxQueue, "leases": LeasedRxQueue}
+KINDS = {**LINKS, "ports": lambda: dummy(Ports), "bridge": BridgePorts, "bond": Bonded, "rdma": Rdma, "rxqueue": RxQueue, "leases": LeasedRxQueue}

@@ -45,6 +45,10 @@ def test_nothing_is_lost_of_a_child():
     walk("macvlan", ("device.attach", "device.detach"), 12)
 
 
+def test_nothing_is_lost_of_a_bridge_port():
+    walk("bridge", ("device.attach", "device.detach"), 12)
+
+
 @pytest.mark.needs_igb
 def test_nothing_is_lost_of_a_whole_nic():
     walk("nics", ("device.attach", "device.free"), 4)

@@ -198,6 +198,24 @@ def source_seen(client, server, address, source="", seconds=3):
         return seen
 
 
+def add_guest(pod, guest, address, mac="02:00:00:00:99:01"):
+    """Does to net1 what KubeVirt's bridge binding does. The guest is a namespace instead of a VM."""
+    configure(
+        pod,
+        "link add k6t-net1 type bridge",
+        "link set net1 down",
+        "address flush dev net1",
+        "link set net1 name net1-nic",
+        "link add net1 type bridge",  # in place of a dummy link, which not every kernel has
+        "link set net1-nic master k6t-net1 up",
+        f"link add tap1 type veth peer name eth0 address {mac} netns {guest.path}",
+        "link set tap1 master k6t-net1 up",
+        "link set k6t-net1 up",
+    )
+    configure(guest, "link set lo up", f"address add {address} dev eth0", "link set eth0 up")
+    configure(pod, "link show tap1", "link show net1-nic")
+
+
 class World(contextlib.ExitStack):
     """A node, its peer and any number of pods. All of them end with the `with` statement."""
 

@@ -1,0 +1,421 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Networks of the type bridge: a veth on a bridge that the node has."""
+
+import json
+import pathlib
+import shutil
+
+import pytest
+
+import mprpc
+import nsfd
+from child_node import link_in
+from filter_node import all_tables, block
+from lan_node import NETWORK, LanNode, addresses_of, kinds, network_ready
+from node_builder import Use
+from procs import wait_for
+from world import (
+    HOST,
+    LAN,
+    NODE,
+    POD_GATEWAY,
+    ROUTER,
+    UPLINK,
+    add_guest,
+    configure,
+    reaches,
+    source_seen,
+)
+
+pytestmark = pytest.mark.needs_root
+
+BRIDGE = "br0"
+BARE = {"name": "lan", "type": "bridge", "parent": BRIDGE}
+PORTS = NETWORK | BARE
+FIRST, SECOND, GUEST = "192.0.2.200", "192.0.2.201", "192.0.2.77"
+FROM_ROUTER = [{"from": [block(f"{ROUTER[0]}/32")]}]
+
+
+def add_bridge(world, options=""):
+    """Moves the node's address from its uplink to a bridge."""
+    configure(
+        world.node,
+        f"link add {BRIDGE} type bridge {options}",
+        f"address flush dev {UPLINK}",
+        f"link set {UPLINK} master {BRIDGE}",
+        f"address add {NODE[0]}/24 dev {BRIDGE}",
+        f"link set {BRIDGE} up",
+        f"route replace default via {ROUTER[0]}",
+        f"link show {BRIDGE}",
+    )
+
+
+@pytest.fixture
+def bare_node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+@pytest.fixture
+def node(bare_node):
+    add_bridge(bare_node.world)
+    return bare_node
+
+
+@pytest.fixture
+def guest():
+    with nsfd.Netns() as namespace:
+        yield namespace
+
+
+def ports(node):
+    return [link for name, link in node.host.links().items() if name.startswith("ncb")]
+
+
+def port_of(node):
+    (port,) = ports(node)
+    return port["ifname"]
+
+
+def identity(node, name=BRIDGE):
+    link = link_in(node.host, name)
+    return link["address"], link["mtu"]
+
+
+def wait_reaches(namespace, address):
+    wait_for(lambda: reaches(namespace, address), 15, f"an answer from {address}")
+
+
+def wait_ready(use):
+    wait_for(lambda: network_ready(use)[0] == "True", 15, lambda: use.claim.status)
+
+
+def wait_lost(use, text):
+    def is_lost():
+        return network_ready(use) == ("False", "DeviceLost") and text in str(use.claim.status)
+
+    wait_for(is_lost, 15, lambda: use.claim.status)
+
+
+def change_network(node, network, *uses):
+    node.change_spec(networks=[network])
+    for use in uses:
+        use.attach()
+
+
+def traffic(node):
+    (row,) = json.loads(node.statctl("traffic", "-o", "json"))["allocations"]
+    return row
+
+
+# --- a pod on the bridge
+
+
+@pytest.mark.parametrize("shared", [False, True], ids=["devices", "shared"])
+def test_pods_reach_the_lan_the_node_and_each_other(node, shared):
+    before = identity(node)
+    node.start_networks(PORTS | {"shared": shared})
+    devices = ["lan-shared"] * 2 if shared else ["lan-0", "lan-1"]
+    one, other = (Use(node, device, None).book_shared() for device in devices)
+    attributes = node.offered()[devices[0]]["attributes"]
+    assert attributes["interfaceType"] == {"string": "bridge"} and "macvlanMode" not in attributes
+    with one, other:
+        assert addresses_of(one.pod) == [FIRST]
+        assert [port["master"] for port in ports(node)] == [BRIDGE] * 2
+        for address in ROUTER[0], NODE[0], SECOND, POD_GATEWAY[0]:
+            wait_reaches(one.pod, address)
+        assert reaches(node.host, FIRST) and identity(node) == before
+        assert node.host.ip(f"address show dev {ports(node)[0]['ifname']}").count("inet") == 0
+        wait_ready(one)
+        assert one.claim.status[0]["networkData"]["hardwareAddress"] == link_in(one.pod)["address"]
+    assert not ports(node) and identity(node) == before and node.notes() == ""
+
+
+def test_dhcp_traffic_diagnosis_and_record(node):
+    server = node.serve()
+    node.start_networks(BARE | {"dhcp": True})
+    with Use(node, "lan-0", None) as use:
+        assert addresses_of(use.pod) == list(server.given().values())
+        wait_reaches(use.pod, ROUTER[0])
+        assert traffic(node)["counters"]["txPackets"] > 0
+        shown = node.statctl("diagnose", "lan-0", "from", NODE[0])
+        assert f"{ROUTER[0]} answers" in shown and "No fault was found" in shown, shown
+        (record,) = (node.state_dir / "claims").iterdir()
+        assert json.loads(record.read_text().splitlines()[-1])["version"] == 4
+    assert not ports(node)
+
+
+def test_address_of_another_host_is_skipped(node):
+    node.world.host.ip(f"address add {FIRST}/24 dev {UPLINK}")
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        assert addresses_of(use.pod) == [SECOND]
+
+
+def test_ethtool_settings(node):
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", {"ethtool": {"features": {"tx-checksum-ip-generic": False}}}) as use:
+        wait_reaches(use.pod, ROUTER[0])
+    assert not ports(node)
+
+
+def test_eth0_is_never_taken_for_the_device(node):
+    """Both are veths, and eth0 may have the index that the device would get."""
+    node.start_networks(PORTS)
+    use = Use(node, "lan-0", None)
+    use.pod = node.world.pod()
+    use.pod.ip("link add eth1 index 1000 type veth peer name eth2")
+    with use:
+        node.host.ip(f"link delete {port_of(node)}")
+        wait_reaches(use.pod, FIRST)
+        assert link_in(use.pod, "eth1")["ifindex"] == 1000 and addresses_of(use.pod) == [FIRST]
+    assert {"eth0", "eth1", "eth2"} == use.pod.links().keys() - {"lo"}
+
+
+def test_port_ends_with_its_claim_in_a_namespace_that_stays(node):
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        node.restart("statd")  # which forgets the namespace
+    assert not ports(node) and "net1" not in use.pod.links()
+
+
+# --- the bridge stays what it is
+
+
+@pytest.mark.parametrize("mtu", [1500, 9000])
+def test_bridge_without_other_ports_keeps_address_and_mtu(bare_node, mtu):
+    node = bare_node
+    configure(
+        node.host,
+        f"link add {BRIDGE} mtu {mtu} type bridge",
+        f"address add 10.7.0.1/24 dev {BRIDGE}",
+        f"link set {BRIDGE} up",
+        f"neighbor add 10.7.0.9 lladdr 02:00:00:00:07:09 dev {BRIDGE}",
+    )
+    before = identity(node)
+    node.start_networks(BARE | {"subnet": "10.7.0.0/24", "range": "10.7.0.100-10.7.0.110"})
+    for parameters in {"interface": {"mtu": 1300}}, None:
+        with Use(node, "lan-0", parameters) as use:
+            assert link_in(use.pod)["mtu"] == (1300 if parameters else mtu)
+            wait_reaches(use.pod, "10.7.0.1")
+            assert identity(node) == before
+        assert identity(node) == before and "NO-CARRIER" in link_in(node.host, BRIDGE)["flags"]
+        node.restart("dmgr-macvlan")
+        assert not node.devices()["lan-1"].get("Faults") and "taints" not in node.offered()["lan-1"]
+    assert "PERMANENT" in node.host.ip(f"neighbor show 10.7.0.9 dev {BRIDGE}")
+
+
+def test_bridge_goes_on_following_its_uplink(node):
+    node.host.ip(f"link set {UPLINK} address fe:ff:ff:ff:ff:00")
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        assert identity(node) == ("fe:ff:ff:ff:ff:00", 1500)
+        for mtu in 1400, 1500:
+            node.host.ip(f"link set {UPLINK} mtu {mtu}")
+            wait_for(lambda: link_in(use.pod)["mtu"] == mtu, 10, f"the MTU {mtu}")  # noqa: B023
+        node.host.ip(f"link set {UPLINK} address 02:00:00:00:00:42")
+        assert identity(node) == ("02:00:00:00:00:42", 1500)
+
+
+def test_mtu_follows_the_bridge_and_never_exceeds_it(node):
+    node.start_networks(PORTS)
+    with pytest.raises(mprpc.Error, match="1600 is more than the 1500 of parent br0"):
+        Use(node, "lan-1", {"interface": {"mtu": 1600}}).prepare()
+    with Use(node, "lan-0", None) as use:
+        node.host.ip(f"link set {BRIDGE} mtu 9000")
+        wait_for(lambda: link_in(use.pod)["mtu"] == ports(node)[0]["mtu"] == 9000, 10, "the MTU")
+        change_network(node, PORTS | {"parameters": {"interface": {"mtu": 9100}}}, use)
+        wait_for(lambda: "outdated" in kinds(node), 10, node.rows)
+        assert link_in(use.pod)["mtu"] == 9000
+        change_network(node, PORTS | {"parameters": {"interface": {"mtu": 1300}}}, use)
+        wait_for(lambda: link_in(use.pod)["mtu"] == 1300 and not kinds(node), 10, node.rows)
+        assert identity(node)[1] == 9000
+
+
+# --- what is refused
+
+
+@pytest.mark.parametrize(
+    "network, cause",
+    [
+        ({"parent": "lan"}, "parent lan: is no Linux bridge"),
+        ({"vlan": 7}, "parent br0: does not filter VLANs, so its ports cannot be in VLAN 7"),
+        ({"parent": "emptied"}, "parent emptied: has no MAC address"),
+        ({"parent": "br9"}, "parent br9: the node has no interface of this name"),
+    ],
+    ids=["no bridge", "no vlan_filtering", "no address", "missing"],
+)
+def test_parent_that_cannot_have_the_ports(node, network, cause):
+    configure(
+        node.host,
+        "link add emptied type bridge",
+        "link set lan master emptied",
+        "link set lan nomaster",
+    )
+    before = node.host.links().keys()
+    node.start_networks(BARE | network)
+    node.wait_note(cause)
+    assert not node.devices() and node.host.links().keys() == before
+
+
+def test_parameters_that_are_refused(node):
+    node.start_networks(BARE)
+    mac = {"interface": {"hardwareAddr": "02:00:00:00:00:07"}}
+    with Use(node, "lan-0", mac):
+        for parameters, cause in (
+            (mac, "a child has the address 02:00:00:00:00:07 already"),
+            ({"interface": {"hardwareAddr": identity(node)[0]}}, "is the address of parent br0"),
+            ({"rdma": True}, "parameters.rdma: not supported with type bridge"),
+            ({"vlan": 5}, "the children of lan the type bridge"),
+        ):
+            with pytest.raises(mprpc.Error, match=cause):
+                Use(node, "lan-1", parameters).prepare()
+
+
+# --- guests and repair
+
+
+@pytest.mark.parametrize("network", [BARE, PORTS], ids=["bare", "with an address"])
+def test_guest_keeps_the_lan_through_restarts_and_repairs(node, guest, network):
+    node.start_networks(network)
+    with Use(node, "lan-0", None) as use:
+        add_guest(use.pod, guest, f"{GUEST}/24")
+        wait_reaches(guest, ROUTER[0])
+        assert "02:00:00:00:99:01" in node.world.peer.ip(f"neighbor show {GUEST}")
+        index = link_in(use.pod, "net1-nic")["ifindex"]
+        node.restart("statd", "dmgr-macvlan")
+        use.attach()
+        assert reaches(guest, ROUTER[0])
+        assert "port of a bridge in the pod" in node.statctl("diagnose", "lan-0")
+
+        node.host.ip(f"link delete {BRIDGE}")
+        wait_lost(use, "its parent br0 does not exist")
+        assert "UP" not in ports(node)[0]["flags"]
+        add_bridge(node.world)
+        wait_ready(use)
+        wait_reaches(guest, ROUTER[0])
+        link = link_in(use.pod, "net1-nic")
+        assert (link["ifindex"], link["master"]) == (index, "k6t-net1")
+        assert "inet " not in use.pod.ip("address show net1-nic") + use.pod.ip("address show net1")
+        assert kinds(node) == []
+    assert not ports(node) and "net1" in use.pod.links()
+
+
+@pytest.mark.parametrize("is_running", [True, False], ids=["watched", "unseen"])
+def test_port_is_repaired(node, is_running):
+    node.host.ip("link add br1 up type bridge")
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        mac = link_in(use.pod)["address"]
+        for change in "set {} nomaster", "set {} master br1", "set {} down", "delete {}":
+            if not is_running:
+                node.kill("dmgr-macvlan")
+            node.host.ip("link " + change.format(port_of(node)))
+            if not is_running:
+                node.restart("dmgr-macvlan")
+            wait_for(lambda: [p.get("master") for p in ports(node)] == [BRIDGE], 20, change)
+            wait_reaches(node.world.peer, FIRST)
+            wait_ready(use)
+            assert link_in(use.pod)["address"] == mac
+            node.restart("dmgr-macvlan")  # it slows down repairs that follow each other
+
+
+def test_port_without_its_bridge_is_no_way_into_the_node(node):
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        node.kill("dmgr-macvlan")
+        node.host.ip(f"link delete {BRIDGE}")
+        node.restart("dmgr-macvlan")
+        wait_lost(use, "its parent br0 does not exist")
+        wait_for(lambda: "UP" not in ports(node)[0]["flags"], 10, "a port that is down")
+        add_bridge(node.world)
+        wait_reaches(node.world.peer, FIRST)
+
+
+# --- filters
+
+
+def test_filter_and_anti_spoofing(node):
+    node.start_networks(PORTS | {"ingress": FROM_ROUTER, "antiSpoofing": True})
+    with Use(node, "lan-0", None) as use:
+        wait_reaches(node.world.peer, FIRST)
+        assert not reaches(node.world.host, FIRST) and reaches(use.pod, HOST[0])
+        use.pod.ip(f"address add {GUEST}/24 dev net1")
+        assert source_seen(use.pod, node.world.peer, ROUTER[0], GUEST, seconds=1) is None
+        drops = traffic(node)["filterDrops"]
+        assert drops["ingress"] and drops["spoofing"] and drops["bridged"] == 0
+
+
+@pytest.mark.parametrize("is_later", [False, True], ids=["from the start", "later"])
+@pytest.mark.parametrize(
+    "rules", [{"ingress": FROM_ROUTER}, {"antiSpoofing": True}], ids=["ingress", "antiSpoofing"]
+)
+def test_guest_does_not_bypass_a_filter(node, guest, rules, is_later):
+    node.start_networks(BARE if is_later else BARE | rules)
+    with Use(node, "lan-0", None) as use:
+        add_guest(use.pod, guest, f"{GUEST}/24")
+        if is_later:
+            wait_reaches(node.world.host, GUEST)
+            change_network(node, BARE | rules, use)
+        wait_for(lambda: not reaches(node.world.host, GUEST), 10, "the filter")
+        assert not reaches(guest, HOST[0])
+        assert traffic(node)["filterDrops"]["bridged"] > 0
+        assert "its filter cannot examine them" in node.statctl("diagnose", "lan-0")
+        change_network(node, BARE, use)
+        wait_reaches(node.world.host, GUEST)
+        assert all_tables(use.pod) == []
+
+
+@pytest.mark.skipif(
+    not (pathlib.Path("/proc/sys/net/bridge").exists() and shutil.which("iptables")),
+    reason="needs br_netfilter and iptables",
+)
+def test_forward_policy_of_the_node_and_the_rule_of_the_manual(node):
+    node.host.run("sysctl", "-w", "net.bridge.bridge-nf-call-iptables=1")
+    node.host.run("iptables", "-P", "FORWARD", "DROP")
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        wait_reaches(use.pod, NODE[0])
+        assert not reaches(use.pod, ROUTER[0]) and "FORWARD" in node.statctl("diagnose", "lan-0")
+        node.host.run(*f"iptables -I FORWARD -i {BRIDGE} -o {BRIDGE} -j ACCEPT".split())
+        assert reaches(use.pod, ROUTER[0])
+
+
+# --- VLANs
+
+
+@pytest.mark.in_vm
+def test_vlan_is_the_only_one_of_the_port(bare_node):
+    node, tagged = bare_node, "10.42.0.1"
+
+    def vlans():
+        (shown,) = json.loads(node.host.run("bridge", "-j", "vlan", "show", "dev", port_of(node)))
+        return shown["vlans"]
+
+    add_bridge(node.world, "vlan_filtering 1")
+    node.host.run("bridge", "vlan", "add", "dev", UPLINK, "vid", "42")
+    configure(
+        node.world.peer,
+        f"link add tagged link {LAN} up type vlan id 42",
+        f"address add {tagged}/24 dev tagged",
+    )
+    wanted = [{"vlan": 42, "flags": ["PVID", "Egress Untagged"]}]
+    node.start_networks(BARE | {"vlan": 42, "subnet": "10.42.0.0/24"}, PORTS | {"name": "plain"})
+    with Use(node, "plain-0", None) as use:
+        wait_reaches(use.pod, ROUTER[0])
+    with Use(node, "lan-0", None) as use:
+        assert vlans() == wanted
+        wait_reaches(use.pod, tagged)
+        node.host.run("bridge", "vlan", "add", "dev", port_of(node), "vid", "1", "pvid", "untagged")
+        wait_for(lambda: vlans() == wanted, 20, vlans)
+        wait_ready(use)
+        node.host.ip(f"link set {BRIDGE} type bridge vlan_filtering 0")
+        wait_lost(use, "does not filter VLANs")
+        assert "UP" not in ports(node)[0]["flags"]
+        node.wait_note("does not filter VLANs")
+        node.host.ip(f"link set {BRIDGE} type bridge vlan_filtering 1 vlan_default_pvid 0")
+        wait_ready(use)
+        wait_reaches(use.pod, tagged)
+    use = Use(node, "plain-0", {"interface": {"addresses": [f"{GUEST}/24"]}})
+    with pytest.raises(mprpc.Error, match="the bridge has no default VLAN"), use:
+        pass
+    assert not ports(node)
