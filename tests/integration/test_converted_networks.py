@@ -27,6 +27,7 @@ pytestmark = pytest.mark.needs_root
 PLUGINS = "/usr/lib/cni"
 PARENT = "lan0"
 MACVLAN = {"type": "macvlan", "master": PARENT}
+BRIDGE = {"type": "bridge", "bridge": "br0"}
 SUBNETS = ("10.8.0.0/24", "fd00:8::/64")
 ROUTES = [{"dst": "0.0.0.0/0"}, {"dst": "10.9.0.0/16", "gw": "10.8.0.9"}]
 RANGE = {"type": "host-local", "subnet": SUBNETS[0], "rangeStart": "10.8.0.50", "routes": ROUTES}
@@ -80,6 +81,8 @@ CHAINS = {
         MACVLAN,
         {"type": "tuning", "sysctl": {"net.ipv4.conf.net1.arp_filter": "1"}},
     ],
+    "bridge": [BRIDGE | {"mtu": 1400, "ipam": RANGE}],
+    "annotation-bridge": [annotated(*BY_ROUTER) | BRIDGE | {"master": None}, SBR],
     "host-device": [{"type": "host-device", "device": PARENT, "ipam": RANGE}],
     "ipvlan": [{"type": "ipvlan", "master": PARENT, "ipam": RANGE}],
     "ipvlan-l3": [{"type": "ipvlan", "master": PARENT, "mode": "l3", "ipam": STATIC}],
@@ -220,6 +223,9 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
     add_parent(node, world, rundir, case == "host-device")
     plugins = with_own_files(CHAINS[case], world, rundir)
     has_fixed_mac = case in ("static", "tuning", "passthru", "host-device", "ipvlan", "ipvlan-l3")
+    if "bridge" in case:
+        steps = f"link set {PARENT} master br0", "link set br0 up", "link show br0"
+        configure(world.node, "link add br0 type bridge", *steps)
     if case == "vlan":
         configure(
             world.peer,
@@ -241,6 +247,8 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
         found = state_of(use.pod, has_fixed_mac)
         if case == "vlan":
             expected |= {"kind": "macvlan", "mode": "bridge", "parent": found["parent"]}
+        if "bridge" in case:  # each pod has another veth on the node
+            expected["parent"] = found["parent"]
         if case == "two-families":  # a bound socket uses the range's gateway
             for to, own, router in zip(OUTSIDE, ("10.8.0.2", "fd00:8::2"), PEER, strict=True):
                 expected["ways"][f"{to} from {own}"] = ("net1", router)
