@@ -147,10 +147,10 @@ def may_include():
     for program in programs():
         common = [f"common/{name}" for name in listed[f"LAYERS_{program}"]]
         parts = [f"{program}/{name}" for name in listed.get(f"PARTS_{program}", [])]
+        shared = [f"statd/{name}" for name in listed.get(f"SHARED_{program}", [])]
         for at, part in enumerate(parts):
-            may[part] = parts[at + 1:] + common
-        parts += [f"statd/{name}" for name in listed.get(f"SHARED_{program}", [])]
-        may[program] = [program, *parts, *common]
+            may[part] = parts[at + 1:] + shared + common
+        may[program] = [program, *parts, *shared, *common]
     for declared in ROOT.glob("dmgr-*/type.c"):  # also of a manager that is not built yet
         may.setdefault(declared.parent.name, ["common/wire", "common/parameters", "common/record", "common/base"])
     return may
