@@ -61,6 +61,14 @@ _spec.networks_
 _spec.sharedNetworks_
 	The default of _shared_ for the networks that support it. The default is _false_.
 
+_spec.multusAttributes_
+	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_, which a pod needs beside a
+	device of Multus. By default the networks with _definitions_ get it, if it has at most 64 bytes.
+
+_spec.multusAnnotation_
+	Accepted, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
+	makes the pods' annotation work, so *statctl check* warns of it in a configuration.
+
 _spec.deviceManagerConfigs_
 	One section per device manager. A manager is used if its section has _enabled:
 	true_; the driver is ready when all of these managers have sent their inventory.
@@ -101,19 +109,21 @@ _nodeSelector_
 
 _definitions_
 	The NetworkAttachmentDefinitions that the network stands for in the annotation of Multus, at most 64.
-	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. Only the chart uses them, with
-	its value _multusAnnotation_.
+	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses them with
+	its value _multusAnnotation_. They also turn on _spec.multusAttributes_ for the network.
 
 _type_
-	What a pod gets: _macvlan_, the default; _ipvlan_; _sriov_, a VF; or _nic_, a whole adapter.
+	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on a bridge that the node
+	has, see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; or _nic_, a whole adapter.
 
 _parent_
 	An interface of the node by its name, a pattern or its MAC address; for _nic_ also a PCI
 	address or a pattern of one. For _macvlan_ and _ipvlan_ exactly one must match, and the default
-	is the interface of the default route. The other types need it, and take all that match.
+	is the interface of the default route. _bridge_ needs it, and exactly one must match. _sriov_ and
+	_nic_ need it, and take all that match.
 
 _vlan_
-	The VLAN of its pods, from 1 to 4094. Not for _nic_.
+	The VLAN of its pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
 
 _count_
 	The number of devices on a node. The default is 64, or an equal share of what a node has left of
@@ -131,7 +141,7 @@ _shared_
 	*statctl status* reports that.
 
 _mode_, _hostAccess_
-	As for the manager _macvlan_.
+	As for the manager _macvlan_. Not for _bridge_, _sriov_ and _nic_.
 
 _subnet_, _range_, _gateway_
 	Addresses from this subnet; _range_ is _192.168.1.200-192.168.1.239_, _192.168.1.200-239_, a
@@ -165,7 +175,7 @@ _addressPool_
 
 _parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
 	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
-	addresses and VLAN, and _interface.stableMAC_ for _sriov_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
+	addresses and VLAN, and _interface.stableMAC_ for _sriov_ and _bridge_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
 	also allows that driver.
 
 ## Device managers
@@ -263,6 +273,12 @@ _resourceName_
 	A resource, like _intel.com/sriov_, by which the variables of containers are named, see
 	*Files and variables in containers*. Required with _attach: multus_: a
 	NetworkAttachmentDefinition names it in its annotation _k8s.v1.cni.cncf.io/resourceName_.
+
+_extendedResourceName_
+	That of the pool's DeviceClass, for a pool without _attach: multus_. Its devices get the attributes
+	_k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them. Without
+	these, Multus after 4.3 refuses a pod that has this resource in its limits and a
+	NetworkAttachmentDefinition with a _resourceName_.
 
 _multusContract_
 	Where Multus reads which device a pod has: _attributes_ of the ResourceSlice, the default,
@@ -980,6 +996,7 @@ _ingress_, _egress_
 	list all are allowed. A connection must pass the lists of its pool, too. Answers, ICMP errors,
 	neighbor discovery, multicast reports and a DHCP client's messages always pass. Refused with
 	VFIO, RDMA and ipvlan in mode _l3s_. A pod can bypass them with NET\_ADMIN or a packet socket.
+	With these or _antiSpoofing_, a device of the type _bridge_ carries no frames of a bridge in the pod.
 
 _ingress[].from_, _egress[].to_
 	The peers that the rule allows; without any, all. Each has an _ipBlock_ with the subnet _cidr_,

@@ -544,7 +544,8 @@ spec:
                             type: boolean
                             default: false
                       macvlan:
-                        description: Macvlan, ipvlan and VLAN children of interfaces of the host.
+                        description: Macvlan, ipvlan and VLAN children of interfaces of the host, and ports of its
+                          bridges.
                         type: object
                         properties:
                           enabled:
@@ -603,12 +604,14 @@ spec:
                                     type: string
                                   maxItems: 64
                                 type:
-                                  description: 'Kind of children; default: the claim''s, or macvlan.'
+                                  description: 'Kind of children, where bridge is a veth on a parent that is a bridge;
+                                    default: the claim''s, or macvlan.'
                                   type: string
                                   enum:
                                   - macvlan
                                   - ipvlan
                                   - vlan
+                                  - bridge
                                 vlan:
                                   description: VLAN of the parent that the children are in; with the type vlan there
                                     is one child.
@@ -776,6 +779,18 @@ spec:
                       If you change the default, change the driver's RBAC rules and admission policies too.
                     type: string
                     default: networkdriver.cilium.io
+                  multusAnnotation:
+                    description: Accepted because statctl convert prints it beside the networks; only the chart's
+                      value of this name turns the annotation on.
+                    type: object
+                    properties:
+                      enabled:
+                        description: Whether the networks expect addresses from the pods' annotation.
+                        type: boolean
+                  multusAttributes:
+                    description: 'Whether the devices of networks get the attributes that Multus after 4.3 demands
+                      of a pod''s extended resources; default: those of networks with definitions.'
+                    type: boolean
                   networks:
                     description: Networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and
                       an address pool.
@@ -1105,18 +1120,19 @@ spec:
                                 type: boolean
                         shared:
                           description: 'Publish one device in place of one for each pod, which costs the control
-                            plane far less; for macvlan and ipvlan, from Kubernetes 1.36. Default: sharedNetworks.'
+                            plane far less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks.'
                           type: boolean
                         subnet:
                           description: Subnet of the pods' addresses, such as 192.168.1.0/24.
                           type: string
                         type:
-                          description: 'What a pod gets: by default a macvlan; an ipvlan; with sriov a VF; with
-                            nic a whole adapter.'
+                          description: 'What a pod gets: by default a macvlan; an ipvlan; with bridge a veth on
+                            a bridge of the node; with sriov a VF; with nic a whole adapter.'
                           type: string
                           enum:
                           - macvlan
                           - ipvlan
+                          - bridge
                           - sriov
                           - nic
                         vlan:
@@ -1220,6 +1236,10 @@ spec:
                                           type: array
                                           items:
                                             type: string
+                        extendedResourceName:
+                          description: That of the pool's DeviceClass. The devices get the attributes that Multus
+                            after 4.3 demands of all extended resources of a pod.
+                          type: string
                         filter:
                           description: 'Selects the devices that every non-empty list matches; absent: none; empty:
                             all.'

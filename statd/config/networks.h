@@ -10,9 +10,20 @@
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 
-#define MAX_NETWORKS 256
+#define CONFIG_DEFAULT_DRIVER "networkdriver.cilium.io"
 
-enum network_type { NETWORK_MACVLAN, NETWORK_IPVLAN, NETWORK_SRIOV, NETWORK_NIC };
+#define MAX_NETWORKS    256
+#define MAX_DEFINITIONS 64 /* of one network */
+
+/* Those of dmgr-macvlan, then from NETWORK_SRIOV on those of dmgr-sriov. */
+enum network_type {
+	NETWORK_MACVLAN,
+	NETWORK_IPVLAN,
+	NETWORK_BRIDGE,
+	NETWORK_SRIOV,
+	NETWORK_NIC
+};
+extern const char *const network_type_names[];
 
 struct network {
 	struct pool pool; /* only its POOL_SHARED_FIELDS are set */
@@ -24,8 +35,7 @@ struct network {
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
-	struct strlist
-		definitions; /* only the chart uses them, for its DeviceClass and its policy */
+	struct strlist definitions; /* the chart uses them for its DeviceClass and its policy */
 	struct rec_bool dhcp, router_advertisements;
 	struct pool_dhcp of_dhcp;
 	char *address_pool;

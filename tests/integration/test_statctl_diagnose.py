@@ -112,17 +112,6 @@ def test_vlan_without_a_dhcp_server(node):
         web(node, {"name": "lan", "vlan": 30, "dhcp": True}),
     ):
         pass
-        assert "bpf.vlanBypass to [0]" in cause(node)
-
-
-@pytest.mark.in_vm
-@pytest.mark.slow
-def test_vlan_without_a_dhcp_server(node):
-    with (
-        pytest.raises(mprpc.Error, match=r"has answered in VLAN 30\..* bpf.vlanBypass to \[0\]"),
-        web(node, {"name": "lan", "vlan": 30, "dhcp": True}),
-    ):
-        pass
 
 
 def test_wrong_gateway(node):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Cilium's operator replaces the two CRDs by its own. No pod loses its filter, or starts without."""
+"""Cilium's operator replaces the two CRDs by its own. No pod is without its filter."""
 
 import pytest
 

@@ -28,8 +28,11 @@ struct conversion {
 	json_t *parameters;
 	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
 	bool has_default_route[2]; /* in the main table, and without a metric */
-	bool has_exact_names;      /* case matters, as for the API server */
-	struct strlist remarks;    /* lines for standard error */
+	bool has_static_ipam;
+	bool annotation_has_ips, annotation_has_mac; /* a pod's annotation can bring these */
+	bool has_sbr;
+	bool has_exact_names;   /* case matters, as for the API server */
+	struct strlist remarks; /* lines for standard error */
 	enum remark_level worst;
 };
 
@@ -37,6 +40,7 @@ void conversion_init(struct conversion *c, const char *file, unsigned line);
 void conversion_fini(struct conversion *c);
 #define cleanup_conversion __attribute__((cleanup(conversion_fini)))
 
+bool conversion_has_type(const struct conversion *c, const char *type);
 /* Both take the value. A parameter is in the object `group`, or at the top if that is NULL. */
 void conversion_set(struct conversion *c, const char *name, json_t *value);
 void conversion_set_parameter(
@@ -75,6 +79,9 @@ const json_t *section_any(struct section *s, const char *name);
 const char *section_text(struct section *s, const char *name);
 const char *section_checked(
 	struct section *s, const char *name, int (*check)(const char *, struct err *));
+/* The text in its usual spelling. The caller frees it. */
+char *section_spelled(struct section *s, const char *name, char *(*spelling)(const char *),
+	int (*check)(const char *, struct err *));
 /* choices is like "on|off". */
 const char *section_choice(struct section *s, const char *name, const char *choices);
 struct rec_int section_int(struct section *s, const char *name, int64_t min, int64_t max);
