@@ -26,18 +26,19 @@ static bool has_status(const json_t *condition, const char *status)
 	return str_equal(text_at(condition, "status"), status);
 }
 
-/* A node whose spec has hidden fields goes on with them, and writes no status. */
+/* A node whose spec has hidden fields goes on with them, and writes no status. --wait-applied reads no spec. */
 static bool is_stale(const json_t *object)
 {
 	const json_t *status = json_object_get(object, "status"),
 		     *observed = json_object_get(status, "observedGeneration");
+	const json_t *spec = json_object_get(object, "spec");
 
 	return (observed && !json_equal(observed,
 				    json_object_get(json_object_get(object, "metadata"),
 					    "generation"))) ||
-	       own_fields_are_missing(json_object_get(object, "spec"),
-		       json_object_get(
-			       find_condition(status, CONDITION_ACCEPTED), CONDITION_FIELDS));
+	       (spec && own_fields_are_missing(spec,
+				json_object_get(find_condition(status, CONDITION_ACCEPTED),
+					CONDITION_FIELDS)));
 }
 
 static const json_t *networks_of(const json_t *status)

@@ -67,7 +67,7 @@ def follow(cluster, workloads):
     options = "--namespace=kube-system", "--values=k8s/lan/values.yaml"
     cluster.run("helm", "upgrade", "netclaim", "k8s", *options)
     cluster.kubectl("delete", "crd", CRD["metadata"]["name"])
-    cluster.run("helm", "test", "netclaim", options[0])
+    cluster.run("helm", "test", "netclaim", options[0], "--logs")
 
 
 def run_job(cluster):
