@@ -52,6 +52,10 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 	if (s->gid_index.set)
 		attribute_put_int(&a, "rdmaGIDIndex", s->gid_index.v);
 	if (parent) {
+		struct uplink uplink = parent->uplink;
+
+		if (s->type.v == CHILD_BRIDGE) /* its carrier comes and goes with the pods */
+			uplink.has_carrier = parent->is_up;
 		around = parent->function.around;
 		(void)snprintf(around.rdma, sizeof(around.rdma), "%s", s->rdma ? s->rdma : "");
 		attribute_put_int(&a, "maxMTU", parent->mtu);
@@ -59,7 +63,7 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 			&(const struct function_names){.pf_addr = parent->function.pf_addr});
 		attributes_put_adapter(&a, &(const struct adapter_view){.around = &around,
 						   .link_speed = parent->function.link_speed,
-						   .uplink = &parent->uplink});
+						   .uplink = &uplink});
 	}
 	return attributes_take(&a);
 }

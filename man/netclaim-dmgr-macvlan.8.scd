@@ -166,7 +166,8 @@ The bridge keeps its MAC address and MTU. The kernel derives both from the ports
 - A bridge whose address is all zeros, as after the loss of its last port, has no devices until it has an address.
 - To raise the MTU under running pods, set it on the bridge too, not only on its uplink. Ports and pods follow.
 
-A bridge without a carrier is no fault, because the first port gives it one.
+A bridge without a carrier is no fault, because the first port gives it one. The attribute _carrier_ says
+whether the bridge is up.
 
 A port that is released, moved to another bridge, set down, deleted or given another PVID is repaired. While its
 bridge is missing or does not filter its VLAN, the port is down, and the claim's status says _DeviceLost_. Unless the
