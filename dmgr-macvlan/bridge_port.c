@@ -47,7 +47,7 @@ static void port_name(const char *mark, char out[static IFNAMSIZ])
 		out, IFNAMSIZ, "ncb%012" PRIx64, siphash_stable(mark, strlen(mark)) >> 16);
 }
 
-static int port_get(struct nl *host, const char *mark, struct link_info *ret, struct err *err)
+int bridge_port_get(struct nl *host, const char *mark, struct link_info *ret, struct err *err)
 {
 	char name[IFNAMSIZ];
 
@@ -59,27 +59,13 @@ static int port_get(struct nl *host, const char *mark, struct link_info *ret, st
 		       : err_set(err, ERR_NOT_FOUND, "%s is no veth", name);
 }
 
-/* A port that is new to this process is read again after its reports have begun. */
-static int port_get_watched(
-	struct macvlan *m, struct child *c, struct link_info *ret, struct err *err)
-{
-	if (port_get(&m->host.nl, c->mark, ret, err) < 0)
-		return -1;
-	if (c->port_ifindex == ret->ifindex)
-		return 0;
-	c->port_ifindex = ret->ifindex;
-	parents_watch(m);
-	link_info_fini(ret);
-	return port_get(&m->host.nl, c->mark, ret, err);
-}
-
 int bridge_port_find_end(
 	const struct link_ends *ends, const char *mark, struct link_info *ret, struct err *err)
 {
 	cleanup_link_info struct link_info port = {0};
 	int netns_id;
 
-	if (port_get(ends->host, mark, &port, err) < 0 ||
+	if (bridge_port_get(ends->host, mark, &port, err) < 0 ||
 		nl_netns_number(ends->host, ends->pod_netns_fd, &netns_id, err) < 0)
 		return -1;
 	if (!port.far_lower || port.far_netns_id != netns_id)
@@ -94,7 +80,7 @@ int bridge_port_delete(struct macvlan *m, const char *mark, struct err *err)
 {
 	cleanup_link_info struct link_info port = {0};
 
-	if (port_get(&m->host.nl, mark, &port, err) == 0 &&
+	if (bridge_port_get(&m->host.nl, mark, &port, err) == 0 &&
 		nl_link_del(&m->host.nl, port.ifindex, err) == 0)
 		return 0;
 	return err->kind == ERR_NOT_FOUND ? 1 : -1;
@@ -132,8 +118,8 @@ static int read_vlans(struct nl *host, const struct link_info *port, int bridge,
 	return 0;
 }
 
-/* Returns as bridge_port_examine() does. A port may have further VLANs from an administrator. */
-static int find_fault(struct nl *host, const struct child *c, const struct link_info *port,
+/* A port may have further VLANs from an administrator. */
+int bridge_port_examine(struct nl *host, const struct child *c, const struct link_info *port,
 	struct link_info *ret_bridge, const char **ret_why, struct err *err)
 {
 	struct bridge_port vlans = {0};
@@ -156,39 +142,7 @@ static int find_fault(struct nl *host, const struct child *c, const struct link_
 	return 1;
 }
 
-int bridge_port_examine(
-	struct macvlan *m, struct child *c, const char **ret_why, struct err *err)
-{
-	cleanup_link_info struct link_info port = {0}, bridge = {0};
-	int rc;
-
-	if (port_get_watched(m, c, &port, err) < 0) {
-		if (err->kind != ERR_NOT_FOUND)
-			return -1;
-		c->port_ifindex = 0;
-		*ret_why = "was deleted";
-		return 1;
-	}
-	rc = find_fault(&m->host.nl, c, &port, &bridge, ret_why, err);
-	if (rc == 0)
-		c->parent_ifindex = bridge.ifindex;
-	return rc;
-}
-
-/* Without its bridge a port passes the pod's frames to the node itself, and without its VLAN to another
- * network. If this fails, the repair does it. */
-bool bridge_port_watch(struct macvlan *m, struct child *c)
-{
-	const char *why;
-	struct err err;
-	const int rc = bridge_port_examine(m, c, &why, &err);
-
-	if (rc > 0 && c->port_ifindex)
-		(void)nl_link_set_up(&m->host.nl, c->port_ifindex, false, &err);
-	return rc == 0;
-}
-
-/* --- connecting --------------------------------------------------------------------------- */
+/* --- joining ------------------------------------------------------------------------------ */
 
 /* When its address is set, a link loses its neighbors, also the permanent ones. */
 static int fix_address(struct nl *host, const struct link_info *bridge, struct err *err)
@@ -240,8 +194,8 @@ static int set_vlan(struct nl *host, const struct link_info *port,
 
 /* Without an IPv6 address of its own the port sends nothing to the pod. Its alias is for administrators, and
  * no mark: a link with a mark on the host is a device that has left its pod. */
-static int join(struct nl *host, const struct manager_device *d, const struct link_info *port,
-	const struct link_info *bridge, struct err *err)
+int bridge_port_join(struct nl *host, const struct manager_device *d,
+	const struct link_info *port, const struct link_info *bridge, struct err *err)
 {
 	cleanup_free char *alias =
 		xasprintf("netclaim port of device %s, claim %s", d->name, d->alloc->claim_uid);
@@ -262,7 +216,7 @@ static int join(struct nl *host, const struct manager_device *d, const struct li
 }
 
 /* A port's MTU is never lowered, or the bridge could not rise again with the node's own ports. */
-static int raise_mtu(struct nl *host, const struct link_info *port,
+int bridge_port_raise_mtu(struct nl *host, const struct link_info *port,
 	const struct link_info *bridge, struct err *err)
 {
 	const uint32_t mtu = bridge->numbers[LINK_MTU];
@@ -270,35 +224,4 @@ static int raise_mtu(struct nl *host, const struct link_info *port,
 	return port->numbers[LINK_MTU] < mtu
 		       ? nl_link_set_number(host, port->ifindex, LINK_MTU, mtu, err)
 		       : 0;
-}
-
-static int connect_port(struct macvlan *m, struct manager_device *d, struct child *c,
-	struct link_info *bridge, struct err *err)
-{
-	cleanup_link_info struct link_info port = {0};
-	struct nl *host = &m->host.nl;
-	const char *why;
-	int rc;
-
-	if (port_get_watched(m, c, &port, err) < 0)
-		return -1;
-	rc = find_fault(host, c, &port, bridge, &why, err);
-	if (rc <= 0)
-		return rc < 0 ? -1 : raise_mtu(host, &port, bridge, err);
-	link_info_fini(bridge);
-	if (child_choose_parent(m, d, err) < 0 || parent_open(m, d->state, bridge, err) < 0)
-		return -1;
-	return join(host, d, &port, bridge, err);
-}
-
-int bridge_port_connect(struct macvlan *m, struct manager_device *d, struct child *c,
-	struct link_info *ret_bridge, struct err *err)
-{
-	if (connect_port(m, d, c, ret_bridge, err) < 0) {
-		if (err->kind == ERR_NOT_FOUND) /* statd would take the child for missing */
-			err->kind = ERR_CONFLICT;
-		return -1;
-	}
-	c->parent_ifindex = ret_bridge->ifindex;
-	return 0;
 }

@@ -19,15 +19,17 @@ int bridge_port_describe(struct macvlan *m, const char *mark, const struct link_
 /* Reads the other end of the child's port. ERR_NOT_FOUND: there is no port, or that end is not in this pod. */
 int bridge_port_find_end(
 	const struct link_ends *ends, const char *mark, struct link_info *ret, struct err *err);
-/* Makes the port a working port of its bridge, and sets c->parent_ifindex. Changes nothing if it is one. */
-int bridge_port_connect(struct macvlan *m, struct manager_device *d, struct child *c,
-	struct link_info *ret_bridge, struct err *err);
 /* Deletes both ends. Returns 1 if there is no port. */
 int bridge_port_delete(struct macvlan *m, const char *mark, struct err *err);
 
-/* Returns 1 if the port does not work, with the cause in *ret_why, which is static. If it works, sets
- * c->parent_ifindex. The kernel reports changes of the port from now on. */
-int bridge_port_examine(
-	struct macvlan *m, struct child *c, const char **ret_why, struct err *err);
-/* The same, and sets a port down that does not work. Returns whether it works. */
-bool bridge_port_watch(struct macvlan *m, struct child *c);
+/* Reads the port of the allocation with this mark. */
+int bridge_port_get(struct nl *host, const char *mark, struct link_info *ret, struct err *err);
+/* Returns 0 and its bridge if the port works. Otherwise 1, and in *ret_why a static text like "is down". */
+int bridge_port_examine(struct nl *host, const struct child *c, const struct link_info *port,
+	struct link_info *ret_bridge, const char **ret_why, struct err *err);
+/* Makes it a working port of this bridge, in the child's VLAN. After a failure it is down. */
+int bridge_port_join(struct nl *host, const struct manager_device *d,
+	const struct link_info *port, const struct link_info *bridge, struct err *err);
+/* Gives a working port the MTU of its bridge, if that is larger. */
+int bridge_port_raise_mtu(struct nl *host, const struct link_info *port,
+	const struct link_info *bridge, struct err *err);

@@ -229,6 +229,26 @@ static bool add_host_access(struct macvlan *m, const struct manager_device *d,
 	return had_note && !child->has_note;
 }
 
+/* A port that works stays on its bridge. Another one joins the present parent of its group. */
+static int connect_port(struct macvlan *m, struct manager_device *d, struct child *child,
+	struct link_info *ret_bridge, struct err *err)
+{
+	cleanup_link_info struct link_info port = {0};
+	struct nl *host = &m->host.nl;
+	const char *why;
+	int rc;
+
+	if (child_read_port(m, child, &port, err) < 0)
+		return -1;
+	rc = bridge_port_examine(host, child, &port, ret_bridge, &why, err);
+	if (rc <= 0)
+		return rc < 0 ? -1 : bridge_port_raise_mtu(host, &port, ret_bridge, err);
+	link_info_fini(ret_bridge);
+	if (child_choose_parent(m, d, err) < 0 || parent_open(m, d->state, ret_bridge, err) < 0)
+		return -1;
+	return bridge_port_join(host, d, &port, ret_bridge, err);
+}
+
 /* The kernel keeps the MTU of other children within their parent's. A bridge would drop the larger frames. */
 static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	const struct link_info *link, const struct link_info *bridge,
@@ -259,8 +279,11 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	const bool is_port = child->type == CHILD_BRIDGE;
 	bool drops_note = false;
 
-	if (is_port && bridge_port_connect(m, d, child, &bridge, err) < 0)
+	if (is_port && connect_port(m, d, child, &bridge, err) < 0) {
+		if (err->kind == ERR_NOT_FOUND) /* statd would take the child for missing */
+			err->kind = ERR_CONFLICT;
 		return -1;
+	}
 	if (child->was_down && nl_link_set_up(ends.pod, link->ifindex, false, err) < 0)
 		return -1;
 	link->up &= !child->was_down;

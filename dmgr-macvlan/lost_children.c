@@ -84,6 +84,52 @@ void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 		child_suspect(m, c);
 }
 
+/* A port that is new to this process is read again after its reports have begun. */
+int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, struct err *err)
+{
+	if (bridge_port_get(&m->host.nl, c->mark, ret, err) < 0)
+		return -1;
+	if (c->port_ifindex == ret->ifindex)
+		return 0;
+	c->port_ifindex = ret->ifindex;
+	parents_watch(m);
+	link_info_fini(ret);
+	return bridge_port_get(&m->host.nl, c->mark, ret, err);
+}
+
+/* Returns as bridge_port_examine() does. */
+static int examine_port(
+	struct macvlan *m, struct child *c, const char **ret_why, struct err *err)
+{
+	cleanup_link_info struct link_info port = {0}, bridge = {0};
+	int rc;
+
+	if (child_read_port(m, c, &port, err) < 0) {
+		if (err->kind != ERR_NOT_FOUND)
+			return -1;
+		c->port_ifindex = 0;
+		*ret_why = "was deleted";
+		return 1;
+	}
+	rc = bridge_port_examine(&m->host.nl, c, &port, &bridge, ret_why, err);
+	if (rc == 0)
+		c->parent_ifindex = bridge.ifindex;
+	return rc;
+}
+
+/* Without its bridge a port passes the pod's frames to the node itself, and without its VLAN to another
+ * network. If it cannot be set down here, the repair does that. */
+bool child_guard_port(struct macvlan *m, struct child *c)
+{
+	const char *why;
+	struct err err;
+	const int rc = examine_port(m, c, &why, &err);
+
+	if (rc > 0 && c->port_ifindex)
+		(void)nl_link_set_up(&m->host.nl, c->port_ifindex, false, &err);
+	return rc == 0;
+}
+
 static void see_mtu(struct child *c, int64_t mtu)
 {
 	if (mtu < (c->lowered_mtu ? c->lowered_mtu : c->parent_mtu))
@@ -100,7 +146,7 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 
 		if (c->port_ifindex &&
 			(c->port_ifindex == report->ifindex || (is_own && c->vlan)) &&
-			!bridge_port_watch(m, c))
+			!child_guard_port(m, c))
 			child_suspect(m, c);
 		if (is_own && report->mtu > 0)
 			see_mtu(c, report->mtu);
@@ -270,7 +316,7 @@ static int verify_port(struct macvlan *m, struct manager_device *d, struct child
 	const struct child_state *s = d->state;
 	const char *why = NULL;
 	struct err unfit;
-	const int rc = bridge_port_examine(m, c, &why, err);
+	const int rc = examine_port(m, c, &why, err);
 
 	if (rc < 0 || !d->alloc->link)
 		return MIN(rc, 0);

@@ -3,7 +3,6 @@
 #include "dmgr-macvlan/macvlan.h"
 
 #include "common/netdev/link_reports.h"
-#include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/parent_choice.h"
@@ -57,7 +56,7 @@ static int tidy(void *ctx, struct err *err)
 
 	LIST_FOR_EACH (struct child, c, &m->children)
 		if (c->type == CHILD_BRIDGE)
-			(void)bridge_port_watch(m, c);
+			(void)child_guard_port(m, c);
 	return host_access_tidy(ctx, err) < 0 ? -1 : vlan_links_tidy(ctx, err);
 }
 

@@ -151,6 +151,10 @@ void parents_watch(const struct macvlan *m);
 void child_suspect(struct macvlan *m, const struct child *child);
 /* The child has been attached, or with ifindex 0 detached. */
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex);
+/* Reads the port of a child of the type bridge. The kernel reports its changes from now on. */
+int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, struct err *err);
+/* Returns whether that port works, and sets it down if not. */
+bool child_guard_port(struct macvlan *m, struct child *c);
 void lost_children_see(struct macvlan *m, const struct link_report *report);
 /* Gives the children of groups the present names of their parents. */
 void children_follow_names(struct macvlan *m);

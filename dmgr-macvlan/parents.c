@@ -526,7 +526,7 @@ bool macvlan_woken(void *ctx)
 		return w.matters;
 	LIST_FOR_EACH (struct child, c, &w.m->children) {
 		if (c->port_ifindex)
-			(void)bridge_port_watch(w.m, c);
+			(void)child_guard_port(w.m, c);
 		child_suspect(w.m, c);
 	}
 	return true;

@@ -304,6 +304,9 @@ A child separates pods less than a virtual function does. A pod with CAP_NET_RAW
 address and VLAN tag, except from a VLAN interface. A pod with CAP_NET_ADMIN can change the mode of
 its child, for ipvlan that of all children, remove its limit, and create further children of the parent.
 
+On a bridge, a pod with CAP_NET_RAW can draw the frames of another host to its port by sending with that host's
+MAC address, unless its pool has _antiSpoofing_.
+
 With _hostAccess_ the children can send to the node as other hosts of their network can, but by the host's
 macvlan. Firewall rules that name the parent as the incoming interface do not apply to them.
 

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.needs_root
 ON_WIRE = {"podIfName": "net1", "interface": {"addresses": ["10.8.0.5/24"]}}
 NAMES = {"bytes": "Bytes", "packets": "Packets", "dropped": "Drops", "errors": "Errors"}
 VFIO = {"driver": "vfio-pci"}
-CAUSES = "ingress", "egress", "spoofing", "bandwidth"
+CAUSES = "ingress", "egress", "spoofing", "bandwidth", "bridged"
 OF_FILTERS = [f"netclaim_pod_{cause}_drops_total" for cause in CAUSES]
 
 
