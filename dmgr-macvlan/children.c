@@ -27,11 +27,6 @@
 
 /* --- the prepared children ---------------------------------------------------------------- */
 
-bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface)
-{
-	return str_equal(iface->group, c->group) && c->is_share != iface->shared.v;
-}
-
 /* Such a child counts against the devices that its group offers. */
 static bool changes_offer(const struct macvlan *m, const struct child *c)
 {

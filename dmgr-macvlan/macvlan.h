@@ -60,14 +60,13 @@ enum child_place { PLACE_UNKNOWN, PLACE_NONE, PLACE_POD };
 struct child {
 	char *mark;
 	char parent[IFNAMSIZ], mac[VF_MAC_SIZE];
-	char group[CHILD_LABEL_SIZE]; /* "": none */
-	bool is_share;                /* of a shared device */
+	char group[CHILD_LABEL_SIZE];  /* "": none */
+	bool is_share;                 /* of a shared device */
+	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	enum child_type type;
 	enum child_mode mode;
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
-	bool is_on_vlan, on_node_vlan; /* as its state has them */
-	int port_ifindex;              /* bridge_port.h; 0: it is in no pod, or unknown */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	int64_t parent_mtu; /* of that link, in the child's last view */
@@ -83,6 +82,7 @@ struct child {
 	bool had_route, has_note;
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
+	int port_ifindex;       /* for bridge_port.h; 0: it is in no pod, or unknown */
 	uint64_t attach_number; /* higher: attached later; 0: not by this process */
 	struct strlist addresses;
 	bool has_eui64; /* it gets addresses from routers, made of its MAC address */
@@ -141,7 +141,11 @@ int child_check_mtu(const struct device_config *config, const struct child_state
 	const struct link_info *parent, struct err *err);
 void macvlan_forget(void *ctx);
 /* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
-bool child_has_other_form(const struct child *c, const struct macvlan_iface *iface);
+static inline bool child_has_other_form(
+	const struct child *c, const struct macvlan_iface *iface)
+{
+	return str_equal(iface->group, c->group) && c->is_share != iface->shared.v;
+}
 
 /* lost_children.c */
 /* NULL: it is not prepared. */

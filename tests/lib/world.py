@@ -199,7 +199,7 @@ def source_seen(client, server, address, source="", seconds=3):
 
 
 def add_guest(pod, guest, address, mac="02:00:00:00:99:01"):
-    """Does to net1 what KubeVirt's bridge binding does. The guest is a namespace instead of a VM."""
+    """Does to net1 what KubeVirt's bridge binding does, with a namespace in place of the VM."""
     configure(
         pod,
         "link add k6t-net1 type bridge",

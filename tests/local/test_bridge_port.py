@@ -14,7 +14,8 @@ from world import add_guest, configure, reaches
 
 GUEST, GUEST_MAC = "192.168.1.77", "02:00:00:00:99:01"
 NETWORK = {"name": "vms", "type": "bridge", "parent": "br-lan"}
-UPGRADE = "helm upgrade netclaim k8s --namespace=kube-system --values=k8s/lan/values.yaml".split()
+OPTIONS = "--namespace=kube-system", "--values=k8s/lan/values.yaml"
+UPGRADE = "helm", "upgrade", "netclaim", "k8s", *OPTIONS
 
 
 def add_bridge(node):
