@@ -19,7 +19,7 @@ UPGRADE = "helm", "upgrade", "netclaim", "k8s", *OPTIONS
 
 
 def add_bridge(node):
-    """Without ARP it does not answer for the address of the node's eth0, which is in the same LAN."""
+    """Without ARP it does not answer for the node's eth0, which is in the same LAN."""
     configure(node, "link add br-lan arp off up type bridge", "link set eth1 master br-lan up")
 
 
