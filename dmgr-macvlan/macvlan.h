@@ -60,14 +60,13 @@ enum child_place { PLACE_UNKNOWN, PLACE_NONE, PLACE_POD };
 struct child {
 	char *mark;
 	char parent[IFNAMSIZ], mac[VF_MAC_SIZE];
-	char group[CHILD_LABEL_SIZE]; /* "": none */
-	bool is_share;                /* of a shared device */
+	char group[CHILD_LABEL_SIZE];  /* "": none */
+	bool is_share;                 /* of a shared device */
+	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	enum child_type type;
 	enum child_mode mode;
 	enum ipvlan_flag flag;
 	int vlan, ifindex;
-	bool is_on_vlan, on_node_vlan; /* as its state has them */
-	int port_ifindex;              /* bridge_port.h; 0: it is in no pod, or unknown */
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	int64_t parent_mtu; /* of that link, in the child's last view */
@@ -83,6 +82,7 @@ struct child {
 	bool had_route, has_note;
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
+	int port_ifindex;       /* for bridge_port.h; 0: it is in no pod, or unknown */
 	uint64_t attach_number; /* higher: attached later; 0: not by this process */
 	struct strlist addresses;
 	bool has_eui64; /* it gets addresses from routers, made of its MAC address */
@@ -155,6 +155,10 @@ void parents_watch(const struct macvlan *m);
 void child_suspect(struct macvlan *m, const struct child *child);
 /* The child has been attached, or with ifindex 0 detached. */
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex);
+/* Reads the port of a child of the type bridge. The kernel reports its changes from now on. */
+int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, struct err *err);
+/* Returns whether that port works, and sets it down if not. */
+bool child_guard_port(struct macvlan *m, struct child *c);
 void lost_children_see(struct macvlan *m, const struct link_report *report);
 /* Gives the children of groups the present names of their parents. */
 void children_follow_names(struct macvlan *m);

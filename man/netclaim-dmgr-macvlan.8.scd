@@ -166,7 +166,8 @@ The bridge keeps its MAC address and MTU. The kernel derives both from the ports
 - A bridge whose address is all zeros, as after the loss of its last port, has no devices until it has an address.
 - To raise the MTU under running pods, set it on the bridge too, not only on its uplink. Ports and pods follow.
 
-A bridge without a carrier is no fault, because the first port gives it one.
+A bridge without a carrier is no fault, because the first port gives it one. The attribute _carrier_ says
+whether the bridge is up.
 
 A port that is released, moved to another bridge, set down, deleted or given another PVID is repaired. While its
 bridge is missing or does not filter its VLAN, the port is down, and the claim's status says _DeviceLost_. Unless the
@@ -302,6 +303,9 @@ reads sysfs and opens no file for writing.
 A child separates pods less than a virtual function does. A pod with CAP_NET_RAW can send with any
 address and VLAN tag, except from a VLAN interface. A pod with CAP_NET_ADMIN can change the mode of
 its child, for ipvlan that of all children, remove its limit, and create further children of the parent.
+
+On a bridge, a pod with CAP_NET_RAW can draw the frames of another host to its port by sending with that host's
+MAC address, unless its pool has _antiSpoofing_.
 
 With _hostAccess_ the children can send to the node as other hosts of their network can, but by the host's
 macvlan. Firewall rules that name the parent as the incoming interface do not apply to them.

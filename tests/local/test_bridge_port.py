@@ -14,11 +14,12 @@ from world import add_guest, configure, reaches
 
 GUEST, GUEST_MAC = "192.168.1.77", "02:00:00:00:99:01"
 NETWORK = {"name": "vms", "type": "bridge", "parent": "br-lan"}
-UPGRADE = "helm upgrade netclaim k8s --namespace=kube-system --values=k8s/lan/values.yaml".split()
+OPTIONS = "--namespace=kube-system", "--values=k8s/lan/values.yaml"
+UPGRADE = "helm", "upgrade", "netclaim", "k8s", *OPTIONS
 
 
 def add_bridge(node):
-    """Without ARP it does not answer for the address of the node's eth0, which is in the same LAN."""
+    """Without ARP it does not answer for the node's eth0, which is in the same LAN."""
     configure(node, "link add br-lan arp off up type bridge", "link set eth1 master br-lan up")
 
 
