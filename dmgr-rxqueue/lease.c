@@ -10,6 +10,9 @@
  *
  * Only a netkit device can lease, and only from a few drivers. Where it is not possible the queue stays reserved
  * for the claim, and the answer says why; a claim can ask that its pod does not start then.
+ *
+ * With rxQueue.netkit the manager creates the interface just before the lease, and a detach deletes it (netkit.c). Such a
+ * claim gets the lease or fails.
  */
 #include "dmgr-rxqueue/lease.h"
 
@@ -18,6 +21,7 @@
 #include "common/manager/link_setup.h"
 #include "common/netdev/nl_netns.h"
 #include "dmgr-rxqueue/inventory.h"
+#include "dmgr-rxqueue/netkit.h"
 #include "dmgr-rxqueue/reservations.h"
 #include "dmgr-rxqueue/steering.h"
 #include "dmgr-rxqueue/zero_copy.h"
@@ -50,33 +54,74 @@ int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, 
 	return 0;
 }
 
+/* Deletes the interface of a claim with rxQueue.netkit. A missing adapter has no queues. */
+static int delete_netkit(struct rxqueue *r, const struct manager_device *d, const char *if_name,
+	const struct link_ends *ends, struct err *err)
+{
+	const struct rxqueue_state *s = d->state;
+	struct netkit_place at = {.host = ends->host, .netns_fd = ends->pod_netns_fd, .name = if_name};
+	cleanup_link_info struct link_info adapter = {0};
+	cleanup_queue_list struct queue_list queues = {0};
+	int rc;
+
+	if (nl_netns_number(ends->host, ends->pod_netns_fd, &at.netns_id, err) < 0)
+		return -1;
+	if ((share_find_link(r, d, &adapter, err) < 0 || queues_list(&r->queues, adapter.ifindex, &queues, err) < 0) &&
+		err->kind != ERR_NOT_FOUND)
+		return -1;
+	if (s->queue.v < queues.n)
+		at.lease = queues.leases[s->queue.v];
+	rc = netkit_delete(&at, &queues, err);
+	/* another claim of the pod may have lost its lease, and the kernel does not report that */
+	r->host.is_changed |= rc > 0;
+	return rc < 0 ? err_wrap(err, "deleting the netkit device %s", if_name) : 0;
+}
+
 /* --- attach ------------------------------------------------------------------------------- */
 
 /* What leases, and from where. */
 struct leasing {
 	struct nl pod;
 	int pod_id, host_id; /* namespaces, each as the other numbers it */
-	int pod_ifindex;     /* 0: the pod has no such interface */
+	struct link_info interface; /* in the pod; ifindex 0: it has no such interface */
 	struct link_info adapter;
 	struct queue_lease lease;
 	bool has_ended; /* the lease that this sandbox has had */
+	bool has_made_netkit;
 };
 
 /* The socket in the pod is for generic netlink, so the host's looks into the pod. */
-static int read_pod_interface(const struct link_ends *ends, const char *name, struct leasing *l,
-	struct device_attach_result *ret, struct err *err)
+static void find_pod_interface(const struct link_ends *ends, const char *name, struct leasing *l)
 {
-	cleanup_link_info struct link_info link = {0};
 	struct err missing;
 
-	if (nl_netns_number(ends->host, ends->pod_netns_fd, &l->pod_id, err) < 0)
-		return -1;
 	nl_look_into(ends->host, l->pod_id);
-	if (nl_link_get(ends->host, name, &link, &missing) == 0)
-		link_setup_read(ends->host, &link, NULL, &ret->mac, &ret->addresses);
+	(void)nl_link_get(ends->host, name, &l->interface, &missing);
 	nl_look_back(ends->host);
-	l->pod_ifindex = link.ifindex;
-	return 0;
+}
+
+static void describe_pod_interface(
+	const struct link_ends *ends, const struct leasing *l, struct device_attach_result *ret)
+{
+	if (!l->interface.ifindex)
+		return;
+	nl_look_into(ends->host, l->pod_id);
+	link_setup_read(ends->host, &l->interface, NULL, &ret->mac, &ret->addresses);
+	nl_look_back(ends->host);
+}
+
+/* An adapter that is down shows no leases, so a repeated attach could not recognize its own. */
+static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *ends, const char *name,
+	struct leasing *l, struct err *err)
+{
+	const struct netkit_place at = {ends->host, ends->pod_netns_fd, l->pod_id, name, l->lease};
+	int rc;
+
+	if (!l->adapter.up)
+		return err_set(err, ERR_UNAVAILABLE, "its adapter %s is down", l->adapter.name);
+	rc = netkit_ensure(&at, (unsigned)s->n_queues.v, &l->interface, err);
+	l->has_made_netkit = rc > 0;
+	return rc;
 }
 
 /* The kernel says so of a NIC without queue management, and of an interface that leases none, or no more. */
@@ -99,18 +144,20 @@ static int lease(struct rxqueue *r, const struct manager_device *d, const char *
 	if (find_lease(r, s, l->adapter.ifindex, &l->lease, err) < 0)
 		return -1;
 	l->has_ended = own && own->is_leased && !l->lease.ifindex;
-	if (!l->pod_ifindex) {
+	if (config_queue(d->alloc->config)->netkit.v && ensure_netkit(s, ends, if_name, l, err) < 0)
+		return -1;
+	if (!l->interface.ifindex) {
 		(void)err_set(err, ERR_INVALID, "the pod has no interface %s", if_name);
 		return 2;
 	}
-	if (l->lease.ifindex == l->pod_ifindex && l->lease.netns_id == l->pod_id)
+	if (l->lease.ifindex == l->interface.ifindex && l->lease.netns_id == l->pod_id)
 		return 1;
 	if (l->lease.ifindex)
 		return err_set(err, ERR_BUSY, "another interface has still leased it");
 	if (nl_init_generic(&l->pod, d->pod_socket, err) < 0 ||
 		nl_netns_id(ends->host, ends->host_netns_fd, l->pod_id, &l->host_id, err) < 0)
 		return -1;
-	l->lease = (struct queue_lease){.ifindex = l->pod_ifindex};
+	l->lease = (struct queue_lease){.ifindex = l->interface.ifindex};
 	if (queues_lease(&r->queues, &l->pod, l->host_id, l->adapter.ifindex, (unsigned)s->queue.v, &l->lease,
 		    err) == 0)
 		return 0;
@@ -122,7 +169,8 @@ static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, c
 	const struct link_ends *ends, struct leasing *l, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
-	const bool needs_zero_copy = config_queue(config)->require_zero_copy.v;
+	const bool needs_lease = config_queue(config)->require_zero_copy.v || config_queue(config)->netkit.v ||
+				 (config && config->require_lease.v);
 	const struct rxqueue_state *s = d->state;
 	const int rc = lease(r, d, if_name, ends, l, err);
 	struct err missing;
@@ -134,7 +182,7 @@ static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, c
 	if (rc >= 0 && zero_copy_is_wanted(r, d, &l->adapter) &&
 		zero_copy_check(r, &l->adapter, rc == 2 ? err->message : NULL, &missing) < 0)
 		*err = missing;
-	return rc == 2 && (l->has_ended || needs_zero_copy || (config && config->require_lease.v)) ? -1 : rc;
+	return rc == 2 && (l->has_ended || needs_lease) ? -1 : rc;
 }
 
 static int attach(struct rxqueue *r, const struct manager_device *d, const struct device_attach *a,
@@ -154,13 +202,19 @@ static int attach(struct rxqueue *r, const struct manager_device *d, const struc
 	if (config_queue(d->alloc->config)->require_zero_copy.v && !a->may_be_there.v &&
 		zero_copy_check(r, &l->adapter, NULL, err) < 0)
 		return err_wrap(err, "rxQueue.requireZeroCopy");
-	if (read_pod_interface(ends, a->if_name, l, ret, err) < 0)
+	if (nl_netns_number(ends->host, ends->pod_netns_fd, &l->pod_id, err) < 0)
 		return err_wrap(err, "leasing RX queue %s/%lld to %s", s->if_name, (long long)s->queue.v, a->if_name);
+	if (!config_queue(d->alloc->config)->netkit.v)
+		find_pod_interface(ends, a->if_name, l);
 	if (steering_add(d, l->adapter.name, &own->flows, err) < 0)
 		return -1;
 	rc = lease_as_claimed(r, d, a->if_name, ends, l, err);
 	if (rc < 0 && !a->may_be_there.v)
 		(void)steering_remove(r, d, &ignored);
+	if (rc < 0 && l->has_made_netkit)
+		(void)delete_netkit(r, d, a->if_name, ends, &ignored);
+	if (rc >= 0)
+		describe_pod_interface(ends, l, ret);
 	own->in_sandbox |= rc >= 0;
 	own->is_leased |= rc == 0 || rc == 1;
 	return rc;
@@ -175,6 +229,7 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 
 	nl_fini(&l.pod);
 	link_info_fini(&l.adapter);
+	link_info_fini(&l.interface);
 	/* the kernel reports no rules: the next inventory finds those that others have added */
 	d->host->is_changed |= rc >= 0;
 	if (rc < 0) {
@@ -205,9 +260,11 @@ static int leave_sandbox(struct rxqueue *r, const struct manager_device *d, stru
 	return steering_remove(r, d, err);
 }
 
-int rxqueue_detach(void *ctx, struct manager_device *d, const struct device_attach *a UNUSED,
-	const struct link_ends *ends UNUSED, struct err *err)
+int rxqueue_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
+	const struct link_ends *ends, struct err *err)
 {
+	if (config_queue(d->alloc->config)->netkit.v && delete_netkit(ctx, d, a->if_name, ends, err) < 0)
+		return -1;
 	return leave_sandbox(ctx, d, err);
 }
 

@@ -153,6 +153,7 @@ struct reservation *reservation_add(
 	v.share_id = xstrdup(d->alloc->share_id);
 	v.if_name = xstrdup(s->if_name);
 	v.mac = xstrdup_opt(s->mac);
+	v.has_netkit = config_queue(d->alloc->config)->netkit.v;
 	LIST_ADD(&r->reservations, v);
 	return &r->reservations.v[r->reservations.n - 1];
 }

@@ -20,6 +20,7 @@ struct reservation {
 	struct flows flows; /* that may have a rule */
 	bool in_sandbox;    /* then all of them must have one */
 	bool is_leased;     /* the kernel has leased the queue to that sandbox */
+	bool has_netkit;    /* the interface with the lease is the manager's, which can create it again */
 };
 
 /* The interface of a device when the inventory was made last. */

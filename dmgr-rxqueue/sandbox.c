@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * CAP_NET_ADMIN is for queue-create, which leases a queue: the kernel wants it over the initial user namespace; to change
- * RSS, rules and header split; and to read the addresses of the pod's interface. The host's netlink sockets are open before the filter is on, and the pod's
+ * RSS, rules and header split; to read the addresses of the pod's interface; and to create and delete a netkit device there.
+ * The host's netlink sockets are open before the filter is on, and the pod's
  * come from statd.
  */
 #include "dmgr-rxqueue/rxqueue.h"

@@ -155,12 +155,20 @@ static int check_zero_copy(struct rxqueue *r, const struct manager_device *d,
 	return err_wrap(err, "rxQueue.requireZeroCopy");
 }
 
+/* Whether the kernel has netkit, and whether the driver leases queues, only the attach can find out. */
+static int check_netkit(const struct rxqueue *r, const struct manager_device *d, struct err *err)
+{
+	if (!config_queue(d->alloc->config)->netkit.v || r->queues.can_lease)
+		return 0;
+	return err_set(err, ERR_INVALID, "rxQueue.netkit: " NO_LEASES);
+}
+
 static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {0};
 	unsigned queue;
 
-	if (check_share(d, err) < 0 || share_find_link(ctx, d, &link, err) < 0 ||
+	if (check_share(d, err) < 0 || check_netkit(ctx, d, err) < 0 || share_find_link(ctx, d, &link, err) < 0 ||
 		steering_check(d, link.name, err) < 0 || check_zero_copy(ctx, d, &link, err) < 0 ||
 		choose(ctx, d, &link, &queue, err) < 0)
 		return -1;

@@ -6,7 +6,8 @@
  * `ntuple off` the features. So each inventory checks all reservations, and statd is notified only of a difference.
  *
  * A lease ends only with the pod's interface, which the kernel deletes with the adapter (netkit_check_lease_unregister(),
- * drivers/net/netkit.c). The pod's network has made that interface, so netclaim cannot bring the lease back.
+ * drivers/net/netkit.c). If the pod's network has made that interface, netclaim cannot bring the lease back. With
+ * rxQueue.netkit another attach does.
  */
 #include "dmgr-rxqueue/verify.h"
 
@@ -53,6 +54,15 @@ static int explain_missing_rule(
 	return 0;
 }
 
+static void explain_ended_lease(
+	const struct reservation *v, const char *if_name, struct device_verdict *ret)
+{
+	ret->is_back = (struct rec_bool){v->has_netkit, v->has_netkit};
+	ret->lost =
+		xasprintf("the lease of RX queue %s/%u has ended with the pod's interface%s",
+			if_name, v->queue, v->has_netkit ? "" : "; delete the pod");
+}
+
 static int judge_reservation(struct rxqueue *r, const struct reservation *v,
 	const struct adapter_now *a, struct device_verdict *ret, struct err *err)
 {
@@ -69,9 +79,7 @@ static int judge_reservation(struct rxqueue *r, const struct reservation *v,
 			xasprintf("it is queue %u of %s, which has only %u receive queues now",
 				v->queue, name, a->queues.n);
 	else if (v->is_leased && !has_lease)
-		ret->lost = xasprintf(
-			"the lease of RX queue %s/%u has ended with the pod's interface; delete the pod",
-			name, v->queue);
+		explain_ended_lease(v, name, ret);
 	else if (v->in_sandbox && !steering_is_complete(&a->traffic.rules, &v->flows, v->queue))
 		return explain_missing_rule(r, name, ret, err);
 	else if (traffic_check(&a->traffic, v->queue, &v->flows, &why) < 0)
@@ -90,7 +98,8 @@ int rxqueue_verify(
 	if (!v)
 		return 0;
 	v->in_sandbox = d->alloc->in_sandbox.v;
-	v->is_leased = v->in_sandbox && (v->is_leased || !d->alloc->has_note.v);
+	v->is_leased =
+		v->in_sandbox && (v->is_leased || v->has_netkit || !d->alloc->has_note.v);
 	if (adapter_now_read(ctx, v, &adapter, err) < 0)
 		return -1;
 	return judge_reservation(ctx, v, &adapter, ret, err);

@@ -33,7 +33,8 @@ settings before they are changed. They are restored when the interface is no lon
 claim has a queue of it. Header split is restored as _auto_ if that has the earlier effect.
 
 A queue is reserved for a claim when the claim is prepared. When the pod starts, the kernel
-leases the queue to an interface of the pod: _eth0_, or _podIfName_ of the claim. The claim's
+leases the queue to an interface of the pod: _eth0_, or _podIfName_ of the claim. With
+_rxQueue.netkit_ dmgr-rxqueue creates that interface: see *CLAIM PARAMETERS*. The claim's
 status and the metadata file in the container name that interface, and the queue's number
 there (_rxQueueID_). The lease ends with the interface, and the queue is not free before that. The pod's network namespace
 gets a number on the host (*ip netns list-id*).
@@ -68,7 +69,8 @@ its link, carrier, features or queues, and from Linux 6.17 on of an RSS table. I
 
 A queue is _lost_ while its adapter is missing or down, no longer has that queue, or lacks a rule
 of the claim. When the adapter is back, the queue is taken out of the RSS table and the rules are added
-again. A lease ends with the pod's interface, which the kernel deletes with the adapter; that queue
+again. A lease ends with the pod's interface, which the kernel deletes with the adapter. With
+_rxQueue.netkit_ the interface is created again, and the queue is leased again; otherwise the queue
 stays lost until the pod is deleted.
 
 A queue is _impaired_ while the RSS table, a rule that is not the claim's, or the RSS context of a rule
@@ -169,6 +171,14 @@ queue and a virtual function of one adapter.
 _podIfName_: the interface in the pod that gets the queue; it is not renamed. _requireQueueLease_:
 if _true_, the pod does not start unless the queue is leased. _interfaceSysctlIPv4_ and
 _interfaceSysctlIPv6_ are set on that interface. _vlan_ is refused.
+
+With _rxQueue.netkit: true_ the interface is a netkit device in single mode, by default _rxq0_. It is
+created in the pod, up and without an address, and deleted when the pod ends, which frees the queue at
+once. Claims of the pod for one adapter share a device if they give it the same name; another adapter
+needs another _podIfName_. A netkit device in single mode that already has the name is used, and any
+other interface of that name is an error, also if the name has _%d_. The lease is required: a kernel
+without leases refuses the claim, and with a kernel without netkit or a driver without leases the pod
+does not start.
 
 _rxQueue.podEndpoint_ and _rxQueue.allTraffic_ add an n-tuple rule for each address that the container
 runtime reports for the pod, in the last free location of the table. The rules are deleted when the pod

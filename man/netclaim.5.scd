@@ -329,7 +329,7 @@ _addressPools_, _subnets_
 	The address pools that a device may use, and the subnets of its static addresses. If only one of
 	them is given, the other counts as empty. With either, the device takes no address from a
 	router, and a claim can set its MAC address or GUID only if _parameters_ lists that.
-	The same holds for _rdma_ on a child, also under _vlans_.
+	The same holds for _rdma_ on a child and for _rxQueue.netkit_, also under _vlans_.
 
 _parameters_
 	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_.
@@ -699,7 +699,8 @@ _rxQueue_
 	or the name of a container's port, and _protocol_ is _TCP_ or _UDP_, by default that of the
 	container's port, or TCP. _allTraffic_ steers all packets to these addresses instead. With
 	_requireZeroCopy_ the pod starts only if the node has all that zero-copy receive of io_uring
-	needs.
+	needs. With _netkit: true_ the pod gets a netkit device that leases the queue, named _rxq0_ or
+	_podIfName_, and does not start without the lease.
 
 _bond_
 	Makes the device a member of a bond in the pod; see *Bonds*.
@@ -1121,7 +1122,7 @@ _/var/run/kubernetes.io/dra-device-attributes_:
 It has the format _DeviceMetadata_ of Kubernetes, for which there is a Go package
 (_k8s.io/dynamic-resource-allocation/devicemetadata_): each device with the attributes of its
 ResourceSlice, and in _networkData_ the name, the IP addresses and the MAC address of its
-interface in the pod; for a receive queue, those that the pod's network has given that interface.
+interface in the pod; for a receive queue, those of the interface that leases it.
 When the first container starts the file is complete. After a change it is replaced, and its
 _generation_ increases; a running container keeps the file that it was started with. Devices of
 other drivers for the same request have files of their own.

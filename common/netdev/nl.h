@@ -23,6 +23,7 @@
 
 #define LINK_KIND_SIZE    32
 #define LINK_KIND_VRF     "vrf"
+#define LINK_KIND_NETKIT  "netkit"
 #define LINK_MAC_SIZE     (32 * 3) /* MAX_ADDR_LEN bytes in hex (linux/netdevice.h) */
 #define LINK_ALIAS_SIZE   256      /* IFALIASZ (linux/if.h) */
 #define LINK_PARENT_SIZE  64
@@ -79,6 +80,7 @@ struct link_info {
 	uint16_t vlan;      /* of a VLAN interface; 0: it is none */
 	bool is_8021ad;     /* the tags of a VLAN interface or bridge are not those of 802.1Q */
 	bool filters_vlans; /* of a bridge */
+	bool is_single_netkit; /* a netkit device without a peer */
 	uint16_t ipvlan_mode, ipvlan_flags; /* of ipvlan and ipvtap: IPVLAN_MODE_*, IPVLAN_F_* */
 	char alias[LINK_ALIAS_SIZE];
 	char parent[LINK_PARENT_SIZE]; /* its device on a bus: "0000:01:10.0"; "" if none */
@@ -120,7 +122,7 @@ int nl_init_generic(struct nl *nl, int fd, struct err *err);
 void nl_fini(struct nl *nl);
 #define cleanup_nl __attribute__((cleanup(nl_fini)))
 /* Has a socket of our own namespace read links and addresses in a pod's, which has this number in ours, until
- * nl_look_back(). Needs CAP_NET_ADMIN over it. */
+ * nl_look_back(). nl_link_del() acts there, too. Needs CAP_NET_ADMIN over it. */
 void nl_look_into(struct nl *nl, int netns_id);
 void nl_look_back(struct nl *nl);
 

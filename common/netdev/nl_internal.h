@@ -12,6 +12,12 @@
 
 #include "common/netdev/nl.h"
 
+/* include/uapi/linux/if_link.h of Linux 7.1 */
+#define ATTR_NETKIT_MODE      5
+#define ATTR_NETKIT_PAIRING   10
+#define NETKIT_MODE_L2        0
+#define NETKIT_PAIRING_SINGLE 1
+
 /* Called for each message of an answer. Returns NL_OK. */
 typedef int nl_each_fn(struct nl_msg *msg, void *ctx);
 
@@ -44,7 +50,7 @@ void nl_put(struct nl_msg *msg, int attr, const void *data, size_t len);
 void nl_put_text(struct nl_msg *msg, int attr, const char *text, size_t size);
 void nl_put_u32(struct nl_msg *msg, int attr, uint32_t value);
 struct nlattr *nl_nest(struct nl_msg *msg, int attr);
-/* Adds the namespace that the socket looks into, if it does, as this attribute of a request that reads. */
+/* Adds the namespace that the socket looks into, if it does, as this attribute of a request. */
 void nl_put_netns(const struct nl *nl, struct nl_msg *msg, int attr);
 /* An attribute in a nest, which may be NULL; NULL: it is not there. */
 const struct nlattr *nl_find_in(const struct nlattr *nest, int attr);

@@ -94,6 +94,8 @@ static void read_kind(struct link_info *ret, const struct nlattr *linkinfo)
 		ret->ipvlan_flags = read_short(data, IFLA_IPVLAN_FLAGS);
 	} else if (strcmp(ret->kind, LINK_KIND_VRF) == 0) {
 		ret->vrf_table = nl_u32_or_0(nl_find_in(data, IFLA_VRF_TABLE));
+	} else if (strcmp(ret->kind, LINK_KIND_NETKIT) == 0) {
+		ret->is_single_netkit = nl_u32_or_0(nl_find_in(data, ATTR_NETKIT_PAIRING)) == NETKIT_PAIRING_SINGLE;
 	} else if (strcmp(ret->kind, "vxlan") == 0) { /* it has no IFLA_LINK */
 		ret->lower = nl_u32_or_0(nl_find_in(data, IFLA_VXLAN_LINK));
 	}

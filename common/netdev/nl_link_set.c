@@ -54,6 +54,7 @@ int nl_link_del(struct nl *nl, int ifindex, struct err *err)
 {
 	struct nl_msg *msg = nl_link_request(RTM_DELLINK, 0, ifindex);
 
+	nl_put_netns(nl, msg, IFLA_TARGET_NETNSID);
 	return NL_APPLY(nl, msg, err, "deleting link %d", ifindex);
 }
 

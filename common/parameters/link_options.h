@@ -172,7 +172,9 @@ struct queue_options {
 	struct pod_endpoint *endpoint;
 	struct rec_bool all_traffic;
 	struct rec_bool require_zero_copy;
+	struct rec_bool netkit; /* the manager creates the interface that leases the queue */
 };
+#define NETKIT_DEFAULT_NAME "rxq0"
 extern const struct rec_desc rec_queue_options;
 
 /* What statd knows of a link beyond its claim's parameters. It is stored with them, and no claim can set it. */

@@ -44,6 +44,10 @@ static REC_DESC(rec_endpoint, struct pod_endpoint, "podEndpoint", endpoint_field
 	"a port of the pod");
 
 PARAMETERS_OF(queue_fields){
+	OF_QUEUE("a netkit device that leases the queue",
+		REC_BOOL(struct queue_options, netkit, "netkit", REC_OPTIONAL,
+			"the pod gets a netkit device for the queue, named " NETKIT_DEFAULT_NAME
+			" or podIfName, and starts only with the lease")),
 	OF_QUEUE(NULL,
 		REC_SUB(struct queue_options, endpoint, "podEndpoint", REC_OPTIONAL,
 			struct pod_endpoint, &rec_endpoint,

@@ -179,6 +179,8 @@ int parameters_settle(struct device_config *c, struct err *err)
 	move_address(c, &c->ipv6_address);
 	if (c->bond && !c->pod_if_name)
 		c->pod_if_name = xstrdup(BOND_DEFAULT_NAME);
+	if (config_queue(c)->netkit.v && !c->pod_if_name)
+		c->pod_if_name = xstrdup(NETKIT_DEFAULT_NAME);
 	i = c->interface;
 	if (!i)
 		return 0;

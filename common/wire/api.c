@@ -27,6 +27,7 @@ const char *const ability_names[] = {
 	[ABILITY_UPDATE] = "update",
 	[ABILITY_ANSWERS] = "answers",
 	[ABILITY_INSPECT] = "inspect",
+	[ABILITY_NETKIT] = "netkit",
 	NULL,
 };
 

@@ -320,7 +320,7 @@ struct empty {
 extern const struct rec_desc rec_empty;
 
 /* What a device manager can do beyond that of release 0.2.0. */
-enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_ANSWERS, ABILITY_INSPECT, ABILITY_MAX };
+enum ability { ABILITY_PROBE, ABILITY_BONDS, ABILITY_DRIVERS, ABILITY_SURVEY, ABILITY_VERIFY, ABILITY_UPDATE, ABILITY_ANSWERS, ABILITY_INSPECT, ABILITY_NETKIT, ABILITY_MAX };
 extern const char *const ability_names[];
 
 struct manager_hello {

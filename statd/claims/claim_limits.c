@@ -225,6 +225,18 @@ static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
 }
 
+/* On such a device AF_XDP in zero-copy mode hands frames straight to the adapter, with any address and VLAN. */
+static int check_netkit(const struct pool *pool, const struct limit *limit,
+	const struct limits_use *use, struct err *err)
+{
+	if (!config_queue(use->config)->netkit.v || !strlist_has(use->own, "rxQueue.netkit") ||
+		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"parameters.rxQueue.netkit: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
+		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
+}
+
 int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
@@ -239,7 +251,8 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 	if (check_own(pool, limit, use, err) < 0 ||
 		check_default_pool(pool, limit, use, err) < 0 ||
 		check_hardware_address(pool, limit, use, err) < 0 ||
-		check_shared_rdma(pool, limit, use, err) < 0)
+		check_shared_rdma(pool, limit, use, err) < 0 ||
+		check_netkit(pool, limit, use, err) < 0)
 		return -1;
 	whole.vlan.set |= !use->lacks_class; /* none is VLAN 0 */
 	FOR_EACH_PARAMETER (at, &whole)

@@ -72,9 +72,11 @@ void plan_number_names(const struct tables *tables, struct plan *plan, struct pl
 
 /* --- at the attach ------------------------------------------------------------------------ */
 
+/* The manager of a receive queue has recorded the name at the prepare, and checks no names. */
 bool row_can_renumber(const struct alloc_row *row)
 {
 	return config_name_pattern(row->config) && !row->multus &&
+	       !config_queue(row->config)->netkit.v &&
 	       (!row->sandbox_id || !*row->sandbox_id || row->unfinished.v);
 }
 

@@ -273,13 +273,18 @@ static int check_named_once(const struct plan *plan, size_t at, struct err *err)
 
 /* --- names in the pod --------------------------------------------------------------------- */
 
+static const struct device_config *item_config(const struct plan_item *item)
+{
+	return item->reuse ? item->reuse->config : &item->config;
+}
+
 /* The name that the device will have in the pod. NULL: it has none, or its name is known only
  * after the setup, as for a share, or it is for an interface that the pod has anyway. */
 static const char *item_if_name(const struct tables *tables, const struct plan_item *item)
 {
 	const struct device_row *row;
 
-	if (item->manager && !item->manager->moves_link)
+	if (item->manager && !item->manager->moves_link && !config_queue(item_config(item))->netkit.v)
 		return NULL;
 	if (item->reuse)
 		return row_if_name(item->reuse);
@@ -291,6 +296,20 @@ static const char *item_if_name(const struct tables *tables, const struct plan_i
 	return row && !row->device->allow_multiple.v && !config_driver(&item->config) ? row->device->if_name : NULL;
 }
 
+/* For an item that has the name of another device. Returns 0 unless both are queues with rxQueue.netkit, and 1 if they share the
+ * netkit device, which the kernel allows for queues of one adapter. */
+static int check_shared_netkit(
+	const struct plan_item *item, const struct device_config *other, const char *other_device, struct err *err)
+{
+	if (!config_queue(&item->config)->netkit.v || !config_queue(other)->netkit.v)
+		return 0;
+	if (str_equal(item->result->device, other_device))
+		return 1;
+	return err_set(err, ERR_INVALID,
+		"parameters.podIfName: the pod's netkit device \"%s\" is for queues of %s, and cannot lease one of %s, too: set another podIfName for each adapter",
+		item->config.pod_if_name, other_device, item->result->device);
+}
+
 /* Compares an item that is to be set up with the other items of the claim. Later items that are
  * set up too compare themselves. */
 static int check_name_in_claim(
@@ -300,10 +319,16 @@ static int check_name_in_claim(
 
 	for (size_t i = 0; i < plan->n_items; i++) {
 		const struct plan_item *other = &plan->items[i];
+		int shared;
 
 		if (i == at || (i > at && !other->reuse) ||
 			!str_equal(item_if_name(m->tables, other), name) ||
-			bond_is_same(&plan->items[at].config, other->reuse ? other->reuse->config : &other->config))
+			bond_is_same(&plan->items[at].config, item_config(other)))
+			continue;
+		shared = check_shared_netkit(&plan->items[at], item_config(other), other->result->device, err);
+		if (shared < 0)
+			return -1;
+		if (shared)
 			continue;
 		return err_set(err, ERR_INVALID,
 			"parameters.podIfName: two devices of the claim have the name \"%s\" in the pod, %s and %s: rename one of them",
@@ -312,14 +337,22 @@ static int check_name_in_claim(
 	return 0;
 }
 
-static int check_name_in_pod(const struct making *m, const char *name, struct err *err)
+static int check_name_in_pod(const struct making *m, size_t at, const char *name, struct err *err)
 {
-	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, m->plan->pod_uid)
-		if (strcmp(row->claim_uid, m->claim->metadata->uid) != 0 &&
-			str_equal(row_if_name(row), name) && !row_can_renumber(row))
+	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, m->plan->pod_uid) {
+		int shared;
+
+		if (strcmp(row->claim_uid, m->claim->metadata->uid) == 0 ||
+			!str_equal(row_if_name(row), name) || row_can_renumber(row))
+			continue;
+		shared = check_shared_netkit(&m->plan->items[at], row->config, row->device_name, err);
+		if (shared < 0)
+			return -1;
+		if (!shared)
 			return err_set(err, ERR_CONFLICT,
 				"parameters.podIfName: \"%s\" is already the name of device %s in the same pod (claim %s): rename one of them",
 				name, row->device_name, row->claim_uid);
+	}
 	return 0;
 }
 
@@ -331,7 +364,7 @@ static int check_name(const struct making *m, size_t at, struct err *err)
 		return 0;
 	if (check_name_in_claim(m, at, name, err) < 0)
 		return -1;
-	return check_name_in_pod(m, name, err);
+	return check_name_in_pod(m, at, name, err);
 }
 
 /* --- other devices of the pod ------------------------------------------------------------- */

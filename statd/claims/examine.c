@@ -453,6 +453,15 @@ static bool are_alternatives(const char *a, const char *b)
 	return len == strcspn(b, "/") && strncmp(a, b, len) == 0;
 }
 
+/* Whether two queues are of one adapter is known only when they are allocated. */
+static bool may_share_interface(const struct examined_request *a, const struct examined_request *b)
+{
+	const bool has_netkit = config_queue(&a->config)->netkit.v;
+
+	return has_netkit == config_queue(&b->config)->netkit.v &&
+	       (has_netkit || (a->kind == KIND_QUEUE && b->kind == KIND_QUEUE));
+}
+
 static void examine_pair(
 	const struct examining *x, const struct examined_request *a, const struct examined_request *b)
 {
@@ -464,7 +473,8 @@ static void examine_pair(
 		return;
 	if (bond_is_same(&a->config, &b->config))
 		rc = bond_check_pair(&a->config, &b->config, other, &err);
-	else if (a->config.pod_if_name && !config_is_numbered(&a->config) && str_equal(a->config.pod_if_name, b->config.pod_if_name))
+	else if (a->config.pod_if_name && !config_is_numbered(&a->config) && str_equal(a->config.pod_if_name, b->config.pod_if_name) &&
+		 !may_share_interface(a, b))
 		rc = err_set(&err, ERR_INVALID, "parameters.podIfName: requests %s and %s would both be %s in the pod",
 			b->name, a->name, a->config.pod_if_name);
 	else

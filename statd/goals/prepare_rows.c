@@ -75,6 +75,12 @@ static int check_manager(const struct goal *g, const struct plan_item *item, str
 		return err_set(err, ERR_UNAVAILABLE,
 			"device %s: its manager does not know sourceRoutingOnly: update it to the version of statd",
 			item->result->device);
+	if (!item->reuse && config_queue(&item->config)->netkit.v &&
+		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
+			ABILITY_NETKIT))
+		return err_set(err, ERR_UNAVAILABLE,
+			"device %s: its manager does not know rxQueue.netkit: update it to the version of statd",
+			item->result->device);
 	if (item->reuse || (!config_driver(&item->config) && !item->config.rdma.v) ||
 		peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
 			ABILITY_DRIVERS))

@@ -30,7 +30,8 @@
 #include "common/wire/api.h"
 
 /* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
- * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, and a plain client identifier.
+ * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, a plain client identifier,
+ * and rxQueue.netkit.
  * A record gets the lowest version that it needs. */
 #define RECORD_VERSION            4
 #define RECORD_VERSION_FILTERED   3

@@ -24,9 +24,10 @@ the life goes on to its end, and then the world must be what it was before.
     crash_walk.py --manager guid           with simulated functions that are bound anew for a GUID
     crash_walk.py --manager rxqueue        with receive queues, of which each claim of the pod has one
     crash_walk.py --manager leases         and which the kernel leases to the pod's interface
+    crash_walk.py --manager netkit         or to a netkit device that the manager creates
 
 Needs root. The kernel's links are dummy ones, or ifb where it makes none; with --manager sriov they are
-virtual functions, with leases the queues of a simulated adapter: of both there is one node at a time.
+virtual functions, with leases and netkit the queues of a simulated adapter: of both there is one node at a time.
 """
 import argparse
 import contextlib
@@ -61,7 +62,7 @@ import walk_jobs
 from crash_node import POLL_SECONDS, SETTLE_SECONDS, Lost, Node, wait_for
 from crash_runtime import FakePods, Refused
 
-KINDS = {**managers.KINDS, "vfio": simulated.Bound, "guid": simulated.WithoutGuids}
+KINDS = {**managers.KINDS, "netkit": managers.NetkitRxQueue, "vfio": simulated.Bound, "guid": simulated.WithoutGuids}
 FAULTS = ("kill", "stop")
 STEP_SECONDS = 60  # by then a caller that repeats must have had its way
 TRIES = 5  # to come to a boundary
@@ -368,7 +369,8 @@ class QueueLife(Life):
 
     def _claim(self, name):
         share = self.node.manager.share(self.node.manager.devices[0], str(uuid.uuid4()))
-        return nc.Claim(self.node, name, [share], [nc.opaque({"interfaceSysctlIPv4": {"arp_filter": "1"}})], pod_uid=self.uid)
+        parameters = {"interfaceSysctlIPv4": {"arp_filter": "1"}} | self.node.manager.options
+        return nc.Claim(self.node, name, [share], [nc.opaque(parameters)], pod_uid=self.uid)
 
     def rows(self):
         return {row["ClaimUID"]: row for row in self.node.rows()}
@@ -391,7 +393,7 @@ class QueueLife(Life):
             leased = self.node.manager.leased()
             if leased != known or set(leased) != self.node.manager.reserved:
                 return f"queues {leased} are leased, and the claims say {known}"
-        value = self.sandbox.check("cat", "/proc/sys/net/ipv4/conf/eth0/arp_filter").strip()
+        value = self.sandbox.check("cat", f"/proc/sys/net/ipv4/conf/{self.node.manager.interface}/arp_filter").strip()
         return None if value == "1" else f"arp_filter is {value}"
 
     def refusal(self):
@@ -399,6 +401,8 @@ class QueueLife(Life):
 
     def end(self):
         """Every queue can be had again, also by the one that was refused."""
+        if self.node.manager.leased():
+            raise Lost(f"unprepared, but the queues {self.node.manager.leased()} are leased")
         again = [self.rival, *(self._claim(f"again{n}") for n in range(1, len(self.devices)))]
         self.until_done("prepare after all", lambda: self.try_claims("prepare", *again))
         queues = [row["PreparedDevice"]["physicalQueueID"] for row in self.rows().values()]
@@ -641,7 +645,7 @@ def parse():
                         help="with a real containerd's pods; unless phases are given, attach and detach")
     parser.add_argument("--manager", choices=tuple(KINDS), default="dummy",
                         help="whose devices; sriov: functions of real adapters; ports: a whole port; rxqueue: receive queues; "
-                             "leases: these leased to the pods' interfaces")
+                             "leases: these leased to the pods' interfaces; netkit: leased to a device of the manager")
     parser.add_argument("--list", action="store_true", help="tell the boundaries and end")
     return parser.parse_args()
 

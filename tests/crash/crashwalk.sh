@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # crashwalk.sh [ARGS of crash_walk.py]: the crash walk where there are dummy links, on this machine or
-# else in the test VM; with --manager rxqueue always on this machine; with --manager sriov or leases in VMs, whose
+# else in the test VM; with --manager rxqueue always on this machine; with --manager sriov, leases or netkit in VMs, whose
 # adapters have virtual functions or queues to lease: a VM has one set of them and much to wait for, so several share
 # the walks (NETCLAIM_VMS=4). NETCLAIM_BUILD says which build. All of it takes
 # the better part of an hour in a VM without KVM, and more with virtual functions; --every and --offset take a part,
@@ -12,7 +12,7 @@ tests=$(dirname "$(dirname "$(realpath "$0")")")
 build=$(cd "$tests/.." && realpath "${NETCLAIM_BUILD:-build/release}")
 jobs=3
 needs_adapter=false
-if [[ " $*" = *" --manager"[=\ ]@(sriov|nics|rdma|leases)* ]]; then
+if [[ " $*" = *" --manager"[=\ ]@(sriov|nics|rdma|leases|netkit)* ]]; then
 	needs_adapter=true
 	jobs=1 # there is one set of functions
 fi

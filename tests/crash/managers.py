@@ -395,6 +395,8 @@ class RxQueue(Manager):
     statd_arguments = "--prepare-wait", "0"  # else one too many waits for a queue
     leases = False
     queues = 8
+    interface = "eth0"  # in the pod
+    options = {}  # further parameters of its claims
 
     def __init__(self, count=3):
         self.count = count  # of the queues that are reserved
@@ -489,6 +491,13 @@ class LeasedRxQueue(RxQueue):
         numbers = netdev_queues.leases(self.nic, netdev_queues.LEASE_NETNS_ID)
         labels = {netdev_queues.netns_id(fd): label for label, fd in pods.items()} if numbers else {}
         return {queue: labels.get(number, f"namespace {number}") for queue, number in numbers.items()}
+
+
+class NetkitRxQueue(LeasedRxQueue):
+    """The pods' eth0 is a veth device, and the manager creates the netkit device."""
+    interface = "rxq0"
+    options = {"rxQueue": {"netkit": True}}
+    connect, disconnect = Manager.connect, Manager.disconnect
 
 
 def dummy(kind=Dummy):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The crash walk with receive queues, of which each claim of the pod has one: a sample. On this machine they are only
-reserved; the test VM's kernel leases them. `make crashwalk CRASHWALK_ARGS="--manager rxqueue"` (or `leases`) goes all
+reserved; the test VM's kernel leases them. `make crashwalk CRASHWALK_ARGS="--manager rxqueue"` (or `leases`, `netkit`) goes all
 of it. See crash_walk.py."""
 import os
 
@@ -13,10 +13,11 @@ from rpc_proxy import DOWN, UP, Point
 
 KILLS = int(os.environ.get("NETCLAIM_CRASH_QUEUES", "12"))
 
-# Around the moment when the kernel has leased a queue and nobody has recorded it. In the VM the whole trace takes too long.
+# Around the moment when the kernel has leased a queue and nobody has recorded it, and when the lease ends. In the VM the whole trace takes too long.
 LEASING = (
     Case(Boundary(Point("attach", "dmgr-rxqueue", UP, "response", "device.attach", 1), "before"), "statd", "kill"),
     Case(Boundary(Point("attach", "dmgr-rxqueue", DOWN, "request", "device.attach", 3), "after"), "dmgr-rxqueue", "kill"),
+    Case(Boundary(Point("detach", "dmgr-rxqueue", UP, "response", "device.detach", 1), "before"), "statd", "kill"),
 )
 
 
@@ -48,6 +49,6 @@ def test_nothing_is_lost(walker):
 
 @pytest.mark.in_vm
 @pytest.mark.skipif(not managers.LeasedRxQueue.BUS.exists(), reason="netdevsim could not be built: make vmtest says why")
-@pytest.mark.parametrize("walker", [managers.LeasedRxQueue], indirect=True, ids=["leased"])
+@pytest.mark.parametrize("walker", [managers.LeasedRxQueue, managers.NetkitRxQueue], indirect=True, ids=["leased", "netkit"])
 def test_no_lease_is_lost(walker):
     walk_all(walker, LEASING)

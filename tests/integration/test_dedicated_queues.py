@@ -320,6 +320,30 @@ def test_rule_that_is_added_after_the_prepare(node):
     assert node.attributes()["dedicatedQueues"] is True
 
 
+# --- rxQueue.netkit; tests/vm has a kernel that leases
+
+
+def test_netkit_is_refused_without_leases(node):
+    node.start()
+    message = refusal(node, node.use(HTTP | {"netkit": True}))
+    assert "rxQueue.netkit: this kernel leases no queues" in message or "Lease device" in message
+
+
+def test_netkit_under_limits(node):
+    def refused(parameters, **limit):
+        node.set_spec(pools=[{"name": "queues", "filter": {}, "limits": [limit]}])
+        node.restart("statd")
+        node.wait_serving()
+        message = refusal(node, node.use(parameters))
+        return "not allowed in namespace default" in message
+
+    node.start()
+    netkit = {"netkit": True}
+    assert refused(netkit, subnets=[]) and refused(netkit, final=["rxQueue.netkit"])
+    assert not refused(netkit, subnets=[], parameters=["rxQueue.netkit"])
+    assert not refused(netkit, final=["podIfName"])
+
+
 # --- zero copy
 
 

@@ -168,6 +168,15 @@ def test_mistakes_between_fields(check, configs, field, words):
     assert status == 1 and f": spec.devices.{field}: " in line and words in line
 
 
+def test_queues_may_share_their_netkit_device(check):
+    netkit = {"rxQueue": {"netkit": True}}
+    status, out, _ = check.of(claim(config(netkit), requests=("nic", "other")))
+    assert status == 0 and "in the pod as rxq0, a netkit device that leases the queue" in "".join(out)
+    both = claim(config(netkit), config({"podIfName": "rxq0"}), requests=("nic", "other"))
+    both["spec"]["devices"]["config"][0]["requests"] = ["nic"]
+    assert "would both be rxq0" in check.of(both)[2][0]
+
+
 def test_one_name_for_two_devices(check):
     given = claim(config({"podIfName": "a"}))
     given["spec"]["devices"]["requests"][0]["exactly"]["count"] = 2
