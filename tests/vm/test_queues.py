@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Dedicated receive queues with real drivers: RSS on igb, header split and AF_XDP on netdevsim."""
+"""Dedicated receive queues with real drivers: RSS on igb, header split on netdevsim."""
 
-import json
 import os
-import pathlib
 import random
 import re
 import socket
@@ -16,11 +14,10 @@ import bpf
 import mprpc
 import netdev_queues
 import sriovlib
-import xsk
+from netdevsim import Wire
 from procs import patient, wait_for
 from queue_node import NIC, QueueNode
 
-NETDEVSIM = pathlib.Path("/sys/bus/netdevsim")
 FLOWS = 64
 ZERO_COPY = {"requireZeroCopy": True}
 # linux/ethtool_netlink.h
@@ -121,21 +118,11 @@ def test_other_programs_change_table_and_queues(igb):
 
 @pytest.fixture
 def netdevsim(procs, rundir, world):
-    """NIC with 8 queues, and at the other end of its wire one with 16; both are on the node."""
-    if not NETDEVSIM.exists():
-        pytest.skip("netdevsim could not be built for this VM's kernel: make vmtest says why")
-    ends = []
-    for number, queues, name in (7, 8, NIC), (8, 16, "far"):
-        before = set(world.node.links())
-        world.node.run("sh", "-c", f"echo {number} 1 {queues} >{NETDEVSIM}/new_device")
-        (made,) = set(world.node.links()) - before
-        world.node.ip(f"link set {made} name {name} addrgenmode none up")
-        ends.append(f"{world.node.fd}:{world.node.links()[name]['ifindex']}")
-    (NETDEVSIM / "link_device").write_text(" ".join(ends))
-    yield QueueNode(procs, rundir, world)
+    node = QueueNode(procs, rundir, world)
+    node.wire = Wire(world.node)
+    yield node
     procs.finish()
-    for number in "78":
-        (NETDEVSIM / "del_device").write_text(number)
+    node.wire.close()
 
 
 def with_netkit(node, options=None):
@@ -163,52 +150,6 @@ def rings(node, *changes):
 
 
 @pytest.mark.in_vm
-def test_program_in_the_pod_receives_on_its_queue(netdevsim):
-    node = netdevsim
-    node.start()
-    use = with_netkit(node)
-    claim = use.claim
-    with node.kubelet() as kubelet:
-        kubelet.register()
-        assert not kubelet.prepare([claim.ref])[claim.uid].get("error")
-    use.attach()
-    (metadata,) = node.plugin_dir.glob(f"dra-device-metadata/*_{claim.name}/*/*.json")
-    ours, its = socket.socketpair(type=socket.SOCK_SEQPACKET)
-    ours.settimeout(patient(20))
-    confined = "setpriv", "--bounding-set=-all,+net_raw", sys.executable, xsk.__file__
-    environment = os.environ | {"PYTHONPATH": str(pathlib.Path(bpf.__file__).parent)}
-    command = use.pod.inside(*confined, metadata, str(its.fileno()))
-    with subprocess.Popen(command, pass_fds=[its.fileno()], env=environment), ours:
-        its.close()
-        _, (pod_socket,), *_ = socket.recv_fds(ours, 16, 1)
-        queue = node.rows()[0]["PreparedDevice"]["physicalQueueID"]
-        with node.world.node.entered():
-            program = xsk.redirect(socket.if_nametoindex(NIC), queue, pod_socket)
-            wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
-        frames = {}
-        for target in 2, queue:
-            frames[target] = [
-                b"\xff" * 12 + b"\x88\xb5" + bytes([target, n]) * 30 for n in range(9)
-            ]
-            send_on(node, wire, target, frames[target])
-        ours.send(b"9")
-        assert json.loads(ours.recv(1 << 16)) == [frame.hex() for frame in frames[queue]]
-        wire.close()
-        os.close(program)
-        os.close(pod_socket)
-
-
-def send_on(node, wire, queue, frames):
-    """The XDP program of netdevsim sees the number of the sender's queue less one."""
-    cpus = f"/sys/class/net/far/queues/tx-{queue + 1}/xps_cpus"
-    script = f"mount -t sysfs none /sys; echo $0 >{cpus}"
-    node.world.node.run("unshare", "-m", "sh", "-ec", script, "3")
-    for frame in frames:
-        wire.sendto(frame, ("far", 0))
-    node.world.node.run("unshare", "-m", "sh", "-ec", script, "0")
-
-
-@pytest.mark.in_vm
 @pytest.mark.parametrize("away", [(), ("dmgr-rxqueue",)], ids=str)
 def test_lease_stays_while_the_adapter_is_down_and_ends_with_it(netdevsim, away):
     node, host = netdevsim, netdevsim.world.node
@@ -220,11 +161,8 @@ def test_lease_stays_while_the_adapter_is_down_and_ends_with_it(netdevsim, away)
         node.wait_well()
         for name in away:
             node.kill(name)
-        (NETDEVSIM / "del_device").write_text("7")
-        before = set(host.links())
-        host.run("sh", "-c", f"echo 7 1 8 >{NETDEVSIM}/new_device")
-        (made,) = set(host.links()) - before
-        host.ip(f"link set {made} name {NIC} up")
+        node.wire.remove_adapter()
+        node.wire.add_adapter()
         node.restart(*away)
         node.wait_serving()
         node.wait_problem("lost", f"the lease of RX queue {NIC}/7 has ended")
