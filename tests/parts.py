@@ -103,6 +103,11 @@ PARTS = {
         [[suite("e2e-short", suites.e2e)]],
         ("containerd", "vm", "clients"),
     ),
+    "e2e-queues": Part(
+        "leased receive queues under a real kubelet",
+        [[suite("e2e-queues", suites.e2e, tests=suites.TESTS / "e2e/test_leased_queues.py")]],
+        ("containerd", "vm", "clients"),
+    ),
     "compilers": Part(
         "unit tests of the release build and of arm64; fuzz seeds with clang",
         [
