@@ -87,6 +87,7 @@ struct leasing {
 	struct link_info adapter;
 	struct queue_lease lease;
 	bool has_ended; /* the lease that this sandbox has had */
+	bool is_in_place; /* statd has set the interface's sysctls, which a new one would lack */
 	bool has_made_netkit;
 };
 
@@ -119,6 +120,8 @@ static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *
 
 	if (!l->adapter.up)
 		return err_set(err, ERR_UNAVAILABLE, "its adapter %s is down", l->adapter.name);
+	if (l->is_in_place && !l->lease.ifindex)
+		return err_set(err, ERR_UNAVAILABLE, "the interface was deleted during the attach");
 	rc = netkit_ensure(&at, (unsigned)s->n_queues.v, &l->interface, err);
 	l->has_made_netkit = rc > 0;
 	return rc;
@@ -224,7 +227,7 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	struct rxqueue_state *s = d->state;
-	struct leasing l = {0};
+	struct leasing l = {.is_in_place = a->in_place.v};
 	const int rc = attach(ctx, d, a, ends, &l, ret, err);
 
 	nl_fini(&l.pod);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A pod that receives UDP port 9000 by AF_XDP on a queue of the adapter ens3f0 of node worker-3,
+# A pod that receives UDP port 9000 by AF_XDP on a queue of the adapter ens3f0 of node worker-8,
 # on any pod network. It needs Linux 7.1, an adapter that leases queues, and n-tuple rules
 # (ethtool -K ens3f0 ntuple on): see docs/receive-queues.md.
 #
@@ -10,7 +10,7 @@
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
-  name: worker-3 # the name of the node
+  name: worker-8 # the name of the node
 spec:
   deviceManagerConfigs:
     rxQueue:
@@ -47,7 +47,8 @@ spec:
           exactly:
             deviceClassName: af-xdp.networkdriver.cilium.io
       config:
-        - opaque:
+        - requests: [queue]
+          opaque:
             driver: networkdriver.cilium.io
             parameters:
               rxQueue:
@@ -376,7 +377,7 @@ spec:
         app.kubernetes.io/name: af-xdp-agent
     spec:
       nodeSelector:
-        kubernetes.io/hostname: worker-3 # the nodes that offer queues
+        kubernetes.io/hostname: worker-8 # the nodes that offer queues
       hostNetwork: true
       automountServiceAccountToken: false
       containers:

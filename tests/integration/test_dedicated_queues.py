@@ -323,25 +323,26 @@ def test_rule_that_is_added_after_the_prepare(node):
 # --- rxQueue.netkit; tests/vm has a kernel that leases
 
 
-def test_netkit_is_refused_without_leases(node):
+def test_netkit_is_refused_without_a_lease(node):
+    """The cause depends on this machine's kernel."""
     node.start()
     message = refusal(node, node.use(HTTP | {"netkit": True}))
-    assert "rxQueue.netkit: this kernel leases no queues" in message or "Lease device" in message
+    causes = "this kernel leases no queues", "this kernel has no netkit", "Lease device"
+    assert any(cause in message for cause in causes), message
 
 
 def test_netkit_under_limits(node):
-    def refused(parameters, **limit):
+    def refused(**limit):
         node.set_spec(pools=[{"name": "queues", "filter": {}, "limits": [limit]}])
         node.restart("statd")
         node.wait_serving()
-        message = refusal(node, node.use(parameters))
+        message = refusal(node, node.use({"netkit": True}))
         return "not allowed in namespace default" in message
 
     node.start()
-    netkit = {"netkit": True}
-    assert refused(netkit, subnets=[]) and refused(netkit, final=["rxQueue.netkit"])
-    assert not refused(netkit, subnets=[], parameters=["rxQueue.netkit"])
-    assert not refused(netkit, final=["podIfName"])
+    assert refused(subnets=[]) and refused(final=["rxQueue.netkit"])
+    assert not refused(subnets=[], parameters=["rxQueue.netkit"])
+    assert not refused(final=["podIfName"])
 
 
 # --- zero copy

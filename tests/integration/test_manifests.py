@@ -416,7 +416,7 @@ def _fit(objects):
 def test_example_fits_together(path):
     objects = documents(path)
     [configuration] = of_kind(objects, "CiliumNetworkDriverNodeConfig")
-    assert len(objects) == 3 + len(of_kind(objects, "Pod"))
+    assert len(objects) == 3 + sum(len(of_kind(objects, kind)) for kind in ("Pod", "DaemonSet", "ConfigMap"))
     assert [_fit(objects)] == [pool["name"] for pool in configuration["spec"]["pools"]]
 
 
@@ -425,7 +425,7 @@ def test_examples_can_be_applied_together():
     objects = [found for path in EXAMPLES for found in documents(path)]
     names = [(found["kind"], found["metadata"]["name"]) for found in objects]
     assert sorted(names) == sorted(set(names))
-    assert {container["image"] for pod in of_kind(objects, "Pod") for container in pod["spec"]["containers"]} == {"busybox"}
+    assert {container["image"] for pod in of_kind(objects, "Pod") for container in pod["spec"]["containers"]} == {"busybox", "python:3-slim"}
 
 
 def test_examples_have_every_kind_of_device():

@@ -11,10 +11,10 @@ from procs import ROOT
 PORT = 9000
 
 
-def objects(node="worker-3"):
+def objects(node="worker-8"):
     """By kind. The claim steers nothing, because netdevsim takes no n-tuple rules: the sender
     chooses the queue."""
-    text = (ROOT / "k8s/examples/af-xdp.yaml").read_text().replace("worker-3", node)
+    text = (ROOT / "k8s/examples/af-xdp.yaml").read_text().replace("worker-8", node)
     found = {each["kind"]: each for each in yaml.safe_load_all(text)}
     assert parameters_of(found)["rxQueue"].pop("podEndpoint")["port"] == PORT
     return found

@@ -4,6 +4,7 @@
 
 #include <check.h>
 
+#include "dmgr-rxqueue/rxqueue.h"
 #include "statd/slices/slice_limits.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
@@ -83,6 +84,24 @@ START_TEST(interface_that_is_missing_has_its_own)
 }
 END_TEST
 
+START_TEST(netkit_is_refused_by_a_kernel_without_leases)
+{
+	struct queue_options queue = {.netkit = {true, true}};
+	struct device_config config = {.queue = &queue};
+	struct device_alloc alloc = {.share_id = (char[]){"a"}, .config = &config};
+	struct manager_device d = {.alloc = &alloc};
+	struct rxqueue r = {0};
+	struct device device = {0};
+	struct err err;
+
+	strmap_set(&alloc.consumed_capacity, RXQUEUE_CAPACITY, "1");
+	ck_assert_int_eq(rxqueue_ops.setup(&r, &d, &device, &err), -1);
+	ck_assert_str_eq(err.message, "rxQueue.netkit: " NO_LEASES);
+	ck_assert_uint_eq(r.reservations.n, 0);
+	strmap_fini(&alloc.consumed_capacity);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *s = suite_create("rxqueue_state");
@@ -91,6 +110,7 @@ int main(void)
 	tcase_add_test(c, interface_has_the_attributes_of_its_adapter);
 	tcase_add_test(c, prepared_share_has_them_too);
 	tcase_add_test(c, interface_that_is_missing_has_its_own);
+	tcase_add_test(c, netkit_is_refused_by_a_kernel_without_leases);
 	suite_add_tcase(s, c);
 	return unit_run(s);
 }
