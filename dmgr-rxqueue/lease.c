@@ -69,7 +69,7 @@ static int delete_netkit(struct rxqueue *r, const struct manager_device *d, cons
 	if ((share_find_link(r, d, &adapter, err) < 0 || queues_list(&r->queues, adapter.ifindex, &queues, err) < 0) &&
 		err->kind != ERR_NOT_FOUND)
 		return -1;
-	if (s->queue.v < queues.n)
+	if (queues.leases && s->queue.v < queues.n)
 		at.lease = queues.leases[s->queue.v];
 	rc = netkit_delete(&at, &queues, err);
 	/* another claim of the pod may have lost its lease, and the kernel does not report that */
