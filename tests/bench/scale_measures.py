@@ -7,6 +7,7 @@ import subprocess
 import cluster_measures  # noqa: F401  # isort: skip, it extends the path
 
 import scale_addresses
+import scale_annotation
 import scale_operator
 import scale_scheduler
 import scale_writes
@@ -19,6 +20,7 @@ GROUPS = {
     "exact": scale_addresses.exact,
     "operator": scale_operator.operator,
     "writes": scale_writes.writes,
+    "annotation": scale_annotation.annotation,
 }
 
 
