@@ -215,7 +215,7 @@ int bridge_port_join(struct nl *host, const struct manager_device *d,
 	return nl_link_set_alias_and_up(host, ifindex, alias, err);
 }
 
-/* A port's MTU is never lowered, or the bridge could not rise again with the node's own ports. */
+/* A port's MTU is never lowered, or it would hold the bridge's MTU down when the uplink's rises again. */
 int bridge_port_raise_mtu(struct nl *host, const struct link_info *port,
 	const struct link_info *bridge, struct err *err)
 {

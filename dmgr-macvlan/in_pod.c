@@ -376,7 +376,7 @@ int macvlan_detach(void *ctx, struct manager_device *d, const struct device_atta
 	return link_delete_made(ends->pod, d->mark, &origin, a->if_name, err);
 }
 
-/* It ends with its namespace. A port does not wait for that, since the next pod may have its MAC address. */
+/* A child vanishes with the pod's namespace. A port is deleted now, because the next pod may have its MAC address. */
 int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err)
 {
 	const struct child_state *s = d->state;

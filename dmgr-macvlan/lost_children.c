@@ -308,7 +308,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	}
 }
 
-/* Without a place the attach has not come so far. */
+/* Until the attach has recorded the child's place in the pod, the port need not exist. */
 static int verify_port(struct macvlan *m, struct manager_device *d, struct child *c,
 	struct device_verdict *ret, struct err *err)
 {

@@ -482,7 +482,7 @@ static bool is_configured(const struct macvlan *m, const struct link_report *rep
 	return false;
 }
 
-/* A report does not have this setting. */
+/* The kernel's report of a changed link lacks vlan_filtering, so the bridge is read. */
 static bool stops_filtering(struct macvlan *m, const struct parent *p)
 {
 	cleanup_link_info struct link_info link = {0};

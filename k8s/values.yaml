@@ -65,7 +65,7 @@ names:
 # Pods ask for networks by Multus's annotation k8s.v1.cni.cncf.io/networks; see docs/multus.md.
 multusAnnotation:
   enabled: false
-  besideMultus: false # true while Multus is still installed: it keeps the pods with a network that netclaim does not have
+  besideMultus: false # true while Multus is still installed: it then serves the pods that name a network that netclaim does not have
   networkStatus: true # with enabled: they get the annotation k8s.v1.cni.cncf.io/network-status; see docs/network-status.md
 
 # keeps a second pod that uses a claim Pending, see one-pod.yaml

@@ -159,10 +159,10 @@ has none. A bridge that does not filter passes the tags that a pod sends.
 
 The bridge keeps its MAC address and MTU. The kernel derives both from the ports unless they were set, so:
 
-- A port has the address _fe:ff:ff:ff:ff:ff_, which loses against any other, and the bridge's MTU, whatever the
-  pod's is.
-- Before a bridge without ports gets one, its present address and MTU are set, and no longer follow any port. For
-  that, an MTU other than 1500 is one higher within a single system call.
+- A port has the address _fe:ff:ff:ff:ff:ff_, the highest, so the bridge prefers that of any other port. It has the
+  bridge's MTU, whatever the pod's is.
+- Before a bridge without ports gets one, its present address and MTU are set, and no longer follow any port. To pin
+  an MTU other than 1500, netclaim raises it by one and restores it at once.
 - A bridge whose address is all zeros, as after the loss of its last port, has no devices until it has an address.
 - To raise the MTU under running pods, set it on the bridge too, not only on its uplink. Ports and pods follow.
 

@@ -328,7 +328,7 @@ With *--names* it has the last two and the following. Only the leader counts Ser
 	Writes to the API server that have ended. _object_ is _endpointslice_ or _event_, _result_
 	is _ok_ or _error_.
 
-With *--network-status* it has the two of the process and the following. Only the leader counts pods.
+With *--network-status* it has the two process metrics, and the following. Only the leader counts pods.
 
 *netclaim_network_status_leader* (gauge)
 	1 if this operator is the one that writes.
@@ -343,7 +343,7 @@ With *--network-status* it has the two of the process and the following. Only th
 	Pods whose annotation is being compared or written, or waits for another attempt.
 
 *netclaim_network_status_writes_total*{result} (counter)
-	Writes to pods that have ended. _result_ is _ok_, _error_, or _conflict_ if the pod was changed
+	Completed writes of the annotation. _result_ is _ok_, _error_, or _conflict_ if the pod was changed
 	or deleted meanwhile.
 
 # SIGNALS

@@ -275,7 +275,7 @@ _resourceName_
 	NetworkAttachmentDefinition names it in its annotation _k8s.v1.cni.cncf.io/resourceName_.
 
 _extendedResourceName_
-	That of the pool's DeviceClass, for a pool without _attach: multus_. Its devices get the attributes
+	The extendedResourceName of the pool's DeviceClass. Only for a pool without _attach: multus_. Its devices get the attributes
 	_k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them. Without
 	these, Multus after 4.3 refuses a pod that has this resource in its limits and a
 	NetworkAttachmentDefinition with a _resourceName_.

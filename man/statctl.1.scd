@@ -391,7 +391,7 @@ API server and kubectl in _metadata_.
 The output is checked as a node checks its configuration. A conflict between networks, such as a macvlan
 and an ipvlan on one parent or more than 256 networks, is _incomplete_ at the later definition.
 
-The output has _multusAnnotation: {enabled: true}_ if pods get an IP or MAC address from their annotation:
+The output has _multusAnnotation: {enabled: true, besideMultus: true}_ if pods get an IP or MAC address from their annotation:
 with _static_ without _addresses_, or the capability _ips_ or _mac_. That is a value of the chart. The _spec_
 of a configuration accepts it, but there it has no effect. The chart starts the operator, the DHCP client
 and the caller of IPAM plugins for the networks that need them.

@@ -140,7 +140,7 @@ struct config {
 	uint64_t present; /* its hash */
 	json_t *fields, *guard; /* own_fields_of() the spec, and own_fields_guard() */
 	char *hidden;           /* the names of the fields that the server hides, or NULL */
-	uint64_t told; /* identifies what the last Event said of hidden or unstorable; 0: nothing */
+	uint64_t told; /* identifies the last Event about hidden or unstorable fields; 0: nothing */
 	bool seen;
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,

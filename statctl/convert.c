@@ -105,7 +105,8 @@ static void print_result(struct converter *all)
 		output_tree(
 			format, json_pack("{sO so*}", "networks", networks, "multusAnnotation",
 					all->networks.needs_annotation
-						? json_pack("{sb}", "enabled", true)
+						? json_pack("{sb sb}", "enabled", true,
+							  "besideMultus", true)
 						: NULL));
 	for (size_t i = 0; i < json_array_size(templates); i++) {
 		if (format == OUTPUT_YAML)

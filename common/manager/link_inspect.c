@@ -233,7 +233,7 @@ static int read_inspected_link(
 	return nl_link_get(k->pod, k->request->if_name, ret, err);
 }
 
-/* The bridge takes the answers to such a link, and a guest may have its address by now. */
+/* The pod's bridge receives the answers in place of such a link, and a guest may have its address by now. */
 static bool is_bridged(struct nl *pod, const struct link_info *link)
 {
 	cleanup_link_info struct link_info master = {0};

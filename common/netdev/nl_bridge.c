@@ -118,7 +118,7 @@ int nl_bridge_has_ports(struct nl *nl, const struct link_info *bridge, struct er
 
 /*
  * Only a change marks the MTU as set (br_change_mtu(), net/bridge/br_device.c), so it rises by one and
- * returns. A lower one would cut the links on top of the bridge. Both requests are in one datagram, which the
+ * returns. Lowering it would also lower the links on top of it. Both requests are in one datagram, which the
  * kernel completes even if this process is killed. They have no answer, so the MTU is set once more.
  */
 int nl_bridge_fix_mtu(struct nl *nl, const struct link_info *bridge, struct err *err)

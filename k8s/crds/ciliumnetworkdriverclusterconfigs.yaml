@@ -784,6 +784,9 @@ spec:
                       value of this name turns the annotation on.
                     type: object
                     properties:
+                      besideMultus:
+                        description: Whether Multus is still installed.
+                        type: boolean
                       enabled:
                         description: Whether the networks expect addresses from the pods' annotation.
                         type: boolean

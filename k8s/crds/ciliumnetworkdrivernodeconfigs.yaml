@@ -634,6 +634,9 @@ spec:
                   of this name turns the annotation on.
                 type: object
                 properties:
+                  besideMultus:
+                    description: Whether Multus is still installed.
+                    type: boolean
                   enabled:
                     description: Whether the networks expect addresses from the pods' annotation.
                     type: boolean

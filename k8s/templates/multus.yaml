@@ -56,6 +56,7 @@ spec:
           pool: {{ quote $name }}
           multusDefinitions: {{ toJson $definitions }}
 {{- end }}
+{{- $hasLimit := printf `c.?resources.?limits.orValue({}).exists(name, name.startsWith("%s/") && name.endsWith(".multus"))` $driver }}
 {{- $reading := include "netclaim.readAnnotation" (dict "key" $key "networkOf" $networkOf "maxBytes" $maxBytes) }}
 {{- $isAnnotated := printf `object.metadata.?annotations[?"%s"].orValue("").trim() != "" && !object.spec.?hostNetwork.orValue(false) && !("kubernetes.io/config.mirror" in object.metadata.annotations)` $key }}
 ---
@@ -78,15 +79,20 @@ spec:
     {{- $reading | nindent 4 }}
     - name: isOurs
       expression: variables.networks.size() > 0 && variables.networks.size() <= {{ $maxEntries }} && !("" in variables.networks)
+    {{- /* The policy runs again after another one has changed the pod, which may have put a sidecar first. */}}
+    - name: place
+      expression: object.spec.containers.transformList(i, c, {{ $hasLimit }}, i).first().orValue(0)
+    - name: resources
+      expression: '"/spec/containers/" + string(variables.place) + "/resources/"'
   mutations:
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
           !variables.isOurs ? [] : ["limits", "requests"].map(kind,
-            (has(object.spec.containers[0].resources) && (kind == "limits" ? has(object.spec.containers[0].resources.limits) : has(object.spec.containers[0].resources.requests))
-              ? [] : [JSONPatch{op: "add", path: "/spec/containers/0/resources/" + kind, value: {}}]) +
+            ((kind == "limits" ? object.spec.containers[variables.place].?resources.?limits : object.spec.containers[variables.place].?resources.?requests).hasValue()
+              ? [] : [JSONPatch{op: "add", path: variables.resources + kind, value: {}}]) +
             variables.networks.distinct().map(network, JSONPatch{op: "add",
-              path: "/spec/containers/0/resources/" + kind + "/" + jsonpatch.escapeKey("{{ $driver }}/" + network + ".multus"),
+              path: variables.resources + kind + "/" + jsonpatch.escapeKey("{{ $driver }}/" + network + ".multus"),
               value: string(variables.networks.filter(other, other == network).size())})).flatten()
     - patchType: JSONPatch
       jsonPatch:
@@ -131,7 +137,40 @@ metadata:
 spec:
   policyName: netclaim-annotation
 {{- $bindings := list "netclaim-annotation-stays" }}
-{{- if not $beside }}
+{{- if $beside }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicy
+metadata:
+  name: netclaim-annotation-stays
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods]}
+  matchConditions:
+    {{- /* Multus would attach the networks too when the pod gets a new sandbox. */}}
+    - name: is-applied-again
+      expression: >-
+        "{{ $taken }}" in object.metadata.?annotations.orValue({}) &&
+        object.metadata.annotations[?"{{ $key }}"] == object.metadata.annotations[?"{{ $taken }}"]
+  mutations:
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: '[JSONPatch{op: "remove", path: "/metadata/annotations/" + jsonpatch.escapeKey("{{ $key }}")}]'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  name: netclaim-annotation-stays
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  policyName: netclaim-annotation-stays
+{{- else }}
 {{- $bindings = append $bindings "netclaim-annotation" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -154,9 +193,11 @@ spec:
     - expression: variables.fits
       message: the annotation {{ $key }} is longer than {{ $maxBytes }} bytes
     - expression: variables.networks.size() > 0 || variables.text.matches(r"^\[\s*\]$")
-      message: the annotation {{ $key }} names no network; write "name, namespace/name@interface" or a JSON list of objects with a name
+      message: the annotation {{ $key }} names no network, or is not valid JSON; write "name, namespace/name@interface" or a JSON list of objects with a name
     - expression: variables.networks.size() <= {{ $maxEntries }}
       message: the annotation {{ $key }} has more than {{ $maxEntries }} networks
+    - expression: variables.entries.all(entry, entry[1] != "")
+      message: an entry of the annotation {{ $key }} has no name
     - expression: '!("" in variables.networks)'
       messageExpression: >-
         "the annotation {{ $key }} names " + strings.quote(variables.entries[variables.networks.indexOf("")].join("/").find("^(?s).{0,320}")) +
@@ -180,10 +221,13 @@ spec:
         ["{{ $key }}", "{{ $taken }}"].exists(key,
           object.metadata.?annotations[?key].orValue("") != oldObject.metadata.?annotations[?key].orValue(""))
   validations:
-    {{- /* A pod that Multus has started may lose the annotation, and change it as long as Multus runs. */}}
+    {{- /* Applying a pod's manifest again restores the annotation that was moved. A pod that Multus has started may lose it. */}}
     - expression: >-
-        !object.spec.containers[0].?resources.?limits.orValue({}).exists(name, name.startsWith("{{ $driver }}/") && name.endsWith(".multus"))
-        {{- if not $beside }} && object.metadata.?annotations[?"{{ $key }}"].orValue("") == ""{{ end }}
+        object.spec.containers.exists(c, {{ $hasLimit }})
+        ? "{{ $taken }}" in oldObject.metadata.?annotations.orValue({}) &&
+          object.metadata.?annotations[?"{{ $taken }}"] == oldObject.metadata.annotations[?"{{ $taken }}"] &&
+          object.metadata.annotations[?"{{ $key }}"].orValue("") in ["", string(object.metadata.annotations["{{ $taken }}"])]
+        : {{ $beside | default false }} || object.metadata.?annotations[?"{{ $key }}"].orValue("") == ""
       message: netclaim does not add or remove the networks of an existing pod; change the annotation {{ $key }} in its template, or create the pod again
 {{- range $bindings }}
 ---

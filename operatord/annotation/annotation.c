@@ -71,7 +71,7 @@ static void annotation_on_cancel(void *ctx)
 static void annotation_on_scrape(const void *ctx, struct buf *out)
 {
 	static const struct metric writes = {"netclaim_network_status_writes_total",
-		METRIC_COUNTER, {"result"}, "Writes to pods that have ended."};
+		METRIC_COUNTER, {"result"}, "Completed writes of the annotation."};
 	const struct annotation *a = ctx;
 	const bool is_leader = election_holds(&a->controller.election);
 	const struct annotation_pod *pod;

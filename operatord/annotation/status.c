@@ -285,8 +285,8 @@ static bool put_network(struct buf *out, const struct status_network *network,
 			"gateway", encode_addresses(&network->gateways)));
 }
 
-/* The device for the networks whose interface the claim does not have: the one function without a link. Of several
- * the claim does not say which is for which network, so the result is then a device without data. NULL if there are
+/* A network without an interface is on vfio-pci. Returns the one such function. With several the match is
+ * unknown, so the result is a device without data. NULL if there are
  * too few. */
 static const struct status_device *find_unnamed_device(
 	const struct status_pod *pod, const struct status_claim *claim)

@@ -14,7 +14,7 @@
 
 #define MAX_VLAN        4094
 #define DEFAULT_BRIDGE  "cni0"
-#define BRIDGE_RESOURCE "bridge.network.kubevirt.io/" /* and the name: of nodes that have it */
+#define BRIDGE_RESOURCE "bridge.network.kubevirt.io/" /* followed by the bridge's name */
 
 /* In `parent` these characters would make a pattern. */
 static int check_parent_name(const char *text, struct err *err)
@@ -111,7 +111,7 @@ void convert_bridge(struct section *s)
 	convert_mtu(s);
 	convert_runtime_mac(s);
 	section_drop(s, "isGateway|isDefaultGateway", REMARK_INCOMPLETE,
-		"is left out: let the nodes' own configuration give the bridge the gateway's address and forward packets; add nodeLocal: true to a range, and a default route if the pod needs it");
+		"is left out: let the nodes' own configuration give the bridge the gateway's address and forward packets; add nodeLocal: true to a network with a range, and a default route if the pod needs it");
 	section_drop(s, "ipMasq", REMARK_INCOMPLETE,
 		"is left out: netclaim sets up no NAT, so add it to the nodes' firewall");
 	section_drop(s, "forceAddress|ipMasqBackend", REMARK_NOTE,

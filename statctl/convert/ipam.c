@@ -275,7 +275,7 @@ static void read_static(struct section *ipam)
 	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR) {
 		ipam->c->annotation_has_ips = true;
 		section_remark(ipam, "addresses", REMARK_NOTE,
-			"there are none, so a pod needs \"ips\" in its annotation, which the chart's value multusAnnotation lets netclaim read, or interface.addresses in its claim");
+			"there are none, so give each pod \"ips\" in its annotation (that needs multusAnnotation), or interface.addresses in its claim");
 	}
 	conversion_set_parameter(ipam->c, NULL, "routes", convert_routes(ipam));
 }

@@ -12,7 +12,7 @@
 static const char *why_no_more(const struct address_use *use)
 {
 	if (use->has_hidden_fields)
-		return "the node cannot ask for more while the API server hides fields of its configuration; 'kubectl netclaim status' has the cure";
+		return "the node cannot ask for more while the API server hides fields of its configuration; 'kubectl netclaim status' says what to do";
 	return "the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'";
 }
 

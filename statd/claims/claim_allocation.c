@@ -18,6 +18,8 @@
 
 int plan_item_error(const struct plan_item *item, struct err *err)
 {
+	if (item->entry)
+		return err_wrap(err, "entry %.64s/%.64s of the pod's annotation, device %s", item->entry->namespace, item->entry->name, item->result->device);
 	return err_wrap(err, "request %s, device %s", item->result->request,
 		item->result->device);
 }

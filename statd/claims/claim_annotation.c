@@ -55,6 +55,21 @@ static bool assign(struct plan *plan, const struct own_configs *configs,
 	return false;
 }
 
+/* Multus refuses that, too. */
+static int check_default_routes(const struct selections *all, struct err *err)
+{
+	size_t n_v4 = 0, n_v6 = 0;
+
+	LIST_FOR_EACH (const struct selection, entry, all) {
+		n_v4 += entry->v4_gateway_count;
+		n_v6 += entry->v6_gateway_count;
+	}
+	if (n_v4 > 1 || n_v6 > 1)
+		return err_set(err, ERR_INVALID,
+			"default-route: a pod can have only one gateway of each family");
+	return 0;
+}
+
 static int assign_all(struct plan *plan, const struct own_configs *configs, struct err *err)
 {
 	LIST_FOR_EACH (const struct selection, entry, &plan->annotation) {
@@ -70,7 +85,7 @@ static int assign_all(struct plan *plan, const struct own_configs *configs, stru
 			(strchr(entry->name, '/') ||
 				!assign(plan, configs, entry, entry->name)))
 			return err_set(err, ERR_INVALID,
-				"network %zu (%.128s) has got no device: write its name and namespace plainly, once each, and create the pod again",
+				"network %zu (%.128s) has no device: no network lists this definition any more, or the entry repeats or escapes its name or namespace",
 				number, full_name);
 	}
 	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
@@ -92,7 +107,8 @@ int annotation_assign(struct plan *plan, const struct own_configs *configs, cons
 	if (!is_needed)
 		return 0;
 	plan->lacks_pod = !pod;
-	if (parse(plan, pod, err) == 0 && assign_all(plan, configs, err) == 0)
+	if (parse(plan, pod, err) == 0 && check_default_routes(&plan->annotation, err) == 0 &&
+		assign_all(plan, configs, err) == 0)
 		return 0;
 	str_sanitize(err->message);
 	return err_wrap(err, WHERE);
@@ -147,6 +163,36 @@ static int add_addresses(json_t *to, const struct strlist *ips, bool v6,
 	return 0;
 }
 
+/* The subnet of a DHCP server or a plugin is not known yet. */
+static bool is_on_link(const struct device_config *settings, const struct address_pool *source,
+	const char *gateway)
+{
+	const struct interface_options *options = config_interface(settings);
+
+	if (!*gateway)
+		return false;
+	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
+		if (is_in_subnet(own->address, gateway))
+			return true;
+	return is_in_subnet("fe80::/10", gateway) ||
+	       (options->addresses.n == 0 &&
+		       (!source || source->dhcp || source->ipam || subnet_of(source, gateway)));
+}
+
+/* Whether the network has routes that need an address, and gives none. */
+static bool needs_ips(const struct pool *pool)
+{
+	const struct device_config *c = pool ? pool->parameters : NULL;
+	bool has_gateway = false;
+
+	if (!c || config_has_addresses(c))
+		return false;
+	LIST_FOR_EACH (const struct route_option, route, &c->routes)
+		has_gateway |= route->gateway && !route->on_link.v &&
+			       !is_in_subnet("fe80::/10", route->gateway);
+	return has_gateway || config_routes_by_source(c);
+}
+
 static int read_settings(const struct selection *entry, const struct address_pool *source,
 	struct device_config *ret, struct err *err)
 {
@@ -164,10 +210,10 @@ static int read_settings(const struct selection *entry, const struct address_poo
 	if (parameters_read(parameters, ret, err) != 0)
 		return -1;
 	for (size_t i = 0; i < entry->gateways.n; i++) {
-		if (!*entry->gateways.v[i] || entry->v4_gateway_count > 1 ||
-			entry->v6_gateway_count > 1)
+		if (!is_on_link(ret, source, entry->gateways.v[i]))
 			return err_set(err, ERR_INVALID,
-				"default-route: must have at most one address of each family");
+				"default-route: \"%s\" is in no subnet of the interface",
+				entry->gateways.v[i]);
 		strlist_add(&config_learnt(ret)->default_gateways, entry->gateways.v[i]);
 	}
 	return 0;
@@ -185,13 +231,16 @@ int annotation_apply(struct plan_item *item, const struct pool *pool,
 	rc = read_settings(item->entry, address_pool_of(pool, address_pools), &settings, err);
 	if (!pool || !config_driver(pool->parameters))
 		settings.pod_if_name = xstrdup(item->entry_if_name);
+	if (rc == 0 && item->entry->ips.n == 0 && needs_ips(pool))
+		rc = err_set(err, ERR_INVALID,
+			"network %s gives no addresses: add \"ips\" to the entry", pool->name);
 	if (rc == 0 && strchr(item->entry_if_name, '%'))
 		rc = err_set(err, ERR_INVALID, "interface: \"%s\" has a percent sign",
 			item->entry_if_name);
 	if (rc == 0)
 		rec_merge(&rec_device_config, &item->config, &settings);
 	rec_fini(&rec_device_config, &settings);
-	return rc < 0 ? err_wrap(err, WHERE) : 0;
+	return rc;
 }
 
 void annotation_list(const struct plan_item *item, struct strlist *to)

@@ -54,7 +54,8 @@ static void define_sections(void)
 static RECORD(rec_multus_annotation_value, struct multus_annotation_value, "multusAnnotation", NULL,
 	"the chart's value of this name",
 	REC_BOOL(struct multus_annotation_value, enabled, "enabled", REC_OPTIONAL,
-		"whether the networks expect addresses from the pods' annotation"));
+		"whether the networks expect addresses from the pods' annotation"),
+	REC_BOOL(struct multus_annotation_value, beside_multus, "besideMultus", REC_OPTIONAL, "whether Multus is still installed"));
 
 static int check_cluster_subnet(const char *text, struct err *err)
 {

@@ -28,7 +28,7 @@ struct manager_configs {
 
 /* A value of the chart, which a spec may have so that the output of `statctl convert` is valid as both. */
 struct multus_annotation_value {
-	struct rec_bool enabled;
+	struct rec_bool enabled, beside_multus;
 };
 
 /* spec */

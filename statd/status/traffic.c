@@ -243,7 +243,7 @@ static void on_drops(void *ctx, const struct err *err, const void *result, int *
 			set_problem(at->row,
 				"the pod has removed its filter, which NET_ADMIN permits");
 		else if (at->row->drops->v[DROP_BRIDGED].v)
-			set_problem(at->row,
+			str_replace(&at->row->problem, /* it explains a renamed link, too */
 				"frames of a bridge in the pod were dropped, because its filter cannot examine them");
 	}
 	go_on(t);

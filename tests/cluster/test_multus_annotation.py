@@ -195,7 +195,8 @@ def test_pod_with_a_node_name(pods):
 
 
 def test_what_cannot_be_served_stops_the_pod(pods):
-    pods.install(LAN, BARE)
+    routes = {"routes": [{"destination": "default", "gateway": ROUTER[0]}]}
+    pods.install(LAN, BARE, {"name": "routed", "definitions": ["routed"], "parameters": routes})
     for text, cause in [
         ("lan, lam", f'names "{pods.node.namespace}/lam", which no network'),
         ("other", "/other"),
@@ -205,8 +206,12 @@ def test_what_cannot_be_served_stops_the_pod(pods):
         ([{"name": "lan", "portMappings": [{"hostPort": 80}]}], '"portMappings" is not supported'),
         ([{"name": "bare", "ips": ["10.0.0.1"]}], "needs a length, as in 10.0.0.1/24"),
         ([{"name": "lan", "mac": "ff:ff:ff:ff:ff:ff"}], "hardwareAddr"),
-        ('[{"name": "lan", "name": "bare"}]', "/bare) has got no device"),
+        ('[{"name": "lan", "name": "bare"}]', "/bare) has no device"),
         ('[{"name": "lan"}, {"name": "lan"', "broken at line 1"),
+        ("lan,", "has no name"),
+        ([{"name": "lan", "default-route": ["10.9.0.1"]}], '"10.9.0.1" is in no subnet'),
+        ([{"name": "lan", "default-route": [ROUTER[0]]}] * 2, "only one gateway"),
+        ("routed", 'network routed gives no addresses: add "ips"'),
         ("lan@a, lan@a", 'have the name "a"'),
     ]:
         assert cause in pods.refusal(text), text
@@ -231,18 +236,46 @@ def test_limits_for_tenants_apply(pods):
     assert not any("limit" in note for note in pods.node.status().get("notes", ()))
 
 
-def test_annotation_of_an_existing_pod_stays(pods):
-    def change(annotations):
-        path = f"/api/v1/namespaces/{pods.node.namespace}/pods/{pod['metadata']['name']}?dryRun=All"
-        patch = {"metadata": {"annotations": annotations}}
-        return pods.cluster.api("PATCH", path, patch, content_type=MERGE_PATCH)[1].get(
-            "message", ""
-        )
+def sidecar_policy():
+    """Puts a container first, as Linkerd does. Its name sorts after those of the chart."""
+    proxy = '{"name": "proxy", "image": "localhost/none"}'
+    patch = f'[JSONPatch{{op: "add", path: "/spec/containers/0", value: {proxy}}}]'
+    rule = {
+        "apiGroups": [""],
+        "apiVersions": ["v1"],
+        "operations": ["CREATE"],
+        "resources": ["pods"],
+    }
+    spec = {"matchConstraints": {"resourceRules": [rule]}, "reinvocationPolicy": "Never"}
+    spec["mutations"] = [{"patchType": "JSONPatch", "jsonPatch": {"expression": patch}}]
+    common = {"apiVersion": "admissionregistration.k8s.io/v1", "metadata": {"name": "sidecar"}}
+    return [
+        common | {"kind": "MutatingAdmissionPolicy", "spec": spec},
+        common | {"kind": "MutatingAdmissionPolicyBinding", "spec": {"policyName": "sidecar"}},
+    ]
 
-    pods.install(LAN)
-    pod = pods.admit("lan")
-    wait_for(lambda: "create the pod again" in change({KEY: "lan, lan"}), 30, "the refusal")
-    assert change({KEY: None}) and change({TAKEN: "lan@x"}) and not change({"other": "x"})
+
+@pytest.mark.parametrize("beside", [False, True])
+def test_pod_with_a_sidecar_has_its_network_once_and_keeps_the_annotation(pods, beside):
+    def change(annotations):
+        """Returns the pod's annotations, or None after a refusal."""
+        path = f"/api/v1/namespaces/{pods.node.namespace}/pods/{pods.last['metadata']['name']}"
+        patch = {"metadata": {"annotations": annotations}}
+        code, pod = pods.cluster.api("PATCH", f"{path}?dryRun=All", patch, content_type=MERGE_PATCH)
+        assert code == 200 or "create the pod again" in pod["message"], pod
+        return pod["metadata"]["annotations"] if code == 200 else None
+
+    pods.install(LAN, besideMultus=beside)
+    pods.installed += sidecar_policy()
+    pods.cluster.apply(*sidecar_policy())
+    wait_for(lambda: len(pods.admit("lan", dry=True)["spec"]["containers"]) == 2, 30, "the sidecar")
+    pods.run("lan")
+    assert len(pods.node.rows()) == 1
+
+    own = {TAKEN if beside else KEY: "lan"}
+    wait_for(lambda: not change({KEY: "lan, lan"}), 30, "the refusal")
+    assert not change(dict.fromkeys(own)) and not change({TAKEN: "lan@x"})
+    assert change({KEY: "lan", "other": "x"}) == own | {"other": "x"}
 
 
 def test_beside_multus_each_pod_has_one_owner(pods):

@@ -310,7 +310,8 @@ def test_annotation_is_turned_on_where_addresses_come_from_it():
     needing = {
         case
         for case, (config, _) in COMPLETE_CASES.items()
-        if Converted(definition(config)).values.get("multusAnnotation") == {"enabled": True}
+        if Converted(definition(config)).values.get("multusAnnotation")
+        == {"enabled": True, "besideMultus": True}
     }
     assert needing == {case for case in COMPLETE_CASES if "annotation" in case}
 
