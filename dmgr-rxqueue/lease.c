@@ -54,7 +54,7 @@ int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, 
 	return 0;
 }
 
-/* Deletes the interface of a claim with rxQueue.netkit. A missing adapter has no queues. */
+/* Deletes the interface of a claim with rxQueue.netkit. If the adapter is gone, the device is looked up by name. */
 static int delete_netkit(struct rxqueue *r, const struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err)
 {
@@ -87,7 +87,7 @@ struct leasing {
 	struct link_info adapter;
 	struct queue_lease lease;
 	bool has_ended; /* the lease that this sandbox has had */
-	bool is_in_place; /* statd has set the interface's sysctls, which a new one would lack */
+	bool is_in_place; /* statd has already set the sysctls, so the interface must not be created again now */
 	bool has_made_netkit;
 };
 
@@ -111,7 +111,7 @@ static void describe_pod_interface(
 	nl_look_back(ends->host);
 }
 
-/* An adapter that is down shows no leases, so a repeated attach could not recognize its own. */
+/* Fails while the adapter is down: the kernel then lists no leases, so a repeated attach would not find its own. */
 static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *ends, const char *name,
 	struct leasing *l, struct err *err)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The device has no mark and no record. It is the link of the pod that the kernel names in the lease of the claim's queue,
- * whatever the pod has renamed it to. Without a lease it is the netkit device in single mode that has the claim's name: a
+ * Nothing marks the device as netclaim's, and it is not recorded. It is the link of the pod that the kernel names in the lease of the claim's queue,
+ * whatever the pod has renamed it to. Without a lease it is the netkit device in single mode with the name that the claim asks for: a
  * process was killed before it leased the queue, another claim of the pod has created the device, or the adapter is down and
  * shows no leases. A pod that creates such a device itself gains only the queue that it has claimed.
  *
@@ -45,7 +45,7 @@ int netkit_ensure(const struct netkit_place *at, unsigned n_queues, struct link_
 	}
 	if (err->kind != ERR_NOT_FOUND)
 		return -1;
-	/* one queue stays with the host, and the device's queue 0 is its own: all others fit */
+	/* at most n_queues - 1 queues are leased, and the device's queue 0 takes no lease */
 	if (nl_netkit_add_single(at->host, at->name, at->netns_fd,
 		    MIN(n_queues, NETKIT_MAX_RX_QUEUES), err) < 0)
 		return err->sys == EOPNOTSUPP

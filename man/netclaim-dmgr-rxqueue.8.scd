@@ -172,7 +172,7 @@ _podIfName_: the interface in the pod that gets the queue; it is not renamed. _r
 if _true_, the pod does not start unless the queue is leased. _interfaceSysctlIPv4_ and
 _interfaceSysctlIPv6_ are set on that interface. _vlan_ is refused.
 
-With _rxQueue.netkit: true_ the interface is a netkit device in single mode, by default _rxq0_. It is
+With _rxQueue.netkit: true_ the interface is a netkit device without a peer (single mode), by default _rxq0_. It is
 created in the pod, up and without an address, and deleted when the pod ends, which frees the queue at
 once. Claims of the pod for one adapter share a device if they give it the same name; another adapter
 needs another _podIfName_. A netkit device in single mode that already has the name is used, and any

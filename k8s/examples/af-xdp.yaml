@@ -190,7 +190,7 @@ data:
 
 
     def take_socket(pod, program, adapter):
-        """Returns the adapter's queue. It keeps no descriptor, which would keep the pod alive."""
+        """Returns the adapter's queue. An open descriptor would keep the pod's namespace alive."""
         request, fds, _, _ = socket.recv_fds(pod, 8, 1)
         try:
             if len(request) != 8 or len(fds) != 1:
@@ -218,7 +218,7 @@ data:
         server.listen()
         print(f"the XDP program is on {adapter}")
         waiting = []
-        served = {}  # queue -> its connection, by whose end the pod notices a restart
+        served = {}  # queue -> connection; the pod sees it close when the agent ends
         while True:
             ready, *_ = select.select([*waiting, server], [], [])[0]
             if ready is server:
@@ -348,7 +348,7 @@ data:
 
 
     def main(metadata, path):
-        with open(metadata, encoding="utf-8") as file:  # it has an object for each API version
+        with open(metadata, encoding="utf-8") as file:  # one object for each API version; read the first
             (device,) = json.JSONDecoder().raw_decode(file.read())[0]["requests"][0]["devices"]
         interface = device["networkData"]["interfaceName"]
         while True:

@@ -61,6 +61,18 @@ static size_t find_sent(const struct events *e, const char *uid, enum event_reas
 	return oldest;
 }
 
+/* A device that is lost again is news: otherwise the last Event would say that all is well. The end of that
+ * second problem counts as a repetition, so a link that flaps sends three Events in EVENT_REPEAT_MS. */
+static void forget_problems(struct events *e, const char *uid)
+{
+	for (size_t i = 0; i < EVENT_REMEMBERED; i++) {
+		const enum event_reason reason = e->sent[i].reason;
+
+		if (strcmp(e->sent[i].uid, uid) == 0 && reason != EVENT_NETWORK_RECOVERED && str_equal(reasons[reason].action, "Verify"))
+			e->sent[i].sent_ms = 0;
+	}
+}
+
 bool event_admit(struct events *e, const char *uid, enum event_reason reason, uint64_t now)
 {
 	const uint64_t bucket_ms = (uint64_t)EVENT_BURST * EVENT_REFILL_MS;
@@ -73,6 +85,8 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
 		return false;
 	if (full_ms - now > bucket_ms)
 		return false;
+	if (reason == EVENT_DEVICE_REPAIRED || reason == EVENT_NETWORK_RECOVERED)
+		forget_problems(e, uid);
 	e->full_ms = full_ms;
 	(void)snprintf(e->sent[at].uid, sizeof(e->sent[at].uid), "%s", uid);
 	e->sent[at].reason = reason;

@@ -152,6 +152,7 @@ def test_full_state_directory_is_reported(node):
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64k", "none", node.state_dir], check=True)
     try:
         node.start_networks(NETWORK)
+        wait_for(lambda: "not published" not in str(node.status()["missing"]), 10, "the slices")
         before = node.status()["missing"]
         filler = node.state_dir / "filler"
         subprocess.run(["cp", "/dev/zero", filler], check=False, capture_output=True)

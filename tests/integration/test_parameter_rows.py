@@ -54,6 +54,7 @@ VALUES = {
     "egress": [{"ports": [{"port": 80}]}],
     "driver": "vfio-pci",
     "pool": "lan",
+    "multusDefinitions": ["default/lan"],
     "ipv4Addr": ADDRESS,
     "ipv6Addr": "fd00:8::200/64",
 }
@@ -193,6 +194,7 @@ def test_check_statd_and_manager_agree(adapter_node, kind):
     node.configure(config)
     node.start_daemons("netnsd", MANAGERS[section])
     every = parameters_of(statctl("schema").stdout)
+    del every["multusDefinitions"]  # needs a pod, as in cluster/test_multus_annotation.py
     alone, in_pool = checked(every), checked(every, config)
     assert [path for path in every if not alone[path]["accepted"]] == []
 

@@ -449,6 +449,7 @@ def test_commands(start, server, pool):
         with command(node) as second:
             assert first[0][0] == MAC_OF_WEB and not set(first[0]) & set(second[0])
             assert pool is not NAMING or sorted(host_names(server)) == ["web", "web-2"]
+    wait_for(lambda: not node.rows(), 30, "free devices")  # the first may not have reconnected
     with command(node, program="bash") as again:
         assert again == first
     with command(node, "--name", "web", claims=["nic"]) as service:

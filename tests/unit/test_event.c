@@ -38,6 +38,18 @@ START_TEST(same_thing_is_told_once)
 }
 END_TEST
 
+START_TEST(loss_after_a_repair_is_told)
+{
+	struct events e = {0};
+
+	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_LOST, START));
+	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_REPAIRED, START + 1));
+	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_LOST, START + 2));
+	ck_assert(!event_admit(&e, "uid", EVENT_DEVICE_REPAIRED, START + 3));
+	ck_assert(!event_admit(&e, "uid", EVENT_DEVICE_LOST, START + 4));
+}
+END_TEST
+
 START_TEST(burst_is_bounded_and_fills_again)
 {
 	struct events e = {0};
@@ -72,6 +84,7 @@ int main(void)
 	TCase *tcase = tcase_create("event");
 
 	tcase_add_test(tcase, same_thing_is_told_once);
+	tcase_add_test(tcase, loss_after_a_repair_is_told);
 	tcase_add_test(tcase, burst_is_bounded_and_fills_again);
 	tcase_add_test(tcase, refused_ones_do_not_count);
 	suite_add_tcase(suite, tcase);
