@@ -66,7 +66,7 @@ _spec.multusAttributes_
 	device of Multus. By default the networks with _definitions_ get it, if it has at most 64 bytes.
 
 _spec.multusAnnotation_
-	Accepted, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
+	Accepted with _enabled_ and _besideMultus_, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
 	makes the pods' annotation work, so *statctl check* warns of it in a configuration.
 
 _spec.deviceManagerConfigs_

@@ -144,7 +144,8 @@ static json_t *expected_fields(const json_t *object, const char *type, const jso
 	const json_t *metadata = json_object_get(object, "metadata");
 	const json_t *condition = find_condition(json_object_get(object, "status"), type);
 	json_t *listed = json_object_get(condition, CONDITION_FIELDS);
-	json_t *fields = known ? json_deep_copy(known) : json_object();
+	/* a backup may bring another spec with the same generation, but then also the list for it */
+	json_t *fields = known && !listed ? json_deep_copy(known) : json_object();
 
 	if (!listed)
 		add_managed(metadata, type, fields);

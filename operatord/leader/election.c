@@ -66,9 +66,11 @@ static void hold(struct election *e)
 	const uint64_t now = clock_ms();
 
 	e->until_ms = e->sent_ms + HOLD_PART(e->duration_ms);
-	e->held = e->until_ms > now;
-	if (!e->held)
+	if (e->until_ms <= now) {
+		lose(e, "the answer to its renewal came too late");
 		return;
+	}
+	e->held = true;
 	(void)uv_timer_start(&e->expiry, on_expiry, e->until_ms - now, 0);
 	if (was_held)
 		return;

@@ -31,6 +31,7 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 	const char *if_name = plan_if_name(&item->config, candidate->device);
 	int rc = check_pool(pool, &item->config, candidate->subject, err);
 
+	strlist_fini(&item->config.definitions);
 	rc = rc != 0 ? rc : plan_settle_access(pool, item, candidate->device, err);
 	rc = rc != 0 ? rc : manager_fit(item->manager, candidate, &item->config, err);
 	if (rc != 0)

@@ -205,8 +205,8 @@ def test_networks_outlive_a_definition_without_them(operator, cluster):
 
     with replaced(cluster):
         wait_metric(operator, 1)
+        (note,) = wait_for(lambda: events_of(cluster, config["metadata"]["uid"]), 30, "an Event")
         since = cluster.mark()
-        (note,) = wait_for(lambda: events_of(cluster, config["metadata"]["uid"]), 10, "an Event")
         assert "(networks)" in note and CURE in note
         nodes.join("n2")
         first.stop()

@@ -109,7 +109,8 @@ def test_network_status_comes_with_the_annotation():
     own = by_name(objects_in(run("kustomize", "build", K8S / "network-status")))
 
     def part(values):
-        return {key: found for key, found in rendered("--set", values).items() if key[1] == "netclaim-network-status"}
+        network = "networks[0].name=lan,networks[0].definitions={lan}"
+        return {key: found for key, found in rendered("--set", values, "--set", network).items() if key[1] == "netclaim-network-status"}
 
     assert part("multusAnnotation.enabled=true") == own
     assert part("multusAnnotation.enabled=true,multusAnnotation.networkStatus=null") == own

@@ -89,9 +89,12 @@ static void tell_ledger(void)
 
 static void tell_config(void)
 {
+	static int generation;
+
 	tell(SOURCE_CONFIGS, true, "all",
-		json_pack("{s{} s{s{s{ss}} sO}}", "metadata", "spec", "nodeSelector",
-			"matchLabels", "selected", "yes", "spec", t.spec));
+		json_pack("{s{si} s{s{s{ss}} sO}}", "metadata", "generation", ++generation,
+			"spec", "nodeSelector", "matchLabels", "selected", "yes", "spec",
+			t.spec));
 }
 
 /* A new operator, which knows nothing but what the server has. */
