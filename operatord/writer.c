@@ -265,7 +265,8 @@ static void tell_hidden_fields(struct writer *w, struct config *c)
 	if (!c->told || c->told == told)
 		return;
 	why = c->hidden ? own_fields_explain(CLUSTER_KIND, c->name, c->hidden) : status_explain_unstorable(c);
-	event.note = note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
+	note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
+	event.note = note;
 	(void)event_send(w->kube, &event, NULL, NULL);
 }
 

@@ -90,7 +90,7 @@ static void on_due(struct retry *retry)
 static bool is_of_spare(const struct statd *s, const struct table_change *change)
 {
 	const struct alloc_row *row = change->new_rec ? change->new_rec : change->old_rec;
-	const struct device_row *device = change->op == TABLE_UPDATE ? NULL : device_row_get(&s->tables, row->device_name);
+	const struct device_row *device = !row || change->op == TABLE_UPDATE ? NULL : device_row_get(&s->tables, row->device_name);
 
 	return device && device->device->form.v == FORM_SPARE;
 }

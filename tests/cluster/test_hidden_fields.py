@@ -11,7 +11,6 @@ import yaml
 import faults
 import other_crds
 import releases
-import test_operator
 from cluster_netclaim import CONFIGS as NODE_CONFIGS
 from cluster_netclaim import DUMMY, ClusterNetclaim
 from controlplane import MERGE_PATCH, free_port
@@ -29,7 +28,10 @@ LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.240-192.16
 CURE = "kubectl apply --server-side --force-conflicts -f k8s/crds"
 CHANGES = [other_crds.as_cilium, other_crds.with_plain_pools]
 
-operator = test_operator.netclaim
+
+@pytest.fixture
+def operator(played):
+    return played.operator
 
 
 def events_of(cluster, uid):
@@ -38,7 +40,7 @@ def events_of(cluster, uid):
     return [e["note"] for e in own if "hides fields" in e["note"]]
 
 
-class Node(ClusterNetclaim):
+class Watched(ClusterNetclaim):
     """statd alone. Its log shows each configuration that it takes."""
 
     def __init__(self, procs, rundir, cluster, pools=GUARDED, server=None):
@@ -88,7 +90,7 @@ class Node(ClusterNetclaim):
 def test_node_keeps_its_configuration_over_a_restart_and_waits_after_a_boot(
     procs, rundir, cluster, change
 ):
-    node = Node(procs, rundir, cluster)
+    node = Watched(procs, rundir, cluster)
     node.wait_recorded()
     assert node.metric() == "0"
     with replaced(cluster, change, [NODE_CRD]):
@@ -123,7 +125,7 @@ def test_node_without_a_list_in_the_status_goes_by_the_generation(procs, rundir,
     try:
         with replaced(cluster, paths=[NODE_CRD]):
             pass  # the server now serves the older CRD
-        node = Node(procs, rundir, cluster)
+        node = Watched(procs, rundir, cluster)
         wait_for(node.conditions, 30, "a status")
         with replaced(cluster, paths=[NODE_CRD]):
             node.wait_hidden()
@@ -137,7 +139,7 @@ def test_node_without_a_list_in_the_status_goes_by_the_generation(procs, rundir,
 
 
 def test_erased_field_stays_in_use_until_the_configuration_is_applied_again(procs, rundir, cluster):
-    node = Node(procs, rundir, cluster)
+    node = Watched(procs, rundir, cluster)
     node.wait_recorded()
     with replaced(cluster, paths=[NODE_CRD]):
         node.wait_hidden()
@@ -152,7 +154,7 @@ def test_erased_field_stays_in_use_until_the_configuration_is_applied_again(proc
 
 def test_user_can_remove_a_field(procs, rundir, cluster):
     """Also while statd is away, when the status still lists the field."""
-    node = Node(procs, rundir, cluster)
+    node = Watched(procs, rundir, cluster)
     node.wait_recorded()
     node.statd.kill()
     node.patch_config({"pools": PLAIN})
@@ -168,7 +170,7 @@ def test_status_that_is_under_way_erases_nothing(procs, rundir, cluster, proxy):
     """The write is made for netclaim's CRD, and arrives under the other one."""
     path = r"/ciliumnetworkdrivernodeconfigs/[^/]+/status"
     hold = proxy.rule("PATCH", path, faults.delay())
-    node = Node(procs, rundir, cluster, server=proxy.url)
+    node = Watched(procs, rundir, cluster, server=proxy.url)
     hold.wait()
     with replaced(cluster, other_crds.with_plain_pools, [NODE_CRD]):
         hold.release()

@@ -68,8 +68,7 @@ class Annotated:
     def remove(self):
         for found in self.installed:
             group, kind = found["apiVersion"], found["kind"].lower()
-            plural = kind.replace("policy", "policie") if kind.endswith("y") else kind
-            plural += "es" if kind.endswith("s") else "s"
+            plural = {"y": f"{kind[:-1]}ies", "s": f"{kind}es"}.get(kind[-1], f"{kind}s")
             self.cluster.ok("DELETE", f"/apis/{group}/{plural}/{found['metadata']['name']}")
         wait_for(lambda: "spec" in self.admit("none", dry=True), 30, "the end of the policies")
 

@@ -3,7 +3,6 @@
 
 import pytest
 
-import netclaim as nc
 from adapter_node import ADDRESS, PEER
 from procs import wait_for
 from world import reaches
@@ -61,19 +60,6 @@ def test_nic_stays_in_its_pool(node, by):
         use.attach()  # as nrihookd does
         assert list(node.offered()) == [nic.device]
     wait_offered(node, lambda: [nic])
-
-
-def test_functions_of_unlisted_adapters_are_left_alone(node):
-    listed, other = (node.simulation.add("ice", name, count=2) for name in ("port0", "port1"))
-    node.start(ifaces=[{"ifName": "port0"}])
-    wait_offered(node, lambda: listed.functions + other.functions)
-    with node.use(other.functions[0], {"podIfName": "net1"}) as use:
-        sriov = {"enabled": True, "ifaces": [{"ifName": "port0"}], "onlyIfaces": True}
-        pool = {"name": "lan", "filter": {"deviceManagers": ["sr-iov"]}}
-        node.reconfigure(nc.config({"sriov": sriov}, [pool]))
-        wait_offered(node, lambda: listed.functions + other.functions[:1])
-        assert "net1" in use.pod.links()
-    wait_offered(node, lambda: listed.functions)
 
 
 def test_functions_of_unlisted_adapters_are_left_alone(node):
