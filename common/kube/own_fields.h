@@ -5,7 +5,7 @@
  * netclaim shares its CRDs with Cilium, whose operator may replace them. The API server then hides the fields
  * that only netclaim has, and the next write of an object erases them. That must not pass for a change by the user.
  *
- * So whoever writes the status lists these fields of the spec in one of its conditions. Cilium's CRD hides that
+ * So statd and the operator list these fields of the spec in a condition of the status. Cilium's CRD hides that
  * list, too, but its keys stay readable in metadata.managedFields, which belongs to no CRD.
  *
  * A list of fields is an object whose keys are paths without indexes: {"networks": true, "pools.ingress": true}.
