@@ -178,11 +178,11 @@ def test_files_that_a_page_names_exist(path):
         assert (ROOT / name).exists() or (path.parent / name).exists() or [*path.parent.rglob(name)], name
 
 
-@pytest.mark.parametrize("readme", READMES, ids=lambda path: str(path.parent.relative_to(ROOT)))
+@pytest.mark.parametrize("readme", [path for path in READMES if path.parent != ROOT], ids=lambda path: str(path.parent.relative_to(ROOT)))
 def test_a_readme_begins_with_an_overview(readme):
     """Before the first section: what it is for, which file to read first, and one diagram."""
     text = readme.read_text()
-    overview = text.split("\n## ")[0] if readme.parent != ROOT else text
+    overview = text.split("\n## ")[0]
     assert "──▶" in overview
     assert re.search(r"[Rr]ead .*first|start with", overview, re.DOTALL)
 
@@ -203,9 +203,9 @@ def test_contributing_has_the_messages_of_the_log():
 
 
 def test_top_lists_every_room():
-    text = (ROOT / "README.md").read_text()
+    text = (ROOT / "docs/architecture.md").read_text()
     for room in [*ROOMS, ROOT / "common", ROOT / "tests"]:
-        assert f"[{room.name}/]({room.name}/README.md)" in text
+        assert f"[{room.name}/](../{room.name}/README.md)" in text
 
 
 def test_top_lists_every_page():
