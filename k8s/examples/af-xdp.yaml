@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-# A pod that receives UDP port 9000 by AF_XDP on a queue of the adapter ens3f0 of node worker-8,
-# on any pod network. It needs Linux 7.1, an adapter that leases queues, and n-tuple rules
-# (ethtool -K ens3f0 ntuple on): see docs/receive-queues.md.
+# A pod receives UDP port 9000 by AF_XDP, on a receive queue of its own. Any pod network will do.
+# Replace worker-8 with your node, and ens3f0 with your NIC. The node needs Linux 7.1, a NIC driver
+# that can lease queues, and n-tuple rules (ethtool -K ens3f0 ntuple on).
+# See docs/receive-queues.md.
 #
 #   kubectl logs -f af-xdp-receiver
 #   echo hello | nc -u POD-ADDRESS 9000     # on another node
@@ -17,7 +18,7 @@ spec:
       enabled: true
       ifaces:
         - ifName: ens3f0
-          count: 1 # one for each pod
+          count: 1 # one queue for each pod
   pools:
     - name: af-xdp
       filter:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers virtual functions of two adapters on node worker-7. The pod gets one of each as the bond net1, which has an
-# address of the pool. Its traffic goes on if either port fails.
+# Gives a pod the bond net1, which consists of two VFs of different NICs. See docs/bonds.md.
+# The pod's traffic continues if either port fails. The configuration is in the long form.
+# Replace worker-7 with your node, ens1f0 and ens2f0 with your PFs, and the subnet with yours.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
@@ -21,7 +22,7 @@ spec:
           - sr-iov
   addressPools:
     - name: redundant
-      ranges: # of the adapters' network; each node needs a range of its own
+      ranges: # each node needs a different range
         - subnet: 10.9.0.0/24
           rangeStart: 10.9.0.10
           rangeEnd: 10.9.0.29

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers 40 macvlan interfaces on eth0 of every node, with one range of the LAN for all of them, which the operator
-# divides. A Deployment has two pods with an interface net1 each, spread over the nodes. Put in your LAN's
-# subnet and router, and a range that its DHCP server does not give out.
+# Offers 40 macvlan interfaces on eth0 of every node. The configuration is in the long form, and
+# needs netclaim's operator, which divides the address range among the nodes.
+# The Deployment runs two pods on different nodes. Each pod gets an interface named net1.
+# Put in your LAN's subnet and router, and a range that your DHCP server does not use.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:

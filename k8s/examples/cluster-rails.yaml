@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# Nodes with eight GPUs and eight RoCE adapters, one for each rail (docs/rdma.md). Each replica gets the GPUs of one node, and
-# beside each GPU a VF with its RDMA device, as rail1 to rail8. The operator divides each rail's subnet among the nodes.
-# Put in the names of your adapters, your subnets, and the DeviceClass of your GPUs.
+# For nodes with eight GPUs and eight RoCE NICs, one NIC for each rail. See docs/rdma.md.
+# Each replica gets all GPUs of one node. For each GPU it gets a nearby VF with its RDMA device.
+# The VFs are named rail1 to rail8. netclaim's operator divides each range among the nodes.
+# Put in the names of your NICs, your subnets, and the DeviceClass of your GPUs.
+# Give the nodes the label example.com/rails=8.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:
@@ -39,7 +41,7 @@ metadata:
 spec:
   spec:
     devices:
-      requests: # their order numbers the interfaces
+      requests: # the interfaces are numbered in this order
         - name: rail1
           exactly:
             deviceClassName: rails.networkdriver.cilium.io

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers two dummy interfaces on each node with the label netclaim.example/try-out. The operator creates
-# the CiliumNetworkDriverNodeConfig of each of these nodes.
+# Offers two dummy interfaces on each node that has the label netclaim.example/try-out=true.
+# netclaim's operator creates a CiliumNetworkDriverNodeConfig for each of these nodes.
+# Dummy interfaces can be configured only in the long form.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:

@@ -1,27 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-# Binds a virtual function of ens2f0 to vfio-pci for a claim (docs/dpdk.md). The pod shows what DPDK would get.
+# Gives a pod a VF that is bound to vfio-pci, in VLAN 42. See docs/dpdk.md.
+# Replace worker-4 with your node, and ens2f0 with the interface of the PF.
+# The command "kubectl logs with-vfio" shows the device files, the PCI address and the limit for
+# locked memory that a DPDK application gets.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-4 # the name of the node
 spec:
-  deviceManagerConfigs:
-    sriov:
-      enabled: true
-      ifaces:
-        - ifName: ens2f0
-          vfCount: 8
-  pools:
+  networks:
     - name: dpdk
-      driver: vfio-pci
-      resourceName: example.com/dpdk
+      type: sriov
+      parent: ens2f0
+      count: 8
+      resourceName: example.com/dpdk # names the variable PCIDEVICE_EXAMPLE_COM_DPDK
       memlockLimit: 2Gi
-      filter:
-        deviceManagers:
-          - sr-iov
-        pfNames:
-          - ens2f0
+      parameters:
+        driver: vfio-pci
 ---
+# The chart creates the DeviceClass of a network. Without the chart, you create it yourself.
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
@@ -32,6 +29,11 @@ spec:
         expression: >-
           device.driver == "networkdriver.cilium.io" &&
           device.attributes["networkdriver.cilium.io"].pool == "dpdk"
+  config:
+    - opaque:
+        driver: networkdriver.cilium.io
+        parameters:
+          pool: dpdk
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers two dummy interfaces on node worker-1; the pod gets one of them, named net1. It carries no packets.
+# Gives a pod a dummy interface named net1, which carries no packets. The node offers two.
+# Replace worker-1 with your node. Dummy interfaces can be configured only in the long form.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

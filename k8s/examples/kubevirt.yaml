@@ -1,25 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
-# A virtual function for one virtual machine (docs/kubevirt.md). The pod shows what KubeVirt's launcher would get.
+# Prepares a VF for one virtual machine of KubeVirt. See docs/kubevirt.md.
+# Replace worker-5 with your node, and ens2f0 with the interface of the PF.
+# The command "kubectl logs like-a-launcher" shows the files that KubeVirt's launcher pod gets.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-5 # the name of the node
 spec:
-  deviceManagerConfigs:
-    sriov:
-      enabled: true
-      ifaces:
-        - ifName: ens2f0
-          vfCount: 8
-  pools:
+  networks:
     - name: machines
-      driver: vfio-pci
-      filter:
-        deviceManagers:
-          - sr-iov
-        pfNames:
-          - ens2f0
+      type: sriov
+      parent: ens2f0
+      count: 8
+      vlan: 42
+      parameters:
+        driver: vfio-pci
 ---
+# The chart creates the DeviceClass of a network. Without the chart, you create it yourself.
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
@@ -30,6 +27,11 @@ spec:
         expression: >-
           device.driver == "networkdriver.cilium.io" &&
           device.attributes["networkdriver.cilium.io"].pool == "machines"
+  config:
+    - opaque:
+        driver: networkdriver.cilium.io
+        parameters:
+          pool: machines
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
@@ -48,10 +50,9 @@ spec:
           opaque:
             driver: networkdriver.cilium.io
             parameters:
-              vlan: 42
               vf:
                 spoofChk: true
-                mac: "02:00:00:00:00:01"
+                mac: "02:00:00:00:00:01" # so only one machine at a time may use this template
 ---
 apiVersion: v1
 kind: Pod

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers eight macvlan interfaces on eth0 of one node. Two pods get one each, named net1, with an address of the
-# LAN. It needs no special hardware, and eth0 can be the node's uplink. Put in your LAN's subnet and router, and a
-# range that its DHCP server does not give out and no other node has.
+# Gives two pods a macvlan interface each, named net1, with an address of the LAN. It needs no
+# special hardware, and the parent interface can be the node's uplink.
+# The configuration is in the long form, which is the form of the Cilium Network Driver.
+# Put in your node, and your LAN's subnet and router. Choose a range that neither your DHCP server
+# nor another node uses.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

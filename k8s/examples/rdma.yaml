@@ -1,32 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-# Virtual functions of ens2f0 with their RDMA devices (docs/rdma.md). The pod shows its files and its GID index.
+# Gives a pod a VF and the VF's RDMA device. See docs/rdma.md.
+# Replace worker-6 with your node, ens2f0 with the interface of the PF, and the subnet with yours.
+# The command "kubectl logs with-rdma" shows the pod's device files and its GID index.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-6 # the name of the node
 spec:
-  deviceManagerConfigs:
-    sriov:
-      enabled: true
-      ifaces:
-        - ifName: ens2f0
-          vfCount: 8
-  pools:
+  networks:
     - name: rdma
-      rdma: true
+      type: sriov
+      parent: ens2f0
+      count: 8
+      subnet: 10.30.0.0/24
+      range: 10.30.0.10-10.30.0.29 # each node needs a different range
       memlockLimit: unlimited
-      filter:
-        deviceManagers:
-          - sr-iov
-        pfNames:
-          - ens2f0
-  addressPools:
-    - name: rdma
-      ranges: # of the adapter's network; each node needs a range of its own
-        - subnet: 10.30.0.0/24
-          rangeStart: 10.30.0.10
-          rangeEnd: 10.30.0.29
+      parameters:
+        rdma: true
 ---
+# The chart creates the DeviceClass of a network. Without the chart, you create it yourself.
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
@@ -37,6 +29,11 @@ spec:
         expression: >-
           device.driver == "networkdriver.cilium.io" &&
           device.attributes["networkdriver.cilium.io"].pool == "rdma"
+  config:
+    - opaque:
+        driver: networkdriver.cilium.io
+        parameters:
+          pool: rdma
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
@@ -56,8 +53,6 @@ spec:
             driver: networkdriver.cilium.io
             parameters:
               podIfName: rdma0
-              interface:
-                addressPool: rdma
 ---
 apiVersion: v1
 kind: Pod

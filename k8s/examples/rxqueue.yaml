@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers three receive queues of the adapter ens3f0 on node worker-3, which must be up and have at least four active
-# queues. The queues are the capacity of one device, named ens3f0, which several pods share: each gets one queue for
-# its eth0. Needs the feature gate DRAConsumableCapacity of Kubernetes, which is on by default from 1.36 on.
+# Reserves a receive queue for a pod's eth0. See docs/receive-queues.md.
+# Replace worker-3 with your node, and ens3f0 with your NIC. The node offers three queues, so the
+# NIC must be up and have at least four active queues.
+# The cluster needs the feature gate DRAConsumableCapacity, which is on by default from Kubernetes
+# 1.36 on. Receive queues can be configured only in the long form.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

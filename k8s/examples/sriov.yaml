@@ -1,24 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-# Offers eight virtual functions of the adapter ens2f0 on node worker-2. The pod gets one, named data0, in VLAN 42.
+# Gives a pod an SR-IOV VF in VLAN 42, under the name data0. The node offers eight VFs.
+# Replace worker-2 with your node, and ens2f0 with the interface of the PF.
+# The command "kubectl logs with-vf" shows the pod's interface.
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-2 # the name of the node
 spec:
-  deviceManagerConfigs:
-    sriov:
-      enabled: true
-      ifaces:
-        - ifName: ens2f0
-          vfCount: 8
-  pools:
+  networks:
     - name: data-plane
-      filter:
-        deviceManagers:
-          - sr-iov
-        pfNames:
-          - ens2f0
+      type: sriov
+      parent: ens2f0
+      count: 8
+      vlan: 42
 ---
+# The chart creates the DeviceClass of a network. Without the chart, you create it yourself.
 apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
@@ -29,6 +25,11 @@ spec:
         expression: >-
           device.driver == "networkdriver.cilium.io" &&
           device.attributes["networkdriver.cilium.io"].pool == "data-plane"
+  config:
+    - opaque:
+        driver: networkdriver.cilium.io
+        parameters:
+          pool: data-plane
 ---
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
@@ -48,7 +49,6 @@ spec:
             driver: networkdriver.cilium.io
             parameters:
               podIfName: data0
-              vlan: 42
               interfaceSysctlIPv4:
                 rp_filter: "2"
 ---

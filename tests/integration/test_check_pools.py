@@ -12,6 +12,12 @@ from procs import BUILD, ROOT
 
 POOL, NAME = "addressPool: lan", "podIfName: net1"
 SYSCTL = '              interfaceSysctlIPv4:\n                rp_filter: "2"\n'
+# Turns the network of dpdk.yaml into a pool with the field driver.
+DPDK_AS_POOL = [
+    ("networks:", "deviceManagerConfigs: {sriov: {enabled: true}}\n  pools:"),
+    ("type: sriov\n      parent: ens2f0\n      count: 8", "filter: {}"),
+    ("parameters:\n        driver:", "driver:"),
+]
 
 
 def check(text, *options):
@@ -42,7 +48,7 @@ CERTAIN = {
     "vf-of-a-macvlan": ("macvlan", [beside(NAME, "vf: {trust: true}")], "vf: is for VFs", 1),
     "address-in-a-vfio-pool": (
         "dpdk",
-        [beside("vlan: 42", "ipv4Addr: 10.0.0.2/24")],
+        [*DPDK_AS_POOL, beside("vlan: 42", "ipv4Addr: 10.0.0.2/24")],
         "without an interface",
         1,
     ),

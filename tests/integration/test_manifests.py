@@ -430,7 +430,8 @@ def test_example_fits_together(path):
     objects = documents(path)
     [configuration] = of_kind(objects, "CiliumNetworkDriverNodeConfig")
     assert len(objects) == 3 + sum(len(of_kind(objects, kind)) for kind in ("Pod", "DaemonSet", "ConfigMap"))
-    assert [_fit(objects)] == [pool["name"] for pool in configuration["spec"]["pools"]]
+    spec = configuration["spec"]
+    assert [_fit(objects)] == [pool["name"] for pool in spec.get("networks") or spec["pools"]]
 
 
 def test_examples_can_be_applied_together():
@@ -445,7 +446,7 @@ def test_examples_have_every_kind_of_device():
     managers = set()
     for path in EXAMPLES:
         for found in of_kind(documents(path), "CiliumNetworkDriverNodeConfig"):
-            managers |= set(found["spec"]["deviceManagerConfigs"])
+            managers |= set(found["spec"].get("deviceManagerConfigs", ()))
     assert managers == set(spec_of(NODE_CONFIGS)["properties"]["deviceManagerConfigs"]["properties"]) - NOT_OURS
 
 
