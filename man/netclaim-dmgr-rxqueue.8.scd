@@ -12,77 +12,117 @@ netclaim-dmgr-rxqueue - device manager of netclaim for receive queues
 
 # DESCRIPTION
 
-*dmgr-rxqueue* offers receive queues of network adapters, so that several pods share an
-adapter. _deviceManagerConfigs.rxQueue.ifaces_ of the configuration names the interfaces,
-each with the number of queues to reserve (_count_, by default 1). The last queues are
-reserved, and at least one stays with the host.
+*dmgr-rxqueue* offers receive queues of NICs, so that several pods can share a NIC.
+_deviceManagerConfigs.rxQueue.ifaces_ in the configuration lists the interfaces, each with the
+number of queues to reserve (_count_, by default 1). dmgr-rxqueue reserves the last queues of
+the NIC. At least one queue must stay with the host.
 
-Each interface is one device that several claims can use at a time. It has the interface's name; if
-that is no DNS label, characters are replaced and a hash is appended. Its capacity _rxQueues_
-is the number of reserved queues, and each claim gets one. The cluster needs the feature
-gate _DRAConsumableCapacity_, which Kubernetes enables by default from 1.36 on. The scheduler
-of 1.34 has a defect, and finds the queues reliably only on a node that offers no other device.
+*netclaim-statd*(8) provides the configuration, which must enable the manager (_enabled:
+true_). dmgr-rxqueue retries until it has such a configuration, and while statd is down.
 
-Queues that are offered, or that a claim has, are taken out of the adapter's RSS table, and kept out
-when another program changes the table or the number of queues. A queue that the table, an n-tuple
-rule or the RSS context of a rule still names is not offered. While the adapter fails to show these, none is.
-_headerSplit: true_ of an interface turns on _tcp-data-split_ and sets
-_hds-thresh_ to _headerSplitThreshold_, by default 0; that may reset the adapter. If the driver
-refuses that while _rx-gro-hw_ is off, as mlx5 does, that feature is turned on, too. statd records table and
-settings before they are changed. They are restored when the interface is no longer configured and no
-claim has a queue of it. Header split is restored as _auto_ if that has the earlier effect.
+## Devices
 
-A queue is reserved for a claim when the claim is prepared. When the pod starts, the kernel
-leases the queue to an interface of the pod: _eth0_, or _podIfName_ of the claim. With
-_rxQueue.netkit_ dmgr-rxqueue creates that interface: see *CLAIM PARAMETERS*. The claim's
-status and the metadata file in the container name that interface, and the queue's number
-there (_rxQueueID_). The lease ends with the interface, and the queue is not free before that. The pod's network namespace
-gets a number on the host (*ip netns list-id*).
+Each interface is one device, which several ResourceClaims can use at a time. The device has
+the name of the interface. If that name is not a DNS label, dmgr-rxqueue replaces the invalid
+characters and appends a hash. The device's capacity _rxQueues_ is the number of reserved
+queues, and each claim gets one queue.
 
-Leases need Linux 7.1 or later, an adapter whose driver manages queues, and a netkit device
-with room for more receive queues as the pod's interface. Where one of these is missing, the
-queue is reserved only, and the pod's network has to pass the traffic on. An Event of the pod
-and the condition _Ready_ in the claim's status say why.
+The cluster needs the feature gate _DRAConsumableCapacity_, which is on by default from
+Kubernetes 1.36 on. Because of a defect, the scheduler of Kubernetes 1.34 finds the queues
+reliably only on a node that offers no other device.
 
-An interface must be up. If it is missing, down or has too few active queues, it is not
-offered, and *statctl status* shows the reason. Its queues are counted by the netlink family _netdev_,
-which Linux has from 6.7 on.
+An interface is not offered if it is missing, is down or has too few active queues. *statctl
+status* shows the reason. dmgr-rxqueue counts the queues with the netlink family _netdev_,
+which needs Linux 6.7 or later.
 
-No claim gets an interface whole while its queues are offered or a claim has one: *netclaim-dmgr-sriov*(8)
-does not offer it as a NIC, a physical or a virtual function, nor the physical function of a virtual
-one. While an older claim has one of these, the queues are not offered. *statctl devices -o wide* shows both.
-The other virtual functions of the adapter, and children of the interface, are offered beside the queues.
+No claim can get a whole interface while its queues are offered or claimed.
+*netclaim-dmgr-sriov*(8) then does not offer the interface as a NIC, PF or VF. If the interface
+is a VF, its PF is not offered either. In the other direction, the queues are not offered while
+an older claim has the interface or that PF. *statctl devices -o wide* shows both cases. The
+other VFs of the NIC, and macvlan or ipvlan interfaces on top of the interface, are still
+offered.
+
+## RSS and header split
+
+dmgr-rxqueue removes the offered and the claimed queues from the NIC's RSS table. It removes
+them again when another program changes the table or the number of queues.
+
+A queue is not offered while the RSS table, an n-tuple rule or the RSS context of a rule still
+sends packets to it. While reading the table or the rules fails, no queue of the NIC is
+offered.
+
+_headerSplit: true_ on an interface turns on the ethtool setting _tcp-data-split_, and sets
+_hds-thresh_ to _headerSplitThreshold_, by default 0. This change may reset the NIC. Some
+drivers, such as mlx5, refuse header split while the feature _rx-gro-hw_ is off. dmgr-rxqueue
+then turns that feature on too.
+
+statd records the RSS table and these settings before dmgr-rxqueue changes them. dmgr-rxqueue
+restores them when the interface is no longer configured and no claim has one of its queues. It
+restores header split to _auto_ if _auto_ has the same effect as the recorded setting.
+
+## Leases
+
+dmgr-rxqueue reserves a queue for a claim when the kubelet prepares the claim. When the pod
+starts, the kernel leases the queue to an interface of the pod, so that programs in the pod can
+open the queue. That interface is _eth0_, or the claim's _podIfName_. With _rxQueue.netkit_,
+dmgr-rxqueue creates the interface; see *CLAIM PARAMETERS*.
+
+The claim's status and the container's metadata file give the name of that interface, and the
+queue's number on it (_rxQueueID_). The lease ends when the interface is deleted, and the queue
+is not free before that. As a side effect of the lease, the pod's network namespace gets an ID
+on the host (*ip netns list-id*).
+
+A lease needs Linux 7.1 or later, and a NIC driver that supports queue management. The pod's
+interface must be a netkit device that can have more receive queues. If one of these is
+missing, the queue is only reserved, and the pod network has to deliver its packets. An Event
+of the pod and the condition _Ready_ in the claim's status give the reason.
 
 The state in a claim's status has the fields of the Cilium Network Driver: _physicalIfName_,
-_reservedQueueIDs_, _shareID_, _podIfName_, _physicalQueueID_, and _virtualQueueID_, which is 1 until a
-lease gives the queue another number.
-
-*netclaim-statd*(8) provides the configuration, which must enable the manager
-(_enabled: true_). Until then, and while statd is down, dmgr-rxqueue retries.
+_reservedQueueIDs_, _shareID_, _podIfName_, _physicalQueueID_ and _virtualQueueID_.
+_virtualQueueID_ is 1 until a lease gives the queue another number.
 
 # LOST AND IMPAIRED QUEUES
 
-dmgr-rxqueue compares the queues of claims with their adapters when it or statd starts, and within about a second
-after a pod with a queue has started, a claim was freed, or the kernel has reported a change of an adapter: of
-its link, carrier, features or queues, and from Linux 6.17 on of an RSS table. It repeats that every
-5 seconds only while a read fails, a queue gets other traffic, or an older kernel has a changed table.
+A queue is _lost_ while its NIC is missing or down, no longer has that queue, or lacks an
+n-tuple rule of the claim. A reset of the NIC and _ethtool -K INTERFACE ntuple off_ both delete
+the rules. When the NIC works again, dmgr-rxqueue removes the queue from the RSS table and adds
+the rules again.
 
-A queue is _lost_ while its adapter is missing or down, no longer has that queue, or lacks a rule
-of the claim. When the adapter is back, the queue is taken out of the RSS table and the rules are added
-again. A lease ends with the pod's interface, which the kernel deletes with the adapter. With
-_rxQueue.netkit_ the interface is created again, and the queue is leased again; otherwise the queue
-stays lost until the pod is deleted.
+When a NIC is removed or its driver is unbound, the kernel deletes the pod's netkit device,
+which ends the lease. With _rxQueue.netkit_, dmgr-rxqueue creates the device again and leases
+the queue again. Without _rxQueue.netkit_, the queue stays lost until the pod is deleted.
 
-A queue is _impaired_ while the RSS table, a rule that is not the claim's, or the RSS context of a rule
-names it. That does not keep its pod from starting, and the rule is not deleted.
+A queue is _impaired_ while it may get packets that are not the pod's. That is the case if the
+RSS table, another n-tuple rule or the RSS context of a rule sends packets to the queue. The
+attribute _dedicatedQueues_ is then false. The pod still starts, and dmgr-rxqueue does not
+delete the other rule.
 
-A renamed adapter keeps its claims. After a restart of dmgr-rxqueue or statd
-it is found by its MAC address, unless another link has its name or, as in a bond, its address.
+A renamed NIC keeps its claims. After a restart of dmgr-rxqueue or statd, dmgr-rxqueue finds
+the renamed NIC by its MAC address. That fails if another interface has the NIC's old name, or
+has the same MAC address, as in a bond.
 
-These are noticed only at the next comparison: a single rule that is added or deleted, a reset that changes no
-carrier, and a pod that deletes the interface with the lease. These are not noticed: a rule that
-takes the pod's packets to another queue before the claim's rule matches, steering by *tc*(8) or accelerated RFS
-that *ethtool -n* does not show, and an XDP program that is attached after the pod has started.
+dmgr-rxqueue checks the queues of all claims when it or statd starts. It also checks them
+within about a second after each of these events:
+
+- A pod with a queue has started, or a claim was freed.
+- The kernel has reported a change of a NIC's link, carrier, features or queues.
+- From Linux 6.17 on, the kernel has reported a change of an RSS table.
+
+It repeats the check every 5 seconds only while a read fails, while a queue is impaired, or
+while it has changed an RSS table on a kernel before 6.17.
+
+The kernel does not report the following changes, so dmgr-rxqueue notices them only at its next
+check:
+
+- A single n-tuple rule is added or deleted.
+- The NIC is reset without losing its carrier.
+- The pod deletes the interface that has the lease.
+
+dmgr-rxqueue never notices these changes:
+
+- Another rule matches before the claim's rule, and sends the pod's packets to another queue.
+- *tc*(8) or accelerated RFS steers packets in a way that *ethtool -n* does not show.
+- An XDP program is attached after the pod has started.
 
 # OPTIONS
 
@@ -90,12 +130,12 @@ that *ethtool -n* does not show, and an XDP program that is attached after the p
 	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
+	The user that *netclaim-statd*(8) runs as, by name or number. The daemon refuses a
+	statd that runs as another user. The default is _netclaim_.
 
 *--sysfs-root*=_DIR_
-	The host's sysfs; it is opened once, at startup. In a container with the host's
-	sysfs mounted at _/host/sys_ the default is _/host/sys_. Otherwise the default is
+	The host's sysfs, which the daemon opens once, at startup. In a container that has
+	the host's sysfs at _/host/sys_, the default is _/host/sys_. Otherwise the default is
 	_/sys_.
 
 *-l*, *--log-level*=_LEVEL_
@@ -109,52 +149,53 @@ that *ethtool -n* does not show, and an XDP program that is attached after the p
 
 # ATTRIBUTES
 
-The device of an interface has these attributes, by which DeviceClasses and claims select it:
+DeviceClasses and claims select an interface by these attributes:
 
 [[ *Attribute*
 :[ *Type*
 :[ *What it is*
 |  _ifName_, _kernelIfName_
 :  string
-:  the interface
+:  name of the interface
 |  _macAddress_
 :  string
-:  its MAC address
+:  MAC address of the interface
 |  _maxMTU_
 :  int
-:  its MTU now
+:  current MTU of the interface
 |  _carrier_
 :  bool
-:  whether it has a link
+:  whether the interface has a carrier
 |  _dedicatedQueues_
 :  bool
-:  the driver shows its RSS tables, and neither they nor another program's rules name the queue of a claim
+:  true if the driver shows its RSS tables, and no RSS table or rule of another program sends packets to a claim's queue
 |  _canLeaseQueues_
 :  bool
-:  the kernel has leases, and the driver is bnxt_en, fbnic, gve or mlx5_core; with others a lease is tried too
+:  true if the kernel supports leases and the driver is bnxt_en, fbnic, gve or mlx5_core; dmgr-rxqueue also tries a lease with other drivers
 |  _canSteerFlows_
 :  bool
-:  n-tuple rules are turned on
+:  whether n-tuple rules are turned on
 |  _canSplitHeaders_
 :  bool
-:  the driver has the setting _tcp-data-split_
+:  whether the driver has the setting _tcp-data-split_
 |  _headerSplit_
 :  bool
-:  the configuration has it turned on
+:  whether the configuration turns header split on
 |  _rxQueueID_
 :  int
 :  only in the metadata file of a container: the queue's number in the pod
 
-Those of its adapter and port are the same as a virtual function has, and
-*netclaim-dmgr-sriov*(8) describes them: _linkSpeed_, _numaNode_,
-_resource.kubernetes.io/numaNode_, _resource.kubernetes.io/pcieRoot_,
+The device also has these attributes of its NIC, which *netclaim-dmgr-sriov*(8) describes:
+_linkSpeed_, _numaNode_, _resource.kubernetes.io/numaNode_, _resource.kubernetes.io/pcieRoot_,
 _resource.kubernetes.io/pciBusID_, _pfPCIAddr_, _adapter_, _vendor_, _deviceID_, _driver_,
-_driverVersion_, _firmwareVersion_, _rdma_, _rdmaDevice_, _ptpClock_, _portName_,
-_portFlavour_ and _switchID_. An attribute is present if the kernel reports its value; an
-interface that belongs to no PCI device has few of them. When the interface changes, the
-attributes are updated, at most once a second.
+_driverVersion_, _firmwareVersion_, _rdma_, _rdmaDevice_, _ptpClock_, _portName_, _portFlavour_
+and _switchID_.
 
-A request of a ResourceClaim for a queue of an interface with at least 25 Gb/s:
+A device has an attribute only if the kernel reports its value, so an interface without a PCI
+device has few attributes. dmgr-rxqueue updates the attributes when the interface changes, at
+most once a second.
+
+This request of a ResourceClaim selects a queue of an interface with at least 25 Gb/s:
 
 ```
 selectors:
@@ -163,48 +204,74 @@ selectors:
       device.attributes["networkdriver.cilium.io"].?linkSpeed.orValue(0) >= 25000
 ```
 
-With _matchAttribute: networkdriver.cilium.io/adapter_ in its _constraints_, a claim gets a
-queue and a virtual function of one adapter.
+To get a queue and a VF of the same NIC, add _matchAttribute: networkdriver.cilium.io/adapter_
+to the claim's _constraints_.
 
 # CLAIM PARAMETERS
 
-_podIfName_: the interface in the pod that gets the queue; it is not renamed. _requireQueueLease_:
-if _true_, the pod does not start unless the queue is leased. _interfaceSysctlIPv4_ and
-_interfaceSysctlIPv6_ are set on that interface. _vlan_ is refused.
+_podIfName_
+	The interface in the pod that gets the queue. dmgr-rxqueue does not rename any interface.
 
-With _rxQueue.netkit: true_ the interface is a netkit device without a peer (single mode), by default _rxq0_. It is
-created in the pod, up and without an address, and deleted when the pod ends, which frees the queue at
-once. Claims of the pod for one adapter share a device if they give it the same name; another adapter
-needs another _podIfName_. A netkit device in single mode that already has the name is used, and any
-other interface of that name is an error, also if the name has _%d_. The lease is required: a kernel
-without leases refuses the claim, and with a kernel without netkit or a driver without leases the pod
-does not start.
+_requireQueueLease_
+	If _true_, the pod starts only if the kernel leases the queue.
 
-_rxQueue.podEndpoint_ and _rxQueue.allTraffic_ add an n-tuple rule for each address that the container
-runtime reports for the pod, in the last free location of the table. The rules are deleted when the pod
-ends. The pod does not start if the adapter takes no rules, its table is full, or another rule has the
-same traffic. For a port with a name statd reads the pod; with *--claims-dir* it must be in a file there.
+_interfaceSysctlIPv4_, _interfaceSysctlIPv6_
+	Sysctls of the interface that gets the queue.
 
-_rxQueue.requireZeroCopy_ refuses the claim unless the queue is leased, header split is on with a
-threshold of 0, and the adapter has no XDP program. Without it, on an interface with _headerSplit_, the
-condition _Ready_ says what is missing when the pod starts.
+_rxQueue.netkit_
+	If _true_, dmgr-rxqueue creates the interface in the pod, as a netkit device without a
+	peer (single mode). The device is named _rxq0_ by default, is up, and gets no address
+	from netclaim. dmgr-rxqueue deletes the device when the pod ends, which frees the queue
+	at once.
+
+	Queues of the same NIC share one device if the pod's claims give it the same name. A
+	queue of another NIC needs another _podIfName_. If the pod already has a netkit device
+	in single mode with that name, dmgr-rxqueue uses it. Any other interface with that name
+	is an error, even if _podIfName_ contains _%d_.
+
+	The lease is required. If the kernel does not support leases, dmgr-rxqueue refuses the
+	claim. If the kernel has no netkit, or the driver does not support leases, the pod does
+	not start.
+
+_rxQueue.podEndpoint_, _rxQueue.allTraffic_
+	dmgr-rxqueue adds an n-tuple rule for each address that the container runtime reports
+	for the pod. Each rule takes the last free location in the NIC's table. The rules are
+	deleted when the pod ends. The pod does not start if the NIC accepts no rules, if its
+	table is full, or if another rule matches the same traffic.
+
+	If _podEndpoint_ gives the port by its name, statd reads the Pod object to find the
+	number. If statd runs with *--claims-dir*, the Pod object must be in a file in that
+	directory.
+
+_rxQueue.requireZeroCopy_
+	If _true_, the pod starts only if the queue is leased, header split is on with a
+	threshold of 0, and the NIC has no XDP program. Without this parameter the pod starts
+	anyway. If the interface has _headerSplit_, the claim's condition _Ready_ then lists
+	what was missing when the pod started.
+
+_vlan_ is refused for a receive queue.
 
 # SELF-TEST
 
-*dmgr-rxqueue selftest* _INTERFACE_ checks an adapter without statd. It needs root, and an
-interface that is up. It takes the last queue out of the RSS table, adds rules for TCP, UDP and all
-traffic to 192.0.2.42 and 2001:db8::42, and turns header split on. Each change is read back and
-undone, and may interrupt the adapter's traffic. If the table already leaves the last queue out, as
-while queues are offered, only the rules are tested. No queue is leased.
+*dmgr-rxqueue selftest* _INTERFACE_ checks a NIC. It must run as root, and the interface must
+be up. The test does not need statd.
 
-Each check is _ok_, _refused_ with the adapter's reason, _skipped_, or _FAILED_. A summary for a
-report follows. The exit status is 1 if a check has failed.
+The test removes the last queue from the RSS table. It adds n-tuple rules for TCP, UDP and all
+traffic to the documentation addresses 192.0.2.42 and 2001:db8::42. It also turns header split
+on. It reads each change back and then undoes it. Each change may interrupt the NIC's traffic.
+The test does not lease a queue.
+
+If the last queue is already missing from the RSS table, as it is while queues are offered, the
+test checks only the rules.
+
+The result of each check is _ok_, _refused_ with the NIC's reason, _skipped_, or _FAILED_. A
+summary for a bug report follows. The exit status is 1 if a check has failed.
 
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
 	Exit with status 0. A second signal ends the process at once. Reservations and
-	adapters are not changed.
+	NICs are not changed.
 
 *SIGHUP*
 	Log that changed options and files take effect at the next start, and continue.
@@ -222,8 +289,8 @@ report follows. The exit status is 1 if a check has failed.
 
 # SECURITY
 
-dmgr-rxqueue runs as root with the capability CAP_NET_ADMIN alone, with no new privileges and
-a system call filter.
+dmgr-rxqueue runs as root with only the capability CAP_NET_ADMIN. It cannot gain privileges,
+and has a system call filter.
 
 # SEE ALSO
 

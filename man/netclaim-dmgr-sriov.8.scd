@@ -2,7 +2,7 @@ netclaim-dmgr-sriov(8)
 
 # NAME
 
-netclaim-dmgr-sriov - device manager of netclaim for SR-IOV functions and whole NICs
+netclaim-dmgr-sriov - device manager of netclaim for SR-IOV VFs and whole NICs
 
 # SYNOPSIS
 
@@ -12,30 +12,46 @@ netclaim-dmgr-sriov - device manager of netclaim for SR-IOV functions and whole 
 
 # DESCRIPTION
 
-*dmgr-sriov* offers the SR-IOV virtual functions (VFs) of the node's network adapters: those
-that exist, and those that the configuration has it create. A device is named after its PCI
-address, with dashes: _0000-03-00-1_. On request it offers physical functions and whole NICs, too.
+*dmgr-sriov* offers the SR-IOV virtual functions (VFs) of the node's NICs to pods. It offers
+the VFs that exist, and creates VFs if the configuration asks for them. It can also offer
+physical functions (PFs) and whole NICs. Each device is named after its PCI address, with
+dashes: _0000-03-00-1_.
 
-When a claim for a virtual function is prepared, dmgr-sriov writes the claim's UID into the
-alias of its interface, has the adapter put the function into the claim's VLAN, and sets what
-else the claim asks of the function's port and of the interface's driver. When the
-pod's sandbox starts, it moves the interface into the pod, names it as the claim specifies,
-or else as on the host, and brings it up. While its port has settings of the claim, the
-interface is down on the host. When the
-sandbox ends the interface returns to the host, and when the claim is unprepared the
-previous port settings and alias are restored.
+A VF goes through four steps:
 
-dmgr-sriov reads the inventory from sysfs. It reads it again when the kernel reports that a
-PCI device or its interface was added, removed or renamed, or that the interface of a
-physical function has gained or lost its link, or has another MTU or alternative name (the
-kernel does not report the latter for an interface that is down). A function that is prepared for a claim stays in the
-inventory as it was prepared while its interface is in a pod, its driver is unbound, or the
-interface of its physical function is missing. A claim's function that is removed, loses its
-driver or has its interface on the host again is reported to *netclaim-statd*(8), which gives it back
-to a running pod.
+_prepare_
+	The kubelet prepares the pod's ResourceClaim. dmgr-sriov marks the VF by writing the
+	claim's UID into the alias of the VF's interface. It then applies the claim's port
+	settings and ethtool settings.
 
-*netclaim-statd*(8) provides the configuration, which must enable the manager
-(_enabled: true_). Until then, and while statd is down, dmgr-sriov retries.
+_attach_
+	The pod's sandbox starts. dmgr-sriov moves the interface into the pod and brings it up.
+	The interface gets the name that the claim specifies, or else keeps its name.
+
+_detach_
+	The sandbox ends, and the interface returns to the host.
+
+_unprepare_
+	The kubelet releases the claim. dmgr-sriov restores the previous port settings and the alias.
+
+The _port settings_ of a VF are the settings that its PF stores for it, such as the VLAN and
+the MAC address; *ip link set* _PF_ *vf* _N_ changes them. While a VF is on the host with the
+port settings of a claim, dmgr-sriov keeps its interface down.
+
+dmgr-sriov reads the devices from sysfs. It reads them again when the kernel reports one of
+these changes:
+
+- A PCI device or its interface was added, removed or renamed.
+- A PF has gained or lost its carrier, or has another MTU or alternative name. The kernel does
+  not report a new alternative name while the interface is down.
+
+A prepared VF stays in the inventory, with the values that it had at the prepare. That also
+holds while its interface is in a pod, its driver is unbound, or the interface of its PF is
+missing. dmgr-sriov notifies *netclaim-statd*(8) if a claim's VF is removed, loses its driver,
+or appears on the host again. statd then returns the VF to the running pod.
+
+statd provides the configuration, which must enable the manager (_enabled: true_). dmgr-sriov
+retries until it has such a configuration, and while statd is down.
 
 # OPTIONS
 
@@ -43,12 +59,12 @@ to a running pod.
 	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
+	The user that *netclaim-statd*(8) runs as, by name or number. The daemon refuses a
+	statd that runs as another user. The default is _netclaim_.
 
 *--sysfs-root*=_DIR_
-	The host's sysfs; it is opened once, at startup. In a container with the host's
-	sysfs mounted at _/host/sys_ the default is _/host/sys_. Otherwise the default is
+	The host's sysfs, which the daemon opens once, at startup. In a container that has
+	the host's sysfs at _/host/sys_, the default is _/host/sys_. Otherwise the default is
 	_/sys_.
 
 *-l*, *--log-level*=_LEVEL_
@@ -62,99 +78,121 @@ to a running pod.
 
 # CONFIGURATION
 
-In _deviceManagerConfigs.sriov_ of *netclaim*(5):
+These fields are in _deviceManagerConfigs.sriov_ of *netclaim*(5):
 
 _enabled_
 	Whether the manager is used. The default is false.
 
 _sysBusPCIDevPath_
-	The path of sysfs; may be omitted. A process with a capability opens no path that
-	another process names, so it must be the directory of *--sysfs-root*. Otherwise the
-	configuration is refused, and the message has the option to use.
+	The path of sysfs. The field is optional. If it is set, it must equal the directory of
+	*--sysfs-root*, because a process with a capability opens no path that another process
+	chooses. Otherwise dmgr-sriov refuses the configuration, and its message names the
+	option to use.
 
 _ifaces_
-	Physical functions for which virtual functions are created: _ifName_, the name or an
-	alternative name of the interface, and _vfCount_, the number, by default 0. With
-	_bringUp: true_ the interface is brought up whenever it is down, unless a claim has it.
-	With _anyCount: true_ another number of existing VFs is not reported, and an adapter that
-	supports fewer than _vfCount_ gets as many as it supports.
+	The PFs on which dmgr-sriov creates VFs. Each entry has _ifName_, the name or an
+	alternative name of the PF's interface, and _vfCount_, the number of VFs, by default 0.
 
-	_ifName_ can also be a MAC address, or a pattern as in _nics_. The entry then applies to each
-	physical function with SR-IOV that matches, also to one that is plugged in later. An entry that matches
-	none has a note. So have two entries with different numbers for one function, of which the first
-	applies. In both cases the configuration does not count as applied.
+	With _bringUp: true_, dmgr-sriov brings the PF up whenever it is down, unless a claim
+	has the PF. With _anyCount: true_, dmgr-sriov does not report a PF that already has
+	another number of VFs. A PF that supports fewer than _vfCount_ VFs then gets as many as
+	it supports.
+
+	_ifName_ can also be a MAC address, or a pattern as in _nics_. The entry then applies
+	to each matching PF that supports SR-IOV, including PFs that are plugged in later. If
+	two entries give one PF different numbers, the first entry applies. *statctl status*
+	reports such a conflict, and also an entry that matches no PF. In both cases the
+	configuration does not count as applied.
 
 _onlyIfaces_
-	Whether only the functions of the adapters in _ifaces_ and _nics_ are offered. Set it if
-	another program owns the virtual functions of other adapters. The default is false.
-	A claim keeps a function that it has.
+	If true, dmgr-sriov offers only the devices of the NICs in _ifaces_ and _nics_. Set it
+	if another program manages the VFs of the other NICs. A claim keeps a VF that it
+	already has. The default is false.
 
 _resetFunctions_
-	Whether a virtual function is unbound from its driver and bound again when its claim
-	is unprepared. The default is false. See *RESTORED SETTINGS*.
+	If true, dmgr-sriov unbinds a VF from its driver and binds it again at each unprepare.
+	The default is false. See *RESTORED SETTINGS*.
 
 _nics_
-	Adapters to offer whole. See *WHOLE NICS*.
+	The NICs to offer whole. See *WHOLE NICS*.
 
-dmgr-sriov creates virtual functions once, when it has received its configuration:
+dmgr-sriov creates VFs once, when it has received its configuration:
 
-- For an interface without virtual functions it creates _vfCount_. It offers all virtual
-  functions of all interfaces, also of those that are not in the list, unless _onlyIfaces_ is set.
-- An interface that has virtual functions is not changed, whatever their number, because
-  pods may be using them. To change the number, remove them when no pod uses one, with _echo
-  0 > /sys/bus/pci/devices/ADDRESS/sriov\_numvfs_, and restart dmgr-sriov.
-- An interface that does not exist, has no SR-IOV or does not support the number is reported
-  and retried later; the other interfaces are served.
-- When all of them exist, dmgr-sriov creates no more before its next start. If an interface
-  loses its functions, a note says to restart. If a changed configuration has functions to
-  create, dmgr-sriov exits, to be started anew.
-- dmgr-sriov waits up to 15 seconds for a slow driver, or one second if the node has other
-  virtual functions, and then continues in the background. It offers the virtual functions as
-  soon as they exist.
-- The number is read back. A driver that has created none is asked again; one that has created
-  fewer is reported.
+- It creates _vfCount_ VFs on each listed PF that has none. Unless _onlyIfaces_ is set, it also
+  offers the VFs of PFs that are not listed.
+- It does not change a PF that has VFs, whatever their number, because pods may be using them.
+  To change the number, wait until no pod uses one of the VFs. Then write 0 to
+  _/sys/bus/pci/devices/ADDRESS/sriov\_numvfs_, and restart dmgr-sriov.
+- If a listed interface does not exist, has no SR-IOV or does not support the number,
+  dmgr-sriov reports that and retries later. It serves the other PFs meanwhile.
+- When all VFs exist, dmgr-sriov creates no more until its next start. If a PF loses its VFs, a
+  note in *statctl status* asks you to restart dmgr-sriov. If a changed configuration needs new
+  VFs, dmgr-sriov exits, so that it is restarted.
+- It waits up to 15 seconds for a slow driver, or one second if the node has other VFs. Then it
+  continues in the background, and offers the VFs as soon as they exist.
+- It reads the number of VFs back. If the driver has created none, dmgr-sriov asks again. If
+  the driver has created too few, dmgr-sriov reports that.
 
-A virtual function is not offered, and *statctl status* shows the reason,
+# VFS THAT ARE NOT OFFERED
 
-- if the node uses its interface: as a port of a bridge, bond or VRF, below another interface
-  such as a VLAN, or for a default route, unless that is in a table which no rule selects for
-  more than the interface's own addresses,
-- if it has no physical function on this node, as in a virtual machine, unless _nics_ names it,
-- if it has no driver,
-- if its physical function has no interface on the host,
-- if its driver has not created an interface, or the interface is in a network namespace
-  without a claim that put it there (a function with a driver for user space needs no
-  interface),
-- if the name of its interface cannot be published: it is not valid UTF-8 or has control
-  characters.
+dmgr-sriov does not offer a VF in the following cases. *statctl status* shows the reason, and
+the VF is offered as soon as the reason no longer applies.
 
-It is offered as soon as the reason no longer applies. At most 4096 functions are offered:
-first those that are prepared, then by address.
+- The node uses the VF's interface, as described below.
+- The VF has no PF on this node, as in a virtual machine, and _nics_ does not name the VF.
+- The VF has no driver.
+- The VF's PF has no interface on the host.
+- The driver has not created an interface for the VF. A VF with a user-space driver needs no
+  interface.
+- The interface is in another network namespace, and no claim has put it there.
+- The name of the interface is not valid UTF-8 or has control characters, so it cannot be
+  published.
+
+The node uses an interface in these cases:
+
+- The interface is a port of a bridge, a bond or a VRF.
+- Another interface is on top of it, such as a VLAN, a macvlan or a VXLAN. dmgr-sriov cannot
+  see an upper interface that is in another network namespace; exclude such a VF with the
+  pool's filter.
+- A default route uses the interface. That includes a route with several next hops, a route
+  with a nexthop object, and a default route in parts, like _0.0.0.0/1_.
+
+A default route outside the main routing table does not count if no rule selects its table. It
+also does not count if all rules that select the table match _from_ or _to_ a single address of
+the interface. Clouds configure additional interfaces in this way. Any other rule makes the
+route count, including the _l3mdev_ rule of a node with VRFs.
+
+Addresses and other routes do not count as use; dmgr-sriov restores them after the claim. It
+checks the use whenever links, default routes or rules change, and again at the prepare and the
+attach.
+
+dmgr-sriov offers at most 4096 devices. It takes the prepared devices first, and then the
+others in the order of their PCI addresses.
 
 # ATTRIBUTES
 
-An attribute is present if the kernel reports its value. They select functions in the
-expressions of DeviceClasses and claims, and in the constraints _matchAttribute_ and
-_distinctAttribute_ of claims: see *SELECTING FUNCTIONS*.
+DeviceClasses and claims select devices by these attributes, in CEL expressions and in the
+constraints _matchAttribute_ and _distinctAttribute_; see *SELECTING FUNCTIONS*. A device has
+an attribute only if the kernel reports its value.
 
 [[ *Attribute*
 :[ *Type*
 :[ *What it is*
 |  _kernelIfName_
 :  string
-:  its interface on the host; absent if it has none
+:  the device's interface on the host; absent if the device has no interface
 |  _pfName_
 :  string
-:  interface of its physical function
+:  interface of the PF
 |  _pfPCIAddr_
 :  string
-:  PCI address of its physical function
+:  PCI address of the PF
 |  _adapter_
 :  string
-:  PCI device of the adapter, like 0000:03:00; the ports of most adapters have it in common
+:  PCI device of the NIC, like 0000:03:00; on most NICs it is the same for all PFs
 |  _vfID_
 :  int
-:  its index in the physical function, from 0
+:  the VF's index on its PF, from 0
 |  _vendor_
 :  string
 :  PCI vendor, like 0x15b3
@@ -163,7 +201,7 @@ _distinctAttribute_ of claims: see *SELECTING FUNCTIONS*.
 :  PCI device, like 0x1018
 |  _driver_
 :  string
-:  kernel driver that is bound to it, like mlx5\_core or vfio-pci
+:  kernel driver that is bound to the device, like mlx5\_core or vfio-pci
 |  _resource.kubernetes.io/pciBusID_
 :  string
 :  PCI address, like 0000:03:00.1
@@ -172,60 +210,61 @@ _distinctAttribute_ of claims: see *SELECTING FUNCTIONS*.
 :  PCIe root complex, like pci0000:00
 |  _numaNode_, _resource.kubernetes.io/numaNode_
 :  int
-:  the nearest NUMA node, the same for all virtual functions of a port
+:  the nearest NUMA node, the same for all VFs of a PF
 |  _linkSpeed_
 :  int
-:  speed of the physical function's link in Mb/s, if the link is up
+:  speed of the PF's link in Mb/s, if the link is up
 |  _maxMTU_
 :  int
-:  largest usable MTU: the limit of its driver; of a virtual function at most the MTU of its physical function now
+:  largest usable MTU: the driver's limit, and for a VF at most the current MTU of the PF
 |  _rxQueues_, _txQueues_
 :  int
-:  queues that its interface can have at most
+:  the largest number of queues that the interface can have
 |  _rdma_
 :  bool
-:  whether it has an RDMA device
+:  whether the device has an RDMA device
 |  _rdmaDevice_
 :  string
-:  name of that device, like mlx5\_2
+:  name of the RDMA device, like mlx5\_2
 |  _ptpClock_
 :  string
-:  its own hardware clock, like ptp1
+:  the device's own hardware clock, like ptp1
 |  _driverVersion_
 :  string
-:  version of its driver; of a driver without one that of the kernel
+:  version of the driver, or of the kernel if the driver has no version
 |  _carrier_
 :  bool
-:  whether the physical function's interface is up and has a link
+:  whether the PF is up and has a carrier
 |  _firmwareVersion_
 :  string
-:  version of the adapter's firmware
+:  version of the NIC's firmware
 |  _portName_, _portFlavour_
 :  string
-:  the physical function's port as *devlink*(8) shows it, like p0 and physical
+:  the PF's port as *devlink*(8) shows it, like p0 and physical
 |  _switchID_
 :  string
-:  the switch in the adapter, if it has one
+:  ID of the NIC's embedded switch, if the NIC has such a switch
 |  _eswitchMode_
 :  string
-:  the mode of that switch, legacy or switchdev
+:  mode of the embedded switch, legacy or switchdev
 |  _representor_
 :  string
-:  in switchdev mode, the interface that represents the function on the host
+:  in switchdev mode, the interface that represents the VF on the host
 
-A ResourceSlice has room for 32 attributes and capacities of a device, which is enough for all
-of these. Of a device with more, the last ones without a domain are only in the claim's metadata file.
+A ResourceSlice can hold 32 attributes and capacities for each device, which is enough for the
+whole table. If a device has more, the last attributes without a domain appear only in the
+claim's metadata file.
 
-The capacity _bandwidth_ is the speed of the physical function's link in bits per second, like 25G.
-All functions of the port share it. From Kubernetes 1.36 on, a claim that requests 10G gets a function
-of a port with at least that; it can limit the function with _vf.maxTxRate_.
+The capacity _bandwidth_ is the speed of the PF's link in bits per second, like 25G. All VFs of
+the PF share this speed. From Kubernetes 1.36 on, a claim that requests 10G gets a VF of a PF
+with at least that speed. To limit the VF's rate, set _vf.maxTxRate_.
 
-When the kernel reports that an interface of a physical function has gained or lost its link,
-or has another MTU, the attributes are updated, at most once a second.
+dmgr-sriov updates the attributes when a PF gains or loses its carrier or gets another MTU, at
+most once a second.
 
 # SELECTING FUNCTIONS
 
-A request of a ResourceClaim for a function of a port with at least 25 Gb/s:
+This request of a ResourceClaim selects a VF whose PF has at least 25 Gb/s:
 
 ```
 selectors:
@@ -234,9 +273,10 @@ selectors:
       device.attributes["networkdriver.cilium.io"].?linkSpeed.orValue(0) >= 25000
 ```
 
-_.?_ and _orValue_ are needed for an attribute that a device may not have: otherwise the
-scheduler reports an error, and the pod is not scheduled. In the claim's _constraints_, two functions of different adapters near the same
-processor:
+Use _.?_ and _orValue_ for an attribute that some devices lack. Otherwise the scheduler reports
+an error, and does not schedule the pod.
+
+These _constraints_ of a claim select two VFs of different NICs on the same NUMA node:
 
 ```
 constraints:
@@ -244,72 +284,79 @@ constraints:
 - matchAttribute: resource.kubernetes.io/numaNode
 ```
 
-With _matchAttribute: networkdriver.cilium.io/pfPCIAddr_ both are of the same port.
-_distinctAttribute_ needs Kubernetes 1.36 or later.
+_distinctAttribute_ needs Kubernetes 1.36 or later. To get two VFs of the same PF, use
+_matchAttribute: networkdriver.cilium.io/pfPCIAddr_.
 
 # CLAIM PARAMETERS
 
-*netclaim*(5) describes all parameters. Of these dmgr-sriov sets on the host, when the claim
-is prepared:
+*netclaim*(5) describes all parameters. dmgr-sriov applies the following parameters on the
+host, at the prepare:
 
 _vlan_
-	0 to 4094. Puts the virtual function's traffic into this 802.1Q VLAN: the adapter
-	adds and removes the tag, and the pod does not see it. 0 means no VLAN. Without this
-	parameter the VLAN is not changed.
+	0 to 4094. Puts the VF's traffic into this 802.1Q VLAN. The NIC adds and removes the
+	tag, and the pod does not see the tag. 0 means no VLAN. Without this parameter the VLAN
+	is not changed.
 
 _vf_
-	The other settings of the function's port: _qos_ and _vlanProto_ of the VLAN,
-	_mac_, _spoofChk_, _trust_, _linkState_, _minTxRate_ and _maxTxRate_, as *ip-link*(8) sets
-	them with _vf_. With _spoofChk: true_ port and interface get the same MAC address.
+	The other port settings: _qos_ and _vlanProto_ of the VLAN, _mac_, _spoofChk_, _trust_,
+	_linkState_, _minTxRate_ and _maxTxRate_. They work as in *ip-link*(8). With _spoofChk:
+	true_, dmgr-sriov gives the port and the interface the same MAC address.
 
 _interface.hardwareAddr_
-	As _vf.mac_. Where the adapter has no address at the port, only the interface gets it.
+	The same as _vf.mac_. If the NIC stores no MAC address in the port settings, only the
+	interface gets the address.
 
 _ethtool_
-	Settings of the interface's driver: _channels_, _rss_, _rings_, _coalesce_,
-	_features_, _privateFlags_, _pause_ and _fec_, as *ethtool*(8) sets them. A feature
-	can also be a group as _ethtool -k_ shows it, by its long or short name
-	(_tcp-segmentation-offload_, _tso_).
+	Settings of the interface's driver: _channels_, _rss_, _rings_, _coalesce_, _features_,
+	_privateFlags_, _pause_ and _fec_. They work as in *ethtool*(8). A feature can also be
+	a group that _ethtool -k_ shows, by its long or short name (_tcp-segmentation-offload_,
+	_tso_).
 
-If the adapter or its driver does not have a setting, or refuses the value, the preparation
-fails and the pod does not start; the message names the parameter and has the kernel's
-reason. Pause and FEC belong to the physical port, and most drivers refuse them for a virtual
-function. A feature that the driver does not let be changed is refused, too, if it is not as
-the claim asks. If a driver rounds a number, such as the size of a ring, a warning in the log
-shows the result.
+If the NIC or its driver lacks a setting or refuses the value, the prepare fails, and the pod
+does not start. The message names the parameter and gives the kernel's reason. Most drivers
+refuse _pause_ and _fec_ for a VF, because these belong to the physical port. A feature that
+the driver does not allow to change is refused, unless it already has the requested value. If a
+driver rounds a number, such as the size of a ring, dmgr-sriov logs a warning with the result.
 
-Each setting of the port is read back. A request that an adapter refuses because it is being
-reset is repeated for 2.5 seconds, during which other pods wait; after that the call fails as busy, and is retried. A function
-whose port cannot be read is neither prepared nor freed.
+dmgr-sriov reads each port setting back. If the NIC refuses a request during a reset,
+dmgr-sriov repeats the request for 2.5 seconds, and other pods wait meanwhile. After that time
+the call fails as busy, and is retried. While the port settings of a VF cannot be read,
+dmgr-sriov neither prepares nor frees the VF.
 
-dmgr-sriov sets the VLAN through the physical function, before the interface moves into the
-pod, so that not even root in the pod can leave the VLAN; the same is true for the settings
-of _vf_. When the claim is unprepared, what the claim has changed of the port is restored, the
-VLAN with its priority and protocol; a setting that another program has changed meanwhile is
-left unchanged, with a warning. Some adapters refuse a rate while their physical function has
-no link: a warning says so, and the rate stays. The same holds for a link state, but
-_trust_ and _spoofChk_ are retried until they are restored.
+dmgr-sriov sets _vlan_ and _vf_ through the PF, before the interface moves into the pod. Not
+even root in the pod can leave the VLAN or change these settings.
 
-The port's MAC address is restored whatever the pod has set. On most adapters an address that an
-administrator has set at the port keeps the function from choosing another. That is restored,
-too. For a function without an interface it cannot be found out, so after a claim that has
-changed the address, the restored one counts as set by the administrator.
-_ip link set PF vf N mac 00:00:00:00:00:00_ lets the function choose its address again.
+At the unprepare, dmgr-sriov restores the port settings that the claim has changed, including
+the priority and protocol of the VLAN. There are two exceptions, and dmgr-sriov logs a warning
+for each:
 
-For an adapter with more than 256 virtual functions (Linux 7.3 and later) or about 335
-(before), the kernel may be unable to report all VLANs (_the kernel's answer is cut_). The
-claim's VLAN is set all the same, but the previous one is unknown: after the unprepare the
-function is in no VLAN. A warning says so when the claim is prepared. Such a function cannot
-have settings of _vf_.
+- If another program has changed a setting meanwhile, that setting stays.
+- If the NIC refuses a rate or a link state, the claim's value stays. Some NICs refuse a rate
+  while the PF has no carrier. In contrast, dmgr-sriov retries _trust_ and _spoofChk_ until
+  they are restored.
 
-A CNI plugin that Multus calls (_attach: multus_ of a pool, *netclaim*(5)) may set anything of
-the port, and may not be called when the pod ends. So all of the port and its MAC address are
-restored, whatever the claim asked for, and the interface as described below. A claim whose
-function is still in another network namespace cannot be unprepared.
+dmgr-sriov always restores the MAC address in the port settings, whatever the pod has set. On
+most NICs, a MAC address that an administrator has set through the PF is locked: the VF cannot
+choose another address. dmgr-sriov restores this lock too. For a VF without an interface, it
+cannot find out whether the address was locked. If a claim changes the address of such a VF,
+the restored address is therefore locked. _ip link set PF vf N mac 00:00:00:00:00:00_ removes
+the lock.
+
+The kernel may be unable to report the VLANs of all VFs of a large PF (_the kernel's answer is
+cut_). That happens with more than 256 VFs from Linux 7.3 on, and with more than about 335 VFs
+on older kernels. dmgr-sriov still sets the claim's VLAN, but it does not know the previous
+VLAN, so the VF is in no VLAN after the unprepare. It logs a warning at the prepare. A claim
+cannot set _vf_ on such a VF.
+
+In a pool with _attach: multus_ (see *netclaim*(5)), a CNI plugin may change any port setting,
+and Multus may fail to call the plugin when the pod ends. dmgr-sriov therefore restores all
+port settings and the MAC address, whatever the claim asked for. It also restores the
+interface, see *RESTORED SETTINGS*. The unprepare fails while the VF is still in another
+network namespace.
 
 # PHYSICAL FUNCTIONS
 
-A pool whose _offer_ contains _physicalFunctions_ offers whole ports, see *netclaim*(5):
+A pool offers whole PFs if its _offer_ contains _physicalFunctions_, see *netclaim*(5):
 
 ```
 pools:
@@ -319,189 +366,247 @@ pools:
   offer: [physicalFunctions, virtualFunctions]
 ```
 
-A claim gets a physical function or virtual functions of it, never both. The scheduler knows that
-from counters in the ResourceSlices, and statd checks it again when a claim is prepared. If the
-API server does not keep the counters, physical functions are not offered; the configuration's
-condition _Applied_ and the log say so. Kubernetes 1.35 or later keeps them, unless its feature gate
-DRAPartitionableDevices is off. After a change of the server restart statd, or change the
-configuration.
+A PF and its VFs are never allocated at the same time. The scheduler enforces that with
+counters in the ResourceSlices, and statd checks it again at the prepare.
 
-The interface moves into the pod with the settings of the claim, and returns with those that it had
-on the host. It is down from the preparation of the claim until that is unprepared, except in the pod.
-Its virtual functions stay on the host. _vlan_ and _vf_ are refused, and
-_resetFunctions_ does not apply.
+The API server must store these counters. Kubernetes 1.35 and later stores them, unless the
+feature gate DRAPartitionableDevices is off. If the server drops the counters, statd offers no
+PFs, and reports that in the log and in the configuration's condition _Applied_. After you have
+changed the API server, restart statd or change the configuration.
 
-Root in the pod can set the ports of the virtual functions. Therefore they have no VLAN, no trust and
-no limits when the claim has ended, also if the administrator had set some before. Their MAC addresses
-are those from before the claim.
+The PF's interface moves into the pod with the settings of the claim, and returns with the
+settings that it had on the host. Between the prepare and the unprepare, the interface is down
+whenever it is on the host. The VFs of the PF stay on the host. _vlan_ and _vf_ are refused for
+a PF, and _resetFunctions_ does not apply.
 
-A physical function has the attributes of the table, but no _vfID_; with this expression, a
-DeviceClass selects only physical functions of a pool that offers both:
+Root in the pod can change the port settings of the PF's VFs. When the claim ends, dmgr-sriov
+therefore clears the VLAN, the trust and the rate limits of all these VFs, even if an
+administrator had set them before. The VFs get back the MAC addresses that they had before the
+claim.
+
+A PF has the attributes of the table, except _vfID_. If a pool offers both PFs and VFs, a
+DeviceClass selects only the PFs with this expression:
 
 ```
 !has(device.attributes["networkdriver.cilium.io"].vfID)
 ```
 
-It is not offered while the node uses its interface, or that of one of its virtual functions, or in
-switchdev mode.
-Nor is it while a claim has one of its virtual functions that no pool offers any more, or that no
-longer exists. If the offer changes after the scheduler has allocated a device and before the kubelet
-prepares it, the device may be allocated a second time as a part of the other; statd refuses the claim
-that is prepared last.
+A PF is not offered in these cases:
+
+- The node uses the interface of the PF or of one of its VFs.
+- The NIC is in switchdev mode.
+- A claim has a VF of the PF that no pool offers any more, or that no longer exists.
+
+If _offer_ changes after the scheduler has allocated a VF and before the prepare, the scheduler
+may also allocate the VF's PF, or the other way round. statd then refuses the claim that is
+prepared last.
 
 # WHOLE NICS
 
-An entry of _nics_ is a name or alternative name of an interface, a MAC address, a PCI address, or
-a pattern of one of these as in *glob*(7); a pattern of addresses must contain a colon. Each PCI function of Ethernet or
-InfiniBand that an entry matches is offered, if it has no virtual functions: an adapter without
-SR-IOV, virtio, a function that was passed into a virtual machine. One that has virtual functions is
-a physical function, and needs a pool that offers those.
+An entry of _nics_ is the name or an alternative name of an interface, a MAC address or a PCI
+address. It can also be a pattern of one of these, as in *glob*(7). A pattern of addresses must
+contain a colon.
 
-A whole NIC is treated as a physical function is, but needs neither _offer_ nor counters, and can be
-bound to vfio-pci for a claim. A pool with _offer: [nics]_ takes whole NICs and no virtual functions. It is not offered while the node uses it, while it is a parent for
-*netclaim-dmgr-macvlan*(8), or while *netclaim-dmgr-rxqueue*(8) offers its queues. An entry that matches nothing has a note; unless it is a pattern, the
-configuration does not count as applied.
+dmgr-sriov offers each matching Ethernet or InfiniBand PCI device that has no VFs. Examples are
+a NIC without SR-IOV, a virtio NIC, and a VF that was passed into a virtual machine. A device
+that has VFs is a PF; see *PHYSICAL FUNCTIONS*. *statctl status* reports an entry that matches
+nothing. Unless that entry is a pattern, the configuration does not count as applied.
 
-An adapter is offered when it is plugged in. If it is unplugged while a claim has it, the claim gets
-the adapter that is plugged in at its address afterwards only if that has the same MAC address. Any
-other is neither attached to that claim's pod nor changed when the claim ends.
+dmgr-sriov treats a whole NIC like a PF, with two differences: a NIC needs neither _offer_ nor
+counters, and a claim can bind it to vfio-pci. A pool with _offer: [nics]_ takes whole NICs and
+no VFs.
+
+A NIC is not offered while the node uses it, while it is a parent for
+*netclaim-dmgr-macvlan*(8), or while *netclaim-dmgr-rxqueue*(8) offers its queues.
+
+A NIC that is plugged in later is offered too. A claim's NIC may be unplugged, and a NIC may
+then appear at the same PCI address. The claim gets the new NIC only if it has the same MAC
+address. dmgr-sriov does not attach any other NIC to that claim's pod, and does not change such
+a NIC when the claim ends.
 
 # FUNCTIONS FOR USER SPACE
 
-A virtual function that is bound to _vfio-pci_, or to another driver for user-space programs
-(_uio\_pci\_generic_, _igb\_uio_), has no interface. It is offered without _kernelIfName_.
-Its VLAN, its MAC address and the settings of _vf_ are set and restored as for any other function, _ethtool_ is
-refused, and nothing is moved into the pod. Containers get the files of VFIO, see *netclaim*(5), and
-none of uio. If a function on vfio-pci cannot have files, because no IOMMU confines it to itself, it is
-prepared without them, and the claim's status has the reason.
+A VF has no interface if it is bound to _vfio-pci_ or to another user-space driver
+(_uio\_pci\_generic_, _igb\_uio_). dmgr-sriov offers such a VF without the attribute
+_kernelIfName_. It sets and restores the VLAN, the MAC address and the settings of _vf_ as for
+any other VF. It refuses _ethtool_, and moves nothing into the pod.
 
-With _driver: vfio-pci_ in the claim or its pool, dmgr-sriov binds a virtual function when the claim
-is prepared, after it has set the port. The claim is refused if the module is not loaded, if the
-function has no IOMMU group, or if another member of the group has a driver. When the claim is
-unprepared the port is restored, the kernel's driver is bound again, and the new interface gets the
-settings of the old one, except its index. A physical function is bound only as a whole NIC.
+Containers get the device files of VFIO, see *netclaim*(5), but no files of uio. If no IOMMU
+isolates a VF that is already on vfio-pci, dmgr-sriov prepares the VF without device files. The
+claim's status gives the reason.
 
-While a process has a function with files open, its claim is not unprepared: the call fails as busy,
-and is retried. Claims for other functions are served while a driver binds, unbinds or hangs.
+With _driver: vfio-pci_ in the claim or its pool, dmgr-sriov binds the VF to vfio-pci at the
+prepare, after it has applied the port settings. It refuses the claim if the module is not
+loaded, if the VF has no IOMMU group, or if another device in the group has a driver. At the
+unprepare it restores the port settings and binds the kernel's driver again. The new interface
+gets the settings of the old interface, except the ifindex. dmgr-sriov binds a PF only if the
+PF is offered as a whole NIC.
 
-*statctl traffic* shows for such a virtual function, and for one that Multus attaches, the counters
-of its port, as *ip -s link* shows them for the physical function. They have no errors, and are
-not reset for a claim. A port whose counters are all 0 has none: some drivers, such as igb, do not
-count.
+While a process has the VF's device files open, the unprepare fails as busy, and is retried.
+dmgr-sriov serves the claims for other VFs while a driver binds, unbinds or hangs.
+
+For a VF with a user-space driver, and for a VF that Multus attaches, *statctl traffic* shows
+the counters that the PF keeps for the VF. *ip -s link* shows the same counters for the PF's
+VFs. They include no error counts, and are not reset for a claim. Some drivers, such as igb, do
+not count; if all counters are 0, statctl shows none.
 
 # BONDS
 
-With the parameter _bond_ functions and whole NICs become the members of a bond in the pod, see
+With the parameter _bond_, VFs and whole NICs become the members of a bond in the pod; see
 *netclaim*(5). The kernel needs the module _bonding_. dmgr-sriov creates the bond in the pod's
-namespace, never on the host. If a member cannot be attached the pod does not start. At the detach
-the bond is deleted, and each member is restored like any other device.
+network namespace, never on the host. If a member cannot be attached, the pod does not start.
+At the detach, dmgr-sriov deletes the bond and restores each member like any other device.
 
 # RDMA
 
-With the parameter _rdma_ the pod gets the RDMA device of the function, or the Soft-RoCE or
-Soft-iWARP device on its interface. If the kernel's mode is exclusive, see *rdma-system*(8), the device
-moves into the pod and back, and gets its name again. A claim whose device is still in another
-network namespace cannot be unprepared.
+With the parameter _rdma_, the pod gets the RDMA device of its VF or NIC, or the Soft-RoCE or
+Soft-iWARP device of its interface. If the kernel is in exclusive mode (see *rdma-system*(8)),
+the RDMA device moves into the pod. It returns to the host afterwards, under its previous name.
+The unprepare fails while the RDMA device is still in another network namespace.
 
-InfiniBand functions are offered by pools with _offer: [infiniBandFunctions]_. _vf.guid_ sets node and
-port GUID at the port; the driver is then bound anew, because it reads them only when it starts.
+The kernel deletes a Soft-RoCE device when its interface moves to another network namespace.
+netclaim therefore creates the device again under the same name, first in the pod and
+afterwards on the host. That is not possible for a VF that Multus attaches.
 
-A virtual function without a valid GUID gets one and is bound anew: for InfiniBand with any claim, for
-RoCE with a claim that has _rdma_. The GUID follows from the address of the physical function and the
-function's PCI address, and stays after the claim; an invalid one is never written back. For RoCE the port has
-a MAC address during the bind, from which the adapter makes the GUID.
+A pool offers InfiniBand VFs if it has _offer: [infiniBandFunctions]_. The parameter _vf.guid_
+sets the node GUID and the port GUID for one claim. The driver reads the GUIDs only when it
+starts, so dmgr-sriov rebinds the driver before and after such a claim.
 
-InfiniBand, RDMA devices of adapters, _vfioInterface: cdev_ and _allowNoIOMMU_ are tested only on a
-made-up sysfs and simulated adapters.
+If a VF has no valid GUID, dmgr-sriov gives it a GUID and rebinds its driver. The GUID is
+derived from the address of the PF and the PCI address of the VF, so it is the same after a
+reboot.
+
+InfiniBand
+	dmgr-sriov does this for every claim. It sets the node GUID and the port GUID in the
+	port settings. They last until the VF is removed.
+
+RoCE
+	dmgr-sriov does this for a claim with _rdma_. The NIC derives the GUID from the MAC
+	address in the port settings. dmgr-sriov sets a MAC address there for the rebind, and
+	clears it afterwards. If an administrator has set a MAC address there, dmgr-sriov uses
+	that address. The GUID lasts until the VF's driver starts again.
+
+The GUID stays after the claim, and dmgr-sriov never restores an invalid GUID. Later claims
+therefore need no rebind, except that with _resetFunctions_ each RoCE claim needs a rebind. A
+VF that has a valid GUID keeps it, unless that GUID was derived from the MAC address of an
+earlier claim. After a rebind, the new interface gets the name and the settings of the old
+interface, but not its sysctls.
+
+If the rebind fails or takes more than 30 seconds, the prepare fails, and its error names the
+step. No other claim gets the VF until its driver is back and its settings are restored. An
+InfiniBand VF keeps the valid GUID in that case. If a RoCE device cannot get a GUID, the pod
+starts, and *statctl explain* says why _rdma\_cm_ will not work.
+
+InfiniBand, the RDMA devices of real NICs, _vfioInterface: cdev_ and _allowNoIOMMU_ are tested
+only with a simulated sysfs and simulated NICs.
 
 # RESTORED SETTINGS
 
-Before an interface moves into a pod, its settings are recorded on the node and in the
-claim's status. When it returns to the host these are restored:
+Before an interface moves into a pod, netclaim records its settings on the node and in the
+claim's status. When the interface returns to the host, dmgr-sriov restores:
 
 - its name, alternative names and alias
-- MAC and broadcast address, MTU, group, length of the transmit queue, the limits of GSO and GRO,
-  link mode, protodown, and the flags that can be set (ARP, multicast, all multicast, promiscuous and so on)
+- MAC and broadcast address, MTU, group, length of the transmit queue, the limits of GSO and
+  GRO,
+  link mode, protodown, and the flags that can be set (ARP, multicast, all multicast,
+promiscuous and so on)
 - the settings of *ethtool*(8): features, rings, channels, coalescing, pause, EEE, FEC,
   private flags, wake on LAN and message level, and the table and key that spread received
-  packets over queues (RSS); of a physical function also speed, duplex and autonegotiation
+  packets over queues (RSS); for a PF also speed, duplex and autonegotiation
 - permanent addresses, and how IPv6 generates addresses
 - up to 32 routes with one next hop, and up to 32 permanent neighbours
 - its master, and whether it was up
 - its ifindex, if it is still free and the kernel is 5.13 or later
 
-XDP programs that the interface did not have before, and BPF programs of tc, are detached.
+dmgr-sriov detaches XDP programs that the interface did not have before, and BPF programs of
+tc.
 
-Routes with several next hops, rules of policy routing, sysctls of the interface, addresses with a lifetime, and the
-settings of *tc*(8) are not restored: daemons on the host that configure interfaces set them again.
-Afterwards the settings are compared, and each difference is logged with its name, the
-present and the previous value. After a reboot the MAC address and the ifindex of the
-previous boot are neither restored nor compared, because drivers choose them anew.
+dmgr-sriov does not restore routes with several next hops, policy routing rules, the
+interface's sysctls, addresses with a lifetime, or the settings of *tc*(8). The host's network
+daemons set these again.
 
-Queue settings in sysfs (_threaded_, _gro\_flush\_timeout_, _napi\_defer\_hard\_irqs_, RPS
-and XPS), time stamping and the filters that steer packets to queues (ntuple) stay as the pod left them. With _resetFunctions_ nothing stays: when the claim is unprepared the function is
-unbound from its driver and bound again, and the new interface gets the recorded settings,
-except the ifindex. Its RDMA device is new, too. This takes as long as the driver needs, and other pods wait meanwhile.
-A reset also returns an interface from a namespace that can no longer be reached.
+After the restore, dmgr-sriov compares the settings with the record. It logs each difference
+with the setting's name, its present value and its previous value. After a reboot it neither
+restores nor compares the MAC address and the ifindex, because drivers choose new values at
+each boot.
 
-An interface always returns. A value that the kernel or the adapter refuses is logged as a
-difference and blocks neither the pod nor the claim, for example an MTU above that of the
-physical function, or an address that its administrator has fixed. If another interface has
-taken the name, the interface is named _nc_ and 13 digits; an alternative name that is taken
-is missing. Both are retried when the claim is unprepared. Only an operation that could not
-be done at all, such as when the adapter does not answer, is a failure and is retried.
+Some settings stay as the pod left them: the queue settings in sysfs (_threaded_,
+_gro\_flush\_timeout_, _napi\_defer\_hard\_irqs_, RPS and XPS), time stamping, and n-tuple
+rules.
 
-If a sandbox ends without notification the kernel returns the interface of a PCI device to
-the host. The pod may have removed or changed the alias, so dmgr-sriov identifies the
-interface by its PCI address and never by its alias. It then restores the interface, marks
-it again, and sets the claim's settings of the port. Until the interface is back the unprepare
-fails and the kubelet retries.
+With _resetFunctions_, none of the pod's settings stay. At the unprepare, dmgr-sriov unbinds
+the VF from its driver and binds it again. The new interface gets the recorded settings, except
+the ifindex. The VF also gets a new RDMA device. The reset takes as long as the driver needs,
+and other pods wait meanwhile. A reset also recovers an interface from a network namespace that
+can no longer be reached.
 
-If an interface has the mark of an unknown claim, both the record and the status were lost. dmgr-sriov
-then takes the function out of its VLAN, ends its trust and its limits, with a warning for each, and removes
-the mark. The MAC address stays, because it may be the administrator's. A function without an interface
-has no mark, and keeps its VLAN until another claim sets one.
+An interface always returns to the host, even if the kernel or the NIC refuses a recorded
+value. Examples are an MTU above the PF's MTU, and a MAC address other than the address that an
+administrator has locked. dmgr-sriov logs the refused value as a difference, and blocks neither
+the pod nor the claim. It fails and retries only if it cannot do an operation at all, for
+example because the NIC does not answer.
+
+If another interface has taken the name, the returning interface is named _nc_ followed by 13
+digits. An alternative name that is taken is left out. dmgr-sriov tries both names again at the
+unprepare.
+
+If a sandbox ends and netclaim is not notified, the kernel returns the interface to the host.
+The pod may have removed or changed the alias, so dmgr-sriov identifies the interface by its
+PCI address. It then restores the interface, marks it again, and applies the claim's port
+settings. Until the interface is back, the unprepare fails and the kubelet retries.
+
+If an interface has the mark of an unknown claim, both the record on the node and the claim's
+status were lost. dmgr-sriov then clears the VF's VLAN, trust and rate limits, with a warning
+for each, and removes the mark. It leaves the MAC address, which an administrator may have set.
+A VF without an interface has no mark, so it keeps its VLAN until another claim sets a VLAN.
 
 # SELF-TEST
 
-*dmgr-sriov selftest* _INTERFACE_ checks the adapter whose physical function has this interface,
-without statd. It needs root, an interface that is up, and a virtual function with an interface.
-It refuses an adapter of which a claim or another network namespace has a function.
+*dmgr-sriov selftest* _INTERFACE_ checks the NIC whose PF has this interface. It must run as
+root. The PF must be up, and must have a VF with an interface. The test does not need statd,
+and sends no packets of its own.
 
-For each of several claims it prepares the adapter's last function that the node does not use,
-attaches it to a new network namespace, detaches and unprepares it, and compares port and
-interface with their state before. If the function has an RDMA device, one claim has _rdma_: the
-namespace must see the device, with a GUID and, for RoCE, a GID for its address. At last it runs
-*dmgr-rxqueue selftest* on the interface, if that program is in the same directory; see
+The test refuses to run if a claim or another network namespace has a VF of the NIC. A running
+statd does not know about the test, however, and could give the VF to a new pod. The PF's
+traffic may also stop for a moment. Drain the node first.
+
+The test uses the last VF that the node does not use. For each parameter, it prepares the VF,
+attaches it to a new network namespace, detaches it and unprepares it. It then compares the
+port settings and the interface with their previous state.
+
+If the VF has an RDMA device, the test also checks _rdma_. The namespace must see the RDMA
+device with a GUID, and for RoCE with a GID for the interface's address. Finally the test runs
+*dmgr-rxqueue selftest* on the PF, if that program is in the same directory; see
 *netclaim-dmgr-rxqueue*(8).
 
-It prints the versions of kernel, driver and firmware, and a line for each check: _ok_ with the
-time of each step, _refused_ with the adapter's reason, _skipped_, or _FAILED_. A summary for a
-report follows. The exit status is 1 if a check has failed.
+The output has the versions of the kernel, the driver and the firmware, and a line for each
+check. A line says _ok_ with the time of each step, _refused_ with the NIC's reason, _skipped_,
+or _FAILED_. A summary for a bug report follows. The exit status is 1 if a check has failed.
 
 # NOTES
 
-An interface whose MTU is above that of its physical function is attached, but long frames
-may be lost. A warning shows both values when the claim is prepared.
+If an interface has a larger MTU than its PF, dmgr-sriov attaches the interface, but long
+frames may be lost. At the prepare it logs a warning with both values.
 
-An interface whose name is not valid UTF-8 cannot be recorded, and no claim gets it until it
-is renamed.
+If the name of an interface is not valid UTF-8, netclaim cannot record its settings. No claim
+gets that interface until you rename it.
 
-A reason why an interface has no virtual functions, or why a function is not offered, is
-logged once and shown among the notes of *statctl status* until it no longer applies:
+If a PF has no VFs, or a VF is not offered, dmgr-sriov logs the reason once. *statctl status*
+shows the reason among its notes for as long as it applies:
 
 ```
 Notes
   dmgr-sriov: interface ens1f0: can have at most 8 virtual functions, not 16
 ```
 
-The manager offers the other functions meanwhile, and *statctl status* shows it as _published_.
+The manager offers the other devices meanwhile, and *statctl status* shows the manager as
+_published_.
 
 # SIGNALS
 
 *SIGTERM*, *SIGINT*
-	Exit with status 0. A second signal ends the process at once. Interfaces and virtual
-	functions are not changed.
+	Exit with status 0. A second signal ends the process at once. Interfaces and VFs
+	are not changed.
 
 *SIGHUP*
 	Log that changed options and files take effect at the next start, and continue.
@@ -519,11 +624,14 @@ The manager offers the other functions meanwhile, and *statctl status* shows it 
 
 # SECURITY
 
-dmgr-sriov runs as root with CAP_NET_ADMIN only, no new privileges and a system call filter.
-It reads sysfs and opens no file for writing. A child without any capability writes the
-number of virtual functions and exits when all of them exist. With _resetFunctions_, a pool
-that allows a driver or offers InfiniBand, or on a node with RDMA, it stays, to unbind functions and bind them. dmgr-sriov receives the pod's network
-namespace, and a socket inside it, as descriptors.
+dmgr-sriov runs as root with only the capability CAP_NET_ADMIN. It cannot gain privileges, and
+has a system call filter. It reads sysfs, and opens no file for writing. It receives the pod's
+network namespace, and a socket inside that namespace, as file descriptors.
+
+A child process without capabilities writes the number of VFs to sysfs, and exits when all VFs
+exist. The child keeps running if it may have to unbind and bind drivers. That is the case with
+_resetFunctions_, with a pool that allows a driver or offers InfiniBand, and on a node with
+RDMA.
 
 # SEE ALSO
 
