@@ -10,26 +10,31 @@ netclaim-dmgr-dummy - device manager of netclaim for Linux dummy interfaces
 
 # DESCRIPTION
 
-*dmgr-dummy* offers dummy interfaces, as many as _deviceManagerConfigs.dummy.count_ of the
-configuration says: _dummy0_, _dummy1_ and so on. They need no hardware, so they are useful
-to try netclaim out and for tests.
+*dmgr-dummy* offers dummy interfaces named _dummy0_, _dummy1_ and so on. The field
+_deviceManagerConfigs.dummy.count_ of the configuration sets their number. Dummy interfaces need no
+hardware, so they are useful for tests and for trying netclaim out.
 
-dmgr-dummy creates an interface on the host when a claim for it is prepared, moves it into
-the pod when the pod's sandbox starts, and deletes it when the sandbox ends. In the pod the
-interface is up and has the name, addresses and settings that the claim specifies. A device has
-the same MAC address for every claim. The interface's alias, _netclaim:CLAIM-UID:DEVICE_, identifies
-it after a crash. One whose claim no longer exists is deleted at the next start of dmgr-dummy or statd.
+dmgr-dummy creates an interface on the node when a claim for the device is prepared. It moves the
+interface into the pod when the pod's sandbox starts, and deletes the interface when the sandbox ends.
+In the pod, the interface is up and has the name, addresses and settings that the claim specifies. A
+device has the same MAC address for every claim.
 
-If the name already exists on the host, a dummy interface that belongs to no claim is used
-as it is. An interface of another kind (such as a bridge) or of another claim is never
-touched: the new claim is refused, with the reason.
+Each interface has the alias _netclaim:CLAIM-UID:DEVICE_, by which dmgr-dummy recognizes the interface
+after a crash. If the claim of an interface no longer exists, dmgr-dummy deletes that interface at the
+next start of dmgr-dummy or statd.
 
-A pod with CAP_NET_ADMIN can overwrite the alias. dmgr-dummy then identifies the interface
-by its kind and its number, and deletes it all the same when the sandbox ends. If the interface
-got another number in the pod and the pod has also renamed it, it stays until the namespace ends.
+The node may already have an interface with the name of the device. If that is a dummy interface
+that belongs to no claim, dmgr-dummy uses the interface as it is. If the interface is of another
+kind, such as a bridge, or belongs to another claim, dmgr-dummy leaves it unchanged and refuses the
+new claim with the reason.
 
-*netclaim-statd*(8) provides the configuration, which must enable the manager
-(_enabled: true_). Until then, and while statd is down, dmgr-dummy retries.
+A pod with CAP_NET_ADMIN can overwrite the alias. dmgr-dummy then recognizes the interface by its kind and
+its interface index, and still deletes it when the sandbox ends. If the interface got a new index in the pod
+and the pod has also renamed it, dmgr-dummy cannot find the interface. The kernel then deletes the interface
+together with the pod's network namespace.
+
+*netclaim-statd*(8) provides the configuration, which must enable the manager (_enabled: true_).
+While statd is down or the manager is not enabled, dmgr-dummy keeps trying to register with statd.
 
 # OPTIONS
 
@@ -37,8 +42,8 @@ got another number in the pod and the pod has also renamed it, it stays until th
 	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
+	The user that *netclaim-statd*(8) runs as, by name or number. The manager does not accept
+	a statd that runs as another user. The default is _netclaim_.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -52,8 +57,8 @@ got another number in the pod and the pod has also renamed it, it stays until th
 # CLAIM PARAMETERS
 
 The parameters of an interface apply as *netclaim*(5) describes them. _vlan_
-and _vf_ are refused, because a dummy interface has no port. Of _ethtool_ the kernel accepts
-_features_ only.
+and _vf_ are refused, because a dummy interface has no physical port. Within _ethtool_, the kernel
+accepts only _features_.
 
 # SIGNALS
 

@@ -2,7 +2,8 @@ netclaim-dmgr-macvlan(8)
 
 # NAME
 
-netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN interfaces, and veths on a bridge
+netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN interfaces, and
+veths on a bridge
 
 # SYNOPSIS
 
@@ -10,23 +11,37 @@ netclaim-dmgr-macvlan - device manager of netclaim for macvlan, ipvlan and VLAN 
 
 # DESCRIPTION
 
-*dmgr-macvlan* offers children of interfaces of the host. For the parent _eth0_ the devices are
-_eth0-0_, _eth0-1_ and so on, and their interfaces _eth0.0_, _eth0.1_, unless a claim names them. Those of an
-entry with the group _lan_ are _lan-0_ and _lan.0_, whatever the parent is.
+*dmgr-macvlan* gives pods macvlan, ipvlan and VLAN interfaces on top of an interface of the node,
+and veths on a bridge of the node. The interface of the node is the _parent_. This page and the
+daemon's messages use the word _child_ for a pod's interface of any of these types.
+_docs/plain-nics.md_ has examples.
 
-A child is created inside its pod when the sandbox starts, and deleted there when it ends; the
-container runtime does not wait for that. It keeps its MAC address as long as its claim is
-prepared. The parent is not changed, except as *BRIDGES* says.
+For the parent _eth0_ the devices are named _eth0-0_, _eth0-1_ and so on. Their interfaces are named
+_eth0.0_, _eth0.1_ and so on, unless the claim chooses a name. If the entry of the configuration has the
+group _lan_, the first device is _lan-0_ and its interface is _lan.0_, whatever the parent is.
 
-The children of a parent have its faults: no carrier, also while it is down, and an error of its
-adapter. A parent that is missing, is a port of a bridge, bond, team or Open vSwitch, or is not of
-Ethernet has no devices of any type, and *statctl status* shows why. The kernel deletes the children of
-a parent that is deleted; running pods get them again when the parent is back and up. A pod
-keeps its VLAN interface if the parent becomes a port; a note names the claim, because the master
-gets no frames of that VLAN meanwhile.
+dmgr-macvlan creates a child inside its pod when the pod's sandbox starts, and deletes the child
+there when the sandbox ends. The container runtime does not wait for the deletion. A child keeps its
+MAC address as long as its claim is prepared. dmgr-macvlan does not change the parent, except as
+described under *BRIDGES*.
 
-No other manager offers a parent whole, nor the physical function of a parent that is a virtual one.
-While an older claim has one of these, the children are not offered.
+If the parent has a fault, all its devices have that fault. The faults are an error of the parent's
+adapter, and a missing carrier. A parent that is down also has no carrier.
+
+In the following cases a parent has no devices of any type, and *statctl status* shows the reason:
+
+- The parent does not exist.
+- The parent is a port of a bridge, a bond, a team or Open vSwitch.
+- The parent is not an Ethernet interface.
+
+When a parent is deleted, the kernel deletes its children. Running pods get their children back when
+the parent exists again and is up. If the parent becomes a port of a bridge or bond, a pod keeps its
+VLAN interface. The bridge or bond then receives no frames of that VLAN, so a note in
+*statctl status* names the pod's claim.
+
+No other device manager offers a parent as a whole device. If the parent is a VF, no manager offers
+its PF either. If an older claim already has the parent or that PF, dmgr-macvlan offers no children
+until that claim ends.
 
 *netclaim-statd*(8) provides the configuration, which must enable the manager.
 
@@ -36,8 +51,8 @@ While an older claim has one of these, the children are not offered.
 	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
+	The user that *netclaim-statd*(8) runs as, by name or number. The manager does not accept
+	a statd that runs as another user. The default is _netclaim_.
 
 *--sysfs-root*=_DIR_
 	The host's sysfs. In a container that has it at _/host/sys_ the default is _/host/sys_.
@@ -54,196 +69,279 @@ While an older claim has one of these, the children are not offered.
 
 # CONFIGURATION
 
-_deviceManagerConfigs.macvlan_ of *netclaim*(5) has _enabled_ and _ifaces_, a list of up to 256
-entries with at most 4096 children together. Each has
+_deviceManagerConfigs.macvlan_ in *netclaim*(5) has the fields _enabled_ and _ifaces_. _ifaces_ is a
+list of up to 256 entries, which together can have at most 4096 children. A network of the type
+_macvlan_, _ipvlan_ or _bridge_ is expanded to one such entry, whose _group_ is the network's name.
+An entry has these fields:
 
 _parentIfName_
-	The name or an alternative name of the interface. With _group_ it can also be a pattern, a MAC
-	address or _@default_; see *CHOOSING THE PARENT*. Required.
+	The name or an alternative name of the parent. If the entry has a _group_, the value can also be a
+	pattern, a MAC address or _@default_; see *CHOOSING THE PARENT*. Required.
 
 _group_
-	A DNS label of at most 40 characters, after which the devices are named, and by which the list
-	_groups_ of a pool's filter selects them. No two entries have the same group. Several entries can
-	have one parent if at most one of them has no group.
+	A DNS label of at most 40 characters. The entry's devices are named after the group, and a pool's
+	filter selects them with its list _groups_. Two entries cannot have the same group. Several entries
+	can have the same parent, but at most one of these entries can be without a group.
 
 _vlan_
-	The VLAN of the parent that the children are in, 1 to 4094; see *VLANS*.
+	The VLAN of the children, from 1 to 4094; see *VLANS*.
 
 _count_
-	How many children pods can have at a time. The default is 0.
+	How many children pods can have at the same time. The default is 0.
 
 _type_
-	_macvlan_, _ipvlan_, _vlan_, or _bridge_; see *BRIDGES*. Without _type_ and _mode_ each claim
-	chooses one of the first three, and the default is _macvlan_.
+	_macvlan_, _ipvlan_, _vlan_ or _bridge_; see *BRIDGES* for the last. If the entry has neither _type_
+	nor _mode_, each claim chooses _macvlan_, _ipvlan_ or _vlan_, and the default is _macvlan_.
 
 _mode_
-	Of macvlan: _bridge_, the default, _private_, _vepa_, _source_ or _passthru_. Of ipvlan: _l2_,
-	the default, _l3_ or _l3s_. See *ip-link*(8). In mode _passthru_ there is one child, which gets
-	all traffic of the parent; it is not offered while the node uses the parent.
+	For macvlan: _bridge_ (the default), _private_, _vepa_, _source_ or _passthru_. For ipvlan: _l2_
+	(the default), _l3_ or _l3s_. See *ip-link*(8). In the mode _passthru_ the entry has only one
+	device, which gets all traffic of the parent. That device is not offered while the node uses the parent.
 
 _sourceMACs_
-	For the mode _source_: up to 64 addresses of the senders that a child receives from.
+	For the mode _source_: up to 64 MAC addresses. A child receives frames only from these senders.
 
 _shared_
-	Whether the parent is one device, _eth0-shared_, of which up to _count_ claims have a child.
-	It has the capacities _interfaces_, of which each takes one, and _bandwidth_.
-	With _group_ the setting can change while claims have devices: the manager reports both forms, and
-	marks those that are not offered as _spare_. *statctl* lists a spare device while a claim has it.
+	With _true_, the entry offers a single device, such as _eth0-shared_. Up to _count_ claims can use
+	this device at the same time, and each claim gets its own child. The device has the capacities
+	_interfaces_ and _bandwidth_, and each claim consumes 1 of _interfaces_.
+
+	If the entry has a _group_, you can change _shared_ while claims have devices. The manager
+	reports both the numbered devices and the shared device to statd, and marks the form that it does
+	not offer as _spare_. *statctl* lists a spare device only while a claim has that device.
 
 _bandwidth_
-	Of a shared parent: the bits per second that claims can book, like _10G_. The default is the
-	speed of its adapter's link, or of the fastest one below a bond. If that is unknown, nothing
-	can be booked.
+	For a shared entry: the bits per second that claims can book in total, such as _10G_. The default
+	is the link speed of the parent's adapter. For a bond, the default is the speed of its fastest
+	adapter. If the speed is unknown, claims cannot book bandwidth.
 
 _hostAccess_
-	Whether the node reaches the macvlan children by their addresses; see *HOST ACCESS*. The default
-	is _false_. It is refused with another type than _macvlan_ or another mode than _bridge_, and
-	with _vlan_.
+	With _true_, the node can reach the macvlan children at their IP addresses; see *HOST ACCESS*. The
+	default is _false_. The field needs the type _macvlan_ and the mode _bridge_, and is refused
+	together with _vlan_.
 
-Entries with one parent and one VLAN exclude each other if one is of macvlan and one of ipvlan, if they have
-two modes of ipvlan, or if one has the mode _passthru_ or the type _vlan_. An entry without a type counts
-as macvlan. The entry with prepared children has devices, or else the first. The other has a note, and the
-configuration does not count as applied.
+Two entries with the same parent and the same VLAN conflict in these cases:
+
+- One entry has the type _macvlan_ and the other has the type _ipvlan_. An entry without a type counts
+  as macvlan.
+- Both entries have the type _ipvlan_, with different modes.
+- One entry has the mode _passthru_ or the type _vlan_.
+
+Only one of two conflicting entries has devices. That is the entry that has prepared children, or
+else the first entry. *statctl status* has a note about the other entry, and the configuration does
+not count as applied.
 
 # CHOOSING THE PARENT
 
-A pattern is one of *glob*(7), for names and alternative names, or with a colon for MAC addresses. A
-pattern or address must match exactly one Ethernet interface. Otherwise the entry has no devices, a note names
-the candidates, and the configuration does not count as applied. Of several matches these do not count:
+A pattern has the syntax of *glob*(7), and is compared with the names and alternative names of the node's
+interfaces. A pattern that contains a colon is compared with their MAC addresses.
 
-- a port of another match: the address that a bond or bridge has from its port means the bond or bridge;
-- an interface on top of another match, such as a VLAN interface, and a bridge over that;
-- a veth or netkit to another namespace, if another kind of interface matches.
+A pattern or a MAC address must match exactly one Ethernet interface. Otherwise the entry has no
+devices, a note in *statctl status* names the candidates, and the configuration does not count as
+applied. If several interfaces match, dmgr-macvlan first ignores these matches:
 
-_@default_ is the interface of the main table's default route with the lowest metric, of IPv4 or else of
-IPv6. It stays the parent while there is no default route, or only one by a tunnel, and while it has addresses
-and no master, as after a failover to a backup uplink; a note says so. Otherwise, when the route has been on another
-Ethernet interface for three seconds, that is the parent of new children. A manager that starts without children
-takes the present route.
+- An interface that is a port of another match. For example, if a bond has the MAC address of its
+  port, that address selects the bond.
+- An interface on top of another match, such as a VLAN interface, and a bridge on top of such an
+  interface.
+- A veth or netkit interface that leads to another network namespace, if an interface of another
+  kind also matches.
 
-A child in a pod stays on its parent, also if that is renamed. When a child of a _group_ is created, also
-again after a loss or a boot, it gets the parent that its entry matches then.
+_@default_ selects the interface of the default route in the main routing table. dmgr-macvlan takes
+the IPv4 default route with the lowest metric. If there is no IPv4 default route, it takes the IPv6
+default route with the lowest metric.
+
+When the default route changes, the previous interface stays the parent in these cases, and a note says so:
+
+- The node has no default route, or only a default route through a tunnel.
+- The previous interface still has IP addresses, and is not a port of a bridge or bond. This happens
+  after a failover to a backup uplink.
+
+In all other cases, new children get the new interface as their parent when the default route has
+used that Ethernet interface for three seconds. If no children exist when dmgr-macvlan starts, it
+takes the current default route.
+
+A child in a running pod stays on its parent, even if the parent is renamed. Whenever dmgr-macvlan
+creates a child for an entry with a _group_, it uses the parent that the entry matches at that time.
+This also applies when dmgr-macvlan creates a child again, after the child was lost or the node has
+booted.
 
 # VLANS
 
-With _vlan_ the macvlan or ipvlan children are made on an interface for that VLAN on the parent. If
-the node has one, it is used and not changed; if it is deleted, running pods wait until the node creates it again.
+If an entry has _vlan_, dmgr-macvlan creates its macvlan or ipvlan children on top of a VLAN
+interface of the parent. If the node already has an interface for that VLAN, dmgr-macvlan uses the
+interface and does not change it. If that interface is deleted, running pods wait until the node
+creates it again.
 
-Otherwise dmgr-macvlan creates one, named like _ncv2.42_ after the parent's index in hexadecimal and the VLAN. It
-exists while a child in the VLAN is prepared, and is created again if it or the parent was deleted.
-Meanwhile the node cannot create its own. If netclaim is uninstalled while pods have such children, it
-stays until the next boot, or until *ip link delete group 1852009590*.
+If the node has no such interface, dmgr-macvlan creates its own VLAN interface. The name contains
+the parent's interface index in hexadecimal and the VLAN ID, as in _ncv2.42_. This interface exists
+while a child in the VLAN is prepared, and the node cannot create another interface for the VLAN
+during that time. If the interface or its parent is deleted, dmgr-macvlan creates the interface
+again.
 
-That interface has no address, answers no ARP request and takes no router advertisement from the VLAN. A
-filter, for which the kernel needs _sch_ingress_, _cls_bpf_ and _act_skbedit_, keeps its frames from the node.
-With ipvlan a host of the VLAN can still send IPv6 unicast to the node's addresses, by the children's MAC address.
-The modes _source_, _passthru_, _l3_ and _l3s_ need an interface of the node.
+If you uninstall netclaim while pods have children in such a VLAN, the VLAN interface stays until
+the next boot. To remove it earlier, run *ip link delete group 1852009590*.
 
-With _type: vlan_ and _vlan_ the entry has one device, whatever its _count_ is: the VLAN interface itself. So
-the scheduler sends no second pod. It is not offered while the node uses that VLAN.
+The VLAN interface of dmgr-macvlan has no IP address, answers no ARP request, and accepts no router
+advertisement. A tc filter keeps the frames of the VLAN away from the node. For this filter the
+kernel needs the modules _sch_ingress_, _cls_bpf_ and _act_skbedit_. With ipvlan one gap remains: a
+host in the VLAN can reach the node's IPv6 addresses, by sending unicast packets to the MAC address
+of the children.
 
-The _vlans_ of a pool's limits apply to the configured VLAN. Before an ipvlan child in a VLAN gets an address,
-other hosts are asked for it only if the node has an address in that subnet.
+The modes _source_, _passthru_, _l3_ and _l3s_ work in a VLAN only if the node has its own interface
+for that VLAN.
+
+An entry with _type: vlan_ and _vlan_ has one device, whatever its _count_ is. That device is the
+VLAN interface itself, so the scheduler places no second pod for the entry on the node. The device
+is not offered while the node uses that VLAN.
+
+The list _vlans_ in a pool's limits also applies to the VLAN of an entry. Before an ipvlan child in
+a VLAN gets an IP address, netclaim probes for an address conflict only if the node has an address
+in that subnet.
 
 # BRIDGES
 
-With _type: bridge_ the parent is a Linux bridge of the node, and a child is a veth. Its other end, the port,
-is on the host, and has the name _ncb_ and twelve hexadecimal digits. The port's alias names the device and the
-claim. dmgr-macvlan creates no bridge, and changes no firewall rule: with _br_netfilter_ the node's _FORWARD_
-chain must accept the bridge's packets. A bridge with STP delays each new port; nothing waits for that.
+With _type: bridge_ the parent is a Linux bridge of the node, and a child is one end of a veth pair.
+The other end stays on the node as a _port_ of the bridge. The port's name is _ncb_ followed by
+twelve hexadecimal digits, and its alias names the device and the claim.
 
-With _vlan_ the port is an untagged member of that VLAN, has it as its PVID, and leaves the bridge's default VLAN.
-The entry has no devices unless the bridge has _vlan_filtering_. The VLANs of the bridge and of its other ports
-are not changed. Without _vlan_ the port is in the default VLAN, and a pod does not start if a filtering bridge
-has none. A bridge that does not filter passes the tags that a pod sends.
+dmgr-macvlan creates no bridge and changes no firewall rule. If the module _br_netfilter_ is loaded,
+the node's _FORWARD_ chain must accept the packets of the bridge. A bridge with STP forwards nothing
+on a new port at first, and netclaim does not wait for the port.
 
-The bridge keeps its MAC address and MTU. The kernel derives both from the ports unless they were set, so:
+If the entry has _vlan_, the port is an untagged member of that VLAN and has that VLAN as its PVID.
+The port is not a member of the bridge's default VLAN. Such an entry has devices only if the bridge
+has _vlan_filtering_. dmgr-macvlan does not change the VLANs of the bridge itself or of its other
+ports.
 
-- A port has the address _fe:ff:ff:ff:ff:ff_, the highest, so the bridge prefers that of any other port. It has the
-  bridge's MTU, whatever the pod's is.
-- Before a bridge without ports gets one, its present address and MTU are set, and no longer follow any port. To pin
-  an MTU other than 1500, netclaim raises it by one and restores it at once.
-- A bridge whose address is all zeros, as after the loss of its last port, has no devices until it has an address.
-- To raise the MTU under running pods, set it on the bridge too, not only on its uplink. Ports and pods follow.
+If the entry has no _vlan_, the port is in the bridge's default VLAN. A pod does not start if the
+bridge filters VLANs and has no default VLAN. A bridge that does not filter VLANs forwards any VLAN
+tag that a pod sends.
 
-A bridge without a carrier is no fault, because the first port gives it one. The attribute _carrier_ says
-whether the bridge is up.
+The kernel derives the MAC address and the MTU of a bridge from its ports, unless they were set
+explicitly. These rules prevent a pod's port from changing either value:
 
-A port that is released, moved to another bridge, set down, deleted or given another PVID is repaired. While its
-bridge is missing or does not filter its VLAN, the port is down, and the claim's status says _DeviceLost_. Unless the
-port was deleted, the pod keeps its interface as it is. The pod may rename that and make it a port of a bridge
-of its own, for guests with other MAC addresses. If the device has a filter, the frames of that bridge are dropped.
+- Each port has the highest MAC address, _fe:ff:ff:ff:ff:ff_, so the bridge prefers the address of
+  any other port.
+- Each port has the MTU of the bridge, whatever the MTU in the pod is.
+- Before dmgr-macvlan adds the first port to an empty bridge, it sets the bridge's current MAC
+  address and MTU explicitly. These values then no longer follow any port. To pin an MTU other than
+  1500, dmgr-macvlan raises the MTU by one and restores it immediately.
+- A bridge whose MAC address is all zeros has no devices until it gets an address. A bridge can have
+  that address after it has lost its last port.
 
-_mode_, _hostAccess_, and the parameters _rdma_ and _bond_ are refused. The node reaches the pods by the bridge.
+To raise the MTU while pods are running, set the MTU on the bridge as well as on its uplink. The
+ports and the pods then get the new MTU.
+
+A missing carrier is not a fault of a bridge, because the first port gives the bridge a carrier. For
+a bridge, the attribute _carrier_ says whether the bridge is up.
+
+dmgr-macvlan repairs a port that is removed from its bridge, moved to another bridge, set down,
+deleted or given another PVID. While the bridge is missing or does not filter the port's VLAN, the
+port stays down, and the claim's status has the reason _DeviceLost_. The pod keeps its interface
+unchanged, unless the port was deleted.
+
+A pod may rename its interface and add the interface to a bridge inside the pod, to connect guests
+that have other MAC addresses. If the device has a packet filter, netclaim drops the frames of the
+bridge inside the pod.
+
+With _type: bridge_, the fields _mode_ and _hostAccess_ and the parameters _rdma_ and _bond_ are
+refused. The node needs no _hostAccess_, because it reaches the pods through the bridge.
 
 # CLAIM PARAMETERS
 
-_interface.type_ and _interface.ipvlan_ choose what the configuration leaves open. _vlan_ makes the
-child a VLAN interface; if the entry has a _vlan_, a claim can only repeat that, without _interface.type_. All other parameters of an interface apply as *netclaim*(5) describes
-them. With _ethtool_ the child is created on the host and moved, which takes some 20 ms longer.
+The parameters _interface.type_ and _interface.ipvlan_ choose the type and the ipvlan settings, if
+the entry does not set them. The parameter _vlan_ makes the child a VLAN interface. If the entry has
+a _vlan_, a claim can only name the same VLAN, and then must not set _interface.type_.
 
-With _rdma_ containers get the RDMA device of the parent's adapter, which stays on the host and is
-shared with the node and all such children. The kernel adds a GID for each address of the child. The
-metadata of the prepared child has _rdmaDevice_, _rdmaGIDIndex_, and the adapter's PCI address as _rdmaPCIAddr_.
+All other parameters of an interface apply as *netclaim*(5) describes them. If a claim has
+_ethtool_, dmgr-macvlan creates the child on the node and then moves it into the pod, which takes
+about 20 ms longer.
 
-Refused are
+With _rdma_, containers get the RDMA device of the parent's adapter. That device stays on the node,
+and the node shares it with all pods that have such a child. The kernel adds a GID for each IP
+address of the child. The metadata of the prepared child contains _rdmaDevice_, _rdmaGIDIndex_, and
+the adapter's PCI address as _rdmaPCIAddr_.
 
-- an MTU above the parent's, _addressing: Inherit_, _vf_, _driver_ and _rdmaUmad_;
-- _rdma_ if the kernel's mode of RDMA is exclusive, or unless the adapters below the parent have exactly one RDMA device;
-- a VLAN that the parent has already, or that the node uses on top of a macvlan or ipvlan of the parent;
-- a MAC address that another child of the parent has, or for macvlan and veth the parent itself;
-- macvlan beside ipvlan on one parent, and ipvlan in two modes or with two flags, because the kernel
-  has one setting for all children;
-- ipvlan on a parent with _hostAccess_;
-- for ipvlan _hardwareAddr_, _stableMAC_ without DHCP, and except in mode _l2_ DHCP and SLAAC.
+dmgr-macvlan refuses a claim that asks for any of the following:
 
-A conflict with another claim is reported when the claim is prepared. The node's VLANs and ipvlan
-interfaces are checked then, and again when the pod starts. Other conflicts with an interface of
-another program are reported when the pod starts. Multus cannot attach children.
+- an MTU that is larger than the MTU of the parent;
+- _addressing: Inherit_, _vf_, _driver_ or _rdmaUmad_;
+- _rdma_, if the kernel's RDMA mode is exclusive, or if the adapters below the parent do not have
+  exactly one RDMA device;
+- a VLAN interface for a VLAN that already has an interface on the parent;
+- a VLAN interface for a VLAN that the node uses on top of a macvlan or ipvlan of the parent;
+- the MAC address of another child of the parent;
+- the MAC address of the parent itself, for a macvlan or a veth;
+- a macvlan on a parent that has ipvlan interfaces, or an ipvlan on a parent that has macvlans;
+- an ipvlan with another mode or flag than the parent's other ipvlan interfaces, because the kernel
+  has one setting for all of them;
+- an ipvlan on a parent with _hostAccess_;
+- an ipvlan with _hardwareAddr_, or with _stableMAC_ but without DHCP;
+- an ipvlan with DHCP or SLAAC, unless its mode is _l2_.
 
-If the parent has an ipvlan interface that no claim has made, an ipvlan child gets its mode and flag,
-unless the configuration or the claim chooses others: then it is refused. Such an interface is found
-on the host, and in the namespaces that *ip netns list-id* shows, which include those of all pods with
-a veth or netkit pair.
+dmgr-macvlan reports a conflict with another claim when it prepares the claim. It checks the node's
+own VLAN and ipvlan interfaces at that time, and again when the pod starts. It reports any other
+conflict with an interface of another program when the pod starts. Multus cannot attach children.
 
-A booked _bandwidth_ limits what the child sends, by *tc-tbf*(8) in the pod. If the kernel
-refuses that, the pod starts, and the claim's status says that it is not enforced.
+The parent may already have an ipvlan interface that does not belong to a claim. A new ipvlan child
+then gets the mode and flag of that interface. If the entry or the claim asks for another mode or
+flag, the claim is refused. dmgr-macvlan looks for such interfaces on the node, and in the network
+namespaces that *ip netns list-id* shows. These include the namespaces of all pods that have a veth
+or netkit pair.
+
+If a claim books _bandwidth_, a *tc-tbf*(8) qdisc in the pod limits what the child sends. If the
+kernel refuses the qdisc, the pod still starts, and the claim's status says that the limit is not
+enforced.
 
 # HOST ACCESS
 
-The kernel passes no frames between a macvlan and its parent. With _hostAccess_ the host has a macvlan
-of its own on the parent, named _nchost_ and the parent's index in hexadecimal, and a route by it to
-each address of a child that is in a pod. *ip route show proto 110* lists these routes. Their source
-is the parent's oldest address in the child's subnet. The pod gets a permanent neighbor for that
-address, and reaches the node at it, too.
+The kernel passes no frames between a macvlan and its parent. With _hostAccess_, dmgr-macvlan gives
+the node its own macvlan on the parent. The name of this _host macvlan_ is _nchost_ followed by the
+parent's interface index in hexadecimal.
 
-The host's macvlan has no address. A filter, for which the kernel needs _sch_ingress_ and _cls_bpf_,
-lets only unicast IP without a link-local IPv6 source pass. So it answers no ARP request or neighbor
-solicitation, and gets nothing from a router or a DHCP server. Reverse path filters may be strict.
+For each IP address of a child in a pod, the node gets a route through the host macvlan.
+*ip route show proto 110* lists these routes. The source address of a route is the oldest address
+that the parent has in the child's subnet. The pod gets a permanent neighbor entry for that address,
+so the pod can also reach the node at that address.
 
-Routed are the addresses of the allocation: static ones, and those of a range, a DHCP server or a
-plugin. With _addressing: SLAAC_ it is the address that the child's MAC address gives in each /64 subnet of
-the parent, but no temporary or stable-privacy address. An address that the pod adds is never routed. Of
-two children with one address, the one that was attached later has the route.
+The host macvlan has no IP address. A tc filter lets only unicast IP packets pass, and drops packets
+with a link-local IPv6 source. The host macvlan therefore answers no ARP request or neighbor
+solicitation, and takes no configuration from a router or a DHCP server. For this filter the kernel
+needs the modules _sch_ingress_ and _cls_bpf_. Host access also works with strict reverse path
+filtering.
 
-An address gets no route if
+The node gets routes to the addresses that netclaim has given the pod. These are static addresses,
+and addresses from a range, a DHCP server or an IPAM plugin. The node never gets a route to an
+address that the pod adds itself. If two children have the same address, the route leads to the
+child that was attached later.
 
-- it is in no subnet of an address of the parent;
-- the node has it, or reaches it by a gateway or by another interface;
-- it is the gateway of a route by the parent, in any table.
+With _addressing: SLAAC_, the node gets one route for each /64 subnet of the parent. The route leads
+to the address that is derived from the child's MAC address. Temporary and stable-privacy addresses
+get no route.
 
-The pod then starts, and the condition _Ready_ of its claim has the reason, as after any other failure.
-A static address of any other host in the subnet does get the node's traffic for that host: limit the
-_subnets_ of the pool if users are not trusted. A VLAN child, a member of a bond and the children of a
-parent in a VRF get no routes.
+An address gets no route in these cases:
 
-Routes and the host's macvlan follow the parent's addresses and routes, and are restored if they are
-deleted. Running pods follow when _hostAccess_ is turned on or off, or the node's addresses change.
-A child that loses its route is _impaired_: the condition _Ready_ of its claim says why.
+- The parent has no address whose subnet contains the address.
+- The node itself has the address.
+- The node reaches the address through a gateway or through another interface.
+- The address is the gateway of a route through the parent, in any routing table.
 
-The host's macvlan exists while a macvlan child of the parent is prepared, also while dmgr-macvlan does
-not run. If netclaim is uninstalled while pods have children, it stays until the next boot, or until
-*ip link delete group 1852009576*.
+The pod still starts, and the condition _Ready_ of its claim gives the reason. The same applies
+after any other failure of host access. A VLAN child, a member of a bond, and the children of a
+parent in a VRF never get routes.
+
+If a pod has the static address of any other host in the subnet, the node sends its traffic for that
+host to the pod. If you do not trust your users, restrict _subnets_ in the limits of the pool.
+
+dmgr-macvlan updates the routes and the host macvlan when the addresses or routes of the parent
+change, and restores them if they are deleted. Running pods are updated when you turn _hostAccess_
+on or off, and when the node's addresses change. If the node loses its route to a child, the child
+has the problem _impaired_, and the condition _Ready_ of its claim gives the reason.
+
+The host macvlan exists as long as a macvlan child of the parent is prepared, even while
+dmgr-macvlan is not running. If you uninstall netclaim while pods have children, the host macvlan
+stays until the next boot. To remove it earlier, run *ip link delete group 1852009576*.
 
 # ATTRIBUTES
 
@@ -252,29 +350,30 @@ not run. If netclaim is uninstalled while pods have children, it stays until the
 :[ *What it is*
 |  _parentIfName_
 :  string
-:  the parent, as it is configured or was chosen
+:  the configured parent, or the parent that dmgr-macvlan has chosen
 |  _group_
 :  string
-:  that of the entry, if it has one
+:  the group of the entry, if the entry has a group
 |  _vlan_
 :  int
-:  that of the entry, if it has one; of a prepared VLAN interface its ID
+:  the VLAN of the entry, if the entry has a VLAN; for a prepared VLAN interface, its VLAN ID
 |  _kernelIfName_
 :  string
 :  the default name of the interface
 |  _interfaceType_
 :  string
-:  macvlan, ipvlan, vlan or bridge; in a ResourceSlice the default type
+:  macvlan, ipvlan, vlan or bridge; a ResourceSlice shows the default type
 |  _macvlanMode_, _ipvlanMode_
 :  string
-:  the mode, likewise
+:  the mode; a ResourceSlice shows the default mode
 |  _maxMTU_
 :  int
-:  the parent's MTU
+:  the MTU of the parent
 
-A child also has the attributes of its parent's adapter, as *netclaim-dmgr-sriov*(8) describes
-them: NUMA node, PCIe root, _adapter_, _pfPCIAddr_, _linkSpeed_, _carrier_ and others. Of a bond,
-a bridge or a VLAN interface it has those that all adapters below have in common.
+A child also has the attributes of its parent's adapter, which *netclaim-dmgr-sriov*(8) describes.
+These include the NUMA node, the PCIe root, _adapter_, _pfPCIAddr_, _linkSpeed_ and _carrier_. If
+the parent is a bond, a bridge or a VLAN interface, the child has only the attributes that are the
+same for all adapters below the parent.
 
 # SIGNALS
 
@@ -300,15 +399,21 @@ a bridge or a VLAN interface it has those that all adapters below have in common
 dmgr-macvlan runs as root with CAP_NET_ADMIN only, no new privileges and a system call filter. It
 reads sysfs and opens no file for writing.
 
-A child separates pods less than a virtual function does. A pod with CAP_NET_RAW can send with any
-address and VLAN tag, except from a VLAN interface. A pod with CAP_NET_ADMIN can change the mode of
-its child, for ipvlan that of all children, remove its limit, and create further children of the parent.
+A child isolates pods less well than a VF does. Unless its pool has _antiSpoofing_, a pod with
+CAP_NET_RAW can send frames with any source address. It can also send any VLAN tag, unless its child
+is a VLAN interface.
 
-On a bridge, a pod with CAP_NET_RAW can draw the frames of another host to its port by sending with that host's
-MAC address, unless its pool has _antiSpoofing_.
+A pod with CAP_NET_ADMIN can change the mode of its child. With ipvlan, that changes the mode of all
+children of the parent. Such a pod can also remove its bandwidth limit, and create more children of
+the parent.
 
-With _hostAccess_ the children can send to the node as other hosts of their network can, but by the host's
-macvlan. Firewall rules that name the parent as the incoming interface do not apply to them.
+On a bridge, a pod with CAP_NET_RAW can receive the frames of another host, by sending frames with
+the MAC address of that host. _antiSpoofing_ in the pool prevents this, unless the
+pod bypasses the filter with an AF_XDP socket or CAP_NET_ADMIN.
+
+With _hostAccess_, pods can send packets to the node, as other hosts in their network can. These
+packets arrive on the host macvlan. Firewall rules that name the parent as the incoming interface
+therefore do not apply to them.
 
 # SEE ALSO
 
