@@ -10,27 +10,29 @@ netclaim-ipam-cni - get IP addresses for netclaim from the IPAM plugins of CNI
 
 # DESCRIPTION
 
-*ipam-cni* gets addresses for the address pools of a node that have a plugin (_ipam_ in
-_spec.addressPools_, see *netclaim*(5)). It calls the plugin with ADD when a claim is
-prepared, and with DEL when the claim's device is free. Nodes without such a pool do not need
-it.
+*ipam-cni* gets addresses for the networks and address pools that name a plugin in their field _ipam_, see
+*netclaim*(5). It calls the plugin with ADD when a claim is
+prepared, and with DEL when the claim's device is free. Nodes without such a network or address pool do not need
+ipam-cni.
 
-If ipam-cni is not running, claims that need it wait, and pods end as usual: their addresses are
-given back when it runs again. It repeats a DEL that fails until it succeeds, with pauses of up to a
-minute, and with the settings that the pool had at the ADD.
+While ipam-cni is not running, claims that need it wait. Pods end as usual, and their addresses are
+freed when ipam-cni runs again. If a DEL fails, ipam-cni repeats it until it succeeds, with pauses of up to a
+minute. A DEL always uses the settings that the address pool had at the ADD.
 
-A plugin can be any program that works as CNI specification 1.0.0 says and needs no network
-namespace: *host-local*, *static* and *whereabouts* do, *dhcp* does not. It must remember
-its addresses over a reboot: do not set _dataDir_ of host-local to a directory in _/run_. The
+A plugin can be any program that follows the CNI specification 1.0.0 and needs no network
+namespace. *host-local*, *static* and *whereabouts* work, but *dhcp* does not. The plugin must remember
+its addresses over a reboot, so do not set _dataDir_ of host-local to a directory in _/run_. The
 reconciler of whereabouts must not run in the cluster: see _reconcilerDisabled_ in *netclaim*(5).
 
 _CNI\_IFNAME_ is the name of the interface in the pod, and _CNI\_CONTAINERID_ consists of the claim's UID
-and the device. _CNI\_NETNS_ is the host's namespace, because the pod has none yet. What a plugin writes
-to standard error is logged. Up to 48 plugins run at once, 16 for one pool, and one for a device.
+and the device. _CNI\_NETNS_ is the host's network namespace, because the pod has no namespace yet. ipam-cni logs what a plugin
+writes to standard error. Up to 48 plugins run at once: at most 16 for one address pool, and one for each device.
 
-A call fails if the plugin exits with another
-status than 0, prints no valid result, or needs more than 15 seconds. An address that another
-device of the node has in the same VLAN is given back, and the claim waits for another one.
+A call fails if the plugin exits with a status other than 0, prints no valid result, or needs more than 15 seconds. The
+claim is then refused with a message that has the cause, and the plugin is called with DEL to free whatever it has reserved.
+
+If the plugin returns an address that another device of the node has in the same VLAN, ipam-cni frees that address. The claim
+waits, and the plugin is called again.
 
 # OPTIONS
 
@@ -84,8 +86,8 @@ device of the node has in the same VLAN is given back, and the claim waits for a
 # FILES
 
 _/var/lib/netclaim/ipam-cni/ID.json_
-	A device that has addresses, with the settings of its pool. Without the file its
-	addresses stay in use until the plugin is called by hand.
+	The record of a device that has addresses, with the settings of its address pool. If the file is lost, the
+	device's addresses stay in use until you call the plugin by hand.
 
 # SECURITY
 

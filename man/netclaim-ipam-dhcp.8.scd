@@ -10,53 +10,96 @@ netclaim-ipam-dhcp - get IP addresses for netclaim from DHCP servers
 
 # DESCRIPTION
 
-*ipam-dhcp* gets addresses for claims with _addressing: DHCP_ or with an address pool that has
-_dhcp_, see *netclaim*(5). It asks the servers in the network of a claim's device
-when the claim is prepared, renews the lease while the pod runs, and gives the address back when
-the claim is unprepared. Nodes without such claims do not need it. On the others a second
-*netclaim-netnsd*(8), which _netclaim-ipam-dhcp.service_ starts, opens its sockets.
+*ipam-dhcp* is netclaim's DHCP client. It gets addresses for networks with _dhcp: true_, for address pools that have
+_dhcp_, and for claims with _addressing: DHCP_; see *netclaim*(5). It requests a lease in the network and VLAN of a claim's
+device when the claim is prepared, renews the lease while the pod runs, and releases the lease when
+the claim is unprepared. Only IPv4 on Ethernet is supported.
 
-If ipam-dhcp is not running, claims that need it wait, and pods end as usual: their leases end
-by themselves. A renewal without an answer is reported after 8 seconds, and repeated each minute.
-If a server refuses the address of a running pod or offers another one, or if the lease
-ends, the address is removed from the pod until a server leases it again. A new link gets an earlier
-address only when a server has confirmed it, or has been silent for 8 seconds while the lease still
-runs. No lease is renewed while statd is down: the sockets in the pods are closed then, because an open
-one could keep a device from returning to the host. A lease also ends by itself if no server answers
-within 2.4 seconds when it is released, or if statd was killed during the request and the claim is deleted
-before the next one.
+Nodes without such claims do not need ipam-dhcp. Where ipam-dhcp runs, a second *netclaim-netnsd*(8) opens its
+sockets; _netclaim-ipam-dhcp.service_ starts that netnsd.
 
-ipam-dhcp stores nothing. After a restart statd names the addresses of running pods, and the servers are
-asked to confirm them. Only IPv4 on Ethernet is supported.
+ipam-dhcp stores nothing. After a restart, statd passes it the addresses of the running pods, and ipam-dhcp asks the
+servers to confirm them.
+
+# LEASES
+
+## Getting a lease
+
+ipam-dhcp repeats its request for up to 38 seconds, at most 5 seconds apart. That is enough for a switch port with
+spanning tree, which forwards nothing for 30 seconds after its link comes up. The link goes down and up once more when the
+device moves into the pod, so make the port an edge port if the pod's first packets must arrive.
+
+From the answer, ipam-dhcp uses the address, the subnet mask, the lease times, the routes or the router, and the
+MTU. It declines an address that another device of the node has in the same VLAN.
+
+## Confirming a lease
+
+After a boot of the node, or when a pod gets a new sandbox, ipam-dhcp asks the server to confirm the pod's address before
+the containers start. The pod gets its earlier address if the server agrees, and otherwise a new address. After the
+repair of a lost device, the address is set again when the server confirms it.
+
+If no server answers within 8 seconds, the earlier address is used, provided that its lease has not expired. After a boot,
+netclaim knows only the expiry time that was last written to the claim's status. That is usually the expiry time of the first lease.
+
+## Losing a lease
+
+If no server answers a renewal within 8 seconds, the pod gets the problem _not-renewed_ and the Event _LeaseLost_. The pod
+keeps its address, and ipam-dhcp repeats the renewal each minute.
+
+If the lease ends, or a server refuses the address of a running pod or offers another address, the address and its routes are
+removed from the pod. The pod gets the problem _no-lease_ and the Event _LeaseLost_, and the condition _NetworkReady_ is
+_False_. The address returns when a server leases it again.
+
+While ipam-dhcp is not running, claims that need it wait. After 10 seconds, running pods with a lease get the problem
+_not-renewed_ and the Event _LeaseLost_. Pods end as usual, and their leases expire on the server.
+
+No lease is renewed while statd is down. The sockets in the pods are closed then, because an open
+socket could keep a device from returning to the host.
+
+## Releasing a lease
+
+A lease is not released when its pod ends if all of the following is true. The next pod of the same name then gets the same lease.
+
+- The address pool sends a host name, by _dhcp.sendHostName_ or _dhcp.hostName_.
+- The interface has its MAC address from _stableMAC_, _hardwareAddr_ or _vf.mac_.
+- A StatefulSet owns the pod, or the interface belongs to a command of *netclaim-run*(1). With a claims directory, statd reads
+  the pod's owner from a Pod in that directory.
+
+All other leases are released. In two cases the release does not happen, and the lease expires on the server instead: no
+server answers within 2.4 seconds, or statd was killed during the request and the claim is deleted
+before the next request.
+
+# WHAT THE SERVER SEES
 
 A server sees the MAC address of the device, the vendor class _netclaim_, and a client
-identifier as in RFC 4361: its IAID is the VLAN, its DUID the MAC address. A lease from release
-0.2.0 keeps its identifier, which has the claim's UID and the device. An ipvlan interface shares
-its MAC address, so it has that identifier too, and asks for answers by broadcast. With
-_interface.stableMAC_ it has the derived address as a substitute instead, see below. With
-_dhcp.clientID: mac_ the identifier is the type 1 and the MAC address, as in RFC 2132.
+identifier as in RFC 4361. The identifier's IAID is the VLAN, and its DUID is the MAC address. With
+_dhcp.clientID: mac_ the identifier is the type 1 and the MAC address, as in RFC 2132. An existing lease always keeps the
+identifier with which it was obtained. A reservation by MAC address needs a MAC address that does not change, so in the long
+form give a macvlan _stableMAC_ or _hardwareAddr_.
 
-If the pool has _dhcp.sendHostName_ or _dhcp.hostName_, each request for a lease or its renewal has
-the chosen name as option 12, with hyphens for dots and cut to 63 characters. A command has the name that
-*netclaim-run*(1) describes. In such a pool a lease is not released if the interface has its MAC
-address by _stableMAC_, _hardwareAddr_ or _vf.mac_, and belongs to a command or to a pod that a
-StatefulSet owns. The next pod of that name then gets the same lease. With a claims directory, statd reads
-the pod's owner from a Pod in that directory.
+An ipvlan interface shares the MAC address of its parent. Its identifier therefore consists of the claim's UID and the device,
+and it asks for answers by broadcast. With _interface.stableMAC_, an ipvlan uses the derived MAC address as a substitute
+instead, as described below.
 
-An offer of one of the node's addresses, or of a next hop for which a host has answered, is neither requested nor declined, so the
-node's own lease or reservation stays as it is. An ipvlan interface gets such an offer if the
-server knows the node by its MAC address. ipam-dhcp then asks again with a substitute MAC address,
-which it derives from the claim's UID and the device, and renews and releases the lease with it.
+If the address pool has _dhcp.sendHostName_ or _dhcp.hostName_, each request for a lease or its renewal has
+the chosen name as option 12. Dots in the name become hyphens, and the name is cut to 63 characters. A command sends the name that
+*netclaim-run*(1) describes.
+
+## Substitute MAC addresses
+
+A server may offer an address of the node itself, or a next hop of the node for which a host has answered. An ipvlan interface
+gets such an offer if the server knows the node by its MAC address. ipam-dhcp neither requests nor declines the offer, so the
+node's own lease or reservation stays as it is.
+
+ipam-dhcp then asks again with a substitute MAC address,
+which it derives from the claim's UID and the device. It also renews and releases the lease with the substitute.
 The substitute is only in the DHCP messages, including the client identifier; the interface keeps
-its MAC address. Further substitutes ask for the addresses after the offered one. If eight substitutes get such offers too, the request fails within two more
-seconds, and the message names the server and the address. A server that serves only known MAC
-addresses does not answer a substitute, and a switch whose DHCP snooping verifies MAC addresses
-drops its messages; the request then fails with the same message after 38 seconds.
+its MAC address. Further substitutes ask for the addresses that follow the offered address. If eight substitutes get such offers too,
+the request fails within two more seconds, and the message names the server and the address.
 
-Servers are asked for up to 38 seconds, at most 5 seconds apart, so a switch port with spanning
-tree gets its lease. An address that another device of the node has in the same VLAN is declined.
-Of an answer, the address, the subnet mask, the lease times, the routes or the router, and the
-MTU are used.
+A server that serves only known MAC
+addresses does not answer a substitute. A switch whose DHCP snooping verifies MAC addresses
+drops the substitute's messages. In both cases the request fails with the same message after 38 seconds.
 
 # OPTIONS
 
@@ -69,7 +112,7 @@ MTU are used.
 
 *--user*=_USER_[:_GROUP_]
 	The user to change to at startup, by name or number. Has no effect unless ipam-dhcp is
-	started as root. statd must know another user than the default, see its
+	started as root. If you choose another user, also name it in statd's option
 	*--ipam-dhcp-user*. The default is _netclaim-dhcp_.
 
 *-l*, *--log-level*=_LEVEL_

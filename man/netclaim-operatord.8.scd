@@ -22,108 +22,157 @@ each of these nodes. *netclaim-statd*(8) reads this object on the node. A Cluste
 a selector, or with an empty one, selects every node. The labels are those of the CiliumNodes if
 there are any when operatord starts, otherwise those of the Nodes.
 
-A node belongs to one ClusterConfig: the oldest that selects it, and among equally old ones the
-first by name. A ClusterConfig that selects a node of another one applies to no node at all. Its
-condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the conflict is resolved.
+A node belongs to one ClusterConfig: the oldest that selects it, or among equally old ClusterConfigs the
+first by name. If a ClusterConfig selects a node that belongs to another ClusterConfig, it applies to no node at all.
+Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the conflict is resolved.
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and an Event report it. Do not
-run it beside an operator of Cilium whose network driver is enabled. While pods of a node have addresses
-of a divided range, its NodeConfig stays, without pools and networks.
+run operatord beside an operator of Cilium whose network driver is enabled. While pods of an unselected node still have
+addresses of a divided range, the node keeps a NodeConfig without pools and networks.
 
-All NodeConfigs are also compared every five minutes. While the selector of a ClusterConfig is invalid,
-its nodes keep their configuration. A node that moves to a ClusterConfig with another _vfCount_ gets a new
-NodeConfig, because the API server refuses that change. If the server adds defaults to a spec,
-as with another definition of the resource, operatord accepts the result.
+operatord also compares all NodeConfigs with their ClusterConfigs every five minutes. While the selector of a ClusterConfig
+is invalid, its nodes keep their configuration. If a node moves to a ClusterConfig with another _vfCount_, operatord
+deletes the NodeConfig and creates it again, because the API server refuses to change that field. If the API server adds
+defaults to a spec, as another version of the CRD may do, operatord accepts the result.
 
 If the CRD of the NodeConfig lacks a field of the spec, no NodeConfig of that ClusterConfig is written, and
-_RolledOut_ has the reason _FieldsHidden_. If the CRD of the ClusterConfig hides fields that an object
-had, operatord writes nothing at all until they are back. In both cases it sends the Event _FieldsHidden_.
+_RolledOut_ has the reason _FieldsHidden_. If the CRD of the ClusterConfig is replaced by a CRD that lacks fields in use,
+operatord writes nothing at all until the fields are back. In both cases it sends the Event _FieldsHidden_.
 
-It runs once for a cluster, not on the nodes. Of several operators one writes, which a Lease
-named _netclaim-operator_ elects; another takes over when that one ends or cannot reach the API
+operatord runs once for a cluster, not on each node. If several replicas run, they elect a leader with the Lease
+_netclaim-operator_, and only the leader writes. Another replica takes over when the leader ends or cannot reach the API
 server. _k8s/operator_ in the source has a Deployment with two replicas and the permissions.
 
 # ROLLOUT
 
-*kubectl get ndcc* shows for each ClusterConfig how many nodes it applies to, how many of them have
-it, run it and refuse it, and whether it is everywhere. The message of the condition _RolledOut_
-says what prevents it.
+*kubectl get ndcc* shows for each ClusterConfig how many nodes it applies to, and how many of these nodes have
+received it, run it and refuse it. It also shows whether the rollout is complete. If not, the message of the condition
+_RolledOut_ says why.
 
 A node without a NodeConfig gets one at once. A change reaches *--max-unavailable* nodes at a
-time, and others follow as these report that they run it. If a node refuses the configuration,
-loses a network that it offered, or does not run it within *--deadline*, no further node gets it until that node runs it or the
-ClusterConfig changes. Nodes with trouble are the first that get the next change.
+time, and further nodes follow as these nodes report that they run it.
 
-A node that cannot offer a new network stops nothing. Neither does a node that only lacks what it lacked
-before the change, which the operator notes in the NodeConfig's annotation _netclaim-lacked-before_.
+The rollout stops if a node refuses the configuration, loses a network that it offered, or does not run the
+configuration within *--deadline*. It continues when that node runs the configuration, or when the
+ClusterConfig changes. Nodes with such problems are the first to get the next change.
+
+A node that cannot offer a new network does not stop the rollout. Neither does a node that only lacks what it already lacked
+before the change; the operator notes that in the NodeConfig's annotation _netclaim-lacked-before_.
 While the _nodeSelector_ of a network is invalid, no node gets the change.
 
 A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.
 It gets the change when another node runs it.
 
-Cilium's agent and its definition of the NodeConfig have no such reports. A node that has never
-sent any is not waited for longer than *--silence*.
+Cilium's agent does not report whether it runs a configuration, and Cilium's CRD has no fields for such a report. If a node has
+never sent a report, operatord waits for it no longer than *--silence*.
 
 # ADDRESSES
 
-operatord divides the _ranges_ of each address pool, *netclaim*(5), among the nodes, so that no
-two pods get the same address. A node begins with up to 64 addresses of each family, and its part
-doubles when three quarters of it are in use. An address goes to another node only when its node has reported that no pod has it, is declared off, or
-some time after that node was deleted: a minute, or *--address-hold* if it may have had such pods.
-A range with _statefulSet_ goes to all nodes as it is, and its addresses are in no node's part.
+operatord divides the _ranges_ of each network and address pool, *netclaim*(5), among the nodes, so that no
+two pods get the same address. The addresses that a node receives are its _part_. operatord writes the part into the
+node's NodeConfig, and the node gives out these addresses by itself.
 
-A changed part is written at once, also into the older spec of a node that a rollout has not reached.
-So a changed range within the same subnet applies to all nodes at once. If the new spec lacks the
-subnet, or its range is invalid, such a node keeps the part that it has. A node gets no further
-addresses while it is not Ready, or lacks the network. A fixed address goes to the node whose pod waits.
+All address pools of all ClusterConfigs share one address space. A part therefore survives a restart or failover of
+the operator, a new name of the address pool, and a node's move to another ClusterConfig with the same range.
 
-A node is declared off while it is not Ready and has the taint _node.kubernetes.io/out-of-service_.
-operatord then deletes its NodeConfig, frees its addresses, and no longer counts it. The annotation
-_netclaim-release-node_ of the ConfigMap below does the same once, for the node that it names, if that
-was deleted or has never reported. *kubectl netclaim release* sets the taint or the annotation.
+## The size of a part
 
-When no address is free, the nodes with most unused addresses give up half of them. A node reports in
-its condition _PodsHaveAddresses_ how many of its pods wait, and gets addresses for up to 256 of them in
-one round. Only for such pods do other nodes give up their last unused address. No node gives up addresses
-that its own waiting pods need. A node whose release lacks this condition always keeps one.
+A node's first part is a quarter of the free addresses divided by the number of nodes, with at least 1 and at most 64
+addresses of each family. For example, 240 free addresses and 3 nodes give each node 20 addresses. The part
+doubles when three quarters of it are in use, as far as the free addresses allow. Addresses that the node has skipped
+because other hosts use them count as in use. A node gets no further addresses while it is not Ready, or lacks the network.
+
+There are these exceptions:
+
+- With _addressesPerNode_, each node has exactly that many addresses.
+- A range with _nodeLocal_ is not divided.
+- A range with _statefulSet_ goes to all nodes as it is, and its addresses are in no node's part.
+- A fixed address goes to the node whose pod waits for it.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
-gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Of each
-Node the first 64 addresses count, because a node writes its own status. The same holds for the
-_externalIPs_, _loadBalancerIP_ and load balancer addresses of each Service.
+gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Only the first 64 addresses
+of each Node count, because a node writes its own status. In the same way, no part has the
+_externalIPs_, _loadBalancerIP_ or load balancer addresses of any Service.
 
-A part has at most 8 spans of consecutive addresses for each family of a pool, or 24 if
+A part has at most 8 spans of consecutive addresses for each family of an address pool, or 24 if
 _addressesPerNode_ or waiting pods need more. Where the addresses of Nodes cut a range into small spans, a node
-gets the largest ones.
+gets the largest spans.
 
-The parts are recorded in the ledger: the ConfigMap _netclaim-addresses_, in the namespace of the Lease.
-While the ledger cannot be read or written, no part changes, and _RolledOut_ has the reason
-_AddressesNotDivided_. A ConfigMap of the ledger that is deleted is rebuilt from the NodeConfigs.
+A changed part is written at once, even to a node that a rollout has not reached yet.
+So a changed range within the same subnet applies to all nodes at once. If the new spec lacks the
+subnet, or its range is invalid, a node with the older spec keeps the part that it has.
+
+## Moving an address to another node
+
+An address that leaves a node's part is _retired_ first. A pod that has a retired address keeps it. The address becomes
+free for other nodes in these cases:
+
+- The node runs a configuration without the address, and reports in _status.addressesInUse_ of its NodeConfig that no pod
+  has it. A node that is switched off does not report, so it keeps its addresses.
+- The node is declared off, as described below.
+- The Node was deleted. Its addresses become free after a minute, or after *--address-hold* if pods may still have
+  addresses, because the machine may still run. A node that returns under its name within that time gets its
+  addresses again.
+
+A node is _declared off_ while it is not Ready and has the taint _node.kubernetes.io/out-of-service_.
+operatord then deletes its NodeConfig, frees its addresses, and no longer counts it. If a pod tolerates the taint and starts
+again after the node's boot, it gets a new address. For a Node that was deleted or has never reported, write its name into
+the annotation _netclaim-release-node_ of the ConfigMap _netclaim-addresses_; that has the same effect once.
+*kubectl netclaim release* sets the taint or the annotation.
+
+## Too few addresses
+
+When no address is free, the nodes with the most unused addresses give up half of them. A node reports in
+its condition _PodsHaveAddresses_ how many of its pods wait, and gets addresses for up to 256 of these pods in
+one round. A node gives up its last unused address only for a waiting pod. No node gives up addresses
+that its own waiting pods need. A node whose version of netclaim lacks this condition always keeps one unused address.
+
+A range may have fewer addresses than the cluster has nodes. A node without a part then gets an address when a pod
+waits there.
+
+A shortage is reported in these places:
+
+- The condition _AddressesExhausted_ of the ClusterConfig is _True_, and names the address pool and the node.
+- The metric _netclaim\_operator\_addresses\_exhausted\_nodes_ is above 0. For an earlier warning, use the alert
+  _NetclaimAddressesLow_, or for the long form the metric _netclaim\_operator\_addresses\_free_.
+- On a node whose pod waits, the NodeConfig's condition _PodsHaveAddresses_ is _False_, and names the subnet.
+- On a node without a part, the NodeConfig's condition _Applied_ is _False_, with the reason _AddressesExhausted_. For a
+  network this happens only while a pod waits on that node.
+- A waiting pod has an Event that names the address pool and says who has its addresses. The node takes this
+  explanation from the annotation _netclaim-address-shortages_ of its NodeConfig.
+
+The condition _AddressesExhausted_ is _True_ while no address is free and a node needs an address. A node needs an address if it
+has fewer than _addressesPerNode_, or fewer unused addresses than waiting pods. A node without an unused address also
+counts if no other node can give up an address, or if it does not report
+the condition _PodsHaveAddresses_. For a fixed address only a waiting pod counts.
+
+## The ledger
+
+The parts are recorded in the _ledger_: the ConfigMap _netclaim-addresses_, in the namespace of the Lease. An address is
+written there before any node gets it. While the ledger cannot be read or written, no part changes, and _RolledOut_ has the reason
+_AddressesNotDivided_. If a ConfigMap of the ledger is deleted or restored from a backup, operatord rebuilds it from the
+NodeConfigs. Only the addresses of deleted nodes are forgotten then.
 
 From about 2,000 spans of addresses on, operatord moves entries from that ConfigMap to
-_netclaim-addresses-0_ to _netclaim-addresses-127_. The ledger then has version 2. Each of the 128 has the
-nodes of one hash value, so with 5,000 nodes each node has room for about 500 spans. Without the
-permission for them all entries stay in _netclaim-addresses_, which holds 1 MiB.
+_netclaim-addresses-0_ to _netclaim-addresses-127_. The ledger then has version 2. A hash assigns each node to one of
+these 128 ConfigMaps, so with 5,000 nodes each node has room for about 500 spans. If operatord lacks the
+permission for these ConfigMaps, all entries stay in _netclaim-addresses_, which holds 1 MiB.
 
-The condition _AddressesExhausted_ of a ClusterConfig is _True_ while no address is free and a node
-needs one: it has fewer than _addressesPerNode_, or it has fewer unused addresses than pods that wait.
-A node without an unused address also counts if no other node can give one up, or if it does not have
-the condition _PodsHaveAddresses_; for a fixed address only a waiting pod counts. The annotation
-_netclaim-address-shortages_ of a NodeConfig has the explanation that the node gives its waiting pods.
+## Addresses of Services, and counts
 
 The annotation _netclaim-service-addresses_ of each NodeConfig has the load balancer addresses and
-_externalIPs_ of all Services, without the addresses of Nodes; see *Routing* in *netclaim*(5). It has
-up to 256 ranges, with those of load balancers first; beyond that the operator logs a warning. A change
+_externalIPs_ of all Services, without the addresses of Nodes; see *What stays on eth0* in *netclaim*(5). It has
+up to 256 ranges, with the load balancer addresses first; beyond that the operator logs a warning. A change
 costs one write for each node, and does not wait for a rollout.
 
-_status.networks_ has the nodes, addresses and waiting pods of each network; *kubectl explain
+The field _status.networks_ of a ClusterConfig counts the nodes, addresses and waiting pods of each network; *kubectl explain
 ndcc.status.networks* describes it. These counts cause at most one write in five seconds.
 
 # NAMES
 
-With *--names* operatord does none of the above. It writes the EndpointSlices of each headless Service
-without a selector that has both of these annotations, and the cluster's DNS answers from them. Its
+With *--names* operatord writes EndpointSlices instead of NodeConfigs, and the cluster's DNS answers from these slices.
+It serves each headless Service that has no selector and has both of the following annotations. Its
 Lease is _netclaim-names_. _k8s/names_ in the source has the Deployment, the account and its policies.
 
 _networkdriver.cilium.io/pods_
@@ -131,13 +180,13 @@ _networkdriver.cilium.io/pods_
 	_KEY!=VALUE_, _KEY in (A,B)_, _KEY notin (A,B)_, _KEY_ and _!KEY_. Not empty, and at most 4096 bytes.
 
 _networkdriver.cilium.io/network_
-	The name of a network or pool. If a pod has no device of that pool, the name of an entry of its
-	_spec.resourceClaims_; then all devices of that claim count.
+	The name of a network or pool. If a pod has no device of that pool, the value is taken as the name of an
+	entry of the pod's _spec.resourceClaims_; then all devices of that claim count.
 
 Each address in _networkData.ips_ of these devices is an endpoint, if its family is among the Service's
 _ipFamilies_, by default both. Loopback, link-local and multicast addresses are left out. A pod counts
 from when it has a _podIP_ until it has finished or is deleted, and only with claims that are reserved
-for it, including that of its extended resources.
+for it, including the claim for its extended resources.
 
 An endpoint is _serving_ if the pod is _Ready_ and the device is _NetworkReady_; for a bond, any member.
 It is _terminating_ while the pod is being deleted, and _ready_ if it is serving and not terminating. With
@@ -147,13 +196,13 @@ Service's name. A _targetPort_ that is a name is looked up in each pod's contain
 A slice has up to 100 endpoints of one family with the same ports, the Service as its owner, the Service's
 labels, and the label _endpointslice.kubernetes.io/managed-by=netclaim-names_. operatord undoes changes
 by other clients, except to annotations and finalizers, and leaves a slice alone that has lost this label.
-A Service without endpoints has no slices, and neither has one that loses its annotations or becomes
+A Service has no slices if it has no endpoints, loses its annotations or becomes
 invalid. While no operator runs, the slices stay as they are.
 
 A Warning Event on the Service reports a problem once, and again every 50 minutes and after a change of
 the leader: _InvalidService_, _UnknownAnnotation_, _NetworkNotFound_, _NoAddresses_ or
-_EndpointSliceRefused_. The Event _Published_ reports its end. Whether the network exists is known only
-when a selected pod runs.
+_EndpointSliceRefused_. The Event _Published_ reports that the problem is over. operatord can tell whether the network
+exists only when a selected pod runs.
 
 # NETWORK STATUS
 
@@ -207,7 +256,7 @@ refusal.
 
 *--lease-duration*=_SECONDS_
 	How long another operator waits after the last sign of the leader before it takes over.
-	All operators of a cluster must have the same. The default is _15_.
+	All operators of a cluster must use the same value. The default is _15_.
 
 *--user*=_USER_[:_GROUP_]
 	Change to this user, by name or number, if operatord is started as root. The default is
@@ -269,10 +318,10 @@ refusal.
 	_silent_ and _not\_ready_.
 
 *netclaim_operator_conflicting*{config} (gauge)
-	1 if a ClusterConfig applies to no node, because an older one has one of its nodes.
+	1 if a ClusterConfig applies to no node, because an older ClusterConfig has one of its nodes.
 
 *netclaim_operator_stopped*{config} (gauge)
-	1 if no further node gets a changed ClusterConfig, because one does not run it.
+	1 if no further node gets a changed ClusterConfig, because a node does not run it.
 
 *netclaim_operator_fields_hidden*{config} (gauge)
 	1 while the CRDs lack fields that a ClusterConfig uses.
@@ -284,7 +333,7 @@ refusal.
 	Addresses of an address pool that are in no node's part, and that pods may still have.
 
 *netclaim_operator_addresses_exhausted_nodes*{config,pool,family} (gauge)
-	Nodes that lack addresses of an address pool, which has none left: those that count for
+	Nodes that need addresses of an address pool that has no free address. These are the nodes that count for
 	_AddressesExhausted_.
 
 *netclaim_operator_network_nodes*{config,network,state} (gauge)
@@ -307,7 +356,7 @@ refusal.
 *process_resident_memory_bytes* (gauge)
 	Resident memory of operatord.
 
-With *--names* it has the last two and the following. Only the leader counts Services and endpoints.
+With *--names* operatord has the two process metrics and the following. Only the leader counts Services and endpoints.
 
 *netclaim_names_leader* (gauge)
 	1 if this operator is the one that writes.
@@ -328,7 +377,7 @@ With *--names* it has the last two and the following. Only the leader counts Ser
 	Writes to the API server that have ended. _object_ is _endpointslice_ or _event_, _result_
 	is _ok_ or _error_.
 
-With *--network-status* it has the two process metrics, and the following. Only the leader counts pods.
+With *--network-status* operatord has the two process metrics, and the following. Only the leader counts pods.
 
 *netclaim_network_status_leader* (gauge)
 	1 if this operator is the one that writes.
@@ -361,7 +410,7 @@ With *--network-status* it has the two process metrics, and the following. Only 
 	The daemon was stopped by a signal. With *--wait-applied*: the configuration is applied.
 
 *1*
-	Startup failed, or the kind of the nodes was deleted. With *--wait-applied*: the
+	Startup failed, or the CRD of the CiliumNodes was deleted. With *--wait-applied*: the
 	configuration is not applied.
 
 *2*

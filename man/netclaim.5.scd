@@ -7,21 +7,43 @@ netclaim - configuration of a node, and the directory of claims
 # DESCRIPTION
 
 *netclaim-statd*(8) reads the node's configuration from a file, and claims from a directory,
-into which it also writes. On a node of a cluster both come from the API server instead. The
-form is the same.
+into which it also writes. On a node of a cluster, statd reads both from the API server instead.
+The format is the same in both cases.
 
-Most configurations need only *Networks*. *FILE FORMATS* at the end has encodings, spellings and size limits.
+Most configurations need only the section *Networks*. *FILE FORMATS* at the end describes encodings,
+spellings and size limits.
+
+This page uses these words:
+
+_device_
+	Something that a claim can get: a macvlan, a virtual function (VF) of an SR-IOV adapter, a whole
+	NIC, a receive queue. The adapter's own port is its physical function (PF).
+
+_manager_
+	The daemon that finds, creates and sets up the devices of one kind.
+
+_pool_
+	A named group of a node's devices, with common settings.
+
+_address pool_
+	A named source of IP addresses: ranges, a DHCP server or an IPAM plugin.
+
+_network_
+	A short form that defines devices, a pool and an address pool at once.
+
+_claim_, _class_
+	A ResourceClaim, a DeviceClass.
 
 # CONFIGURATION
 
 The configuration is a CiliumNetworkDriverNodeConfig. Its _metadata_ may have any field, but
 only _name_ is read; _status_ is ignored. Elsewhere a field that is not listed here is an error, and so is an
-invalid value. Errors name file, line and field. Of a file with the configurations of several
-nodes, statd takes the one that *--node-name* names.
+invalid value. Errors name the file, the line and the field. If a file has the configurations of several
+nodes, statd uses the configuration that *--node-name* names.
 
-Some things are valid but cannot be meant: the settings of a manager without _enabled_, a _filter_
-with nothing below it, an entry of a filter that no device can have. A node runs with them and
-reports them in its log and in *statctl status*; *statctl check* warns of them.
+Some settings are valid but almost certainly mistakes: the settings of a manager without _enabled_, a
+_filter_ with nothing below it, and a filter entry that no device can match. A node runs with such settings
+and reports them in its log and in *statctl status*. *statctl check* warns of them.
 
 ```
 apiVersion: cilium.io/v2alpha1
@@ -56,18 +78,20 @@ _spec.draRegistrationMaxAttempts_
 	continues to try. The default is 10.
 
 _spec.networks_
-	Up to 256 networks for pods, a shorthand for the next three fields.
+	Up to 256 networks for pods. They are a short form of _deviceManagerConfigs_, _pools_ and _addressPools_.
 
 _spec.sharedNetworks_
 	The default of _shared_ for the networks that support it. The default is _false_.
 
 _spec.multusAttributes_
-	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_, which a pod needs beside a
-	device of Multus. By default the networks with _definitions_ get it, if it has at most 64 bytes.
+	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_. A pod needs that if it also has a
+	device from Multus. By default only the networks with _definitions_ get the field, and only if
+	_DRIVER/NAME_ has at most 64 bytes.
 
 _spec.multusAnnotation_
-	Accepted with _enabled_ and _besideMultus_, because *statctl convert* can print it beside _networks_. Only the chart's value of this name
-	makes the pods' annotation work, so *statctl check* warns of it in a configuration.
+	Has no effect here: only the chart's value of this name enables the Multus annotation of pods. The field is
+	accepted, with _enabled_ and _besideMultus_, because *statctl convert* can print it beside _networks_.
+	*statctl check* warns of it in a configuration.
 
 _spec.deviceManagerConfigs_
 	One section per device manager. A manager is used if its section has _enabled:
@@ -80,103 +104,110 @@ _spec.addressPools_
 	IP addresses for the interfaces of pods.
 
 _spec.clusterSubnets_
-	Up to 32 subnets of the cluster's pods and Services. A pod keeps reaching them by its own
-	interface, although a route of a claim covers them; see *Routing*.
+	Up to 32 subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, even if
+	a route of a claim covers them; see *What stays on eth0*.
 
 _spec.clusterID_
-	A DNS name from which _interface.stableMAC_ derives addresses. It must be the same on all
+	A DNS name from which _interface.stableMAC_ derives MAC addresses. It must be the same on all
 	nodes, and differ between clusters in one network. The default is the UID of the namespace
-	_kube-system_, which is read when the first claim needs it; where claims are files, it is the
-	node's name, on a standalone host together with _/etc/machine-id_.
+	_kube-system_, which is read when the first claim needs it. If claims are read from files, the default is the
+	node's name, and on a standalone host that name together with _/etc/machine-id_. To move a service between
+	standalone hosts with its MAC address, give the hosts the same _clusterID_.
 
 _spec.deviceTaints_
 	The taints of devices with faults.
 
 ## Networks
 
-A network stands for an entry of a manager's section, a preferred pool and an address pool, which
-all have its name. *statctl check --expand* prints them, and _docs/networks.md_ has examples.
+A network stands for an entry in a manager's section, a preferred pool and an address pool. All three
+have the network's name. *statctl check --expand* prints them, and _docs/networks.md_ has examples.
 
 _name_
-	Up to 40 small letters, digits and dashes. No other network or pool may have it, nor an address
-	pool if the network has addresses of its own. In a ClusterConfig, entries with different
-	_nodeSelector_ may have one name; a node gets the first that selects it.
+	Up to 40 lowercase letters, digits and dashes. No other network or pool may have the same name. If the
+	network has addresses of its own, no address pool may have the name either. In a ClusterConfig, several
+	entries may have the same name if their _nodeSelector_ differs; a node gets the first entry that selects it.
 
 _nodeSelector_
-	In a ClusterConfig: the nodes that get this entry, by default all. It has labels with their
-	values, as in a pod, or _matchLabels_ and _matchExpressions_. The operator applies it; a node
-	refuses a NodeConfig that has it.
+	In a ClusterConfig: the nodes that get this entry, by default all nodes. Write either labels with their
+	values, as in a pod, or _matchLabels_ and _matchExpressions_. The operator applies the selector. A node
+	refuses a NodeConfig that has this field.
 
 _definitions_
-	The NetworkAttachmentDefinitions that the network stands for in the annotation of Multus, at most 64.
-	Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses them with
-	its value _multusAnnotation_. They also turn on _spec.multusAttributes_ for the network.
+	Up to 64 NetworkAttachmentDefinitions. A pod that names one of them in the annotation of Multus gets this
+	network. Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses the list if
+	its value _multusAnnotation_ is enabled. The list also turns on _spec.multusAttributes_ for the network.
 
 _type_
-	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on a bridge that the node
-	has, see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; or _nic_, a whole adapter.
+	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on an existing bridge of the node,
+	see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; or _nic_, a whole NIC.
 
 _parent_
-	An interface of the node by its name, a pattern or its MAC address; for _nic_ also a PCI
-	address or a pattern of one. For _macvlan_ and _ipvlan_ exactly one must match, and the default
-	is the interface of the default route. _bridge_ needs it, and exactly one must match. _sriov_ and
-	_nic_ need it, and take all that match.
+	An interface of the node, given by its name, a pattern or its MAC address. For _nic_ it can also be a PCI
+	address or a pattern of PCI addresses. For _macvlan_, _ipvlan_ and _bridge_ exactly one interface must
+	match; _sriov_ and _nic_ use all interfaces that match. For _macvlan_ and _ipvlan_ the default is the interface
+	of the default route. The other types have no default.
 
 _vlan_
-	The VLAN of its pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
+	The VLAN of the network's pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
 
 _count_
-	The number of devices on a node. The default is 64, or an equal share of what a node has left of
-	4096. For _sriov_ it is the number of VFs of each adapter; networks with the same _parent_ get
-	them in their order, by default 8 each, and one that is alone gets all. An adapter without VFs
-	gets so many, and is brought up. Not for _nic_.
+	The number of devices on a node. The default is 64. If the networks would then exceed the node's limit of
+	4096 devices, they get equal shares of the devices that are left. Not for _nic_.
+
+	For _sriov_, _count_ is the number of VFs that the network gets on each adapter. If several networks have the
+	identical _parent_, the first network gets the first VFs, and the second network the next VFs; the default
+	is 8 each. If only one network has that _parent_, it gets all VFs by default. On an adapter without VFs,
+	netclaim creates the VFs that the networks need, by default 8 for each network, and brings the PF up.
 
 _shared_
 	With _true_ a node publishes one device, _NAME-shared_, in place of the devices _NAME-0_, _NAME-1_
-	and so on. Up to _count_ claims can use it. A limit or a request then gets one interface;
-	a pod that asks for more in one stays Pending. Not for _sriov_, _nic_ and the mode _passthru_.
+	and so on. Up to _count_ claims can use that device. Each resource limit or request can then get only one
+	interface; a pod that asks for more in one limit or request stays Pending. Not for _sriov_, _nic_ and the mode
+	_passthru_.
 
-	A change disturbs no pod that runs or is scheduled, and these pods count against _count_. If the
-	API server lacks the feature _DRAConsumableCapacity_, the node publishes the numbered devices, and
+	Changing the field does not disturb pods that run or are scheduled, and these pods count against _count_. If
+	the API server lacks the feature _DRAConsumableCapacity_, the node publishes the numbered devices, and
 	*statctl status* reports that.
 
 _mode_, _hostAccess_
 	As for the manager _macvlan_. Not for _bridge_, _sriov_ and _nic_.
 
 _subnet_, _range_, _gateway_
-	Addresses from this subnet; _range_ is _192.168.1.200-192.168.1.239_, _192.168.1.200-239_, a
-	CIDR or one address. Without _range_ pods get any address of the subnet but the gateway's, the
-	first one, and in IPv4 the last one. A /30 or /31 has no address to spare for that.
+	Pods get addresses from this subnet. _range_ is written as _192.168.1.200-192.168.1.239_, as
+	_192.168.1.200-239_, as a CIDR or as one address. Without _range_, pods can get any address of the subnet
+	except the gateway, the first host address and, in IPv4, the last host address. Routers usually have those
+	two addresses. In a /30 or /31 they are not left out.
 
 _exclude_
-	Up to 256 entries, each written as a _range_, that this network's pods do not get. They may split
-	its ranges into at most 64 pieces. They do not apply to the range of a StatefulSet.
+	Addresses that this network's pods do not get: up to 256 entries, each written like a _range_. The entries may
+	split the network's ranges into at most 64 pieces. They do not apply to the range of a StatefulSet.
 
 _address_
-	Instead of _range_: one address, such as _192.168.1.53/24_, or without the length beside _subnet_.
-	A network's only address of a family is fixed, however it is written: other networks leave it out.
+	Instead of _range_: one address, such as _192.168.1.53/24_. If _subnet_ is given, the prefix length can be
+	omitted. If a network has only one address of a family, that address is a _fixed address_, even if it is
+	written as a _range_. No other network gives a fixed address to a pod.
 
 _ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _reconcilerDisabled_
-	As in an address pool. _ranges_ can stand beside _subnet_, and are used first.
+	As in an address pool. A network can have both _ranges_ and _subnet_; then _ranges_ are used first.
 
 _routerAdvertisements_
-	With _false_ its pods take no IPv6 address or route from a router's advertisement. It stands for the
-	sysctl _accept_ra: "0"_.
+	With _false_ the network's pods take no IPv6 address or route from router advertisements. The field stands
+	for the sysctl _accept_ra: "0"_.
+
+_dhcp_
+	With _true_, addresses come from a DHCP server, which receives the pod's name as the host name.
 
 _dhcpHostName_, _dhcpClientID_
 	With _dhcp_: as _dhcp.hostName_ and _dhcp.clientID_ of an address pool. The defaults are _pod_ and _duid_.
 
-_dhcp_
-	With _true_, addresses come from a DHCP server, which learns the pod's name.
-
 _addressPool_
-	Addresses come from this address pool, or from this other network. The operator writes it
-	instead of ranges, which it moves to _addressPools_ to divide them.
+	Addresses come from the address pool or the other network with this name. The operator uses the field too: it
+	moves a network's ranges to _addressPools_ to divide them, and writes _addressPool_ in their place.
 
 _parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
-	As in a pool. Unless _parameters_ says otherwise, it has _podIfName: net%d_, the network's
-	addresses and VLAN, and _interface.stableMAC_ for _sriov_ and _bridge_, for _macvlan_ but in mode _passthru_, and for _ipvlan_ with _dhcp_. _driver: vfio-pci_ there
-	also allows that driver.
+	As in a pool. By default _parameters_ has _podIfName: net%d_ and the network's addresses and VLAN.
+	It also has _interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
+	_passthru_, and for _ipvlan_ with _dhcp_. Writing _driver: vfio-pci_ into _parameters_ also allows that driver.
 
 ## Device managers
 
@@ -185,18 +216,19 @@ _dummy_
 	4096, by default 0.
 
 _sriov_
-	SR-IOV virtual functions, *netclaim-dmgr-sriov*(8). _enabled_; _ifaces_, a list of
-	_ifName_, the interface of a physical function by a name, its MAC address or a pattern,
-	_vfCount_, the number of virtual functions to create if it has none, by default 0,
-	_anyCount_, whether any other number of them is accepted, by default false, and
-	_bringUp_, whether the interface is brought up whenever it is down, by default false;
-	_onlyIfaces_, whether the functions of other adapters are left alone, by default false;
-	_sysBusPCIDevPath_, the path of sysfs, which must be the one that the manager was
-	started with; _resetFunctions_, whether a function is reset after each claim, by
-	default false; _nics_, the adapters without virtual functions that are offered whole.
+	SR-IOV VFs and whole NICs, *netclaim-dmgr-sriov*(8). The section has _enabled_ and the following fields.
+
+	_ifaces_ is a list of PFs. In each entry, _ifName_ is the PF's interface, given by a name, its MAC address or a
+	pattern. _vfCount_ is the number of VFs to create if the PF has none, by default 0. With _anyCount_, a PF that
+	already has another number of VFs is accepted. With _bringUp_, the interface is brought up whenever it is down.
+
+	With _onlyIfaces_, the VFs of all other adapters are left alone. With _resetFunctions_, a VF is reset after each
+	claim. These four switches are false by default. _nics_ lists the adapters without VFs that are offered whole.
+	_sysBusPCIDevPath_ is the path of sysfs, and must be the path that the manager was started with.
 
 _macvlan_
-	Children of interfaces of the host, *netclaim-dmgr-macvlan*(8). _enabled_; _ifaces_, a list of
+	macvlan, ipvlan and VLAN interfaces and bridge ports on interfaces of the host,
+	*netclaim-dmgr-macvlan*(8). _enabled_; _ifaces_, a list of
 	_parentIfName_, _group_, _vlan_, _count_, _type_, _mode_, _sourceMACs_, _shared_, _bandwidth_ and _hostAccess_.
 
 _rxQueue_
@@ -207,29 +239,30 @@ _rxQueue_
 ## Pools
 
 A pool has a _name_ of at most 64 characters, without a slash, and a _filter_. A device
-belongs to the first pool whose filter matches it: first come those with _preferred: true_, then
-the others, each in alphabetical order. A device that several of one rank match is logged. A device in no pool is not offered. While a device has an
-allocation it stays in the pool from which it was prepared, whatever the filters say.
+belongs to the first pool whose filter matches it. Pools with _preferred: true_ are tried first, then
+the other pools, each group in alphabetical order. statd logs a device that matches several pools of the same
+group. A device in no pool is not offered. While a claim has a device, the device stays in the pool from which it
+was prepared, even if the filters change.
 
-A filter has any of these lists. A device matches if each list that is not empty contains
-it. A pool without a filter matches no device, a pool with an empty filter (_{}_) matches
-all. If a pool takes no device, *statctl pools*, the log and the status of the configuration say
+A filter can have any of the following lists. A device matches if it is in every list that is not empty.
+A pool without a filter matches no device, and a pool with an empty filter (_{}_) matches
+all devices. If a pool gets no device, *statctl pools*, the log and the status of the configuration say
 which list refuses which value.
 
 [[ *Field*
 :[ *Values*
 :[ *Dummy interfaces*
-:[ *SR-IOV functions*
+:[ *SR-IOV VFs*
 |  _deviceManagers_
 :  types of managers: dummy, sr-iov, rxQueue, macvlan
 :  compared
 :  compared
 |  _ifNames_
-:  interface names on the host; of functions, alternative ones included; MAC addresses of whole adapters
+:  interface names on the host; for VFs also alternative names; MAC addresses of whole NICs
 :  compared
 :  compared
 |  _pfNames_
-:  names of physical functions, alternative ones included, or MAC addresses; pf0#0-3,7 for some of the virtual functions of pf0
+:  names, alternative names or MAC addresses of PFs; pf0#0-3,7 for some of the VFs of pf0
 :  ignored
 :  compared
 |  _parentIfNames_
@@ -253,117 +286,166 @@ which list refuses which value.
 :  never matches
 :  compared
 |  _groups_
-:  groups of children
+:  the _group_ of entries of the manager macvlan
 :  never matches
 :  never matches
 
 An entry of _ifNames_, _pfNames_ or _pciAddrs_ can be a pattern as in *glob*(7), like _ens2f\*_,
 _ens2f\*#0-3_ or _0000:3b:\*_. A pattern of addresses must contain a colon.
 
-Whole NICs are compared as SR-IOV functions are. Children are compared with _deviceManagers_,
-_ifNames_, _parentIfNames_ and _groups_, and match no other list.
+Whole NICs are compared in the same way as VFs. The devices of the manager _macvlan_ are compared with
+_deviceManagers_, _ifNames_, _parentIfNames_ and _groups_, and match no other list.
 
-A CNI plugin that Multus calls attaches the devices of a pool with _attach: multus_; the
-default is _attach: netclaim_. netclaim then sets up port and driver, publishes the attributes
-by which Multus finds the device, and restores it after the pod. A claim for such a device can
-have the parameters _vlan_, _vf_, _ethtool_, _driver_, _addVhostMount_, _rdma_ and _rdmaUmad_; all
-others belong into the NetworkAttachmentDefinition. A pool can also have
+A pool can also have these fields:
+
+_attach_
+	Who moves the pool's devices into the pod: _netclaim_, the default, or _multus_, a CNI plugin that Multus calls.
+	With _multus_, netclaim sets up the port and the driver, publishes the attributes
+	by which Multus finds the device, and restores the device after the pod has ended. A claim for such a device can
+	have the parameters _vlan_, _vf_, _ethtool_, _driver_, _addVhostMount_, _rdma_ and _rdmaUmad_. All
+	other settings belong in the NetworkAttachmentDefinition.
 
 _resourceName_
-	A resource, like _intel.com/sriov_, by which the variables of containers are named, see
+	A resource name, like _intel.com/sriov_. The environment variables of containers are named after it, see
 	*Files and variables in containers*. Required with _attach: multus_: a
 	NetworkAttachmentDefinition names it in its annotation _k8s.v1.cni.cncf.io/resourceName_.
 
 _extendedResourceName_
-	The extendedResourceName of the pool's DeviceClass. Only for a pool without _attach: multus_. Its devices get the attributes
-	_k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them. Without
-	these, Multus after 4.3 refuses a pod that has this resource in its limits and a
-	NetworkAttachmentDefinition with a _resourceName_.
+	The extendedResourceName of the pool's DeviceClass. Not with _attach: multus_. The pool's devices get the
+	attributes _k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them.
+	Multus after 4.3 needs these attributes if a pod has both this resource in its limits and a
+	NetworkAttachmentDefinition with a _resourceName_; otherwise Multus refuses the pod.
 
 _multusContract_
 	Where Multus reads which device a pod has: _attributes_ of the ResourceSlice, the default,
-	or for Multus 4.2.2 to 4.3 _cdi_, the names of CDI devices. A claim cannot have a device of
-	such a pool and one of another.
+	or for Multus 4.2.2 to 4.3 _cdi_, the names of CDI devices. A claim cannot mix devices of a _cdi_
+	pool with devices of another pool.
 
 _driver_
-	_vfio-pci_: each virtual function or whole NIC is bound to it while a claim has it.
+	With _vfio-pci_, each VF or whole NIC is bound to that driver while a claim has it.
 
 _allowedDrivers_
-	A list with _vfio-pci_: a claim may ask for that with its parameter _driver_.
+	If this list has _vfio-pci_, a claim may ask for that driver with its parameter _driver_.
 
 _vfioInterface_
-	Which files of VFIO containers get: _group_, the default, or _cdev_, for iommufd.
+	Which VFIO device files containers get: _group_, the default, or _cdev_, for iommufd.
 
 _allowNoIOMMU_
-	Whether a function that no IOMMU confines is bound and gets files. Its pod can write all
-	memory of the node. Only with _vfioInterface: group_.
+	Whether a VF or NIC without an IOMMU may be bound to vfio-pci and given to containers. Such a pod can write to
+	all memory of the node. Only with _vfioInterface: group_.
 
 _addVhostMount_, _rdma_
 	The defaults of the parameters of these names. _rdma_ and _driver_ exclude each other.
-	_rdma_ applies to PCI functions only; for children set it in _parameters_.
+	This _rdma_ applies to VFs and NICs only; for a macvlan or ipvlan set _rdma_ in _parameters_.
 
 _memlockLimit_
 	RLIMIT\_MEMLOCK of the containers that have a device of the pool: _unlimited_, or a quantity
-	from _8Mi_ on. Of several limits, also the container's own, the highest applies.
-	*netclaim-nrihookd*(8) sets it.
+	of at least _8Mi_. If a container has several limits, including its own, the highest applies.
+	*netclaim-nrihookd*(8) sets the limit.
 
 _parameters_
-	Defaults for the *Parameters* of its devices, below those of class and claim. Their names are
-	case-sensitive here. A class or claim that sets addresses, an address pool or another _addressing_ than
-	_Static_ gets none of these three from the pool; _final: [interface.addressPool]_ forbids that.
+	Defaults for the *Parameters* of the pool's devices. The parameters of a class or claim override them. Their
+	names are case-sensitive here. If a class or claim chooses its own source of addresses, the pool's _addresses_,
+	_addressPool_ and _addressing_ are all ignored. Setting _addresses_, _addressPool_, or an _addressing_ other than
+	_Static_ counts as such a choice. _final: [interface.addressPool]_ in _limits_ forbids the choice.
 
 _limits_
 	What claims may do with the pool's devices, see *Limits*.
 
 _ingress_, _egress_
-	The connections that its devices allow, see *Packet filters*. They apply beside those of a
-	claim, and a change reaches running pods.
+	The connections that the pool's devices allow, see *Packet filters*.
 
 _antiSpoofing_
-	With _true_, a device sends only from its own MAC and IP addresses, also in ARP and neighbor
-	discovery, and sends no router advertisements, answers of a DHCP server or tagged frames. It
-	needs Linux 5.16 and Ethernet, and is refused where _ingress_ is. A pod can bypass it with
-	NET\_ADMIN, or with NET\_RAW and an AF\_XDP socket.
+	With _true_, a device sends only from its own MAC and IP addresses, see *Anti-spoofing*.
 
 _attributes_
-	Further attributes of its devices, see *Attributes*.
+	Further attributes of the pool's devices, see *Attributes*.
 
-A pool offers of SR-IOV adapters what its list _offer_ has: _virtualFunctions_, the default,
-_physicalFunctions_ and _infiniBandFunctions_. A claim for a physical function gets the whole port, and none while
-another claim has a virtual function of it: see *PHYSICAL FUNCTIONS* in
-*netclaim-dmgr-sriov*(8). Every pool can take whole NICs; one that offers only _nics_ takes no other
-function.
+_offer_
+	What the pool offers of SR-IOV adapters: a list of _virtualFunctions_, the default,
+	_physicalFunctions_ and _infiniBandFunctions_. A claim for a PF gets the whole port. It cannot get the PF while
+	another claim has one of its VFs: see *PHYSICAL FUNCTIONS* in *netclaim-dmgr-sriov*(8). Every pool can take
+	whole NICs. A pool whose list has only _nics_ takes no VF or PF.
 
 Two pools cannot have the same name, nor the same interface name or PCI address in their
 filters.
 
 ## Limits
 
-The entry of a pool's _limits_ whose _namespaces_ has that of the claim applies, or else the one
-without _namespaces_. Without either the claim is refused. In an entry a list that is absent allows
-everything, and an empty one nothing. _docs/limits.md_ has an example and the details.
+_limits_ of a pool or network is a list of entries. The entry whose _namespaces_ contains the claim's namespace
+applies. If there is no such entry, the entry without _namespaces_ applies. If that is missing too, the claim is
+refused. The commands of *netclaim-run*(1) have the namespace _netclaim-run_. _docs/limits.md_ has examples.
+
+An entry can have the following lists. An absent list allows everything, and an empty list allows nothing. The
+exception is _final_, which lists what is forbidden.
 
 _vlans_
-	VLANs and ranges, like _100_ and _200-299_, in which a device may be. 0 allows one without a VLAN.
-	A child whose entry has a _vlan_ is in that one.
+	The VLANs in which a device may be, like _100_ and _200-299_. The limit also applies to a VLAN that the
+	configuration gives to a macvlan or ipvlan. A device without a VLAN counts as VLAN 0, which must be
+	listed too. If a claim has no VLAN, its VF is taken out of any VLAN that the VF had before.
 
-_addressPools_, _subnets_
-	The address pools that a device may use, and the subnets of its static addresses. If only one of
-	them is given, the other counts as empty. With either, the device takes no address from a
-	router, and a claim can set its MAC address or GUID only if _parameters_ lists that.
-	The same holds for _rdma_ on a child and for _rxQueue.netkit_, also under _vlans_.
+_addressPools_
+	The address pools that _interface.addressPool_ may name. To allow DHCP, list an address pool that has _dhcp_.
+
+_subnets_
+	The subnets in which static addresses, and the addresses of proxy neighbors, may be.
 
 _parameters_
 	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_.
 
 _final_
-	Those that it may not set, so that the value of its DeviceClass or of the pool applies.
+	The parameters that a claim must omit, so that the value of the class, the value of the pool or the default
+	applies.
+
+_parameters_ and _final_ apply to the claim only. _vlans_, _addressPools_ and _subnets_ also apply to the values of
+a DeviceClass, because a tenant can name any class.
+
+An entry _limits addresses_ if it has _addressPools_ or _subnets_. If it has only one of these lists, the other list
+counts as empty. Such an entry also has these effects:
+
+- _addressing: DHCP_, _SLAAC_ and _Inherit_ are refused, and so are the sysctls _proxy\_arp_,
+  _proxy\_arp\_pvlan_ and _autoconf_ unless they are 0.
+- The interface takes no address from router advertisements.
+- A claim cannot set _interface.hardwareAddr_, _interface.stableMAC_, _vf.mac_ or _vf.guid_, with which it could
+  take another host's traffic. To allow such a parameter, list it in _parameters_.
+
+If an entry limits addresses or has _vlans_, two more parameters are refused in a claim:
+
+- _rdma_ for a macvlan or ipvlan, because the parent's RDMA device can send from any address of the parent. To allow
+  it, list _rdma_ in the entry's _parameters_, or set it in the pool's _parameters_. Only the node checks this rule;
+  the admission policy does not.
+- _rxQueue.netkit_, because AF\_XDP can then send any frame. _parameters: [rxQueue]_ allows it, and
+  _final: [rxQueue.netkit]_ always forbids it in a claim. A DeviceClass that sets it gives it to every tenant.
+
+In _parameters_ and _final_, a parameter is written as one name or two: _vlan_, _vf_, _vf.trust_,
+_interfaceSysctlIPv4.arp\_filter_. A parameter with several spellings counts as its main spelling:
+
+- _vf.vlan_ counts as _vlan_. So _parameters: [vf]_ does not allow _vf.vlan_, but _final: [vf]_ forbids both
+  _vf.vlan_ and _vlan_.
+- _vf.mac_ and _interface.stableMAC_ count as _interface.hardwareAddr_.
+- _interface.name_, and _ifName_ of a VfConfig, count as _podIfName_.
+- _ipv4Addr_ and _ipv6Addr_ count as _interface.addresses_.
+- _interface.forwarding_ counts as the sysctls that it sets.
+
+The node applies the limits of the pool that has the device when the claim is prepared. A shared device stays in
+its pool while any claim has it. If any pool has limits, the node refuses a device that is no longer in any pool.
+If the DeviceClass has the parameter _pool_, the node also refuses a device that has moved to another pool.
+
+*statctl check* and the admission policy of *statctl check --policy* find the pool of a request through its
+DeviceClass. They use a selector that requires _pool == "NAME"_, or else the class name _NAME_ or _NAME.DRIVER_.
+*statctl check* warns of a class that does not select exactly one pool; only the node checks the claims of such a
+class. If two configurations have different limits for pools of the same name, both limits are applied.
+
+A prepared claim keeps its device and settings when the limits change, also after a restart. If the claim would
+now be refused, its pod gets the Event _OutsideLimits_, and the log and *statctl status* name it. This later check
+is not complete. After a reboot it covers only the namespace, the VLAN and the addresses. If a device has both static
+addresses and addresses from a pool or DHCP, the check covers at most the first static address.
 
 ## Attributes
 
-_attributes_ of a pool gives all its devices further attributes, for the selectors and constraints of
-claims. So does each entry of the list _spec.deviceAttributes_ for the devices that its _filter_
-matches; it replaces values of the pool and of earlier entries.
+The field _attributes_ of a pool gives all its devices further attributes, for the selectors and constraints of
+claims. Each entry of the list _spec.deviceAttributes_ does the same for the devices that its _filter_
+matches. The values of an entry replace the values of the pool and of earlier entries.
 
 ```
 deviceAttributes:
@@ -372,29 +454,34 @@ deviceAttributes:
 ```
 
 A map has at most 16 attributes. A name has up to 32 letters, digits and underscores, and may have a
-domain; a value is a text of up to 64 bytes, a whole number or a boolean. They do not replace
-an attribute that netclaim publishes. A device has room for 32 attributes and capacities: beyond that,
-the last ones of its manager are left out of the ResourceSlice, and *statctl devices* names them.
-The metadata file of a claim has all.
+domain; a value is a text of up to 64 bytes, a whole number or a boolean. These attributes do not replace
+an attribute that netclaim publishes. A device has room for 32 attributes and capacities. If there are more,
+the manager's last attributes are left out of the ResourceSlice, and *statctl devices* names them.
+The metadata file of a claim has all attributes.
 
 ## Address pools
 
-A claim gets an address from a pool that its parameter _interface.addressPool_ names, and
-keeps it as long as its device. A pool has a unique _name_, one of _ranges_, _ipam_ and _dhcp_, and
-_routes_ in the form of the parameter of that name, for claims without _routes_ of their own. A
-route without a _gateway_ has that of the range or the plugin. It stays on the
-link in a pool with _dhcp_, or if it has _scope: 253_ or _onLink_, or leads to multicast groups, into the interface's subnet
-or to another route's gateway.
+A claim gets its addresses from the address pool that its parameter _interface.addressPool_ names, and
+keeps them as long as it has its device. An address pool has a unique _name_, and exactly one of _ranges_, _ipam_
+and _dhcp_.
 
-No pool gives an address that the node has. A next hop of the node, in any routing table, is given
-only if no host answers for it, and only by a DHCP server or by a source that has no other address for the pod.
+An address pool can also have _routes_, in the form of the parameter of that name. They apply to claims without
+_routes_ of their own. A route without a _gateway_ uses the gateway of the range or of the plugin. In these cases
+such a route uses no gateway, and its destination is on the link:
 
-_ranges_ is a list of up to 64. A range
-has a _subnet_, the first and last address for pods (_rangeStart_ and _rangeEnd_, by default
-all of the subnet), and a _gateway_, which no pod gets and which may be link-local in IPv6. Of each family that the ranges have,
-a pod gets one address, from the first range with a free one. Addresses that claims name
-themselves are not given to others. A pod that is created again under its name, or uses the same
-claim, gets its last address on that node if that is free and statd has not restarted since.
+- The address pool has _dhcp_. Use _viaRouter_ for the router of the lease.
+- The route has _scope: 253_ or _onLink_.
+- The destination is a multicast group, lies in the interface's subnet, or is the gateway of another route.
+
+_ranges_ is a list of up to 64 ranges. A range has a _subnet_. _rangeStart_ and _rangeEnd_ are the first and last
+address for pods, by default the whole subnet. No pod gets the range's _gateway_, which may be link-local in IPv6.
+A pod gets one address of each family that the ranges have, from the first range with a free address. A static
+address of a claim is not given to another pod of the same node.
+
+A pod that is created again under its name, or uses the same claim, gets its last address on that node if the
+address is free. This is not guaranteed: statd remembers only the last 2048 freed addresses, forgets them when it
+restarts, and the operator may move a free address to another node. Other pods first get addresses that have never
+been used, and then the address that has been free the longest.
 
 ```
   addressPools:
@@ -408,33 +495,28 @@ claim, gets its last address on that node if that is free and statd has not rest
 ```
 
 A range with _statefulSet: NAMESPACE/NAME_ is reserved for that StatefulSet. On any node, pod
-_NAME-N_ gets the first address plus _N_, not counting the range's gateway; beyond _rangeEnd_ it is
-refused. No other pod gets one of these addresses from any range. A pool has at most one such
-range for each StatefulSet and family, and no two may overlap. Without a _gateway_ it has that of a
-range around it. It is not divided, and all nodes may have it. If the address is taken, the pod
-waits.
+_NAME-N_ gets the first address plus _N_, not counting the range's gateway. A pod whose address would lie beyond
+_rangeEnd_ is refused. If the address is in use, the pod waits. No other pod gets one of these addresses from any
+range. An address pool has at most one such range for each StatefulSet and family, and no two such ranges may overlap.
+If the range has no _gateway_, it uses the gateway of a range that surrounds it. The operator does not divide the
+range, and all nodes may have it.
 
-_conflictDetection_ says whether other hosts are asked for an address, by ARP or neighbor
-solicitation, before a pod gets it. If one answers before the pod's sandbox is made, the pod gets another
-address; the hosts have at least 32 ms.
-Without the field the node asks for those addresses of ranges that are in one of its subnets. With
-_true_ all are asked for, also those of a plugin, and outside the node's subnets the device itself
-asks. With _false_ none is asked for. A claim is refused after 256 addresses that are taken.
-
-Each node gives addresses for itself, so the ranges of two NodeConfigs must not overlap.
-*netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. A pool with
+Each node gives out addresses by itself, so the other ranges of two NodeConfigs must not overlap. If they do, the
+node that was configured last gets the condition _AddressesUnique_ with the value _False_, which names the other
+node, and *statctl status* has a note. *statctl check* finds overlaps among the files that it is given.
+*netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. An address pool with
 ranges can also have
 
 _addressesPerNode_
 	How many addresses of each family the operator gives each node, 1 to 65536. By default a
-	node's part grows with its use.
+	node's part of the range grows with its use.
 
 _nodeLocal_
 	If _true_, each node has a network of its own: the ranges are not divided, and an
 	overlap is not reported.
 
 _withoutPart_
-	Set by the operator in a NodeConfig: the subnets of which it has no address left for
+	Set by the operator in a NodeConfig: the subnets in which the operator has no address left for
 	the node.
 
 Instead of _ranges_ a pool can have _ipam_, which is the object of that name in a network
@@ -452,16 +534,20 @@ gets the plugin's routes if neither its claim nor the pool has routes.
 
 With _ipam_, the name of the pool consists of letters, digits, '.', '\_' and '-'.
 
-A pool with the plugin whereabouts gives no address unless it has _reconcilerDisabled: true_. Set
-that only if the reconciler of whereabouts does not run in the cluster: it frees all addresses
-that Multus has not reported, and so gives those of running pods to other pods.
+An address pool with the plugin whereabouts gives no address unless it has _reconcilerDisabled: true_. Set
+that only if the reconciler of whereabouts does not run in the cluster. The reconciler frees every address that is
+missing from the pod's annotation _k8s.v1.cni.cncf.io/network-status_, so other pods get the addresses of running
+pods. The nodes do not write that annotation, because each node would need the permission to change every pod.
 
-Or a pool has _dhcp_, an object that may be empty. Then a pod gets its address from a DHCP server in the
-network of its device, and the routes that the server sends if neither its claim nor the pool
-has routes. The node must run *netclaim-ipam-dhcp*(8), which also renews the lease. With
-_dhcp.sendHostName: true_ servers get the pod's name, and the lease of a pod that is expected
-back is not released. Instead of that field, _dhcp.hostName_ chooses the name: _pod_, _podAndNamespace_
-for "POD-NAMESPACE", or _none_. _dhcp.clientID_ is _duid_, the default, or _mac_ for the MAC address alone.
+Instead of _ranges_ an address pool can also have _dhcp_, an object that may be empty. A pod then gets its address
+from a DHCP server in the network of its device. It gets the server's routes if neither its claim nor the address
+pool has routes, and the server's MTU if its claim sets none. The node must run *netclaim-ipam-dhcp*(8), which also
+renews the lease.
+
+With _dhcp.sendHostName: true_ the server gets the pod's name, and the lease of a StatefulSet's pod is not
+released; *netclaim-ipam-dhcp*(8) has the conditions. Instead of that field, _dhcp.hostName_ chooses the name: _pod_,
+_podAndNamespace_ for "POD-NAMESPACE", or _none_. _dhcp.clientID_ is _duid_, the default, or _mac_ for the MAC
+address alone.
 
 ```
   addressPools:
@@ -469,11 +555,69 @@ for "POD-NAMESPACE", or _none_. _dhcp.clientID_ is _duid_, the default, or _mac_
       dhcp: {}
 ```
 
+## Address conflicts
+
+An address pool never gives a pod the following addresses:
+
+- An address of the pod's node. statd checks this for each claim, whether the address comes from a range, a plugin
+  or a DHCP server.
+- The _gateway_ of the range, or of a route of the address pool or claim. This applies to ranges.
+- An address of another Node, or a load balancer or external address of a Service. This applies to the ranges that
+  *netclaim-operatord*(8) divides.
+- A next hop of the node's routes, in any routing table. A range leaves it out, and a plugin is called again. There is
+  one exception, for a pod that is itself the router. That pod gets the address if no host answers for it, and if a
+  DHCP server offers it or no other address is available.
+
+To find other hosts, netclaim sends a _probe_ for the address before a pod gets it: an ARP probe, or in IPv6 a
+neighbor solicitation. _conflictDetection_ of the address pool chooses which addresses are probed:
+
+_not set_
+	The node probes those addresses of ranges that lie in one of the node's subnets. These are the subnets of the
+	node's addresses; for a /32 or /128 address, the subnet of a route on the same link.
+
+_true_
+	All addresses of ranges and plugins are probed. Outside the node's subnets, the pod's device sends the probe
+	itself, in its VLAN. Its link then goes up and down once before the pod gets it, and other pods wait while the
+	kernel does that. For an ipvlan the parent sends the probe instead, from an address of the node.
+
+_false_
+	No address is probed.
+
+The probe is sent when the claim is prepared. netclaim listens for answers while the runtime creates the pod's
+sandbox, and for at least 32 ms. A probe needs a carrier, so the pod waits until the link has one. If a host answers, the
+pod gets the next address and the Event _AddressSkipped_. For ten minutes the skipped address is tried only if no other
+address is free, and *statctl status* names it. A claim is refused after 256 addresses that are in use.
+
+A probe does not find a host that is switched off, or a macvlan that another program has created on the same parent.
+If a VF or NIC sends the probe itself, it cannot detect an old pod that uses the same MAC address. An address from
+DHCP is probed only after the pod has started.
+
+Some network equipment answers for hosts that do not exist. If such an answer would leave a pod without an address,
+netclaim examines the answer for up to a second. In two cases the pod then gets the address, with the Event
+_AddressConflict_:
+
+- No host answers a unicast to the MAC address of the answer. The answer came from a switch with ARP suppression, as
+  in EVPN, that still has an earlier pod in its table.
+- The same MAC address also answers for the addresses around the range. The answer came from a proxy, or from a cloud
+  that answers for every address. That MAC address is then ignored for ten minutes, so a real conflict may be missed.
+
+A static address is refused if the node has it in the device's network: on the parent or PF, or on a bond, bridge or
+VLAN interface that leads to the same network. Other conflicts of a static address may be intended, because the pod
+may be the router. In the following cases the pod starts, with the Event _AddressConflict_ and a warning in statd's log:
+
+- Another device of the node has the address in the same VLAN. *statctl status* names both devices. This happens with
+  a static address in a ResourceClaimTemplate, of which *statctl check* warns.
+- The node has the address on another link, or uses it as a next hop.
+- The address is in a subnet of the node, and another host answers for it.
+
+A static IPv6 address must also pass the kernel's duplicate address detection; see _addresses[].noDAD_ under
+*Interface*. Duplicate address detection does not run for addresses from an address pool.
+
 ## Taints of devices
 
-A device with a fault, see *netclaim*(7), gets a taint in its ResourceSlice, whose key is the
-driver's name and that of the fault, like _networkdriver.cilium.io/no-carrier_. Each fault has
-an effect: _noCarrier_, _noDriver_, _pciError_ and _notClean_ are _None_ for no taint,
+A device with a fault, see *netclaim*(7), gets a taint in its ResourceSlice. The taint's key consists of the
+driver's name and the fault's name, like _networkdriver.cilium.io/no-carrier_. The fields _noCarrier_, _noDriver_,
+_pciError_ and _notClean_ set the effect of each fault: _None_ for no taint,
 _NoSchedule_, the default, or _NoExecute_. With _NoSchedule_ the scheduler gives the device to
 no further claim; with _NoExecute_ Kubernetes also evicts the pods that use it. A request of a
 claim can tolerate the taint (_tolerations_). To keep its pod from being evicted, the toleration
@@ -495,8 +639,8 @@ and Pods; a file with neither is logged and skipped. Names that begin
 with a dot are ignored. The file of a claim can have any name, but _NAMESPACE\_NAME.yaml_
 (or another of the endings) is found fastest. statd reads the directory at each call, so a
 new file takes effect at once: move a complete file there with *mv*(1). A claim that is in
-two files is refused. (If a claim has a file with a name of that form, statd searches only
-the files without an underscore in their name for a second one.)
+two files is refused. If a claim has a file named _NAMESPACE\_NAME_, statd looks for a duplicate only in
+the files that have no underscore in their name.
 
 statd itself writes these files, and replaces them atomically:
 
@@ -552,10 +696,10 @@ status:
 _metadata_
 	_name_, _namespace_ and _uid_ identify the claim; the UID is decisive. _generation_
 	is copied to the status. With an API server the status is written only if the claim
-	still has the _resourceVersion_ that was read. One of the _annotations_ is read,
+	still has the _resourceVersion_ that was read. Of the _annotations_, statd reads only
 	_resource.kubernetes.io/pod-claim-name_: the pod's name for the claim. After a boot,
-	_creationTimestamp_ shows whether the claim is older than the NodeConfig; then it keeps an
-	address of a divided range only if the node's part still has it.
+	_creationTimestamp_ shows whether the claim is older than the NodeConfig. Such a claim keeps an
+	address of a divided range only if the address is still in the node's part.
 
 _spec.devices.requests_
 	The _name_ of each request, and of each alternative in its _firstAvailable_. May be
@@ -565,9 +709,9 @@ _status.allocation.devices.results_
 	The allocated devices. Only those with the name of this driver in _driver_ are used:
 	_request_, _pool_ (the node), _device_, and for a shared device _shareID_ and
 	_consumedCapacity_. _tolerations_, _bindingConditions_,
-	_bindingFailureConditions_ and _consumedCounters_ belong to the scheduler and are allowed. A device with
-	_adminAccess_ is only seen, see *Monitors*. _skipNodeOperations_ is for the kubelet; it must not leave out the
-	unprepare alone.
+	_bindingFailureConditions_ and _consumedCounters_ belong to the scheduler and are allowed. A claim with
+	_adminAccess_ only observes its device, see *Monitors*. _skipNodeOperations_ is for the kubelet. It must not skip
+	the unprepare unless it also skips the prepare.
 
 _status.allocation.devices.config_
 	Parameters. Only entries with the name of this driver in _opaque.driver_ are used.
@@ -576,8 +720,8 @@ _status.allocation.devices.config_
 	_source_ to say where an entry comes from.
 
 _status.reservedFor_
-	Exactly one pod, unless the claim only sees devices. If several pods need devices, each needs its own claim, which it
-	gets from a ResourceClaimTemplate (_resourceClaimTemplateName_ in the pod).
+	Exactly one pod, unless the claim only observes devices. If several pods need devices, each pod needs its own
+	claim, which it gets from a ResourceClaimTemplate (_resourceClaimTemplateName_ in the pod).
 
 ## Refused
 
@@ -615,8 +759,8 @@ prepared keeps the parameters with which it was prepared.
 
 ## Parameters
 
-The parameters of a device, in _opaque.parameters_, say what the interface in the pod is to
-be. All of them are optional, and what is not set is left as it is. Their names are not
+The parameters of a device, in _opaque.parameters_, describe the interface in the pod.
+All of them are optional, and what is not set is left as it is. Their names are not
 case-sensitive, nor are values from a fixed list. A name that is not listed here is refused; if statd runs with
 *--unknown-parameters*=_warn_ it is ignored, with a warning in the log and an Event.
 
@@ -659,10 +803,10 @@ _apiVersion_, _kind_
 _podIfName_
 	The name of the interface in the pod: 1 to 15 letters, digits, dots, dashes and
 	underscores; not _lo_, _all_ or _default_, and not beginning with _cilium\__. The
-	default is the device's own name. One _%d_ in it stands for the lowest number from 1 with which
-	no other device of the pod's claims has the name, so _net%d_ gives _net1_ and _net2_. Devices are
+	default is the device's own name. The name may contain one _%d_. That stands for the lowest number, from 1,
+	that gives a name which no other device of the pod's claims has. So _net%d_ gives _net1_ and _net2_. Devices are
 	numbered in the order of the pod's claims and of their requests; a bond gets one number. If the pod
-	already has an interface of that name, as from Multus, the device gets the next free number.
+	already has an interface of that name, for example from Multus, the device gets the next free number.
 
 _pool_
 	The device is refused unless it is in this pool when the claim is prepared. The DeviceClass of a
@@ -678,9 +822,10 @@ _ipv4Addr_, _ipv6Addr_
 	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.
 
 _vlan_
-	The 802.1Q VLAN of an SR-IOV virtual function, 0 to 4094; 0 means none. Without it
-	the function's VLAN is not changed. A child of an interface becomes a VLAN interface with this
-	ID, unless the configuration gives it a VLAN: then it must be that one. Refused for any other device.
+	The 802.1Q VLAN of an SR-IOV VF, 0 to 4094; 0 means none. Without this parameter
+	the VF's VLAN is not changed. A device of the manager macvlan becomes a VLAN interface with this
+	ID. If the configuration already gives that device a VLAN, the parameter must name the same VLAN. Refused for
+	any other device.
 
 _interfaceSysctlIPv4_, _interfaceSysctlIPv6_
 	Maps from a sysctl below _net.ipv4.conf.INTERFACE_, or _net.ipv6.conf.INTERFACE_, to
@@ -688,11 +833,11 @@ _interfaceSysctlIPv4_, _interfaceSysctlIPv6_
 	the part after the interface name: _arp\_filter_, not
 	_net.ipv4.conf.net1.arp\_filter_.
 
-	For an interface with addresses netclaim sets these, unless they are given here:
-	_arp\_notify_ and _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if it is to have no
-	default route; with IPv6 _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_ and
-	_accept\_dad_; with SLAAC _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_;
-	with _sourceRouting_ _arp\_ignore_ and _arp\_announce_.
+	For an interface with addresses, netclaim sets the following sysctls unless they are given here. It always sets
+	_arp\_notify_. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must have no
+	default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_ and
+	_accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
+	With _sourceRouting_ it sets _arp\_ignore_ and _arp\_announce_.
 
 _neighborSysctlIPv4_, _neighborSysctlIPv6_
 	The same for _net.ipv4.neigh.INTERFACE_ and _net.ipv6.neigh.INTERFACE_, such as
@@ -719,11 +864,11 @@ _ethtool_
 	Settings of the adapter; see *Adapter*.
 
 _vf_
-	The port of an SR-IOV virtual function; see *Virtual functions*.
+	The port of an SR-IOV VF; see *Virtual functions*.
 
 _rxQueue_
 	What a receive queue gets, *netclaim-dmgr-rxqueue*(8). Refused for any other device.
-	_podEndpoint_ steers the packets to one port of the pod's addresses to it: _port_ is a number
+	_podEndpoint_ steers the packets for one port of the pod's addresses to the queue: _port_ is a number
 	or the name of a container's port, and _protocol_ is _TCP_ or _UDP_, by default that of the
 	container's port, or TCP. _allTraffic_ steers all packets to these addresses instead. With
 	_requireZeroCopy_ the pod starts only if the node has all that zero-copy receive of io_uring
@@ -734,16 +879,17 @@ _bond_
 	Makes the device a member of a bond in the pod; see *Bonds*.
 
 _driver_
-	_vfio-pci_: the virtual function or whole NIC is bound to it for the claim, if its pool allows that, and
-	has no interface. _default_, or empty: it has the driver that its pool says, or else its own.
+	With _vfio-pci_, the VF or whole NIC is bound to that driver for the claim, if its pool allows that. The pod
+	then gets no interface. With _default_ or an empty value, the device has the driver that its pool names, or else
+	its own driver.
 
 _addVhostMount_
 	Whether containers get _/dev/vhost-net_ and _/dev/net/tun_.
 
 _rdma_
-	Whether the pod gets the function's RDMA device: its files, and where the kernel's mode is
-	exclusive the device itself. Refused for a function that has none. A child of an interface gets
-	the files of its parent's device, in shared mode only.
+	Whether the pod gets the RDMA device of its VF or NIC. Containers get the device files. If the kernel's RDMA mode
+	is exclusive, the RDMA device also moves into the pod. Refused for a VF or NIC without an RDMA device. A macvlan
+	or ipvlan gets the files of its parent's RDMA device, in shared mode only.
 
 _rdmaUmad_
 	With _rdma_: whether containers also get the file for management datagrams.
@@ -759,29 +905,32 @@ _name_
 	The same as _podIfName_. Use one of them.
 
 _type_
-	What a child of an interface is, *netclaim-dmgr-macvlan*(8): _MACVLAN_, _IPVLAN_, or _VLAN_,
+	The kind of interface that the manager macvlan creates, *netclaim-dmgr-macvlan*(8): _MACVLAN_, _IPVLAN_, or _VLAN_,
 	which needs _vlan_. All other devices are _Passthrough_.
 
 _ipvlan_
 	Settings of the type _IPVLAN_. _ipvlan.mode_ is _L2_, the default, _L3_ or _L3S_. _ipvlan.flag_
-	says how children of one parent reach each other: directly with _Bridge_, the default, not at
-	all with _Private_, or by the switch with _VEPA_.
+	says how the ipvlans of one parent reach each other: directly with _Bridge_, the default, not at
+	all with _Private_, or through the switch with _VEPA_.
 
 _hardwareAddr_
-	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address. A virtual
-	function gets it at its port, too, also one that has no interface.
+	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address. For a VF the address is
+	also set at the VF's port, even if the VF has no interface.
 
 _stableMAC_
-	If _true_, and neither _hardwareAddr_ nor _vf.mac_ is set, _hardwareAddr_ is derived from
-	names, and so is the same on any node and in every release. It is a locally administered
-	address that depends on _spec.clusterID_, the namespace, the owner, the name of the pool, and
-	the position among the claim's devices of that pool. The owner of a claim from a template is
-	the pod's name with its name for the claim; that of a claim for extended resources is the
-	pod's name; any other claim has its own name. For commands see *netclaim-run*(1).
+	If _true_, and neither _hardwareAddr_ nor _vf.mac_ is set, netclaim derives _hardwareAddr_ from
+	names. The MAC address is then the same on any node and in every release. It is a locally administered
+	address that depends on _spec.clusterID_, the namespace, the claim's owner, the name of the pool, and
+	the device's position among the claim's devices of that pool. Renaming any of these changes the address.
 
-	The members of a bond have the address of the first. A claim waits while another one on the
-	node has its address. An ipvlan interface has the address only in its DHCP messages, and is
-	refused without DHCP. Limits count this parameter as _hardwareAddr_.
+	For a claim from a template, the owner is the pod's name together with the pod's name for the claim. So one
+	template gives each replica its own address. For a claim for extended resources, the owner is the
+	pod's name. For any other claim, the owner is the claim's own name, whichever pod uses it. For commands and
+	services on a host, see *netclaim-run*(1).
+
+	The members of a bond have the address of the first member. A claim waits while another claim on the
+	node has its MAC address. An ipvlan interface keeps the MAC address of its parent, and uses the derived address
+	only in its DHCP messages; without DHCP the parameter is refused for an ipvlan.
 
 _mtu_
 	The MTU in bytes, 68 to 65535. The adapter may allow less. IPv6 needs at least 1280.
@@ -790,8 +939,8 @@ _txQueueLen_
 	The length of the transmit queue in packets, 0 to 32767.
 
 _gsoMaxSize_, _groMaxSize_
-	The largest packet, in bytes, that the adapter divides when it sends, and that is put
-	together from received ones.
+	The largest packet, in bytes, for segmentation offload when sending (GSO), and for merging
+	received packets (GRO).
 
 _gsoIPv4MaxSize_, _groIPv4MaxSize_
 	The same for IPv4.
@@ -808,17 +957,23 @@ _addrGenMode_
 	_random_.
 
 _addressing_
-	Where the addresses come from. _Static_, the default: from _addresses_ and _addressPool_.
-	_DHCP_: also from a server, *netclaim-ipam-dhcp*(8), instead of a pool. _SLAAC_: also from a
-	router's advertisement, for which the pod's containers wait up to 20 seconds. _Inherit_: the
-	interface has the addresses, routes and neighbors that it had on the host. A route of another
-	table than main keeps its table; the host's rules are not copied, so select it with _rules_. _Unnumbered_: it has
-	none, and ignores routers. The last two exclude _addresses_ and _addressPool_.
+	Where the addresses come from. With _Static_, the default, they come from _addresses_ and _addressPool_.
+
+	With _DHCP_, a DHCP server takes the place of the address pool, see *netclaim-ipam-dhcp*(8).
+
+	With _SLAAC_, the interface also gets an address from a router advertisement. The pod's containers wait up to 20
+	seconds for that address. After that time the sandbox fails, and the kubelet tries again.
+
+	With _Inherit_, the interface has the addresses, routes and neighbors that it had on the host. A route that was not
+	in the main table keeps its table. The host's rules are not copied, so select that table with _rules_.
+
+	With _Unnumbered_, the interface has no address and ignores router advertisements. _Inherit_ and _Unnumbered_
+	exclude _addresses_ and _addressPool_. An interface for which no address is requested at all has the kernel's
+	defaults, and so follows router advertisements.
 
 _addresses_
-	Up to 16 IP addresses. Each is a text like _10.0.0.2/24_, or a map with the following
-	fields. One that the node has in the device's network is refused. Another conflict gives the
-	Event _AddressConflict_.
+	Up to 16 static IP addresses. Each is a text like _10.0.0.2/24_, or a map with the following
+	fields. *Address conflicts* says what happens if an address is already in use.
 
 _addresses[].address_
 	The address with the length of its subnet. Required.
@@ -834,8 +989,8 @@ _addresses[].metric_
 	The metric of the route to the address's subnet.
 
 _addresses[].noDAD_
-	For IPv6: use the address at once, without looking for another host that has it. Otherwise
-	the pod's containers wait a second for that, and do not start if there is one.
+	For IPv6: use the address at once, without duplicate address detection. Otherwise the pod's containers wait
+	a second for the detection, and do not start if another host has the address.
 
 _addresses[].noPrefixRoute_
 	Add no route to the address's subnet.
@@ -852,13 +1007,14 @@ _dhcp_
 	_true_ is short for _addressing: DHCP_.
 
 _defaultRoute_
-	What the interface's default route is to the pod's own. _Fallback_: it has a higher
-	metric. _Preferred_: it is used instead. _None_: it is left out. With the first two, the
-	_gateway_ of a pool or plugin is the default route if no other is given.
+	How the interface's default route relates to the pod's own default route. With _Fallback_ it has a higher
+	metric. With _Preferred_ it is used instead of the pod's own, and is also added as the two halves _0.0.0.0/1_ and
+	_128.0.0.0/1_. With _None_ it is left out. With _Fallback_ and _Preferred_, the
+	_gateway_ of an address pool or plugin becomes the default route if no other default route is given.
 
 _sourceRouting_
-	Whether packets from the interface's addresses leave by it, whatever the main table says:
-	for several interfaces in one subnet. The interface gets the table 10000 plus its index,
+	Whether packets from the interface's addresses always leave through this interface, whatever the main table
+	says. This is for several interfaces in one subnet. The interface gets the routing table 10000 plus its index,
 	with its subnets and routes, and a rule for each address. Not with _vrf_, _SLAAC_ or
 	_Unnumbered_.
 
@@ -882,9 +1038,9 @@ _disableEbpfPrograms_
 	Whether the BPF programs that the host has put on the interface are detached: XDP programs
 	and those of tc. The claim's status and *statctl explain* have their IDs. They are not
 	attached again after the claim. A program that is pinned stays loaded: netclaim has no
-	privilege to see or remove pins (*bpftool*(8) shows them: _bpftool -f prog show id ID_). A
-	program that a BPF link holds, pinned or of a running process, can be detached by its
-	owner only, and the pod is refused.
+	privilege to see or remove pins (*bpftool*(8) shows them: _bpftool -f prog show id ID_). If a
+	BPF link holds a program, only the owner of that link can detach it, and the pod is refused. That applies both to
+	pinned links and to the links of a running process.
 
 _forwarding_
 	Short for the sysctl _forwarding_ of IPv4 and IPv6.
@@ -893,41 +1049,69 @@ _arpIgnore_, _arpAnnounce_
 	Short for the sysctls _arp\_ignore_, 0 to 8, and _arp\_announce_, 0 to 2. A shorthand
 	and its sysctl in _interfaceSysctlIPv4_ exclude each other.
 
+## Checks of a new interface
+
+Before the pod's containers start, netclaim makes sure of the following for an interface with addresses. A pod that
+waits for one of these steps delays no other pod.
+
+- The interface has a carrier. Without a carrier the pod starts after 5 seconds, with the Event _AttachIncomplete_,
+  because a cable can be plugged in later. A pod whose address must be probed keeps waiting for the carrier.
+- IPv6 is enabled if the interface has an IPv6 address, even if the pod's namespace disables IPv6 for new interfaces.
+- No address is still tentative.
+- The interface has announced its addresses by ARP and by neighbor advertisement, so that its neighbors forget
+  the pod that had the addresses before.
+
+netclaim sets sysctls of the interface for this. A value in _interfaceSysctlIPv4_ or _interfaceSysctlIPv6_ has priority.
+
+netclaim inspects the interface two seconds after the attach, and again when a lost carrier returns. The inspection
+delays no pod. If it finds no problem, the interface announces its addresses once more. It can find these problems:
+
+_address-conflict_
+	Another host has the pod's address, in a subnet of the node. The pod keeps the address, and gets the Event
+	_AddressConflict_.
+
+_router-silent_
+	The router answers the node but not the pod. The pod gets the Event _RouterSilent_. A router that answers neither,
+	as with a wrong _gateway_, is reported only by *statctl diagnose*.
+
+_no-carrier_
+	The device has had no carrier for 5 seconds. This is noticed at any time. The pod gets the Event _NoCarrier_.
+	For a member of a bond, the condition _NetworkReady_ does not become _False_.
+
+*statctl status* and the claim's conditions show the problem, see *Status*. The inspection is then repeated at growing
+intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_.
+
 ## Routing
 
 Routes, rules and neighbors are in the pod's network namespace. They are set when the
-interface is up and has its addresses, as *ip-route*(8), *ip-rule*(8) and *ip-neighbour*(8) do it.
+interface is up and has its addresses, as *ip-route*(8), *ip-rule*(8) and *ip-neighbour*(8) would set them.
 
-No route of the pod is changed. A route from a pool, a plugin, a DHCP server or the host gets a higher
-metric than the pod's other routes to its destination. So does a route of the claim whose metric is
-taken, if it is a default route or the other route is another device's; any other conflict refuses
-the pod.
+An interface gets one list of routes: the list of its claim, or else of its network or address pool, or else of the
+DHCP server or plugin.
 
-If the interface is in a subnet of the node, or has routes or a router, netclaim keeps on the pod's own interface
+netclaim never changes or deletes a route that the pod already has. A route from an address pool, a plugin, a DHCP
+server or the host gets a higher metric than the pod's other routes to the same destination. If a route of the claim
+has the destination and metric of an existing route, it also gets a higher metric in two cases: it is a default route, or
+the existing route belongs to another claimed device. In any other such conflict the pod is refused.
 
-- the packets from the pod's own address, and those of unbound sockets to up to 200 addresses of
-  the node in each family that the interface may not reach, by rules for the table 2110000000;
-- the subnets of _spec.clusterSubnets_ and of the cluster's ServiceCIDR objects, for unbound
-  sockets. A table to which a rule of the claim sends them among others gets routes with the metric 65535;
-- the addresses and ranges in the configuration's annotation _netclaim-service-addresses_, which
-  *netclaim-operatord*(8) writes, for unbound sockets, by the table 2110000001. The interface's routers and
-  the claimed addresses of the node's pods are left out;
-- without _spec.clusterSubnets_, the /16 or /48 around the pod's own address, but only against
-  a default route;
-- with _defaultRoute: Preferred_, the _destination_ of each rule that has no other selector and no table.
+To answer clients in other subnets, an interface needs a _router_. netclaim uses the first of these:
 
-A route of the interface to the very same destination, or a more specific one, has priority. These
-rules and routes have the protocol 112, and are deleted with the pod's last device. They know the
-interface by its group, 1852007023.
+. The gateway of a default route that the claim or network gives the interface.
+. The _gateway_ of the network or range, or the router of the DHCP lease or IPAM plugin.
+. In IPv6, the router that advertises itself.
+. The node's own default router, if the node has an address in the interface's subnet.
 
-An interface with a router gets the table 2120000000 plus its index, with a default route by that router.
+A running pod follows a change of _gateway_, of the advertised router and of the node's router.
+
+An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
-or by another claimed interface that has a router. Packets to ClusterIPs keep using the main table. An
+or through another claimed interface that has a router. Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such table.
 
-If a UDP server listens on all addresses, its answer gets the address that the client has called as its source.
-A source that the server sets by IP\_PKTINFO stays. For each of up to 48 addresses, the pod remembers 65535
-clients, until 60 seconds after their last packet. A further client gets the source that the kernel chooses.
+If a UDP server listens on all addresses, netclaim sets the source of its answer to the address to which the client
+sent its request. The nftables table _netclaim_ in the pod does that. A source that the server sets by IP\_PKTINFO is not
+changed. For each of up to 48 addresses, the pod remembers 65535 clients, until 60 seconds after their last packet.
+Answers to further clients get the source that the kernel chooses.
 A pod without any default route, as under *netclaim-run*(1), needs _defaultRoute: Fallback_ for such answers
 to other subnets.
 
@@ -935,8 +1119,8 @@ _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.
 
 _routes[].gateway_
-	The address of the next hop. Without it the destination is on the link; a route of an address
-	pool has the gateway of its range or plugin.
+	The address of the next hop. Without it the destination is on the link, and *statctl check* warns of that unless
+	the route has _scope: 253_. The routes of a network or address pool have a default gateway, see *Address pools*.
 
 _routes[].viaRouter_
 	The next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or IPAM
@@ -953,7 +1137,7 @@ _routes[].table_
 	The routing table. 0, the default, is the main table, or that of the interface's VRF.
 
 _routes[].metric_
-	Of several routes to one destination the one with the lowest metric is used.
+	Of several routes to one destination, the route with the lowest metric is used.
 
 _routes[].mtu_
 	The MTU of the path, 68 to 65535.
@@ -969,7 +1153,7 @@ _rules[].priority_
 	priority before the rule of the main table.
 
 _rules[].source_, _rules[].destination_
-	The subnets for whose packets the rule is. Both must be of one family.
+	The rule applies only to packets from and to these subnets. Both must be of one family.
 
 _rules[].mark_, _rules[].mask_
 	The firewall mark of the packets, and which of its bits are compared.
@@ -989,27 +1173,140 @@ _neighbors[].hardwareAddr_
 _neighbors[].proxy_
 	Instead of a MAC address: the interface answers for this address.
 
+## What stays on eth0
+
+In this section, eth0 means the interface of the pod's own default route, whatever its name is. If a claimed interface
+is in a subnet of the node, or has routes or a router, netclaim adds routing rules that keep the following packets on
+eth0. An _unbound_ socket is a socket that is bound neither to the claimed interface nor to its address.
+
+- Packets from the address of eth0.
+- Packets of unbound sockets to the node, as described below, for up to 200 node addresses in each family. These
+  packets and the packets of the first item use the table 2110000000.
+- Packets of unbound sockets to _spec.clusterSubnets_ and to the subnets of the cluster's ServiceCIDR objects. If a rule
+  of the claim sends these subnets, among others, to another table, that table gets routes for them with the metric 65535.
+- Packets of unbound sockets to the load balancer and external addresses of Services, by the table 2110000001.
+  *netclaim-operatord*(8) writes these addresses into the configuration's annotation _netclaim-service-addresses_. The
+  interface's routers and the claimed addresses of the node's pods are left out.
+- If _spec.clusterSubnets_ is not set: packets to the /16 or /48 around the address of eth0. This only overrides a
+  default route of the claimed interface, not its other routes.
+- With _defaultRoute: Preferred_: packets to the _destination_ of each entry of _rules_ that has no other selector and
+  no table, such as _rules: [{destination: 172.16.0.0/12}]_.
+
+A route of the claimed interface has priority if it has exactly the same destination, or a more specific one.
+
+Which packets to the node stay on eth0 depends on where the node has the address. In these examples the claimed
+interface is net1, with the address 192.168.1.200/24:
+
+- The node's address is in another subnet, such as 10.0.0.11. All packets use eth0.
+- The node has 192.168.1.11 on the parent, and net1 is a macvlan or ipvlan, which cannot reach its parent. All packets
+  use eth0.
+- The node has 192.168.1.11 on the parent, and net1 is a macvlan with _hostAccess_. TCP, ping, and UDP to ports up to
+  32767 use eth0. All other packets, such as RDMA, use net1.
+- The node has 192.168.1.11 on a link with a default route, and net1 is a VF or NIC. TCP, ping, and UDP to the NodePorts
+  30000 to 32767 use eth0. All other packets use net1.
+- The node has 192.168.1.11 on another link that has no default route, as in a storage network. All packets use net1.
+
+*ip rule* in the pod shows the rules. They come after the rules of a service mesh or VPN. The rules and their routes have
+the protocol 112, and are deleted with the pod's last device. They recognize a claimed interface by its group,
+1852007023. A claim with neither addresses nor routes gets no rules, so use _addressing: SLAAC_ for an interface that
+gets its addresses from an IPv6 router.
+
 ## Packet filters
 
+A network, a pool, and the parameters of a class or claim can have the following lists.
+
 _ingress_, _egress_
-	The only connections that the pod accepts, and may open, by the interface: at most 256 rules
-	each, with 16384 subnets, exceptions and ports. An empty list allows none, and without the
-	list all are allowed. A connection must pass the lists of its pool, too. Answers, ICMP errors,
-	neighbor discovery, multicast reports and a DHCP client's messages always pass. Refused with
-	VFIO, RDMA and ipvlan in mode _l3s_. A pod can bypass them with NET\_ADMIN or a packet socket.
-	With these or _antiSpoofing_, a device of the type _bridge_ carries no frames of a bridge in the pod.
+	The only connections that the pod accepts, and may open, through the interface. An empty list allows no connection.
+	Without the list, or with a key that has no value, all connections are allowed. A connection is allowed if one rule
+	matches both its peer and its port.
 
 _ingress[].from_, _egress[].to_
-	The peers that the rule allows; without any, all. Each has an _ipBlock_ with the subnet _cidr_,
-	and with the smaller subnets _except_ that are left out of it.
+	The peers that the rule allows. A rule without peers allows all peers. Each peer has an _ipBlock_ with the subnet
+	_cidr_, and optionally with smaller subnets in _except_ that are left out.
 
 _ingress[].ports_, _egress[].ports_
-	The destination ports that the rule allows; without any, all ports and protocols. Each has a
-	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_; a _port_, which is a number, by default any;
-	and for a range its last port, _endPort_. These protocols take no port: _ICMP_, of both families; _VRRP_;
-	and _Discovery_, which is UDP to an address and port that has sent a multicast or broadcast in the last
-	10 seconds. If a filter has no _egress_, hosts in the interface's subnets may answer such a request without a
-	rule, provided that the pod has sent it from port 32768 or above.
+	The destination ports that the rule allows. A rule without ports allows all ports and protocols. Each entry has a
+	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_. _port_ is a number, by default any port. With _endPort_ the entry
+	is a range of ports.
+
+	Three more protocols take no port. _ICMP_ stands for ICMP and ICMPv6. _VRRP_ is the protocol of keepalived.
+	_Discovery_ is UDP to an address and port that has sent a multicast or broadcast in the last 10 seconds.
+	If a filter has no _egress_, hosts in the interface's subnets may answer such a request without a
+	rule, provided that the pod has sent the request from port 32768 or above.
+
+A connection must pass both the lists of the pool or network and the lists of the parameters. Within the parameters, a
+list of the claim replaces the list of its class, or of the _parameters_ of the pool or network.
+
+A list has at most 256 rules, with 16384 subnets, exceptions and ports. The lists of the parameters are also stored in
+the claim's status, which has room for about a hundred subnets.
+
+These packets always pass: the answers and ICMP errors of an allowed connection, ARP, neighbor discovery, IGMP, MLD,
+and the messages of a DHCP client.
+
+The list _ingress_ also applies to packets for the device's addresses that arrive on another interface of the pod,
+because Linux accepts such packets. A SLAAC address that the device gets after the pod's start is filtered only on the
+device itself.
+
+The filter consists of nftables tables in the pod, named _netclaim-INTERFACE_; *nft list ruleset* in the pod's namespace
+shows them. They are set before the interface comes up. If they cannot be set, the pod does not start. The node needs the
+modules _nf\_tables_ and _nft\_ct_, which the kernel loads by itself. A filter turns on connection tracking in the pod.
+The connections of eth0 are then tracked too, but not filtered, and the node's _nf\_conntrack\_max_ limits their number.
+
+A filter is refused with VFIO, RDMA, a receive queue, an ipvlan in mode _l3s_, and _attach: multus_. A pod can bypass
+a filter with NET\_ADMIN or a packet socket. *statctl traffic* reports a pod that has removed its filter or renamed
+its interface; netclaim does not set the filter again. *statctl traffic -o json* and the metrics count the drops of
+ingress, egress, anti-spoofing and the bandwidth limit separately. The drops of a bond are the sum over its members.
+
+A filter does not see the frames that a bridge in the pod forwards. If a device of the type _bridge_ has _ingress_,
+_egress_ or _antiSpoofing_, netclaim therefore drops all such frames, even after the pod has renamed the interface.
+*statctl diagnose* and *statctl traffic* report that, and the counter _bridged_ counts the frames. The node's kernel needs
+_CONFIG\_NF\_TABLES\_BRIDGE_ for this. With other types, such frames bypass _ingress_ and _egress_.
+
+## Changes of a packet filter
+
+A changed filter of a network or pool reaches each running pod in one nftables transaction. Open connections stay open.
+When a pod gets its first filter, an open connection counts as opened by the side that sends the next packet.
+
+If the change fails, the pod keeps its earlier rules, and statd tries again. Meanwhile the pod has the Event
+_FilterOutdated_, the claim's condition _Ready_ has that reason, and the allocation has the problem _filter_. The same
+happens to a pod with VFIO or RDMA when its pool gets a filter.
+
+If a network is removed or renamed, its running pods keep their last rules, and a pod that was about to start is refused.
+
+A device can also leave a pool after the scheduler has chosen the device. If the claim or its class has the parameter
+_pool_, the node only compares that name with the device's present pool. The class of a network has this parameter.
+
+Without the parameter _pool_, the node cannot tell for which pool the claim got the device. If the earlier pool had a
+filter, also in its _parameters_, the node refuses each claim for the device that was created before the ResourceSlices
+changed. Either of these steps ends the refusal:
+
+- Delete the pod, and also its claim unless the claim is from a template. On a host, write the claim's file again.
+- Put the device back into the earlier pool, or configure the earlier pool without a filter.
+
+Give your own classes the parameter _pool_, because the check without it is less reliable: it compares the clocks of the
+node and the API server, and the node forgets earlier pools at a reboot. A device in no pool is refused while any pool has
+a filter.
+
+## Anti-spoofing
+
+With _antiSpoofing: true_ in a network or pool, a device may send only from these addresses:
+
+- its own MAC address, or the MAC address of a member of its bond;
+- the IP addresses that netclaim has given to the device, or to the pod's other devices of the same network;
+- its link-local address and its SLAAC addresses.
+
+The same check applies to the addresses inside ARP and neighbor discovery. The pod therefore cannot be a router, and cannot
+use addresses that it adds itself. It also cannot use IPv6 addresses that appear later and are temporary or made by
+_addrGenMode: random_. A pod with two networks in one subnet needs _sourceRouting_.
+
+The following packets are dropped, whatever their source is:
+
+- router advertisements, redirects, and the answers of a DHCP server;
+- frames with a VLAN tag, LLC, MPLS, RARP, pause frames and 802.1X, and LACP unless a bond sends it;
+- UDP with IPv4 options, and IPv6 with routing headers, destination options or AH.
+
+Anti-spoofing needs Linux 5.16 and Ethernet. It is refused for the same devices as a packet filter. A pod can bypass it with
+NET\_ADMIN, or with NET\_RAW and an AF\_XDP socket.
 
 ## Adapter
 
@@ -1050,51 +1347,51 @@ _rss_
 
 ## Virtual functions
 
-These are in _vf_. The physical function sets them, as *ip link set DEVICE vf* does it, and restores
-them after the claim. They are refused for any device but an SR-IOV virtual function.
+These are in _vf_. They are set through the PF, as by *ip link set DEVICE vf*, and restored
+after the claim. They are refused for any device that is not an SR-IOV VF.
 
 _vlan_
-	The same as _vlan_ beside _vf_. Use one of them.
+	The same as the parameter _vlan_ outside _vf_. Use one of them.
 
 _qos_
-	The priority of the function's frames in the VLAN, 0 to 7.
+	The priority of the VF's frames in the VLAN, 0 to 7.
 
 _vlanProto_
 	The protocol of the VLAN's tag: _802.1q_, the default, or _802.1ad_.
 
 _mac_
-	The MAC address of the function, at its port and on its interface. It has the effect of
+	The MAC address of the VF, at its port and on its interface. It has the effect of
 	_interface.hardwareAddr_, and can also be used in a pool that Multus attaches.
 
 _guid_
-	The node and port GUID of an InfiniBand function, like _02:00:00:00:00:00:00:01_. Such a
-	function has no _vlan_ and no _mac_. Without _guid_ it keeps its own, or gets one if that is 0.
+	The node and port GUID of an InfiniBand VF, like _02:00:00:00:00:00:00:01_. Such a
+	VF has no _vlan_ and no _mac_. Without _guid_ the VF keeps its own GUID; if that is 0, netclaim gives it a GUID.
 
 _spoofChk_
-	Whether frames are dropped whose source is not the function's own address.
+	Whether the adapter drops frames whose source is not the VF's own MAC address.
 
 _trust_
-	Whether the function may change its MAC address and receive everything.
+	Whether the VF may change its MAC address and receive all frames.
 
 _linkState_
-	_auto_: the function has the link state of the physical one. _enable_, _disable_: it
-	is always up, or down.
+	With _auto_ the VF has the link state of its PF. With _enable_ its link is always up, and with _disable_
+	always down.
 
 _minTxRate_, _maxTxRate_
-	The rate in Mbit/s that the function is guaranteed, and that it cannot exceed. 0: none.
+	The rate in Mbit/s that the VF is guaranteed, and the rate that it cannot exceed. 0 means no such rate.
 
 ## Bonds
 
 The devices of a claim that have _bond_ and the same _podIfName_ are the members of one bond,
 at least two. The bond has that name, by default _bond0_, of at most 12 characters; the members
-are _NAME\_0_, _NAME\_1_ and so on. They are virtual functions or whole NICs of Ethernet, with
+are _NAME\_0_, _NAME\_1_ and so on. They are Ethernet VFs or whole NICs, with
 an interface and without _rdma_. _vlan_, _vf_ and _ethtool_ are set on each member and may
 differ. All other parameters belong to the bond, and must be the same for all. _bond_ has:
 
 _mode_
 	Required: _active-backup_, _balance-rr_, _balance-xor_, _broadcast_, _802.3ad_,
-	_balance-tlb_ or _balance-alb_. The last three are refused for virtual functions. A
-	bond that changes a function's MAC address needs _interface.hardwareAddr_ or _vf.trust_.
+	_balance-tlb_ or _balance-alb_. The last three are refused for VFs. A
+	bond that changes a VF's MAC address needs _interface.hardwareAddr_ or _vf.trust_.
 
 _miimon_
 	Milliseconds between two checks of the members' links, 10 to 10000. The default is 100.
@@ -1103,9 +1400,9 @@ _updelay_, _downdelay_
 	Milliseconds before a change of a link counts, a multiple of _miimon_. The default is 0.
 
 _failOverMac_
-	For _active-backup_. 0: all members get the bond's MAC address. 1: the bond takes that of
-	the active member; _neighbors_ are refused. 2: the active member gets the bond's. The
-	default is 1 with a virtual function and without _interface.hardwareAddr_, otherwise 0.
+	For _active-backup_. With 0, all members get the bond's MAC address. With 1, the bond takes the MAC address of
+	the active member, and _neighbors_ are refused. With 2, the active member gets the bond's MAC address. The
+	default is 1 if a member is a VF and _interface.hardwareAddr_ is not set, otherwise 0.
 
 _xmitHashPolicy_
 	For _balance-xor_, _802.3ad_, and _balance-tlb_ with _tlbDynamicLb: 0_: _layer2_ (the
@@ -1168,7 +1465,7 @@ A container that names the claim gets these device files, which belong to its us
 
 [[ *For*
 :[ *Files*
-|  a function on vfio-pci
+|  a VF or NIC on vfio-pci
 :  /dev/vfio/vfio, /dev/vfio/GROUP
 |  the same with _vfioInterface: cdev_
 :  /dev/iommu, /dev/vfio/devices/vfioN
@@ -1179,25 +1476,25 @@ A container that names the claim gets these device files, which belong to its us
 |  _rdmaUmad_
 :  /dev/infiniband/umadN
 
-For functions of a pool with a _resourceName_ it also gets the variables of the SR-IOV device
-plugin. _RESOURCE_ is that name in capitals, with underscores for dots and the slash.
+For the VFs and NICs of a pool with a _resourceName_, the container also gets the environment variables of the SR-IOV
+device plugin. _RESOURCE_ is that name in capitals, with underscores for dots and the slash.
 
 _PCIDEVICE\_RESOURCE_
-	The PCI addresses of the container's functions of this resource, separated by commas.
+	The PCI addresses of the container's devices of this resource, separated by commas.
 
 _PCIDEVICE\_RESOURCE\_INFO_
-	A JSON object with the files of each.
+	A JSON object with the device files of each of these devices.
 
 _NETCLAIM\_DEVICE\_ADDRESS_
-	One for each function. From these *netclaim-nrihookd*(8) completes the other two for a
-	container with several requests; without it they have the functions of the last one.
+	One variable for each device. If a container has several requests, *netclaim-nrihookd*(8) uses these variables
+	to complete the two variables above. Without nrihookd, those two list only the devices of the last request.
 
 ## Monitors
 
-A request with _adminAccess: true_ is for a program that watches devices. Its pod gets what
-containers can read of a device, the metadata file with its attributes, and nothing else: the
+A request with _adminAccess: true_ is for a program that observes devices. Its pod gets only the
+metadata file with the device's attributes. The
 device is not moved, marked or changed, and the claim does not hold it. So any number of
-claims can see a device at the same time, also while another claim has it. *statctl monitors*
+claims can observe a device at the same time, also while another claim has it. *statctl monitors*
 lists them.
 
 Kubernetes allows _adminAccess_ only in a namespace with the label
@@ -1217,25 +1514,28 @@ requests:
 
 statd writes what is prepared for a claim to its _status.devices_, in the API server or in
 the status file. It does so when the pod's sandbox has the devices, or a second after the
-preparation (or before the kubelet has its answer, with *--wait-for-status*, see
-*netclaim-statd*(8)), updates it when something changes, and removes it after the unprepare. In the API server a claim that was made
-from a template keeps its status, because it is deleted with its pod. An entry has
+preparation. With *--wait-for-status* it does so before it answers the kubelet, see
+*netclaim-statd*(8). statd updates the status when something changes, and removes it after the unprepare. In the API
+server a claim that was made from a template keeps its status, because that claim is deleted with its pod. An entry has
 
 _driver_, _pool_, _device_, _shareID_
 	The device.
 
 _conditions_
-	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, as a
-	receive queue that could not be leased; its reason is _Impaired_ if it has lost that since,
-	_AddressConflict_ while another host has its address, _LeaseLost_ while it has no DHCP lease that is renewed,
-	_FilterOutdated_ while the pod lacks the present filter of its pool, and _DeviceOutdated_
-	while it lacks another change.
-	The reason is _Monitored_ if the claim only sees the device; then the entry has no _data_.
+	_Ready_ is _True_ while the device is set up. Its message says what the device lacks, for example a
+	receive queue that could not be leased. Its reason is _Impaired_ if the device has lost such a feature since the pod
+	started. The reason is _AddressConflict_ while another host has the device's address, and _LeaseLost_ while its DHCP
+	lease is missing or is not renewed. The reason is _FilterOutdated_ while the pod lacks the present filter of its pool,
+	and _DeviceOutdated_ while the pod lacks another change.
+	The reason is _Monitored_ if the claim only observes the device; then the entry has no _data_.
+
 	_NetworkReady_ is _True_ while the pod has the interface; otherwise its message says why
-	not. Both are _False_, with the reason _DeviceLost_, from when the kernel takes the device
-	until the pod has it again. _NetworkReady_ is also _False_ while the interface has no carrier
+	not. It is also _False_ while the interface has no carrier
 	(_NoCarrier_), is without its DHCP address (_NoLease_), or gets no answer from a router that answers
-	the node (_RouterSilent_). What a pod does to its own interface is not noticed.
+	the node (_RouterSilent_).
+
+	If the kernel removes the device, both conditions are _False_, with the reason _DeviceLost_,
+	until the pod has the device again. netclaim does not notice what a pod does to its own interface.
 
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the
@@ -1244,16 +1544,16 @@ _data_
 
 _networkData_
 	_interfaceName_, _hardwareAddress_ and _ips_ of the interface in the pod, without
-	link-local addresses.
-	Each member of a bond has those of the bond, without _hardwareAddress_ if
+	link-local addresses. _ips_ includes an address from a router advertisement as long as the pod has it.
+	Each member of a bond has the values of the bond, without _hardwareAddress_ if
 	_failOverMac_ is 1.
 
 # FILE FORMATS
 
 All programs read files as kubectl does: UTF-8 or UTF-16; YAML with anchors, aliases, merge keys,
 tags, and _yes_ or _off_ as booleans; JSON, also several values in a row; several documents, empty
-ones, and lists. Objects of other kinds are passed over. In the objects that netclaim reads, three
-things are refused that kubectl takes, because they do not mean what they seem to: a key that occurs
+documents, and lists. Objects of other kinds are skipped. In the objects that netclaim reads, three
+things are refused that kubectl accepts, because they do not mean what they seem to: a key that occurs
 twice; a number like _010_, which is octal; a merge key that would override an earlier key.
 
 A file that exceeds one of these limits is refused:
