@@ -12,75 +12,93 @@ netclaim-run - run a command with network devices of its own
 
 # DESCRIPTION
 
-*netclaim-run* gives a command network devices of this host, without Kubernetes. It runs the
-command in a new network namespace, in which it finds the devices that the claims ask for, with
-the names and settings of the claims, and a loopback interface. When the command ends, however
-it ends, the devices return to the host as they were. As long as it runs, no other command gets
-them.
+*netclaim-run* gives a command some of this host's network devices, without Kubernetes. It runs
+the command in a new network namespace, which has only these devices and a loopback interface. No
+other command gets the devices while the command runs. When the command ends for any reason, the
+devices return to the host with their earlier settings.
 
-*--network* asks for one device of a network of the configuration, with that network's settings.
-For other settings write a claim.
+*--network* asks for one device of a network in the host's configuration, with the settings of
+that network. To use other settings, write a claim and pass it with *--claim*.
 
-A claim is a file with a ResourceClaim or a ResourceClaimTemplate, as in a cluster. Its structure is
-checked as the API server would, but _apiVersion_ and _metadata_ may be missing. Parameters
-for another driver are ignored, unless its name is _netclaim_ or a misspelling of this driver's. There are no
-device classes on a host, so _deviceClassName_ is the name of a pool, with or without a dot and
-the name of the driver behind it. If the file has a DeviceClass of that name, its parameters apply,
-but not its selectors. _count_ is the number of devices, and _capacity.requests_
-what the claim books of a shared device. Requests that only a
-scheduler can serve, such as those with selectors, are refused. A device with a fault is not
-chosen, unless _spec.deviceTaints_ has the effect _None_ for this fault, see *netclaim*(5).
+If you give no command, the devices stay in the namespace of *--netns* until *netclaim-run* gets
+SIGTERM. A service or container can use that namespace in the meantime.
 
-A command is known by the name of *--name*, which _netclaim@.service_ sets to its instance, or else
-by _metadata.name_ of its claim. With the same name it gets the same MAC address by
-_interface.stableMAC_, the same DHCP host name, and its last address of a range; see *netclaim*(5).
-While another command has the name, it is followed by _-2_, _-3_ and so on.
+The command also gets its own mount namespace, as with *ip netns exec*. There _/sys_ shows the
+command's own interfaces. With *--netns* _NAME_, the files in _/etc/netns/NAME_ replace the files
+of the same name in _/etc_. The host does not see the file systems that the command mounts.
 
-*netclaim-statd*(8) must run with *--claims-dir*, together with *netclaim-netnsd*(8) and the device
-managers. On a host without a kubelet give it *--standalone* too. The systemd units do that by
-themselves, see *netclaim*(7).
+*netclaim-statd*(8) must run with *--claims-dir*, and on a host without a kubelet also with
+*--standalone*. *netclaim-netnsd*(8) and the device managers must run too. The systemd units take
+care of this, see *netclaim*(7).
 
-As under *ip netns exec*, the command has a mount namespace of its own, in which _/sys_ shows its
-own interfaces. With *--netns* _NAME_ the files in _/etc/netns/NAME_ replace those in _/etc_. What
-the command mounts is not seen on the host.
+## Claims
 
-Without a command the devices stay in the namespace of *--netns* until *netclaim-run* gets
-SIGTERM. A service or container that uses this namespace has them meanwhile.
+A claim is a file with a ResourceClaim or a ResourceClaimTemplate, as in a cluster. netclaim checks
+its structure as the API server would, but you may omit _apiVersion_ and _metadata_.
+
+- _deviceClassName_ is the name of a network or pool, because a host has no DeviceClass objects.
+  You may append the driver's name, as in _lan.networkdriver.cilium.io_.
+- If the file also has a DeviceClass of that name, the parameters of the DeviceClass apply. Its
+  selectors are ignored.
+- _count_ is the number of devices.
+- _capacity.requests_ reserves a part of a shared device, such as bandwidth.
+- A request that needs the Kubernetes scheduler is refused. An example is a request with selectors.
+- Parameters for another driver are ignored. They are refused, however, if the driver's name is
+  _netclaim_ or looks like a misspelling of netclaim's driver name.
+
+netclaim does not choose a device that has a fault, unless _spec.deviceTaints_ sets the effect
+_None_ for that fault. See *netclaim*(5).
+
+## The name of a command
+
+netclaim identifies a command by the name that *--name* sets, or otherwise by _metadata.name_ of
+its claim. The unit _netclaim@.service_ takes *--name* from its instance name.
+
+A command that runs again under the same name gets the same DHCP host name, and the address that
+it last had from a range. With _interface.stableMAC_ it also gets the same MAC address. See
+*netclaim*(5).
+
+If a running command already has the name, netclaim appends _-2_, _-3_ and so on to the name of
+the new command.
 
 # OPTIONS
 
 *--network*=_NETWORK_
-	Get one device of this network, or of any pool that a claim can name. It stands for a
-	claim without parameters, with a request for each such option, in their order; that claim
-	follows those of *--claim*. For an unknown name the error lists the networks.
+	Get one device of this network or pool. Repeat the option to get several devices. All
+	*--network* options together form one claim without parameters, which has one request for
+	each option, in the order given. This claim comes after the claims of *--claim*. If the
+	name is unknown, the error message lists the existing networks.
 
 *-c*, *--claim*=_FILE_
-	A ResourceClaim or ResourceClaimTemplate, YAML or JSON. Give the option once for each
-	claim, at most 16 times.
+	Get the devices of the ResourceClaim or ResourceClaimTemplate in this YAML or JSON file.
+	Give the option once for each claim, at most 16 times.
 
 *-n*, *--netns*=_NAME_
-	Attach the devices to this network namespace, instead of a new one: a name of
-	*ip-netns*(8), or a path if it has a slash. The command runs in it.
+	Attach the devices to this existing network namespace, and run the command there. _NAME_
+	is a name from *ip-netns*(8), or a path if it contains a slash.
 
 *--name*=_NAME_
-	Name for messages and for *statctl*(1): lower-case letters, digits and dashes. A network
-	derives the MAC address and the host name for DHCP from it. By default it is the base name of
-	the command, or without one that of *--netns*; without *--network* it is _run-_ and the name
-	of the command.
+	Set the name under which the command appears in messages and in *statctl*(1). The name may
+	contain lower-case letters, digits and dashes. In a network, the MAC address and the DHCP
+	host name are derived from this name.
+
+	With *--network*, the default is the base name of the command, such as _ping_. If there is
+	no command, it is the base name of *--netns*. Without *--network*, the default is _run-_
+	followed by the base name of the command, such as _run-ping_.
 
 *-q*, *--quiet*
 	Do not print the devices to standard error.
 
 *--wait*=_SECONDS_
-	How long to wait for statd and its managers when they are not ready yet. The default
-	is 30. Once statd is at work on the devices, its answer is awaited: a DHCP lease can take
-	38 seconds.
+	Wait at most this long for statd and the device managers to become ready. The default
+	is 30. The limit no longer applies once statd has begun to prepare the devices. Getting a
+	DHCP lease, for example, can take 38 seconds.
 
 *--runtime-dir*=_DIR_
-	Where statd's sockets are. The default is _/run/netclaim_.
+	The directory with statd's sockets. The default is _/run/netclaim_.
 
 *--statd-user*=_USER[:GROUP]_
-	User that statd runs as, by name or number. The default is _netclaim_.
+	The user that statd runs as, by name or number. The default is _netclaim_.
 
 *-h*, *--help*
 	Show a summary of the options and exit.
@@ -90,18 +108,21 @@ SIGTERM. A service or container that uses this namespace has them meanwhile.
 
 # ENVIRONMENT
 
-The command finds the names of its interfaces in _NETCLAIM_INTERFACES_, separated by spaces.
-It gets the _PCIDEVICE_ variables and the _memlockLimit_ of its devices' pools as a container does,
-see *netclaim*(5).
+The variable _NETCLAIM_INTERFACES_ lists the names of the command's interfaces, separated by spaces.
+Like a container, the command also gets the _PCIDEVICE_ variables and the _memlockLimit_ that the
+pools of its devices define. See *netclaim*(5).
 
 # EXIT STATUS
 
-That of the command, or 128 and the number of the signal that ended it.
+*netclaim-run* exits with the exit status of the command. If a signal ended the command, the status
+is 128 plus the number of the signal.
 
 *125*
-	The command was not started: the reason is on standard error.
-*126*, *127*
-	The command cannot be executed, or there is none.
+	The command was not started. Standard error shows the reason.
+*126*
+	The command cannot be executed.
+*127*
+	The command was not found.
 
 # SIGNALS
 
@@ -109,11 +130,11 @@ SIGTERM and SIGHUP are passed on to the command.
 
 # EXAMPLES
 
-A shell with the interfaces _net1_ and _net2_ in two networks:
+Start a shell that has _net1_ in the network _lan_ and _net2_ in the network _storage_:
 
 	netclaim-run --network lan --network storage --name test -- bash
 
-A claim for one device of the pool _fast-net_, _nic.yaml_:
+This file, _nic.yaml_, is a claim for one device of the pool _fast-net_:
 
 ```
 apiVersion: resource.k8s.io/v1
@@ -133,11 +154,11 @@ spec:
             podIfName: net1
 ```
 
-Show what a command sees:
+Show the interfaces that a command gets with this claim:
 
 	netclaim-run --claim nic.yaml -- ip address
 
-Give a container of podman the device:
+Give the device to a Podman container:
 
 ```
 ip netns add web
@@ -147,14 +168,17 @@ podman run --network ns:/run/netns/web IMAGE
 
 # NOTES
 
-A device has an IP address only if its network or its claim asks for one, see *netclaim*(5).
+A device gets an IP address only if its network or its claim asks for an address. See *netclaim*(5).
 
-If netclaim-run is killed, the command is killed too, and statd frees the devices. If statd ends, the
-command keeps them; the next statd waits 20 seconds for netclaim-run to connect again, and then frees
-them. While the command runs, statd keeps its claim in the claims directory, in the namespace
-_netclaim-run_. At most 256 commands can have devices at a time.
+If *netclaim-run* is killed, the command is killed too, and statd frees the devices.
 
-The command runs as root. *setpriv*(1) in front of it changes that.
+If statd stops, the command keeps its devices. When statd starts again, it waits 20 seconds for
+*netclaim-run* to reconnect. If *netclaim-run* does not reconnect, statd frees the devices.
+
+While the command runs, statd stores the command's claim in the claims directory, under the
+Kubernetes namespace _netclaim-run_. At most 256 commands can have devices at the same time.
+
+The command runs as root. To run it as another user, start it through *setpriv*(1).
 
 # SEE ALSO
 
