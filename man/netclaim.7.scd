@@ -6,45 +6,35 @@ netclaim - network devices for Kubernetes pods, by claim
 
 # DESCRIPTION
 
-netclaim gives network devices of a node to the pods that claim them, through the dynamic
-resource allocation (DRA) of Kubernetes. It does the job of the Cilium Network Driver and
-accepts the same configuration and claims, but consists of a handful of small daemons, each
-with only the privileges that it needs.
+netclaim gives the network devices of a node to the pods that claim them. It is a driver for the
+dynamic resource allocation (DRA) of Kubernetes. netclaim does the job of the Cilium Network
+Driver, and accepts the same configuration and claims. It consists of several small daemons, and
+each daemon has only the privileges that it needs.
 
-It supports SR-IOV virtual functions, whole NICs, macvlan, ipvlan and VLAN interfaces, receive
-queues and dummy interfaces, with configuration and claims from the API server of a cluster or from files.
+netclaim supports SR-IOV virtual functions (VFs), whole NICs, macvlan, ipvlan and VLAN
+interfaces, ports of a bridge, receive queues and dummy interfaces. It reads its configuration
+and the claims from the API server of a cluster, or from files. The *GLOSSARY* at the end of
+this page explains the terms that the manual uses.
 
 # PROCESSES
 
-```
-                     API server (HTTPS)                 statctl
-                              ▲ configuration,             │ query.sock
-                              │ claims, slices             ▼
- kubelet ──gRPC──▶ draplugind ──front.sock──▶ ┌─────────────────────────┐
-                                              │ statd                   │
- containerd ─ttrpc─ nrihookd ──front.sock──▶  │  devices, allocations,  │
- or CRI-O          (opens the pod's network   │  pools, claims          │
-                    namespace)                └────────────▲────────────┘
-                                                           │ manager.sock
-                                        netnsd, ipam-cni   │  dmgr-macvlan, -sriov, -rxqueue, -dummy
-                                                      └────┴────┘
-                                                        kernel
-```
+statd makes every decision, and the other daemons carry the decisions out.
+_docs/architecture.md_ has a picture of how they are connected.
 
 [[ *Process*
 :[ *What it does*
 :[ *Runs as*
 :[ *Capabilities*
 |  *netclaim-statd*(8)
-:  keeps the tables, decides, publishes
+:  makes all decisions, and publishes the devices
 :  a user of its own
 :  none
 |  *netclaim-draplugind*(8)
-:  endpoint of the kubelet: claims, metadata, CDI
+:  serves the kubelet, and writes metadata and CDI files
 :  a user of its own
 :  none
 |  *netclaim-nrihookd*(8)
-:  endpoint of the container runtime: sandboxes
+:  serves the container runtime when pods start and stop
 :  a user of its own
 :  none
 |  *netclaim-netnsd*(8)
@@ -52,7 +42,7 @@ queues and dummy interfaces, with configuration and claims from the API server o
 :  root
 :  CAP_SYS_ADMIN, CAP_NET_ADMIN
 |  *netnsd --dhcp*
-:  with ipam-dhcp: opens its packet sockets
+:  opens packet sockets for ipam-dhcp
 :  root
 :  CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW
 |  *netclaim-dmgr-dummy*(8)
@@ -60,7 +50,7 @@ queues and dummy interfaces, with configuration and claims from the API server o
 :  root
 :  CAP_NET_ADMIN
 |  *netclaim-dmgr-sriov*(8)
-:  sets up, moves and binds functions and whole NICs
+:  sets up, moves and binds VFs and whole NICs
 :  root
 :  CAP_NET_ADMIN
 |  *netclaim-dmgr-rxqueue*(8)
@@ -72,15 +62,15 @@ queues and dummy interfaces, with configuration and claims from the API server o
 :  root
 :  CAP_NET_ADMIN
 |  *netclaim-ipam-cni*(8)
-:  optional: addresses from IPAM plugins of CNI
+:  optional: gets addresses from CNI's IPAM plugins
 :  root
 :  none
 |  *netclaim-ipam-dhcp*(8)
-:  optional: addresses from DHCP servers
+:  optional: gets addresses from DHCP servers
 :  a user of its own
 :  none
 |  *netclaim-operatord*(8)
-:  once for a cluster: makes the configurations of nodes, or names for claimed addresses
+:  runs once for the cluster: creates the nodes' configurations, or publishes pods' addresses
 :  a user of its own
 :  none
 |  *statctl*(1)
@@ -88,62 +78,31 @@ queues and dummy interfaces, with configuration and claims from the API server o
 :  the user that runs it
 :  none
 
-*netclaim-run*(1) is no daemon: it is a command for root, and keeps root's privileges. Three rules
-hold for the daemons:
+*netclaim-run*(1) is not a daemon. It is a command for root, and keeps root's privileges.
 
-- A process that parses untrusted input (gRPC, ttrpc, YAML, JSON) has no capability. A
-  process with a capability receives validated messages and checks them again.
-- A process with a capability opens no path that another process names. A pod's network
-  namespace is passed as a file descriptor, and the receiver verifies its type first.
-- Any process can be killed at any time. The others notice it, wait for its restart and
-  continue. No allocation is lost, and no device is given out twice.
+Any daemon can be killed at any time. The other daemons wait for its restart and then continue.
+No allocation is lost, and no device is given to two claims.
 
-# IMPACT OF A COMPROMISED PROCESS
+# SECURITY
 
-These processes run as root:
+A daemon that parses untrusted input has no capability. Each daemon may make only the system
+calls that it needs, and Landlock restricts the files that it can open. The section *SECURITY*
+of a daemon's own page has the details. _docs/threat-model.md_ lists all processes that run as
+root, and what an attacker could do with each daemon.
 
-- with capabilities: *netnsd*, the four device managers, and with DHCP *netnsd --dhcp*;
-- without a capability: *ipam-cni*, its child and the plugins; one child each of *draplugind*
-  and *nrihookd*; the child of *dmgr-sriov*, while it has functions to create or bind; and a
-  child of *statd* or *operatord* that was started as root with a kubeconfig that names
-  certificates or keys by file.
+Landlock needs Linux 5.13. If Landlock is missing, disabled or forbidden in a container, a
+daemon can open whatever its user can open. A warning at startup and *statctl status* report
+that.
 
-Even without capabilities root owns root's files. Each process may therefore open only the
-directories in the privilege table of its README, and make only the system calls that it
-needs: it cannot change system files, read keys and passwords, access other processes and
-their state, mount file systems, or execute a program.
-
-The exception is the child of *ipam-cni*, which executes IPAM plugins. It and the plugins have
-no system call filter, can read and execute all files of root, and can connect to other
-hosts. They can write only in the plugins' data directories. ipam-cni is off by default.
-
-Two parts are equivalent to root, and no sandbox changes that:
-
-*nrihookd* is an NRI plugin, and a plugin may change any container while the runtime creates
-it. It subscribes to four kinds of events, and changes only the variables _PCIDEVICE\_\*_ and the
-limit for locked memory; _adjust.c_ shows this.
-
-CDI specifications tell the container runtime what to mount, and what to execute as root,
-for a container. *draplugind*, which parses the kubelet's requests, cannot write them. Its
-child writes them in one fixed form: read-only mounts of a metadata file that the child has
-written itself, device files of VFIO, vhost and RDMA that it has looked up itself, and variables
-that name them; _cdi.c_ shows this.
-
-Landlock enforces the rules for files; it needs Linux 5.13. If Landlock is missing, disabled
-or forbidden by a container, a warning at startup and *statctl status* report it, and the
-process can open whatever its user can. Landlock blocks signals to other processes and
-abstract sockets from Linux 6.12 on, and other programs' sockets in the file system from 7.1
-on. On an older kernel a compromised netclaim process that runs as root can connect to the
-socket of the container runtime, which is equivalent to root. The systemd units of *netnsd*,
-*ipam-cni* and the device managers hide that socket; do not mount it into a container of theirs.
-*statd*, *draplugind*, *nrihookd* and *ipam-dhcp*, which parse untrusted input, are not root
-and cannot connect to it.
+Do not mount the container runtime's socket into the container of netnsd, ipam-cni or a device
+manager. These daemons run as root, and before Linux 7.1 Landlock cannot keep them from
+connecting to that socket.
 
 # SOCKETS
 
-The sockets are in _/run/netclaim_, or in the directory of *--runtime-dir*, which must be
-the same for all processes. The protocol is MessagePack-RPC; *statctl --methods* lists the
-methods and their callers.
+statd creates its sockets in _/run/netclaim_, or in the directory that *--runtime-dir* names.
+All processes must use the same directory. The protocol is MessagePack-RPC. *statctl --methods*
+lists the methods and their callers.
 
 _manager.sock_
 	For the device managers, both netnsd processes and ipam-cni.
@@ -156,67 +115,75 @@ _query.sock_
 
 # HOW A CLAIM BECOMES AN INTERFACE IN A POD
 
-*Start.* statd reads the configuration, then its records of what was prepared before (on the
-first start after a boot it reads the claims' status instead), and listens. The other
-daemons connect in any order. When every enabled manager has sent its inventory statd is
-ready: it publishes the devices, and draplugind and nrihookd register with the kubelet and
-the container runtime.
+*Start.* statd reads the configuration, and then its records of the claims that it has prepared
+before. On the first start after a boot there are no records, so it reads the status of the
+claims instead. Then statd listens on its sockets, and the other daemons connect in any order.
+statd is ready when every enabled device manager has reported its devices. statd then publishes
+the devices, draplugind registers with the kubelet, and nrihookd registers with the container
+runtime.
 
 *Prepare.* The kubelet asks draplugind to prepare a claim, and draplugind calls statd. statd
-reads the claim and checks all of it before it touches a device. If the claim was
-reallocated, statd releases the devices that it held before. Then statd records what it is
-about to do, the manager sets up each device, and draplugind writes the metadata file and
-the CDI specification. If a step fails, the previous steps are undone and the kubelet
-retries. statd writes the claim's status after the kubelet has its answer.
+reads the claim and checks all of it before it touches a device. If the scheduler has allocated
+the claim anew, statd releases the devices that the claim held before. statd then records what
+it is about to do, and the device manager sets up each device. draplugind writes the metadata
+file and the CDI specification. If a step fails, statd undoes the previous steps, and the
+kubelet retries. statd writes the claim's status after it has answered the kubelet.
 
-*Attach.* The runtime starts the pod's sandbox and notifies nrihookd, which opens the
-network namespace and passes it to statd. netnsd opens a netlink socket in it. The manager
-checks that the interface names are free, moves each interface into the namespace and
-renames it. netnsd writes the sysctls, and the manager adds the addresses, brings the interface
-up and adds the routes. The pod's containers wait until the addresses can be used. Either all
-devices of the pod are attached, or none is and the pod does not start. Pods without a claim
-are not affected and start while statd is down.
+*Attach.* The container runtime starts the pod's sandbox and notifies nrihookd. nrihookd opens
+the pod's network namespace and passes it to statd, and netnsd opens a netlink socket in that
+namespace. The device manager checks that the interface names are free, moves each interface
+into the namespace, and renames the interface. netnsd writes the sysctls. The device manager
+then adds the addresses, brings the interface up, and adds the routes. The pod's containers wait
+until the addresses can be used. If one device cannot be attached, no device is attached and the
+pod does not start. Pods without a claim are not affected, and start even while statd is down.
 
-*Detach.* When the sandbox ends the devices return to the host and their settings are
-restored. If the runtime does not report the end of a sandbox, this happens when the claim
-is unprepared.
+*Detach.* When the sandbox ends, netclaim returns the devices to the host and restores their
+settings. If the runtime does not report the end of the sandbox, netclaim does this when the
+claim is unprepared.
 
-*Unprepare.* The kubelet asks draplugind to unprepare the claim. statd has the manager free
-each device and deletes the allocation. A device that cannot be freed stays allocated, with
-the reason, and the kubelet retries. This does not need the API server: the claim's status
-is removed afterwards.
+*Unprepare.* The kubelet asks draplugind to unprepare the claim. statd tells the device manager
+to free each device, and deletes the allocation. If a device cannot be freed, it stays
+allocated, statd reports the reason, and the kubelet retries. Unpreparing does not need the API
+server, because statd removes its entries from the claim's status afterwards.
 
-Three places record what is prepared. The record on the node (*netclaim-statd*(8), *FILES*)
-is authoritative, whatever happens to the claim object. The claim's status informs users,
-and serves the first start after a boot, for the pods of the node that have not ended. The
-mark in an interface's alias only finds leftovers on the host.
+netclaim notes in three places what it has prepared:
+
+- The claim's record on the node is authoritative, whatever happens to the ResourceClaim. See
+  *FILES* in *netclaim-statd*(8).
+- The claim's status informs users. statd also reads it on the first start after a boot, for the
+  node's pods that have not ended.
+- The alias of an interface contains the claim's UID. netclaim uses this _mark_ only to find
+  devices that were left on the host.
 
 # FAULTS OF DEVICES
 
-The device managers follow the events of the kernel, and report what is wrong with a device.
-*statctl devices -o wide* shows it, and *statctl explain* _DEVICE_ with details.
+The device managers listen to the kernel's events, and report when something is wrong with a
+device. This is called a fault. *statctl devices -o wide* shows the faults, and *statctl
+explain* _DEVICE_ shows the details.
 
 [[ *Fault*
 :[ *Meaning*
 |  _no-carrier_
-:  the port is up, and has no link: that of the physical function, a whole NIC also in its pod, or the interface of the receive queues. Also the virtual functions of a port that is down
+:  A port is up but has no carrier. The port is the PF of a VF, a whole NIC (also while it is in a pod), or the interface that has the receive queues. A VF also has this fault if its PF is down.
 |  _no-driver_
-:  a virtual function has lost its driver since it was prepared for a claim
+:  A VF has lost its driver since it was prepared for a claim.
 |  _pci-error_
-:  the kernel has reported a PCI error of the function or its physical function, and has not recovered it within seconds
+:  The kernel has reported a PCI error of the device or its PF, and has not recovered from the error within seconds.
 |  _not-clean_
-:  the device could not be restored after its last use. It stays held, and no claim gets it
+:  netclaim could not restore the device's settings after its last use. The device stays held, so no other claim gets it.
 
-A carrier that an adapter loses for some seconds, as when it is reset, is no fault. One that
-comes and goes is one fault, which lasts until the carrier has been there for up to a minute.
-A carrier that is missing when a device manager starts is a fault at once, except in the first
-five minutes after a boot.
-PCI errors from which the kernel recovers the function are a fault only if they come
-again and again. An error that the hardware corrects is no fault.
+It is not a fault if an adapter loses its carrier for a few seconds, for example during a reset.
+A carrier that keeps going down and up counts as a single fault. That fault ends when the
+carrier has been stable for a while, at most a minute. If the carrier is missing when a device
+manager starts, the manager reports the fault at once, except in the first five minutes after a
+boot.
 
-If the recovery has failed, remove the physical function that *statctl explain* _DEVICE_ names,
-and have the kernel find it again. This also removes its virtual functions, even from pods. A
-restart of dmgr-sriov makes new ones, and the pods get them:
+PCI errors from which the kernel recovers are a fault only if they occur repeatedly. An error
+that the hardware corrects is not a fault.
+
+If the kernel has not recovered from a PCI error, remove the PF and let the kernel find it
+again. *statctl explain* _DEVICE_ shows the PCI address of the PF. Removing the PF also removes
+its VFs, even from pods. When you restart dmgr-sriov, it creates new VFs, and the pods get them:
 
 ```
 echo 1 > /sys/bus/pci/devices/ADDRESS/remove
@@ -224,20 +191,24 @@ echo 1 > /sys/bus/pci/rescan
 systemctl restart netclaim-dmgr-sriov
 ```
 
-The kernel recovers no function of a port while one of them has no driver.
+While one VF of a port has no driver, the kernel cannot recover that port's PF or any of its
+VFs.
 
 # UNITS
 
-_netclaim.target_ starts the daemons, each as a unit of its own: _netclaim-statd.service_,
-_netclaim-netnsd.service_ and so on. _/etc/default/netclaim_ has their options. statd starts
-only if there is a file in _/etc/netclaim_: _kubeconfig_ in a cluster, or the configuration of
-a host without one.
+_netclaim.target_ starts the daemons. Each daemon has its own unit, such as
+_netclaim-statd.service_ or _netclaim-netnsd.service_. Set their options in
+_/etc/default/netclaim_. statd starts only if _/etc/netclaim_ contains a file: _kubeconfig_ on a
+node of a cluster, or the configuration on a host without a cluster.
 
-A host is standalone if _/etc/netclaim_ has _config.yaml_ and no _kubeconfig_, and _STATD\_OPTIONS_
-is not set. statd then runs with *--config*, *--claims-dir* and *--standalone*; draplugind and
-nrihookd do not start, and ipam-dhcp and ipam-cni start if the configuration uses them. With both
-files the node takes its configuration from the cluster. For a node whose configuration is a file
-and whose claims are those of a cluster, set *--config* and *--kubeconfig* in _STATD\_OPTIONS_.
+A host is _standalone_ if _/etc/netclaim_ contains _config.yaml_ but no _kubeconfig_, and
+_STATD\_OPTIONS_ is not set. statd then runs with *--config*, *--claims-dir* and *--standalone*.
+draplugind and nrihookd do not start on such a host. ipam-dhcp and ipam-cni start if the
+configuration uses them.
+
+If both files exist, the node takes its configuration from the cluster. To read the
+configuration from a file and the claims from a cluster, set *--config* and *--kubeconfig* in
+_STATD\_OPTIONS_.
 
 [[ *To*
 :[ *Run*
@@ -247,45 +218,59 @@ and whose claims are those of a cluster, set *--config* and *--kubeconfig* in _S
 :  systemctl enable --now netclaim.target
 |  apply a changed file or option
 :  systemctl restart netclaim.target
-|  use IPAM plugins, if not standalone
+|  use IPAM plugins on a host that is not standalone
 :  systemctl enable --now netclaim-ipam-cni
-|  use DHCP, if not standalone or only in claims; starts the second netnsd, too
+|  use DHCP on a host that is not standalone, or if only claims ask for DHCP (also starts the second netnsd)
 :  systemctl enable --now netclaim-ipam-dhcp
-|  do without a daemon
+|  turn off one daemon
 :  systemctl mask --now netclaim-dmgr-sriov
 
-A daemon that ends is restarted after a second, and one that does not answer after a minute; the
-others keep running. Stopping draplugind waits until the pods whose claims are prepared have their
-devices (*statctl settle*), at most 20 seconds.
+systemd restarts a daemon one second after it has exited. It also restarts a daemon that has not
+responded for a minute. The other daemons keep running meanwhile. When you stop draplugind, the
+unit waits for up to 20 seconds until all pods with prepared claims have their devices (*statctl
+settle*).
 
-The daemons start before the kubelet, but the kubelet does not wait for them: where the API server
-runs as a pod, the configuration is available only after the kubelet has started.
+The daemons start before the kubelet, but the kubelet does not wait for them. If the API server
+runs as a pod, statd can read its configuration only after the kubelet has started.
 
-Each unit can write only to its daemon's default directories. If an option names another one, a
-drop-in must permit it. For *--kubelet-dir*=_/data/kubelet_, enter in *systemctl edit netclaim-draplugind*:
+Each unit can write only to its daemon's default directories. If an option names another
+directory, permit that directory in a drop-in file. For example, for
+*--kubelet-dir*=_/data/kubelet_, run *systemctl edit netclaim-draplugind* and enter:
 
 ```
 [Service]
 ReadWritePaths=/data/kubelet
 ```
 
-statd sees only _/usr_, _/etc_, _/run_, _/var/lib/kubelet_, the directory of its configuration and its own directories. Other directories
-need _BindPaths=_ as well, and files that it only reads _BindReadOnlyPaths=_. The kubeconfig and the
-files that it names must belong to root, and must not be in a home directory.
+statd's unit sees only _/usr_, _/etc_, _/run_, _/var/lib/kubelet_, the directory of the
+configuration, and statd's own directories. For any other directory, also add _BindPaths=_. For
+a file that statd only reads, add _BindReadOnlyPaths=_. The kubeconfig and the files that it
+names must belong to root, and must not be in a home directory.
 
-_netclaim@NAME.service_ holds the devices of the claim _/etc/netclaim/run/NAME.yaml_ in the network
-namespace _NAME_, for a service with _NetworkNamespacePath=/run/netns/NAME_. Root must own that file,
-or all users must be able to read it. Without that file _netclaim@NETWORK_ holds a device of this
-network, and _netclaim@NAME:NETWORK_ does so under the name _NAME_, see *--name* in
-*netclaim-run*(1). Further networks follow after colons. The namespace is named by all that follows
-the _@_. An instance without a colon that names neither a file nor a network is skipped.
+The template unit _netclaim@.service_ holds devices in a network namespace, so that another
+service can use them. The namespace is named after the instance, which is the whole text after
+the _@_. The other service joins it with _NetworkNamespacePath=/run/netns/INSTANCE_. The
+instance has one of these forms:
+
+_netclaim@NAME_
+	Holds the devices of the claim in _/etc/netclaim/run/NAME.yaml_. That file must belong
+	to root, or be readable by all users.
+
+_netclaim@NETWORK_
+	Holds a device of this network, if there is no such file. If there is no such network
+	either, systemd skips the unit.
+
+_netclaim@NAME:NETWORK_
+	Holds a device of this network under the name _NAME_, see *--name* in *netclaim-run*(1).
+	Add further networks after further colons.
 
 # LOGS
 
-Under systemd the daemons log to the journal with fields, elsewhere to standard error, one
-line per record. All use the same fields: _claim_ and _pod_ are UIDs, _sandbox_, _device_,
-_pool_, _manager_, _peer_, _method_ and _err_. In the journal they are named
-_NETCLAIM\_CLAIM_ and so on. This follows one claim through all processes:
+Under systemd, the daemons log to the journal, with structured fields. Otherwise they log to
+standard error, one line for each message. All daemons use the same fields: _claim_, _pod_,
+_sandbox_, _device_, _pool_, _manager_, _peer_, _method_ and _err_. The values of _claim_ and
+_pod_ are UIDs. In the journal the fields are named _NETCLAIM\_CLAIM_ and so on. This command
+shows the messages of all daemons about one claim:
 
 ```
 journalctl NETCLAIM_CLAIM=5f1c1f6e-7d0c-4c5f-9c5b-3f1f0a5b8a11
@@ -293,8 +278,9 @@ journalctl NETCLAIM_CLAIM=5f1c1f6e-7d0c-4c5f-9c5b-3f1f0a5b8a11
 
 For more detail start a process with *--log-level* *debug*.
 
-A daemon that statd refuses, such as a manager that the configuration does not enable, logs the
-reason once and keeps running. It tries again after pauses that grow from 1 to 8 seconds.
+statd can refuse a daemon, for example a device manager that the configuration does not enable.
+That daemon logs the reason once and keeps running. It tries again after pauses that grow from 1
+to 8 seconds.
 
 # TROUBLESHOOTING
 
@@ -302,126 +288,138 @@ Start with *statctl status*: it shows whether pods can start, what is missing, a
 state of each process.
 
 *statctl: cannot reach statd*
-	statd does not run, listens in another directory (*--runtime-dir*), or does not
-	accept you: only root and the group of *--query-group* may connect.
+	statd is not running, or it listens in another directory (*--runtime-dir*), or you have
+	no permission. Only root and the members of the group of *--query-group* may connect.
 
 *not ready: a manager has not published its devices*
-	The manager does not run, cannot reach manager.sock, or refuses its section of the
-	configuration; its log has the reason. A manager that is enabled but does not exist
-	prevents the driver from ever being ready.
+	The device manager is not running, cannot reach _manager.sock_, or refuses its section
+	of the configuration. Its log has the reason. If the configuration enables a device
+	manager that is not installed, netclaim never becomes ready.
 
 *Not restricted by this kernel*
-	*statctl status* lists here what an older kernel, or a container that forbids
-	Landlock, cannot block for each process. See *IMPACT OF A COMPROMISED PROCESS*
-	above.
+	Under this heading, *statctl status* lists what Landlock cannot block for each process,
+	because the kernel is too old or a container forbids Landlock. See *SECURITY* above.
 
 *draplugind is not registered*
-	_registering_: the kubelet has not answered yet. Its DRA feature must be enabled,
-	and *--kubelet-dir* must be its directory. _failed_: the detail is the kubelet's
-	message.
+	In the state _registering_, the kubelet has not answered yet. Check that DRA is enabled
+	in the kubelet, and that *--kubelet-dir* is the kubelet's directory. In the state
+	_failed_, *statctl status* shows the kubelet's error message.
 
 *nrihookd is connecting*
 	The runtime does not listen on *--nri-socket*, or NRI is disabled; see
 	*netclaim-nrihookd*(8).
 
 *a device is in no pool*
-	No filter matches it: *statctl pools* shows the filters, *statctl devices* the
-	devices.
+	The device matches the filter of no pool. *statctl pools* shows the filters, and
+	*statctl devices* shows the devices.
 
 *a pod does not start*
-	Its events have the reason, and so has *statctl explain* _POD_. The usual reasons are
-	an interface name that is already used in the pod, a sysctl that does not exist, and
-	a namespace that cannot be opened.
+	The pod's Events and *statctl explain* _POD_ show the reason. Usually an interface name
+	is already used in the pod, a sysctl does not exist, or nrihookd cannot open the pod's
+	network namespace.
 
 *a plain file and no network namespace: mount propagation missing*
 	nrihookd runs in a container that does not see mounts made after its start. Mount
 	the directory of namespaces with HostToContainer propagation.
 
 *a device is still held*
-	A claim was not unprepared, or its device could not be freed: *statctl allocations*
-	shows the claim and the reason. A device that an unfinished preparation left (state
-	_releasing_) is freed as soon as its manager can do it. If the claim no longer has the
-	device and no pod uses it, it is freed when another claim needs it.
+	The kubelet has not unprepared the claim, or netclaim could not free the device.
+	*statctl allocations* shows the claim and the reason. A device in the state _releasing_
+	was left by an unfinished preparation, and statd frees it as soon as its device manager
+	is able to. If the claim no longer lists the device and no pod uses it, statd frees the
+	device when another claim needs it.
 
 *a claim is held by a pod that has ended*
-	The kubelet unprepares a claim when the pod has left the node, which can take as
-	long as the pod needs to terminate. If the pod no longer exists, search the
-	kubelet's log for the claim: the kubelet repeats a failed unprepare, and the reason
-	is there and in *statctl allocations*. A claim that several pods use is unprepared
-	after the last of them.
+	The kubelet unprepares a claim only when the pod has terminated, which can take a while.
+	If several pods use the claim, the kubelet waits for the last pod. If the pod no longer
+	exists, the unprepare has probably failed, and the kubelet is retrying it. You find the
+	reason in *statctl allocations* and in the kubelet's log.
 
 *a device is in a pod (or is prepared for one), and can be in one pod at a time*
-	Two pods use the same claim, and the other pod has the device. Use
-	_resourceClaimTemplateName_ to give each pod its own claim. When the first pod's
-	sandbox has ended, the kubelet's next attempt attaches the device to the other pod.
-	The other pod is recognised by its containers that use the claim (_resources.claims_).
-	If none does, it starts without the device: _k8s/one-pod.yaml_ prevents that.
+	Two pods use the same claim, and the first pod has the device. Use
+	_resourceClaimTemplateName_ to give each pod its own claim. When the first pod's sandbox
+	has ended, the second pod gets the device at the kubelet's next attempt.
+
+	netclaim recognises the second pod only if one of its containers lists the claim under
+	_resources.claims_. Otherwise the second pod starts without the device. The admission
+	policy in _k8s/one-pod.yaml_ prevents that.
 
 *a container was given a claim of which nothing is prepared on this node*
 	The kubelet considers the claim prepared, but statd has released it. Delete the pod,
 	so that the claim is prepared again.
 
 *status to be written*
-	*statctl status* counts the claims whose status is not written yet, and its notes
-	have the reason: the API server is unreachable or refuses the request. The pods have
-	their devices all the same. statd retries until it succeeds or the claim is deleted.
+	statd has not yet written the status of some claims, because the API server is
+	unreachable or refuses the request. The notes of *statctl status* show the reason. The
+	pods still have their devices. statd retries until it succeeds or the claim is deleted.
 
 *the record of a claim cannot be read*
-	statd reads the claim's status instead, and keeps every device that has the claim's
-	mark in the kernel: no other claim gets such a device. *netclaim-statd*(8) describes under
-	*FILES* what to do.
+	statd reads the claim's status instead. It also keeps every device that has the claim's
+	mark, so that no other claim gets such a device. *FILES* in *netclaim-statd*(8)
+	describes what to do.
 
 *an interface is left on the host*
-	*ip -d link* shows its alias: _netclaim:_ and the UID of the claim that it was
-	prepared for. You can delete a dummy interface whose claim is not in *statctl -o
-	json allocations*. A virtual function named _nc_ and 13 digits was on its way out of
-	a pod; it gets its name back when its claim is unprepared. (Root in a pod can write
-	any alias: an alias is ignored if another claim has the device.)
+	*ip -d link* shows the alias of the interface: _netclaim:_ followed by the UID of the
+	claim for which it was prepared. You can delete a dummy interface if *statctl -o json
+	allocations* does not list its claim. A VF whose name is _nc_ followed by 13 digits was
+	being moved out of a pod. It gets its original name back when its claim is unprepared.
+	Root in a pod can write any alias, so netclaim ignores the alias of a device that
+	another claim holds.
 
 *virtual functions are missing*
-	The notes of *statctl status* explain why they could not be created or are not
-	offered; see *netclaim-dmgr-sriov*(8).
+	The notes of *statctl status* explain why netclaim could not create the VFs, or does not
+	offer them. See *netclaim-dmgr-sriov*(8).
 
 # GLOSSARY
 
 *claim*
 	A ResourceClaim: a request for devices, with their settings.
 
+*network*
+	An entry of _networks_ in the configuration, which pods ask for by name. It sets the
+	kind of interface, its parent and the source of its addresses. A network is a short form
+	for a pool, an address pool and a device manager's settings.
+
 *pool*
-	A named group of a node's devices, selected by a _filter_ in the configuration. A
-	DeviceClass refers to it by the attribute _pool_. The *DRA pool* in ResourceSlices and in
-	a claim's status is something else: all devices of a node, named after the node. An
-	*address pool* has IP addresses.
+	A named group of a node's devices, which a _filter_ in the configuration selects. A
+	DeviceClass refers to a pool by the attribute _pool_. Two other things have a similar
+	name. The *DRA pool* in ResourceSlices and in a claim's status contains all devices of a
+	node, and is named after the node. An *address pool* contains IP addresses.
 
 *device name*, *interface name*
-	The device name identifies a device in ResourceSlices, claims and *statctl*(1), like
-	_0000-03-01-0_. Its interface has one name on the host, the attribute _kernelIfName_, and
-	can have another in the pod, _podIfName_ of the claim. _ifName_ in a manager's
-	section of the configuration is the interface of the adapter.
+	The device name, such as _0000-03-01-0_, identifies a device in ResourceSlices, in
+	claims and in *statctl*(1). The name of the device's interface on the host is the
+	attribute _kernelIfName_. The interface can have another name in the pod, which the
+	claim sets with _podIfName_. In a device manager's section of the configuration,
+	_ifName_ is the interface of the adapter.
 
 *allocated*, *prepared*, *attached*
-	The scheduler has chosen the device for a claim; the node has reserved it and set it up;
-	it is in the pod's network namespace.
+	A device is allocated when the scheduler has chosen it for a claim. It is prepared when
+	the node has reserved it and set it up. It is attached when it is in the pod's network
+	namespace.
 
 *held*
-	Reserved on the node for a claim, so that no other claim gets it.
+	A device is held when the node has reserved it for a claim, so that no other claim gets
+	it.
 
 *device manager*
-	The daemon for one kind of device. Its program, its section of the configuration and its
-	type in filters and attributes are: dmgr-sriov, _sriov_, _sr-iov_; dmgr-rxqueue,
-	_rxQueue_, _rxQueue_; dmgr-macvlan, _macvlan_, _macvlan_; dmgr-dummy, _dummy_, _dummy_.
+	The daemon for one kind of device, also called just _manager_. The four managers are
+	dmgr-sriov, dmgr-rxqueue, dmgr-macvlan and dmgr-dummy. Their sections in the
+	configuration are _sriov_, _rxQueue_, _macvlan_ and _dummy_. In filters and attributes
+	their types are _sr-iov_, _rxQueue_, _macvlan_ and _dummy_.
 
 *physical function* (PF), *virtual function* (VF)
-	A port of an SR-IOV adapter, and one of the PCI devices that share this port.
+	A PF is a port of an SR-IOV adapter. A VF is one of the PCI devices that share this
+	port.
 
 *sandbox*
-	Of a pod: the namespaces that its containers share. Of a daemon: the limits on its
-	capabilities, system calls and files.
+	A pod's sandbox is the set of namespaces that its containers share. A daemon's sandbox
+	is the set of limits on its capabilities, system calls and files.
 
 *DRA*, *NRI*, *CDI*
-	Dynamic Resource Allocation, by which Kubernetes gives devices to pods; the Node Resource
-	Interface, by which the container runtime reports pods; the Container Device Interface,
-	whose files name what the runtime adds to a container.
+	Kubernetes gives devices to pods by Dynamic Resource Allocation (DRA). The container
+	runtime reports pods to plugins through the Node Resource Interface (NRI). The files of
+	the Container Device Interface (CDI) tell the runtime what to add to a container.
 
 # SEE ALSO
 
