@@ -10,25 +10,30 @@ netclaim-draplugind - register netclaim with the kubelet and prepare claims for 
 
 # DESCRIPTION
 
-*draplugind* is the kubelet's endpoint of netclaim. When *netclaim-statd*(8) is ready
-draplugind registers the driver as a plugin for dynamic resource allocation and serves the
-kubelet's DRA API, v1 and v1beta1: for each claim that the kubelet names it makes one call
-to statd. For a prepared claim it writes a device metadata file for each request, and a CDI
-specification with which the container runtime mounts that file into the containers that use
-the claim, and gives them its device files and variables, see *netclaim*(5). It removes both when the claim is unprepared.
+*draplugind* is the daemon of netclaim that talks to the kubelet. When *netclaim-statd*(8) is
+ready, draplugind registers netclaim with the kubelet as a plugin for dynamic resource
+allocation (DRA). It serves the versions v1 and v1beta1 of the kubelet's DRA API, and calls
+statd once for each claim that the kubelet names.
 
-If the kubelet does not confirm the registration, draplugind removes both sockets and
-creates them again. _draRegistrationMaxAttempts_, _draRegistrationTimeout_ and
-_draRegistrationRetryInterval_ of the configuration set the number of attempts and their
-timing. After the last attempt the registration counts as failed, and *statctl*(1) shows the
-reason; draplugind continues to try until it succeeds.
+For a prepared claim, draplugind writes a device metadata file for each request, and a CDI
+specification. The specification tells the container runtime to mount the metadata file into the
+containers that use the claim. It also gives these containers their device files and environment
+variables, see *netclaim*(5). draplugind removes the files when the claim is unprepared.
 
-If a socket is deleted, draplugind registers again: at once when the kubelet closes its connection,
-and otherwise within 10 seconds.
+draplugind has two sockets for the kubelet, see *FILES*. If the kubelet does not confirm the
+registration, draplugind removes both sockets and creates them again. The fields
+_draRegistrationMaxAttempts_, _draRegistrationTimeout_ and _draRegistrationRetryInterval_ of the
+configuration set the number of attempts and their timing. After the last attempt, *statctl*(1)
+shows the registration as failed, with the reason. draplugind still keeps trying until it
+succeeds.
 
-statd may restart at any time. A call of the kubelet waits for it up to 30 seconds, and never beyond
-the kubelet's deadline. Then it fails with the reason, and the kubelet retries. A claim that fails does
-not affect the other claims of its call. At most 2048 claims can be in progress.
+If somebody deletes one of the sockets, draplugind registers again. It does so at once when the
+kubelet closes its connection, and otherwise within 10 seconds.
+
+statd may restart at any time. A call from the kubelet then waits for statd for up to 30
+seconds, but never beyond the kubelet's deadline. After that the call fails with the reason, and
+the kubelet retries. If one claim of a call fails, the other claims of that call are not
+affected. At most 2048 claims can be in progress at the same time.
 
 # OPTIONS
 
@@ -41,14 +46,15 @@ not affect the other claims of its call. At most 2048 claims can be in progress.
 	warning and uses 801 as user and group ID, as in the container image.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user and group of *netclaim-statd*(8), by name or number; a statd of another user
-	is not accepted. draplugind joins the group, which may connect to _front.sock_: if
-	statd runs with *--front-group*, specify that group here. The default is _netclaim_.
+	The user and group of *netclaim-statd*(8), by name or number. draplugind does not accept
+	a statd that runs as another user. draplugind joins the group in order to connect to
+	_front.sock_. If statd runs with *--front-group*, specify that group here. The default
+	is _netclaim_.
 
 *--kubelet-dir*=_DIR_
-	The kubelet's root directory, with the path that the kubelet itself uses for it: the
-	kubelet connects to sockets below it, and the runtime mounts files from it. It must
-	exist. The default is _/var/lib/kubelet_.
+	The kubelet's root directory, which must exist. Use the same path as the kubelet does,
+	because draplugind tells the kubelet and the container runtime the paths of sockets and
+	files below it. The default is _/var/lib/kubelet_.
 
 *--cdi-dir*=_DIR_
 	The directory from which the container runtime reads CDI specifications; it is
@@ -60,15 +66,18 @@ not affect the other claims of its call. At most 2048 claims can be in progress.
 	_/var/run/k8s.cni.cncf.io/devinfo/dp_.
 
 *--sysfs-root*=_DIR_
-	The sysfs in which the device files of functions are looked up. The default is _/sys_.
+	The sysfs in which draplugind looks up the device files of VFs and NICs. The default is
+	_/sys_.
 
 *--drain*=_SECONDS_
-	On SIGTERM, have statd withdraw the node's devices from the scheduler at once, and serve
-	the kubelet so much longer, for the pods that are scheduled already. New pods then go to other
-	nodes, or start as soon as a draplugind is registered again; a kubelet that finds no driver
-	would keep them waiting for 60 to 90 seconds. *statctl status* shows the state _draining_.
-	With *--withdraw-after=0* of statd the devices stay offered. The maximum is 15. The default
-	is 0.
+	On SIGTERM, keep serving the kubelet for this many seconds, so that pods that are
+	already scheduled to the node can start. statd withdraws the node's devices from the
+	scheduler at once. New pods then go to other nodes, or wait only until draplugind has
+	registered again. Without this option, a pod can reach the node while the driver is
+	missing, and the kubelet then retries only after 60 to 90 seconds.
+
+	Meanwhile *statctl status* shows the state _draining_. If statd runs with
+	*--withdraw-after=0*, the devices stay offered. The maximum is 15. The default is 0.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -94,15 +103,18 @@ _/var/lib/kubelet/plugins/DRIVER/dra-device-metadata/_
 	gets the type _container\_file\_t_.
 
 _/var/run/cdi/DRIVER\_metadata\_CLAIM-UID\_REQUEST.json_
-	The CDI specifications that mount them.
+	The CDI specifications that mount the metadata files.
 
 _/var/run/k8s.cni.cncf.io/devinfo/dp/RESOURCE-DEVICE-device.json_
-	The PCI address and RDMA device of a function that Multus attaches, while a claim has it.
-	With _multusContract: cdi_ there is a second one, with the claim's name as _RESOURCE_.
+	The PCI address and RDMA device of a VF or NIC that Multus attaches. The file exists
+	while a claim has the device. With _multusContract: cdi_ there is a second file, with
+	the claim's name as _RESOURCE_.
 
-Missing directories are created. draplugind can write only to the directories that exist at
-its start: if _/var/run/cdi_ or _/var/lib/kubelet/plugins_ is removed or replaced, or its child has ended, it exits
-with status 1, and its supervisor has to restart it.
+draplugind creates missing directories when it starts. After that it can write only to these
+directories, not to new directories with the same paths. So draplugind exits with status 1 if
+_/var/run/cdi_ or _/var/lib/kubelet/plugins_ is removed or replaced. It also exits with status 1
+if its child process has ended. Its supervisor, such as systemd or the kubelet, must then
+restart it.
 
 In a container the metadata files are below _/var/run/kubernetes.io/dra-device-attributes/_.
 
@@ -128,15 +140,15 @@ In a container the metadata files are below _/var/run/kubernetes.io/dra-device-a
 
 # SECURITY
 
-draplugind parses HTTP/2 and protobuf from other programs. It therefore runs as a user of
-its own without any capability, with no new privileges and a system call filter, and cannot
-open any file but _/dev/null_.
+draplugind parses HTTP/2 and protobuf from other programs. It therefore runs as its own user,
+without any capability and with a system call filter. It cannot gain new privileges, and cannot
+open any file except _/dev/null_.
 
-The directories above belong to root. When draplugind is started as root, a child process
-stays root, without any capability, and creates the sockets and files. draplugind sends it
-the claims and their devices; the child itself determines the names and contents of the
-files. It accepts no path and no variable: it looks device files up in sysfs, and only for
-network functions.
+The directories under *FILES* belong to root. When draplugind is started as root, a child
+process therefore stays root, without any capability, and creates the sockets and files.
+draplugind sends the child only the claims and their devices. The child itself determines the
+names and contents of the files, and accepts no path and no environment variable. It looks up
+device files in sysfs, and only for PCI network devices.
 
 # SEE ALSO
 

@@ -6,15 +6,16 @@ netclaim-metrics - the metrics of a netclaim node for Prometheus
 
 # DESCRIPTION
 
-*netclaim-statd*(8) serves metrics of the whole node in the text format of Prometheus if it is
-started with *--metrics-address*. Without this option nothing listens. The other daemons
-have no metrics of their own: statd sees every claim and every pod with a device.
+If you start *netclaim-statd*(8) with *--metrics-address*, it serves the metrics of the whole
+node in the text format of Prometheus. Without this option, statd does not listen for HTTP. The
+other daemons on a node have no metrics, because statd sees every claim and every pod with a
+device. *netclaim-operatord*(8) describes the metrics of the operator.
 
-All counters begin at 0 when statd starts. A label has a value from the lists below, from
-the node's configuration, or, for requests to the API server, from the requests that statd
-makes. So the number of time series is limited, and no pod can increase it. Names of claims,
-pods and devices are in the log and in *statctl*(1) instead. The exception is
-*Traffic of pods*, which is off by default.
+All counters begin at 0 when statd starts. The values of labels come from the lists below, from
+the node's configuration, or from the kinds of requests that statd sends to the API server. So
+the number of time series is limited, and pods cannot increase it. The labels contain no names
+of claims, pods or devices. You find those names in the log and with *statctl*(1). The metrics
+under *Traffic of pods* are an exception to this paragraph, and are off by default.
 
 # ENDPOINT
 
@@ -22,33 +23,35 @@ _/metrics_
 	All metrics.
 
 _/healthz_
-	_ok_ while the process works, for a liveness probe. It does not depend on other
-	processes: see _netclaim\_ready_ for that.
+	Returns _ok_ while statd works. Use it for a liveness probe. The result does not depend
+	on the other daemons. To monitor them too, use _netclaim\_ready_.
 
-Only GET is supported. Every connection has one request and one answer.
+statd supports only GET, and answers one request for each connection.
 
 # METRICS
 
 ## Claims and pods
 
 *netclaim_operations_total*{operation,result} (counter)
-	Calls of the kubelet and of the container runtime that were answered. _operation_ is
-	_prepare_ or _unprepare_ for claims, _attach_ or _detach_ for the devices of a pod's
-	sandbox. _result_ is _ok_ or the kind of the error: _not\_found_, _invalid_ (the
-	claim or its parameters are wrong), _conflict_ (another claim or pod has the
-	device), _busy_, _unavailable_ (a process or the API server is missing), _deadline_
-	or _internal_. The kubelet and the runtime repeat a call that failed, so one pod can
-	count several times.
+	Calls from the kubelet and the container runtime that statd has answered. _operation_ is
+	_prepare_ or _unprepare_ for a claim, and _attach_ or _detach_ for the devices of a pod.
+	The kubelet and the runtime repeat a call that failed, so one pod can count several
+	times. _result_ is _ok_, or one of these kinds of error:
+
+	- _invalid_: the claim or its parameters are wrong.
+	- _conflict_: another claim or pod has the device.
+	- _unavailable_: a daemon or the API server cannot be reached.
+	- _not\_found_, _busy_, _deadline_ or _internal_.
 
 *netclaim_operation_duration_seconds*{operation} (histogram)
 	The time from such a call to its answer, including failed calls.
 
 *netclaim_flows_in_flight* (gauge)
-	Operations that are running, including those that statd started itself, such as a
-	search for leftovers.
+	Operations that are running. This includes operations that statd has started itself,
+	such as a search for devices that were left on the host.
 
 *netclaim_claim_statuses_due* (gauge)
-	Claims whose status is not written yet. Their pods have their devices all the same.
+	Claims whose status statd has not written yet. Their pods still have their devices.
 
 ## Devices
 
@@ -61,8 +64,8 @@ Only GET is supported. Every connection has one request and one answer.
 	device.
 
 *netclaim_allocation_problems*{manager,pool} (gauge)
-	Allocations that have a problem other than _incomplete_, or whose last step is not
-	completed. *statctl allocations* shows the reason.
+	Allocations that have a problem other than _incomplete_, or whose last step has not
+	finished. *statctl allocations* shows the reason.
 
 *netclaim_problems*{kind} (gauge)
 	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
@@ -70,7 +73,7 @@ Only GET is supported. Every connection has one request and one answer.
 	_address-conflict_, _filter_, _outdated_, _udp-answers_, _not-renewed_, _no-lease_ or _incomplete_.
 
 *netclaim_device_faults*{fault} (gauge)
-	Devices with this fault, see *netclaim*(7).
+	Devices with this fault, see *FAULTS OF DEVICES* in *netclaim*(7).
 
 *netclaim_slices* (gauge)
 	ResourceSlices of this node.
@@ -82,19 +85,21 @@ Only GET is supported. Every connection has one request and one answer.
 	Attempts to bring the ResourceSlices up to date. _result_ is _ok_ or _error_.
 
 *netclaim_slices_last_success_timestamp_seconds* (gauge)
-	When such an attempt last succeeded, in seconds since 1970. Devices that do not
-	change need no new attempt. Missing before the first success.
+	The time of the last successful attempt, in seconds since 1970. An old value is normal,
+	because statd makes no new attempt while the devices do not change. The metric is
+	missing until the first success.
 
 ## Traffic of pods
 
-Only with statd's option *--metrics-traffic*. Each allocation that has counters adds up to nine
-time series, and its filter up to four, which end with it. They are read from the kernel for each request, and are those of
-*statctl traffic*, see *statctl*(1). They belong to the device, so they need not begin at 0.
+statd serves these metrics only with the option *--metrics-traffic*. Each allocation that has
+counters adds up to nine time series, and its packet filter adds up to four more. The series end
+with the allocation. statd reads the counters from the kernel for each scrape, and *statctl
+traffic* shows the same counters. The counters belong to the device, so they may not begin at 0.
 
-_namespace_, _pod_ and _claim_ are names. _device_ is the name in the ResourceSlice, and for a
-share its ID after a slash. _interface_ is the name that the claim gives the interface or the
-member of a bond, also if the pod has renamed it. Prometheus keeps _namespace_ and _pod_ under
-these names only with _honor\_labels_.
+The labels _namespace_, _pod_ and _claim_ contain names, not UIDs. _device_ is the device's name
+in the ResourceSlice. For a share of a device, a slash and the share's ID follow. _interface_ is
+the name that the claim gives the interface or the member of a bond, even if the pod has renamed
+it. Set _honor\_labels_ in Prometheus, or Prometheus renames the labels _namespace_ and _pod_.
 
 *netclaim_pod_receive_bytes_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_transmit_bytes_total*{namespace,pod,claim,device,interface} (counter)
@@ -102,7 +107,7 @@ these names only with _honor\_labels_.
 
 *netclaim_pod_receive_packets_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_transmit_packets_total*{namespace,pod,claim,device,interface} (counter)
-	The same in packets.
+	Packets that the device has received and sent.
 
 *netclaim_pod_receive_drops_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_transmit_drops_total*{namespace,pod,claim,device,interface} (counter)
@@ -110,18 +115,20 @@ these names only with _honor\_labels_.
 
 *netclaim_pod_receive_errors_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_transmit_errors_total*{namespace,pod,claim,device,interface} (counter)
-	Packets with errors. Missing for the counters of a port.
+	Packets with errors. These metrics are missing for a VF whose counters come from the
+	adapter's port, see *traffic* in *statctl*(1).
 
 *netclaim_pod_ingress_drops_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_egress_drops_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_spoofing_drops_total*{namespace,pod,claim,device,interface} (counter)++
 *netclaim_pod_bandwidth_drops_total*{namespace,pod,claim,device,interface} (counter)
-	Packets that _ingress_, _egress_, _antiSpoofing_ and the booked bandwidth have dropped.
-	Each is missing for a device without that setting.
+	Packets that were dropped by _ingress_, by _egress_, by _antiSpoofing_ and by the limit
+	for booked bandwidth. Each metric is missing for a device without the corresponding
+	setting.
 
 *netclaim_pod_bridged_drops_total*{namespace,pod,claim,device,interface} (counter)
-	Frames from or to a bridge in the pod that were dropped because the device has a filter. Only
-	for a device of the type _bridge_ with a filter.
+	Frames from or to a bridge in the pod that were dropped because the device has a packet
+	filter. The metric exists only for a device of the type _bridge_ that has a filter.
 
 *netclaim_pod_carrier*{namespace,pod,claim,device,interface} (gauge)
 	1 if the interface is up and has a carrier, otherwise 0.
@@ -129,26 +136,27 @@ these names only with _honor\_labels_.
 ## Differences
 
 *netclaim_differences_total*{kind} (counter)
-	Differences between the records of statd and what the kernel, the managers or the
-	runtime have. statd resolves each if it can; the log has the details. Some are
-	normal after a restart. _kind_ is one of:
+	Differences that statd has found between its records and the state of the kernel, the
+	device managers or the container runtime. statd resolves each difference if it can, and
+	logs the details. Some differences are normal after a restart. _kind_ is one of:
 
-	- _leftover_: a device was prepared for a claim that is unknown. statd frees it.
-	- _other\_mark_: a device has the mark of another claim than it is allocated to.
-	  The mark is ignored: root in a pod can write it.
-	- _not\_restored_: the manager does not find a prepared device.
-	- _interrupted_: statd ended while it prepared or unprepared a claim. It frees the
-	  devices.
+	- _leftover_: a device was prepared for a claim that statd does not know. statd frees
+	  the device.
+	- _other\_mark_: the alias of a device names another claim than the claim that holds the
+	  device. statd ignores the alias, because root in a pod can change it.
+	- _not\_restored_: the device manager cannot find a prepared device.
+	- _interrupted_: statd exited while it was preparing or unpreparing a claim. statd frees
+	  the claim's devices.
 	- _bad\_record_: the record of a claim cannot be read.
-	- _held\_twice_: two claims have the same device. The first one keeps it.
+	- _held\_twice_: two claims have the same device. The first claim keeps it.
 	- _ended\_sandbox_: a sandbox has ended, but the runtime did not report it.
-	- _late\_sandbox_: a sandbox runs without its devices. They are attached late.
-	- _lost\_device_: the kernel has taken a device from its claim. It is repaired when
-	  it is back.
+	- _late\_sandbox_: a sandbox is running without its devices. statd attaches them late.
+	- _lost\_device_: the kernel has removed a device that a claim holds. statd repairs the
+	  claim when the device returns.
 
 *netclaim_bad_records* (gauge)
-	Claims whose record cannot be read at present. Their devices stay held; *netclaim-statd*(8)
-	describes under *FILES* what to do.
+	Claims whose record statd currently cannot read. Their devices stay held. *FILES* in
+	*netclaim-statd*(8) describes what to do.
 
 ## Processes
 
@@ -156,8 +164,8 @@ these names only with _honor\_labels_.
 	The version of statd. The value is always 1.
 
 *netclaim_ready* (gauge)
-	1 if statd accepts claims and pods, otherwise 0. *statctl status* shows what is
-	missing. Absent on a node without a configuration and without claims.
+	1 if statd accepts claims and pods, otherwise 0. *statctl status* shows what is missing.
+	The metric is absent on a node that has neither a configuration nor claims.
 
 *netclaim_config_fields_hidden* (gauge)
 	1 while the API server hides fields of the node's configuration, because
@@ -168,7 +176,8 @@ these names only with _honor\_labels_.
 	the configuration needs are listed.
 
 *netclaim_daemon_connections_total*{daemon} (counter)
-	Connections of the daemon. All but the first are reconnects, mostly after a restart.
+	How often the daemon has connected to statd. Each connection after the first is a
+	reconnect, usually after the daemon has restarted.
 
 *process_cpu_seconds_total* (counter)
 	Processor time of statd in seconds.
@@ -185,28 +194,29 @@ these names only with _honor\_labels_.
 ## API server
 
 *netclaim_kube_requests_total*{verb,resource,code} (counter)
-	Requests to the API server that have ended. _verb_ and _resource_ are those of the
-	server's audit log, such as _patch_ and _resourceclaims/status_. _code_ is the HTTP
-	status, _none_ if there was no answer, or _other_ after five different ones. A watch
-	counts when it ends.
+	Requests to the API server that have ended. _verb_ and _resource_ have the same values
+	as in the server's audit log, such as _patch_ and _resourceclaims/status_. _code_ is the
+	HTTP status, or _none_ if there was no answer. After five different codes, further codes
+	are counted as _other_. A watch counts when it ends.
 
 *netclaim_kube_requests_in_flight*{verb,resource} (gauge)
 	Requests to the API server that are under way, including watches.
 
 # SECURITY
 
-The metrics have no secret, but show how many devices and claims the node has, and with
-*--metrics-traffic* the names and the traffic of all namespaces' pods with a device. Every client
-that can connect can read them, and nothing else: the endpoint accepts no data. It has at
-most 16 connections of at most 10 seconds, and requests of at most 8 KiB.
+The metrics contain no secrets, but they show how many devices and claims the node has. With
+*--metrics-traffic* they also show the name and the traffic of every pod with a device, in all
+namespaces. Every client that can connect can read the metrics. A client cannot read anything
+else, and cannot change anything. statd accepts at most 16 connections at a time, closes each
+after 10 seconds, and accepts requests of at most 8 KiB.
 
-A pod can usually connect to every address of its node. To permit only the monitoring
-system, use an address that it alone can reach, for example:
+A pod can usually connect to every address of its node. To admit only your monitoring system,
+use an address that pods cannot reach, for example:
 
-- a loopback address, with a proxy in front that authenticates the client. In a cluster this
-  can be kube-rbac-proxy in a pod on the host's network; the manifests in _k8s/monitoring_ are made for
-  it. Other processes on the host's network can still read a loopback address.
-- _unix:PATH_ for a collector on the node. The socket has mode 0660 and the group of
+- A loopback address, behind a proxy that authenticates the client. In a cluster the proxy can
+  be kube-rbac-proxy in a pod on the host's network. The manifests in _k8s/monitoring_ are made
+  for that. Other processes on the host's network can still connect to a loopback address.
+- _unix:PATH_, for a collector on the node. The socket has mode 0660 and belongs to the group of
   *--query-group*.
 
 # EXAMPLES
@@ -216,8 +226,7 @@ statd --node-name worker-1 --metrics-address 127.0.0.1:9109
 curl http://127.0.0.1:9109/metrics
 ```
 
-The share of prepare calls that failed in the last five minutes, in the language of
-Prometheus:
+This PromQL query gives the fraction of prepare calls that failed in the last five minutes:
 
 ```
 sum(rate(netclaim_operations_total{operation="prepare",result!="ok"}[5m]))

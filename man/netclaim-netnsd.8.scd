@@ -10,18 +10,25 @@ netclaim-netnsd - enter the network namespaces of pods for netclaim
 
 # DESCRIPTION
 
-*netnsd* is the only daemon of netclaim that enters pods' network namespaces. It does four
-things for *netclaim-statd*(8), each inside a namespace that it receives as a file
-descriptor: it opens a netlink socket there and returns it, it writes sysctls of an
-interface, it sets rules of nftables for packet filters and UDP answers and reads their counters, and it moves an RDMA device back to the host. It also creates the empty namespace
-in which a link asks other hosts for its address (_conflictDetection_ in *netclaim*(5)).
+*netnsd* is the only daemon of netclaim that enters the network namespaces of pods.
+*netclaim-statd*(8) passes it a namespace as a file descriptor, and asks it to do one of four
+things there:
 
-To open a socket netnsd enters the namespace and returns at once; if the kernel does not let
-it return, it exits. A child process does the other three: it enters the namespace and exits,
-after at most 1.2 seconds, or 10 seconds for a packet filter. netnsd serves one request at a time, and refuses the host's own namespace.
+- Open a netlink socket, and return the socket.
+- Write the sysctls of an interface.
+- Set the nftables rules for packet filters and for UDP replies, or read their counters.
+- Move an RDMA device back to the host.
 
-With such a socket a device manager can configure an interface in a pod with CAP_NET_ADMIN
-only. No other daemon of netclaim therefore needs CAP_SYS_ADMIN.
+With the netlink socket, a device manager can configure an interface in the pod with only
+CAP_NET_ADMIN. So no other daemon of netclaim needs CAP_SYS_ADMIN.
+
+netnsd also creates the empty namespace from which a device sends ARP probes for its address,
+see _conflictDetection_ in *netclaim*(5).
+
+To open a socket, netnsd itself enters the namespace and leaves it again at once. If the kernel
+does not let it leave, netnsd exits. For the other three tasks, netnsd starts a child process
+that enters the namespace. The child may run for at most 1.2 seconds, or 10 seconds for a packet
+filter. netnsd serves one request at a time, and refuses to work in the host's own namespace.
 
 # OPTIONS
 
@@ -29,18 +36,20 @@ only. No other daemon of netclaim therefore needs CAP_SYS_ADMIN.
 	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
+	The user that *netclaim-statd*(8) runs as, by name or number. netnsd does not accept a
+	statd that runs as another user. The default is _netclaim_.
 
 *--proc-sys-net-dir*=_DIR_
-	The directory _sys/net_ of a writable procfs. In an unprivileged container the
-	container's own is read-only; mount the host's there. It shows the network namespace
-	of the process that opens it. The default is _/proc/sys/net_.
+	The directory _sys/net_ of a writable procfs. In an unprivileged container _/proc/sys_
+	is read-only, so mount the host's directory into the container and name it here. The
+	directory always shows the sysctls of the network namespace of the process that opens
+	it. The default is _/proc/sys/net_.
 
 *--dhcp*
-	Serve only *netclaim-ipam-dhcp*(8): open packet sockets, and create the namespaces in
-	which it asks for addresses. It is a second process beside a netnsd without this option,
-	so that the first needs no privilege for that. _netclaim-netnsd-dhcp.service_ runs it.
+	Serve only *netclaim-ipam-dhcp*(8): open packet sockets for it, and create the
+	namespaces in which it requests leases. Run this as a second process, in addition to a
+	netnsd without the option. The first netnsd then does not need CAP_NET_RAW.
+	_netclaim-netnsd-dhcp.service_ runs the second process.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -72,12 +81,14 @@ only. No other daemon of netclaim therefore needs CAP_SYS_ADMIN.
 
 # SECURITY
 
-netnsd runs as root with CAP_SYS_ADMIN, which *setns*(2) requires, and CAP_NET_ADMIN, which
-the kernel requires of the process that opens a socket for configuration. It has CAP_NET_RAW
-only with *--dhcp*. It has no new
-privileges and a system call filter. It opens no path that another process names: it
-receives namespaces as descriptors and verifies their type, and it validates the names of
-interface and sysctl and looks them up below one directory.
+netnsd runs as root with two capabilities. *setns*(2) requires CAP_SYS_ADMIN. The kernel
+requires CAP_NET_ADMIN of the process that opens a netlink socket for configuration. With
+*--dhcp*, netnsd also has CAP_NET_RAW. It cannot gain new privileges, and has a system call
+filter.
+
+netnsd opens no path that another process names. It receives namespaces as file descriptors, and
+verifies their type. It validates the names of interfaces and sysctls, and looks them up only
+below one directory.
 
 # SEE ALSO
 

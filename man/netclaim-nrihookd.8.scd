@@ -10,69 +10,92 @@ netclaim-nrihookd - attach devices to pod sandboxes when the container runtime s
 
 # DESCRIPTION
 
-*nrihookd* is the container runtime's endpoint of netclaim, a plugin of the runtime's Node
-Resource Interface (NRI). When a pod sandbox starts, nrihookd opens its network namespace
-and passes the descriptor to *netclaim-statd*(8), which has the pod's devices moved there.
-When the sandbox stops or is removed, the devices return to the host. If a driver takes longer for
-that than the runtime waits, the runtime goes on and the detach continues. A failed detach is
-reported to the runtime for a stop, but not for a removal.
+*nrihookd* is the daemon of netclaim that talks to the container runtime. It is a plugin of the
+runtime's Node Resource Interface (NRI). nrihookd connects to the runtime when
+*netclaim-statd*(8) is ready, and again after each restart of the runtime.
 
-A runtime starts a pod without its devices when a plugin answers late or not at all.
-nrihookd therefore answers every event in time, with an error if the devices could not be
-attached: the sandbox does not start, the kubelet reports the reason in an event of the pod
-and retries. Sandboxes that started while nrihookd was down are attached when the runtime
-lists them, with a log line.
+When a pod's sandbox starts, nrihookd opens the pod's network namespace and passes it to statd.
+statd then has the pod's devices moved into the namespace, which is called the attach. When the
+sandbox stops or is removed, the devices return to the host, which is called the detach. If a
+driver needs longer for the detach than the runtime waits, the detach continues in the
+background. nrihookd reports a failed detach to the runtime when a sandbox stops, but not when a
+sandbox is removed.
 
-There is a second check. The runtime also notifies nrihookd before it creates a container.
-If the sandbox lacks devices, nrihookd tries the attach once more and refuses the container
-with the reason if that fails. As long as nrihookd runs, a pod with a prepared claim
-therefore runs no container without its devices. For pods that are known to have all their
-devices nrihookd answers from memory, even while *netclaim-statd*(8) is down.
+## No container starts without its devices
 
-At the same moment nrihookd raises the container's RLIMIT\_MEMLOCK to the _memlockLimit_ of its
-devices' pools, and completes its _PCIDEVICE_ variables, see *netclaim*(5). The limit needs a
-runtime with NRI 0.4 or later. nrihookd changes nothing else of a container.
+If a plugin answers late or not at all, the runtime starts the pod without its devices. nrihookd
+therefore answers every event in time, and checks each pod twice.
 
-An attach that takes longer than the runtime waits, 2 seconds by default, is no failure. The
-sandbox starts, the attach goes on, and the second check refuses the containers until it has
-ended. They start at the kubelet's next try after that.
+The first check is at the start of the sandbox. If the devices cannot be attached, nrihookd
+answers with an error, and the sandbox does not start. The kubelet reports the reason in an
+Event of the pod, and retries.
 
-A sandbox of gVisor or Kata Containers has a network stack of its own, which takes the
-interfaces of the namespace only while the sandbox starts. containerd 2 and CRI-O ask NRI
-plugins after that, so nrihookd refuses such a pod if it has a device that must be attached,
-and the claim's condition _NetworkReady_ has the reason. containerd 1.7 asks before the start:
-there the devices are attached, if that takes no longer than the runtime waits. See
-*--sandboxed-handlers*.
+The second check is before the runtime creates a container. If the sandbox still lacks a device,
+nrihookd tries the attach once more. If that fails, nrihookd refuses the container and gives the
+reason. So while nrihookd runs, no container of a pod with a prepared claim starts without its
+devices. If nrihookd already knows that a pod has all its devices, it answers without asking
+statd, even while statd is down.
 
-Pods without a claim never wait for *netclaim-statd*(8). statd records the pods that have a
-claim in its state directory, before the kubelet may start them, and nrihookd looks them up
-there. If nrihookd cannot search the directory, or it is not the one that statd uses, the
-log and *statctl status* show the reason; a pod that starts while statd is down then has to
-wait for it, with or without a claim, except on the host's network. When statd has been down for
-more than 5 seconds, a pod that needs it is refused at once, because the runtime serves one event
-at a time and would delay all other pods.
+An attach may take longer than the runtime waits, which is 2 seconds by default. This is not a
+failure. The sandbox starts and the attach continues, but the second check refuses the
+containers until the attach has finished. The containers start at the kubelet's next attempt
+after that.
 
-A pod on the host's network (hostNetwork: true) with a prepared claim is refused, because a
-device cannot be moved into it. It starts if its devices have no link, such as a function
-bound to vfio-pci.
-
-The kubelet ignores a network under _resources.limits_ for which the scheduler has made no claim.
-A policy of the chart lists the containers with such a limit in the pod's annotation
-_DRIVER/containers-with-limits_, and nrihookd refuses those that have no claim for it.
-
-A claim that two pods use is prepared for the first pod only. nrihookd recognises a
-container of the second pod by the claim's metadata file, which is mounted into it, and
-refuses it with the reason, unless statd moves the devices to its pod. While statd is down
-such a container is created only if statd has confirmed before that the claim's devices are
-in the pod's sandbox.
+If a sandbox has started while nrihookd was down, nrihookd attaches its devices as soon as the
+runtime lists the sandbox, and logs that.
 
 Some releases of containerd do not remove a refused sandbox, and may be unable to restart
-afterwards: 2.0, 2.1, 2.2.0 to 2.2.5 and 2.3.0 to 2.3.2. With these,
-and with a runtime that does not report its version, nrihookd uses only the second check. A
-log line says so when the runtime registers nrihookd.
+afterwards. These are 2.0, 2.1, 2.2.0 to 2.2.5, and 2.3.0 to 2.3.2. With these releases, and
+with a runtime that does not report its version, nrihookd uses only the second check. It logs
+this when it registers with the runtime.
 
-nrihookd connects to the runtime when statd is ready, and again after each restart of the
-runtime.
+## Changes to containers
+
+Before the runtime creates a container, nrihookd raises the container's RLIMIT\_MEMLOCK to the
+_memlockLimit_ of its devices' pools. This needs a runtime with NRI 0.4 or later. nrihookd also
+completes the container's _PCIDEVICE_ variables, see *netclaim*(5). It changes nothing else in a
+container.
+
+## While statd is down
+
+Pods without a claim do not wait for statd. Before the kubelet may start a pod that has a claim,
+statd notes the pod in its state directory. nrihookd looks up each new pod there.
+
+If nrihookd cannot search that directory, or statd uses another directory, the log and *statctl
+status* show the reason. Every pod that starts while statd is down must then wait for statd,
+even a pod without a claim. Only pods on the host's network do not wait.
+
+When statd has been down for more than 5 seconds, nrihookd immediately refuses each pod that
+needs statd. The runtime handles one event at a time, so a waiting pod would delay all other
+pods.
+
+## Pods that nrihookd refuses
+
+A pod with _hostNetwork: true_
+	A device cannot be moved into the host's network, so nrihookd refuses such a pod if it
+	has a prepared claim. The pod does start if its devices have no network interface, such
+	as a VF that is bound to vfio-pci.
+
+A pod in gVisor or Kata Containers
+	These sandboxes have their own network stack, which takes over the interfaces of the
+	namespace only while the sandbox starts. containerd 2 and CRI-O call NRI plugins too
+	late for that. So nrihookd refuses such a pod if it has a device that must be attached.
+	The claim's condition _NetworkReady_ shows the reason. containerd 1.7 calls the plugins
+	before the sandbox starts, so the pod gets its devices if the attach finishes while the
+	runtime waits. See *--sandboxed-handlers*.
+
+A container with a limit but no claim
+	If the scheduler has made no claim for a network under _resources.limits_, the kubelet
+	ignores that limit. An admission policy of the chart therefore lists the containers that
+	have such limits, in the pod's annotation _DRIVER/containers-with-limits_. nrihookd
+	refuses a listed container that has no claim for its limit.
+
+The second pod that uses a claim
+	A claim that two pods use is prepared only for the first pod. nrihookd recognises a
+	container of the second pod because the claim's metadata file is mounted into it.
+	nrihookd refuses that container and gives the reason, unless statd moves the devices to
+	the second pod. While statd is down, nrihookd allows such a container only if statd has
+	confirmed earlier that the claim's devices are in this pod's sandbox.
 
 # OPTIONS
 
@@ -80,9 +103,9 @@ runtime.
 	The directory of statd's _front.sock_. The default is _/run/netclaim_.
 
 *--state-dir*=_DIR_
-	The state directory of statd, as nrihookd sees it; statd's option of the same name
-	sets it there. nrihookd needs permission to search it and its subdirectory _pods_.
-	The default is _state_ in the directory of *--runtime-dir*.
+	The path under which nrihookd sees statd's state directory, see the same option of
+	*netclaim-statd*(8). nrihookd needs permission to search this directory and its
+	subdirectory _pods_. The default is _state_ in the directory of *--runtime-dir*.
 
 *--user*=_USER_[:_GROUP_]
 	Run as this user, by name or number. The default is _netclaim-nri_. Has no effect
@@ -90,15 +113,15 @@ runtime.
 	warning and uses 802 as user and group ID, as in the container image.
 
 *--statd-user*=_USER_[:_GROUP_]
-	The user and group of *netclaim-statd*(8), by name or number; a statd of another user
-	is not accepted. nrihookd joins the group, which may connect to _front.sock_ and
-	search the state directory: if statd runs with *--front-group*, specify that group
-	here. The default is _netclaim_.
+	The user and group of *netclaim-statd*(8), by name or number. nrihookd does not accept a
+	statd that runs as another user. nrihookd joins the group in order to connect to
+	_front.sock_ and to search the state directory. If statd runs with *--front-group*,
+	specify that group here. The default is _netclaim_.
 
 *--kubelet-dir*=_DIR_
-	The kubelet's root directory, the same as for *netclaim-draplugind*(8). nrihookd recognises
-	containers with a claim by their mounts of files below it, and opens nothing in it.
-	The default is _/var/lib/kubelet_.
+	The kubelet's root directory, the same as for *netclaim-draplugind*(8). nrihookd
+	recognises a container with a claim because the container mounts files from below this
+	directory. nrihookd itself opens nothing in it. The default is _/var/lib/kubelet_.
 
 *--nri-socket*=_PATH_
 	The socket on which the container runtime accepts NRI plugins. The default is
@@ -109,21 +132,22 @@ runtime.
 	default is 00.
 
 *--netns-dir*=_DIR_
-	Look up the last component of the namespace path that the runtime reports in this
-	directory. Use it in a container where the runtime's directory of namespaces is
-	mounted elsewhere (the mount needs HostToContainer propagation), and for a runtime
-	that does not use _/run/netns_. nrihookd can open namespaces in no other directory.
+	The directory in which nrihookd opens network namespaces. nrihookd takes the last
+	component of the path that the runtime reports, and looks it up here. It cannot open
+	namespaces in any other directory. Use this option if the runtime does not use
+	_/run/netns_, or if nrihookd's container has the runtime's directory mounted at another
+	path. That mount needs HostToContainer propagation.
 
 *--on-attach-failure*=_ACTION_
-	What happens to a pod whose devices cannot be attached. *refuse*: its sandbox or its
-	containers are refused as described above. *log*: the pod starts without its
-	devices, and an error in the log has the pod, the sandbox and the reason. The
+	What happens to a pod whose devices cannot be attached. With *refuse*, nrihookd refuses
+	the pod's sandbox or containers as described above. With *log*, the pod starts without
+	its devices, and nrihookd logs an error with the pod, the sandbox and the reason. The
 	default is _refuse_.
 
 *--sandboxed-handlers*=_PATTERNS_
-	The handlers of the runtime classes whose sandboxes have a network stack of their own,
-	as patterns of the shell, separated by commas. An empty value matches no handler. The
-	default is _runsc\*,gvisor\*,kata\*_.
+	The handlers of the RuntimeClasses whose sandboxes have their own network stack. Write
+	shell patterns, separated by commas. An empty value matches no handler. The default is
+	_runsc\*,gvisor\*,kata\*_.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -149,46 +173,50 @@ runtime.
 	The daemon was stopped by a signal.
 
 *1*
-	Startup failed, the child has ended, or the directory of the NRI socket was replaced. The
-	supervisor has to restart nrihookd.
+	Startup failed, the child process has ended, or the directory of the NRI socket was
+	replaced. The supervisor, such as systemd or the kubelet, must restart nrihookd.
 
 *2*
 	The command line is invalid.
 
 # SECURITY
 
-nrihookd parses ttrpc and protobuf from other programs. It therefore runs as a user of its
-own without any capability, with no new privileges and a system call filter. It can open a
-network namespace, but neither enter nor change it.
+nrihookd parses ttrpc and protobuf from other programs. It therefore runs as its own user,
+without any capability and with a system call filter, and cannot gain new privileges. It can
+open a network namespace, but can neither enter nor change the namespace.
 
-The socket of a runtime is in a directory of root. When nrihookd is started as root, a child
-process stays root, without any capability. The child connects to that socket and to no
-other, and reads nothing.
+The runtime's NRI socket is in a directory that belongs to root. When nrihookd is started as
+root, a child process therefore stays root, without any capability. The child only connects to
+that socket, and reads nothing from it.
+
+An NRI plugin can change any container, so nrihookd is as powerful as root in spite of these
+restrictions. See _docs/threat-model.md_.
 
 # NOTES
 
-containerd 1.7 disables NRI unless its configuration has *disable = false* in the section of
-the NRI plugin, and so does CRI-O before 1.30.
+In containerd 1.7, NRI is off unless the configuration has *disable = false* in the section of
+the NRI plugin. CRI-O before 1.30 also has NRI off by default.
 
-In a container mount the directory of the NRI socket, not the socket: the runtime creates a new one at
-each start.
+If nrihookd runs in a container, mount the directory of the NRI socket, not the socket itself.
+The runtime creates a new socket at each start.
 
-containerd 2.1.9 hangs for good if a sandbox that still has containers is removed while a plugin
-registers. The kubelet removes containers first; do the same when you remove pods by hand.
+containerd 2.1.9 hangs permanently if a sandbox that still has containers is removed while a
+plugin registers. The kubelet removes the containers first. Do the same when you remove pods by
+hand.
 
-While nrihookd does not run, or waits for *netclaim-statd*(8) for the first time, the
-runtime starts pods without asking it. containerd from 2.2 on and CRI-O from 1.34 on can be
-configured to create no container of certain pods then. Enable their default validator
-(*enable = true* in the section *default_validator* of containerd's NRI plugin,
-*nri_enable_default_validator* of CRI-O), and give each pod with a claim this annotation,
-with the name of the driver:
+The runtime starts pods without asking nrihookd while nrihookd is not running, or is waiting for
+*netclaim-statd*(8) for the first time. With containerd 2.2 or CRI-O 1.34 and later, you can
+make pods with a claim wait instead. First enable the runtime's default validator. For
+containerd, set *enable = true* in the section *default_validator* of the NRI plugin. For CRI-O,
+set *nri_enable_default_validator*. Then give each pod with a claim this annotation, which
+contains the name of the driver:
 
 ```
 required-plugins.noderesource.dev: '["networkdriver.cilium.io"]'
 ```
 
-Do not add the name to the validator's *required_plugins*, which applies to all pods: neither
-the pod of netclaim nor an API server that runs as a pod could start again.
+Do not add the name to the validator's *required_plugins*. That list applies to all pods, so
+netclaim's own pod could not start again, and neither could an API server that runs as a pod.
 
 # SEE ALSO
 

@@ -12,24 +12,27 @@ netclaim-statd - manage the devices and allocations of a netclaim node
 # DESCRIPTION
 
 *statd* is the central daemon of netclaim. It reads the node's configuration and the claims,
-keeps the tables of devices and allocations, makes all decisions, and has the other
-processes carry them out. It holds no capability and touches no network interface.
-*netclaim*(7) is the overview, *netclaim*(5) describes the files.
+keeps the tables of devices and allocations, and makes all decisions. The other daemons carry
+the decisions out. statd has no capability and touches no network interface. *netclaim*(7) is
+the overview, and *netclaim*(5) describes the configuration and the claims.
 
-In a cluster statd reads configuration and claims from the API server, and writes the
-claims' status and the node's ResourceSlices there. On a host without a cluster they are
-files: *--config* replaces the API server for the configuration, *--claims-dir* for the
-claims, each independently.
+In a cluster, statd reads the configuration and the claims from the API server. It also writes
+the claims' status and the node's ResourceSlices there. On a host without a cluster, statd uses
+files instead: *--config* names the configuration, and *--claims-dir* the directory of claims.
+You can use either option without the other.
 
-At startup statd waits for the configuration, reads from its state directory what was
-prepared before (on the first start after a boot from the claims' status), and then listens.
-*statctl status* shows at any time what statd waits for, such as the API server, the Node or
-the configuration. If the API server does not answer and the state directory is of this boot,
-statd starts from its records and its last configuration: it attaches, detaches and frees
-devices, and prepares new claims when the server is back. It is ready when every device manager that the configuration enables has
-sent its inventory; only then does the driver register with the kubelet and the container
-runtime. A second statd does not start in the same runtime directory while the first one
-runs.
+At startup, statd waits for the configuration. It then reads its records of prepared claims from
+the state directory, and listens on its sockets. On the first start after a boot there are no
+records, so statd reads the claims' status instead. *statctl status* shows at any time what
+statd is waiting for, such as the API server, the Node or the configuration.
+
+If the API server does not answer and the state directory is from the current boot, statd starts
+from its records and its last configuration. It then attaches, detaches and frees devices as
+usual. It prepares new claims only when the API server answers again.
+
+statd is ready when every device manager that the configuration enables has reported its
+devices. Only then does netclaim register with the kubelet and the container runtime. Only one
+statd can run in a runtime directory.
 
 # OPTIONS
 
@@ -38,16 +41,18 @@ runs.
 	this file instead of the API server. It is read once: restart statd after a change.
 
 *--check*
-	Read the file of *--config*, and with *--claims-dir* the claims, print every mistake to
-	standard error with file, line and field, and exit: with status 0 if there is none,
-	else 1. What statd runs with and only reports is printed as a warning. Mistakes of several fields together, such as a name that two pools have, are
-	found when the single fields are right. Nothing is
-	changed, so it can be used while statd runs, and as any user who can read the files.
+	Check the file of *--config*, and with *--claims-dir* also the claims, and exit. statd
+	prints every mistake to standard error, with file, line and field. The exit status is 0
+	if there is no mistake, and 1 otherwise. A problem that would not keep statd from
+	running is printed as a warning. Mistakes that involve several fields, such as two pools
+	with the same name, are found only when each field is valid by itself. The option
+	changes nothing, so you can use it while statd runs, and as any user who can read the
+	files.
 
 *--node-name*=_NAME_
-	The name of the Node, which is also the name of its configuration in the cluster.
-	Optional with *--config*: then the file determines the name. If both are given and
-	differ, the file is refused.
+	The name of the Node, which is also the name of the node's configuration in the cluster.
+	With *--config* this option is optional, and the name in the file is used. If the option
+	and the file have different names, statd refuses the file.
 
 *--claims-dir*=_DIR_
 	Read ResourceClaims from this directory instead of the API server. statd writes the
@@ -55,21 +60,22 @@ runs.
 	The user of *--user* must have write permission.
 
 *--standalone*
-	The host has no kubelet, and statd serves *netclaim-run*(1): *statctl status* does not wait for
-	draplugind and nrihookd. Needs *--config* and *--claims-dir*.
+	Run on a host without a kubelet, and serve *netclaim-run*(1). *statctl status* then does
+	not expect draplugind and nrihookd. This option needs *--config* and *--claims-dir*.
 
 *--kubeconfig*=_FILE_
-	How to connect to the API server, as for *kubectl*: server, certificate authority,
-	and a token, a token file or a client certificate. It is read once, before statd
-	changes its user. Files that it names are read again: a token file when it changes,
-	certificates and keys (_client-certificate_, _client-key_, _certificate-authority_)
-	for each new connection and when the server answers 401, so replacing them needs no
-	restart. Because often only root can read such files, a second process opens them
-	for statd: it keeps the user that statd was started as, has no capability, and opens
-	these files only. A change of data in the kubeconfig itself (_token_,
-	_client-certificate-data_, ...) needs a restart. Without this option statd connects
-	as a container of the cluster does, with _KUBERNETES_SERVICE_HOST_ and the service
-	account's directory.
+	A kubeconfig, as for *kubectl*. It contains the server, the certificate authority, and a
+	token, a token file or a client certificate. Without this option, statd connects as a
+	pod does, with _KUBERNETES_SERVICE_HOST_ and the service account's directory.
+
+	statd reads the kubeconfig once, before it changes its user. So restart statd after you
+	change data in the kubeconfig itself, such as _token_ or _client-certificate-data_.
+
+	You can replace the files that the kubeconfig names without a restart. statd reads a
+	token file again when the file changes. It reads _client-certificate_, _client-key_ and
+	_certificate-authority_ again for each new connection, and when the server answers 401.
+	Often only root can read these files, so a child process opens them for statd. The child
+	keeps the user that statd was started as, has no capability, and opens only these files.
 
 *--kube-context*=_NAME_
 	Use this context of the kubeconfig instead of its current one.
@@ -79,10 +85,10 @@ runs.
 	_/var/run/secrets/kubernetes.io/serviceaccount_.
 
 *--unknown-parameters*=_ACTION_
-	What to do with a claim that has an unknown parameter, see *netclaim*(5). *refuse*
-	(the default) does not prepare it, because a misspelt _vlan_ would put the pod into
-	the wrong network. *warn* prepares it without the parameter, with a warning in the
-	log and an Event of the claim.
+	What to do with a claim that has an unknown parameter, see *netclaim*(5). With *refuse*
+	(the default), statd does not prepare the claim, because a misspelt _vlan_ would put the
+	pod into the wrong network. With *warn*, statd ignores the parameter, logs a warning,
+	and sends an Event for the claim.
 
 *--runtime-dir*=_DIR_
 	The directory in which statd creates its sockets; it is created if it is missing.
@@ -90,35 +96,46 @@ runs.
 
 *--state-dir*=_DIR_
 	The state directory, where statd records what is prepared on this node, see *FILES*.
-	It is created if it is missing; its parent directory must exist. Use a tmpfs of the
-	host that outlives statd: statd replaces a file several times for each claim and
-	each sandbox, and on a disk each replacement may wait for a write, so that many pods
-	at once would not start in time. The default is _state_ in the directory of
-	*--runtime-dir*. *netclaim-nrihookd*(8) has an option of the same name.
+	statd creates the directory if it is missing, but its parent directory must exist. Use a
+	tmpfs of the host, so that the files survive a restart of statd. A disk is too slow when
+	many pods start at once, because statd replaces a file several times for each claim and
+	each sandbox. The default is _state_ in the directory of *--runtime-dir*.
+	*netclaim-nrihookd*(8) has an option of the same name.
 
 *--prepare-wait*=_SECONDS_
-	How long a prepare waits for something that is on its way before it is refused: a
-	device that an earlier claim is about to release, a device manager that restarts, an
-	API server that does not answer, or *netclaim-nrihookd*(8), without which a pod would
-	start without its device. After a refusal the kubelet tries again only after 60 to 90
-	seconds. The default is 30. The maximum is 35, because the kubelet waits 45. With 0
-	a prepare is refused at once.
+	How long statd waits for a temporary problem to end before it refuses to prepare a
+	claim. Waiting helps because, after a refusal, the kubelet retries only after 60 to 90
+	seconds. statd waits in these cases:
+
+	- An earlier claim is about to release the device.
+	- A device manager is restarting.
+	- The API server does not answer.
+	- *netclaim-nrihookd*(8) is missing, so the pod would start without its device.
+
+	The default is 30. The maximum is 35, because the kubelet waits 45 seconds for the
+	answer. With 0, statd refuses at once.
 
 *--withdraw-after*=_SECONDS_
-	When *netclaim-draplugind*(8) has not been registered with the kubelet for this time,
-	the node offers no devices, so that the scheduler sends it no pod that cannot start.
-	It does so at once when draplugind announces its end (*--drain*).
-	When *netclaim-nrihookd*(8) has not been registered with the container runtime for
-	this time, it offers only devices that need no attach: functions on vfio-pci, and
-	those that Multus attaches. After a start statd changes no ResourceSlice until both
-	are registered or this time has passed. The default is 30. The kubelet waits as
-	long before it deletes a driver's slices. With 0 the devices are always offered. Has no effect with *--claims-dir*.
+	How long a daemon may be missing before statd withdraws devices from the scheduler. This
+	keeps the scheduler from sending pods that cannot start.
+
+	If *netclaim-draplugind*(8) has not been registered with the kubelet for this time, the
+	node offers no devices. If draplugind announces that it will stop (*--drain*), statd
+	withdraws the devices at once. If *netclaim-nrihookd*(8) has not been registered with
+	the container runtime for this time, the node offers only the devices that need no
+	attach. These are devices on vfio-pci, and devices that Multus attaches.
+
+	After it starts, statd changes no ResourceSlice until both daemons are registered or
+	this time has passed. The default is 30. The kubelet waits just as long before it
+	deletes the ResourceSlices of a missing driver. With 0, the devices are always offered.
+	The option has no effect with *--claims-dir*.
 
 *--status-delay*=_MILLISECONDS_
-	How long the status of a prepared claim is not written yet, so that one write also has
-	what the pod's sandbox gets a moment later: the interface with its addresses. When the
-	sandbox has ended the status waits as long, because mostly the claim is unprepared a
-	moment later. The default is 1000. With 0 there is a write for each.
+	How long statd waits before it writes the status of a prepared claim. The pod usually
+	gets its interface and addresses a moment after the prepare, and the delay lets statd
+	report both in one write. statd waits just as long after a sandbox has ended, because
+	the claim is usually unprepared a moment later. The default is 1000. With 0, statd
+	writes each change separately.
 
 *--wait-for-status*
 	Answer the kubelet only after the claim's status is written. A prepare then takes
@@ -127,9 +144,10 @@ runs.
 	as the pod runs.
 
 *--user*=_USER_[:_GROUP_]
-	Run as this user, by name or number, once everything is open. The default is
-	_netclaim_. Has no effect unless statd is started as root. The other daemons accept
-	only a statd of this user: if you change it, pass the same to their *--statd-user*.
+	Run as this user, by name or number, after statd has opened its files and sockets. The
+	default is _netclaim_. The option has no effect unless statd is started as root. The
+	other daemons accept only a statd that runs as this user. So if you change the user,
+	pass the same user to their option *--statd-user*.
 
 *--draplugind-user*=_USER_[:_GROUP_], *--nrihookd-user*=_USER_[:_GROUP_]
 	The users of *netclaim-draplugind*(8) and *netclaim-nrihookd*(8), by name or number,
@@ -138,7 +156,7 @@ runs.
 	statd logs a warning and accepts the ID that the daemon then uses, 801 or 802.
 
 *--ipam-dhcp-user*=_USER_[:_GROUP_]
-	The same for *netclaim-ipam-dhcp*(8), if its user is not _netclaim-dhcp_.
+	The user of *netclaim-ipam-dhcp*(8), if it is not _netclaim-dhcp_.
 
 *--manager-group*=_GROUP_, *--front-group*=_GROUP_, *--query-group*=_GROUP_
 	The groups of _manager.sock_, _front.sock_ and _query.sock_, by name or number. Each
@@ -149,7 +167,7 @@ runs.
 
 *--metrics-address*=_ADDRESS_
 	Serve metrics for Prometheus at _ADDRESS:PORT_, _[ADDRESS]:PORT_ for IPv6, or
-	_unix:PATH_, see *netclaim-metrics*(7). The address is a number. Without this option
+	_unix:PATH_, see *netclaim-metrics*(7). Use an IP address, not a host name. Without this option
 	no metrics are served.
 
 *--metrics-traffic*
@@ -175,60 +193,78 @@ Configuration
 	each later change at once, see *CHANGES OF THE CONFIGURATION*.
 
 Claims
-	statd reads a claim when the kubelet asks for its preparation. It writes what is
-	prepared to _status.devices_ of the claim with a JSON patch; everything else in the
-	claim, and the entries of other drivers and other nodes, stay unchanged to the byte and cannot make
-	a claim unreadable. If the part for this driver is invalid, statd reports the place
-	and the reason, and other claims are not affected. statd retries a call for some
-	seconds if the server is busy or unreachable; then the kubelet gets the reason and
-	retries. The status is written after the kubelet has its answer; neither a prepare
-	nor an unprepare waits for it unless *--wait-for-status* is given. A status that
-	could not be written is retried until it succeeds or the claim is deleted, also
-	after a restart; *statctl status* shows the number of such claims and the reason.
+	statd reads a claim when the kubelet asks to prepare it. If the part of the claim for
+	this driver is invalid, statd reports the field and the reason. Other claims are not
+	affected. The entries of other drivers and other nodes cannot make a claim unreadable.
+	If the API server is busy or unreachable, statd retries for some seconds. After that it
+	reports the reason to the kubelet, which retries later.
+
+	statd writes what it has prepared to _status.devices_ of the claim. It uses a JSON
+	patch, so everything else in the claim stays exactly as it is, including the entries of
+	other drivers and nodes. statd writes the status after it has answered the kubelet,
+	unless *--wait-for-status* is given. If the write fails, statd retries until it succeeds
+	or the claim is deleted, even after a restart. *statctl status* shows the number of such
+	claims and the reason.
 
 ResourceSlices
-	One pool named after the node, in slices of at most 64 devices, owned by the Node.
-	Only slices that differ are written. If another client changes or deletes a slice,
-	statd corrects it.
+	statd publishes the node's devices as one DRA pool, which is named after the node. Each
+	ResourceSlice has at most 64 devices, and is owned by the Node. statd writes only the
+	slices that have changed. If another client changes or deletes a slice, statd corrects
+	it.
 
-	The scheduler evaluates a class for each free device until one fits. So if a node has several
-	slices and pools, the pools take turns in each slice, and the devices of one pool are in the order
-	of their names. From Kubernetes 1.36 statd also moves the devices of a busy pool forward, when
-	more than max(64, 9 × pools) free devices are ahead of its next free one. A move
-	writes all slices of the node.
+	The scheduler tests one free device after another until a device fits the DeviceClass.
+	So it needs longer for a pool whose devices come late in the slices. If a node has
+	several slices and several of netclaim's pools, statd therefore interleaves the pools:
+	a-0, b-0, a-1, b-1, and so on. The devices of one pool are in the order of their names.
+
+	From Kubernetes 1.36, statd also moves the devices of a busy pool forward. It does so
+	when more than max(64, 9 × the number of pools) free devices come before that pool's
+	first free device. Such a move rewrites all slices of the node.
 
 Events
-	statd reports these as an Event of the claim or pod: a preparation or an attachment
-	that failed, one that takes more than 2 seconds and what it waits for (_PrepareWaiting_,
-	_AttachWaiting_), a parameter that was ignored, an address that another host has
-	(_AddressSkipped_, _AddressConflict_), a link without traffic (_NoCarrier_, _RouterSilent_,
-	_LeaseLost_) and its recovery (_NetworkRecovered_), a device that the kernel has taken (_DeviceLost_,
-	_DeviceRepaired_, _DeviceImpaired_), a change that a running pod has got (_DeviceUpdated_) or lacks
-	(_DeviceOutdated_, _FilterOutdated_), an attachment that came late, and a leftover that
-	was freed. Each is sent at most once in five minutes, unless it reports another change of the configuration, and at most 20
-	at once.
+	statd sends an Event for the claim or pod in these cases:
+
+	- A prepare or an attach has failed.
+	- A prepare or an attach takes more than 2 seconds. The Event says what statd is waiting
+	  for (_PrepareWaiting_, _AttachWaiting_).
+	- statd has ignored a parameter.
+	- Another host has an address (_AddressSkipped_, _AddressConflict_).
+	- A link cannot carry traffic (_NoCarrier_, _RouterSilent_, _LeaseLost_), or works again
+	  (_NetworkRecovered_).
+	- The kernel has removed a device, or statd has repaired it (_DeviceLost_,
+	  _DeviceRepaired_, _DeviceImpaired_).
+	- A change of the configuration has reached a running pod (_DeviceUpdated_), or has not
+	  (_DeviceOutdated_, _FilterOutdated_).
+	- A device was attached late.
+	- statd has freed a device that was left on the host.
+
+	statd sends the same Event at most once in five minutes, unless the Event reports a
+	further change of the configuration. It sends at most 20 Events in a burst.
 
 # CHANGES OF THE CONFIGURATION
 
-In a cluster a changed configuration takes effect without a restart: pools, the devices of
-each device manager, and the registration with the kubelet. A device that a pod has gets the
-changed parameters of its pool, see *netclaim*(5). It stays with its pod even if the new configuration has
-no such device or pool; then it is no longer offered. A file of *--config* is read at startup only: restart statd after a change.
+In a cluster, a changed configuration takes effect without a restart. This covers the pools, the
+devices of each device manager, and the registration with the kubelet. A device in a running pod
+gets the changed parameters of its pool, see *netclaim*(5). If the new configuration no longer
+has that device or pool, the pod keeps the device, but statd no longer offers it. statd reads
+the file of *--config* only at startup, so restart statd after you change that file.
 
-A configuration with a mistake is refused as a whole, and the last accepted one stays in use,
-also when statd is restarted before the next boot. The status of the object, the log and
-*statctl status* report the mistake.
+statd refuses a configuration with a mistake as a whole, and keeps using the last configuration
+that it accepted. It remembers that configuration across restarts, but not across a reboot. The
+status of the NodeConfig, the log and *statctl status* report the mistake.
 
-If another CRD replaces netclaim's, the API server hides the fields that it lacks. statd then keeps
-the last complete configuration, also over a restart, and writes no status, which would erase them.
-After a boot it has no such configuration, and is not ready until the fields are back. The log,
-*statctl status* and the Event _FieldsHidden_ name the fields. statd knows them from the saved
-configuration and from the member _fields_ of the condition *Accepted*.
+If somebody replaces netclaim's CRD with another CRD, the API server hides the fields that the
+other CRD does not define. statd then keeps the last complete configuration, also across a
+restart. It writes no status, because that would erase the hidden fields. After a reboot statd
+has no saved configuration, and is not ready until the fields are visible again. The log,
+*statctl status* and the Event _FieldsHidden_ name the hidden fields. statd knows which fields
+to expect from its saved configuration, and from the member _fields_ of the condition
+*Accepted*.
 
-The object's status has two conditions, which _kubectl get ndnc_ shows. *Accepted* is _False_
-if the configuration is invalid, with the field and the mistake. *Applied* is _True_ if the
-node runs this configuration, all of it. Otherwise its message has the details, and its reason
-is one of these:
+The status of the NodeConfig has two main conditions, which _kubectl get ndnc_ shows. *Accepted*
+is _False_ if the configuration is invalid, and its message names the field and the mistake.
+*Applied* is _True_ if the node runs all of this configuration. Otherwise its message has the
+details, and its reason is one of these:
 
 *NotAccepted*
 	The configuration is invalid.
@@ -237,67 +273,86 @@ is one of these:
 	statd is starting, and waits for what the message names.
 
 *Degraded*
-	Something that a pod with a claim needs is missing, such as a device manager that the
-	configuration enables and that does not run; a device manager refuses its section
-	and continues with the earlier one; or a part of the configuration has no effect, such as
-	an interface that does not exist, functions that could not be created, or an IPAM plugin
-	that is not installed.
+	One of these is the case:
+
+	- Something that pods with claims need is missing. For example, an enabled device
+	  manager is not running.
+	- A device manager refuses its section of the configuration, and continues with the
+	  previous section.
+	- A part of the configuration has no effect. For example, an interface does not exist,
+	  VFs could not be created, or an IPAM plugin is not installed.
 
 *NetworkUnavailable*
-	In a NodeConfig that the operator has made: the node lacks only what some networks need, such
-	as their parents.
+	The node lacks something that only some networks need, such as their parent interface.
+	This reason appears only in a NodeConfig that the operator has created.
 
 *AddressesExhausted*
-	The operator has no part of an address pool's ranges left for this node. For a network this
-	is reported only while a pod waits.
+	The operator divides the ranges of an address pool among the nodes, and has no addresses
+	left for this node. For a network, statd reports this reason only while a pod waits for
+	an address.
 
 *RestartNeeded*
 	_driverName_ has changed. Restart netclaim on the node.
 
 *DrainNeeded*
-	_driverName_ has changed while devices are prepared under the old name, which the
-	driver keeps until then, also after a restart. Drain the node, then restart netclaim.
+	_driverName_ has changed while devices are prepared under the old name. netclaim keeps
+	using the old name while such devices exist, even after a restart. Drain the node, and
+	then restart netclaim.
 
-While the ranges of an address pool overlap with those of another node, there is a third
-condition, *AddressesUnique*, which is _False_ and names that node. statd looks when the ranges
-change, and every 30 seconds as long as they overlap. Likewise *PoolsHaveDevices* is _False_ while a
-pool takes no device of the node, and says why.
+The status can have these further conditions:
 
-If the operator divides ranges for the node, *PodsHaveAddresses* is _False_ while a pod waits for an
-address from them, and its _subnets_ and _waiting_ say where and how many. A pod counts until it gets an
-address, is deleted, or has not asked for three minutes. A node that refuses its configuration still
-takes its part of the ranges from it.
+*AddressesUnique*
+	_False_ while the ranges of an address pool overlap with the ranges of another node. The
+	message names that node. statd checks this when the ranges change, and every 30 seconds
+	while they overlap.
 
-*NetworksOffered* lists the node's networks, and is _False_ while one has no device there.
+*PoolsHaveDevices*
+	_False_ while a pool contains no device of the node. The message says why.
 
-_observedGeneration_ is the _metadata.generation_ that the conditions are about. With Cilium's
-own definition of the object, which has no status, only the log and *statctl status* have
-this.
+*PodsHaveAddresses*
+	_False_ while a pod waits for an address from a range that the operator divides among
+	the nodes. The member _subnets_ names the affected subnets, and _waiting_ counts the
+	pods. A pod counts as waiting until it gets an address, is deleted, or has not asked for
+	three minutes. Even if a node refuses its configuration, it still uses the part of the
+	ranges that this configuration assigns to it.
+
+*NetworksOffered*
+	Lists the node's networks. It is _False_ while one of these networks has no device on
+	the node.
+
+_observedGeneration_ is the _metadata.generation_ that the conditions refer to. Cilium's own CRD
+for the NodeConfig has no status. With that CRD, only the log and *statctl status* report these
+conditions.
 
 # SOCKETS
 
-The socket that a peer can open determines what it may do.
+What a client may do depends on the socket to which it can connect.
 
 _manager.sock_
-	For the device managers, *netclaim-netnsd*(8) and *netclaim-ipam-cni*(8): they register, managers send their
-	inventory, and statd calls them.
+	For the device managers, *netclaim-netnsd*(8) and *netclaim-ipam-cni*(8). These daemons
+	register here, and statd then calls them. The device managers also report their devices
+	here.
 
 _front.sock_
-	For *netclaim-draplugind*(8) and *netclaim-nrihookd*(8): to prepare and unprepare
-	claims, and to attach and detach devices. *netclaim-ipam-dhcp*(8) serves statd on it, and
-	*netclaim-run*(1) asks for devices.
+	For *netclaim-draplugind*(8), which asks statd to prepare and unprepare claims, and for
+	*netclaim-nrihookd*(8), which asks statd to attach and detach devices.
+	*netclaim-ipam-dhcp*(8) and *netclaim-run*(1) also connect here.
 
 _query.sock_
-	For *statctl*(1), monitoring and people: read only.
+	For *statctl*(1) and monitoring tools. Clients can only read.
 
-The first two also check the identity of the peer. On _front.sock_ each daemon must have its
-user, see *--draplugind-user*, and netclaim-run must be root in the group root. On _manager.sock_ a
-peer must be root and in the group _netclaim-dmgr-dummy_, _netclaim-netnsd_ and so on, named after its program.
-A process of statd's own user can take any daemon's role, but none that a running process has.
-Each program joins its group at startup. If the group does not exist, any process of root
-can take the place of that program while it is down. Create the groups before you start the
-daemons: a program that was started without its group is refused until it is restarted. The
-protocol is MessagePack-RPC; *statctl --methods* lists the methods.
+On _manager.sock_ and _front.sock_, statd also checks the identity of each client. On
+_front.sock_, each daemon must run as its own user, see *--draplugind-user*. netclaim-run must
+run as root, in the group root. On _manager.sock_, a client must run as root, in the group that
+is named after its program, such as _netclaim-dmgr-dummy_ or _netclaim-netnsd_. A process that
+runs as statd's own user can take the role of any daemon that is not connected.
+
+Each program joins its group at startup. If the group does not exist, any root process can take
+the place of that program while the program is down. Create the groups before you start the
+daemons. If a program was started before its group existed, statd refuses it until you restart
+the program.
+
+The protocol is MessagePack-RPC, and *statctl --methods* lists the methods.
 
 A message must be complete within 30 seconds. These limits bound the memory that clients can use:
 
@@ -309,10 +364,10 @@ A message must be complete within 30 seconds. These limits bound the memory that
 :  16
 |  _front.sock_
 :  4 MiB
-:  256 for netclaim-run and 8 more; of one user other than root 8
+:  256 for netclaim-run, and 8 more; at most 8 for each user other than root
 |  _query.sock_
 :  64 KiB
-:  64; of one user 16
+:  64; at most 16 for each user
 
 With *--metrics-address*, statd also serves metrics by HTTP. Every client that can connect
 can read them, see *netclaim-metrics*(7).
@@ -323,58 +378,68 @@ statd uses them instead of creating its own.
 # FILES
 
 _/run/netclaim/state_
-	The state directory (*--state-dir*): what this node has prepared, in which pods, and
-	how to restore it. It survives a restart of any process of netclaim and changes to
-	the claim objects. Like the kernel's state it ends with the boot: nothing in it is
-	synced to disk, and leftovers of an earlier boot are removed. Mode 0750, owned by
-	the user of *--user* and the group of _front.sock_.
+	The state directory (*--state-dir*). It records which devices this node has prepared,
+	which pods have them, and how to restore their settings. It survives a restart of any
+	daemon of netclaim, and any change to the ResourceClaims. Like the kernel's own state,
+	it does not survive a reboot: statd syncs nothing to disk, and removes files from an
+	earlier boot. The directory has mode 0750, and belongs to the user of *--user* and the
+	group of _front.sock_. The following files are in this directory.
 
 _claims/UID.json_
-	The record of one claim, one line per version, of which the last one is valid;
-	written before and after each change. The directory has mode 0700, the files 0600.
+	The record of one claim. statd writes it before and after each change. Each line is one
+	version of the record, and the last line is the valid version. The directory has mode
+	0700, and the files have mode 0600.
 
 _pods/UID_
-	An empty file for each pod with a prepared claim. *netclaim-nrihookd*(8) finds here
-	the pods that need statd; all others start without it. The directory has mode 0750.
+	An empty file for each pod with a prepared claim. *netclaim-nrihookd*(8) looks here to
+	see whether a pod needs statd. All other pods start without statd. The directory has
+	mode 0750.
 
 _dmgr-rxqueue.json_
 	RSS tables and header split of adapters as they were before *netclaim-dmgr-rxqueue*(8)
 	changed them.
 
 _filtered-offers.json_
-	Until when each device was offered in a pool with a packet filter. statd refuses an
-	older claim for a device that has left such a pool.
+	For each device, the time until which it was offered in a pool with a packet filter. If
+	a device has left such a pool, statd refuses a claim for the device that is older than
+	this time.
 
 _boot_
-	The kernel's boot ID; written when everything that was prepared in this boot is
-	recorded.
+	The kernel's boot ID. statd writes this file once its records contain everything that
+	was prepared since the boot.
 
 _config.json_, _driver_
 	The configuration that was accepted last, and the driver's name.
 
-Do not delete the state directory, or files in it, while pods with devices run, and keep it
-when you update netclaim. Without it statd knows only what is in the claims' status. It then
-does not know a device whose claim was deleted or replaced, or whose status was not yet
-written: it offers the device to other claims while the pod still has it, and does not
-restore its settings when the pod ends. If the directory is deleted while statd runs, statd
-prepares and attaches nothing until it is restarted. To start afresh, drain the node, stop
-statd, and delete the directory; a reboot has the same effect.
+Do not delete the state directory, or files in it, while pods with devices run. Keep it when you
+update netclaim. Without the directory, statd knows only what the claims' status says. It then
+overlooks a device whose claim was deleted or replaced, or whose status was not yet written.
+statd would offer that device to other claims while a pod still has it, and would not restore
+its settings when the pod ends.
 
-While the directory cannot be written, statd refuses every operation that would change the kernel. If it
-cannot list the records at startup, or lacks the memory or descriptors to open one, it exits with status
-1: it could give out the devices of an unread record a second time.
+If the directory is deleted while statd runs, statd prepares and attaches nothing until you
+restart it. To start afresh, drain the node, stop statd, and delete the directory. A reboot has
+the same effect.
 
-After a restart, a sandbox that a record names counts as running until the container runtime reports its
-end. If NRI was switched off meanwhile nothing reports it, and the claim cannot be unprepared before the
-next boot.
+While statd cannot write to the directory, it refuses every operation that would change the
+kernel's state. At startup, statd exits with status 1 if it cannot list the records, or lacks
+the memory or file descriptors to open a record. Otherwise it could give the devices of an
+unread record to a second claim.
 
-If a record cannot be read, for example because it was edited or was written by a newer
-release, an error in the log and a note of *statctl status* have the claim's UID. statd then
-reads the claim's status instead, and keeps every device that has the claim's mark in the
-kernel. After a downgrade, start the newer release again. Otherwise delete the claim's pod:
-the kubelet has the claim unprepared, and its devices are freed and the record is removed.
-If the claim has no pod any more, stop statd, delete the file, and start statd; it frees the
-devices on the host that have the claim's mark.
+After a restart, statd assumes that each sandbox in its records is still running, until the
+container runtime reports the end of the sandbox. If NRI was switched off in the meantime, that
+report never comes. The claim then cannot be unprepared until the node reboots.
+
+statd may be unable to read a record, for example because somebody edited it or a newer release
+wrote it. An error in the log and a note in *statctl status* then show the claim's UID. statd
+reads the claim's status instead, and keeps every device whose alias has the claim's UID. To
+resolve this:
+
+- If you have downgraded netclaim, start the newer release again.
+- Otherwise, delete the claim's pod. The kubelet then unprepares the claim, and statd frees the
+  devices and removes the record.
+- If the claim has no pod any more, stop statd, delete the record's file, and start statd. statd
+  then frees the devices on the host whose alias has the claim's UID.
 
 # SIGNALS
 
@@ -409,21 +474,21 @@ devices on the host that have the claim's mark.
 
 # SECURITY
 
-statd parses YAML, JSON and MessagePack from other programs. It runs as a user of its own
-without any capability, with no new privileges and a system call filter. The filter allows
-it to read and write files in permitted directories, with an API server also to connect to
-the network, and otherwise only what every event loop needs. statd connects to the API
-server over TLS only, and always verifies its certificate.
+statd parses YAML, JSON and MessagePack from other programs. It therefore runs as its own user,
+without any capability and with a system call filter, and cannot gain new privileges. The filter
+allows the calls of an event loop, and reading and writing files in the permitted directories.
+If statd uses an API server, the filter also allows network connections. statd connects to the
+API server only over TLS, and always verifies the server's certificate.
 
 # EXAMPLES
 
-A node of a cluster, from outside of it:
+Run statd on a node of a cluster, as a process of the host instead of a pod:
 
 ```
 /usr/libexec/netclaim/statd --kubeconfig /etc/netclaim/kubeconfig --node-name worker-1
 ```
 
-A node with three dummy devices; see *netclaim*(5) for the file:
+Run statd on a host without a cluster. *netclaim*(5) describes the configuration file:
 
 ```
 useradd --system netclaim
