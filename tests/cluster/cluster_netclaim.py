@@ -133,9 +133,11 @@ class ClusterNetclaim(nc.Netclaim):
             self.classes[pool] = name
         return self.classes[pool]
 
-    def template(self, name, pool, parameters=None, capacity=None, spaced=False):
+    def template(self, name, pool, parameters=None, capacity=None, spaced=False, count=None):
         """spaced: written as some client libraries do, with white space between JSON's words."""
         request = {"name": "net", "exactly": {"deviceClassName": self.device_class(pool)}}
+        if count:
+            request["exactly"]["count"] = count
         if capacity:
             request["exactly"]["capacity"] = {"requests": capacity}
         devices = {"requests": [request]}

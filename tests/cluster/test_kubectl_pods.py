@@ -47,10 +47,10 @@ def plugin(cluster, tmp_path):
     }
     cluster.ok("POST", BINDINGS, binding)
 
-    def run(*words, user=USER):
+    def run(*words, user=USER, verb="pods"):
         path = tmp_path / "viewer.kubeconfig"
         cluster.kubeconfig(path, certificate=cluster.authority.client(user))
-        command = [ROOT / "k8s/kubectl-netclaim", f"--kubeconfig={path}", "pods", *words]
+        command = [ROOT / "k8s/kubectl-netclaim", f"--kubeconfig={path}", verb, *words]
         environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
         return subprocess.run(command, capture_output=True, text=True, check=False, env=environment)
 
@@ -116,6 +116,23 @@ def test_pods(cluster, node, plugin):
         assert table(done) == [] and done.stderr.startswith("No pod has or waits for a device")
     done = plugin("-n", space, user="stranger")
     assert (done.returncode, done.stdout) == (1, "") and "forbidden" in done.stderr
+
+
+def test_explain_names_what_the_scheduler_does_not(cluster, node, plugin):
+    def problem(name):
+        cluster.wait_pending(node.namespace, name)
+        return table(plugin(f"{node.namespace}/{name}", verb="explain"))[1][5]
+
+    node.template("two", "fast-net", {}, count=2)
+    node.template("absent", "storage", {})
+    for name in "a", "b":
+        node.pod_with_claim(name, "good")
+    node.make_pod("greedy", "two")
+    node.make_pod("lost", "absent")
+    assert problem("greedy").endswith(f"with a free interface of this network: {node.node}")
+    assert "no node offers this network" in problem("lost")
+    node.pod_with_claim("c", "good")
+    assert "every interface of this network is in use" in problem("greedy")
 
 
 def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
