@@ -362,10 +362,9 @@ int child_check_options(
 {
 	const enum addressing addressing = config_interface(config)->addressing.v;
 
-	if (s->type.v == CHILD_BRIDGE && config && (config->rdma.v || config->bond))
-		return err_set(err, ERR_INVALID,
-			"parameters.%s: not supported with type bridge",
-			config->bond ? "bond" : "rdma");
+	if (s->type.v == CHILD_BRIDGE && config && config->rdma.v)
+		return err_set(
+			err, ERR_INVALID, "parameters.rdma: not supported with type bridge");
 	if (s->type.v != CHILD_IPVLAN)
 		return 0;
 	if (config_mac(config))

@@ -67,6 +67,8 @@ static bool check_link(struct diagnosis *d)
 		blame(d, "link",
 			"check that the node's interface is up, its cable, and its port on the switch",
 			"%s", fault ? fault : "the interface has no carrier");
+	else if (d->found.is_stp_blocked.v)
+		blame(d, "link", ADVICE_STP, STP_BLOCKS);
 	else
 		output_field("link", TINT_GOOD, "is up and has a carrier");
 	return !d->cause;

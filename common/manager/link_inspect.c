@@ -244,6 +244,16 @@ static bool is_bridged(struct nl *pod, const struct link_info *link)
 	       str_equal(master.kind, "bridge");
 }
 
+static bool is_port_blocked(struct nl *host, const struct link_info *link)
+{
+	cleanup_link_info struct link_info port = {0};
+	struct err gone;
+
+	return str_equal(link->kind, "veth") && link->far_lower &&
+	       nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) == 0 &&
+	       port.is_stp_blocked;
+}
+
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
@@ -260,8 +270,10 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	link_address_texts(&addresses, &ret->addresses);
 	if (is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
-	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || link.flags & IFF_NOARP ||
-		!r->allocation->config)
+	if (is_port_blocked(k->host, &link))
+		ret->is_stp_blocked = known(true);
+	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
+		link.flags & IFF_NOARP || !r->allocation->config)
 		return 0;
 	if (r->announces.v)
 		return link_setup_is_complete(&link) && *link.broadcast

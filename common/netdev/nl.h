@@ -80,6 +80,7 @@ struct link_info {
 	uint16_t vlan;      /* of a VLAN interface; 0: it is none */
 	bool is_8021ad;     /* the tags of a VLAN interface or bridge are not those of 802.1Q */
 	bool filters_vlans; /* of a bridge */
+	bool is_stp_blocked; /* a port of a bridge that STP does not let forward */
 	bool is_single_netkit; /* a netkit device without a peer */
 	uint16_t ipvlan_mode, ipvlan_flags; /* of ipvlan and ipvtap: IPVLAN_MODE_*, IPVLAN_F_* */
 	char alias[LINK_ALIAS_SIZE];

@@ -7,6 +7,7 @@
  */
 #include <arpa/inet.h>
 #include <assert.h>
+#include <linux/if_bridge.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -76,6 +77,18 @@ static uint16_t read_short(const struct nlattr *data, int type)
 	const struct nlattr *attr = nl_find_in(data, type);
 
 	return attr && nla_len(attr) >= (int)sizeof(uint16_t) ? nla_get_u16(attr) : nl_u8_or_0(attr);
+}
+
+static bool is_stp_blocked(const struct nlattr *linkinfo)
+{
+	const struct nlattr *kind = nl_find_in(linkinfo, IFLA_INFO_SLAVE_KIND);
+	const struct nlattr *data = nl_find_in(linkinfo, IFLA_INFO_SLAVE_DATA);
+	uint8_t state;
+
+	if (!kind || nla_strcmp(kind, "bridge") != 0)
+		return false;
+	state = nl_u8_or_0(nl_find_in(data, IFLA_BRPORT_STATE));
+	return state != BR_STATE_DISABLED && state != BR_STATE_FORWARDING;
 }
 
 static void read_kind(struct link_info *ret, const struct nlattr *linkinfo)
@@ -175,6 +188,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	copy_text(ret->alias, sizeof(ret->alias), attrs[IFLA_IFALIAS]);
 	copy_text(ret->parent, sizeof(ret->parent), attrs[IFLA_PARENT_DEV_NAME]);
 	read_kind(ret, attrs[IFLA_LINKINFO]);
+	ret->is_stp_blocked = is_stp_blocked(attrs[IFLA_LINKINFO]);
 	nl_format_mac(ret->mac, attrs[IFLA_ADDRESS]);
 	nl_format_mac(ret->broadcast, attrs[IFLA_BROADCAST]);
 	for (int i = 0; i < LINK_XDP_MAX; i++)

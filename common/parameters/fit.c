@@ -22,7 +22,7 @@ static const struct {
 	{KIND_NIC, "a whole NIC", "whole NICs"},
 	{KIND_PF, "a physical function", "physical functions"},
 	{KIND_LINK, "a virtual interface of the host", "virtual interfaces of the host"},
-	{KIND_CHILD, "a macvlan, ipvlan or VLAN interface",
+	{KIND_CHILD, "a macvlan, ipvlan, VLAN interface or bridge port",
 		"macvlan, ipvlan and VLAN interfaces"},
 	{KIND_QUEUE, "a receive queue", "receive queues"},
 };

@@ -305,6 +305,8 @@ bool alloc_row_is_on_bridge(const struct alloc_row *row);
 /* Cilium drops the frames of VLANs that it does not know. It looks for their interfaces only at its start, and
  * netclaim creates one later, so only the wildcard 0 helps. */
 #define ADVICE_VLAN_BYPASS "If the node runs Cilium, set bpf.vlanBypass to [0] in Cilium's chart"
+#define STP_BLOCKS "the bridge runs STP, and does not forward for the pod's port yet"
+#define ADVICE_STP "wait for twice the bridge's forward_delay, 30 seconds by default, or turn STP off on the bridge"
 
 /* A device that a claim sees and does not hold, because its request has adminAccess. Nothing is
  * changed for it, so other claims can hold or see the device at the same time. */
@@ -513,7 +515,7 @@ struct device_inspect {
 	const char *destination;
 };
 struct link_findings {
-	struct rec_bool is_up, has_carrier, is_bridged;
+	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked;
 	struct strlist addresses;
 	struct strmap rivals;
 	char *router, *router_mac;

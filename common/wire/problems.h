@@ -18,7 +18,7 @@ enum problem_kind {
 	PROBLEM_NOT_CLEAN,    /* it could not be freed, so it has a taint */
 	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
 	PROBLEM_NO_CARRIER,
-	PROBLEM_ROUTER_SILENT, /* its router answers the node, but not the pod */
+	PROBLEM_ROUTER_SILENT, /* its router answers the node but not the pod, or STP blocks it */
 	PROBLEM_CONFLICT,      /* another host has one of its addresses */
 	PROBLEM_FILTER,        /* its packet filter is not that of the configuration */
 	PROBLEM_OUTDATED,      /* its link lacks a change that a new pod would have */

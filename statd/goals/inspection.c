@@ -129,7 +129,8 @@ static bool manager_inspects(const struct statd *s, const struct alloc_row *row)
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 {
 	if (s->stopping || !manager_inspects(s, row) ||
-		(!config_has_addresses(row->config) && !row->is_inspection_due.v))
+		(!config_has_addresses(row->config) && !alloc_row_is_on_bridge(row) &&
+			!row->is_inspection_due.v))
 		return;
 	row->is_inspection_due = (struct rec_bool){true, true};
 	inspect_anew(s, key, FIRST_PAUSE_MS)->announces = true;
@@ -222,6 +223,8 @@ static char *describe_conflict(const struct inspection *k, const struct alloc_ro
 
 static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
 {
+	if (found->is_stp_blocked.v)
+		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
 	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
 		return NULL;
 	if (alloc_row_host_vlan(row))

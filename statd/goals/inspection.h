@@ -4,7 +4,7 @@
 /*
  * Inspects a link in a running pod: two seconds after its attach, when its carrier returns, and for
  * `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the same address,
- * and a router that answers the node but not the pod.
+ * a router that answers the node but not the pod, and a port that STP blocks.
  *
  *	ask ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
  *

@@ -8,6 +8,7 @@ import shutil
 import pytest
 
 import mprpc
+import netclaim as nc
 import nsfd
 from child_node import link_in
 from filter_node import all_tables, block
@@ -269,6 +270,10 @@ def test_parameters_that_are_refused(node):
         ):
             with pytest.raises(mprpc.Error, match=cause):
                 Use(node, "lan-1", parameters).prepare()
+    bond = nc.opaque({"bond": {"mode": "active-backup"}})
+    claim = nc.Claim(node, "c", map(nc.result, ["lan-0", "lan-1"]), [bond])
+    with pytest.raises(mprpc.Error, match="parameters.bond: is for .* bridge port"):
+        node.hook.call("claim.prepare", claim.ref)
 
 
 # --- guests and repair
@@ -378,6 +383,32 @@ def test_forward_policy_of_the_node_and_the_rule_of_the_manual(node):
         assert not reaches(use.pod, ROUTER[0]) and "FORWARD" in node.statctl("diagnose", "lan-0")
         node.host.run(*f"iptables -I FORWARD -i {BRIDGE} -o {BRIDGE} -j ACCEPT".split())
         assert reaches(use.pod, ROUTER[0])
+
+
+# --- spanning tree
+
+
+@pytest.mark.parametrize("network", [BARE, PORTS], ids=["bare", "with an address"])
+def test_port_that_stp_blocks_is_reported_until_it_forwards(node, network):
+    node.host.ip(f"link set {BRIDGE} type bridge stp_state 1 forward_delay 3000")
+    node.start_networks(network)
+    with Use(node, "lan-0", None) as use:
+        wait_for(lambda: "STP" in str(use.claim.status), 15, lambda: use.claim.status)
+        assert network_ready(use) == ("False", "RouterSilent")
+        shown = node.statctl("diagnose", "lan-0")
+        assert "Likely cause: the bridge runs STP" in shown, shown
+        node.host.ip(f"link set {BRIDGE} type bridge stp_state 0")
+        node.host.run("bridge", "link", "set", "dev", port_of(node), "state", "forwarding")
+        wait_ready(use)
+
+
+def test_dhcp_waits_for_stp(node):
+    server = node.serve()
+    node.host.ip(f"link set {BRIDGE} type bridge stp_state 1 forward_delay 200")
+    node.start_networks(BARE | {"dhcp": True})
+    with Use(node, "lan-0", None) as use:
+        assert addresses_of(use.pod) == list(server.given().values())
+        wait_reaches(use.pod, ROUTER[0])
 
 
 # --- VLANs
