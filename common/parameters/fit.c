@@ -42,7 +42,7 @@ static const char *name_kinds(unsigned kinds, struct buf *to)
 	return to->data;
 }
 
-/* left: the kinds that take all parameters before it; other: the last one that has excluded some. */
+/* other: the parameter that conflicts with it, or NULL. left: the kinds that take other and those before it. */
 static int refuse(const struct parameter_at *at, unsigned left, const char *other,
 	const char *subject, struct err *err)
 {
@@ -62,21 +62,39 @@ static int refuse(const struct parameter_at *at, unsigned left, const char *othe
 		at->path, takers.data, subject, kind ? kind : "none of these");
 }
 
+static bool has_effect(const struct parameter_at *at, const struct device_config *config)
+{
+	return !at->is_empty && (!at->row->has_effect || at->row->has_effect(config));
+}
+
+/* Blames the first parameter after which no kind of device is left that takes the refused one. */
+static int refuse_with_cause(const struct device_config *config,
+	const struct parameter_at *refused, unsigned kinds, const char *subject,
+	struct err *err)
+{
+	FOR_EACH_PARAMETER (at, config) {
+		if (!(kinds & refused->row->kinds))
+			break;
+		if (!has_effect(&at, config))
+			continue;
+		kinds &= at.row->kinds;
+		if (!(kinds & refused->row->kinds))
+			return refuse(refused, kinds, at.path, subject, err);
+	}
+	return refuse(refused, kinds, NULL, subject, err);
+}
+
 int parameters_fit(const struct device_config *config, unsigned kinds, const char *subject,
 	struct err *err)
 {
-	struct parameter_at narrowing;
+	unsigned left = kinds;
 
-	narrowing.row = NULL;
 	FOR_EACH_PARAMETER (at, config) {
-		if (at.is_empty || (at.row->has_effect && !at.row->has_effect(config)))
+		if (!has_effect(&at, config))
 			continue;
-		if (!(kinds & at.row->kinds))
-			return refuse(&at, kinds, narrowing.row ? narrowing.path : NULL,
-				subject, err);
-		if (kinds & ~at.row->kinds)
-			narrowing = at;
-		kinds &= at.row->kinds;
+		if (!(left & at.row->kinds))
+			return refuse_with_cause(config, &at, kinds, subject, err);
+		left &= at.row->kinds;
 	}
 	return 0;
 }
