@@ -206,8 +206,11 @@ The other end stays on the node as a _port_ of the bridge. The port's name is _n
 twelve hexadecimal digits, and its alias names the device and the claim.
 
 dmgr-macvlan creates no bridge and changes no firewall rule. If the module _br_netfilter_ is loaded,
-the node's _FORWARD_ chain must accept the packets of the bridge. A bridge with STP forwards nothing
-on a new port at first, and netclaim does not wait for the port.
+the node's _FORWARD_ chain must accept the packets of the bridge.
+
+A bridge with STP forwards nothing on a new port for twice its _forward_delay_. The pod starts
+without waiting for that. Until the port forwards, the claim's condition _NetworkReady_ is _False_
+with the reason _RouterSilent_, and its message names STP.
 
 If the entry has _vlan_, the port is an untagged member of that VLAN and has that VLAN as its PVID.
 The port is not a member of the bridge's default VLAN. Such an entry has devices only if the bridge
