@@ -85,3 +85,11 @@ def test_no_example_is_in_an_unmarked_block(page):
     outside = EXAMPLE.sub("", page.read_text())
     keys = "|".join([*SPEC_KEYS, "parameters", "podIfName", "interface"])
     assert re.findall(rf"^\s*(?:{keys}):.*", outside, re.MULTILINE) == []
+
+
+@pytest.mark.parametrize("page", ["manifests.md", "update.md"])
+def test_command_that_sets_the_image_names_every_manifest(page):
+    (patterns,) = re.findall(r'sed -i ".*/netclaim.*" (.*)', (ROOT / "docs" / page).read_text())
+    named = {path for pattern in patterns.split() for path in ROOT.glob(pattern)}
+    manifests = ROOT.glob("k8s/**/*.yaml")
+    assert {path for path in manifests if "image: localhost/netclaim" in path.read_text()} <= named
