@@ -22,8 +22,9 @@ static int check_mac_is_free(
 	const struct child_state *s, const struct child *other, struct err *err)
 {
 	if (s->mac && strcasecmp(s->mac, other->mac) == 0)
-		return err_set(
-			err, ERR_CONFLICT, "a child has the address %s already", other->mac);
+		return err_set(err, ERR_CONFLICT,
+			"another pod has the MAC address %s; a Deployment with a fixed MAC address needs the strategy Recreate",
+			other->mac);
 	return 0;
 }
 

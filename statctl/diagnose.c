@@ -20,6 +20,7 @@ struct diagnosis {
 	const struct diagnosed_peer *peer;
 	struct link_findings found;
 	bool is_checked; /* found is set */
+	bool has_unchecked_filter;
 	char *cause;
 	const char *cure;
 };
@@ -150,7 +151,10 @@ static void check_router(struct diagnosis *d)
 	const int64_t vlan =
 		d->row->config && d->row->config->vlan.v ? d->row->config->vlan.v : of_host;
 
-	if (!f->router)
+	if (!f->router && d->row->config && config_refuses_routes(d->row->config))
+		output_field(
+			"router", TINT_NONE, "none is used, because the list routes is empty");
+	else if (!f->router)
 		output_field("router", TINT_NONE, "none is known");
 	else if (!f->router_answers.set)
 		output_field("router", TINT_NONE, "%s, which has a static neighbor entry",
@@ -318,6 +322,7 @@ static void check_filter(
 		blame(d, "filter", "add rules to its ingress or egress",
 			"netclaim's filter of %s allows no connection at all", owner);
 	} else if (!peer->address.bits) {
+		d->has_unchecked_filter = true;
 		output_field("filter", TINT_NONE,
 			"%s has a filter; to check it, add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'",
 			owner);
@@ -391,10 +396,12 @@ static int inspect_device(struct statctl *s, struct diagnosis *d, struct err *er
 
 static int show_causes(const struct diagnosis *all, size_t n)
 {
+	bool has_unchecked_filter = false;
 	int status = 0;
 
 	output_blank();
 	ARRAY_FOR_EACH (const struct diagnosis, d, all, n) {
+		has_unchecked_filter |= d->has_unchecked_filter;
 		if (!d->cause)
 			continue;
 		output_line(TINT_BAD, "Likely cause%s%s: %s.", n > 1 ? " for " : "",
@@ -402,6 +409,9 @@ static int show_causes(const struct diagnosis *all, size_t n)
 		output_line(TINT_NONE, "Cure: %s.", d->cure);
 		status = EXIT_DEGRADED;
 	}
+	if (status == 0 && has_unchecked_filter)
+		output_line(TINT_NONE,
+			"The packet filter was not checked: add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'.");
 	if (status == 0)
 		output_line(TINT_GOOD, "No fault was found.");
 	return status;

@@ -115,5 +115,5 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 			row->logical_pool);
 	else
 		output_field("filter", TINT_GOOD,
-			"is set; statctl traffic checks that the pod still has it");
+			"is set; the command 'traffic' checks that the pod still has it");
 }

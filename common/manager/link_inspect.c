@@ -244,14 +244,16 @@ static bool is_bridged(struct nl *pod, const struct link_info *link)
 	       str_equal(master.kind, "bridge");
 }
 
-static bool is_port_blocked(struct nl *host, const struct link_info *link)
+/* Examines the node's end of a pod's veth. */
+static enum port_block port_block_of(struct nl *host, const struct link_info *link)
 {
 	cleanup_link_info struct link_info port = {0};
 	struct err gone;
 
-	return str_equal(link->kind, "veth") && link->far_lower &&
-	       nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) == 0 &&
-	       port.is_stp_blocked;
+	if (!str_equal(link->kind, "veth") || !link->far_lower ||
+		nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) < 0)
+		return PORT_NOT_BLOCKED;
+	return port.port_block;
 }
 
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
@@ -259,18 +261,20 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	const struct device_inspect *r = k->request;
 	cleanup_address_list struct address_list addresses = {0};
 	cleanup_link_info struct link_info link = {0};
+	enum port_block block;
 
 	if (read_inspected_link(k, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
 	ret->is_up = known(link.up);
-	ret->has_carrier = known(link.flags & LINK_CARRIER);
+	block = port_block_of(k->host, &link);
+	ret->has_carrier = known(link.flags & LINK_CARRIER && block != PORT_DISABLED);
 	if (nl_address_list_all(k->pod, link.ifindex, &addresses, err) < 0 ||
 		(r->destination && look_up_destination(k, &link, ret, err) < 0))
 		return -1;
 	link_address_texts(&addresses, &ret->addresses);
 	if (is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
-	if (is_port_blocked(k->host, &link))
+	if (block == PORT_BLOCKED_BY_STP)
 		ret->is_stp_blocked = known(true);
 	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
 		link.flags & IFF_NOARP || !r->allocation->config)

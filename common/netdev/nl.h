@@ -58,6 +58,9 @@ const char *link_number_name(enum link_number which);
 /* Where a link's XDP program runs; there may be one of each. */
 enum link_xdp { LINK_XDP_GENERIC, LINK_XDP_DRIVER, LINK_XDP_OFFLOAD, LINK_XDP_MAX };
 
+/* Why a port of a bridge forwards no frames. A port is disabled while it or its bridge is down. */
+enum port_block { PORT_NOT_BLOCKED, PORT_DISABLED, PORT_BLOCKED_BY_STP };
+
 struct link_info {
 	int ifindex;
 	char name[IFNAMSIZ];
@@ -80,7 +83,7 @@ struct link_info {
 	uint16_t vlan;      /* of a VLAN interface; 0: it is none */
 	bool is_8021ad;     /* the tags of a VLAN interface or bridge are not those of 802.1Q */
 	bool filters_vlans; /* of a bridge */
-	bool is_stp_blocked; /* a port of a bridge that STP does not let forward */
+	enum port_block port_block;
 	bool is_single_netkit; /* a netkit device without a peer */
 	uint16_t ipvlan_mode, ipvlan_flags; /* of ipvlan and ipvtap: IPVLAN_MODE_*, IPVLAN_F_* */
 	char alias[LINK_ALIAS_SIZE];

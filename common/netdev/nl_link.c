@@ -79,16 +79,18 @@ static uint16_t read_short(const struct nlattr *data, int type)
 	return attr && nla_len(attr) >= (int)sizeof(uint16_t) ? nla_get_u16(attr) : nl_u8_or_0(attr);
 }
 
-static bool is_stp_blocked(const struct nlattr *linkinfo)
+static enum port_block read_port_block(const struct nlattr *linkinfo)
 {
 	const struct nlattr *kind = nl_find_in(linkinfo, IFLA_INFO_SLAVE_KIND);
 	const struct nlattr *data = nl_find_in(linkinfo, IFLA_INFO_SLAVE_DATA);
 	uint8_t state;
 
 	if (!kind || nla_strcmp(kind, "bridge") != 0)
-		return false;
+		return PORT_NOT_BLOCKED;
 	state = nl_u8_or_0(nl_find_in(data, IFLA_BRPORT_STATE));
-	return state != BR_STATE_DISABLED && state != BR_STATE_FORWARDING;
+	if (state == BR_STATE_DISABLED)
+		return PORT_DISABLED;
+	return state == BR_STATE_FORWARDING ? PORT_NOT_BLOCKED : PORT_BLOCKED_BY_STP;
 }
 
 static void read_kind(struct link_info *ret, const struct nlattr *linkinfo)
@@ -188,7 +190,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	copy_text(ret->alias, sizeof(ret->alias), attrs[IFLA_IFALIAS]);
 	copy_text(ret->parent, sizeof(ret->parent), attrs[IFLA_PARENT_DEV_NAME]);
 	read_kind(ret, attrs[IFLA_LINKINFO]);
-	ret->is_stp_blocked = is_stp_blocked(attrs[IFLA_LINKINFO]);
+	ret->port_block = read_port_block(attrs[IFLA_LINKINFO]);
 	nl_format_mac(ret->mac, attrs[IFLA_ADDRESS]);
 	nl_format_mac(ret->broadcast, attrs[IFLA_BROADCAST]);
 	for (int i = 0; i < LINK_XDP_MAX; i++)

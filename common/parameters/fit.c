@@ -42,7 +42,8 @@ static const char *name_kinds(unsigned kinds, struct buf *to)
 	return to->data;
 }
 
-/* other: the parameter that conflicts with it, or NULL. left: the kinds that take other and those before it. */
+/* If `other` is set, it names an earlier parameter that excludes `at`, and `left` has the kinds of devices
+ * that the claim can still get. Otherwise `left` has the kinds that the subject can be. */
 static int refuse(const struct parameter_at *at, unsigned left, const char *other,
 	const char *subject, struct err *err)
 {
@@ -67,7 +68,7 @@ static bool has_effect(const struct parameter_at *at, const struct device_config
 	return !at->is_empty && (!at->row->has_effect || at->row->has_effect(config));
 }
 
-/* Blames the first parameter after which no kind of device is left that takes the refused one. */
+/* Finds the earlier parameter that excludes the refused parameter, and names both in the error. */
 static int refuse_with_cause(const struct device_config *config,
 	const struct parameter_at *refused, unsigned kinds, const char *subject,
 	struct err *err)

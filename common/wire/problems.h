@@ -18,12 +18,12 @@ enum problem_kind {
 	PROBLEM_NOT_CLEAN,    /* it could not be freed, so it has a taint */
 	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
 	PROBLEM_NO_CARRIER,
-	PROBLEM_ROUTER_SILENT, /* its router answers the node but not the pod, or STP blocks it */
+	PROBLEM_ROUTER_SILENT, /* the router answers only the node, or STP blocks the pod's port */
 	PROBLEM_CONFLICT,      /* another host has one of its addresses */
 	PROBLEM_FILTER,        /* its packet filter is not that of the configuration */
 	PROBLEM_OUTDATED,      /* its link lacks a change that a new pod would have */
-	PROBLEM_UDP_ANSWERS,   /* its pod lacks the rules for the answers of UDP servers */
-	PROBLEM_NOT_RENEWED,   /* its DHCP lease still runs */
+	PROBLEM_UDP_ANSWERS, /* its pod lacks the rules for the answers of UDP servers */
+	PROBLEM_NOT_RENEWED, /* its DHCP lease still runs */
 	PROBLEM_NO_LEASE,
 	PROBLEM_INCOMPLETE, /* what its manager said when it set it up */
 	PROBLEM_MAX

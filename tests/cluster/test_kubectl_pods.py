@@ -11,7 +11,7 @@ import netclaim as nc
 import servers
 from cluster_netclaim import RESOURCE, ClusterNetclaim
 from controlplane import MERGE_PATCH
-from procs import ROOT
+from procs import ROOT, wait_for
 
 ONE_VERSION = True
 USER = "viewer"
@@ -25,11 +25,11 @@ def node(cluster, procs, rundir):
     made = ClusterNetclaim(procs, rundir, cluster)
     made.create_config()
     made.start_statd()
-    manager = nc.MockManager(made, "dummy", [nc.dedicated(f"dummy{i}") for i in range(3)])
+    made.manager = nc.MockManager(made, "dummy", [nc.dedicated(f"dummy{i}") for i in range(3)])
     made.wait_published("dummy0", "dummy1", "dummy2")
     made.template("good", "fast-net", {"podIfName": "net1"})
     yield made
-    manager.close()
+    made.manager.close()
 
 
 @pytest.fixture
@@ -129,8 +129,14 @@ def test_explain_names_what_the_scheduler_does_not(cluster, node, plugin):
         node.pod_with_claim(name, "good")
     node.make_pod("greedy", "two")
     node.make_pod("lost", "absent")
-    assert problem("greedy").endswith(f"with a free interface of this network: {node.node}")
+    assert f"have a free interface of this network: {node.node}. The sch" in problem("greedy")
     assert "no node offers this network" in problem("lost")
+    if cluster.minor >= 36:  # older servers drop taints
+        devices = node.manager.devices
+        fault = {"faults": [{"fault": "no-carrier", "message": "no carrier"}]}
+        node.manager.publish([device | fault for device in devices])
+        wait_for(lambda: "have a taint" in problem("greedy"), 30, lambda: problem("greedy"))
+        node.manager.publish(devices)
     node.pod_with_claim("c", "good")
     assert "every interface of this network is in use" in problem("greedy")
 
@@ -159,3 +165,6 @@ def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
     escaped = rf'DeviceLost: "a"\x1b[31m\u009b\t%s\npod\t$(touch {rundir}/ran)'
     assert shown("False", odd) == [[*row, escaped]]
     assert not (rundir / "ran").exists()
+    node.manager.publish([])
+    node.wait_published()
+    assert "netclaim may not run there" in shown("True", "")[0][5]

@@ -263,7 +263,7 @@ def test_parameters_that_are_refused(node):
     mac = {"interface": {"hardwareAddr": "02:00:00:00:00:07"}}
     with Use(node, "lan-0", mac):
         for parameters, cause in (
-            (mac, "a child has the address 02:00:00:00:00:07 already"),
+            (mac, "another pod has the MAC address 02:00:00:00:00:07;"),
             ({"interface": {"hardwareAddr": identity(node)[0]}}, "is the address of parent br0"),
             ({"rdma": True}, "parameters.rdma: not supported with type bridge"),
             ({"vlan": 5}, "the children of lan the type bridge"),
@@ -334,6 +334,15 @@ def test_port_without_its_bridge_is_no_way_into_the_node(node):
         wait_for(lambda: "UP" not in ports(node)[0]["flags"], 10, "a port that is down")
         add_bridge(node.world)
         wait_reaches(node.world.peer, FIRST)
+
+
+def test_diagnose_finds_the_bridge_of_a_removed_network_down(node):
+    node.start_networks(PORTS)
+    node.host.ip("link add br1 up type bridge")
+    with Use(node, "lan-0", None) as use:
+        change_network(node, BARE | {"name": "other", "parent": "br1"}, use)
+        node.host.ip(f"link set {BRIDGE} down")
+        assert "no carrier" in node.run_statctl("diagnose", "lan-0").stdout
 
 
 # --- filters

@@ -207,7 +207,7 @@ def test_refusal_names_its_cause(node, iface, parameters, message):
         ({}, {"interface": IPVLAN}, "cannot have children of ipvlan beside those of macvlan"),
         ({"vlan": 5}, {"vlan": 5}, "VLAN 5 exists already"),
         ({"interface": IPVLAN}, {"interface": {"ipvlan": {"mode": "L3"}}}, "must have the mode l2"),
-        (at(5, hardwareAddr=MAC), at(6, hardwareAddr=MAC), f"has the address {MAC} already"),
+        (at(5, hardwareAddr=MAC), at(6, hardwareAddr=MAC), f"has the MAC address {MAC};"),
     ],
 )
 def test_children_that_exclude_each_other(node, first, second, message):

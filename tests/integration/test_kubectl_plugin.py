@@ -18,7 +18,9 @@ if "exec" in words:
     sys.stdin.read()
     pod = words[words.index("-n") + 2]
     print(pod)
-    sys.exit(nodes[pod.removeprefix("pod-")])
+    if status := nodes[pod.removeprefix("pod-")]:
+        print(f"command terminated with exit code {status}", file=sys.stderr)
+    sys.exit(status)
 if "pod" in words:
     print("b", end="")
     sys.exit()

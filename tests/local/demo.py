@@ -84,6 +84,10 @@ def stay(cluster: LocalCluster, done: int) -> None:
         (programs / name).chmod(0o755)
     say(f"\nThe cluster stays up. Every image but netclaim's is busybox. Logs: {cluster.job}")
     say(f"To use kubectl and helm:  export PATH={programs}:$PATH")
+    in_lan = f"nsenter --net=/proc/{os.getpid()}/ns/net"
+    deploy = f"make deploy REGISTRY={local_cluster.REGISTRY} SKOPEO_ARGS=--dest-tls-verify=false"
+    say(f"To be a host of its LAN:  {in_lan} ping 192.168.1.200")
+    say(f"To install a new build:   {in_lan} {deploy}")
     say(f"To end it:                kill {os.getpid()}")
     os.setsid()
     os.write(done, b"\n")
