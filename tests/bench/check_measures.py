@@ -35,7 +35,7 @@ def measure(path, build=procs.BUILD):
     argv = ["/usr/bin/time", "-f", "%M", build / "statctl", "check", path]
     begin = time.monotonic()
     done = subprocess.run(argv, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, check=True)
-    return time.monotonic() - begin, int(done.stderr) / 1024
+    return time.monotonic() - begin, int(done.stderr.splitlines()[-1]) / 1024
 
 
 def networks(count):
