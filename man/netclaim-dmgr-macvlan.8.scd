@@ -258,8 +258,8 @@ the entry does not set them. The parameter _vlan_ makes the child a VLAN interfa
 a _vlan_, a claim can only name the same VLAN, and then must not set _interface.type_.
 
 All other parameters of an interface apply as *netclaim*(5) describes them. If a claim has
-_ethtool_, dmgr-macvlan creates the child on the node and then moves it into the pod, which takes
-about 20 ms longer.
+_ethtool_, dmgr-macvlan creates the child on the node and then moves it into the pod, which makes
+the attach slower.
 
 With _rdma_, containers get the RDMA device of the parent's adapter. That device stays on the node,
 and the node shares it with all pods that have such a child. The kernel adds a GID for each IP
