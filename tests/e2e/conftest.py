@@ -90,7 +90,9 @@ def chart(cluster):
     assert "serving: pods with claims can start" in cluster.run(helm, "test", "netclaim", "--namespace", "kube-system", "--logs")
     cluster.kubectl("-n", "kube-system", "delete", "pod", "netclaim-test")
     yield update
-    cluster.run(helm, "uninstall", "netclaim", "--namespace", "kube-system", "--wait")
+    without_helm = "kubectl delete -f k8s/daemonset.yaml -f k8s/admission.yaml -f k8s/rbac.yaml"
+    doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell,
+                     {without_helm: f"{helm} uninstall netclaim --namespace kube-system --wait"})
     cluster.kubectl("delete", "-f", "k8s/crds")
     cluster.check_removed()
 

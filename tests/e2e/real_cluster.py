@@ -165,7 +165,8 @@ class RealCluster(Cluster):
                      f"--timeout={POD_SECONDS}s")
         kinds = ("resourceslices,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,configmaps,secrets,leases,"
                  "validatingadmissionpolicies,validatingadmissionpolicybindings,customresourcedefinitions")
-        assert not re.findall(".*(?:netclaim|cilium).*", self.kubectl("get", kinds, "--all-namespaces", "-o", "name"))
+        objects = re.findall(".*(?:netclaim|cilium).*", self.kubectl("get", kinds, "--all-namespaces", "-o", "name"))
+        assert not objects, f"left in the cluster: {objects}"
         left = self.on_node("for directory in /var/run/cdi /run/netclaim/state/{claims,pods} /var/lib/kubelet/plugins_registry; do "
                             "[ ! -e $directory ] || find $directory ! -type d; done")
         left += " ".join(name for name in self.links() if name.startswith("dummy"))
