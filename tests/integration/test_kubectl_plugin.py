@@ -21,6 +21,9 @@ if "exec" in words:
     if status := nodes[pod.removeprefix("pod-")]:
         print(f"command terminated with exit code {status}", file=sys.stderr)
     sys.exit(status)
+if "node" in words:
+    print(os.environ.get("READY", "True"), end="")
+    sys.exit()
 if "pod" in words:
     print("b", end="")
     sys.exit()
@@ -63,6 +66,12 @@ def test_context(plugin, option):
     for command in (["status"], ["explain", "default/on-b"]):
         plugin({"a": 0, "b": 0}, *option, *command)
         assert [call[0] for call in plugin.calls] == ["--context=my lab"] * 3
+
+
+def test_diagnose_does_not_wait_for_a_dead_node(plugin):
+    assert plugin({"b": 0}, "diagnose", "default/on-b")[:2] == (0, ["pod-b"])
+    status, asked, said = plugin({"b": 0}, "diagnose", "default/on-b", READY="Unknown")
+    assert (status, asked) == (1, []) and "node b does not report" in said
 
 
 def test_option_without_value(plugin):
