@@ -153,6 +153,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		[IPVLAN_PRIVATE] = IPVLAN_F_PRIVATE,
 		[IPVLAN_VEPA] = IPVLAN_F_VEPA};
 	cleanup_link_info struct link_info parent = {0};
+	struct child *known = child_find(m, d->mark);
 	const struct child_state *s = d->state;
 	struct new_child child = {
 		.kind = child_kind(s->type.v),
@@ -171,6 +172,8 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;
+	known->fitted_mtu = known->parent_mtu = parent.numbers[LINK_MTU];
+	known->lowered_mtu = 0;
 	if (s->type.v == CHILD_BRIDGE &&
 		(child_check_mtu(d->alloc->config, s, &parent, err) < 0 ||
 			bridge_port_describe(m, d->mark, &parent, port, &child, err) < 0))
@@ -266,6 +269,24 @@ static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	return nl_link_set_number(pod, link->ifindex, LINK_MTU, most, err);
 }
 
+/* Sets *ret to the parent's MTU if the link is to follow that now. bridge: as connect_port() has read it, or zeroed. */
+static void fit_mtu(struct macvlan *m, struct manager_device *d, struct child *child,
+	const struct device_attach *a, const struct link_info *bridge, struct rec_int *ret)
+{
+	const bool follows = a->change && strlist_has(&a->change->paths, "interface.mtu");
+	const bool brings_up = a->in_place.v && !a->keep_down.v;
+
+	if (follows || !brings_up) /* otherwise no view has had it yet */
+		child->lowered_mtu = 0;
+	if (follows && bridge->ifindex)
+		*ret = (struct rec_int){bridge->numbers[LINK_MTU], true};
+	else if (follows)
+		(void)macvlan_view(m, d, ret);
+	if (ret->set)
+		child->fitted_mtu = ret->v;
+	d->fitted_mtu = (struct rec_int){child->fitted_mtu, child->fitted_mtu > 0};
+}
+
 static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
 	const struct device_attach *a, struct link_ends ends, struct link_info *link,
 	struct device_attach_result *ret, struct err *err)
@@ -292,9 +313,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 		drops_note = add_host_access(m, d, child, &of_node, &note);
 	ends.of_node = &of_node;
 	child_set_parent(m, child, is_port ? bridge.ifindex : (int)link->far_lower);
-	child->lowered_mtu = 0;
-	if (a->change && strlist_has(&a->change->paths, "interface.mtu"))
-		(void)macvlan_view(m, d, &origin.numbers[LINK_MTU]);
+	fit_mtu(m, d, child, a, &bridge, &origin.numbers[LINK_MTU]);
 	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0 ||
 		(is_port && limit_mtu(ends.pod, d, link, &bridge, ret, err) < 0))
 		return -1;

@@ -70,6 +70,7 @@ struct child {
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	int64_t parent_mtu; /* of that link, in the child's last view */
+	int64_t fitted_mtu; /* of that link, when this process gave the child its own; 0: it has not */
 	bool lost_ipv6; /* the kernel has removed it from the child, because of such an MTU */
 	int64_t lowered_mtu; /* to which the kernel has cut the child with its parent since; 0: none */
 	bool waits_for_parent; /* to exist and be up */

@@ -476,8 +476,11 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 
 	if (drop_changed(s, link->ifindex, &dropped, err) < 0)
 		return -1;
-	if (!link_setup_has_options(s->config))
+	if (!link_setup_has_options(s->config)) {
+		if (!link->up && set_numbers(s, link, err) < 0) /* those that have changed */
+			return -1;
 		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
+	}
 	if (!link->up && set_interface(s, link, err) < 0)
 		return -1;
 	if (!link->up && keep_down)

@@ -5,7 +5,8 @@
 #include "common/manager/cluster_plan.h"
 #include "common/netdev/node_addresses.h"
 
-struct link_view link_view_read(struct manager *m, const struct manager_device *d)
+/* The node's addresses are not read again, but the parent's MTU is. */
+static struct link_view read_view(struct manager *m, const struct manager_device *d)
 {
 	const struct device_config *config = d->alloc->config;
 	struct link_view view = {0};
@@ -25,17 +26,37 @@ struct link_view link_view_read(struct manager *m, const struct manager_device *
 	return view;
 }
 
+static bool mtu_differs(const struct manager_device *d, struct rec_int a, struct rec_int b)
+{
+	const struct rec_int wanted = config_interface(d->alloc->config)->mtu;
+	const int64_t most = wanted.set ? wanted.v : INT64_MAX;
+
+	return a.set && b.set && MIN(a.v, most) != MIN(b.v, most);
+}
+
+struct link_view link_view_of_attach(struct manager *m, const struct manager_device *d)
+{
+	const struct link_view *before = d->alloc->view;
+	const struct rec_int fitted =
+		d->fitted_mtu.set || !before ? d->fitted_mtu : before->mtu;
+	struct link_view view = read_view(m, d);
+
+	if (mtu_differs(d, view.mtu, fitted)) {
+		view.mtu = fitted;
+		suspects_add(&m->host->suspects, d->name);
+	}
+	return view;
+}
+
 void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to)
 {
 	const struct link_view before =
 		d->alloc->view ? *d->alloc->view : (struct link_view){0};
-	const struct rec_int wanted = config_interface(d->alloc->config)->mtu;
-	const int64_t most = wanted.set ? wanted.v : INT64_MAX;
-	const struct link_view now = link_view_read(m, d);
+	const struct link_view now = read_view(m, d);
 
 	if (now.hash.v != before.hash.v)
 		strlist_add_once(to, CHANGE_NODE);
-	if (now.mtu.set && before.mtu.set && MIN(now.mtu.v, most) != MIN(before.mtu.v, most))
+	if (mtu_differs(d, now.mtu, before.mtu))
 		strlist_add_once(to, "interface.mtu");
 }
 

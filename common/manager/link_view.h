@@ -10,11 +10,10 @@
 
 #include "common/manager/manager_internal.h"
 
-/* Returns the view of a device that is in a pod. From then on a change of the node's
- * addresses makes statd verify the device. The node is not read again, so the view is that with which the
- * link was set up. */
-struct link_view link_view_read(struct manager *m, const struct manager_device *d);
-/* Adds the names of what differs between the allocation's view and that of link_view_read(). */
+/* Returns the view with which the device's link has just been set up, also if the node has changed
+ * during the attach. Such a change, like each later one, makes statd verify the device. */
+struct link_view link_view_of_attach(struct manager *m, const struct manager_device *d);
+/* Adds the names of what differs between the allocation's view and the present one. */
 void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to);
 /* For the readable wake_fd of struct node_net. Adds suspects. */
 void link_view_wake(struct manager *m);

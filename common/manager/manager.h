@@ -62,6 +62,9 @@ struct manager_device {
 	int pod_socket;   /* for attach and detach: a netlink socket in the pod, of the family that
 			   * the type declares */
 	char *note;       /* setup and recover may set it: what the pod's user should know */
+	/* attach may set it: the MTU that the parent had when the link got its own. Otherwise that of
+	 * the allocation's view still holds. */
+	struct rec_int fitted_mtu;
 };
 
 /* A virtual link that is created on the host for a claim. It has the device's name. */

@@ -320,7 +320,7 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
 	struct device_attach_result *r, struct err *err)
 {
-	const struct link_view view = link_view_read(m, &mv->device);
+	const struct link_view view = link_view_of_attach(m, &mv->device);
 
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));

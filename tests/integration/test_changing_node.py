@@ -4,6 +4,7 @@
 import contextlib
 import shutil
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -39,6 +40,18 @@ def replace_uplink(world):
     world.node.ip(f"link delete {UPLINK}")
     world.cable(UPLINK, LAN)
     world.node.ip(f"link set {UPLINK} up")
+
+
+def slow_down(node, process, seconds):
+    """Delays each message that the process sends, until the returned strace(1) is killed."""
+    delay = node.procs.start(
+        shutil.which("strace"),
+        *("-o", "/dev/null", "-p", process.pid),
+        *("-e", f"inject=sendmsg,sendto:delay_enter={int(seconds * 1e6)}"),
+        name="strace",
+    )
+    delay.wait_log("attached")
+    return delay
 
 
 def accept_ra(pod):
@@ -160,14 +173,37 @@ def test_address_that_comes_during_an_update(node, world):
     """strace(1) slows the manager's requests, so that it is still applying the first address."""
     start(node, NETWORK)
     with Use(node, "lan-0", None) as use:
-        delay = node.procs.start(
-            shutil.which("strace"),
-            *("-o", "/dev/null", "-p", node.manager.pid),
-            *("-e", "inject=sendmsg,sendto:delay_enter=30000"),
-            name="strace",
-        )
-        delay.wait_log("attached")
+        delay = slow_down(node, node.manager, 0.03)
         for address in VIRTUAL, "192.0.2.41":
             world.node.ip(f"address add {address}/32 dev {UPLINK}")
             wait_for(lambda a=address: a in use.pod.ip("rule"), 10, f"a rule for {address}")
         delay.kill()
+
+
+def test_parents_mtu_rises_during_an_update(node, world):
+    """strace(1) slows the manager's requests, so that it has not answered statd yet."""
+    start(node, NETWORK)
+    with Use(node, "lan-0", None) as use:
+        delay = slow_down(node, node.manager, 0.15)
+        world.node.ip(f"address add {VIRTUAL}/32 dev {UPLINK}")
+        wait_for(lambda: VIRTUAL in use.pod.ip("rule"), 20, f"a rule for {VIRTUAL}")
+        world.node.ip(f"link set {UPLINK} mtu 9000")
+        delay.kill()
+        wait_for(lambda: link_in(use.pod)["mtu"] == 9000, 10, "the parent's MTU")
+
+
+@pytest.mark.parametrize("mtus", [[9000], [1400, 1500]], ids=["rises", "returns"])
+def test_parents_mtu_changes_while_the_pod_starts(node, world, mtus):
+    """netnsd is slow, so the link waits in the pod for its sysctls."""
+    start(node, NETWORK)
+    use = Use(node, "lan-0", None)
+    use.prepare()
+    use.pod = world.pod()
+    with ThreadPoolExecutor() as pool:
+        delay = slow_down(node, node.daemons["netnsd"], 0.5)
+        attach = pool.submit(use.attach)
+        wait_for(lambda: "net1" in use.pod.ip("link"), 10, "the link")
+        configure(world.node, *(f"link set {UPLINK} mtu {mtu}" for mtu in mtus))
+        delay.kill()
+        attach.result()
+    wait_for(lambda: link_in(use.pod)["mtu"] == mtus[-1], 10, "the parent's MTU")

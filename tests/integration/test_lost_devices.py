@@ -302,6 +302,17 @@ def test_vlan_child_has_its_routes_after_its_parent_was_down(node, world):
 
 
 @pytest.mark.in_vm
+def test_vlan_child_without_settings_gets_the_mtu_that_rose_while_its_parent_was_down(node, world):
+    node.start()
+    with node.use(0, {"vlan": 42}) as use:
+        world.node.ip(f"link set {PARENT} down")
+        wait_lost(use, f"its parent {PARENT} is down")
+        configure(world.node, f"link set {PARENT} mtu 9000", f"link set {PARENT} up")
+        wait_ready(use)
+        wait_for(lambda: link_in(use.pod)["mtu"] == 9000, 10, "the parent's MTU")
+
+
+@pytest.mark.in_vm
 @pytest.mark.parametrize("kind", ["MACVLAN", "IPVLAN"])
 def test_ping_resumes_after_the_parent_bond_was_created_again(node, world, kind):
     def ifup():
