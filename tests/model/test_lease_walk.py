@@ -15,13 +15,14 @@ import time
 
 import pytest
 
+import mprpc
 from lan_node import LanNode, addresses_of, kinds, pod_named
 from procs import wait_for
 from world import LAN, UPLINK
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
-RENEWS_SOON = ("--dhcp-option=58,2", "--dhcp-option=59,60")
+RENEWS_SOON = ("--dhcp-option=58,3", "--dhcp-option=59,60")  # dnsmasq ignores a T1 below 3 s
 ADDRESSES = "192.0.2.100,192.0.2.199"
 STATEFUL = ("db-0", "db-1")
 NAMES = (*STATEFUL, "job-1", "web-x7k2p")
@@ -60,6 +61,21 @@ class Walk:
     def coin(self):
         return self.random.random() < 0.5
 
+    def start(self, uses):
+        """A server that has forgotten a pod can offer that pod's address again and again, until
+        the pod has renewed its lease. The kubelet would retry a pod that declines it."""
+        refused = []
+        for use in uses:
+            try:
+                use.__enter__()
+            except mprpc.Error as error:
+                if "which another device has already" not in error.message:
+                    raise
+                refused.append(use)
+        for use in refused:
+            use.__enter__()
+        assert all(addresses_of(use.pod) for use in uses)
+
     # --- events ---
 
     def start_or_end(self):
@@ -69,8 +85,8 @@ class Walk:
             return
         owner = "db" if name in STATEFUL else None
         use = pod_named(self.node, name, f"lan-{NAMES.index(name)}", stateful_set=owner)
-        self.pods[name] = use.__enter__()
-        assert addresses_of(use.pod)
+        self.start([use])
+        self.pods[name] = use
 
     def reassign(self):
         self.give_away(self.some_addresses())
@@ -104,8 +120,7 @@ class Walk:
         self.give_away(addresses)
         self.node.restart(*self.node.daemons)
         self.node.hook.call("pod.sync", {"pods": []})
-        for use in self.pods.values():
-            assert addresses_of(use.__enter__().pod)
+        self.start(self.pods.values())
         self.assert_no_conflict()
 
     # --- checks ---
