@@ -116,6 +116,13 @@ def procs(rundir, builddir):
 
 
 @pytest.fixture
+def linear_strings(monkeypatch):
+    """For tests of cost. With strict_string_checks each strspn() reads its string to the end."""
+    options = os.environ.get("ASAN_OPTIONS", "")
+    monkeypatch.setenv("ASAN_OPTIONS", f"{options}:strict_string_checks=0")
+
+
+@pytest.fixture
 def world():
     """A node with an uplink, a peer on its wire, and pods: lib/world.py."""
     with World() as made:

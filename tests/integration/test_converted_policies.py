@@ -324,6 +324,7 @@ def test_remark_has_file_and_line(tmp_path):
     assert (done.returncode, done.stdout) == (FAILED, "")
 
 
+@pytest.mark.usefixtures("linear_strings")
 def test_cost_is_linear():
     def seconds(n):
         for_all = [policy(f"a{i}") for i in range(n)]

@@ -490,6 +490,7 @@ def test_files(tmp_path):
     assert (done.returncode, done.stdout) == (FAILED, "")
 
 
+@pytest.mark.usefixtures("linear_strings")
 def test_cost_is_linear():
     def seconds(n):
         unknown = MACVLAN | {f"field{i}": 1 for i in range(n)}
