@@ -276,7 +276,8 @@ static void fit_mtu(struct macvlan *m, struct manager_device *d, struct child *c
 	const bool follows = a->change && strlist_has(&a->change->paths, "interface.mtu");
 	const bool brings_up = a->in_place.v && !a->keep_down.v;
 
-	if (follows || !brings_up) /* otherwise no view has had it yet */
+	/* Keep lowered_mtu if the link is only brought up: statd has yet to learn that the MTU fell. */
+	if (follows || !brings_up)
 		child->lowered_mtu = 0;
 	if (follows && bridge->ifindex)
 		*ret = (struct rec_int){bridge->numbers[LINK_MTU], true};

@@ -4,6 +4,7 @@
 import json
 import pathlib
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -12,7 +13,7 @@ import netclaim as nc
 import nsfd
 from child_node import link_in
 from filter_node import all_tables, block
-from lan_node import NETWORK, LanNode, addresses_of, kinds, network_ready
+from lan_node import NETWORK, LanNode, addresses_of, kinds, network_ready, slow_down
 from node_builder import Use
 from procs import wait_for
 from world import (
@@ -230,6 +231,24 @@ def test_mtu_follows_the_bridge_and_never_exceeds_it(node):
         change_network(node, PORTS | {"parameters": {"interface": {"mtu": 1300}}}, use)
         wait_for(lambda: link_in(use.pod)["mtu"] == 1300 and not kinds(node), 10, node.rows)
         assert identity(node)[1] == 9000
+
+
+@pytest.mark.parametrize("mtus", [[9000], [1400], [1400, 1500]], ids=["rises", "falls", "returns"])
+def test_bridges_mtu_changes_while_the_pod_starts(node, world, mtus):
+    """netnsd is slow, so the link waits in the pod for its sysctls."""
+    node.start_networks(PORTS)
+    use = Use(node, "lan-0", None)
+    use.prepare()
+    use.pod = world.pod()
+    with ThreadPoolExecutor() as pool:
+        delay = slow_down(node, node.daemons["netnsd"], 0.5)
+        attach = pool.submit(use.attach)
+        wait_for(lambda: "net1" in use.pod.ip("link"), 10, "the link")
+        configure(node.host, *(f"link set {BRIDGE} mtu {mtu}" for mtu in mtus))
+        delay.kill()
+        attach.result()
+    wait_for(lambda: link_in(use.pod)["mtu"] == mtus[-1], 10, "the bridge's MTU")
+    assert ports(node)[0]["mtu"] == max(1500, *mtus), "the node's end is never lowered"
 
 
 # --- what is refused

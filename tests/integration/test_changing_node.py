@@ -10,7 +10,7 @@ import pytest
 
 import netclaim as nc
 from child_node import link_in
-from lan_node import LanNode, kinds, power_off
+from lan_node import LanNode, kinds, power_off, slow_down
 from node_builder import Use
 from procs import wait_for
 from world import LAN, LAN_SUBNETS, PEER, ROUTER, UPLINK, WIRE, configure, reaches, source_seen
@@ -40,18 +40,6 @@ def replace_uplink(world):
     world.node.ip(f"link delete {UPLINK}")
     world.cable(UPLINK, LAN)
     world.node.ip(f"link set {UPLINK} up")
-
-
-def slow_down(node, process, seconds):
-    """Delays each message that the process sends, until the returned strace(1) is killed."""
-    delay = node.procs.start(
-        shutil.which("strace"),
-        *("-o", "/dev/null", "-p", process.pid),
-        *("-e", f"inject=sendmsg,sendto:delay_enter={int(seconds * 1e6)}"),
-        name="strace",
-    )
-    delay.wait_log("attached")
-    return delay
 
 
 def accept_ra(pod):

@@ -92,6 +92,18 @@ def power_off(node, use):
     use.sandbox["sandboxID"] += "-2"
 
 
+def slow_down(node, process, seconds):
+    """Delays each message that the process sends, until the returned strace(1) is killed."""
+    delay = node.procs.start(
+        shutil.which("strace"),
+        *("-o", "/dev/null", "-p", process.pid),
+        *("-e", f"inject=sendmsg,sendto:delay_enter={int(seconds * 1e6)}"),
+        name="strace",
+    )
+    delay.wait_log("attached")
+    return delay
+
+
 def write_pod(claim, stateful_set=None):
     """Writes the object of the pod that the claim is reserved for."""
     (user,) = claim.object["status"]["reservedFor"]
