@@ -4,7 +4,8 @@
  * the pod, or would accept at the cost of other children: the mode of ipvlan is one for all children of a parent
  * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c). siblings.h checks that, and node_links.h the node's own links.
  *
- * The list of prepared children is made anew from statd's records after each connection.
+ * The list of prepared children is made anew from statd's records after each connection. Only the events
+ * that the kernel no longer shows are taken over from the former list.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -36,6 +37,19 @@ static bool changes_offer(const struct macvlan *m, const struct child *c)
 	return false;
 }
 
+/* The child's parent may have changed, and changed back, while statd was not running. */
+static void take_over_events(const struct macvlan *m, struct child *c)
+{
+	const struct child *former = LIST_FIND(&m->former_children, mark, c->mark);
+
+	if (!former)
+		return;
+	c->lowered_mtu = former->lowered_mtu;
+	c->lost_ipv6 = former->lost_ipv6;
+	c->was_down = former->was_down;
+	c->had_route = former->had_route;
+}
+
 static void keep(struct macvlan *m, const struct manager_device *d)
 {
 	const struct child_state *s = d->state;
@@ -45,6 +59,7 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 		LIST_ADD(&m->children, (struct child){.mark = xstrdup(d->mark)});
 		c = &m->children.v[m->children.n - 1];
 		c->has_note = d->alloc->has_note.v && !s->rate.set;
+		take_over_events(m, c);
 	}
 	c->type = s->type.v;
 	c->mode = s->mode.v;
@@ -62,19 +77,34 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	host_access_choose(m, c);
 }
 
-static void drop(struct macvlan *m, struct child *c)
+static void child_fini(struct child *c)
 {
 	free(c->mark);
 	strlist_fini(&c->addresses);
+}
+
+static void drop(struct macvlan *m, struct child *c)
+{
+	child_fini(c);
 	*c = m->children.v[--m->children.n];
+}
+
+void children_drop_former(struct macvlan *m)
+{
+	LIST_FOR_EACH (struct child, c, &m->former_children)
+		child_fini(c);
+	free(take_ptr(m->former_children.v));
+	m->former_children.n = 0;
 }
 
 void macvlan_forget(void *ctx)
 {
 	struct macvlan *m = ctx;
 
-	while (m->children.n > 0)
-		drop(m, &m->children.v[m->children.n - 1]);
+	children_drop_former(m);
+	m->former_children = m->children;
+	m->children.v = NULL;
+	m->children.n = 0;
 	m->is_restored = true; /* statd's list follows in the same call */
 }
 

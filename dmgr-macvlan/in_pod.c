@@ -269,14 +269,16 @@ static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	return nl_link_set_number(pod, link->ifindex, LINK_MTU, most, err);
 }
 
-/* Sets *ret to the parent's MTU if the link is to follow that now. bridge: as connect_port() has read it, or zeroed. */
+/* If this attach changes the link's MTU, sets *ret to the parent's MTU. bridge is the parent of a bridge port,
+ * and is all zeros for other children. */
 static void fit_mtu(struct macvlan *m, struct manager_device *d, struct child *child,
 	const struct device_attach *a, const struct link_info *bridge, struct rec_int *ret)
 {
 	const bool follows = a->change && strlist_has(&a->change->paths, "interface.mtu");
 	const bool brings_up = a->in_place.v && !a->keep_down.v;
 
-	/* Keep lowered_mtu if the link is only brought up: statd has yet to learn that the MTU fell. */
+	/* An attach that only brings the link up does not correct its MTU. Keep lowered_mtu then: it makes
+	 * the next device.verify report the link as outdated. */
 	if (follows || !brings_up)
 		child->lowered_mtu = 0;
 	if (follows && bridge->ifindex)

@@ -69,6 +69,7 @@ static int discover(void *ctx, struct device_list *ret, struct err *err)
 	bool again;
 	int rc;
 
+	children_drop_former(m); /* each restore ends with a discovery */
 	if (m->config.ifaces.n)
 		link_reports_watch_all(m->links_fd);
 	children_follow_names(m);
@@ -96,7 +97,7 @@ void macvlan_fini(struct macvlan *m)
 {
 	rec_fini(manager_macvlan.config, &m->config);
 	macvlan_forget(m);
-	free(m->children.v);
+	children_drop_former(m);
 	free(m->parents.v);
 	free(m->choices.v);
 	host_reports_fini(&m->host_reports);

@@ -69,10 +69,12 @@ struct child {
 	int vlan, ifindex;
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
-	int64_t parent_mtu; /* of that link, in the child's last view */
-	int64_t fitted_mtu; /* of that link, when this process gave the child its own; 0: it has not */
-	bool lost_ipv6; /* the kernel has removed it from the child, because of such an MTU */
-	int64_t lowered_mtu; /* to which the kernel has cut the child with its parent since; 0: none */
+	int64_t parent_mtu; /* the parent's MTU when macvlan_view() last read it */
+	int64_t fitted_mtu; /* the parent's MTU when the child's MTU was last set; 0: unknown */
+	/* The lowest MTU that the parent has had since then; 0: it has not fallen. The kernel lowers the
+	 * child's MTU with the parent's, but does not raise it again. */
+	int64_t lowered_mtu;
+	bool lost_ipv6; /* the parent's MTU was too small for IPv6, so the kernel removed it from the child */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac
@@ -95,7 +97,8 @@ struct macvlan {
 	struct REC_LIST(struct parent_choice) choices; /* they borrow from config */
 	struct default_parent default_parent;
 	struct REC_LIST(struct parent) parents; /* and their VLAN interfaces that entries use */
-	struct REC_LIST(struct child) children;
+	/* former_children: the list as it was before statd's restore. It is empty after the restore. */
+	struct REC_LIST(struct child) children, former_children;
 	int links_fd; /* common/netdev/link_reports.h */
 	struct host_reports host_reports;
 	int sys_fd;
@@ -141,6 +144,7 @@ void child_move_to(struct macvlan *m, struct manager_device *d, const char *pare
 int child_check_mtu(const struct device_config *config, const struct child_state *s,
 	const struct link_info *parent, struct err *err);
 void macvlan_forget(void *ctx);
+void children_drop_former(struct macvlan *m);
 /* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
 static inline bool child_has_other_form(
 	const struct child *c, const struct macvlan_iface *iface)

@@ -477,7 +477,8 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 	if (drop_changed(s, link->ifindex, &dropped, err) < 0)
 		return -1;
 	if (!link_setup_has_options(s->config)) {
-		if (!link->up && set_numbers(s, link, err) < 0) /* those that have changed */
+		/* the parent's MTU may have changed while the link was down */
+		if (!link->up && set_numbers(s, link, err) < 0)
 			return -1;
 		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
 	}

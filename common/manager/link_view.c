@@ -5,7 +5,7 @@
 #include "common/manager/cluster_plan.h"
 #include "common/netdev/node_addresses.h"
 
-/* The node's addresses are not read again, but the parent's MTU is. */
+/* Takes the node's addresses from the manager's cache, and the parent's MTU from the kernel. */
 static struct link_view read_view(struct manager *m, const struct manager_device *d)
 {
 	const struct device_config *config = d->alloc->config;

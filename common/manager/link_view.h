@@ -10,8 +10,8 @@
 
 #include "common/manager/manager_internal.h"
 
-/* Returns the view with which the device's link has just been set up, also if the node has changed
- * during the attach. Such a change, like each later one, makes statd verify the device. */
+/* Returns the view that the attach has used to set up the device's link. If the node differs from
+ * that view, now or later, the manager asks statd to verify the device. */
 struct link_view link_view_of_attach(struct manager *m, const struct manager_device *d);
 /* Adds the names of what differs between the allocation's view and the present one. */
 void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to);

@@ -62,8 +62,8 @@ struct manager_device {
 	int pod_socket;   /* for attach and detach: a netlink socket in the pod, of the family that
 			   * the type declares */
 	char *note;       /* setup and recover may set it: what the pod's user should know */
-	/* attach may set it: the MTU that the parent had when the link got its own. Otherwise that of
-	 * the allocation's view still holds. */
+	/* attach may set it: the parent's MTU when the link's MTU was last set. If it is unset, the MTU
+	 * in the allocation's view is used instead. */
 	struct rec_int fitted_mtu;
 };
 

@@ -235,7 +235,7 @@ def test_mtu_follows_the_bridge_and_never_exceeds_it(node):
 
 @pytest.mark.parametrize("mtus", [[9000], [1400], [1400, 1500]], ids=["rises", "falls", "returns"])
 def test_bridges_mtu_changes_while_the_pod_starts(node, world, mtus):
-    """netnsd is slow, so the link waits in the pod for its sysctls."""
+    """A slow netnsd holds up the attach after the link is created, and the MTU changes then."""
     node.start_networks(PORTS)
     use = Use(node, "lan-0", None)
     use.prepare()

@@ -182,7 +182,7 @@ def test_parents_mtu_rises_during_an_update(node, world):
 
 @pytest.mark.parametrize("mtus", [[9000], [1400, 1500]], ids=["rises", "returns"])
 def test_parents_mtu_changes_while_the_pod_starts(node, world, mtus):
-    """netnsd is slow, so the link waits in the pod for its sysctls."""
+    """A slow netnsd holds up the attach after the link is created, and the MTU changes then."""
     start(node, NETWORK)
     use = Use(node, "lan-0", None)
     use.prepare()

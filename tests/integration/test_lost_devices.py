@@ -302,6 +302,18 @@ def test_vlan_child_has_its_routes_after_its_parent_was_down(node, world):
 
 
 @pytest.mark.in_vm
+def test_vlan_child_has_its_routes_after_its_parent_was_down_without_statd(node, world):
+    node.start()
+    with node.use(0, CHILD | {"vlan": 42}) as use:
+        before = settings(use.pod)
+        node.kill("statd")
+        configure(world.node, f"link set {PARENT} down", f"link set {PARENT} up")
+        node.restart("statd")
+        use.attach()
+        wait_for(lambda: settings(use.pod) == before, 10, lambda: settings(use.pod))
+
+
+@pytest.mark.in_vm
 def test_vlan_child_without_settings_gets_the_mtu_that_rose_while_its_parent_was_down(node, world):
     node.start()
     with node.use(0, {"vlan": 42}) as use:

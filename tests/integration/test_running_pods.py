@@ -11,7 +11,7 @@ from child_node import link_in
 from lan_node import LanNode
 from node_builder import Use
 from procs import wait_for
-from world import LAN, LAN_SUBNETS, NODE, ROUTER, UPLINK, reaches
+from world import LAN, LAN_SUBNETS, NODE, ROUTER, UPLINK, configure, reaches
 
 pytestmark = pytest.mark.needs_root
 
@@ -150,6 +150,26 @@ def test_ipv6_returns_after_the_parents_mtu_was_too_small_for_it(node, world):
         assert link_in(use.pod)["mtu"] == 1500
 
 
+@pytest.mark.parametrize(
+    ("interface", "lowest"),
+    [({}, 1300), ({"mtu": 1400}, 1300), ({"addresses": ["2001:db8:1::70/64"]}, 1200)],
+    ids=["parent's", "own", "IPv6"],
+)
+def test_mtu_returns_after_a_dip_while_statd_is_down(node, world, interface, lowest):
+    start(node)
+    with Use(node, "lan-0", {"interface": interface}) as use:
+
+        def settings():
+            return link_in(use.pod)["mtu"], "2001:db8:1::70" in use.pod.ip("address show net1")
+
+        before = settings()
+        node.kill("statd")
+        configure(world.node, f"link set {UPLINK} mtu {lowest}", f"link set {UPLINK} mtu 1500")
+        node.restart("statd")
+        use.attach()
+        wait_for(lambda: settings() == before and not problems(node), 5, settings)
+
+
 def test_route_with_another_gateway_stays_before_that_of_another_link(node):
     start(node, routes=FAR[:1])
     with Use(node, "lan-0", None) as use:
@@ -201,6 +221,18 @@ def test_host_access_is_turned_on_beside_anti_spoofing(node, world):
     with Use(node, "lan-0", None) as use:
         change(use, antiSpoofing=True, hostAccess=True)
         wait_for(lambda: reaches(world.node, FIRST), 10, "an answer")
+
+
+def test_lost_host_access_is_still_reported_after_a_restart_of_statd(node, world):
+    start(node, hostAccess=True)
+    with Use(node, "lan-0", None) as use:
+        node.kill("statd")
+        world.node.ip(f"address flush dev {UPLINK}")
+        node.restart("statd")
+        use.attach()
+        wait_for(lambda: "the node has no route to it" in str(problems(node)), 5, node.rows)
+        world.node.ip(f"address add {NODE[0]}/24 dev {UPLINK}")
+        wait_for(lambda: reaches(world.node, FIRST) and not problems(node), 10, node.rows)
 
 
 def test_parent_gets_its_address_after_the_repair(node, world):
