@@ -127,8 +127,12 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	Finds out why a running pod has no traffic. Instead of a pod you can name a claim, a
 	device, or a command that *netclaim-run*(1) runs. For each interface, *diagnose* checks
 	the link, its carrier, the DHCP lease and the addresses. It also checks whether another
-	host has one of the addresses, and whether the router answers the pod and the node. The
-	last lines of the output name the likely cause and the remedy.
+	host has one of the addresses, whether the router answers the pod and the node, and
+	whether the MTU is lower than netclaim has set it. It repeats the other problems of the
+	claim's status. The last lines of the output name the likely cause and the remedy.
+
+	If no router answers, and the node has only other subnets on the interface's parent, the
+	command names one of them. This is not counted as a fault.
 
 	With an _ADDRESS_, the command also checks the route and netclaim's packet filter for
 	one connection. It sends no packet to that address. With *to*, the default, the pod

@@ -303,7 +303,7 @@ static void check_way_out(struct diagnosis *d, bool by_other)
 			f->route_gateway ? f->route_gateway : address.s);
 	else
 		output_field("route", TINT_GOOD,
-			"to %s by this interface%s%s; that host itself was not asked",
+			"to %s by this interface%s%s; diagnose sends no packet to that address",
 			address.s, f->route_gateway ? ", via " : "",
 			f->route_gateway ? f->route_gateway : "");
 }
@@ -342,6 +342,51 @@ static void check_filter(
 	}
 }
 
+/* --- settings ----------------------------------------------------------------------------- */
+
+/* Returns the MTU that netclaim has given the link; 0: it is unknown. */
+static int64_t given_mtu(const struct alloc_row *row)
+{
+	const struct rec_int wanted = config_interface(row->config)->mtu;
+	const struct learnt *learnt = row->config ? row->config->learnt : NULL;
+	const int64_t of_parent = row->view ? row->view->mtu.v : 0;
+
+	if (config_is_member(row->config) || problem_find(row, PROBLEM_OUTDATED))
+		return 0;
+	if (wanted.set)
+		return wanted.v;
+	return learnt && learnt->mtu.set ? MIN(learnt->mtu.v, of_parent) : of_parent;
+}
+
+static void check_mtu(struct diagnosis *d)
+{
+	const struct rec_int mtu = d->found.mtu;
+
+	if (mtu.set && mtu.v < given_mtu(d->row))
+		blame(d, "mtu", "delete the pod, unless it has lowered the MTU on purpose",
+			"the interface has the MTU %" PRId64 " instead of %" PRId64
+			", so large packets may be lost. A process in the pod has lowered it, or the parent's MTU fell while netclaim was not running",
+			mtu.v, given_mtu(d->row));
+	else if (mtu.set)
+		output_field("mtu", TINT_NONE, "%" PRId64, mtu.v);
+}
+
+/* Reports the problems of the claim's status that no other check covers. */
+static void check_problems(struct diagnosis *d)
+{
+	static const enum problem_kind kinds[] = {
+		PROBLEM_IMPAIRED, PROBLEM_FILTER, PROBLEM_OUTDATED, PROBLEM_UDP_ANSWERS};
+	const char *note = problem_text(d->row, PROBLEM_INCOMPLETE);
+
+	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
+		if (problem_find(d->row, *kind))
+			blame(d, "problem",
+				"correct that on the node or in the network; netclaim then updates the pod",
+				"%s", problem_text(d->row, *kind));
+	if (note)
+		output_field("note", TINT_NONE, "%s", note);
+}
+
 /* --- a pod -------------------------------------------------------------------------------- */
 
 static void show_diagnosis(struct diagnosis *d, bool is_routed)
@@ -378,6 +423,7 @@ static void show_diagnosis(struct diagnosis *d, bool is_routed)
 		check_filter(d, pool, &d->pool->packets);
 	if (row->config)
 		check_filter(d, "the claim", &row->config->packets);
+	check_mtu(d);
 }
 
 static int inspect_device(struct statctl *s, struct diagnosis *d, struct err *err)
@@ -394,12 +440,23 @@ static int inspect_device(struct statctl *s, struct diagnosis *d, struct err *er
 	return d->is_checked ? 0 : err_wrap(err, "checking device %s", d->row->device_name);
 }
 
+/* It is no fault: pods can have a subnet of their own on the node's LAN, or be in another VLAN of a bridge. */
+static void show_other_subnet(const struct diagnosis *d)
+{
+	if (d->found.other_subnet && !d->found.router_answers.v && !d->found.is_bridged.v)
+		output_line(TINT_NONE,
+			"The node has the subnet %s on the parent of %s, but the pod's address is in another subnet. If the pod should reach the hosts of that LAN, correct the network's subnet and delete the pod.",
+			d->found.other_subnet, d->row->pod_if_name);
+}
+
 static int show_causes(const struct diagnosis *all, size_t n)
 {
 	bool has_unchecked_filter = false;
 	int status = 0;
 
 	output_blank();
+	ARRAY_FOR_EACH (const struct diagnosis, d, all, n)
+		show_other_subnet(d);
 	ARRAY_FOR_EACH (const struct diagnosis, d, all, n) {
 		has_unchecked_filter |= d->has_unchecked_filter;
 		if (!d->cause)
@@ -456,8 +513,10 @@ static int diagnose_rows(struct statctl *s, const char *name, const struct diagn
 		return err_set(err, ERR_NOT_FOUND,
 			"no pod, command or claim named %.64s has a device on this node; 'explain %.64s' shows whether it waits for one",
 			name, name);
-	for (size_t i = 0; status == 0 && i < n; i++)
+	for (size_t i = 0; status == 0 && i < n; i++) {
 		show_diagnosis(&all[i], is_routed);
+		check_problems(&all[i]);
+	}
 	if (status == 0)
 		status = show_causes(all, n);
 	for (size_t i = 0; i < n; i++) {

@@ -244,6 +244,45 @@ static bool is_bridged(struct nl *pod, const struct link_info *link)
 	       str_equal(master.kind, "bridge");
 }
 
+/* Returns the index of the node's interface that is on the same LAN as the link; 0: there is none. */
+static int lan_of(struct nl *host, const struct link_info *link)
+{
+	cleanup_link_info struct link_info port = {0};
+	struct err gone;
+
+	if (str_equal(link->kind, "macvlan") || str_equal(link->kind, "ipvlan"))
+		return (int)link->far_lower;
+	if (!str_equal(link->kind, "veth") || !link->far_lower ||
+		nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) < 0)
+		return 0;
+	return (int)port.master;
+}
+
+/* Returns a subnet that the node has on this interface, if none of the addresses is in any such subnet.
+ * Only subnets of the addresses' families count. */
+static char *find_other_subnet(
+	const struct node_net *node, int ifindex, const struct strlist *addresses)
+{
+	struct ip_prefix other = {0};
+
+	LIST_FOR_EACH (const struct own_address, own, &node->own) {
+		const struct ip_prefix subnet = ip_span_first_subnet(own->subnet);
+
+		if (own->ifindex != ifindex || !own_address_has_subnet(own) ||
+			ip_prefix_is_link_local(&subnet))
+			continue;
+		for (size_t i = 0; i < addresses->n; i++) {
+			const struct ip_prefix address = ip_prefix_from(addresses->v[i]);
+
+			if (ip_prefix_has(&subnet, &address))
+				return NULL;
+			if (!other.bits && address.bits == subnet.bits)
+				other = subnet;
+		}
+	}
+	return other.bits ? xstrdup(ip_prefix_text(&other).s) : NULL;
+}
+
 /* Examines the node's end of a pod's veth. */
 static enum port_block port_block_of(struct nl *host, const struct link_info *link)
 {
@@ -272,6 +311,8 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		(r->destination && look_up_destination(k, &link, ret, err) < 0))
 		return -1;
 	link_address_texts(&addresses, &ret->addresses);
+	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
+	ret->other_subnet = find_other_subnet(k->node, lan_of(k->host, &link), &ret->addresses);
 	if (is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
 	if (block == PORT_BLOCKED_BY_STP)

@@ -516,9 +516,10 @@ struct device_inspect {
 };
 struct link_findings {
 	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked;
+	struct rec_int mtu;
 	struct strlist addresses;
 	struct strmap rivals;
-	char *router, *router_mac;
+	char *other_subnet, *router, *router_mac;
 	struct rec_bool router_answers, router_answers_node;
 	/* of the destination */
 	char *route_link, *route_gateway;

@@ -74,6 +74,18 @@ def test_diagnose_does_not_wait_for_a_dead_node(plugin):
     assert (status, asked) == (1, []) and "node b does not report" in said
 
 
+@pytest.mark.usefixtures("plugin")
+def test_node_that_does_not_answer_is_named(tmp_path):
+    """The stub answers when its input ends. The timer runs out at once."""
+    (tmp_path / "sleep").symlink_to("/bin/true")
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "NODES": json.dumps({"b": 0})}
+    argv = ["timeout", "20", ROOT / "k8s/kubectl-netclaim", "diagnose", "default/on-b"]
+    pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+    with subprocess.Popen(argv, env=environment, text=True, **pipes) as process:
+        assert "Node b has not answered" in process.stderr.readline()
+        assert process.communicate() == ("pod-b\n", "") and process.returncode == 0
+
+
 def test_option_without_value(plugin):
     assert plugin({"a": 0}, "--context") == (2, [], "kubectl-netclaim: --context needs a value\n")
 

@@ -9,7 +9,7 @@ import pytest
 import mprpc
 from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, pod_named
 from procs import BUILD, STATD_USER, wait_for
-from world import HOST, NODE, OUTSIDE, PEER, ROUTER, UPLINK, World, configure, reaches
+from world import HOST, LAN_SUBNETS, NODE, OUTSIDE, PEER, ROUTER, UPLINK, World, configure, reaches
 
 pytestmark = pytest.mark.needs_root
 
@@ -117,6 +117,36 @@ def test_vlan_without_a_dhcp_server(node):
 def test_wrong_gateway(node):
     with web(node, ON_WIRE | {"gateway": "10.8.0.254"}):
         assert "the router 10.8.0.254 does not answer" in cause(node)
+
+
+def test_wrong_subnet(node):
+    """It is no fault, because the pods can have a subnet of their own on the node's LAN."""
+    with web(node, {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}):
+        for peer in [], ["to", ROUTER[0]]:
+            assert f"has the subnet {LAN_SUBNETS[0]}" in node.statctl("diagnose", "web", *peer)
+            assert cause(node, *peer) is None
+
+
+@pytest.mark.parametrize("network", [NETWORK, ON_WIRE], ids=["node's subnet", "node has none"])
+def test_right_subnet(node, network):
+    with web(node, network):
+        assert "subnet" not in node.statctl("diagnose", "web")
+
+
+def test_mtu_that_fell_while_the_manager_was_down(node, world):
+    with web(node, NETWORK):
+        node.kill("dmgr-macvlan")
+        configure(world.node, f"link set {UPLINK} mtu 1300", f"link set {UPLINK} mtu 1500")
+        node.restart("dmgr-macvlan")
+        assert "has the MTU 1300 instead of 1500" in cause(node)
+
+
+def test_problem_that_no_check_covers(node, world):
+    with web(node, NETWORK | {"parameters": {"interface": {"mtu": 1400}}}):
+        assert cause(node) is None and "1400" in node.statctl("diagnose", "web")
+        world.node.ip(f"link set {UPLINK} mtu 1300")
+        wait_for(lambda: kinds(node) == ["outdated"])
+        assert "1400 is more than the 1300 of its parent" in cause(node)
 
 
 def test_address_that_another_host_has(node, world):

@@ -84,6 +84,22 @@ def test_diagnose_from_the_desk(cluster):
     assert "by eth0, and not by this" in plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
 
 
+def test_diagnose_checks_the_filter_of_the_other_pod(cluster, upgrade):
+    name, other = cluster.pods_of("peer")
+    own, closed = cluster.address_of(name), DNS["address"].partition("/")[0]
+    shown = plugin(cluster, f"diagnose {name} from {cluster.address_of(other)}:80")
+    assert f"is the pod default/{other}" in shown and shown.count("No fault was found.") == 2
+    upgrade(DNS | {"ingress": [{"ports": [{"port": 53}]}]})
+    create_pod(cluster, "closed", "dns")
+    lan_pods.wait_running(cluster, "closed")
+    wait_plugin(
+        cluster,
+        f"diagnose {name} to {closed}:80",
+        f"Likely cause: netclaim's filter drops connections from {own} to TCP port 80",
+    )
+    assert "Likely cause" not in plugin(cluster, f"diagnose {name} {closed}:53")
+
+
 def test_lease_of_a_pod_whose_network_is_deleted(cluster, upgrade):
     """The chart removes ipam-dhcp with the network, and the pod keeps its address."""
     argv = ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--port=0", "--interface=br0"]
