@@ -260,7 +260,8 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 	s->if_name = NULL;
 	if (!p->is_up)
 		device_add_fault(device, FAULT_NO_CARRIER,
-			"parent %s is down: ip link set %s up", p->name, p->name);
+			"parent %s is down: run 'ip link set %s up' on the node", p->name,
+			p->name);
 	else if (p->carrier.is_bad &&
 		 s->type.v != CHILD_BRIDGE) /* the first port gives it one */
 		device_add_fault(device, FAULT_NO_CARRIER, "parent %s has no carrier", p->name);

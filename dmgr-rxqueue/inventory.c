@@ -124,7 +124,8 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 		return -1;
 	look_at_port(r, &link, ret_port);
 	if (!link.up)
-		return err_set(err, ERR_UNAVAILABLE, "is down: ip link set %s up", link.name);
+		return err_set(err, ERR_UNAVAILABLE,
+			"is down: run 'ip link set %s up' on the node", link.name);
 	if (queues_list(&r->queues, link.ifindex, &queues, err) < 0) {
 		ret_port->is_withheld = r->queues.family;
 		return -1;

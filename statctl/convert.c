@@ -126,7 +126,7 @@ static int summarize(const struct converter *all)
 		return EXIT_FAILURE;
 	}
 	cli_print_error(
-		"statctl: definitions: %zu complete, %zu incomplete, %zu failed. CONVERSION in statctl(1) lists what differs for all pods",
+		"statctl: definitions: %zu complete, %zu incomplete, %zu failed. For the differences from Multus that apply to every network, see CONVERSION in statctl(1)",
 		counts[REMARK_NOTE], counts[REMARK_INCOMPLETE], counts[REMARK_ERROR]);
 	if (all->policies.n + policies[REMARK_ERROR] > 0)
 		cli_print_error("statctl: policies: %zu complete, %zu incomplete, %zu invalid",

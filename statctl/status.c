@@ -88,13 +88,23 @@ static enum tint cell_since(const void *row, const void *ctx, struct buf *out)
 	return TINT_NONE;
 }
 
+/* The kernel gives statd the PID 0 for a process in another PID namespace, such as a sidecar. */
+static enum tint cell_pid(const void *row, const void *ctx UNUSED, struct buf *out)
+{
+	const struct status_peer *p = row;
+
+	if (p->pid.v > 0)
+		buf_printf(out, "%d", (int)p->pid.v);
+	return TINT_NONE;
+}
+
 static void show_peers(const struct status_result *r, int64_t now)
 {
 	static const struct output_column columns[] = {
 		{.heading = "PROCESS", COLUMN_TEXT(struct status_peer, role)},
 		{.heading = "STATE", .cell = cell_state},
 		{.heading = "SINCE", .cell = cell_since},
-		{.heading = "PID", COLUMN_INT(struct status_peer, pid)},
+		{.heading = "PID", .cell = cell_pid},
 		{.heading = "UID", COLUMN_INT(struct status_peer, uid)},
 		{.heading = "PENDING", COLUMN_INT(struct status_peer, pending)},
 		{.heading = "DETAIL", COLUMN_TEXT(struct status_peer, detail), .is_prose = true},

@@ -236,7 +236,7 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");
-	note = xasprintf("device %s has the changed settings of pool %s: %s", row->device_name,
+	note = xasprintf("device %s of pool %s has new values for: %s", row->device_name,
 		row->logical_pool, list);
 	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,

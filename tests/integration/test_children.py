@@ -234,7 +234,7 @@ def test_parent_comes_fails_and_goes(node):
     node.wait_note("parent late: the node has no interface of this name")
     world.cable("late")
     wait_for(lambda: "late-0" in node.devices(), 10, "the device")
-    assert faults(node, "late-0") == ["parent late is down: ip link set late up"]
+    assert faults(node, "late-0") == ["parent late is down: run 'ip link set late up' on the node"]
     world.node.ip("link set late up")
     wait_for(lambda: not faults(node, "late-0"), 30, "the end of the fault")
     world.peer.ip("link set far-late down")

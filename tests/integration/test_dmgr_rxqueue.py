@@ -182,7 +182,7 @@ def test_interface_that_is_not_there_yet_or_down(procs, rundir, host):
     node = RxQueueNode(procs, rundir, host, [{"ifName": name} for name in ("nic0", "nic1", "nic2")])
     assert list(node.devices()) == ["nic2"]
     down, missing = node.notes()
-    assert down == "RX queue interface nic0: is down: ip link set nic0 up"
+    assert down == "RX queue interface nic0: is down: run 'ip link set nic0 up' on the node"
     assert missing.startswith("RX queue interface nic1: ")
     host.ip("link", "set", "nic0", "up")
     wait_for(lambda: list(node.devices()) == ["nic0", "nic2"], what="the interface that is up")

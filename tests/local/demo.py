@@ -87,6 +87,8 @@ def stay(cluster: LocalCluster, done: int) -> None:
     in_lan = f"nsenter --net=/proc/{os.getpid()}/ns/net"
     deploy = f"make deploy REGISTRY={local_cluster.REGISTRY} SKOPEO_ARGS=--dest-tls-verify=false"
     say(f"To be a host of its LAN:  {in_lan} ping 192.168.1.200")
+    for node in local_cluster.NODES:
+        say(f"To enter {node}:   nsenter --target={cluster.init_of(node)} --all bash")
     say(f"To install a new build:   {in_lan} {deploy}")
     say(f"To end it:                kill {os.getpid()}")
     os.setsid()
