@@ -4,8 +4,8 @@
  * the pod, or would accept at the cost of other children: the mode of ipvlan is one for all children of a parent
  * (ipvlan_set_port_mode(), drivers/net/ipvlan/ipvlan_main.c). siblings.h checks that, and node_links.h the node's own links.
  *
- * The list of prepared children is made anew from statd's records after each connection. Only the events
- * that the kernel no longer shows are taken over from the former list.
+ * The list of prepared children is made anew from statd's records after each connection. A new entry takes
+ * over what the former entry had recorded about its parent's past, such as an MTU that fell and rose again.
  */
 #include <errno.h>
 #include <inttypes.h>

@@ -18,6 +18,7 @@
 #include "common/base/siphash.h"
 #include "common/netdev/nl_child.h"
 #include "common/netdev/nl_filter.h"
+#include "dmgr-macvlan/own_link.h"
 
 #define GROUP_HOST_LINKS 0x6e636c68 /* "nclh" */
 
@@ -110,6 +111,8 @@ int host_link_open(struct nl *host, const struct link_info *parent, bool renews_
 	if (host_link_get(host, parent->ifindex, ret, err) < 0 &&
 		(err->kind != ERR_NOT_FOUND || create_host_link(host, parent, err) < 0 ||
 			host_link_get(host, parent->ifindex, ret, err) < 0))
+		return -1;
+	if (own_link_raise_mtu(host, parent, ret, err) < 0)
 		return -1;
 	if (!ret->up || !(ret->flags & IFF_NOARP))
 		return complete_host_link(host, ret, err);

@@ -71,8 +71,8 @@ struct child {
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
 	int64_t parent_mtu; /* the parent's MTU when macvlan_view() last read it */
 	int64_t fitted_mtu; /* the parent's MTU when the child's MTU was last set; 0: unknown */
-	/* The lowest MTU that the parent has had since then; 0: it has not fallen. The kernel lowers the
-	 * child's MTU with the parent's, but does not raise it again. */
+	/* The lowest MTU that the parent has had since the child's MTU was last set; 0: it has not fallen.
+	 * The kernel lowers the child's MTU with the parent's, but does not raise it again. */
 	int64_t lowered_mtu;
 	bool lost_ipv6; /* the parent's MTU was too small for IPv6, so the kernel removed it from the child */
 	bool waits_for_parent; /* to exist and be up */

@@ -20,6 +20,7 @@
 #include "common/netdev/nl_child.h"
 #include "common/netdev/nl_filter.h"
 #include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/own_link.h"
 
 #define GROUP_VLAN_LINKS 0x6e636c76 /* "nclv" */
 
@@ -128,11 +129,10 @@ static int set_filter(struct nl *host, int ifindex, enum child_type type, struct
 
 /* NOARP is set last, and shows that the settings before it are made. The link goes down and up with its parent. */
 static int complete_vlan_link(struct nl *host, const struct link_info *parent,
-	const struct link_info *link, enum child_type type, struct err *err)
+	struct link_info *link, enum child_type type, struct err *err)
 {
-	const uint32_t mtu = parent->numbers[LINK_MTU];
-
-	if (set_filter(host, link->ifindex, type, err) < 0)
+	if (set_filter(host, link->ifindex, type, err) < 0 ||
+		own_link_raise_mtu(host, parent, link, err) < 0)
 		return -1;
 	if (!(link->flags & IFF_NOARP) &&
 		((link->addr_gen_mode >= 0 && nl_link_set_addr_gen_mode(host, link->ifindex,
@@ -140,11 +140,6 @@ static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 			nl_filter_reverse_path(host, link->ifindex, err) < 0 ||
 			nl_link_set_flags(host, link->ifindex,
 				(link->flags & LINK_FLAGS) | IFF_NOARP, err) < 0))
-		return -1;
-	/* ERANGE: the parent needs a part of its MTU for the tag, as one of MACsec does */
-	if (link->numbers[LINK_MTU] < mtu &&
-		nl_link_set_number(host, link->ifindex, LINK_MTU, mtu, err) < 0 &&
-		err->sys != ERANGE)
 		return -1;
 	return link->up || !parent->up ? 0 : nl_link_set_up(host, link->ifindex, true, err);
 }
@@ -180,7 +175,7 @@ static const struct child *find_user(
 	return NULL;
 }
 
-static int tidy_vlan_link(struct macvlan *m, const struct link_info *link, struct err *err)
+static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {0};
 	const struct child *user;
@@ -191,9 +186,9 @@ static int tidy_vlan_link(struct macvlan *m, const struct link_info *link, struc
 	user = find_user(m, &parent, link);
 	if (!user)
 		return nl_link_del(&m->host.nl, link->ifindex, err);
-	return link->up || !parent.up
-		       ? 0
-		       : complete_vlan_link(&m->host.nl, &parent, link, user->type, err);
+	if (!parent.up || (link->up && link->numbers[LINK_MTU] >= parent.numbers[LINK_MTU]))
+		return 0;
+	return complete_vlan_link(&m->host.nl, &parent, link, user->type, err);
 }
 
 /* Its children in pods go with a link, so none is deleted before statd has named them. */
@@ -203,7 +198,7 @@ int vlan_links_tidy(struct macvlan *m, struct err *err)
 
 	if (m->is_restored && nl_link_list_kind(&m->host.nl, "vlan", &links, err) < 0)
 		return -1;
-	LIST_FOR_EACH (const struct link_info, link, &links)
+	LIST_FOR_EACH (struct link_info, link, &links)
 		if (vlan_link_is_own(link) && tidy_vlan_link(m, link, err) < 0 &&
 			err->kind != ERR_NOT_FOUND)
 			return err_wrap(err, "VLAN interface %s", link->name);

@@ -301,7 +301,7 @@ enforced.
 
 The kernel passes no frames between a macvlan and its parent. With _hostAccess_, dmgr-macvlan gives
 the node its own macvlan on the parent. The name of this _host macvlan_ is _nchost_ followed by the
-parent's interface index in hexadecimal.
+parent's interface index in hexadecimal. Its MTU follows the MTU of the parent.
 
 For each IP address of a child in a pod, the node gets a route through the host macvlan.
 *ip route show proto 110* lists these routes. The source address of a route is the oldest address

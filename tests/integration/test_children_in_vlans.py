@@ -68,6 +68,18 @@ def test_pods_share_a_vlan(node, world, kind):
     wait_for(lambda: not vlan_links(world), 10, "the end of the VLAN interface")
 
 
+@pytest.mark.parametrize("mtus", [[9000], [1000, 1500]], ids=str)
+def test_running_pod_follows_the_parents_mtu(node, world, mtus):
+    """Below 1280 the kernel forgets that the VLAN interface must get no IPv6 address."""
+    node.start_groups({"vlan": 7})
+    with node.use("net-0", at(2)) as use:
+        (name,) = vlan_links(world)
+        configure(world.node, *(f"link set {PARENT} mtu {mtu}" for mtu in mtus))
+        wait_for(lambda: link_in(use.pod)["mtu"] == mtus[-1], 5, "the parent's MTU")
+        wait_reached(node, use)
+        assert "inet" not in world.node.ip(f"address show dev {name}")
+
+
 def test_interface_outlasts_its_entry_and_ends_with_its_child(node, world):
     node.start_groups({"vlan": 7})
     with node.use("net-0", at(2)) as use:

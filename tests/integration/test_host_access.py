@@ -277,6 +277,23 @@ def test_restarts_and_changes_of_the_configuration(node):
         use.attach()
 
 
+@pytest.mark.parametrize("mtus", [[9000], [1400, 1500], [1000, 1500]], ids=str)
+def test_hosts_macvlan_follows_the_parents_mtu(node, mtus):
+    """Below 1280 the kernel removes IPv6 from the parent and from each macvlan on it."""
+    host = node.world.node
+    node.start(ON)
+    with node.use(0, at()) as use:
+        (name,) = host_links(node)
+        configure(host, *(f"link set {PARENT} mtu {mtu}" for mtu in mtus))
+        wait_for(lambda: link_in(host, name)["mtu"] == mtus[-1], 5, "the parent's MTU")
+        host.ip(f"address replace {OWN[1]}/64 dev {PARENT} nodad")
+        wait_routed(node, *POD)
+        wait_for(lambda: OWN[1] in use.pod.ip("neighbor show nud permanent"), 10, "the neighbor")
+        check_reached(node, use)
+        assert "inet" not in host.ip(f"address show dev {name}")
+        wait_for(lambda: not any(row.get("Problems") for row in node.rows()), 10, node.rows)
+
+
 @pytest.mark.slow
 def test_changes_on_the_host_are_followed(node):
     host = node.world.node
