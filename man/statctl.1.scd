@@ -131,8 +131,9 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	whether the MTU is lower than netclaim has set it. It repeats the other problems of the
 	claim's status. The last lines of the output name the likely cause and the remedy.
 
-	If no router answers, and the node has only other subnets on the interface's parent, the
-	command names one of them. This is not counted as a fault.
+	If no router answers, the command also says whether the node has only other subnets on
+	the interface's parent, and whether a bridge has no working port except those of pods.
+	Neither is counted as a fault.
 
 	With an _ADDRESS_, the command also checks the route and netclaim's packet filter for
 	one connection. It sends no packet to that address. With *to*, the default, the pod

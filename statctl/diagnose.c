@@ -4,7 +4,9 @@
  * of a lower layer explains those above it, so the first one of a device is named as its likely cause.
  */
 #include <inttypes.h>
+#include <linux/ipv6.h>
 #include <stdarg.h>
+#include <string.h>
 
 #include "common/record/json_member.h"
 #include "statctl/commands.h"
@@ -20,7 +22,6 @@ struct diagnosis {
 	const struct diagnosed_peer *peer;
 	struct link_findings found;
 	bool is_checked; /* found is set */
-	bool has_unchecked_filter;
 	char *cause;
 	const char *cure;
 };
@@ -75,6 +76,20 @@ static bool check_link(struct diagnosis *d)
 	return !d->cause;
 }
 
+/* Returns the MTU that netclaim has given the link; 0: it is unknown. */
+static int64_t given_mtu(const struct alloc_row *row)
+{
+	const struct rec_int wanted = config_interface(row->config)->mtu;
+	const struct learnt *learnt = row->config ? row->config->learnt : NULL;
+	const int64_t of_parent = row->view ? row->view->mtu.v : 0;
+
+	if (config_is_member(row->config) || problem_find(row, PROBLEM_OUTDATED))
+		return 0;
+	if (wanted.set)
+		return wanted.v;
+	return learnt && learnt->mtu.set ? MIN(learnt->mtu.v, of_parent) : of_parent;
+}
+
 static void check_guests(struct diagnosis *d)
 {
 	if (d->row->filter && alloc_row_is_on_bridge(d->row))
@@ -124,6 +139,12 @@ static void check_addresses(struct diagnosis *d)
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
 		const struct ip_prefix address = ip_prefix_from(option->address);
 
+		/* A small MTU makes the kernel remove IPv6 addresses. A later check names that cause. */
+		if (ip_prefix_is_v6(&address) && d->found.mtu.set &&
+			d->found.mtu.v < IPV6_MIN_MTU &&
+			(problem_find(d->row, PROBLEM_IMPAIRED) ||
+				d->found.mtu.v < given_mtu(d->row)))
+			continue;
 		if (!option->peer && !option->valid_lifetime.set &&
 			!config_withholds(d->row->config, option->address) &&
 			!strlist_has(&d->found.addresses, ip_prefix_text(&address).s))
@@ -179,7 +200,7 @@ static void check_router(struct diagnosis *d)
 			f->router);
 	else
 		blame(d, "router",
-			"check the network's gateway and parent, and the router itself",
+			"check the network's gateway, the router itself, and that the network uses the right adapter of the node (its parent)",
 			"the router %s %s", f->router,
 			f->router_answers_node.set ? "answers neither the pod nor the node"
 						   : "does not answer");
@@ -229,10 +250,16 @@ static void blame_family(struct diagnosis *d)
 static void check_way_back(struct diagnosis *d)
 {
 	const struct ip_text address = ip_address_text(&d->peer->address);
+	const char *note = problem_text(d->row, PROBLEM_INCOMPLETE);
+	const char *no_access = note ? strstr(note, "hostAccess: ") : NULL;
 	const struct link_findings *f = &d->found;
 
 	if (!has_family(d))
 		blame_family(d);
+	else if ((f->is_node.v || f->is_local_pod.v) && no_access)
+		blame(d, "route",
+			"give the node an address in the pod's subnet on the parent, or call the pod's cluster address",
+			"the node has no route to the pod: %s", no_access);
 	else if ((f->is_node.v || f->is_local_pod.v) && is_hidden_from_node(d))
 		blame(d, "route",
 			"set hostAccess: true in a macvlan network, or call the pod's cluster address",
@@ -263,6 +290,7 @@ static void show_other_way(const struct diagnosis *d, bool by_other)
 {
 	const struct link_findings *f = &d->found;
 	const struct ip_text address = ip_address_text(&d->peer->address);
+	const struct ip_prefix of_node = ip_prefix_from(f->other_subnet);
 
 	if (str_equal(f->route_link, "lo")) {
 		output_field("route", TINT_NONE, "%s is the pod's own address", address.s);
@@ -275,6 +303,9 @@ static void show_other_way(const struct diagnosis *d, bool by_other)
 	if (is_multicast(&d->peer->address))
 		output_field(
 			"", TINT_NONE, "a program must choose the interface for its multicast");
+	else if (of_node.bits && ip_prefix_has(&of_node, &d->peer->address))
+		output_field("", TINT_NONE,
+			"that host is on the parent's LAN, but not in the pod's subnet");
 	else if (is_in_subnet(d))
 		output_field("", TINT_NONE,
 			"that is right for an address of the cluster, as of a load balancer, and with sourceRoutingOnly");
@@ -322,7 +353,6 @@ static void check_filter(
 		blame(d, "filter", "add rules to its ingress or egress",
 			"netclaim's filter of %s allows no connection at all", owner);
 	} else if (!peer->address.bits) {
-		d->has_unchecked_filter = true;
 		output_field("filter", TINT_NONE,
 			"%s has a filter; to check it, add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'",
 			owner);
@@ -335,28 +365,14 @@ static void check_filter(
 					   : " on at least one port; name a port to check it");
 		else
 			blame(d, "filter",
-				peer->is_client ? "add a rule to that ingress"
-						: "add a rule to that egress",
+				peer->is_client ? "allow this address and port in that ingress"
+						: "allow this address and port in that egress",
 				"netclaim's filter drops connections %s: no rule in %s of %s allows them",
 				connection, list, owner);
 	}
 }
 
 /* --- settings ----------------------------------------------------------------------------- */
-
-/* Returns the MTU that netclaim has given the link; 0: it is unknown. */
-static int64_t given_mtu(const struct alloc_row *row)
-{
-	const struct rec_int wanted = config_interface(row->config)->mtu;
-	const struct learnt *learnt = row->config ? row->config->learnt : NULL;
-	const int64_t of_parent = row->view ? row->view->mtu.v : 0;
-
-	if (config_is_member(row->config) || problem_find(row, PROBLEM_OUTDATED))
-		return 0;
-	if (wanted.set)
-		return wanted.v;
-	return learnt && learnt->mtu.set ? MIN(learnt->mtu.v, of_parent) : of_parent;
-}
 
 static void check_mtu(struct diagnosis *d)
 {
@@ -381,7 +397,7 @@ static void check_problems(struct diagnosis *d)
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			blame(d, "problem",
-				"correct that on the node or in the network; netclaim then updates the pod",
+				"remove the cause that is named above; netclaim then updates the pod by itself",
 				"%s", problem_text(d->row, *kind));
 	if (note)
 		output_field("note", TINT_NONE, "%s", note);
@@ -440,25 +456,27 @@ static int inspect_device(struct statctl *s, struct diagnosis *d, struct err *er
 	return d->is_checked ? 0 : err_wrap(err, "checking device %s", d->row->device_name);
 }
 
-/* It is no fault: pods can have a subnet of their own on the node's LAN, or be in another VLAN of a bridge. */
-static void show_other_subnet(const struct diagnosis *d)
+/* Names what is often a mistake, but may be meant: a network can be private to its pods or to its node. */
+static void show_doubts(const struct diagnosis *d)
 {
 	if (d->found.other_subnet && !d->found.router_answers.v && !d->found.is_bridged.v)
 		output_line(TINT_NONE,
 			"The node has the subnet %s on the parent of %s, but the pod's address is in another subnet. If the pod should reach the hosts of that LAN, correct the network's subnet and delete the pod.",
 			d->found.other_subnet, d->row->pod_if_name);
+	if (d->found.lacks_uplink.v)
+		output_line(TINT_NONE,
+			"The node's bridge has no working port except those of pods, so %s reaches only this node and its pods. If it should reach other hosts, check that the node's adapter is a port of the bridge, and has a carrier.",
+			d->row->pod_if_name);
 }
 
 static int show_causes(const struct diagnosis *all, size_t n)
 {
-	bool has_unchecked_filter = false;
 	int status = 0;
 
 	output_blank();
 	ARRAY_FOR_EACH (const struct diagnosis, d, all, n)
-		show_other_subnet(d);
+		show_doubts(d);
 	ARRAY_FOR_EACH (const struct diagnosis, d, all, n) {
-		has_unchecked_filter |= d->has_unchecked_filter;
 		if (!d->cause)
 			continue;
 		output_line(TINT_BAD, "Likely cause%s%s: %s.", n > 1 ? " for " : "",
@@ -466,9 +484,9 @@ static int show_causes(const struct diagnosis *all, size_t n)
 		output_line(TINT_NONE, "Cure: %s.", d->cure);
 		status = EXIT_DEGRADED;
 	}
-	if (status == 0 && has_unchecked_filter)
+	if (status == 0 && !all->peer->address.bits)
 		output_line(TINT_NONE,
-			"The packet filter was not checked: add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'.");
+			"Routes and packet filters were not checked: add 'to ADDRESS:PORT' or 'from ADDRESS:PORT'.");
 	if (status == 0)
 		output_line(TINT_GOOD, "No fault was found.");
 	return status;

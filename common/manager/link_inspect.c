@@ -244,22 +244,8 @@ static bool is_bridged(struct nl *pod, const struct link_info *link)
 	       str_equal(master.kind, "bridge");
 }
 
-/* Returns the index of the node's interface that is on the same LAN as the link; 0: there is none. */
-static int lan_of(struct nl *host, const struct link_info *link)
-{
-	cleanup_link_info struct link_info port = {0};
-	struct err gone;
-
-	if (str_equal(link->kind, "macvlan") || str_equal(link->kind, "ipvlan"))
-		return (int)link->far_lower;
-	if (!str_equal(link->kind, "veth") || !link->far_lower ||
-		nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) < 0)
-		return 0;
-	return (int)port.master;
-}
-
-/* Returns a subnet that the node has on this interface, if none of the addresses is in any such subnet.
- * Only subnets of the addresses' families count. */
+/* Compares the pod's addresses with the subnets that the node has on this interface. Returns NULL if
+ * an address is in one of them. Otherwise returns the first subnet of an IP family that the pod has. */
 static char *find_other_subnet(
 	const struct node_net *node, int ifindex, const struct strlist *addresses)
 {
@@ -283,39 +269,62 @@ static char *find_other_subnet(
 	return other.bits ? xstrdup(ip_prefix_text(&other).s) : NULL;
 }
 
-/* Examines the node's end of a pod's veth. */
-static enum port_block port_block_of(struct nl *host, const struct link_info *link)
+/* Reads the node's end of a pod's veth. *ret stays zeroed for other links. */
+static void read_port(struct nl *host, const struct link_info *link, struct link_info *ret)
 {
-	cleanup_link_info struct link_info port = {0};
 	struct err gone;
 
-	if (!str_equal(link->kind, "veth") || !link->far_lower ||
-		nl_link_get_by_index(host, (int)link->far_lower, &port, &gone) < 0)
-		return PORT_NOT_BLOCKED;
-	return port.port_block;
+	if (str_equal(link->kind, "veth") && link->far_lower)
+		(void)nl_link_get_by_index(host, (int)link->far_lower, ret, &gone);
+}
+
+/* Returns the index of the node's interface that is on the same LAN as the link; 0: there is none. */
+static int lan_of(const struct link_info *link, const struct link_info *port)
+{
+	const bool is_child =
+		str_equal(link->kind, "macvlan") || str_equal(link->kind, "ipvlan");
+
+	return (int)(is_child ? link->far_lower : port->master);
+}
+
+/* The ports of all pods have the same MAC address, so a port with another address leads elsewhere. */
+static bool is_uplink_beside(const void *ctx, const struct link_info *link)
+{
+	const struct link_info *port = ctx;
+
+	return link->master == port->master && link->flags & LINK_CARRIER &&
+	       strcmp(link->mac, port->mac) != 0;
+}
+
+static bool lacks_uplink(struct nl *host, const struct link_info *port)
+{
+	cleanup_link_info struct link_info uplink = {0};
+	struct err err;
+
+	return port->master && nl_link_find(host, is_uplink_beside, port, &uplink, &err) < 0 &&
+	       err.kind == ERR_NOT_FOUND;
 }
 
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
 	cleanup_address_list struct address_list addresses = {0};
-	cleanup_link_info struct link_info link = {0};
-	enum port_block block;
+	cleanup_link_info struct link_info link = {0}, port = {0};
 
 	if (read_inspected_link(k, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
 	ret->is_up = known(link.up);
-	block = port_block_of(k->host, &link);
-	ret->has_carrier = known(link.flags & LINK_CARRIER && block != PORT_DISABLED);
+	read_port(k->host, &link, &port);
+	ret->has_carrier = known(link.flags & LINK_CARRIER && port.port_block != PORT_DISABLED);
 	if (nl_address_list_all(k->pod, link.ifindex, &addresses, err) < 0 ||
 		(r->destination && look_up_destination(k, &link, ret, err) < 0))
 		return -1;
 	link_address_texts(&addresses, &ret->addresses);
 	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
-	ret->other_subnet = find_other_subnet(k->node, lan_of(k->host, &link), &ret->addresses);
+	ret->other_subnet = find_other_subnet(k->node, lan_of(&link, &port), &ret->addresses);
 	if (is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
-	if (block == PORT_BLOCKED_BY_STP)
+	if (port.port_block == PORT_BLOCKED_BY_STP)
 		ret->is_stp_blocked = known(true);
 	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
 		link.flags & IFF_NOARP || !r->allocation->config)
@@ -326,5 +335,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 			       : 0;
 	if (ask_router(k, &link, ret, err) < 0)
 		return -1;
+	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))
+		ret->lacks_uplink = known(true);
 	return r->asks_rivals.v ? ask_for_rivals(k, &link, ret, err) : 0;
 }

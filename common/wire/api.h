@@ -515,7 +515,7 @@ struct device_inspect {
 	const char *destination;
 };
 struct link_findings {
-	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked;
+	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked, lacks_uplink;
 	struct rec_int mtu;
 	struct strlist addresses;
 	struct strmap rivals;

@@ -355,6 +355,15 @@ def test_port_without_its_bridge_is_no_way_into_the_node(node):
         wait_reaches(node.world.peer, FIRST)
 
 
+@pytest.mark.parametrize("change", ["nomaster", "down"])
+def test_diagnose_finds_a_bridge_without_uplink(node, change):
+    node.start_networks(BARE | {"subnet": "10.7.0.0/24"})
+    with Use(node, "lan-0", None), Use(node, "lan-1", None):
+        assert "reaches only this node" not in node.statctl("diagnose", "lan-0")
+        node.host.ip(f"link set {UPLINK} {change}")
+        assert "net1 reaches only this node" in node.statctl("diagnose", "lan-0")
+
+
 def test_diagnose_finds_the_bridge_of_a_removed_network_down(node):
     node.start_networks(PORTS)
     node.host.ip("link add br1 up type bridge")

@@ -16,6 +16,8 @@ with open(sys.argv[0] + ".log", "a") as log:
     print(json.dumps(words), file=log)
 if "exec" in words:
     sys.stdin.read()
+    if "ERROR" in os.environ:
+        sys.exit(os.environ["ERROR"])
     pod = words[words.index("-n") + 2]
     print(pod)
     if status := nodes[pod.removeprefix("pod-")]:
@@ -76,7 +78,7 @@ def test_diagnose_does_not_wait_for_a_dead_node(plugin):
 
 @pytest.mark.usefixtures("plugin")
 def test_node_that_does_not_answer_is_named(tmp_path):
-    """The stub answers when its input ends. The timer runs out at once."""
+    """The stub of kubectl hangs until its input is closed. A stub of sleep ends the 10 s at once."""
     (tmp_path / "sleep").symlink_to("/bin/true")
     environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "NODES": json.dumps({"b": 0})}
     argv = ["timeout", "20", ROOT / "k8s/kubectl-netclaim", "diagnose", "default/on-b"]
@@ -84,6 +86,12 @@ def test_node_that_does_not_answer_is_named(tmp_path):
     with subprocess.Popen(argv, env=environment, text=True, **pipes) as process:
         assert "Node b has not answered" in process.stderr.readline()
         assert process.communicate() == ("pod-b\n", "") and process.returncode == 0
+
+
+def test_statd_that_does_not_run_is_named(plugin):
+    error = 'error: unable to upgrade connection: container not found ("statd")'
+    status, _, said = plugin({"b": 0}, "diagnose", "default/on-b", ERROR=error)
+    assert status == 1 and "statd does not run on node b" in said
 
 
 def test_option_without_value(plugin):

@@ -123,7 +123,9 @@ def test_wrong_subnet(node):
     """It is no fault, because the pods can have a subnet of their own on the node's LAN."""
     with web(node, {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}):
         for peer in [], ["to", ROUTER[0]]:
-            assert f"has the subnet {LAN_SUBNETS[0]}" in node.statctl("diagnose", "web", *peer)
+            shown = node.statctl("diagnose", "web", *peer)
+            assert f"has the subnet {LAN_SUBNETS[0]}" in shown and "add routes" not in shown
+            assert ("add 'to ADDRESS:PORT'" in shown) == (not peer)
             assert cause(node, *peer) is None
 
 
@@ -139,6 +141,19 @@ def test_mtu_that_fell_while_the_manager_was_down(node, world):
         configure(world.node, f"link set {UPLINK} mtu 1300", f"link set {UPLINK} mtu 1500")
         node.restart("dmgr-macvlan")
         assert "has the MTU 1300 instead of 1500" in cause(node)
+
+
+def test_mtu_that_is_too_small_for_ipv6(node, world):
+    with web(node, NETWORK | {"ranges": [{"subnet": "fd00:1::/64"}]}):
+        world.node.ip(f"link set {UPLINK} mtu 1000")
+        wait_for(lambda: kinds(node) == ["impaired"])
+        assert "it has no IPv6, because the MTU of its parent" in cause(node)
+
+
+def test_host_access_that_the_pod_did_not_get(node):
+    with web(node, ON_WIRE | {"hostAccess": True}):
+        assert cause(node) is None
+        assert "parent second has no address in a subnet" in cause(node, "from", NODE[0])
 
 
 def test_problem_that_no_check_covers(node, world):
