@@ -47,7 +47,7 @@ static void take_over_events(const struct macvlan *m, struct child *c)
 	c->lowered_mtu = former->lowered_mtu;
 	c->lost_ipv6 = former->lost_ipv6;
 	c->was_down = former->was_down;
-	c->had_route = former->had_route;
+	c->routed_families = former->routed_families;
 }
 
 static void keep(struct macvlan *m, const struct manager_device *d)

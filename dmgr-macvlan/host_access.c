@@ -105,6 +105,7 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 	const struct host_routes *routes = &a->routes;
 	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
 	cleanup_free uint64_t *sources = xcalloc(m->children.n + 1, sizeof(*sources));
+	cleanup_free unsigned *families = xcalloc(m->children.n + 1, sizeof(*families));
 
 	for (size_t i = 0; i < routes->n; i++) {
 		const size_t at = (size_t)(routes->v[i].child - m->children.v);
@@ -112,20 +113,23 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 		if (!routes->v[i].refusal)
 			sources[at] += of_mac ^ siphash_stable(&routes->v[i].source,
 							sizeof(struct ip_prefix));
+		families[at] |= 1u << ip_prefix_is_v6(&routes->v[i].address);
 		if (routes->v[i].refusal || !refusals[at])
 			refusals[at] = routes->v[i].refusal ? routes->v[i].refusal : "";
 	}
 	for (size_t i = 0; i < m->children.n; i++) {
 		struct child *c = &m->children.v[i];
-		const char *why =
-			refusals[i]
-				? refusals[i]
-				: "its parent has no address in that subnet, or another pod has the route";
+		const char *why = refusals[i];
 
 		if (!has_access_on(m, c, parent))
 			continue;
-		c->had_route = c->place == PLACE_POD && (c->had_route || !*why);
-		if (!c->had_route || !*why)
+		if (!why || (!*why && c->routed_families & ~families[i]))
+			why = "its parent has lost its address in a subnet of the pod, or another pod has the route";
+		if (c->place != PLACE_POD)
+			c->routed_families = 0;
+		else if (!*why)
+			c->routed_families = families[i];
+		if (!c->routed_families || !*why)
 			why = NULL;
 		if (c->place == PLACE_POD &&
 			(why != c->lost_route ||
@@ -224,7 +228,8 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 		child->attach_number = ++m->n_attaches;
 	child->place = PLACE_POD;
 	host_access_take_addresses(child, config);
-	child->had_route &= !config_withholds_lease(config);
+	if (config_withholds_lease(config))
+		child->routed_families = 0;
 	/* the route to a withheld address must go, because another host may have that address */
 	if (!child->has_access ||
 		(!child->addresses.n && !child->has_eui64 && !config_withholds_lease(config)))

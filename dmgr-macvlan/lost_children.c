@@ -303,7 +303,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 		ret->is_back = (struct rec_bool){true, true};
 	} else if (!ret->impaired) {
 		ret->impaired = xasprintf(
-			"it has no IPv6, because the MTU of its parent %s is less than %d",
+			"the interface has no IPv6, because the MTU of its parent %s is less than %d",
 			c->parent, IPV6_MIN_MTU);
 	}
 }

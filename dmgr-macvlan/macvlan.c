@@ -69,7 +69,7 @@ static int discover(void *ctx, struct device_list *ret, struct err *err)
 	bool again;
 	int rc;
 
-	children_drop_former(m); /* they are needed only by the restore, which comes before */
+	children_drop_former(m); /* statd's restore is over when discover() is called */
 	if (m->config.ifaces.n)
 		link_reports_watch_all(m->links_fd);
 	children_follow_names(m);

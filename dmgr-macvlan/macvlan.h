@@ -82,7 +82,9 @@ struct child {
 	/* for host_access.h */
 	uint64_t sources; /* hash of the node's addresses and MAC address for it */
 	bool has_access;  /* its entry has hostAccess, and it is a child that can have that */
-	bool had_route, has_note;
+	bool has_note;
+	unsigned
+		routed_families; /* in which the node has had routes to it; bit 0: IPv4, bit 1: IPv6 */
 	const char *lost_route; /* why the node has none any more; NULL: it has, or never had */
 	enum child_place place;
 	int port_ifindex;       /* for bridge_port.h; 0: it is in no pod, or unknown */

@@ -12,8 +12,8 @@ int own_link_raise_mtu(struct nl *host, const struct link_info *parent, struct l
 
 	if (link->numbers[LINK_MTU] >= mtu)
 		return 0;
-	/* From this MTU on, the link gets IPv6 again with the node's defaults. If it were up, it would
-	 * give itself an address at once (addrconf_notify(), net/ipv6/addrconf.c). */
+	/* When its MTU rises to 1280, the link gets IPv6 again with the node's defaults. If it were up, it
+	 * would give itself an address at once (addrconf_notify(), net/ipv6/addrconf.c). */
 	if (link->numbers[LINK_MTU] < IPV6_MIN_MTU && mtu >= IPV6_MIN_MTU &&
 		(nl_link_set_up(host, ifindex, false, err) < 0 ||
 			nl_link_set_flags(host, ifindex,

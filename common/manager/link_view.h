@@ -10,8 +10,8 @@
 
 #include "common/manager/manager_internal.h"
 
-/* Call it after device.attach. Returns the state of the node (the view) for which the link was set up.
- * If the node differs from that state, now or later, the manager asks statd to verify the device. */
+/* Call it after device.attach. Returns the node's addresses and the parent's MTU for which the link was
+ * set up. If they differ from the present ones, now or later, the manager asks statd to call device.verify. */
 struct link_view link_view_of_attach(struct manager *m, const struct manager_device *d);
 /* Adds the names of what differs between the allocation's view and the present one. */
 void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to);

@@ -70,7 +70,7 @@ def test_pods_share_a_vlan(node, world, kind):
 
 @pytest.mark.parametrize("mtus", [[9000], [1000, 1500]], ids=str)
 def test_running_pod_follows_the_parents_mtu(node, world, mtus):
-    """Below 1280 the kernel forgets that the VLAN interface must get no IPv6 address."""
+    """An MTU below 1280 resets the IPv6 settings that keep the VLAN interface without address."""
     node.start_groups({"vlan": 7})
     with node.use("net-0", at(2)) as use:
         (name,) = vlan_links(world)

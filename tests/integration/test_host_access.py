@@ -277,6 +277,17 @@ def test_restarts_and_changes_of_the_configuration(node):
         use.attach()
 
 
+@pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])
+def test_lost_route_of_one_family_is_reported(node, family):
+    host, own = node.world.node, f"{OWN[family]}/{(24, 64)[family]} dev {PARENT}"
+    node.start(ON)
+    with node.use(0, at()):
+        host.ip(f"address delete {own}")
+        wait_for(lambda: "the node has no route to it" in str(node.rows()), 5, node.rows)
+        host.ip(f"address add {own}" + " nodad" * family)
+        wait_for(lambda: not any(row.get("Problems") for row in node.rows()), 10, node.rows)
+
+
 @pytest.mark.parametrize("mtus", [[9000], [1400, 1500], [1000, 1500]], ids=str)
 def test_hosts_macvlan_follows_the_parents_mtu(node, mtus):
     """Below 1280 the kernel removes IPv6 from the parent and from each macvlan on it."""
