@@ -133,7 +133,7 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 
 	If no router answers, the command also says whether the node has only other subnets on
 	the interface's parent, and whether a bridge has no working port except those of pods.
-	Neither is counted as a fault.
+	Either is a fault only if it explains why the pod cannot reach the router or _ADDRESS_.
 
 	With an _ADDRESS_, the command also checks the route and netclaim's packet filter for
 	one connection. It sends no packet to that address. With *to*, the default, the pod

@@ -182,6 +182,9 @@ static void check_router(struct diagnosis *d)
 			f->router);
 	else if (f->router_answers.v)
 		output_field("router", TINT_GOOD, "%s answers", f->router);
+	else if (f->lacks_uplink.v)
+		blame(d, "router", ADVICE_UPLINK,
+			LACKS_UPLINK ", so the router %s does not answer", f->router);
 	else if (vlan)
 		blame(d, "router", of_host ? CHECK_VLAN ". " ADVICE_VLAN_BYPASS : CHECK_VLAN,
 			"the router %s does not answer in VLAN %" PRId64 "%s", f->router, vlan,
@@ -247,6 +250,23 @@ static void blame_family(struct diagnosis *d)
 		"the interface has no %s address", family);
 }
 
+/* The peer is another host of the parent's LAN, and the pod has neither that subnet nor a router. */
+static bool is_in_other_subnet(const struct diagnosis *d)
+{
+	const struct ip_prefix of_node = ip_prefix_from(d->found.other_subnet);
+
+	return of_node.bits && ip_prefix_has(&of_node, &d->peer->address) &&
+	       !d->found.is_node.v && !d->found.router_answers.v && !d->found.route_is_own.v;
+}
+
+static void blame_subnet(struct diagnosis *d)
+{
+	blame(d, "route",
+		"if the pod should be a host of that LAN, correct the network's subnet and delete the pod",
+		"%s is in the subnet %s of the parent's LAN, but the pod's address is not, so this interface does not carry their packets",
+		ip_address_text(&d->peer->address).s, d->found.other_subnet);
+}
+
 static void check_way_back(struct diagnosis *d)
 {
 	const struct ip_text address = ip_address_text(&d->peer->address);
@@ -258,7 +278,7 @@ static void check_way_back(struct diagnosis *d)
 		blame_family(d);
 	else if ((f->is_node.v || f->is_local_pod.v) && no_access)
 		blame(d, "route",
-			"give the node an address in the pod's subnet on the parent, or call the pod's cluster address",
+			"remove the cause that is named above, or call the pod's cluster address",
 			"the node has no route to the pod: %s", no_access);
 	else if ((f->is_node.v || f->is_local_pod.v) && is_hidden_from_node(d))
 		blame(d, "route",
@@ -269,6 +289,8 @@ static void check_way_back(struct diagnosis *d)
 	else if (is_in_subnet(d) || f->route_is_own.v || f->is_node.v || f->is_local_pod.v)
 		output_field(
 			"route", TINT_GOOD, "answers to %s leave by this interface", address.s);
+	else if (is_in_other_subnet(d))
+		blame_subnet(d);
 	else if (f->router)
 		output_field("route", TINT_GOOD, "answers to %s go by the router", address.s);
 	else if (!ip_prefix_is_v6(&d->peer->address))
@@ -290,7 +312,6 @@ static void show_other_way(const struct diagnosis *d, bool by_other)
 {
 	const struct link_findings *f = &d->found;
 	const struct ip_text address = ip_address_text(&d->peer->address);
-	const struct ip_prefix of_node = ip_prefix_from(f->other_subnet);
 
 	if (str_equal(f->route_link, "lo")) {
 		output_field("route", TINT_NONE, "%s is the pod's own address", address.s);
@@ -303,9 +324,6 @@ static void show_other_way(const struct diagnosis *d, bool by_other)
 	if (is_multicast(&d->peer->address))
 		output_field(
 			"", TINT_NONE, "a program must choose the interface for its multicast");
-	else if (of_node.bits && ip_prefix_has(&of_node, &d->peer->address))
-		output_field("", TINT_NONE,
-			"that host is on the parent's LAN, but not in the pod's subnet");
 	else if (is_in_subnet(d))
 		output_field("", TINT_NONE,
 			"that is right for an address of the cluster, as of a load balancer, and with sourceRoutingOnly");
@@ -322,15 +340,20 @@ static void check_way_out(struct diagnosis *d, bool by_other)
 
 	if (!f->route_link && !has_family(d))
 		blame_family(d);
+	else if (!by_other && is_in_other_subnet(d))
+		blame_subnet(d);
 	else if (!f->route_link)
 		blame(d, "route",
 			"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]",
 			"the pod has no route to %s", address.s);
 	else if (!f->route_is_own.v)
 		show_other_way(d, by_other);
+	else if (f->next_hop_is_silent.v && f->lacks_uplink.v)
+		blame(d, "route", ADVICE_UPLINK, LACKS_UPLINK ", so %s does not answer",
+			address.s);
 	else if (f->next_hop_is_silent.v)
 		blame(d, "route", "check that this host is switched on, and in the pod's VLAN",
-			"the pod has asked for %s on this interface, and no host has answered",
+			"the pod has looked for %s by ARP or neighbor discovery, and no host has answered",
 			f->route_gateway ? f->route_gateway : address.s);
 	else
 		output_field("route", TINT_GOOD,
@@ -365,8 +388,8 @@ static void check_filter(
 					   : " on at least one port; name a port to check it");
 		else
 			blame(d, "filter",
-				peer->is_client ? "allow this address and port in that ingress"
-						: "allow this address and port in that egress",
+				peer->is_client ? "allow this connection in that ingress"
+						: "allow this connection in that egress",
 				"netclaim's filter drops connections %s: no rule in %s of %s allows them",
 				connection, list, owner);
 	}
@@ -465,7 +488,8 @@ static void show_doubts(const struct diagnosis *d)
 			d->found.other_subnet, d->row->pod_if_name);
 	if (d->found.lacks_uplink.v)
 		output_line(TINT_NONE,
-			"The node's bridge has no working port except those of pods, so %s reaches only this node and its pods. If it should reach other hosts, check that the node's adapter is a port of the bridge, and has a carrier.",
+			"%s reaches only this node and its pods, because " LACKS_UPLINK
+			". If it should reach other hosts, " ADVICE_UPLINK ".",
 			d->row->pod_if_name);
 }
 

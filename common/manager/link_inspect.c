@@ -287,7 +287,7 @@ static int lan_of(const struct link_info *link, const struct link_info *port)
 	return (int)(is_child ? link->far_lower : port->master);
 }
 
-/* The ports of all pods have the same MAC address, so a port with another address leads elsewhere. */
+/* The ports of all pods have the same MAC address, so a port with another address is not a pod's. */
 static bool is_uplink_beside(const void *ctx, const struct link_info *link)
 {
 	const struct link_info *port = ctx;

@@ -307,6 +307,8 @@ bool alloc_row_is_on_bridge(const struct alloc_row *row);
 #define ADVICE_VLAN_BYPASS "If the node runs Cilium, set bpf.vlanBypass to [0] in Cilium's chart"
 #define STP_BLOCKS "the bridge runs STP, and does not forward for the pod's port yet"
 #define ADVICE_STP "wait for twice the bridge's forward_delay, 30 seconds by default, or turn STP off on the bridge"
+#define LACKS_UPLINK "the node's bridge has no working port except those of pods"
+#define ADVICE_UPLINK "check that the node's adapter is a port of the bridge, and has a carrier"
 
 /* A device that a claim sees and does not hold, because its request has adminAccess. Nothing is
  * changed for it, so other claims can hold or see the device at the same time. */

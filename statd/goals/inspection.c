@@ -227,6 +227,8 @@ static char *describe_silence(const struct alloc_row *row, const struct link_fin
 		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
 	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
 		return NULL;
+	if (found->lacks_uplink.v)
+		return xstrdup(LACKS_UPLINK ": " ADVICE_UPLINK);
 	if (alloc_row_host_vlan(row))
 		return xasprintf(
 			"the router %s answers the node, but not the pod in VLAN %" PRId64

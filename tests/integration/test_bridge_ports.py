@@ -364,6 +364,17 @@ def test_diagnose_finds_a_bridge_without_uplink(node, change):
         assert "net1 reaches only this node" in node.statctl("diagnose", "lan-0")
 
 
+def test_missing_uplink_explains_a_silent_router(node, world):
+    """The router still answers the node, which has its address on the adapter."""
+    node.start_networks(PORTS | {"gateway": ROUTER[0]})
+    with Use(node, "lan-0", None):
+        node.host.ip(f"link set {UPLINK} nomaster")
+        configure(world.node, f"address flush {BRIDGE}", f"address add {NODE[0]}/24 dev {UPLINK}")
+        *_, cause, _ = node.statctl("diagnose", "lan-0", "to", ROUTER[0]).splitlines()
+        assert cause.startswith("Likely cause: the node's bridge has no working port")
+        assert "bridge has no working port" in str(node.rows())
+
+
 def test_diagnose_finds_the_bridge_of_a_removed_network_down(node):
     node.start_networks(PORTS)
     node.host.ip("link add br1 up type bridge")

@@ -120,13 +120,14 @@ def test_wrong_gateway(node):
 
 
 def test_wrong_subnet(node):
-    """It is no fault, because the pods can have a subnet of their own on the node's LAN."""
+    """The pods may have a subnet of their own, so it is a fault only for a host of the LAN."""
     with web(node, {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}):
-        for peer in [], ["to", ROUTER[0]]:
-            shown = node.statctl("diagnose", "web", *peer)
-            assert f"has the subnet {LAN_SUBNETS[0]}" in shown and "add routes" not in shown
-            assert ("add 'to ADDRESS:PORT'" in shown) == (not peer)
+        shown = node.statctl("diagnose", "web")
+        assert f"has the subnet {LAN_SUBNETS[0]}" in shown and "add 'to ADDRESS:PORT'" in shown
+        for peer in [], ["to", NODE[0]], ["to", "192.168.7.99"], ["to", OUTSIDE[0]]:
             assert cause(node, *peer) is None
+        for direction in "to", "from":
+            assert "correct the network's subnet" in cause(node, direction, HOST[0])
 
 
 @pytest.mark.parametrize("network", [NETWORK, ON_WIRE], ids=["node's subnet", "node has none"])
@@ -147,7 +148,7 @@ def test_mtu_that_is_too_small_for_ipv6(node, world):
     with web(node, NETWORK | {"ranges": [{"subnet": "fd00:1::/64"}]}):
         world.node.ip(f"link set {UPLINK} mtu 1000")
         wait_for(lambda: kinds(node) == ["impaired"])
-        assert "it has no IPv6, because the MTU of its parent" in cause(node)
+        assert "has no IPv6, because the MTU of its parent" in cause(node)
 
 
 def test_host_access_that_the_pod_did_not_get(node):
