@@ -101,6 +101,11 @@ static int read_parent(
 /* An address that never had a route is in the note of the attach. */
 static void see_lost_routes(struct macvlan *m, const char *parent, const struct access *a)
 {
+	/* The index is a set of families, as in routed_families of struct child. */
+#define LOST(what) "its parent has lost its " what " of the pod, or another pod has the route"
+	static const char *const lost_families[] = {"", LOST("IPv4 address in the subnet"),
+		LOST("IPv6 address in the subnet"), LOST("addresses in the subnets")};
+#undef LOST
 	const uint64_t of_mac = siphash_stable(a->link.mac, strlen(a->link.mac));
 	const struct host_routes *routes = &a->routes;
 	cleanup_free const char **refusals = xcalloc(m->children.n + 1, sizeof(*refusals));
@@ -123,8 +128,8 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 
 		if (!has_access_on(m, c, parent))
 			continue;
-		if (!why || (!*why && c->routed_families & ~families[i]))
-			why = "its parent has lost its address in a subnet of the pod, or another pod has the route";
+		if (!why || !*why)
+			why = lost_families[c->routed_families & ~families[i]];
 		if (c->place != PLACE_POD)
 			c->routed_families = 0;
 		else if (!*why)

@@ -20,6 +20,7 @@ struct diagnosis {
 	const struct device_row *device; /* likewise */
 	bool has_dhcp_client;            /* ipam-dhcp is connected */
 	const struct diagnosed_peer *peer;
+	bool is_peer_on_node; /* a device of this node has the peer's address */
 	struct link_findings found;
 	bool is_checked; /* found is set */
 	char *cause;
@@ -348,11 +349,11 @@ static void check_way_out(struct diagnosis *d, bool by_other)
 			"the pod has no route to %s", address.s);
 	else if (!f->route_is_own.v)
 		show_other_way(d, by_other);
-	else if (f->next_hop_is_silent.v && f->lacks_uplink.v)
-		blame(d, "route", ADVICE_UPLINK, LACKS_UPLINK ", so %s does not answer",
-			address.s);
 	else if (f->next_hop_is_silent.v)
-		blame(d, "route", "check that this host is switched on, and in the pod's VLAN",
+		blame(d, "route",
+			f->other_subnet && !f->router_answers.v
+				? "check the network's subnet, which is not the node's, and that this host is switched on"
+				: "check that this host is switched on, and in the pod's VLAN",
 			"the pod has looked for %s by ARP or neighbor discovery, and no host has answered",
 			f->route_gateway ? f->route_gateway : address.s);
 	else
@@ -454,7 +455,11 @@ static void show_diagnosis(struct diagnosis *d, bool is_routed)
 	check_lease(d);
 	check_addresses(d);
 	check_router(d);
-	if (d->peer->address.bits && d->peer->is_client)
+	if (d->found.lacks_uplink.v && d->found.route_is_own.v && !d->found.is_node.v &&
+		!d->is_peer_on_node)
+		blame(d, "route", ADVICE_UPLINK, LACKS_UPLINK ", so no packet reaches %s",
+			ip_address_text(&d->peer->address).s);
+	else if (d->peer->address.bits && d->peer->is_client)
 		check_way_back(d);
 	else if (d->peer->address.bits)
 		check_way_out(d, is_routed);
@@ -523,6 +528,19 @@ static bool is_named_by(const struct alloc_row *row, const char *name)
 	       str_equal(name, row->device_name);
 }
 
+static bool rows_have_address(
+	const struct table_list_result *rows, const struct ip_prefix *address)
+{
+	LIST_FOR_EACH (const struct alloc_row, row, &rows->allocations)
+		for (size_t i = 0; i < row->addresses.n; i++) {
+			const struct ip_prefix own = ip_prefix_from(row->addresses.v[i]);
+
+			if (ip_address_equal(&own, address))
+				return true;
+		}
+	return false;
+}
+
 struct node_facts {
 	struct table_list_result rows, devices;
 	struct pools_result pools;
@@ -544,6 +562,7 @@ static int diagnose_rows(struct statctl *s, const char *name, const struct diagn
 			continue;
 		all[n] = (struct diagnosis){.row = row,
 			.peer = peer,
+			.is_peer_on_node = rows_have_address(rows, &peer->address),
 			.device = LIST_FIND(&node->devices.devices, name, row->device_name),
 			.has_dhcp_client = dhcp && !str_equal(dhcp->state, "missing")};
 		if (row->logical_pool)

@@ -358,10 +358,15 @@ def test_port_without_its_bridge_is_no_way_into_the_node(node):
 @pytest.mark.parametrize("change", ["nomaster", "down"])
 def test_diagnose_finds_a_bridge_without_uplink(node, change):
     node.start_networks(BARE | {"subnet": "10.7.0.0/24"})
-    with Use(node, "lan-0", None), Use(node, "lan-1", None):
+    with Use(node, "lan-0", None), Use(node, "lan-1", None) as other:
         assert "reaches only this node" not in node.statctl("diagnose", "lan-0")
         node.host.ip(f"link set {UPLINK} {change}")
         assert "net1 reaches only this node" in node.statctl("diagnose", "lan-0")
+        sibling = addresses_of(other.pod)[0]
+        for direction in "to", "from":
+            assert "No fault" in node.statctl("diagnose", "lan-0", direction, sibling)
+            shown = node.statctl("diagnose", "lan-0", direction, "10.7.0.99")
+            assert "Likely cause: the node's bridge has no working port" in shown
 
 
 def test_missing_uplink_explains_a_silent_router(node, world):

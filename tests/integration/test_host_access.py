@@ -283,7 +283,8 @@ def test_lost_route_of_one_family_is_reported(node, family):
     node.start(ON)
     with node.use(0, at()):
         host.ip(f"address delete {own}")
-        wait_for(lambda: "the node has no route to it" in str(node.rows()), 5, node.rows)
+        lost = f"no route to it: its parent has lost its IPv{(4, 6)[family]} address"
+        wait_for(lambda: lost in str(node.rows()), 5, node.rows)
         host.ip(f"address add {own}" + " nodad" * family)
         wait_for(lambda: not any(row.get("Problems") for row in node.rows()), 10, node.rows)
 

@@ -121,13 +121,15 @@ def test_wrong_gateway(node):
 
 def test_wrong_subnet(node):
     """The pods may have a subnet of their own, so it is a fault only for a host of the LAN."""
-    with web(node, {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}):
+    with web(node, {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}) as use:
         shown = node.statctl("diagnose", "web")
         assert f"has the subnet {LAN_SUBNETS[0]}" in shown and "add 'to ADDRESS:PORT'" in shown
         for peer in [], ["to", NODE[0]], ["to", "192.168.7.99"], ["to", OUTSIDE[0]]:
             assert cause(node, *peer) is None
         for direction in "to", "from":
             assert "correct the network's subnet" in cause(node, direction, HOST[0])
+        use.pod.run("sh", "-c", "/bin/busybox ping -c1 -W1 192.168.7.99 || true")
+        assert "check the network's subnet" in cause(node, "to", "192.168.7.99")
 
 
 @pytest.mark.parametrize("network", [NETWORK, ON_WIRE], ids=["node's subnet", "node has none"])
