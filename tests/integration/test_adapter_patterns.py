@@ -29,7 +29,9 @@ def test_pattern_applies_to_each_port(node):
     ports.append(node.simulation.add("ice", "ens2f2"))
     wait_for(lambda: [len(port.functions) for port in ports] == [2, 2, 2], 15, node.notes)
     wait_offered(node, lambda: [port.functions[1] for port in ports])
-    assert not other.functions and "interface ens2f" not in node.notes()
+    # The VFs exist before the driver reports that it is done, and a note says so until then.
+    wait_for(lambda: "interface ens2f" not in node.notes(), 15, node.notes)
+    assert not other.functions
     with node.use(ports[1].functions[1], {"interface": ADDRESS}) as use:
         wait_for(lambda: reaches(use.pod, PEER), 10, "a reply")
 
