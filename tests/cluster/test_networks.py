@@ -12,7 +12,7 @@ import pytest
 import clients
 import podresources
 import servers
-from procs import wait_for
+from procs import is_listening, wait_for
 from test_statctl_multus import EXAMPLE, ORDER, VF, definition, multus, pod  # noqa: F401  pylint: disable=unused-import
 
 
@@ -62,7 +62,7 @@ def test_api_of_the_kubelet(networks, multus, tmp_path):  # noqa: F811
     with subprocess.Popen([networks, "kubelet", socket], stdin=subprocess.PIPE, text=True) as server:
         server.stdin.write(podresources.answer_json(EXAMPLE))
         server.stdin.close()
-        wait_for(socket.exists, 60, "the API's socket")
+        wait_for(lambda: is_listening(socket), 60, "the API's socket")
         result = multus.json("--pod", "pod", "--pod-resources", "kubelet.sock")
         server.kill()
     assert [network["deviceID"] for network in result["networks"]] == ORDER

@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import signal
+import socket
 import subprocess
 import time
 
@@ -83,6 +84,12 @@ def wait_for(condition, timeout=5, what="the condition"):
             raise AssertionError(f"{what() if callable(what) else what} did not come within {timeout} s")
         # a long wait asks less often: the questions take processor time from what is waited for
         time.sleep(min(max(POLL_SECONDS, (time.monotonic() - started) / 20), POLL_MAX_SECONDS))
+
+
+def is_listening(path):
+    """A Unix socket's file exists from bind() on, but connections are refused until listen()."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        return probe.connect_ex(str(path)) == 0
 
 
 def paths_held_by(pid):

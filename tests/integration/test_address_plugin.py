@@ -271,16 +271,18 @@ def test_plugin_does_not_take_back(node):
 def test_plugin_that_runs_ends_with_ipam_cni(node):
     """With its children, and is called with DEL by the next one."""
     called = node.data / "called"
-    node.set_pools(node.script(f"echo $CNI_COMMAND >>{called}; [ $CNI_COMMAND = DEL ] || {{ yes >/dev/null & yes >/dev/null; }}"))
+    node.set_pools(node.script(f"if [ $CNI_COMMAND = ADD ]; then yes >/dev/null & fi; echo $CNI_COMMAND >>{called}; wait"))
     node.start()
     claim = node.claim("script", "dummy0")
     waiting = node.prepare_beside(claim)
-    wait_for(called.exists, 10, "the plugin's start")
+    # the shell creates the file before it writes the line
+    wait_for(lambda: called.exists() and called.read_text() == "ADD\n", 10, "the plugin's start")
     node.ipam.kill()
     with pytest.raises(Exception, match="."):
         waiting.result(10)
     node.start_ipam()
-    wait_for(lambda: called.read_text().split() == ["ADD", "DEL"] and not node.kept_files(), 10, "DEL")
+    wait_for(lambda: not node.kept_files(), 10, "the end of the record")
+    assert called.read_text().split() == ["ADD", "DEL"]
 
 
 def test_killed_at_random(node):

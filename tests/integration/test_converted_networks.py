@@ -18,7 +18,7 @@ from definitions import COMPLETE, Converted, definition
 from dhcpd import Dhcpd
 from lan_node import addresses_of
 from node_builder import Node
-from procs import wait_for
+from procs import is_listening, wait_for
 from sysfs_tree import SysfsTree
 from world import NODE, OUTSIDE, PEER, WIRE, configure, reaches
 
@@ -128,7 +128,7 @@ def serve_dhcp(world, rundir, options):
     daemon = subprocess.Popen(world.node.inside(f"{PLUGINS}/dhcp", "daemon", "-socketpath", path))
     world.callback(daemon.wait)
     world.callback(daemon.terminate)
-    wait_for(path.exists, 10, "the socket of the plugin's daemon")
+    wait_for(lambda: is_listening(path), 10, "the socket of the plugin's daemon")
     return str(path)
 
 
