@@ -39,6 +39,8 @@ defaults to a spec, as another version of the CRD may do, operatord accepts the 
 If the CRD of the NodeConfig lacks a field of the spec, no NodeConfig of that ClusterConfig is written, and
 _RolledOut_ has the reason _FieldsHidden_. If the CRD of the ClusterConfig is replaced by a CRD that lacks fields in use,
 operatord writes nothing at all until the fields are back. In both cases it sends the Event _FieldsHidden_.
+After a restart, operatord knows which fields to expect only from the member _fields_ of the condition _RolledOut_. It
+therefore may overlook hidden fields if the CRD was replaced before the status showed the last change.
 
 operatord runs once for a cluster, not on each node. If several replicas run, they elect a leader with the Lease
 _netclaim-operator_, and only the leader writes. Another replica takes over when the leader ends or cannot reach the API

@@ -144,14 +144,15 @@ static json_t *expected_fields(const json_t *object, const char *type, const jso
 	const json_t *metadata = json_object_get(object, "metadata");
 	const json_t *condition = find_condition(json_object_get(object, "status"), type);
 	json_t *listed = json_object_get(condition, CONDITION_FIELDS);
-	/* a backup may bring another spec with the same generation, but then also the list for it */
-	json_t *fields = known && !listed ? json_deep_copy(known) : json_object();
+	json_t *fields;
 
+	/* a backup may bring another spec with the same generation, but then also the list for it */
+	if (listed && json_equal(json_object_get(condition, "observedGeneration"),
+			      json_object_get(metadata, "generation")))
+		return json_deep_copy(listed);
+	fields = known ? json_deep_copy(known) : json_object();
 	if (!listed)
 		add_managed(metadata, type, fields);
-	else if (json_equal(json_object_get(condition, "observedGeneration"),
-			 json_object_get(metadata, "generation")))
-		(void)json_object_update(fields, listed);
 	return fields;
 }
 

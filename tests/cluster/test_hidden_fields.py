@@ -179,6 +179,22 @@ def test_status_that_is_under_way_erases_nothing(procs, rundir, cluster, proxy):
     assert cluster.get(node.path)["spec"]["pools"] == GUARDED
 
 
+def test_node_keeps_a_change_that_its_status_does_not_have_yet(procs, rundir, cluster, proxy):
+    """The status lists the fields of the generation before."""
+    node = Watched(procs, rundir, cluster, server=proxy.url)
+    node.wait_recorded()
+    hold = proxy.rule("PATCH", r"/ciliumnetworkdrivernodeconfigs/[^/]+/status", faults.delay())
+    node.patch_config({"deviceManagerConfigs": {"dummy": {"count": 4}}})
+    node.statd.wait_log("network driver configuration changed", 30)
+    hold.wait()
+    with replaced(cluster, other_crds.with_plain_pools, [NODE_CRD]):
+        hold.release()
+        node.wait_hidden()
+        assert node.pools_in_use() == GUARDED
+    node.statd.wait_log("complete again", 30)
+    assert cluster.get(node.path)["spec"]["pools"] == GUARDED
+
+
 # --- the operator
 
 
@@ -234,6 +250,21 @@ def test_status_of_the_operator_that_is_under_way_erases_nothing(operator, clust
         wait_metric(operator, 1)
     operator.wait_rollout("all", "Complete")
     assert cluster.get(f"{CONFIGS}/all")["spec"]["spec"]["networks"][0]["name"] == "lan"
+
+
+def test_operator_keeps_a_change_that_its_status_does_not_have_yet(operator, cluster, proxy):
+    """The status lists the fields of the generation before."""
+    operator.make_config("all", spec={"pools": GUARDED})
+    operator.start(server=proxy.url)
+    operator.wait_rollout("all", "Complete")
+    hold = proxy.rule("PATCH", r"/ciliumnetworkdriverclusterconfigs/all/status", faults.delay())
+    operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"deviceManagerConfigs": DUMMY}}})
+    hold.wait()
+    with replaced(cluster, other_crds.with_plain_pools, [CLUSTER_CRD]):
+        hold.release()
+        wait_metric(operator, 1)
+    operator.wait_rollout("all", "Complete")
+    assert cluster.get(f"{CONFIGS}/all")["spec"]["spec"]["pools"] == GUARDED
 
 
 @pytest.mark.parametrize("change", CHANGES)

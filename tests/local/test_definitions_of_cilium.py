@@ -31,7 +31,17 @@ def guarded(cluster):
     def set_spec(spec):
         cluster.ok("PATCH", CONFIG, {"spec": {"spec": spec}}, content_type=MERGE_PATCH)
 
+    def is_recorded():
+        config = cluster.get(CONFIG)
+        return any(
+            "pools.ingress" in found.get("fields", ())
+            and found["observedGeneration"] == config["metadata"]["generation"]
+            for found in config["status"]["conditions"]
+        )
+
     set_spec(GUARDED)
+    # an operator that starts under the other CRD knows the fields only from this list
+    wait_for(is_recorded, SECONDS, "the list of fields in the status")
     of_pool = {"cel": {"expression": f'device.attributes["{DRIVER}"].pool == "guarded"'}}
     spec = {"selectors": [of_pool]}
     lan_pods.create(cluster, "resource.k8s.io/v1", "DeviceClass", "guarded", spec)
