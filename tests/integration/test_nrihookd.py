@@ -389,6 +389,7 @@ def test_detach_refused(node):
     assert plugin.event(STOP, pod("a", path)) == (
         INTERNAL, "detach of the devices of pod default/pod-a: the link is stuck")
     assert plugin.event(REMOVE, pod("a")) == (0, "")
+    node.process.wait_log("detach failed: tried again when the claim is unprepared")  # logged after the answer
     assert len([line for line in node.process.log.splitlines() if "detach failed" in line]) == 2
 
 
