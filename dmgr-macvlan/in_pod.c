@@ -252,7 +252,8 @@ static int connect_port(struct macvlan *m, struct manager_device *d, struct chil
 	return bridge_port_join(host, d, &port, ret_bridge, err);
 }
 
-/* The kernel keeps the MTU of other children within their parent's. A bridge would drop the larger frames. */
+/* The kernel keeps the MTU of other children within their parent's. A bridge would drop the larger frames.
+ * link_ends.max_mtu limits an MTU that is being set; this lowers one that the link has already. */
 static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	const struct link_info *link, const struct link_info *bridge,
 	struct device_attach_result *to, struct err *err)
@@ -315,6 +316,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	if (link->up || !a->keep_down.v)
 		drops_note = add_host_access(m, d, child, &of_node, &note);
 	ends.of_node = &of_node;
+	ends.max_mtu = bridge.numbers[LINK_MTU];
 	child_set_parent(m, child, is_port ? bridge.ifindex : (int)link->far_lower);
 	fit_mtu(m, d, child, a, &bridge, &origin.numbers[LINK_MTU]);
 	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0 ||

@@ -366,6 +366,7 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.mark = g->mark,
 		.a = g->a,
 		.of_node = g->ends->of_node,
+		.max_mtu = g->ends->max_mtu,
 		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses},
 		.answers = &g->ret->answers};
 

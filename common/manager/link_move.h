@@ -20,6 +20,7 @@ struct link_ends {
 	int host_netns_fd, pod_netns_fd;
 	const struct node_net *node; /* up to date, for an attach with addresses or routes; else NULL */
 	const struct neighbor_list *of_node; /* by which a child reaches its node; NULL: it is no child */
+	uint32_t max_mtu; /* a limit that the kernel does not enforce, as for a bridge's port; 0: none */
 };
 
 /* Finds the link in the pod that has this mark and is the device that origin describes. A device on

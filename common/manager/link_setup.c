@@ -121,6 +121,11 @@ static bool has_numbers(const struct interface_options *options)
 	return false;
 }
 
+static uint32_t limited(const struct link_setup *s, enum link_number which, int64_t number)
+{
+	return which == LINK_MTU && s->max_mtu ? MIN((uint32_t)number, s->max_mtu) : (uint32_t)number;
+}
+
 /* Without its parameter a link has the number that it had on the host. For a child that is its parent's MTU. */
 static int set_number(const struct link_setup *s, const struct link_info *link, size_t i, struct err *err)
 {
@@ -130,7 +135,7 @@ static int set_number(const struct link_setup *s, const struct link_info *link, 
 	/* an older kernel ignores it without an error */
 	if (!(link->known >> numbers[i].which & 1))
 		return value->set ? err_set(err, ERR_UNAVAILABLE, "%s: this kernel does not have it", numbers[i].path) : 0;
-	if (nl_link_set_number(s->pod, link->ifindex, numbers[i].which, (uint32_t)number, err) == 0)
+	if (nl_link_set_number(s->pod, link->ifindex, numbers[i].which, limited(s, numbers[i].which, number), err) == 0)
 		return 0;
 	if (link->far_lower && own->set && number > own->v)
 		(void)err_set(err, err->kind, "%" PRId64 " is more than the %" PRId64 " of its parent", number, own->v);
@@ -174,7 +179,7 @@ static void try_learnt_mtu(const struct link_setup *s, const struct link_info *l
 	struct err err;
 
 	if (learnt && learnt->mtu.set && !config_interface(s->config)->mtu.set &&
-		nl_link_set_number(s->pod, link->ifindex, LINK_MTU, (uint32_t)learnt->mtu.v, &err) < 0)
+		nl_link_set_number(s->pod, link->ifindex, LINK_MTU, limited(s, LINK_MTU, learnt->mtu.v), &err) < 0)
 		LOG(WARN, FIELDS(F("link", s->a->if_name), F("err", err.message)),
 			"the link keeps its MTU instead of that of the DHCP server");
 }

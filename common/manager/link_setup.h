@@ -18,6 +18,7 @@ struct link_setup {
 	const char *mark;
 	const struct device_attach *a;       /* has its name in the pod, and what has changed */
 	const struct neighbor_list *of_node; /* as in struct link_ends */
+	uint32_t max_mtu;                    /* as in struct link_ends */
 	struct link_cluster cluster;
 	struct udp_answers **answers; /* receives the addresses for netns.answers */
 };

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Networks of the type bridge: a veth on a bridge that the node has."""
 
+import contextlib
 import json
 import pathlib
 import shutil
@@ -10,6 +11,7 @@ import pytest
 
 import mprpc
 import netclaim as nc
+import netlink_bytes as nl
 import nsfd
 from child_node import link_in
 from filter_node import all_tables, block
@@ -31,6 +33,7 @@ from world import (
 
 pytestmark = pytest.mark.needs_root
 
+RTMGRP_LINK = 1
 BRIDGE = "br0"
 BARE = {"name": "lan", "type": "bridge", "parent": BRIDGE}
 PORTS = NETWORK | BARE
@@ -218,6 +221,29 @@ def test_bridge_goes_on_following_its_uplink(node):
         assert identity(node) == ("02:00:00:00:00:42", 1500)
 
 
+@contextlib.contextmanager
+def recorded_mtus(pod):
+    """Yields a set. After the block it has each MTU that the kernel has reported for net1."""
+    found = set()
+    with nl.open_in(pod, groups=RTMGRP_LINK) as watch:
+        yield found
+        watch.setblocking(False)
+        with contextlib.suppress(BlockingIOError):
+            while True:
+                links = (nl.Link(message.body) for message in nl.messages(watch.recv(1 << 16)))
+                found |= {nl.number(it.attributes[nl.MTU]) for it in links if it.name == "net1"}
+
+
+def test_mtu_of_the_dhcp_server_never_exceeds_the_bridges(node):
+    node.serve("--dhcp-option=option:mtu,9000")
+    node.start_networks(BARE | {"dhcp": True})
+    use = Use(node, "lan-0", None)
+    use.pod = node.world.pod()
+    with recorded_mtus(use.pod) as mtus, use:
+        assert addresses_of(use.pod)
+    assert mtus == {1500}
+
+
 def test_mtu_follows_the_bridge_and_never_exceeds_it(node):
     node.start_networks(PORTS)
     with pytest.raises(mprpc.Error, match="1600 is more than the 1500 of parent br0"):
@@ -225,12 +251,13 @@ def test_mtu_follows_the_bridge_and_never_exceeds_it(node):
     with Use(node, "lan-0", None) as use:
         node.host.ip(f"link set {BRIDGE} mtu 9000")
         wait_for(lambda: link_in(use.pod)["mtu"] == ports(node)[0]["mtu"] == 9000, 10, "the MTU")
-        change_network(node, PORTS | {"parameters": {"interface": {"mtu": 9100}}}, use)
-        wait_for(lambda: "outdated" in kinds(node), 10, node.rows)
-        assert link_in(use.pod)["mtu"] == 9000
-        change_network(node, PORTS | {"parameters": {"interface": {"mtu": 1300}}}, use)
-        wait_for(lambda: link_in(use.pod)["mtu"] == 1300 and not kinds(node), 10, node.rows)
-        assert identity(node)[1] == 9000
+        with recorded_mtus(use.pod) as mtus:
+            change_network(node, PORTS | {"parameters": {"interface": {"mtu": 9100}}}, use)
+            wait_for(lambda: "outdated" in kinds(node), 10, node.rows)
+            assert link_in(use.pod)["mtu"] == 9000
+            change_network(node, PORTS | {"parameters": {"interface": {"mtu": 1300}}}, use)
+            wait_for(lambda: link_in(use.pod)["mtu"] == 1300 and not kinds(node), 10, node.rows)
+        assert mtus - {9000} == {1300} and identity(node)[1] == 9000
 
 
 @pytest.mark.parametrize("mtus", [[9000], [1400], [1400, 1500]], ids=["rises", "falls", "returns"])
