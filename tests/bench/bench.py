@@ -3,6 +3,7 @@
 """Measures netclaim: what it costs to start, to prepare, attach, detach and unprepare, to hold
 memory and to be idle, each beside what the bare kernel takes for the same. See README.md here."""
 import argparse
+import ctypes
 import json
 import os
 import pathlib
@@ -31,6 +32,7 @@ import pod_measures  # noqa: E402
 import release_measures  # noqa: E402
 import scale_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
+from nsfd import CLONE_NEWNET  # noqa: E402
 import procs as procs_module  # noqa: E402
 from report import Report  # noqa: E402
 
@@ -108,6 +110,12 @@ def in_vm(chosen):
     return status
 
 
+def enter_empty_network():
+    """Each group starts without the links of earlier groups, as it does when it runs alone."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+        sys.exit(f"bench.py: cannot create a network namespace: {os.strerror(ctypes.get_errno())}")
+
+
 def main():
     chosen = arguments()
     if chosen.vm:
@@ -121,6 +129,7 @@ def main():
     report = Report(node_module.machine(chosen.dir))
     for name in chosen.only:
         if name != "leak" or chosen.cycles:
+            enter_empty_network()
             ALL[name](report, chosen)
     if chosen.json:
         pathlib.Path(chosen.json).write_text(json.dumps(report.figures, indent=2) + "\n")
