@@ -285,8 +285,13 @@ class LocalCluster(RealCluster):
             BOOT_SECONDS,
             lambda: f"ready nodes ({self.node_logs()})",
         )
+        wait_for(lambda: all(map(self._reaches_kubelet, names)), BOOT_SECONDS, "the kubelets")
         if self.proxy_mode:
             self._wait_proxies(*names)
+
+    def _reaches_kubelet(self, name: str) -> bool:
+        """After a power failure, the API server first tries its connection to the old kubelet."""
+        return self.kubectl("get", f"--raw=/api/v1/nodes/{name}/proxy/healthz", check=False) == "ok"
 
     def set_proxy_mode(self, mode: str) -> None:
         """Restarts kube-proxy, which then removes the rules of its former mode."""

@@ -48,8 +48,10 @@ def test_power_failure(cluster):
         return cluster.pod("default", name)["status"]["containerStatuses"][0].get("containerID")
 
     before, links = container(), set(cluster.links(node))
+    cluster.kubectl("logs", name)  # the API server keeps this connection to the kubelet
     cluster.power_off(node)
     cluster.power_on(node)
+    assert cluster.kubectl("get", f"--raw=/api/v1/nodes/{node}/proxy/healthz") == "ok"
     wait_for(lambda: cluster.is_serving(node), SECONDS, "netclaim after the boot")
     commands = doc_commands.read("docs/troubleshooting.md", "A pod waits although netclaim is back")
     doc_commands.run(commands, cluster.shell, {"my-pod": name})
