@@ -8,6 +8,7 @@
 #	deploy                   building its image and pushing it to a registry
 #	github                   making a release on GitHub
 #	unit, format             `make unit` and `make format`; on other systems these two install nothing, and succeed
+#	integration              `make test`
 #	vm, test, test-all       the test VM, `make check`, `make check-all`
 #	libraries                installs nothing: prints the libraries for sysroot.sh, without msgpack
 set -euo pipefail
@@ -21,14 +22,14 @@ demo=(iproute2 iputils-ping util-linux python3-grpcio python3-msgpack)
 cluster=(procps iproute2 iptables nftables util-linux busybox-static openssl ca-certificates git python3-yaml)
 vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
-tests=(ccache clang clang-tidy cppcheck "${test_libraries[@]}" jq procps strace shellcheck codespell mandoc
-	python3-pytest python3-pytest-xdist python3-yaml python3-jsonschema git curl openssl python3-h2 nghttp2-server
-	systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base apparmor
-	lintian clang-format-19 python3-mypy python3-venv)
+integration=(ccache "${test_libraries[@]}" jq strace mandoc python3-pytest python3-pytest-xdist python3-jsonschema curl python3-h2
+	nghttp2-server systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base
+	apparmor python3-markdown original-awk)
+tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv)
 # what release 0.1.0 needs besides, which tests/compat builds
 tests+=(libsmartcols-dev)
-# the web site, and the peak memory of a command in `make bench`
-tests+=(python3-markdown time)
+# the peak memory of a command in `make bench`
+tests+=(time)
 
 missing() {
 	local p
@@ -66,8 +67,9 @@ format) want=(git clang-format-19 python3-venv) ;;
 github) want=(gh) ;;
 vm) want=("${vm[@]}") ;;
 site) want=("${site[@]}") ;;
+integration) want=("${build[@]}" "${deb[@]}" "${demo[@]}" "${cluster[@]}" "${integration[@]}") ;;
 test | test-all) want=("${build[@]}" "${deb[@]}" "${demo[@]}" "${cluster[@]}" "${vm[@]}" "${tests[@]}") ;;
-*) echo "packages.sh: build, deb, demo, demo-cluster, site, cross, deploy, github, unit, format, vm, test, test-all or libraries?" >&2; exit 2 ;;
+*) echo "packages.sh: build, deb, demo, demo-cluster, site, cross, deploy, github, unit, format, integration, vm, test, test-all or libraries?" >&2; exit 2 ;;
 esac
 [ "$what" != test-all ] || want+=("$(compiler_for arm64)" qemu-user chromium debootstrap buildah apache2-utils)
 # msgpack-c is libmsgpack-dev on Debian 12 and libmsgpack-c-dev from 13 on

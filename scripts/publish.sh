@@ -3,6 +3,7 @@
 # publish.sh REGISTRY BUILD 'ARCH...' [OPTION of skopeo copy]... -- [OPTION of helm push]...
 #	pushes the image index of BUILD as REGISTRY/netclaim:VERSION, and a chart that uses it as REGISTRY/charts/netclaim:VERSION.
 #	Collects the files of the release in build/publish. Logs in with REGISTRY_USER and REGISTRY_PASSWORD, if they are set.
+#	The variable RELEASE_URL is the address from which users will download these files; on GitHub it has a default.
 # publish.sh --check REGISTRY TAG
 #	refuses a tag that is not the version of this source, before minutes are spent on the build
 set -euo pipefail
@@ -45,6 +46,34 @@ if [ -n "${REGISTRY_PASSWORD:-}" ]; then
 		"$(printf %s "$REGISTRY_USER:$REGISTRY_PASSWORD" | base64 -w0)" >"$work/config.json"
 fi
 
+# Makes the archive of the kubectl plugin, and a manifest that krew installs it from.
+write_krew_plugin() {
+	local archive=kubectl-netclaim-$version.tar.gz url=${RELEASE_URL:-} sum
+	[ -n "$url" ] || [ -z "${GITHUB_REPOSITORY:-}" ] || url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/v$version
+	[ -n "$url" ] || echo "publish: RELEASE_URL is not set, so krew needs --archive=$archive to install the plugin" >&2
+	tar --create --gzip --dereference --owner=0 --group=0 --file "$out/files/$archive" LICENSE -C k8s kubectl-netclaim
+	read -r sum _ < <(sha256sum "$out/files/$archive")
+	cat >"$out/files/krew-netclaim.yaml" <<-END
+		apiVersion: krew.googlecontainertools.github.com/v1alpha2
+		kind: Plugin
+		metadata:
+		  name: netclaim
+		spec:
+		  version: v$version
+		  shortDescription: Show and diagnose the networks of netclaim
+		  description: |
+		    Shows the networks that netclaim offers and the pods that use them, explains
+		    why a pod waits or has no traffic, and runs statctl on the nodes.
+		  platforms:
+		    - selector:
+		        matchExpressions:
+		          - {key: os, operator: In, values: [darwin, linux]}
+		      uri: "${url:+${url%/}/}$archive"
+		      sha256: "$sum"
+		      bin: kubectl-netclaim
+	END
+}
+
 rm -rf "$out"
 mkdir -p "$out/files"
 cp -rL k8s "$work/chart"
@@ -52,6 +81,7 @@ sed -i -e "s|^  repository: .*|  repository: \"$registry/netclaim\"|" \
 	-e "s|^  architectures: .*|  architectures: [$(IFS=,; echo "${architectures[*]}")]|" "$work/chart/values.yaml"
 helm package "$work/chart" --destination "$out/files"
 cp build/deb/netclaim_*.deb k8s/kubectl-netclaim "$out/files"
+write_krew_plugin
 for definition in k8s/crds/*; do
 	echo ---
 	cat "$definition"

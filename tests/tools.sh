@@ -5,14 +5,16 @@
 #
 #	ruff                        from PyPI
 #	promtool, docker-registry   from Debian's packages
-#	actionlint, helm3           from conda-forge if there is micromamba, or else built from their Go modules
+#	docker                      the same; the engine and its runtimes are beside it
+#	actionlint, helm3, krew     from conda-forge if there is micromamba, or else built from their Go modules
 #	go                          from Debian's backports, if the machine has no Go that can build Kubernetes
 set -euo pipefail
 # shellcheck source=debian.sh
 . "$(dirname "$(realpath "$0")")/debian.sh"
 
 # helm3 is the oldest version that the manual supports
-declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.26 [promtool]=$codename [docker-registry]=$codename)
+declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.26 [promtool]=$codename [docker-registry]=$codename
+	[docker]=$codename [krew]=0.4.5)
 tools=$cache/tools
 PATH=$tools/bin:$PATH:/usr/local/go/bin
 
@@ -44,6 +46,10 @@ fetch() {
 	promtool) # from Debian 13 on it has a package of its own
 		from_debian "$codename" usr/bin/promtool "$([ "$codename" = bookworm ] && echo prometheus || echo promtool)" ;;
 	docker-registry) from_debian "$codename" usr/bin/docker-registry docker-registry ;;
+	docker) # from Debian 13 on the client has a package of its own
+		# shellcheck disable=SC2046 # no word, or one
+		from_debian "$codename" usr/bin/docker docker.io containerd runc $([ "$codename" = bookworm ] || echo docker-cli) ;;
+	krew) from_conda_or_go krew krew sigs.k8s.io/krew/cmd/krew ;;
 	go) from_debian trixie-backports "usr/lib/go-$version/bin/go" "golang-$version-go" "golang-$version-src" ;;
 	actionlint) from_conda_or_go actionlint actionlint github.com/rhysd/actionlint/cmd/actionlint ;;
 	helm3) from_conda_or_go helm kubernetes-helm helm.sh/helm/v3/cmd/helm ;;
@@ -55,7 +61,7 @@ is_available() {
 	case $name in
 	ruff) [ "$(ruff --version 2>/dev/null)" = "ruff $version" ] ;;
 	go) printf '%s\n' go1.21 "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;; # from 1.21 on, Go fetches the toolchain that go.mod names
-	actionlint | helm3) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
+	actionlint | helm3 | docker | krew) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
 	*) command -v "$name" >/dev/null ;;
 	esac
 }

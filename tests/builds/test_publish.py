@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """The targets that the workflow of a release calls, with a real registry."""
 
+import functools
 import json
 import os
 import platform
 import subprocess
+import threading
+from http.server import HTTPServer, SimpleHTTPRequestHandler
 
 import pytest
 
+import tools
 from helm_chart import helm_path
 from procs import ROOT
 
@@ -28,6 +32,16 @@ def source(tmp_path):
     return copy
 
 
+@pytest.fixture
+def downloads():
+    """The URL of a web server for the release's files."""
+    files = functools.partial(SimpleHTTPRequestHandler, directory=ROOT / "build/publish/files")
+    with HTTPServer(("127.0.0.1", 0), files) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
 def make(source, *arguments, **environment):
     argv, env = ["make", "-s", *arguments], os.environ | environment
     return subprocess.run(argv, cwd=source, env=env, capture_output=True, text=True, check=False)
@@ -35,9 +49,10 @@ def make(source, *arguments, **environment):
 
 @pytest.mark.skipif(platform.machine() != "x86_64", reason="builds for arm64 on amd64")
 @pytest.mark.parametrize("registry", [(USER, PASSWORD)], indirect=True)
-def test_publish(source, registry, tmp_path):
+def test_publish(source, registry, downloads, tmp_path):
     plain = "SKOPEO_ARGS=--dest-tls-verify=false", "HELM_ARGS=--plain-http"
     wanted = f"REGISTRY={registry}/Team/Fork", f"TAG=v{VERSION}"
+    wanted += (f"RELEASE_URL={downloads}",)
     done = make(source, "publish", *wanted, *plain, REGISTRY_USER=USER, REGISTRY_PASSWORD=PASSWORD)
     assert done.returncode == 0, done.stderr
     assert "localhost/netclaim" in (ROOT / "k8s/values.yaml").read_text()
@@ -56,6 +71,16 @@ def test_publish(source, registry, tmp_path):
     notes = (out / "notes.md").read_text()
     assert "\n### " in notes and "\n## " not in notes
     assert (ROOT / "build/site/index.html").exists()
+
+    krew = tmp_path / "krew"
+    subprocess.run(["git", "init", "--quiet", krew / "index/default"], check=True)
+    argv = [tools.program("krew"), "install", f"--manifest={out}/files/krew-netclaim.yaml"]
+    subprocess.run(
+        argv, env=os.environ | {"KREW_ROOT": str(krew), "KREW_NO_UPGRADE_CHECK": "1"}, check=True
+    )
+    assert b"Usage: kubectl netclaim" in subprocess.check_output(
+        [krew / "bin/kubectl-netclaim", "-h"]
+    )
 
     # No GitHub can be had, so this gh prints its arguments.
     (tmp_path / "gh").symlink_to("/bin/echo")

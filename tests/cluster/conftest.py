@@ -14,10 +14,10 @@ import pytest
 import controlplane
 import faults
 import servers
+import shells
 from cluster_netclaim import ClusterNetclaim
 from operator_netclaim import OperatorNetclaim
 from played_nodes import PlayedNodes
-from procs import ROOT
 
 # off by default in the oldest version that we support, and needed for what the tests are about
 FEATURE_GATES = {"DRAConsumableCapacity": True, "DRAExtendedResource": True}
@@ -121,7 +121,8 @@ def real_node(played, cluster, procs, rundir):
 
 @pytest.fixture
 def plugin(cluster, tmp_path):
-    """Runs kubectl netclaim as an administrator, and returns its output."""
+    """Runs kubectl netclaim as an administrator with a Mac, and returns its output. The tests of
+    tests/local run it as on Debian."""
     kubectl = tmp_path / "kubectl"
     kubectl.write_text(
         f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
@@ -132,8 +133,8 @@ def plugin(cluster, tmp_path):
     )
 
     def run(words, status=0):
-        argv = [ROOT / "k8s/kubectl-netclaim", *words.split(), "--kubeconfig", access]
-        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+        argv, environment = shells.plugin_on("macos", tmp_path)
+        argv += [*words.split(), "--kubeconfig", access]
         done = subprocess.run(argv, capture_output=True, text=True, check=False, env=environment)
         assert done.returncode == status, done.stderr
         return done.stdout + done.stderr

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kubectl netclaim pods` with the real kubectl, on what statd and the scheduler have written."""
 
-import os
 import shlex
 import subprocess
 
@@ -9,9 +8,10 @@ import pytest
 
 import netclaim as nc
 import servers
+import shells
 from cluster_netclaim import RESOURCE, ClusterNetclaim
 from controlplane import MERGE_PATCH
-from procs import ROOT, wait_for
+from procs import wait_for
 
 ONE_VERSION = True
 USER = "viewer"
@@ -32,8 +32,8 @@ def node(cluster, procs, rundir):
     made.manager.close()
 
 
-@pytest.fixture
-def plugin(cluster, tmp_path):
+@shells.each_system
+def plugin(request, cluster, tmp_path):
     """Runs it as a user that may read all; the audit log leaves the administrator out."""
     kubectl = tmp_path / "kubectl"
     kubectl.write_text(
@@ -50,8 +50,8 @@ def plugin(cluster, tmp_path):
     def run(*words, user=USER, verb="pods"):
         path = tmp_path / "viewer.kubeconfig"
         cluster.kubeconfig(path, certificate=cluster.authority.client(user))
-        command = [ROOT / "k8s/kubectl-netclaim", f"--kubeconfig={path}", verb, *words]
-        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "HOME": str(tmp_path)}
+        command, environment = shells.plugin_on(request.param, tmp_path)
+        command += [f"--kubeconfig={path}", verb, *words]
         return subprocess.run(command, capture_output=True, text=True, check=False, env=environment)
 
     yield run

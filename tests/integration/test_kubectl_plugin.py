@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """k8s/kubectl-netclaim with a stub of kubectl: which pods it asks, in which cluster, and its exit status."""
 import json
-import os
 import subprocess
 
 import pytest
 
-from procs import ROOT
+import shells
 
 # NODES: node -> the exit status of statctl in its pod. Like kubectl with a terminal, it consumes its input.
 KUBECTL = r"""#!/usr/bin/python3
@@ -15,7 +14,8 @@ words, nodes = sys.argv[1:], json.loads(os.environ["NODES"])
 with open(sys.argv[0] + ".log", "a") as log:
     print(json.dumps(words), file=log)
 if "exec" in words:
-    sys.stdin.read()
+    with open(sys.argv[0] + ".input", "w") as received:
+        received.write(sys.stdin.read())
     if "ERROR" in os.environ:
         sys.exit(os.environ["ERROR"])
     pod = words[words.index("-n") + 2]
@@ -37,19 +37,21 @@ for node in nodes:
 """
 
 
-@pytest.fixture
-def plugin(tmp_path):
+@shells.each_system
+def plugin(request, tmp_path):
     """Runs it; returns the exit status, the pods that were asked, and standard error. calls has the arguments of each kubectl."""
     (tmp_path / "kubectl").write_text(KUBECTL)
     (tmp_path / "kubectl").chmod(0o755)
     log = tmp_path / "kubectl.log"
+    command, of_system = shells.plugin_on(request.param, tmp_path)
 
     def run(nodes, *words, **environment):
         log.write_text("")
-        done = subprocess.run([ROOT / "k8s/kubectl-netclaim", *words], input="", capture_output=True, text=True, check=False,
-                              env={"PATH": f"{tmp_path}:{os.environ['PATH']}", "NODES": json.dumps(nodes), **environment})
+        done = subprocess.run([*command, *words], input="", capture_output=True, text=True, check=False,
+                              env={**of_system, "NODES": json.dumps(nodes), **environment})
         run.calls = [json.loads(line) for line in log.read_text().splitlines()]
         return done.returncode, done.stdout.split(), done.stderr
+    run.command, run.environment = command, of_system
     return run
 
 
@@ -76,12 +78,14 @@ def test_diagnose_does_not_wait_for_a_dead_node(plugin):
     assert (status, asked) == (1, []) and "node b does not report" in said
 
 
-@pytest.mark.usefixtures("plugin")
-def test_node_that_does_not_answer_is_named(tmp_path):
+def test_node_that_does_not_answer_is_named(plugin, tmp_path):
     """The stub of kubectl hangs until its input is closed. A stub of sleep ends the 10 s at once."""
+    if plugin.command[0].resolve().name == "busybox":
+        pytest.skip("this shell has sleep built in")
+    (tmp_path / "sleep").unlink()
     (tmp_path / "sleep").symlink_to("/bin/true")
-    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "NODES": json.dumps({"b": 0})}
-    argv = ["timeout", "20", ROOT / "k8s/kubectl-netclaim", "diagnose", "default/on-b"]
+    environment = plugin.environment | {"NODES": json.dumps({"b": 0})}
+    argv = ["/usr/bin/timeout", "20", *plugin.command, "diagnose", "default/on-b"]
     pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
     with subprocess.Popen(argv, env=environment, text=True, **pipes) as process:
         assert "Node b has not answered" in process.stderr.readline()
@@ -116,3 +120,10 @@ def test_no_pod(plugin):
 
 def test_pod_that_is_not_scheduled(plugin):
     assert plugin({"": 1, "a": 0}, "status") == (1, ["pod-", "pod-a"], "--- pod-, not scheduled\n--- a\n")
+
+
+def test_local_files_are_sent_with_their_sizes(plugin, tmp_path):
+    (tmp_path / "it's.yaml").write_text("networks: []\n")
+    assert plugin({"a": 0}, "check", str(tmp_path / "it's.yaml"))[:2] == (0, ["pod-a"])
+    assert plugin.calls[-1][-3:] == ["--from-stdin", "check", str(tmp_path / "it's.yaml")]
+    assert (tmp_path / "kubectl.input").read_text() == "13\nnetworks: []\n"
