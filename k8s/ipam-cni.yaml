@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: ipam-cni
-          image: localhost/netclaim:0.5.0
+          image: localhost/netclaim:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - ipam-cni

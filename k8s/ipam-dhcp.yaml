@@ -14,7 +14,7 @@ spec:
     spec:
       containers:
         - name: ipam-dhcp
-          image: localhost/netclaim:0.5.0
+          image: localhost/netclaim:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - ipam-dhcp
@@ -40,7 +40,7 @@ spec:
               mountPath: /run/netclaim
               readOnly: true
         - name: netnsd-dhcp
-          image: localhost/netclaim:0.5.0
+          image: localhost/netclaim:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - netnsd

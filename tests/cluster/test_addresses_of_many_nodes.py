@@ -105,7 +105,7 @@ def test_released_ledger_is_folded_by_operators_that_are_killed(played, procs, p
     operator, last = played.operator, "worker-00079"
     add_nodes(operator, 80)
     played.configure(*vlans(50))
-    procs.build = releases.released(releases.LAST).build
+    procs.build = releases.released("0.4.0").build  # the last one whose ledger has no pages
     released = operator.start("released")
     operator.wait_rollout("all", "Complete", updated=80)
     released.stop()
@@ -134,3 +134,25 @@ def test_released_ledger_is_folded_by_operators_that_are_killed(played, procs, p
         assert "are free" in plugin(f"release {name}")
         assert name not in operator.ledger()
         assert "no node named" in plugin(f"release {name}", 1)
+
+
+@pytest.mark.parametrize("version", releases.since("0.5.0"))
+def test_released_ledger_with_pages_is_read_whole(played, procs, version):
+    operator = played.operator
+    add_nodes(operator, 80)
+    played.configure(*vlans(50))
+    procs.build = releases.released(version).build
+    released = operator.start("released")
+    operator.wait_rollout("all", "Complete", updated=80)
+    operator.make_node("new")  # the next change of the head lists the pages
+    wait_for(lambda: '"pages"' in operator.ledger_texts()["netclaim-addresses"], 30, "the pages")
+    operator.wait_rollout("all", "Complete", updated=81)
+    released.stop()
+    configured = specs(operator)
+
+    # Only the ledger knows the parts now. A new division would begin with this node.
+    played.cluster.delete_all(NODES)
+    operator.make_node("a")
+    procs.build = BUILD
+    operator.start()
+    wait_for(lambda: specs(operator).items() >= configured.items(), 60, "the same NodeConfigs")

@@ -16,7 +16,13 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # oldest first; a new release adds its own
-COMMITS = {"0.1.0": "1b2788c", "0.2.0": "1594f87", "0.3.0": "d362fe0", "0.4.0": "4149559"}
+COMMITS = {
+    "0.1.0": "1b2788c",
+    "0.2.0": "1594f87",
+    "0.3.0": "d362fe0",
+    "0.4.0": "4149559",
+    "0.5.0": "08e3f145",
+}
 LAST = [*COMMITS][-1]  # benchmarks compare with it, and tests/local updates it
 STAND_IN = "tests/bench/dmgr-standin"
 

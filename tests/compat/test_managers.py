@@ -11,12 +11,12 @@ import netclaim as nc
 import queue_adapter
 from child_node import link_in
 from filter_node import FilterNode, all_tables, at, own, tables
-from lan_node import OF_POOL, RANGE, LanNode, addresses_of, way
+from lan_node import NETWORK, OF_POOL, RANGE, LanNode, addresses_of, routing_of, way
 from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 from releases import since
-from world import LAN_SUBNETS, NODE, ROUTER, UPLINK, reaches
+from world import LAN_SUBNETS, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -168,3 +168,18 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
         update(node, old)  # a downgrade reads the records
         use.attach()
         assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
+
+
+@from_release("0.5.0")
+def test_record_of_version_4(procs, rundir, world, old, new):
+    node = LanNode(procs, rundir, world)
+    procs.build = old.build
+    node.start_networks(NETWORK | {"parameters": {"interface": {"sourceRoutingOnly": True}}})
+    with Use(node, "lan-0", None) as use:
+        records, routing = node.records(), routing_of(use.pod)
+        assert [record["version"] for record in records.values()] == [4]
+        for release in new, old:
+            update(node, release)
+            use.attach()
+            assert (node.records(), routing_of(use.pod)) == (records, routing)
+            assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
