@@ -267,6 +267,7 @@ refusal.
 *--metrics-address*=_ADDRESS_
 	Serve metrics for Prometheus at _/metrics_, and _ok_ at _/healthz_ while the process works.
 	_ADDRESS_ is a numeric address with a port, _[ADDRESS]:PORT_ for IPv6, or _unix:PATH_.
+	_[::]:PORT_ accepts IPv4 and IPv6, and also works on a kernel without IPv6.
 
 *--names*
 	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see

@@ -167,8 +167,8 @@ statd can run in a runtime directory.
 
 *--metrics-address*=_ADDRESS_
 	Serve metrics for Prometheus at _ADDRESS:PORT_, _[ADDRESS]:PORT_ for IPv6, or
-	_unix:PATH_, see *netclaim-metrics*(7). Use an IP address, not a host name. Without this option
-	no metrics are served.
+	_unix:PATH_, see *netclaim-metrics*(7). Use an IP address, not a host name. _[::]:PORT_ accepts
+	IPv4 and IPv6, and also works on a kernel without IPv6. Without this option no metrics are served.
 
 *--metrics-traffic*
 	With *--metrics-address*: also serve the counters of each pod's devices, with the names

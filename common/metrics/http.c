@@ -289,10 +289,20 @@ static socklen_t parse_address(const char *text, union ip_address *ret)
 	return inet_pton(AF_INET, host, &ret->v4.sin_addr) == 1 ? sizeof(ret->v4) : 0;
 }
 
+static int tcp_socket(const union ip_address *address)
+{
+	return socket(address->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+}
+
+static bool is_any_ipv6(const union ip_address *address)
+{
+	return address->any.sa_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&address->v6.sin6_addr);
+}
+
 static int bind_tcp(const char *text, struct err *err)
 {
 	union ip_address address;
-	const socklen_t size = parse_address(text, &address);
+	socklen_t size = parse_address(text, &address);
 	cleanup_close int fd = -1;
 	const int on = 1;
 
@@ -300,7 +310,12 @@ static int bind_tcp(const char *text, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"\"%s\" is no address: use ADDRESS:PORT, [ADDRESS]:PORT for IPv6, or unix:PATH; the address is a number",
 			text);
-	fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	fd = tcp_socket(&address);
+	if (fd < 0 && errno == EAFNOSUPPORT && is_any_ipv6(&address)) {
+		address = (union ip_address){.v4 = {.sin_family = AF_INET, .sin_port = address.v6.sin6_port}};
+		size = sizeof(address.v4);
+		fd = tcp_socket(&address);
+	}
 	if (fd < 0)
 		return err_errno(err, errno, "%s: making a socket", text);
 	/* a restart need not wait for the end of old connections */

@@ -332,7 +332,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operatord
-          image: localhost/netclaim:0.5.0
+          image: localhost/netclaim:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - operatord
@@ -340,7 +340,7 @@ spec:
             - --names
             - --names-driver=networkdriver.cilium.io
             - --lease-namespace=$(NAMESPACE)
-            - --metrics-address=0.0.0.0:9109
+            - --metrics-address=[::]:9109 # IPv4 and IPv6
           env:
             - name: NAMESPACE
               valueFrom:

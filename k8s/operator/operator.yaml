@@ -260,13 +260,13 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operatord
-          image: localhost/netclaim:0.5.0
+          image: localhost/netclaim:0.6.0
           imagePullPolicy: IfNotPresent
           command:
             - operatord
           args:
             - --lease-namespace=$(NAMESPACE)
-            - --metrics-address=0.0.0.0:9109
+            - --metrics-address=[::]:9109 # IPv4 and IPv6
           env:
             - name: NAMESPACE
               valueFrom:

@@ -117,6 +117,7 @@ class Cluster(Objects):
                  controllers=CONTROLLERS):
         super().__init__()
         self.address, self.port = address, port
+        self.service = SERVICE
         self.controllers = controllers
         self.version = version or servers.built_versions()[0]
         self.minor = servers.number_of(self.version)[1]
@@ -136,8 +137,13 @@ class Cluster(Objects):
         self.stop()
 
     @property
+    def host(self):
+        """The address as a URL has it."""
+        return f"[{self.address}]" if ":" in self.address else self.address
+
+    @property
     def server(self):
-        return f"https://{self.address}:{self.port}"
+        return f"https://{self.host}:{self.port}"
 
     def start(self):
         started = time.monotonic()
@@ -170,7 +176,7 @@ class Cluster(Objects):
     def _write_files(self):
         authority = self.authority
         self._certificates = {ADMIN: authority.client(ADMIN, ["system:masters"]), BARRIER: authority.client(BARRIER)}
-        self.server_certificate = authority.server("kube-apiserver", self.address, SERVICE)
+        self.server_certificate = authority.server("kube-apiserver", self.address, self.service)
         self._account_key = authority.service_account_key()
         self._write("audit.yaml", AUDIT_POLICY)
         for name in FOLLOWERS:

@@ -96,7 +96,7 @@ class RealCluster(Cluster):
             (self.desk / "helm").symlink_to(helm)
         containers = self.desk / ".config/containers"
         containers.mkdir(parents=True)
-        (containers / "registries.conf").write_text(f'[[registry]]\nlocation = "{self.address}:{REGISTRY_PORT}"\ninsecure = true\n')
+        (containers / "registries.conf").write_text(f'[[registry]]\nlocation = "{self.host}:{REGISTRY_PORT}"\ninsecure = true\n')
         self.source.mkdir()
         for path in ROOT.iterdir():
             if path.name != "k8s":

@@ -11,6 +11,7 @@ import io
 import json
 import pathlib
 import re
+import socket
 import subprocess
 import tarfile
 import threading
@@ -78,6 +79,7 @@ class Registry(http.server.ThreadingHTTPServer):
         self.blobs.update(blobs)
         self.tags = {}
         self.images = {}  # by name, in place of busybox
+        self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
         super().__init__(address, Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
 

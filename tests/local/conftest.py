@@ -20,7 +20,7 @@ def pytest_collection_modifyitems(items):
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     report = (yield).get_result()
-    running = item.funcargs.get("cluster") or item.funcargs.get("dual_stack_cluster")
+    running = next((value for name, value in item.funcargs.items() if "cluster" in name), None)
     if report.failed and running and running.directory:  # at the end of the last test it is gone
         report.sections += running.state()
 

@@ -16,12 +16,13 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[1:1] = [str(TESTS / name) for name in ("e2e", "cluster", "integration")]
 os.environ["PATH"] += ":/usr/sbin:/sbin"
 import local_cluster  # noqa: E402
-from local_cluster import LocalCluster  # noqa: E402
-from real_cluster import VERSION  # noqa: E402
+from local_cluster import IPV4, IPV6, LocalCluster  # noqa: E402
+from real_cluster import REGISTRY_PORT, VERSION  # noqa: E402
 
 INSTALL = "helm install netclaim k8s --namespace kube-system --values k8s/lan/values.yaml"
 ROLLOUT = "kubectl --namespace kube-system rollout status daemonset/netclaim --timeout=5m"
 EXAMPLE = "k8s/lan/peers.yaml"
+FAMILIES = {"IPv4": (IPV4,), "IPv6": (IPV6,), "IPv4,IPv6": (IPV4, IPV6), "IPv6,IPv4": (IPV6, IPV4)}
 
 
 def say(text: str) -> None:
@@ -85,7 +86,8 @@ def stay(cluster: LocalCluster, done: int) -> None:
     say(f"\nThe cluster stays up. Every image but netclaim's is busybox. Logs: {cluster.job}")
     say(f"To use kubectl and helm:  export PATH={programs}:$PATH")
     in_lan = f"nsenter --net=/proc/{os.getpid()}/ns/net"
-    deploy = f"make deploy REGISTRY={local_cluster.REGISTRY} SKOPEO_ARGS=--dest-tls-verify=false"
+    registry = f"{cluster.host}:{REGISTRY_PORT}"
+    deploy = f"make deploy REGISTRY={registry} SKOPEO_ARGS=--dest-tls-verify=false"
     say(f"To be a host of its LAN:  {in_lan} ping 192.168.1.200")
     for node in local_cluster.NODES:
         say(f"To enter {node}:   nsenter --target={cluster.init_of(node)} --all bash")
@@ -104,6 +106,9 @@ def main() -> None:
     parser.add_argument("--keep", action="store_true", help="leave the cluster up")
     parser.add_argument("--crio", action="store_true", help="one node has this machine's CRI-O")
     parser.add_argument("--image", type=pathlib.Path, help="use this OCI image layout of netclaim")
+    parser.add_argument(
+        "--families", choices=FAMILIES, default="IPv4", help="the IP families of the cluster"
+    )
     parser.add_argument("--check", action="store_true", help="only check this machine")
     options = parser.parse_args()
     if lacks := local_cluster.missing(options.crio):
@@ -114,7 +119,7 @@ def main() -> None:
     done = continue_in_child() if options.keep else None
     started = time.monotonic()
     say(f"starting Kubernetes {VERSION} in namespaces, and a registry with netclaim's image ...")
-    with LocalCluster(say, options.crio, options.image) as cluster:
+    with LocalCluster(say, options.crio, options.image, FAMILIES[options.families]) as cluster:
         try:
             show(cluster, say)
         except AssertionError:

@@ -13,6 +13,7 @@ and those with this process, however it ends. sweep.sh then removes the cgroups 
 import contextlib
 import dataclasses
 import http.client
+import ipaddress
 import json
 import os
 import pathlib
@@ -24,7 +25,7 @@ from collections.abc import Callable
 
 import doc_commands
 import servers
-from controlplane import SERVICE, SERVICES, new_directory
+from controlplane import SERVICES, new_directory
 from nsfd import Netns
 from procs import IN_VM, Process, children_of, wait_for
 from real_cluster import ENDS_WITH_US, NODE, REGISTRY_PORT, VERSION, RealCluster, pid_file_of
@@ -154,27 +155,27 @@ class NetnsOf(Netns):
 
 class LocalCluster(RealCluster):
     """crio: the last node has the machine's CRI-O in the place of containerd.
-    dual_stack: the LAN, the pods and the Services have IPv6 too."""
-
-    NETWORK = (
-        "link add br0 address 02:00:00:00:00:01 up type bridge",
-        IPV4.add_address(ROUTER, "br0"),
-    )
+    families: of the LAN, the pods and the Services. The API server has an address of the first."""
 
     def __init__(
         self,
         progress: Callable[[str], None],
         crio: bool = False,
         image: pathlib.Path | None = None,
-        dual_stack: bool = False,
+        families: tuple[Family, ...] = (IPV4,),
     ) -> None:
-        self.families = (IPV4, IPV6) if dual_stack else (IPV4,)
+        self.families, first = families, families[0]
+        self.NETWORK = (
+            "link add br0 address 02:00:00:00:00:01 up type bridge",
+            *(family.add_address(family.router, "br0") for family in families),
+        )
         flags = [
             "--enable-admission-plugins=NodeRestriction",
             "--endpoint-reconciler-type=lease",
             f"--service-cluster-ip-range={','.join(f.services for f in self.families)}",
         ]
-        super().__init__(progress, flags=flags, image=image, address=ROUTER, port=6443)
+        super().__init__(progress, flags=flags, image=image, address=first.router, port=6443)
+        self.service = str(ipaddress.ip_network(first.services)[1])
         # The test VM has no modules for NAT, so its nodes have neither Services nor masquerading.
         self.proxy_mode = None if IN_VM else PROXY_MODE
         self.runtimes = dict(
@@ -220,7 +221,6 @@ class LocalCluster(RealCluster):
         pathlib.Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
         if IPV6 in self.families:
             pathlib.Path("/proc/sys/net/ipv6/conf/all/forwarding").write_text("1")
-            ip(IPV6.add_address(IPV6.router, "br0"))
         for cgroup in self.cgroups:
             make_cgroup(cgroup)
         if has_cgroups_v2():
@@ -258,7 +258,7 @@ class LocalCluster(RealCluster):
             "pod_ranges": json.dumps([[{"subnet": f.pods_of(name)}] for f in self.families]),
             "all_pods": ",".join(family.all_pods for family in self.families),
             "dns": DNS,
-            "registry": REGISTRY,
+            "registry": f"{self.host}:{REGISTRY_PORT}",
             "runtime": self.runtimes[name],
             "containerd": str(CONTAINERD),
             "PATH": os.environ["PATH"],
@@ -317,7 +317,7 @@ class LocalCluster(RealCluster):
             try:
                 metrics.request("GET", "/proxyMode")
                 mode = metrics.getresponse().read().decode()
-                socket.create_connection((SERVICE, 443), timeout=0.2).close()
+                socket.create_connection((self.service, 443), timeout=0.2).close()
             except (OSError, http.client.HTTPException):
                 return False
         return mode == self.proxy_mode

@@ -312,7 +312,7 @@ def dual_stack_cluster(possible):
     with (
         NetnsOf("/proc/thread-self/ns/net") as own,
         own.entered(),
-        LocalCluster(print, dual_stack=True) as cluster,
+        LocalCluster(print, families=(IPV4, IPV6)) as cluster,
     ):
         yield cluster
 
