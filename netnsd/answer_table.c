@@ -14,7 +14,9 @@
  * flow calls another address after it has had an answer, it leaves the earlier `called`.
  *
  * The kernel then routes the answer again, by the rules for its new source (common/manager/answer_plan.c).
- * The packets of sockets that are bound to an address are neither recorded nor changed.
+ * The packets of sockets that are bound to an address are neither recorded nor changed. To recognize them,
+ * the kernel needs CONFIG_NFT_SOCKET. Without that option the rules see all UDP packets. A bound socket then keeps
+ * its source in the same way as a server with IP_PKTINFO.
  *
  * Connection tracking is not used: it would slow TCP down, and drops packets when its table is full. No
  * rule here drops a packet. If a set is full, a new client gets the source that the kernel has chosen.
@@ -141,24 +143,29 @@ static void correct_answers(struct nft *nft, const struct pod_address *a)
 	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
-static void divert_wildcard_udp(struct nft *nft, const char *base_chain, const char *to)
+enum sockets { WILDCARD_SOCKETS, ALL_SOCKETS };
+
+static void divert_udp(
+	struct nft *nft, enum sockets sockets, const char *base_chain, const char *to)
 {
 	nft_add_chain(nft, to);
 	nft_rule(nft, base_chain);
 	nft_match_protocol(nft, IPPROTO_UDP);
-	nft_match_wildcard_socket(nft);
+	if (sockets == WILDCARD_SOCKETS)
+		nft_match_wildcard_socket(nft);
 	nft_verdict(nft, NFT_GOTO, to);
 }
 
-static void add_answer_table(struct nft *nft, const struct udp_answers *request)
+static void add_answer_table(
+	struct nft *nft, const struct udp_answers *request, enum sockets sockets)
 {
 	const struct strlist *addresses = &request->addresses;
 
 	nft_add_table(nft);
 	nft_add_hook(nft, "input", NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
-	divert_wildcard_udp(nft, "input", REQUESTS);
+	divert_udp(nft, sockets, "input", REQUESTS);
 	nft_add_route_hook(nft, "output", BEFORE_CONNTRACK);
-	divert_wildcard_udp(nft, "output", ANSWERS);
+	divert_udp(nft, sockets, "output", ANSWERS);
 	nft_add_chain(nft, FORGET);
 	nft_add_chain(nft, CORRECT);
 	for (size_t i = 0; i < addresses->n; i++) {
@@ -180,14 +187,21 @@ static void add_answer_table(struct nft *nft, const struct udp_answers *request)
 	nft_verdict(nft, NFT_GOTO, CORRECT);
 }
 
-int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+static int replace_answer_table(
+	const struct udp_answers *request, enum sockets sockets, struct err *err)
 {
-	const struct udp_answers *r = request;
 	struct nft nft;
 
 	if (nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
 		return -1;
-	if (r->addresses.n > 0)
-		add_answer_table(&nft, r);
-	return nft_commit(&nft, "CONFIG_NF_TABLES_INET, and the module nft_socket", err);
+	if (request->addresses.n > 0)
+		add_answer_table(&nft, request, sockets);
+	return nft_commit(&nft, "CONFIG_NF_TABLES_INET", err);
+}
+
+int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+{
+	if (replace_answer_table(request, WILDCARD_SOCKETS, err) == 0)
+		return 0;
+	return err->kind == ERR_INVALID ? replace_answer_table(request, ALL_SOCKETS, err) : -1;
 }
