@@ -89,8 +89,11 @@ static int create_host_link(struct nl *host, const struct link_info *parent, str
 
 static int set_filter(struct nl *host, const struct link_info *link, struct err *err)
 {
-	return nl_filter_set(
-		host, link->ifindex, only_unicast_ip, ARRAY_SIZE(only_unicast_ip), err);
+	const uint16_t n = ARRAY_SIZE(only_unicast_ip);
+
+	if (nl_filter_received(host, link->ifindex, only_unicast_ip, n, err) < 0)
+		return -1;
+	return nl_filter_sent(host, link->ifindex, only_unicast_ip, n, err);
 }
 
 static int complete_host_link(struct nl *host, const struct link_info *link, struct err *err)

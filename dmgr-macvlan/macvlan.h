@@ -79,6 +79,9 @@ struct child {
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac
 		[VF_MAC_SIZE]; /* at its attach, if it has none of its own; "": unknown */
+	/* For vlan_link.c: the VLAN interface's MAC address when its filters were last renewed.
+	 * "": this process has not renewed them, so they may be those of an older release. */
+	char filtered_mac[VF_MAC_SIZE];
 	/* for host_access.h */
 	uint64_t sources; /* hash of the node's addresses and MAC address for it */
 	bool has_access;  /* its entry has hostAccess, and it is a child that can have that */

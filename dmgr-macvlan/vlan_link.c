@@ -11,10 +11,15 @@
  * (macvlan_handle_frame(), drivers/net/macvlan.c), and ipvlan for multicast
  * (ipvlan_process_multicast(), drivers/net/ipvlan/ipvlan_core.c). What ipvlan leaves of unicast meets
  * a link without ARP and with a reverse path filter.
+ *
+ * A packet socket still receives such frames, and the node's network manager may run a DHCP client on
+ * the link. A second filter therefore drops what the node itself sends there.
  */
 #include "dmgr-macvlan/vlan_link.h"
 
 #include <errno.h>
+#include <linux/if_packet.h>
+#include <linux/pkt_cls.h>
 #include <string.h>
 
 #include "common/netdev/nl_child.h"
@@ -112,7 +117,7 @@ static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
 	return -1;
 }
 
-static int set_filter(struct nl *host, int ifindex, enum child_type type, struct err *err)
+static int filter_received(struct nl *host, int ifindex, enum child_type type, struct err *err)
 {
 	static const struct sock_filter all[] = {BPF_STMT(BPF_RET | BPF_K, UINT32_MAX)};
 	static const struct sock_filter multicast[] = {
@@ -127,17 +132,73 @@ static int set_filter(struct nl *host, int ifindex, enum child_type type, struct
 		       : nl_filter_disown(host, ifindex, all, ARRAY_SIZE(all), err);
 }
 
+/* The kernel gives no macvlan the MAC address of the link below it. */
+static int filter_sent_beside_macvlans(
+	struct nl *host, const struct link_info *link, struct err *err)
+{
+	uint8_t mac[LINK_MAC_SIZE / 3] = {0};
+
+	(void)nl_parse_mac(link->mac, mac);
+	const uint32_t head = (uint32_t)mac[0] << 24 | (uint32_t)mac[1] << 16 |
+			      (uint32_t)mac[2] << 8 | mac[3];
+	const struct sock_filter program[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct ethhdr, h_source)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, head, 0, 3),
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct ethhdr, h_source) + 4),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)mac[4] << 8 | mac[5], 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, TC_ACT_SHOT),
+		BPF_STMT(BPF_RET | BPF_K, (uint32_t)TC_ACT_UNSPEC),
+	};
+
+	return nl_filter_sent(host, link->ifindex, program, ARRAY_SIZE(program), err);
+}
+
+/* An ipvlan has the link's MAC address. But ipvlan_process_multicast() sets the packet type of a child's
+ * multicast or broadcast, while the node's own frames keep PACKET_HOST. Without multicast and
+ * broadcast, the node finds no DHCP server and no router. */
+static int filter_sent_beside_ipvlans(struct nl *host, int ifindex, struct err *err)
+{
+	static const struct sock_filter program[] = {
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct ethhdr, h_dest)),
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 0x01, 0, 3),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_HOST, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, TC_ACT_SHOT),
+		BPF_STMT(BPF_RET | BPF_K, (uint32_t)TC_ACT_UNSPEC),
+	};
+
+	return nl_filter_sent(host, ifindex, program, ARRAY_SIZE(program), err);
+}
+
+static int set_filters(
+	struct nl *host, const struct link_info *link, enum child_type type, struct err *err)
+{
+	if (filter_received(host, link->ifindex, type, err) < 0)
+		return -1;
+	return type == CHILD_IPVLAN ? filter_sent_beside_ipvlans(host, link->ifindex, err)
+				    : filter_sent_beside_macvlans(host, link, err);
+}
+
+/* A VLAN interface follows its parent's MAC address until it is given one. A DHCP client would use a new address
+ * before the filter has it. An ipvlan needs the parent's address, and its filter does not depend on it. */
+static int keep_mac(
+	struct nl *host, const struct link_info *link, enum child_type type, struct err *err)
+{
+	return type == CHILD_IPVLAN ? 0 : nl_link_set_mac(host, link->ifindex, link->mac, err);
+}
+
 /* NOARP is set last, and shows that the settings before it are made. The link goes down and up with its parent. */
 static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 	struct link_info *link, enum child_type type, struct err *err)
 {
-	if (set_filter(host, link->ifindex, type, err) < 0 ||
+	if (set_filters(host, link, type, err) < 0 ||
 		own_link_raise_mtu(host, parent, link, err) < 0)
 		return -1;
 	if (!(link->flags & IFF_NOARP) &&
 		((link->addr_gen_mode >= 0 && nl_link_set_addr_gen_mode(host, link->ifindex,
 						      IN6_ADDR_GEN_MODE_NONE, err) < 0) ||
 			nl_filter_reverse_path(host, link->ifindex, err) < 0 ||
+			keep_mac(host, link, type, err) < 0 ||
 			nl_link_set_flags(host, link->ifindex,
 				(link->flags & LINK_FLAGS) | IFF_NOARP, err) < 0))
 		return -1;
@@ -163,10 +224,10 @@ int vlan_link_open(struct macvlan *m, const struct link_info *parent,
 }
 
 /* The parent of a child in a pod may have been renamed. */
-static const struct child *find_user(
-	const struct macvlan *m, const struct link_info *parent, const struct link_info *link)
+static struct child *find_user(
+	struct macvlan *m, const struct link_info *parent, const struct link_info *link)
 {
-	LIST_FOR_EACH (const struct child, c, &m->children)
+	LIST_FOR_EACH (struct child, c, &m->children)
 		if (c->is_on_vlan && c->vlan == link->vlan &&
 			(c->parent_ifindex == link->ifindex ||
 				strcmp(c->parent, parent->name) == 0 ||
@@ -178,7 +239,7 @@ static const struct child *find_user(
 static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {0};
-	const struct child *user;
+	struct child *user;
 
 	if (link->lower &&
 		nl_link_get_by_index(&m->host.nl, (int)link->lower, &parent, err) < 0)
@@ -186,9 +247,13 @@ static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err 
 	user = find_user(m, &parent, link);
 	if (!user)
 		return nl_link_del(&m->host.nl, link->ifindex, err);
-	if (!parent.up || (link->up && link->numbers[LINK_MTU] >= parent.numbers[LINK_MTU]))
+	if (!parent.up || (link->up && link->numbers[LINK_MTU] >= parent.numbers[LINK_MTU] &&
+				  strcmp(user->filtered_mac, link->mac) == 0))
 		return 0;
-	return complete_vlan_link(&m->host.nl, &parent, link, user->type, err);
+	if (complete_vlan_link(&m->host.nl, &parent, link, user->type, err) < 0)
+		return -1;
+	(void)snprintf(user->filtered_mac, sizeof(user->filtered_mac), "%.17s", link->mac);
+	return 0;
 }
 
 /* Its children in pods go with a link, so none is deleted before statd has named them. */

@@ -183,7 +183,8 @@ If you uninstall netclaim while pods have children in such a VLAN, the VLAN inte
 the next boot. To remove it earlier, run *ip link delete group 1852009590*.
 
 The VLAN interface of dmgr-macvlan has no IP address, answers no ARP request, and accepts no router
-advertisement. A tc filter keeps the frames of the VLAN away from the node. For this filter the
+advertisement. tc filters keep the frames of the VLAN away from the node, and drop the node's own
+DHCP requests, so a network manager gets no lease on this interface. For these filters the
 kernel needs the modules _sch_ingress_, _cls_bpf_ and _act_skbedit_. With ipvlan one gap remains: a
 host in the VLAN can reach the node's IPv6 addresses, by sending unicast packets to the MAC address
 of the children.

@@ -70,17 +70,26 @@ static int put_program(struct nl *nl, int ifindex, uint32_t direction,
 	return nl_command(nl, msg, err);
 }
 
-int nl_filter_set(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
-	struct err *err)
+static int set_verdicts(struct nl *nl, int ifindex, uint32_t direction,
+	const struct sock_filter *program, uint16_t n, struct err *err)
 {
 	if (add_clsact(nl, ifindex, err) < 0 ||
-		put_program(nl, ifindex, TC_H_MIN_INGRESS, program, n, put_direct_action, err) <
-			0 ||
-		put_program(nl, ifindex, TC_H_MIN_EGRESS, program, n, put_direct_action, err) <
-			0)
+		put_program(nl, ifindex, direction, program, n, put_direct_action, err) < 0)
 		return err_wrap(err,
 			"adding a filter, for which the kernel needs sch_ingress and cls_bpf");
 	return 0;
+}
+
+int nl_filter_received(struct nl *nl, int ifindex, const struct sock_filter *program,
+	uint16_t n, struct err *err)
+{
+	return set_verdicts(nl, ifindex, TC_H_MIN_INGRESS, program, n, err);
+}
+
+int nl_filter_sent(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
+	struct err *err)
+{
+	return set_verdicts(nl, ifindex, TC_H_MIN_EGRESS, program, n, err);
 }
 
 int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
