@@ -31,7 +31,7 @@ int bridge_check(const struct link_info *parent, int vlan, struct err *err)
 			"is no Linux bridge: make a bridge the parent, or use the type macvlan");
 	if (vlan && !parent->filters_vlans)
 		return err_set(err, ERR_CONFLICT,
-			"does not filter VLANs, so its ports cannot be in VLAN %d: give the bridge vlan_filtering 1, or remove vlan",
+			"does not filter VLANs, so its ports cannot be in VLAN %d: give the bridge vlan_filtering 1 (CONFIG_BRIDGE_VLAN_FILTERING), or remove vlan",
 			vlan);
 	if (str_equal(parent->mac, VF_NO_MAC))
 		return err_set(err, ERR_CONFLICT,

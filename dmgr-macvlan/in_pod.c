@@ -73,6 +73,8 @@ static const uint32_t kernel_modes[] = {
 	[MODE_L3S] = IPVLAN_MODE_L3S,
 };
 
+#define KERNEL_ENOTSUPP 524 /* include/linux/errno.h; it is not in the C library's headers */
+
 /* The causes that are left are links which netclaim has not made, or which end with a namespace. */
 static int explain(const struct child_state *s, struct err *err)
 {
@@ -82,6 +84,8 @@ static int explain(const struct child_state *s, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"the node's kernel has no %s: run 'modprobe %s'", type,
 			s->type.v == CHILD_VLAN ? "8021q" : type);
+	if (err->sys == KERNEL_ENOTSUPP && s->mode.v == MODE_L3S)
+		return err_kernel_needs(err, "CONFIG_IPVLAN_L3S");
 	if (err->sys == EEXIST && s->type.v == CHILD_VLAN) {
 		(void)err_set(err, ERR_CONFLICT,
 			"parent %s: VLAN %" PRId64

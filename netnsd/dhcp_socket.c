@@ -46,8 +46,10 @@ int dhcp_socket_open(const char *if_name, struct err *err)
 	struct sockaddr_ll link = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_IP)};
 	struct ifreq interface = {0};
 
-	if (fd < 0)
-		return err_errno(err, errno, "opening a packet socket");
+	if (fd < 0) {
+		(void)err_errno(err, errno, "opening a packet socket");
+		return err->sys == EAFNOSUPPORT ? err_kernel_needs(err, "CONFIG_PACKET") : -1;
+	}
 	if (set_filter(fd, err) < 0)
 		return -1;
 	memcpy(interface.ifr_name, if_name, MIN(strlen(if_name), sizeof(interface.ifr_name) - 1));

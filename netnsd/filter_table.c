@@ -373,5 +373,6 @@ int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *
 		nft_add_table(&nft);
 	for (size_t i = 0; i < ARRAY_SIZE(directions); i++)
 		add_direction(&nft, &directions[i], r);
-	return nft_commit(&nft, "CONFIG_NF_TABLES_INET, and the module nft_ct", err);
+	return nft_commit(
+		&nft, "CONFIG_NF_TABLES_INET, and the module nft_ct" NFT_NEEDS_COUNTERS, err);
 }

@@ -475,6 +475,6 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 		return -1;
 	}
 	return nft_commit(&g.nft,
-		"Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit",
+		"Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit" NFT_NEEDS_COUNTERS,
 		err);
 }

@@ -246,6 +246,14 @@ static const struct {
 	[SYSCTL_NEIGH_IPV6] = {"ipv6/neigh", "ipv6.neigh"},
 };
 
+static bool has_ipv6(const struct sysctl_job *job)
+{
+	struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH};
+	cleanup_close int fd = (int)syscall(SYS_openat2, job->dir_fd, "ipv6", &how, sizeof(how));
+
+	return fd >= 0 || errno != ENOENT;
+}
+
 static int open_setting(const struct sysctl_job *job, const char *if_name, const struct sysctl_setting *s,
 	int flags, struct err *err)
 {
@@ -268,9 +276,12 @@ static int open_setting(const struct sysctl_job *job, const char *if_name, const
 		if (*c == '.')
 			*c = '/';
 	fd = syscall(SYS_openat2, job->dir_fd, path, &how, sizeof(how));
-	if (fd < 0)
-		return err_errno(err, errno, errno == ENOENT ? "the interface has no such sysctl" : "opening it");
-	return (int)fd;
+	if (fd >= 0)
+		return (int)fd;
+	(void)err_errno(err, errno, errno == ENOENT ? "the interface has no such sysctl" : "opening it");
+	if (err->sys == ENOENT && str_has_prefix(path, "ipv6/") && !has_ipv6(job))
+		return err_kernel_needs(err, KERNEL_IPV6);
+	return -1;
 }
 
 #define SPACE " \t\r\n"

@@ -17,7 +17,9 @@
 #include "common/record/ip_set.h"
 #include "common/wire/api.h"
 
-#define NFT_NAME_SIZE 32
+#define NFT_NAME_SIZE      32
+/* For the argument needs of nft_commit(), if the table has counters. Newer kernels have both within nf_tables. */
+#define NFT_NEEDS_COUNTERS "; before Linux 6.2 also the modules nft_objref and nft_counter"
 
 struct nft {
 	int fd;
@@ -58,7 +60,7 @@ int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err
 /* The same; the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
- * kernel that the table uses, for the message if one is missing. */
+ * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err);
 
 void nft_add_table(struct nft *nft);

@@ -121,6 +121,11 @@ int(err_wrap)(struct err *err, const char *fmt, ...)
 	return -1;
 }
 
+int(err_kernel_needs)(struct err *err, const char *option)
+{
+	return err_wrap(err, "the node's kernel needs %s for this", option);
+}
+
 void err_clear(struct err *err)
 {
 	err->kind = ERR_NONE;

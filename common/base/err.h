@@ -71,6 +71,11 @@ int err_errno(struct err *err, int sys, const char *fmt, ...)
 /* Puts "text: " before the present message. */
 int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 
+/* Puts "the node's kernel needs OPTION for this: " before the present message. For a caller that
+ * has seen the errno of a kernel without that option. docs/kernel.md lists the options. */
+int err_kernel_needs(struct err *err, const char *option);
+#define KERNEL_IPV6 "IPv6 (CONFIG_IPV6, and no ipv6.disable=1 on its command line)"
+
 void err_clear(struct err *err);
 
 #ifdef __clang_analyzer__
@@ -79,4 +84,5 @@ void err_clear(struct err *err);
 #define err_vset(...)  (err_vset(__VA_ARGS__), -1)
 #define err_errno(...) (err_errno(__VA_ARGS__), -1)
 #define err_wrap(...)  (err_wrap(__VA_ARGS__), -1)
+#define err_kernel_needs(...) (err_kernel_needs(__VA_ARGS__), -1)
 #endif

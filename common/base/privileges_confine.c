@@ -216,7 +216,7 @@ static int load(scmp_filter_ctx filter, struct err *err)
 	if (r == 0)
 		r = seccomp_load(filter);
 	if (r < 0)
-		return err_errno(err, -r, "loading the filter");
+		return err_errno(err, -r, "loading the filter, for which the kernel needs CONFIG_SECCOMP_FILTER");
 	return 0;
 }
 

@@ -267,6 +267,13 @@ int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *
 	return 0;
 }
 
+int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err)
+{
+	const int rc = nl_command(nl, msg, err);
+
+	return rc < 0 && is_v6 && err->sys == EOPNOTSUPP ? err_kernel_needs(err, KERNEL_IPV6) : rc;
+}
+
 int nl_ask(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, struct err *err)
 {
 	struct nl_answer a = {.on_message = each, .ctx = ctx};

@@ -165,7 +165,7 @@ static int set_address(
 		nl_put(msg, IFA_CACHEINFO,
 			&(struct ifa_cacheinfo){.ifa_valid = a->valid_s, .ifa_prefered = a->preferred_s},
 			sizeof(struct ifa_cacheinfo));
-	return nl_command(nl, msg, err);
+	return nl_ip_command(nl, msg, body.ifa_family == AF_INET6, err);
 }
 
 int nl_address_add(

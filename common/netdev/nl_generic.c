@@ -3,6 +3,7 @@
  * the answer without the checks of nl_talk(). */
 #include "common/netdev/nl_generic.h"
 
+#include <errno.h>
 #include <linux/genetlink.h>
 #include <netlink/attr.h>
 #include <netlink/genl/genl.h>
@@ -82,7 +83,8 @@ int nl_generic_family(struct nl *nl, const char *name, struct nl_family *ret, st
 
 	*ret = (struct nl_family){0};
 	nl_put_text(msg, CTRL_ATTR_FAMILY_NAME, name, GENL_NAMSIZ);
-	if (nl_ask(nl, msg, on_family, ret, err) < 0)
-		return err_wrap(err, "looking for the netlink family %s", name);
-	return 0;
+	if (nl_ask(nl, msg, on_family, ret, err) == 0)
+		return 0;
+	(void)err_wrap(err, "looking for the netlink family %s", name);
+	return err->sys == ENOENT && str_equal(name, "ethtool") ? err_kernel_needs(err, "CONFIG_ETHTOOL_NETLINK") : -1;
 }

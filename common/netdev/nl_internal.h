@@ -72,6 +72,9 @@ int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
 #define NL_APPLY(nl, msg, err, ...)                                                            \
 	(nl_command(nl, msg, err) < 0 ? err_wrap(err, __VA_ARGS__) : 0)
 
+/* nl_command() for an address or a route of this family. Its error names a kernel without IPv6 as the cause. */
+int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err);
+
 /* How often a dump is repeated that changes made inconsistent. Root in a pod may make thousands of links, addresses
  * or rules and change them all the time, and one manager serves all pods: a call for one has 1.5 s in all
  * (common/wire/api.c), of which a listing takes no more than a half. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Links made, changed, moved and deleted over rtnetlink, a request each. */
 #include <assert.h>
+#include <errno.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -30,7 +31,11 @@ int nl_link_add(struct nl *nl, const char *name, const char *kind, const char *m
 		nl_put(msg, IFLA_ADDRESS, bytes, nl_parse_mac(mac, bytes));
 	if (group)
 		nl_put_u32(msg, IFLA_GROUP, group);
-	return NL_APPLY(nl, msg, err, "adding %s link '%s'", kind, name);
+	if (nl_command(nl, msg, err) == 0)
+		return 0;
+	if (err->sys == EOPNOTSUPP && strcmp(kind, "dummy") == 0)
+		(void)err_kernel_needs(err, "the module dummy (CONFIG_DUMMY)");
+	return err_wrap(err, "adding %s link '%s'", kind, name);
 }
 
 int nl_link_add_vrf(struct nl *nl, const char *name, uint32_t table, uint32_t group, struct err *err)
@@ -47,7 +52,11 @@ int nl_link_add_vrf(struct nl *nl, const char *name, uint32_t table, uint32_t gr
 	nl_put_u32(msg, IFLA_VRF_TABLE, table);
 	(void)nla_nest_end(msg, data);
 	(void)nla_nest_end(msg, info);
-	return NL_APPLY(nl, msg, err, "adding VRF '%s' with table %u", name, table);
+	if (nl_command(nl, msg, err) == 0)
+		return 0;
+	if (err->sys == EOPNOTSUPP)
+		(void)err_kernel_needs(err, "the module vrf (CONFIG_NET_VRF)");
+	return err_wrap(err, "adding VRF '%s' with table %u", name, table);
 }
 
 int nl_link_del(struct nl *nl, int ifindex, struct err *err)

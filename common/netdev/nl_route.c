@@ -402,7 +402,7 @@ static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct n
 		return err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
 	if (route->pref)
 		nl_put(msg, RTA_PREF, &route->pref, sizeof(route->pref));
-	return nl_command(nl, msg, err);
+	return nl_ip_command(nl, msg, ip_prefix_is_v6(&route->destination), err);
 }
 
 int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err)

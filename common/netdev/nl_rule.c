@@ -147,7 +147,10 @@ static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl
 		nl_put_u32(msg, FRA_SUPPRESS_PREFIXLEN, rule->least_length - 1);
 	if (rule->suppressed_group)
 		nl_put_u32(msg, FRA_SUPPRESS_IFGROUP, rule->suppressed_group);
-	return nl_command(nl, msg, err);
+	rc = nl_command(nl, msg, err);
+	if (rc < 0 && nl_lacks_rules(err))
+		return err_kernel_needs(err, rule->family == AF_INET6 ? "IPv6 with CONFIG_IPV6_MULTIPLE_TABLES" : "CONFIG_IP_MULTIPLE_TABLES");
+	return rc;
 }
 
 int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err)

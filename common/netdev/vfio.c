@@ -10,7 +10,7 @@
 
 #define CLASS_BRIDGE 0x0604 /* PCI_CLASS_BRIDGE_PCI, linux/pci_ids.h */
 #define NO_IOMMU                                                                               \
-	"turn the IOMMU on in the firmware and on the kernel's command line (intel_iommu=on), or set allowNoIOMMU in the pool"
+	"turn the IOMMU on in the firmware and on the kernel's command line (intel_iommu=on), or set allowNoIOMMU in the pool, which needs CONFIG_VFIO_NOIOMMU"
 
 static bool read_group(int devices, const char *addr, unsigned *ret)
 {

@@ -69,7 +69,8 @@ int pci_pf_by_name(int sys_fd, const char *if_name, struct pci_pf *ret, struct e
 	if (read_pf_at(devices, addr, ret, err) == 0)
 		return 0;
 	if (err->kind == ERR_NOT_FOUND)
-		return err_set(
-			err, ERR_NOT_FOUND, "its device %s has no SR-IOV capability", addr);
+		return err_set(err, ERR_NOT_FOUND,
+			"its device %s has no SR-IOV capability, or the kernel lacks CONFIG_PCI_IOV",
+			addr);
 	return -1;
 }

@@ -1181,7 +1181,7 @@ START_TEST(physical_function_is_found_by_its_link)
 	ck_assert_str_eq(pf.addr, "0000:03:00.0");
 	not_found_by_name("ens3f0", "no PCI device has a link of this name");
 	not_found_by_name("sixteen-letters-", "no PCI device has a link of this name");
-	not_found_by_name("ens1f0v0", "its device " VF " has no SR-IOV capability");
+	not_found_by_name("ens1f0v0", "its device " VF " has no SR-IOV capability, or the kernel lacks CONFIG_PCI_IOV");
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
 		ck_assert_int_eq(pci_pf_by_name(t.fd, bad[i], &pf, &t.err), -1);
 		ck_assert_int_eq(t.err.kind, ERR_INVALID);

@@ -296,7 +296,7 @@ static const struct {
 } refused[] = {
 	{"pf0", 5, "interface pf0: can have at most 4 virtual functions, not 5"},
 	{"pf9", 1, "interface pf9: no PCI device has a link of this name"},
-	{"eth0", 1, "interface eth0: its device " PLAIN " has no SR-IOV capability"},
+	{"eth0", 1, "interface eth0: its device " PLAIN " has no SR-IOV capability, or the kernel lacks CONFIG_PCI_IOV"},
 };
 
 /* and another interface is served all the same, before and behind it */
