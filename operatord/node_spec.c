@@ -208,7 +208,7 @@ static void add_pieces(json_t *to, const json_t *range, struct ip_set *rest)
 	cleanup_ip_set struct ip_set own = ip_set_common(rest, &all);
 
 	address_range_add_pieces(to, range,
-		&(struct ip_set){own.v, MIN(own.n, MAX_RANGES - json_array_size(to))});
+		&(struct ip_set){own.v, MIN(own.n, MAX_POOL_RANGES - json_array_size(to))});
 	ip_set_remove(rest, &own);
 }
 

@@ -128,7 +128,7 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 	const size_t n = json_array_size(ranges);
 	cleanup_ip_set struct ip_set all = {0};
 
-	if (n == 0 || n > MAX_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
+	if (n == 0 || n > MAX_POOL_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
 		return false;
 	for (size_t i = 0; i < n; i++)
 		if (!add_range(json_array_get(ranges, i), false, &all))

@@ -6,7 +6,9 @@
 #include "common/record/ip_set.h"
 #include "common/record/rec.h"
 
-#define MAX_RANGES 64 /* of a pool */
+#define MAX_RANGES      64 /* of a network as it is written */
+/* Each of up to 256 networks can have a fixed address in both families, which splits another network's range. */
+#define MAX_POOL_RANGES (MAX_RANGES + 2 * 256)
 
 struct address_range {
 	char *subnet;       /* "10.20.0.0/24" */

@@ -124,12 +124,12 @@ static RECORD(rec_pool_dhcp, struct pool_dhcp, "dhcp", check_dhcp, "how DHCP ser
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name,
 		"unique name, at most 64 characters without a slash"),
-	REC_RECS(struct address_pool, ranges, "ranges", REC_OPTIONAL, MAX_RANGES, struct address_range, &rec_address_range,
+	REC_RECS(struct address_pool, ranges, "ranges", REC_OPTIONAL, MAX_POOL_RANGES, struct address_range, &rec_address_range,
 		"parts of subnets. A pod gets one address of each family, from the first range with a free one"),
 	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct pool_dhcp, &rec_pool_dhcp,
 		"instead of ranges: {}, for a DHCP server in the device's network. The node must run ipam-dhcp"),
 	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ),
-	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_RANGES, check_ip_subnet,
+	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_POOL_RANGES, check_ip_subnet,
 		"set by the operator: subnets of which it has no part for this node"),
 };
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Ranges, exclude, fixed addresses and node selectors, as `statctl check` reads them."""
 
+import itertools
 import json
 import subprocess
 
@@ -108,3 +109,23 @@ def test_broken_frames_on_standard_input(text, message):
     argv = [BUILD / "statctl", "convert", "--from-stdin", "mine.yaml"]
     done = subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
     assert done.returncode != 0 and "mine.yaml: " in done.stderr and message in done.stderr
+
+
+@pytest.mark.parametrize("count", [64, 255])
+def test_many_fixed_addresses_within_a_range(count):
+    wide = "name: lan, subnet: 10.0.0.0/16, ranges: [{subnet: 'fd00::/64'}]"
+    fixed = [
+        f"name: n{n}, count: 1, address: 10.0.{n}.9/16, "
+        f"ranges: [{{subnet: 'fd00::/64', rangeStart: 'fd00::{n}:9', rangeEnd: 'fd00::{n}:9'}}]"
+        for n in range(count)
+    ]
+    done = check([wide, *fixed], "--expand", "-o", "json")
+    assert done.returncode == 0, done.stderr
+    ranges = json.loads(done.stdout)["items"][0]["spec"]["addressPools"][0]["ranges"]
+    gaps = [
+        (before["rangeEnd"], after["rangeStart"])
+        for before, after in itertools.pairwise(r for r in ranges if "." in r["subnet"])
+    ]
+    assert gaps == [(f"10.0.{n}.8", f"10.0.{n}.10") for n in range(count)]
+    again = [BUILD / "statctl", "check", "-"]
+    subprocess.run(again, input=done.stdout, text=True, check=True, capture_output=True)
