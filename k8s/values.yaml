@@ -15,7 +15,8 @@ networks: []
 # Namespaces that get a ResourceClaimTemplate for each network, for clusters without extended resources.
 templateNamespaces: []
 
-# Further fields of the nodes' configuration beside networks, such as clusterSubnets.
+# Further fields of the nodes' configuration, such as clusterSubnets, or the long form: deviceManagerConfigs and pools. With pools,
+# the chart configures all nodes and runs the operator, as it does with networks.
 nodeConfig: {}
 
 image:
@@ -48,6 +49,9 @@ managers:
 # For address pools with an IPAM plugin of CNI; see ipam-cni.yaml.
 ipamCni:
   enabled: false
+  # The nodes' directories of CNI plugins and of their configuration; see docs/distributions.md.
+  binDir: /opt/cni/bin
+  confDir: /etc/cni/net.d
 
 # For address pools with DHCP; see ipam-dhcp.yaml.
 ipamDhcp:

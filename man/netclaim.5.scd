@@ -139,7 +139,9 @@ _definitions_
 
 _type_
 	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on an existing bridge of the node,
-	see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; or _nic_, a whole NIC.
+	see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; _nic_, a whole NIC; or _infiniband_, an InfiniBand VF with its
+	RDMA device. The other fields treat _infiniband_ like _sriov_, but it has no _vlan_, _dhcp_, _antiSpoofing_ or
+	MAC address.
 
 _parent_
 	An interface of the node, given by its name, a pattern or its MAC address. For _nic_ it can also be a PCI
@@ -207,7 +209,7 @@ _addressPool_
 _parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
 	As in a pool. By default _parameters_ has _podIfName: net%d_ and the network's addresses and VLAN.
 	It also has _interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
-	_passthru_, and for _ipvlan_ with _dhcp_. Writing _driver: vfio-pci_ into _parameters_ also allows that driver.
+	_passthru_, and for _ipvlan_ with _dhcp_. For _infiniband_ it has _rdma: true_ by default. Writing _driver: vfio-pci_ into _parameters_ also allows that driver.
 
 ## Device managers
 
@@ -473,7 +475,7 @@ such a route uses no gateway, and its destination is on the link:
 - The route has _scope: 253_ or _onLink_.
 - The destination is a multicast group, lies in the interface's subnet, or is the gateway of another route.
 
-_ranges_ is a list of up to 64 ranges. A range has a _subnet_. _rangeStart_ and _rangeEnd_ are the first and last
+_ranges_ is a list of up to 576 ranges, and of up to 63 in a network. A range has a _subnet_. _rangeStart_ and _rangeEnd_ are the first and last
 address for pods, by default the whole subnet. No pod gets the range's _gateway_, which may be link-local in IPv6.
 A pod gets one address of each family that the ranges have, from the first range with a free address. A static
 address of a claim is not given to another pod of the same node.

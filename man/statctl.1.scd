@@ -208,8 +208,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 
 	The command checks ResourceClaims, ResourceClaimTemplates, DeviceClasses,
 	CiliumNetworkDriverNodeConfigs, CiliumNetworkDriverClusterConfigs, and values of the
-	chart that have _networks_. It skips all other objects, and does not check the node
-	selectors of a ClusterConfig. It prints all mistakes to standard error, each with file,
+	chart that have _networks_ or _nodeConfig.pools_. It skips all other objects, and does not check the
+	syntax of a ClusterConfig's node selector. It prints all mistakes to standard error, each with file,
 	line and field.
 
 	The command checks the structure of claims, templates and DeviceClasses as the API
@@ -250,6 +250,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- A network has _mode: source_, so its pods receive nothing.
 	- A request asks for several devices of a shared network.
 	- Two NodeConfigs in the files have overlapping address ranges.
+	- Two ClusterConfigs with different names have the same node selector, or one of them selects
+	  all nodes. Values of the chart count as the ClusterConfig _netclaim_.
 	- A DeviceClass selects a pool that no configuration in the files has.
 	- Parameters work only for a device that is already bound to vfio-pci, but the pool does
 	  not ask for such a device.

@@ -17,6 +17,7 @@
 #include "common/record/json_member.h"
 #include "statctl/address_warnings.h"
 #include "statctl/commands.h"
+#include "statctl/config_conflicts.h"
 #include "statctl/expansion.h"
 #include "statctl/node_groups.h"
 #include "statctl/policy.h"
@@ -42,6 +43,7 @@ struct checking {
 	json_t *others;  /* the names of other drivers, as keys */
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
 	struct address_warnings addresses;
+	struct config_conflicts conflicts;
 	struct strlist warnings; /* for standard error */
 	struct strlist advice;   /* for standard error; it is no warning, so --strict ignores it */
 	bool is_refused;         /* an object */
@@ -85,12 +87,19 @@ static bool enables_annotation(const json_t *fields)
 	return json_is_true(json_object_get(json_object_get(fields, "multusAnnotation"), "enabled"));
 }
 
-/* The same of a file with values of the chart; NULL: it has no networks. */
+/* Whether the chart makes a ClusterConfig of these values. */
+static bool configures_nodes(const json_t *values)
+{
+	return json_is_array(json_object_get(values, "networks")) ||
+	       json_is_array(json_object_get(json_object_get(values, "nodeConfig"), "pools"));
+}
+
+/* The same of a file with values of the chart; NULL: it has neither networks nor pools. */
 static json_t *node_of_values(const json_t *values)
 {
 	json_t *spec;
 
-	if (!json_is_array(json_object_get(values, "networks")))
+	if (!configures_nodes(values))
 		return NULL;
 	spec = json_object();
 	(void)json_object_update(spec, json_object_get(values, "nodeConfig"));
@@ -488,6 +497,8 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	advise_sharing(doc, of_node, &c->advice);
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
+	else
+		config_conflicts_add(&c->conflicts, doc, warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
 }
@@ -555,14 +566,14 @@ static void check_kind(struct checking *c, const struct manifest *m, const struc
 		}
 }
 
-static bool has_networks(const struct manifest *m, const struct manifest_object *o)
+static bool is_values(const struct manifest *m, const struct manifest_object *o)
 {
-	static const struct json_mask_member networks = {"networks", NULL};
+	static const struct json_mask_member members[] = {{"networks", NULL}, {"nodeConfig", NULL}};
 	struct doc *doc = NULL;
 	struct err err;
 	const bool has = may_be_values(o) &&
-		(manifest_open(m, o, &(struct json_mask){.members = &networks, .n_members = 1}, NULL, &doc, &err) < 0 ||
-			json_is_array(json_object_get(doc_root(doc), "networks")));
+		(manifest_open(m, o, &(struct json_mask){.members = members, .n_members = ARRAY_SIZE(members)}, NULL, &doc, &err) < 0 ||
+			configures_nodes(doc_root(doc)));
 
 	doc_free(doc);
 	return has;
@@ -576,7 +587,7 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 	struct doc *doc;
 	struct err err;
 
-	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !has_networks(m, o)) {
+	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !is_values(m, o)) {
 		check_kind(c, m, o);
 		return;
 	}
@@ -713,6 +724,7 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	strlist_fini(&c.warnings);
 	strlist_fini(&c.advice);
 	address_warnings_fini(&c.addresses);
+	config_conflicts_fini(&c.conflicts);
 	json_decref(c.others);
 	known_pools_fini(&c.pools);
 	for (size_t i = 0; i < c.n_files; i++)

@@ -673,8 +673,8 @@ spec:
                         it is in a subnet of the node.'
                       type: boolean
                     count:
-                      description: Devices on a node, by default 64; with sriov the VFs of each adapter, by default
-                        those that it has, or 8.
+                      description: Devices on a node, by default 64; with sriov and infiniband the VFs of each adapter,
+                        by default those that it has, or 8.
                       type: integer
                       minimum: 1
                       maximum: 4096
@@ -977,7 +977,8 @@ spec:
                       type: string
                     type:
                       description: 'What a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge
-                        of the node; with sriov a VF; with nic a whole adapter.'
+                        of the node; with sriov a VF; with nic a whole adapter; with infiniband a VF of InfiniBand
+                        and its RDMA device.'
                       type: string
                       enum:
                       - macvlan
@@ -985,6 +986,7 @@ spec:
                       - bridge
                       - sriov
                       - nic
+                      - infiniband
                     vlan:
                       description: 'VLAN of all its pods; unset: none.'
                       type: integer

@@ -24,6 +24,11 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 {{- end }}
 
+{{- /* Prints "true" if the values make a ClusterConfig, which then needs the operator. */}}
+{{- define "netclaim.configuresNodes" }}
+{{- if or .Values.networks .Values.nodeConfig.pools }}true{{ end }}
+{{- end }}
+
 {{- /* Removes the keys without a value from a tree, which server-side apply would refuse. Prints nothing. */}}
 {{- define "netclaim.dropEmptyKeys" }}
 {{- if kindIs "slice" . }}

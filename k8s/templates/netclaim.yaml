@@ -5,12 +5,20 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 */}}
 {{- include "netclaim.defaults" . }}
 {{- $namespace := .Values.namespace.name | default .Release.Namespace }}
-{{- $needs := dict "operator" (or .Values.operator.enabled (not (empty .Values.networks))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
+{{- $needs := dict "operator" (or .Values.operator.enabled (not (empty (include "netclaim.configuresNodes" .)))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
 {{- $values := deepCopy .Values }}
 {{- range .Values.networks }}
 {{- $_ := set $needs "cni" (or $needs.cni (not (empty .ipam))) }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (not (empty .dhcp))) }}
-{{- $_ := set $values.managers (ternary "sriov" "macvlan" (has .type (list "sriov" "nic"))) true }}
+{{- $_ := set $values.managers (ternary "sriov" "macvlan" (has .type (list "sriov" "nic" "infiniband"))) true }}
+{{- end }}
+{{- range .Values.nodeConfig.addressPools }}
+{{- $_ := set $needs "cni" (or $needs.cni (kindIs "map" .ipam)) }}
+{{- $_ := set $needs "dhcp" (or $needs.dhcp (kindIs "map" .dhcp)) }}
+{{- end }}
+{{- $cni := .Files.Get "ipam-cni.yaml" }}
+{{- range $default, $given := dict "/opt/cni/bin" .Values.ipamCni.binDir "/etc/cni/net.d" .Values.ipamCni.confDir }}
+{{- $cni = replace (print " path: " $default) (print " path: " ($given | default $default | quote)) $cni }}
 {{- end }}
 {{- if .Values.namespace.create }}
 apiVersion: v1
@@ -21,7 +29,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
+{{- range $name := list "rbac" "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
 {{- $text = regexReplaceAll "localhost/netclaim:[0-9.]+" $text $image | replace "imagePullPolicy: IfNotPresent" (printf "imagePullPolicy: %s" $.Values.image.pullPolicy) }}
@@ -44,6 +52,6 @@ metadata:
 {{- else if ne $name "daemonset" }}
 {{ $text }}
 {{- else }}
-{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $values "version" $.Chart.Version "more" (list (ternary ($.Files.Get "ipam-cni.yaml") "" $needs.cni) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $needs.dhcp) | compact)) }}
+{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $values "version" $.Chart.Version "more" (list (ternary $cni "" $needs.cni) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $needs.dhcp) | compact)) }}
 {{- end }}
 {{- end }}

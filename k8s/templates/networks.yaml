@@ -4,9 +4,9 @@
 {{- include "netclaim.checkSelectors" .Values.networks }}
 {{- include "netclaim.dropEmptyKeys" (list .Values.networks .Values.nodeConfig) }}
 {{- $driver := .Values.driverName }}
-{{- if .Values.networks }}
+{{- if include "netclaim.configuresNodes" . }}
 {{- $definition := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io" }}
-{{- if and $definition (not (contains "\"networks\":" (toJson $definition.spec))) }}
+{{- if and $definition .Values.networks (not (contains "\"networks\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
 {{- range .Values.networks }}
@@ -19,8 +19,11 @@
 {{- if and $definition (or .definitions (eq (toString .type) "bridge")) (not (contains "\"definitions\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs lack definitions and the type bridge: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}
-{{- if and .shared (or (has .type (list "sriov" "nic")) (eq (toString .mode) "passthru")) }}
-{{- fail (printf "network %s: shared is not supported with the types sriov and nic or with mode passthru, where each pod needs a device of its own" .name) }}
+{{- if and $definition (eq (toString .type) "infiniband") (not (contains "\"infiniband\"" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs lack the type infiniband: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
+{{- if and .shared (or (has .type (list "sriov" "nic" "infiniband")) (eq (toString .mode) "passthru")) }}
+{{- fail (printf "network %s: shared is not supported with the types sriov, nic and infiniband or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}
 {{- end }}
 apiVersion: cilium.io/v2alpha1
@@ -33,9 +36,9 @@ spec:
     matchLabels: {{ toJson . }}
   {{- end }}
   spec:
-    {{- merge (dict "driverName" $driver "networks" .Values.networks) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
+    {{- merge (dict "driverName" $driver) (.Values.networks | empty | ternary (dict) (dict "networks" .Values.networks)) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
 {{- else if .Values.nodeConfig }}
-{{- fail "nodeConfig has no effect without networks" }}
+{{- fail "nodeConfig offers no devices: set the value networks, or write pools into nodeConfig" }}
 {{- end }}
 {{- $names := list }}
 {{- range .Values.networks }}

@@ -14,7 +14,7 @@ metadata:
 spec:
   restartPolicy: Never
   terminationGracePeriodSeconds: 1
-  serviceAccountName: netclaim{{ if .Values.networks }}-operator{{ end }}
+  serviceAccountName: netclaim{{ if include "netclaim.configuresNodes" . }}-operator{{ end }}
   automountServiceAccountToken: true
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets: {{ toJson . }}
@@ -39,7 +39,7 @@ spec:
         - --user=netclaim-operator
         - --log-level=warn
         - --wait-applied=90 # longer than the operator waits for a node that never reports
-        {{- if .Values.networks }}
+        {{- if include "netclaim.configuresNodes" . }}
         - --cluster-config=netclaim
         {{- end }}
         - --then-status

@@ -61,7 +61,7 @@ static void refuse_plugin(struct section *s, const char *type, bool is_first)
 		section_remark(s, "type", REMARK_ERROR, "is missing");
 	else if (is_first && str_equal(type, "ib-sriov"))
 		section_remark(s, "type", REMARK_ERROR,
-			"a network has no InfiniBand functions: write a pool with offer: [infiniBandFunctions], see netclaim-dmgr-sriov(8)");
+			"ib-sriov is not converted: write a network with type: infiniband, see netclaim(5)");
 	else if (is_first)
 		section_remark(s, "type", REMARK_ERROR,
 			"\"%.64s\" is not macvlan, ipvlan, vlan, bridge, host-device or sriov: keep this definition with Multus",

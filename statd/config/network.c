@@ -17,6 +17,7 @@ const char *const network_type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_BRIDGE] = "bridge",
 	[NETWORK_SRIOV] = "sriov",
 	[NETWORK_NIC] = "nic",
+	[NETWORK_INFINIBAND] = "infiniband",
 	NULL};
 
 static int check_ranges(const struct network *n, struct err *err)
@@ -68,7 +69,8 @@ static int check_parameters(const struct network *n, struct err *err)
 		[NETWORK_IPVLAN] = KIND_CHILD,
 		[NETWORK_BRIDGE] = KIND_CHILD,
 		[NETWORK_SRIOV] = KIND_VF | KIND_VFIO_VF,
-		[NETWORK_NIC] = KIND_NIC | KIND_VFIO_NIC};
+		[NETWORK_NIC] = KIND_NIC | KIND_VFIO_NIC,
+		[NETWORK_INFINIBAND] = KIND_IB_VF};
 	const struct device_config *c = n->pool.parameters;
 	cleanup_free char *subject =
 		xasprintf("a device of the type %s", network_type_names[n->type.v]);
@@ -122,6 +124,13 @@ static int check_network(const void *rec, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"%s: is not for the type nic, of which a pod gets a whole adapter",
 			n->vlan.set ? "vlan" : "count");
+	if (n->type.v == NETWORK_INFINIBAND &&
+		(n->vlan.set || n->dhcp.v || n->pool.anti_spoofing.v))
+		return err_set(err, ERR_INVALID,
+			"%s: needs Ethernet, and the type is infiniband",
+			n->vlan.set ? "vlan"
+			: n->dhcp.v ? "dhcp"
+				    : "antiSpoofing");
 	return check_addresses(n, err) < 0 ? -1 : check_parameters(n, err);
 }
 
@@ -144,13 +153,13 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"the NetworkAttachmentDefinitions that it stands for in the annotation of Multus: NAMESPACE/NAME, or NAME for all namespaces"),
 	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type,
 		network_type_names,
-		"what a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge of the node; with sriov a VF; with nic a whole adapter"),
+		"what a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge of the node; with sriov a VF; with nic a whole adapter; with infiniband a VF of InfiniBand and its RDMA device"),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
 		"the node's interface: a name, a pattern or a MAC address. Default for macvlan and ipvlan: that of the default route"),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
 		"VLAN of all its pods; unset: none"),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
-		"devices on a node, by default 64; with sriov the VFs of each adapter, by default those that it has, or 8"),
+		"devices on a node, by default 64; with sriov and infiniband the VFs of each adapter, by default those that it has, or 8"),
 	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,
 		"publish one device in place of one for each pod, which costs the control plane far less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks"),
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,

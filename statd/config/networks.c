@@ -99,6 +99,11 @@ const char *network_manager(const struct network *n)
 	return n->type.v >= NETWORK_SRIOV ? "sr-iov" : "macvlan";
 }
 
+static bool has_functions(const struct network *n)
+{
+	return n->type.v == NETWORK_SRIOV || n->type.v == NETWORK_INFINIBAND;
+}
+
 /* A lack begins with the entry of the manager's section that it is about. */
 const char *network_read_lack(const struct network *n, const char *lack)
 {
@@ -229,7 +234,7 @@ static int add_devices(const struct expansion *x, json_t *filter)
 		return add_adapters(x, section, filter);
 	if (x->network->type.v <= NETWORK_IPVLAN && check_siblings(x) < 0)
 		return -1;
-	return (x->network->type.v == NETWORK_SRIOV ? add_functions : add_children)(
+	return (has_functions(x->network) ? add_functions : add_children)(
 		x, section, iface_table(manager), filter);
 }
 
@@ -241,7 +246,8 @@ static bool has_stable_mac(const struct network *n)
 {
 	if (n->type.v == NETWORK_IPVLAN)
 		return n->dhcp.v;
-	return n->type.v != NETWORK_NIC && !str_equal(n->mode, "passthru");
+	return n->type.v != NETWORK_NIC && n->type.v != NETWORK_INFINIBAND &&
+	       !str_equal(n->mode, "passthru");
 }
 
 static json_t *parameters_of(const struct expansion *x, const char *address_pool)
@@ -268,6 +274,9 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 			"accept_ra", json_string("0"));
 	if (n->type.v == NETWORK_SRIOV)
 		json_copy_member(parameters, x->written, "vlan");
+	if (n->type.v == NETWORK_INFINIBAND &&
+		!(n->pool.parameters && n->pool.parameters->rdma.set))
+		(void)json_object_set_new(parameters, "rdma", json_true());
 	if (json_object_size(interface) == 0)
 		(void)json_object_del(parameters, "interface");
 	return json_incref(parameters);
@@ -299,6 +308,8 @@ static int add_pool(const struct expansion *x, json_t *filter, const char *addre
 	network_copy_fields(pool, x->written, &rec_pool);
 	if (n->type.v == NETWORK_NIC)
 		(void)json_object_set_new(pool, "offer", json_pack("[s]", "nics"));
+	if (n->type.v == NETWORK_INFINIBAND)
+		(void)json_object_set_new(pool, "offer", json_pack("[s]", POOL_INFINIBAND));
 	if (config_driver(n->pool.parameters))
 		(void)json_object_set_new(
 			pool, "allowedDrivers", json_pack("[s]", DRIVER_VFIO));
@@ -383,7 +394,7 @@ static void prepare(struct expansion *x, const struct network_list *networks)
 				own_member(own_member(sections, section,
 						   json_pack("{sb}", "enabled", true)),
 					"ifaces", json_array()));
-		if (n->type.v == NETWORK_SRIOV)
+		if (has_functions(n))
 			(void)json_object_set_new(x->n_sharing, n->parent,
 				json_integer(json_integer_value(
 						     json_object_get(x->n_sharing, n->parent)) +

@@ -21,7 +21,8 @@ enum network_type {
 	NETWORK_IPVLAN,
 	NETWORK_BRIDGE,
 	NETWORK_SRIOV,
-	NETWORK_NIC
+	NETWORK_NIC,
+	NETWORK_INFINIBAND
 };
 extern const char *const network_type_names[];
 

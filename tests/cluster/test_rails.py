@@ -1,18 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
-"""k8s/examples/cluster-rails.yaml on two nodes with simulated adapters and made-up GPUs."""
+"""The examples of eight rails on two nodes with simulated adapters and made-up GPUs."""
 
 import contextlib
 import ipaddress
+import subprocess
 
 import pytest
+import yaml
 
 import rails
 from adapter_rdma import Rdma
 from adapters import Simulation
 from cluster_netclaim import ClusterNetclaim
 from controlplane import MERGE_PATCH
+from helm_chart import helm_path
 from operator_netclaim import NODES, OperatorNetclaim
-from procs import patient, wait_for
+from procs import ROOT, patient, wait_for
 from world import World
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
@@ -93,17 +96,30 @@ def check_replica(node, claim):
     return own
 
 
-def test_example_of_eight_rails(nodes, operator, cluster, namespace):
-    example = rails.example()
-    config, deployment = example["CiliumNetworkDriverClusterConfig"], example["Deployment"]["spec"]
-    labels = {"metadata": {"labels": config["spec"]["nodeSelector"]["matchLabels"]}}
+def from_values():
+    """The objects of k8s/rails, with those that the chart makes of its values."""
+    argv = [helm_path("helm4"), "template", "netclaim", ROOT / "k8s", "--kube-version=1.34.0"]
+    argv += ["--values", ROOT / "k8s/rails/values.yaml", "--show-only=templates/networks.yaml"]
+    text = subprocess.check_output(argv, text=True) + "\n---\n"
+    return [*filter(None, yaml.safe_load_all(text + (ROOT / "k8s/rails/trainer.yaml").read_text()))]
+
+
+def from_example():
+    return [*rails.example().values()]
+
+
+@pytest.mark.parametrize("source", [from_values, from_example], ids=["values", "ClusterConfig"])
+def test_example_of_eight_rails(nodes, operator, cluster, namespace, source):
+    *objects, template, deployment = source()
+    deployment = deployment["spec"]
+    labels = {"metadata": {"labels": {"example.com/rails": "8"}}}
     for name in nodes:
         cluster.ok("PATCH", f"/api/v1/nodes/{name}", labels, content_type=MERGE_PATCH)
     gpus = {"selectors": [{"cel": {"expression": f"device.driver == '{GPUS}'"}}]}
     metadata = {"name": "gpu.nvidia.com"}
     cluster.create({"apiVersion": V1, "kind": "DeviceClass", "metadata": metadata, "spec": gpus})
-    example["ResourceClaimTemplate"]["metadata"]["namespace"] = namespace
-    for one in (config, example["DeviceClass"], example["ResourceClaimTemplate"]):
+    template["metadata"]["namespace"] = namespace
+    for one in (*objects, template):
         cluster.create(one)
     operator.start()
     wait_for(lambda: len(operator.cluster.items(NODES)) == len(nodes), 60, "the NodeConfigs")

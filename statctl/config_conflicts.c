@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/config_conflicts.h"
+
+#include "common/kube/json_hash.h"
+#include "common/record/json_member.h"
+
+#define CHART_CONFIG "netclaim" /* the name of the chart's ClusterConfig */
+#define ALL_NODES    ""
+
+static char *selector_text(const json_t *labels, const json_t *expressions)
+{
+	json_auto_t *parts =
+		json_pack("{sO* sO*}", "labels", json_object_size(labels) > 0 ? labels : NULL,
+			"expressions", json_array_size(expressions) > 0 ? expressions : NULL);
+
+	return json_object_size(parts) > 0 ? json_canonical(parts) : xstrdup(ALL_NODES);
+}
+
+/* Returns the name of another ClusterConfig that must share nodes with this one, or NULL. */
+static const char *find_rival(
+	const struct config_conflicts *c, const char *name, const char *selector)
+{
+	const char *const rivals[] = {
+		text_at(c->names, selector), text_at(c->names, ALL_NODES)};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rivals); i++)
+		if (*rivals[i] && !str_equal(rivals[i], name))
+			return rivals[i];
+	if (str_equal(selector, ALL_NODES))
+		JSON_FOR_EACH_MEMBER (unused, other, c->names)
+			if (!str_equal(json_string_value(other), name))
+				return json_string_value(other);
+	return NULL;
+}
+
+void config_conflicts_add(
+	struct config_conflicts *c, const struct doc *doc, struct strlist *warnings)
+{
+	const json_t *root = doc_root(doc);
+	const json_t *given = json_object_get(json_object_get(root, "spec"), "nodeSelector");
+	const bool is_values = !*text_at(root, "kind");
+	const char *name =
+		is_values ? CHART_CONFIG : text_at(json_object_get(root, "metadata"), "name");
+	cleanup_free char *selector =
+		is_values ? selector_text(json_object_get(root, "nodeSelector"), NULL)
+			  : selector_text(json_object_get(given, "matchLabels"),
+				    json_object_get(given, "matchExpressions"));
+	const char *rival = find_rival(c, name, selector);
+
+	if (rival) {
+		cleanup_free char *text = xasprintf(
+			"%s: nodeSelector: the ClusterConfigs %.253s and %.253s select the same nodes, so the operator applies the newer one to no node: put all networks into one of them, each with its own nodeSelector%s",
+			doc_name(doc), rival, name,
+			str_equal(name, CHART_CONFIG) || str_equal(rival, CHART_CONFIG)
+				? ". The chart makes " CHART_CONFIG " from its values"
+				: "");
+
+		str_sanitize(text);
+		strlist_add(warnings, text);
+	}
+	if (!c->names)
+		c->names = json_object();
+	if (!json_object_get(c->names, selector))
+		(void)json_object_set_new(c->names, selector, json_string(name));
+}
+
+void config_conflicts_fini(struct config_conflicts *c)
+{
+	json_decref(c->names);
+}
