@@ -5,15 +5,17 @@
 ARG BASE=debian:13
 
 # The compiler runs natively and cross-builds for another architecture, so no emulator is needed.
-# Buildah 1.28, of Debian 12, does not set BUILDPLATFORM here; it calls that platform "local".
-FROM --platform=${BUILDPLATFORM:-local} $BASE AS build
+# Two builders do not set BUILDPLATFORM. Docker's legacy builder calls its own platform "linux". Buildah 1.28, of Debian 12,
+# calls it "local", and does not see an ARG in --platform.
+ARG LEGACY_PLATFORM=linux
+FROM --platform=${BUILDPLATFORM:-${LEGACY_PLATFORM:-local}} $BASE AS build
 WORKDIR /usr/src/netclaim
 COPY scripts/packages.sh scripts/
 # The image gets this stage's libraries, so they are updated first.
 RUN apt-get -qq update && apt-get -qq -y upgrade && scripts/packages.sh build
 COPY . .
 ARG TARGETARCH
-RUN make ARCH="$TARGETARCH" cross-deps && make ARCH="$TARGETARCH" ROOTFS=/rootfs image
+RUN make ${TARGETARCH:+ARCH=$TARGETARCH} cross-deps && make ${TARGETARCH:+ARCH=$TARGETARCH} ROOTFS=/rootfs image
 
 FROM scratch
 COPY --from=build /rootfs/ /
@@ -22,5 +24,5 @@ WORKDIR /
 CMD ["statctl", "status"]
 LABEL org.opencontainers.image.title="netclaim" \
       org.opencontainers.image.description="Network devices for Kubernetes pods, by claim" \
-      org.opencontainers.image.version="0.5.0" \
+      org.opencontainers.image.version="0.6.0" \
       org.opencontainers.image.licenses="Apache-2.0"

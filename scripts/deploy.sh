@@ -3,6 +3,9 @@
 # deploy.sh REGISTRY LAYOUT 'ARCH...' [OPTION of skopeo copy]... -- [OPTION of helm upgrade]...
 #	pushes the image index in LAYOUT as REGISTRY/netclaim:VERSION, and installs or updates the chart with it
 #	and with the file that the variable VALUES names. With the variable RESET_VALUES=1 the installed release's values are dropped.
+# deploy.sh --build ARCH FILE [OPTION of helm upgrade]...
+#	builds an image for each architecture of the cluster's nodes, and writes the names of those that it has built into FILE.
+#	ARCH is built instead if there is no other.
 # deploy.sh --check REGISTRY
 #	reports what is missing for that, before minutes are spent on the build
 set -euo pipefail
@@ -20,6 +23,22 @@ if [ "$1" = --check ]; then
 	[[ ${RESET_VALUES:-0} = [01] ]] || fail "RESET_VALUES is 0 or 1, not '$RESET_VALUES'"
 	command -v helm >/dev/null || fail "helm is not in PATH; version 3.14 or later is needed"
 	[ -z "${VALUES:-}" ] || helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" >/dev/null || fail "see $VALUES"
+	exit
+fi
+
+if [ "$1" = --build ]; then
+	built=()
+	wanted=$("$top/scripts/node_architectures.py" "${@:4}") ||
+		echo "deploy: warning: cannot list the cluster's nodes. If they are not $2, set ARCHS" >&2
+	for architecture in $wanted; do
+		if [[ $architecture =~ ^(amd64|arm64|$2)$ ]] && make -C "$top" --no-print-directory ARCHS="$architecture" image; then
+			built+=("$architecture")
+		else
+			echo "deploy: warning: cannot build an image for $architecture, so netclaim will not run on those nodes" >&2
+		fi
+	done
+	mkdir -p "$(dirname "$3")"
+	echo "${built[*]:-$2}" >"$3"
 	exit
 fi
 

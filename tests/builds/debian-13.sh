@@ -25,6 +25,7 @@ make)
 run) exec unshare --mount "$0" enter "${@:2}" ;;
 enter) # not chroot(1): the nodes of the cluster need a root that is a mount point
 	mount --bind "$root" "$root"
+	mkdir -p "$cache/cluster"
 	for path in /dev /proc /sys "$cache/cluster"; do
 		mount --mkdir --rbind "$path" "$root$path"
 	done

@@ -3,6 +3,7 @@
 
 import json
 import os
+import pathlib
 import platform
 import re
 import shutil
@@ -15,7 +16,8 @@ import doc_commands
 import host_page
 import lint
 import local_cluster
-from procs import ROOT
+import tools
+from procs import ROOT, wait_for
 from systemd_node import SystemdNode
 
 pytestmark = [pytest.mark.debian_13, pytest.mark.needs_root]
@@ -151,3 +153,52 @@ def test_containerfile(debian, tmp_path):
     without_build = os.environ | {"NETCLAIM_BUILD": str(tmp_path / "none")}
     printed = output(ROOT / "tests/local/demo.py", f"--image={tmp_path}/amd64", env=without_build)
     assert printed.count("\n64 bytes from") == 2
+
+
+@pytest.fixture
+def docker(tmp_path):
+    """Runs Debian's docker with an engine of its own, which changes no network setting."""
+    programs = pathlib.Path(tools.program("docker")).resolve().parents[1]
+    path = f"{programs}/bin:{programs}/sbin:{os.environ['PATH']}"
+    environment = os.environ | {"PATH": path, "DOCKER_HOST": f"unix://{tmp_path}/sock"}
+    environment["DOCKER_CONFIG"] = str(tmp_path)
+    (tmp_path / "daemon.json").write_text("{}")
+    engine = f"dockerd --config-file={tmp_path}/daemon.json --data-root={tmp_path}/data"
+    engine += " --host=$DOCKER_HOST --bridge=none --iptables=false --ip-forward=false"
+    argv = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c"]
+    argv.append(f"mount -t tmpfs tmpfs /run && exec {engine}")
+
+    def run(*arguments, **variables):
+        return output("docker", *arguments, env=environment | variables, cwd=ROOT)
+
+    with (
+        open(tmp_path / "dockerd.log", "wb") as log,
+        subprocess.Popen(argv, env=environment, stdout=log, stderr=log) as process,
+    ):
+        try:
+            text = (tmp_path / "dockerd.log").read_text
+            wait_for(lambda: "API listen on" in text(), 30, text)
+            yield run
+        finally:
+            process.kill()
+
+
+@pytest.mark.parametrize("buildkit", "01", ids=["legacy builder", "BuildKit"])
+def test_docker_build(debian, docker, buildkit, tmp_path):
+    """The base image has the name that the Containerfile asks for."""
+    output("tar", "--create", "--file", tmp_path / "base.tar", "--directory", debian, ".")
+    docker("import", tmp_path / "base.tar", "debian:13")
+    docker("build", "--network=host", "--tag=netclaim", ".", DOCKER_BUILDKIT=buildkit)
+    assert VERSION in docker("run", "--rm", "--network=none", "netclaim", "statctl", "--version")
+
+
+@pytest.mark.make_test
+def test_make_test(debian):
+    """In a clone of the last commit, with an empty cache."""
+    output("git", "clone", "--quiet", "--depth=1", f"file://{ROOT}", debian / SOURCE)
+    script = f"{GET_MAKE} && unset NETCLAIM_CACHE && time make test 2>&1; ls ~/.cache/netclaim"
+    printed = output(SCRIPT, "run", debian, f"exec 2>&1; {script}")
+    print(printed[-2000:])
+    assert re.search(r"^\d{4,} passed, 0 failed", printed, re.MULTILINE)
+    assert not {"cluster", "releases", "vm"} & set(printed.rpartition("\nsys\t")[2].split())
+    assert not (debian / "root/.cache/netclaim/tools/bin/go").exists()

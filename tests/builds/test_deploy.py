@@ -64,7 +64,7 @@ def test_deploy(helm, cluster, registry, tmp_path):
         common = (f"REGISTRY={registry}/team", "SKOPEO_ARGS=--dest-tls-verify=false")
         done = make_deploy(*common, *variables, **environment)
         assert done.returncode == 0, done.stderr
-        printed.append(done.stdout)
+        printed.append(done.stdout + done.stderr)
         inspect = ["skopeo", "inspect", "--raw", "--tls-verify=false"]
         index = subprocess.check_output([*inspect, f"docker://{repository}:{VERSION}"])
         names = [entry["platform"]["architecture"] for entry in json.loads(index)["manifests"]]
@@ -80,7 +80,8 @@ def test_deploy(helm, cluster, registry, tmp_path):
         is_current = found["status"].get("observedGeneration") == found["metadata"]["generation"]
         return is_current and found["status"]["desiredNumberScheduled"]
 
-    image, names = deploy("HELM_ARGS=--set imagePullSecrets[0].name=login,operator.enabled=true")
+    values = "HELM_ARGS=--set imagePullSecrets[0].name=login,operator.enabled=true"
+    image, names = deploy("ARCHS=amd64", values)
     assert names == ["amd64"]
     assert wait_for(wanted_pods, 60, "the DaemonSet's status") == 1
     wait_for(lambda: pods("netclaim") and len(pods("netclaim-operator")) == 2, 60, "the pods")
@@ -88,8 +89,8 @@ def test_deploy(helm, cluster, registry, tmp_path):
         assert pod["nodeName"] == "amd64" and pod["imagePullSecrets"] == [{"name": "login"}]
         assert {container["image"] for container in pod["containers"]} == {image}
 
-    image, names = deploy("ARCHS=amd64 arm64")
-    assert names == ["amd64", "arm64"]
+    image, names = deploy()
+    assert names == ["amd64", "arm64"] and "cannot build an image for s390x" in printed[1]
     assert wait_for(wanted_pods, 60, "the DaemonSet's status") == 2
     [pod] = wait_for(
         lambda: [pod for pod in pods("netclaim") if pod["nodeName"] == "arm64"], 60, "the new pod"
@@ -99,10 +100,15 @@ def test_deploy(helm, cluster, registry, tmp_path):
     assert "keeping" not in printed[0]
     assert "(RESET_VALUES=1 drops them): imagePullSecrets, operator.enabled\n" in printed[1]
 
-    deploy("RESET_VALUES=1", "VALUES=k8s/lan/values.yaml")
+    cluster.ok("DELETE", "/api/v1/nodes/amd64")
+    assert deploy("RESET_VALUES=1", "VALUES=k8s/lan/values.yaml")[1] == ["arm64"]
+    assert "values: accepted" in printed[2], "the native statctl has checked them"
     assert "dropping these values of the installed release: imagePullSecrets" in printed[2]
     found = cluster.get("/apis/apps/v1/namespaces/kube-system/daemonsets/netclaim")
     assert "imagePullSecrets" not in found["spec"]["template"]["spec"]
+
+    assert deploy("CACHE=/proc")[1] == ["amd64"], "no sysroot can be made there"
+    assert "cannot build an image for arm64" in printed[3]
 
 
 @pytest.mark.parametrize("name", ("", "http://127.0.0.1:1"))
