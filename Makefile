@@ -3,7 +3,8 @@
 #	make            build everything into build/release
 #	make demo       install the dependencies, build, run a command with a device of its own, and show it (root)
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
-#	make check      install the dependencies, test every feature once (root, fifteen minutes)
+#	make test       install the dependencies, run the unit and integration tests (root)
+#	make check      the same, then the linters, and every feature once in a cluster, in a VM and against the releases (root)
 #	make check-all  the same, then all parts of the second tier; continues an interrupted run (root, two hours more)
 #	make check-part PART=NAME  run one part of the second tier (root, under twenty minutes)
 #	make check-feature FEATURE=NAME  run all tests of one feature, of both tiers (root)
@@ -117,7 +118,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps test check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
 $(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))
@@ -416,7 +417,7 @@ test-deps:
 
 test-all-deps: test-deps
 	scripts/packages.sh test-all
-	tests/tools.sh docker-registry
+	tests/tools.sh docker-registry docker krew
 
 # the compiler and the libraries for ARCH
 cross-deps:
@@ -435,16 +436,24 @@ JOBS := $(shell nproc)
 BASE := HEAD
 
 # Any checkout reuses the objects of another. They do not have its path, because of -ffile-prefix-map.
-check check-all check-part check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
+test check check-all check-part check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
 
-# the other builds are made beside the first tests
-check: test-deps
-check-all check-part check-feature: test-all-deps
+test:
+	scripts/packages.sh integration
+	tests/tools.sh promtool
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
+	tests/run test $(TEST_OPTIONS)
+
+# check shows the results of test before it installs and builds the rest. The other builds are made beside its first tests.
+check: TEST_OPTIONS := --before-check
+check: test
+DEPS_check := test-deps
 RUN_check := check
 RUN_check-all := all
 RUN_check-part = --part $(or $(PART),$(error name a part, as in PART=walks; "make check-list" shows all))
 RUN_check-feature = --feature '$(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))'
 check check-all check-part check-feature:
+	+$(MAKE) --no-print-directory $(or $(DEPS_$@),test-all-deps)
 	@tests/run --dry-run $(RUN_$@)
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run $(RUN_$@)
@@ -569,11 +578,19 @@ endif
 
 NAMESPACE := kube-system
 
+# Without ARCHS or ARCH, deploy.sh finds the architectures of the cluster. The native statctl checks VALUES.
+GIVEN_ARCHS := $(or $(ARCHS),$(if $(filter command line,$(origin ARCH)),$(ARCH)))
+DEPLOYED_ARCHS = $(or $(GIVEN_ARCHS),$$(cat $(O)/node-architectures))
+
 deploy:
 	@scripts/deploy.sh --check '$(REGISTRY)'
 	scripts/packages.sh deploy
-	+$(MAKE) --no-print-directory -j$(JOBS) ARCHS='$(or $(ARCHS),$(ARCH))' image
-	scripts/deploy.sh '$(REGISTRY)' $(O)/image-index '$(or $(ARCHS),$(ARCH))' $(SKOPEO_ARGS) -- --namespace $(NAMESPACE) $(HELM_ARGS)
+ifeq ($(GIVEN_ARCHS),)
+	+$(MAKE) --no-print-directory -j$(JOBS) $(O)/statctl
+	+scripts/deploy.sh --build $(ARCH) $(O)/node-architectures --namespace $(NAMESPACE) $(HELM_ARGS)
+endif
+	+$(MAKE) --no-print-directory -j$(JOBS) ARCHS="$(DEPLOYED_ARCHS)" image
+	scripts/deploy.sh '$(REGISTRY)' $(O)/image-index "$(DEPLOYED_ARCHS)" $(SKOPEO_ARGS) -- --namespace $(NAMESPACE) $(HELM_ARGS)
 
 publish:
 	@scripts/publish.sh --check '$(REGISTRY)' '$(TAG)'
@@ -610,7 +627,7 @@ deb:
 	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
 	rm -rf build/deb/source
 
-.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all check-part check-feature check-list publish github-release unit-deps clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test-deps \
+.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all check-part check-feature check-list publish github-release unit-deps clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test test-deps \
 	uninstall unit units vmtest
 .SECONDARY:
 .DELETE_ON_ERROR:

@@ -89,10 +89,11 @@ PARTS = {
         for name, shard in shards("vm", 3)
     },
     "kernels": Part(
-        "no Landlock, an older kernel with many VFs, cgroups v2",
+        "no Landlock, no IPv6, an older kernel with many VFs, cgroups v2",
         [
             [
                 suite("vm-no-landlock", suites.vm_without_landlock),
+                suite("vm-no-ipv6", suites.vm_without_ipv6),
                 suite("vm-netdevsim", suites.vm_with_netdevsim),
                 suite("vm-local", suites.vm_with_local_cluster),
             ]
@@ -129,7 +130,10 @@ PARTS = {
     ),
     "debian-13": Part(
         "the README's commands on a fresh Debian 13; the Containerfile",
-        [builds("debian-13", "-m", "debian_13")],
+        [builds("debian-13", "-m", "debian_13 and not make_test")],
         ("containerd", "kubernetes", "clients"),
+    ),
+    "first-test": Part(
+        "make test on a fresh Debian 13", [builds("first-test", "-rP", "-m", "make_test")]
     ),
 }

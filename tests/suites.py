@@ -58,6 +58,8 @@ E2E_LONG_SECONDS = 4 * 3600
 
 # directories of the integration suite
 DIRECTORIES = ("integration", "compat", "model", "attack", "crash")
+# The part of it that `make test` leaves to `make check`, because it needs the releases or the linters.
+AFTER_TEST = ("compat", "integration/test_lint.py", "integration/test_tools.py")
 SANITIZED = ("integration", "compat", "model", "attack")
 # tests that can run only there, or that this machine's kernel may be unable to run
 IN_VM = "in_vm or needs_dummy or needs_igb"
@@ -478,6 +480,10 @@ def vm_without_landlock(suite, build, nodes=()):
         nodes or ["-rP", "-k", "taken_over", "tests/integration/test_privileges.py"],
         "lsm=capability",
     )
+
+
+def vm_without_ipv6(suite, build, nodes=()):
+    return in_vm(suite, build, nodes or ["tests/vm/without_ipv6.py"], "ipv6.disable=1")
 
 
 def vm_with_netdevsim(suite, build, nodes=()):

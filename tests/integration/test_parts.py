@@ -86,3 +86,45 @@ def test_workflows_call_targets_that_exist():
     assert {"check", "check-part", "publish"} <= called <= set(targets.split())
     argv = ["make", "-s", "--no-print-directory", "check-list", "FORMAT=json"]
     assert json.loads(subprocess.check_output(argv, cwd=ROOT)) == [*parts.PARTS]
+
+
+# tests/run with a `make test` and a rest of `make check` that each have one such test
+FIRST_TIER = RUNNER.replace(
+    'run["main"]()',
+    """
+for name in "test", "check":
+    run[f"part_of_{name}"] = lambda n=name: run["parts"].Part("", [[(n, suite, run["BUILD"])]])
+run["TESTED"] = directory / "tested"
+run["main"]()
+""",
+)
+
+
+@pytest.mark.parametrize(
+    "steps, expected, status",
+    [
+        (["make check"], "test check", 0),
+        (["make test", "make check"], "test check", 0),
+        (["make test", "make test"], "test test", 0),
+        (["make test", "make check", "make check"], "test check test check", 0),
+        (["make test", "edit", "make check"], "test test check", 0),
+        (["break", "make test"], "test", 1),
+        (["break", "make check"], "test check", 1),
+        (["break", "make test", "make check"], "test test check", 1),
+    ],
+)
+def test_make_check_continues_after_make_test(tmp_path, steps, expected, status):
+    def runner(*words):
+        argv = ["/usr/bin/python3", "-c", FIRST_TIER, *words, ROOT / "tests/run", tmp_path]
+        return subprocess.run(argv, capture_output=True, check=False).returncode
+
+    for name in "test", "check", "sources":
+        (tmp_path / name).write_text("true")
+    actions = {
+        "make test": lambda: runner("test"),
+        "make check": lambda: runner("test", "--before-check") or runner("check"),
+        "edit": lambda: (tmp_path / "sources").write_text("other"),
+        "break": lambda: (tmp_path / "test").write_text("false"),
+    }
+    assert [actions[step]() for step in steps][-1] == status
+    assert (tmp_path / "started").read_text().split() == expected.split()
