@@ -250,8 +250,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- A network has _mode: source_, so its pods receive nothing.
 	- A request asks for several devices of a shared network.
 	- Two NodeConfigs in the files have overlapping address ranges.
-	- Two ClusterConfigs with different names have the same node selector, or one of them selects
-	  all nodes. Values of the chart count as the ClusterConfig _netclaim_.
+	- Values of the chart and another ClusterConfig have the same node selector, or one of
+	  them selects all nodes. For two such ClusterConfigs the command only gives advice.
 	- A DeviceClass selects a pool that no configuration in the files has.
 	- Parameters work only for a device that is already bound to vfio-pci, but the pool does
 	  not ask for such a device.

@@ -187,21 +187,23 @@ static void add_answer_table(
 	nft_verdict(nft, NFT_GOTO, CORRECT);
 }
 
-static int replace_answer_table(
-	const struct udp_answers *request, enum sockets sockets, struct err *err)
+static int commit_answer_table(struct nft *nft, const struct udp_answers *request,
+	enum sockets sockets, struct err *err)
+{
+	if (request->addresses.n > 0)
+		add_answer_table(nft, request, sockets);
+	return nft_commit(nft, "CONFIG_NF_TABLES_INET", err);
+}
+
+int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
 {
 	struct nft nft;
 
 	if (nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
 		return -1;
-	if (request->addresses.n > 0)
-		add_answer_table(&nft, request, sockets);
-	return nft_commit(&nft, "CONFIG_NF_TABLES_INET", err);
-}
-
-int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
-{
-	if (replace_answer_table(request, WILDCARD_SOCKETS, err) == 0)
+	if (commit_answer_table(&nft, request, WILDCARD_SOCKETS, err) == 0)
 		return 0;
-	return err->kind == ERR_INVALID ? replace_answer_table(request, ALL_SOCKETS, err) : -1;
+	if (err->kind != ERR_INVALID || nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
+		return -1;
+	return commit_answer_table(&nft, request, ALL_SOCKETS, err);
 }

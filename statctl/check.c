@@ -498,7 +498,7 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	else
-		config_conflicts_add(&c->conflicts, doc, warnings);
+		config_conflicts_add(&c->conflicts, doc, warnings, &c->advice);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
 }

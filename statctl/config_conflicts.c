@@ -33,8 +33,23 @@ static const char *find_rival(
 	return NULL;
 }
 
-void config_conflicts_add(
-	struct config_conflicts *c, const struct doc *doc, struct strlist *warnings)
+static void report(const struct doc *doc, const char *rival, const char *name,
+	struct strlist *warnings, struct strlist *advice)
+{
+	const bool has_chart = str_equal(name, CHART_CONFIG) || str_equal(rival, CHART_CONFIG);
+	cleanup_free char *text = xasprintf(
+		"%s: nodeSelector: the ClusterConfigs %.253s and %.253s select the same nodes, so in one cluster the newer one applies to no node: %s",
+		doc_name(doc), rival, name,
+		has_chart
+			? "write all networks into the values from which the chart makes " CHART_CONFIG
+			: "write all networks into one of them");
+
+	str_sanitize(text);
+	strlist_add(has_chart ? warnings : advice, text);
+}
+
+void config_conflicts_add(struct config_conflicts *c, const struct doc *doc,
+	struct strlist *warnings, struct strlist *advice)
 {
 	const json_t *root = doc_root(doc);
 	const json_t *given = json_object_get(json_object_get(root, "spec"), "nodeSelector");
@@ -47,17 +62,8 @@ void config_conflicts_add(
 				    json_object_get(given, "matchExpressions"));
 	const char *rival = find_rival(c, name, selector);
 
-	if (rival) {
-		cleanup_free char *text = xasprintf(
-			"%s: nodeSelector: the ClusterConfigs %.253s and %.253s select the same nodes, so the operator applies the newer one to no node: put all networks into one of them, each with its own nodeSelector%s",
-			doc_name(doc), rival, name,
-			str_equal(name, CHART_CONFIG) || str_equal(rival, CHART_CONFIG)
-				? ". The chart makes " CHART_CONFIG " from its values"
-				: "");
-
-		str_sanitize(text);
-		strlist_add(warnings, text);
-	}
+	if (rival)
+		report(doc, rival, name, warnings, advice);
 	if (!c->names)
 		c->names = json_object();
 	if (!json_object_get(c->names, selector))

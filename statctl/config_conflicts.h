@@ -13,7 +13,8 @@ struct config_conflicts {
 	json_t *names; /* a selector as text -> the first ClusterConfig that has it */
 };
 
-/* doc is a ClusterConfig, or values of the chart. Adds a warning if it conflicts with an earlier one. */
-void config_conflicts_add(
-	struct config_conflicts *c, const struct doc *doc, struct strlist *warnings);
+/* doc is a ClusterConfig, or values of the chart. A conflict with an earlier one is a warning if one of the
+ * two is the chart's. Otherwise it is advice, because the files may be for several clusters. */
+void config_conflicts_add(struct config_conflicts *c, const struct doc *doc,
+	struct strlist *warnings, struct strlist *advice);
 void config_conflicts_fini(struct config_conflicts *c);

@@ -47,6 +47,12 @@ def is_selected(config, test):
             (not tier or tiers.tier_of(test, tiers.features()) == tier))
 
 
+def is_in_make_test(item):
+    """Of the first tier, `make test` runs the quick tests that need only Debian's packages."""
+    needs_more = item.path.name in ("test_lint.py", "test_tools.py") or "containerd" in getattr(item, "fixturenames", ())
+    return item.path.parent.name == "integration" and not needs_more and not item.get_closest_marker("slow")
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     """Selects the tests. Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
@@ -54,6 +60,8 @@ def pytest_collection_modifyitems(config, items):
     for item in items:
         if "containerd" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.xdist_group("containerd"))
+        if is_in_make_test(item):
+            item.add_marker("in_make_test")
 
 
 def why_no_dummy():

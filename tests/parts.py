@@ -130,10 +130,10 @@ PARTS = {
     ),
     "debian-13": Part(
         "the README's commands on a fresh Debian 13; the Containerfile",
-        [builds("debian-13", "-m", "debian_13 and not make_test")],
+        [builds("debian-13", "-m", "debian_13 and not first_test")],
         ("containerd", "kubernetes", "clients"),
     ),
     "first-test": Part(
-        "make test on a fresh Debian 13", [builds("first-test", "-rP", "-m", "make_test")]
+        "make test on a fresh Debian 13", [builds("first-test", "-rP", "-m", "first_test")]
     ),
 }

@@ -58,8 +58,6 @@ E2E_LONG_SECONDS = 4 * 3600
 
 # directories of the integration suite
 DIRECTORIES = ("integration", "compat", "model", "attack", "crash")
-# The part of it that `make test` leaves to `make check`, because it needs the releases or the linters.
-AFTER_TEST = ("compat", "integration/test_lint.py", "integration/test_tools.py")
 SANITIZED = ("integration", "compat", "model", "attack")
 # tests that can run only there, or that this machine's kernel may be unable to run
 IN_VM = "in_vm or needs_dummy or needs_igb"
@@ -372,7 +370,7 @@ def pytest_results(suite, junit, status):
     return results
 
 
-def integration(suite, build, directories=DIRECTORIES, nodes=(), select=()):
+def integration(suite, build, directories=DIRECTORIES, nodes=(), select=(), workers=WORKERS):
     directory = directory_of(suite)
     junit = directory / "junit.xml"
     # -q: when it is verbose, pytest-xdist 3.1 may run tests in another thread than the first, which
@@ -380,7 +378,7 @@ def integration(suite, build, directories=DIRECTORIES, nodes=(), select=()):
     tests = (
         ["-n0", *nodes]
         if nodes
-        else [f"-n{WORKERS}", "--dist=loadgroup", *(TESTS / name for name in directories)]
+        else [f"-n{workers}", "--dist=loadgroup", *(TESTS / name for name in directories)]
     )
     status = run(
         pytest_command(junit, "-q", *select, *tests),

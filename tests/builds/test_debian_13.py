@@ -192,7 +192,7 @@ def test_docker_build(debian, docker, buildkit, tmp_path):
     assert VERSION in docker("run", "--rm", "--network=none", "netclaim", "statctl", "--version")
 
 
-@pytest.mark.make_test
+@pytest.mark.first_test
 def test_make_test(debian):
     """In a clone of the last commit, with an empty cache."""
     output("git", "clone", "--quiet", "--depth=1", f"file://{ROOT}", debian / SOURCE)

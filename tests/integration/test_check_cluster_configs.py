@@ -2,6 +2,7 @@
 """`statctl check` and ClusterConfigs that cannot be in one cluster."""
 
 import json
+import re
 import subprocess
 
 import pytest
@@ -38,5 +39,7 @@ def test_same_nodes(objects, rivals, tmp_path):
         path.write_text(json.dumps(content))
     argv = [BUILD / "statctl", "check", "--strict", *files]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
-    assert done.returncode == bool(rivals), done.stderr
-    assert not rivals or f"{files[1]}:1: nodeSelector: the ClusterConfigs {rivals} " in done.stderr
+    assert done.returncode == ("netclaim" in (rivals or "")), done.stderr
+    assert re.findall(r"/1.json.*: the ClusterConfigs (\w+ and \w+) ", done.stderr) == [
+        *filter(None, [rivals])
+    ]

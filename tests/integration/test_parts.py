@@ -93,7 +93,7 @@ FIRST_TIER = RUNNER.replace(
     'run["main"]()',
     """
 for name in "test", "check":
-    run[f"part_of_{name}"] = lambda n=name: run["parts"].Part("", [[(n, suite, run["BUILD"])]])
+    run[f"part_of_{name}"] = lambda *_, n=name: run["parts"].Part("", [[(n, suite, run["BUILD"])]])
 run["TESTED"] = directory / "tested"
 run["main"]()
 """,

@@ -287,7 +287,8 @@ def test_published(check):
         if given["kind"] != "Pod":
             assert check.of(given)[0] == 0
     status, out, err = check.run(*sorted((ROOT / "k8s/examples").glob("*.yaml")))
-    assert (status, err) == (0, []) and len(out) > 10
+    assert status == 0 and len(out) > 10
+    assert all(line.startswith("advice: ") and "select the same nodes" in line for line in err)
 
 
 def test_list(check):
