@@ -63,14 +63,20 @@ def test_node_gets_no_lease_in_the_vlan_of_its_pods(procs, rundir, world, server
     node = LanNode(procs, rundir, world)
     node.start_networks({"name": "iot", "type": kind, "parent": PARENT, "vlan": 7, "dhcp": True})
     name = f"ncv{link_in(world.node, PARENT)['ifindex']:x}.7"
-    with Use(node, "iot-0", None) as use:
-        wait_for(lambda: f"{name}: DHCPv4 client: STARTED" in networkd(), 20, networkd)
-        world.node.ip(f"link set {PARENT} address 02:00:00:00:77:01")
+    world.cable("spare")
+    world.node.ip("link set spare up")
 
-        # A link of the node's own, which asks later, shows that networkd has had the time.
-        world.cable("spare")
-        configure(world.node, "link set spare up", "link add link spare control type vlan id 7")
+    def check_node():
+        """A link of the node's own, which asks later, shows that networkd has had the time."""
+        world.node.ip("link add link spare control type vlan id 7")
         wait_for(lambda: "inet " in world.node.ip("address show control"), 20, networkd)
+        world.node.ip("link delete control")
         assert "inet " not in world.node.ip(f"address show {name}")
         assert "node-control" in server.log() and "node-ncv" not in server.log()
+
+    with Use(node, "iot-0", None) as use:
+        wait_for(lambda: f"{name}: DHCPv4 client: STARTED" in networkd(), 20, networkd)
+        check_node()
+        world.node.ip(f"link set {PARENT} address 02:00:00:00:77:01")
+        check_node()
         wait_for(lambda: reaches(use.pod, SERVER), 20, "a ping from the pod")
