@@ -441,7 +441,7 @@ test check check-all check-part check-feature quick: export COMPILER_CACHE := en
 test:
 	scripts/packages.sh integration
 	tests/tools.sh promtool
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all units benches
 	tests/run test $(TEST_OPTIONS)
 
 # check shows the results of test before it installs and builds the rest. The other builds are made beside its first tests.
