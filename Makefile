@@ -291,6 +291,9 @@ endif
 	$(Q)PATH=/usr/bin:$$PATH protoc -Iproto --nanopb_out=$(O)/proto --nanopb_opt=--c-style \
 		$(if $(NANOPB),--plugin=$(NANOPB)/generator/protoc-gen-nanopb) --nanopb_opt=-Iproto --nanopb_opt=-q $<
 
+# The tests' own code compiles much faster without optimization. They link the objects that ship.
+$(O)/obj/tests/unit/%.o: CFLAGS_release := -O0
+
 $(O)/tests/unit/test_%: $(O)/obj/tests/unit/test_%.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
 	$(call say,LD)
 	@mkdir -p $(@D)
@@ -441,11 +444,12 @@ test check check-all check-part check-feature quick: export COMPILER_CACHE := en
 test:
 	scripts/packages.sh integration
 	tests/tools.sh promtool
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all units benches
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=$(WERROR) all units benches
 	tests/run test $(TEST_OPTIONS)
 
 # check shows the results of test before it installs and builds the rest. The other builds are made beside its first tests.
 check: TEST_OPTIONS := --before-check
+check: WERROR := 1
 check: test
 DEPS_check := test-deps
 RUN_check := check

@@ -166,7 +166,7 @@ static int check_netkit(const struct rxqueue *r, const struct manager_device *d,
 static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {0};
-	unsigned queue;
+	unsigned queue = 0;
 
 	if (check_share(d, err) < 0 || check_netkit(ctx, d, err) < 0 || share_find_link(ctx, d, &link, err) < 0 ||
 		steering_check(d, link.name, err) < 0 || check_zero_copy(ctx, d, &link, err) < 0 ||

@@ -158,6 +158,7 @@ def test_from_prepare_to_unprepare(node, server):
     assert node.rows() == []
 
 
+@pytest.mark.slow
 def test_no_server(node):
     """The claim is refused with the reason, and the device is free again."""
     with pytest.raises(Exception, match="address pool lan: no DHCP server has answered"):

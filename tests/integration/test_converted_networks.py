@@ -102,6 +102,8 @@ def call_plugin(world, pod, command, config):
         text=True,
         check=False,
     )
+    if "no default route interface found" in done.stdout and "default" in world.node.ip("route"):
+        pytest.skip("this build of the macvlan plugin, as in Debian 13, finds no default route")
     assert done.returncode == 0, done.stdout + done.stderr
     return json.loads(done.stdout or "null")
 

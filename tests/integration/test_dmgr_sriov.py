@@ -470,6 +470,7 @@ def test_changes_of_a_physical_function_are_seen(statd, start, tree, host):
 
 
 @pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")
+@pytest.mark.slow
 def test_pci_error_before_the_start(statd, start, host):
     """The driver has detached the physical function's link from the device then, and the kernel answers with ENODEV."""
     host.add("pf0")

@@ -324,8 +324,10 @@ def test_the_client_ends_from_within_a_callback(http1, start, do):
 
     def answer(_server, connection, _method, path, _body):
         if path.startswith("/wait"):
+            begin_stream(connection)  # from this answer libcurl 8 learns that it needs another connection
             gate.wait(30)
-        reply(connection, 200, pod_list("a", "b", "c", following="more"))
+        else:
+            reply(connection, 200, pod_list("a", "b", "c", following="more"))
     server = http1(answer)
     with start(server) as tool:
         call, pages, watch = tool.start("get", "/wait"), tool.start("list", "/wait/list", pageSize=2), tool.watch("/wait/watch")
@@ -867,6 +869,7 @@ def test_failures_of_the_list(http1, start):
         watch.event("synced")
 
 
+@pytest.mark.slow
 def test_a_stream_that_never_begins(http1, start):
     """It is given up; one that has begun and says nothing is not."""
     gate = threading.Event()

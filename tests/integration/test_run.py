@@ -208,6 +208,7 @@ def test_a_command_ends_as_soon_as_statd_is_back(host):
     host.wait_clean()
 
 
+@pytest.mark.slow
 def test_both_end_before_statd_is_back(host):
     process, _ = host.begin("--claim", host.claim())
     host.statd.kill()

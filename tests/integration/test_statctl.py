@@ -939,7 +939,7 @@ def on_terminal(statctl, columns, *args, env=None):
     master, slave = pty.openpty()
     fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
     subprocess.run(statctl.argv(*args), stdout=slave, stderr=slave, stdin=subprocess.DEVNULL, check=True,
-                   env={**os.environ, "LC_ALL": "C.UTF-8", **(env or {})}, timeout=patient(20))
+                   env={**os.environ, "LC_ALL": "C.UTF-8", "COLUMNS": "", **(env or {})}, timeout=patient(20))
     os.close(slave)
     sent = b""
     while True:
