@@ -77,13 +77,15 @@ static size_t on_header(char *line UNUSED, size_t size, size_t n, void *ctx)
 	struct kube_transfer *t = ctx;
 	const char *warning;
 	curl_off_t took_us = 0;
-	long status = 0;
+	long status = 0, version = 0;
 
 	t->link->heard++;
 	if (size * n > 2)
 		return size * n;
 	(void)curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &status);
 	t->status = (int)status;
+	(void)curl_easy_getinfo(t->easy, CURLINFO_HTTP_VERSION, &version);
+	t->kube->is_http1 = version < CURL_HTTP_VERSION_2_0;
 	if (curl_easy_getinfo(t->easy, CURLINFO_STARTTRANSFER_TIME_T, &took_us) == CURLE_OK)
 		t->kube->answer_ms = (uint64_t)took_us / 1000;
 	t->retry_after_ms = retry_after_ms(t);
@@ -193,7 +195,6 @@ static void set_connection(CURL *easy, const struct kube_link *link)
 
 	SET(easy, CURLOPT_PROTOCOLS_STR, "https");
 	SET(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_2TLS);
-	SET(easy, CURLOPT_PIPEWAIT, 1L);
 	SET(easy, CURLOPT_NOSIGNAL, 1L);
 	SET(easy, CURLOPT_PROXY, "");
 	SET(easy, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_TIMEOUT_MS);
@@ -322,6 +323,9 @@ int kube_wire_attach(struct kube_transfer *t, struct kube_link *link, struct err
 	t->easy = take_easy(link);
 	set_url(t->easy, t);
 	set_body(t->easy, t);
+	/* A request waits for a new connection, in order to share it. With HTTP/1.1, libcurl 8.14 lets it wait
+	 * until another request has ended, which for a watch takes minutes. */
+	SET(t->easy, CURLOPT_PIPEWAIT, t->kube->is_http1 ? 0L : 1L);
 	set_headers(t->easy, t);
 	set_answer(t->easy, t);
 	t->heard_before = link->heard;

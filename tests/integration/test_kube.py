@@ -324,12 +324,12 @@ def test_the_client_ends_from_within_a_callback(http1, start, do):
 
     def answer(_server, connection, _method, path, _body):
         if path.startswith("/wait"):
-            begin_stream(connection)  # from this answer libcurl 8 learns that it needs another connection
             gate.wait(30)
-        else:
-            reply(connection, 200, pod_list("a", "b", "c", following="more"))
+        reply(connection, 200, pod_list("a", "b", "c", following="more"))
     server = http1(answer)
     with start(server) as tool:
+        tool.start("get", PODS).answer()  # from this answer the client learns that it needs a connection for each request
+        server.requests.clear()
         call, pages, watch = tool.start("get", "/wait"), tool.start("list", "/wait/list", pageSize=2), tool.watch("/wait/watch")
         wait_for(lambda: len(server.requests) == 3, what="all requests")
         told = tool.start(do, PODS, pageSize=2, close=True)
