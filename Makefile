@@ -291,8 +291,9 @@ endif
 	$(Q)PATH=/usr/bin:$$PATH protoc -Iproto --nanopb_out=$(O)/proto --nanopb_opt=--c-style \
 		$(if $(NANOPB),--plugin=$(NANOPB)/generator/protoc-gen-nanopb) --nanopb_opt=-Iproto --nanopb_opt=-q $<
 
-# The tests' own code compiles much faster without optimization. They link the objects that ship.
+# The unit tests compile much faster without optimization, but then use more stack. They link the objects that ship.
 $(O)/obj/tests/unit/%.o: CFLAGS_release := -O0
+$(O)/obj/tests/unit/%.o: PROBED_WARN := $(filter-out -Wstack-usage=%,$(PROBED_WARN))
 
 $(O)/tests/unit/test_%: $(O)/obj/tests/unit/test_%.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
 	$(call say,LD)

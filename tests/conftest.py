@@ -16,8 +16,6 @@ import procs as procs_module
 import tiers
 from world import World
 
-# With this on, grpcio waits for its threads before each fork(), and may wait for ever. No child of a test uses grpcio.
-os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
 
 # for a test with its fixtures; the longest take a sixth of it on an idle machine
 TEST_SECONDS = int(os.environ.get("NETCLAIM_TEST_SECONDS", "600"))

@@ -86,20 +86,8 @@ class Netns:
 
     def open_socket(self, protocol=socket.NETLINK_ROUTE):
         """A netlink socket inside, the caller's to close: what netnsd makes."""
-        ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        pid = os.fork()
-        if pid == 0:
-            try:
-                if _libc.setns(self.fd, CLONE_NEWNET) == 0:
-                    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol) as sock:
-                        socket.send_fds(theirs, [b"x"], [sock.fileno()])
-            finally:
-                os._exit(0)
-        theirs.close()
-        _, fds, _, _ = socket.recv_fds(ours, 1, 1)
-        os.waitpid(pid, 0)
-        ours.close()
-        return fds[0]
+        with self.entered():
+            return socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol).detach()
 
     def uevent(self, action, subsystem, devpath):
         """Has the kernel send an event of a device to all who listen inside (lib/kobject_uevent.c, uevent_net_rcv())."""

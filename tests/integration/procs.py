@@ -66,6 +66,12 @@ def listen_as_statd(listener):
         become(0)
 
 
+def as_user(uid, gid, groups=()):
+    """The words before a command. With user=, subprocess would call fork(), in which grpcio may wait for ever for its threads."""
+    others = f"--groups={','.join(map(str, groups))}" if groups else "--clear-groups"
+    return ["setpriv", f"--reuid={uid}", f"--regid={gid}", others]
+
+
 def patient(seconds):
     """How long an event that takes no more than these may take here."""
     return seconds * STRETCH * PATIENCE

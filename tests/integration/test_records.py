@@ -388,8 +388,7 @@ def test_device_in_two_records(at):
 def limit_descriptors(pid, soft, hard):
     """Of statd: its user may do that without a capability."""
     uid, gid = map(int, nc.STATD_USER.split(":"))
-    subprocess.run(["prlimit", f"--pid={pid}", f"--nofile={soft}:{hard}"], user=uid, group=gid, extra_groups=(),
-                   check=True)
+    subprocess.run([*procs_module.as_user(uid, gid), "prlimit", f"--pid={pid}", f"--nofile={soft}:{hard}"], check=True)
 
 
 def test_status_that_cannot_be_looked_for_is_removed_later(at):

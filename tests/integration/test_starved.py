@@ -14,7 +14,7 @@ import pytest
 
 import mprpc
 from netclaim import result
-from procs import BUILD, wait_for
+from procs import BUILD, as_user, wait_for
 from test_attach import at, netns  # noqa: F401 (fixtures)
 from test_draplugind import C1, UID, node  # noqa: F401 (a fixture)
 
@@ -25,8 +25,7 @@ def limit(pid, what, soft, hard):
     """Its own user may do that without a capability."""
     status = pathlib.Path(f"/proc/{pid}/status").read_text()
     uid, gid = (int(re.search(rf"{name}:\t(\d+)", status)[1]) for name in ("Uid", "Gid"))
-    subprocess.run(["prlimit", f"--pid={pid}", f"--{what}={soft}:{hard}"], user=uid, group=gid, extra_groups=(),
-                   check=True)
+    subprocess.run([*as_user(uid, gid), "prlimit", f"--pid={pid}", f"--{what}={soft}:{hard}"], check=True)
 
 
 @contextlib.contextmanager

@@ -23,7 +23,7 @@ import yaml
 
 import netclaim as nc
 import mprpc
-from procs import ROOT, patient, wait_for
+from procs import ROOT, as_user, patient, wait_for
 from world import NamedPod
 
 SHARE = "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa"
@@ -45,8 +45,8 @@ class Statctl:
     def argv(self, *args):
         return [self.program, "--runtime-dir", str(self.runtime_dir), *args]
 
-    def run(self, *args, **more):
-        return subprocess.run(self.argv(*args), capture_output=True, text=True, check=False,
+    def run(self, *args, via=(), **more):
+        return subprocess.run([*via, *self.argv(*args)], capture_output=True, text=True, check=False,
                               stdin=subprocess.DEVNULL, timeout=patient(20), **more)
 
     def ok(self, *args):
@@ -1100,7 +1100,7 @@ def test_who_may_ask(procs, rundir):
     netclaim.start_statd("--query-group", "64702")
     statctl = Statctl(procs.build, netclaim.runtime_dir)
     # neither the build nor the machine's root directory need be open to everybody
-    stranger = {"user": 64701, "group": 64701, "extra_groups": []}
+    stranger = {"via": as_user(64701, 64701)}
     copy = rundir / "statctl"
     copy.write_bytes((procs.build / "statctl").read_bytes())
     copy.chmod(0o755)
@@ -1108,7 +1108,7 @@ def test_who_may_ask(procs, rundir):
     assert statctl.fails(1, "status", **stranger) == (
         f"statctl: cannot reach statd at {netclaim.runtime_dir}/query.sock: Permission denied. "
         "Only root and members of group 64702 have access.\n")
-    assert statctl.run("status", **{**stranger, "extra_groups": [64702]}).returncode == 3
+    assert statctl.run("status", via=as_user(64701, 64701, [64702])).returncode == 3
     os.chown(netclaim.runtime_dir / "query.sock", -1, 0)
     assert "Only root and members of group root have access." in statctl.fails(1, "status", **stranger)
     netclaim.runtime_dir.chmod(0o700)

@@ -57,8 +57,7 @@ ODD_ENTRY = {"driver": "other.example.com", "pool": "elsewhere", "device": "d0",
 def limit_descriptors(pid, soft, hard):
     """Of statd: its user may do that without a capability."""
     uid, gid = map(int, nc.STATD_USER.split(":"))
-    subprocess.run(["prlimit", f"--pid={pid}", f"--nofile={soft}:{hard}"], user=uid, group=gid, extra_groups=(),
-                   check=True, capture_output=True)
+    subprocess.run([*procs_module.as_user(uid, gid), "prlimit", f"--pid={pid}", f"--nofile={soft}:{hard}"], check=True, capture_output=True)
 
 
 class NotHere(Exception):
