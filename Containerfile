@@ -6,7 +6,7 @@ ARG BASE=debian:13
 
 # The compiler runs natively and cross-builds for another architecture, so no emulator is needed.
 # Two builders do not set BUILDPLATFORM. Docker's legacy builder calls its own platform "linux". Buildah 1.28, of Debian 12,
-# calls it "local", and does not see an ARG in --platform.
+# calls it "local". It ignores an ARG in --platform, and so takes the last default below.
 ARG LEGACY_PLATFORM=linux
 FROM --platform=${BUILDPLATFORM:-${LEGACY_PLATFORM:-local}} $BASE AS build
 WORKDIR /usr/src/netclaim

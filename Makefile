@@ -291,7 +291,7 @@ endif
 	$(Q)PATH=/usr/bin:$$PATH protoc -Iproto --nanopb_out=$(O)/proto --nanopb_opt=--c-style \
 		$(if $(NANOPB),--plugin=$(NANOPB)/generator/protoc-gen-nanopb) --nanopb_opt=-Iproto --nanopb_opt=-q $<
 
-# The unit tests compile much faster without optimization, but then use more stack. They link the objects that ship.
+# The unit tests compile much faster without optimization, but then use more stack. The product's code in them stays optimized.
 $(O)/obj/tests/unit/%.o: CFLAGS_release := -O0
 $(O)/obj/tests/unit/%.o: PROBED_WARN := $(filter-out -Wstack-usage=%,$(PROBED_WARN))
 
@@ -448,7 +448,7 @@ test:
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=$(WERROR) all units benches
 	tests/run test $(TEST_OPTIONS)
 
-# check shows the results of test before it installs and builds the rest. The other builds are made beside its first tests.
+# check shows the results of test before it installs and builds the rest. tests/run makes the build with sanitizers.
 check: TEST_OPTIONS := --before-check
 check: WERROR := 1
 check: test

@@ -132,7 +132,7 @@ static int filter_received(struct nl *host, int ifindex, enum child_type type, s
 		       : nl_filter_disown(host, ifindex, all, ARRAY_SIZE(all), err);
 }
 
-/* The kernel gives no macvlan the MAC address of the link below it. */
+/* Drops frames from the VLAN interface's own MAC address. Only the node sends these, because each macvlan has another one. */
 static int filter_sent_beside_macvlans(
 	struct nl *host, const struct link_info *link, struct err *err)
 {
@@ -153,9 +153,9 @@ static int filter_sent_beside_macvlans(
 	return nl_filter_sent(host, link->ifindex, program, ARRAY_SIZE(program), err);
 }
 
-/* An ipvlan has the link's MAC address. But ipvlan_process_multicast() sets the packet type of a child's
- * multicast or broadcast, while the node's own frames keep PACKET_HOST. Without multicast and
- * broadcast, the node finds no DHCP server and no router. */
+/* Drops the node's multicast and broadcast frames, so that it finds no DHCP server and no router. The children
+ * have the same MAC address as the node, so the filter looks at the packet type: the node's frames have
+ * PACKET_HOST, and ipvlan_process_multicast() gives those of a child another type. */
 static int filter_sent_beside_ipvlans(struct nl *host, int ifindex, struct err *err)
 {
 	static const struct sock_filter program[] = {
@@ -179,8 +179,8 @@ static int set_filters(
 				    : filter_sent_beside_macvlans(host, link, err);
 }
 
-/* A VLAN interface follows its parent's MAC address until it is given one. A DHCP client would use a new address
- * before the filter has it. An ipvlan needs the parent's address, and its filter does not depend on it. */
+/* Fixes the VLAN interface's MAC address, which otherwise follows the parent's. After such a change, the node's DHCP
+ * requests would pass until the filter is renewed. An ipvlan needs the parent's MAC address, and its filter ignores it. */
 static int keep_mac(
 	struct nl *host, const struct link_info *link, enum child_type type, struct err *err)
 {

@@ -15,8 +15,8 @@
  *
  * The kernel then routes the answer again, by the rules for its new source (common/manager/answer_plan.c).
  * The packets of sockets that are bound to an address are neither recorded nor changed. To recognize them,
- * the kernel needs CONFIG_NFT_SOCKET. Without that option the rules see all UDP packets. A bound socket then keeps
- * its source in the same way as a server with IP_PKTINFO.
+ * the kernel needs CONFIG_NFT_SOCKET. Without that option the rules see all UDP packets. The answers of a bound
+ * socket then put its flow into `sent`, so that their source is not corrected.
  *
  * Connection tracking is not used: it would slow TCP down, and drops packets when its table is full. No
  * rule here drops a packet. If a set is full, a new client gets the source that the kernel has chosen.

@@ -18,7 +18,7 @@
 #include "common/wire/api.h"
 
 #define NFT_NAME_SIZE      32
-/* For the argument needs of nft_commit(), if the table has counters. Newer kernels have both within nf_tables. */
+/* The end of the text that is passed to nft_commit() for a table with counters. Newer kernels have both within nf_tables. */
 #define NFT_NEEDS_COUNTERS "; before Linux 6.2 also the modules nft_objref and nft_counter"
 
 struct nft {

@@ -5,7 +5,7 @@
 #	and with the file that the variable VALUES names. With the variable RESET_VALUES=1 the installed release's values are dropped.
 # deploy.sh --build ARCH FILE [OPTION of helm upgrade]...
 #	builds an image for each architecture of the cluster's nodes, and writes the names of those that it has built into FILE.
-#	ARCH is built instead if there is no other.
+#	If it can build none of them, it writes ARCH into FILE.
 # deploy.sh --check REGISTRY
 #	reports what is missing for that, before minutes are spent on the build
 set -euo pipefail

@@ -94,7 +94,7 @@ static bool configures_nodes(const json_t *values)
 	       json_is_array(json_object_get(json_object_get(values, "nodeConfig"), "pools"));
 }
 
-/* The same of a file with values of the chart; NULL: it has neither networks nor pools. */
+/* A node's configuration from the chart's values. The caller's; NULL: they have neither networks nor pools. */
 static json_t *node_of_values(const json_t *values)
 {
 	json_t *spec;

@@ -16,7 +16,7 @@ static char *selector_text(const json_t *labels, const json_t *expressions)
 	return json_object_size(parts) > 0 ? json_canonical(parts) : xstrdup(ALL_NODES);
 }
 
-/* Returns the name of another ClusterConfig that must share nodes with this one, or NULL. */
+/* Returns the name of another ClusterConfig that is certain to share nodes with this one, or NULL. */
 static const char *find_rival(
 	const struct config_conflicts *c, const char *name, const char *selector)
 {
@@ -38,7 +38,7 @@ static void report(const struct doc *doc, const char *rival, const char *name,
 {
 	const bool has_chart = str_equal(name, CHART_CONFIG) || str_equal(rival, CHART_CONFIG);
 	cleanup_free char *text = xasprintf(
-		"%s: nodeSelector: the ClusterConfigs %.253s and %.253s select the same nodes, so in one cluster the newer one applies to no node: %s",
+		"%s: nodeSelector: the ClusterConfigs %.253s and %.253s select the same nodes, so if both are in one cluster, the newer one applies to no node: %s",
 		doc_name(doc), rival, name,
 		has_chart
 			? "write all networks into the values from which the chart makes " CHART_CONFIG

@@ -71,8 +71,8 @@ int err_errno(struct err *err, int sys, const char *fmt, ...)
 /* Puts "text: " before the present message. */
 int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 
-/* Puts "the node's kernel needs OPTION for this: " before the present message. For a caller that
- * has seen the errno of a kernel without that option. docs/kernel.md lists the options. */
+/* Puts "the node's kernel needs OPTION for this: " before the present message. Call it if err->sys
+ * is the errno that the kernel returns without that option. docs/kernel.md lists the options. */
 int err_kernel_needs(struct err *err, const char *option);
 #define KERNEL_IPV6 "IPv6 (CONFIG_IPV6, and no ipv6.disable=1 on its command line)"
 

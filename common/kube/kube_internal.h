@@ -149,7 +149,7 @@ struct kube {
 	uint64_t answer_ms; /* that the last answer took to begin */
 	uv_timer_t timer;  /* the next deadline */
 	uint64_t timer_ms; /* that it is set to, 0: none */
-	bool is_http1;      /* the last answer was, as from a proxy without HTTP/2 */
+	bool is_http1;      /* the last answer used HTTP/1.1, as that of a proxy may */
 	bool closing;
 
 	/* how the server is reached; see kube_wire.c */

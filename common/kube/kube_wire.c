@@ -323,8 +323,8 @@ int kube_wire_attach(struct kube_transfer *t, struct kube_link *link, struct err
 	t->easy = take_easy(link);
 	set_url(t->easy, t);
 	set_body(t->easy, t);
-	/* A request waits for a new connection, in order to share it. With HTTP/1.1, libcurl 8.14 lets it wait
-	 * until another request has ended, which for a watch takes minutes. */
+	/* With PIPEWAIT, a request waits for a connection that another request is opening, and shares it by HTTP/2.
+	 * If the server has only HTTP/1.1, libcurl 8.14 lets it wait until the other request ends, which may be a watch. */
 	SET(t->easy, CURLOPT_PIPEWAIT, t->kube->is_http1 ? 0L : 1L);
 	set_headers(t->easy, t);
 	set_answer(t->easy, t);

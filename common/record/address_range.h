@@ -6,7 +6,8 @@
 #include "common/record/ip_set.h"
 #include "common/record/rec.h"
 
-#define MAX_RANGES      64 /* of a network as it is written */
+#define MAX_RANGES                                                                             \
+	64 /* of a network, before the fixed addresses of other networks split them */
 /* Each of up to 256 networks can have a fixed address in both families, which splits another network's range. */
 #define MAX_POOL_RANGES (MAX_RANGES + 2 * 256)
 

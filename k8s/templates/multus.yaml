@@ -36,7 +36,7 @@ again, and refuses the pod if it reads other networks: statd/claims/claim_annota
 {{- end }}
 {{- end }}
 {{- if not $networkOf }}
-{{- fail "multusAnnotation is enabled, but no network has definitions: list there the names that pods have in their annotation" }}
+{{- fail "multusAnnotation is enabled, but no network has definitions: list there the names that pods have in their annotation, or set multusAnnotation.enabled to false" }}
 {{- end }}
 {{- range $name, $definitions := $definitionsOf }}
 ---

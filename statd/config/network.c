@@ -127,7 +127,7 @@ static int check_network(const void *rec, struct err *err)
 	if (n->type.v == NETWORK_INFINIBAND &&
 		(n->vlan.set || n->dhcp.v || n->pool.anti_spoofing.v))
 		return err_set(err, ERR_INVALID,
-			"%s: needs Ethernet, and the type is infiniband",
+			"%s: needs Ethernet, and the type is infiniband: remove this field",
 			n->vlan.set ? "vlan"
 			: n->dhcp.v ? "dhcp"
 				    : "antiSpoofing");

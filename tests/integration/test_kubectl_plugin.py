@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """k8s/kubectl-netclaim with a stub of kubectl: which pods it asks, in which cluster, and its exit status."""
+import ipaddress
 import json
 import subprocess
 
@@ -23,6 +24,9 @@ if "exec" in words:
     if status := nodes[pod.removeprefix("pod-")]:
         print(f"command terminated with exit code {status}", file=sys.stderr)
     sys.exit(status)
+if "RECORDS" in os.environ and "go-template" in " ".join(words):
+    print(os.environ["RECORDS"] if "pods" in words else "")
+    sys.exit()
 if "node" in words:
     print(os.environ.get("READY", "True"), end="")
     sys.exit()
@@ -127,3 +131,12 @@ def test_local_files_are_sent_with_their_sizes(plugin, tmp_path):
     assert plugin({"a": 0}, "check", str(tmp_path / "it's.yaml"))[:2] == (0, ["pod-a"])
     assert plugin.calls[-1][-3:] == ["--from-stdin", "check", str(tmp_path / "it's.yaml")]
     assert (tmp_path / "kubectl.input").read_text() == "13\nnetworks: []\n"
+
+
+@pytest.mark.parametrize("typed", ["FD00:1:0:0::0121", "fd00:0:0:1:0:0:0:1", "fd00::1:0:0:1:0", "1:0:2:3:4:5:6:7", "0:0::1", "fd00:0::"])
+def test_address_is_found_in_any_spelling(plugin, typed):
+    usual = ipaddress.ip_address(typed)
+    records = ["claim\tns\tc\tuid", "result\tnetworkdriver.cilium.io\ta\td", "allocated",
+               f"status\tnetworkdriver.cilium.io\ta\td\t\tlan\tnet1\t{usual}/64", "pod\tns\tweb\tuid\ta", "uses\tc\tc"]
+    status, words, said = plugin({"a": 1}, "explain", typed, RECORDS="\n".join(records))
+    assert (status, said) == (0, "") and f"{usual}/64" in words
