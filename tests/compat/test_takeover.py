@@ -117,6 +117,8 @@ def test_claims_are_taken_over(node, old, new, by_records):
     shown, links = node.shown(pods), {pod: pod.given_links() for pod in pods}
     # No release records when a problem began.
     shown = {k: v for k, v in shown.items() if not (".Problems[" in k and k.endswith(".since"))}
+    # A row has this field only until statd has inspected its device.
+    shown = {fact: value for fact, value in shown.items() if not fact.endswith(".InspectionDue")}
     node.stop()
     if not by_records:
         shutil.rmtree(node.state_dir, ignore_errors=True)
