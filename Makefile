@@ -33,6 +33,7 @@
 # BUILD=release|debug|asan|cov|fuzz selects the kind of build, each in build/<kind>. CC may be gcc or
 # clang. WERROR=1 makes warnings errors. V=1 shows whole commands. docs/building.md has all variables.
 # Every *.c of a directory is compiled: there is no list of files to maintain.
+# The targets of the tests are in scripts/tests.mk, those of a release in scripts/release.mk.
 
 BUILD ?= release
 WERROR ?= 0
@@ -61,6 +62,7 @@ CACHE := $(or $(NETCLAIM_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/netclaim)
 directory-of = build/$(BUILD)$(addprefix -,$(filter-out $(NATIVE),$(1)))
 O := $(call directory-of,$(ARCH))
 PKG_CONFIG ?= pkg-config
+JOBS := $(shell nproc)
 
 ifneq ($(ARCH),$(NATIVE))
 TRIPLET := $(or $(TRIPLET_$(ARCH)),$(error ARCH is amd64 or arm64, not "$(ARCH)"))
@@ -207,8 +209,6 @@ PB_C := $(patsubst proto/%.proto,$(O)/proto/%.pb.c,$(PROTOS))
 PB_H := $(PB_C:.c=.h)
 PB_O := $(PB_C:.c=.o)
 
-UNITS := $(patsubst tests/unit/%.c,$(O)/tests/unit/%,$(sort $(wildcard tests/unit/test_*.c)))
-
 MANS := $(patsubst man/%.scd,%,$(sort $(wildcard man/*.scd)))
 
 # print the target of each command; with V=1 the whole command, with make -s nothing
@@ -291,97 +291,6 @@ endif
 	$(Q)PATH=/usr/bin:$$PATH protoc -Iproto --nanopb_out=$(O)/proto --nanopb_opt=--c-style \
 		$(if $(NANOPB),--plugin=$(NANOPB)/generator/protoc-gen-nanopb) --nanopb_opt=-Iproto --nanopb_opt=-q $<
 
-# The unit tests compile much faster without optimization, but then use more stack. The product's code in them stays optimized.
-$(O)/obj/tests/unit/%.o: CFLAGS_release := -O0
-$(O)/obj/tests/unit/%.o: PROBED_WARN := $(filter-out -Wstack-usage=%,$(PROBED_WARN))
-
-$(O)/tests/unit/test_%: $(O)/obj/tests/unit/test_%.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $< $(WRAP_$*) -Wl,--start-group $(PROGRAM_ARCHIVES) \
-		$(O)/proto.a $(COMMON) -Wl,--end-group $(LIBS_everything) $(call pc-libs,check)
-
-# functions that a unit test replaces
-wrap = $(patsubst %,-Wl$(comma)--wrap=%,$(1))
-comma := ,
-WRAP_dummy := $(call wrap,nl_link_get nl_link_get_by_index nl_link_find nl_link_find_all nl_link_add \
-	nl_link_del nl_link_del_group nl_link_set_alias_and_group)
-WRAP_ledger := $(call wrap,now_ms kube_start kube_cancel kube_log_retry election_holds)
-WRAP_nrihookd := $(call wrap,now_ms uv_timer_start uv_timer_stop statd_client_conn rpc_start rpc_cancel record_find \
-	pod_netns_open runtime_reply runtime_answer_list)
-WRAP_link_table := $(call wrap,nl_link_get nl_link_find_all)
-WRAP_link_move := $(call wrap,nl_link_set_name nl_link_set_number nl_link_set_mac nl_link_set_broadcast \
-	nl_link_detach_xdp nl_link_set_up nl_link_add_altname nl_link_del_altname nl_link_find nl_link_move \
-	nl_link_move_up)
-WRAP_nl := $(call wrap,now_ms)
-WRAP_nl_vf := $(call wrap,nl_talk)
-WRAP_http := $(call wrap,uv_timer_start)
-WRAP_rpc_client := $(call wrap,uv_timer_start uv_now)
-WRAP_rpc_conn := $(call wrap,uv_timer_start)
-WRAP_port := $(call wrap,nl_vf_get nl_vf_set_vlan nl_vf_set_number nl_vf_set_mac)
-WRAP_provision := $(call wrap,write)
-
-# test tools: a client of the API server, and statd's store, controlled by their command line
-TOOLS := $(addprefix $(O)/tests/cluster/,kubetool storetool)
-
-$(O)/tests/cluster/storetool: $(O)/statd.a $(call parts,statd) $(O)/proto.a
-$(TOOLS): $(O)/tests/cluster/%: $(O)/obj/tests/cluster/%.o $(COMMON)
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--start-group $(filter %.a,$^) \
-		-Wl,--end-group $(LIBS_kube) $(LIBS_record) $(LIBS_base)
-
-# test tool: confines itself like a daemon and tries what is forbidden
-ATTEMPTS := $(O)/tests/integration/attempts
-
-$(ATTEMPTS): $(O)/obj/tests/integration/attempts.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $< -Wl,--start-group $(filter %.a,$^) -Wl,--end-group $(LIBS_everything)
-
-# a device manager for tests only, and a statd that has it in its list
-NEW_MANAGER := $(addprefix $(O)/tests/dmgr-ifb/,dmgr-ifb statd)
-
-$(O)/tests/dmgr-ifb/dmgr-ifb: $(O)/obj/tests/dmgr-ifb/main.o $(call layers,$(LAYERS_managers))
-$(O)/tests/dmgr-ifb/statd: $(O)/obj/statd/main.o $(O)/obj/tests/dmgr-ifb/manager_list.o $(O)/statd.a $(call parts,statd) \
-	$(call layers,$(LAYERS_statd)) $(O)/proto.a
-$(NEW_MANAGER): $(O)/obj/tests/dmgr-ifb/type.o
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--start-group $(filter %.a,$^) -Wl,--end-group $(LIBS_everything)
-
-units: $(UNITS) $(TOOLS) $(ATTEMPTS) $(NEW_MANAGER) $(O)/tests/bench/dmgr-standin
-
-# A fuzz target may define a function that replaces a module's. To search for inputs it needs clang and BUILD=fuzz; with
-# BUILD=asan it only runs the inputs that it is given.
-LIBFUZZER_fuzz = -fsanitize=fuzzer
-LIBFUZZER_asan = $(shell clang -print-runtime-dir)/libclang_rt.fuzzer-$(shell uname -m).a -lstdc++ -lm
-FUZZERS := $(patsubst tests/fuzz/%.c,$(O)/tests/fuzz/%,$(sort $(wildcard tests/fuzz/fuzz_*.c)))
-
-$(O)/tests/fuzz/fuzz_%: $(O)/obj/tests/fuzz/fuzz_%.o $(O)/obj/tests/fuzz/fuzz.o \
-		$(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(LIBFUZZER_$(BUILD)) -Wl,--start-group \
-		$(filter %.a,$^) -Wl,--end-group $(LIBS_everything)
-
-fuzzers: $(FUZZERS)
-
-# peers for the benchmarks, and a dmgr-dummy that uses a kind of link which more kernels support
-BENCH := $(addprefix $(O)/tests/bench/,api bare division dmgr-standin kubelet plan runtime)
-
-$(O)/tests/bench/dmgr-standin: $(O)/obj/tests/bench/standin.o $(O)/dmgr-dummy.a
-$(addprefix $(O)/tests/bench/,api bare kubelet runtime): $(O)/tests/bench/%: \
-	$(O)/obj/tests/bench/%.o $(O)/obj/tests/bench/lines.o $(O)/obj/tests/bench/wire.o
-$(addprefix $(O)/tests/bench/,division plan): $(O)/tests/bench/%: $(O)/obj/tests/bench/%.o $(O)/operatord.a
-$(O)/tests/bench/dmgr-standin: LDFLAGS += $(call wrap,nl_link_move nl_link_move_up)
-benches: $(BENCH)
-$(BENCH): $(COMMON)
-	$(call say,LD)
-	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--start-group $(filter %.a,$^) -Wl,--end-group \
-		$(LIBS_everything)
-
 $(O)/man/%: man/%.scd
 	@mkdir -p $(@D)
 	$(call say,MAN)
@@ -389,22 +298,7 @@ $(O)/man/%: man/%.scd
 
 mans: $(MANS:%=$(O)/man/%)
 
-# The result of clang-tidy is valid as long as the object: both depend on the same files.
-$(O)/obj/%.tidy: %.c $(O)/obj/%.o .clang-tidy
-	$(call say,TIDY)
-	$(Q)clang-tidy --quiet $< -- $(CPPFLAGS) -std=c11 2>/dev/null
-	@touch $@
-
-# compiler warnings for the C files FILES, without output files
-syntax: $(PB_H)
-	$(Q)printf '%s\n' $(FILES) | xargs -rP$(JOBS) -n8 $(CC) $(CPPFLAGS) $(ALL_CFLAGS) -Werror -fsyntax-only
-
 -include $(shell find $(O) -name '*.d' 2>/dev/null)
-
-site:
-	scripts/packages.sh site
-	+$(MAKE) --no-print-directory mans
-	scripts/website.py build/site $(MANS:%=$(O)/man/%)
 
 help:
 	@sed -n 's/^#\t//p' Makefile
@@ -414,14 +308,6 @@ clean:
 
 deps:
 	scripts/packages.sh build
-
-test-deps:
-	scripts/packages.sh test
-	tests/tools.sh ruff promtool go actionlint helm3
-
-test-all-deps: test-deps
-	scripts/packages.sh test-all
-	tests/tools.sh docker-registry docker krew
 
 # the compiler and the libraries for ARCH
 cross-deps:
@@ -434,58 +320,6 @@ amd64 arm64:
 	+$(MAKE) --no-print-directory ARCH=$@ $(if $(filter $@,$(NATIVE)),deps,cross-deps)
 	+$(MAKE) --no-print-directory -j$(JOBS) ARCH=$@ all
 
-# --- tests ---------------------------------------------------------------------------------------
-
-JOBS := $(shell nproc)
-BASE := HEAD
-
-# Any checkout reuses the objects of another. They do not have its path, because of -ffile-prefix-map.
-test check check-all check-part check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
-
-test:
-	scripts/packages.sh integration
-	tests/tools.sh promtool
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=$(WERROR) all units benches
-	tests/run test $(TEST_OPTIONS)
-
-# check shows the results of test before it installs and builds the rest. tests/run makes the build with sanitizers.
-check: TEST_OPTIONS := --before-check
-check: WERROR := 1
-check: test
-DEPS_check := test-deps
-RUN_check := check
-RUN_check-all := all
-RUN_check-part = --part $(or $(PART),$(error name a part, as in PART=walks; "make check-list" shows all))
-RUN_check-feature = --feature '$(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))'
-check check-all check-part check-feature:
-	+$(MAKE) --no-print-directory $(or $(DEPS_$@),test-all-deps)
-	@tests/run --dry-run $(RUN_$@)
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
-	tests/run $(RUN_$@)
-
-check-list:
-	@tests/run --list $(or $(FORMAT),text)
-
-quick: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
-	tests/run quick --base $(BASE)
-
-unit-deps:
-	scripts/packages.sh unit
-
-unit: unit-deps
-integration vmtest clustertest localtest e2e e2e-short: test-deps
-unit integration vmtest clustertest localtest e2e e2e-short:
-	+$(MAKE) --no-print-directory -j$(JOBS) all units
-	NETCLAIM_BUILD=$(O) tests/run $(patsubst %test,%,$@)
-
-matrix: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all units
-	NETCLAIM_BUILD=$(O) tests/matrix $(MATRIX_ARGS)
-
-lint: test-deps
-	tests/run lint
-
 manifests: $(O)/statctl
 	scripts/manifests.py $< k8s
 
@@ -493,30 +327,6 @@ format:
 	scripts/packages.sh format
 	tests/tools.sh ruff
 	/usr/bin/python3 -B tests/lint.py
-
-fuzz: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=fuzz CC=clang fuzzers
-	tests/fuzz/fuzz.sh build/fuzz
-
-crashwalk: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all
-	NETCLAIM_BUILD=$(O) tests/crash/crashwalk.sh $(CRASHWALK_ARGS)
-
-modelwalk: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all $(O)/tests/bench/dmgr-standin
-	NETCLAIM_BUILD=$(O) tests/model/modelwalk.sh $(MODELWALK_ARGS)
-
-modelwalk-defects: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all build/release/tests/bench/dmgr-standin
-	/usr/bin/python3 tests/model/defects.py
-
-attackwalk: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all $(ATTEMPTS)
-	NETCLAIM_BUILD=$(O) tests/attack/attackwalk.sh $(ATTACKWALK_ARGS)
-
-bench: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all benches
-	NETCLAIM_BUILD=$(O) tests/bench/bench.py $(BENCH_ARGS)
 
 demo:
 	scripts/packages.sh demo
@@ -564,52 +374,6 @@ install: all mans
 	$(if $(filter $(SYSTEMD_SEARCHES),$(abspath $(unitdir))),,\
 		@echo "systemd does not search $(unitdir): to use the units, install with SYSTEMD_PREFIX=/usr/local" >&2)
 
-# The architectures of an image index. Without them `make image` makes the image of ARCH alone.
-ARCHS :=
-# A directory into which the image of ARCH is unpacked as well, for the Containerfile.
-ROOTFS :=
-
-ifeq ($(ARCHS),)
-image:
-	@[ "$$(id -u)" != 0 ] || scripts/packages.sh build
-	+$(MAKE) --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(JOBS)) all
-	image/mkimage.py --out $(O) $(addprefix --unpack ,$(ROOTFS)) $(if $(SYSROOT),--architecture $(ARCH) --sysroot $(SYSROOT)) $(PROGRAMS:%=$(O)/%)
-else
-image:
-	+$(foreach a,$(ARCHS),$(MAKE) --no-print-directory ARCH=$(a) cross-deps && \
-		$(MAKE) --no-print-directory ARCH=$(a) ARCHS= image &&) true
-	image/mkindex.py --out $(O) $(foreach a,$(sort $(ARCHS)),$(call directory-of,$(a))/image)
-endif
-
-NAMESPACE := kube-system
-
-# Without ARCHS or ARCH, deploy.sh finds the architectures of the cluster. The native statctl checks VALUES.
-GIVEN_ARCHS := $(or $(ARCHS),$(if $(filter command line,$(origin ARCH)),$(ARCH)))
-DEPLOYED_ARCHS = $(or $(GIVEN_ARCHS),$$(cat $(O)/node-architectures))
-
-deploy:
-	@scripts/deploy.sh --check '$(REGISTRY)'
-	scripts/packages.sh deploy
-ifeq ($(GIVEN_ARCHS),)
-	+$(MAKE) --no-print-directory -j$(JOBS) $(O)/statctl
-	+scripts/deploy.sh --build $(ARCH) $(O)/node-architectures --namespace $(NAMESPACE) $(HELM_ARGS)
-endif
-	+$(MAKE) --no-print-directory -j$(JOBS) ARCHS="$(DEPLOYED_ARCHS)" image
-	scripts/deploy.sh '$(REGISTRY)' $(O)/image-index "$(DEPLOYED_ARCHS)" $(SKOPEO_ARGS) -- --namespace $(NAMESPACE) $(HELM_ARGS)
-
-publish:
-	@scripts/publish.sh --check '$(REGISTRY)' '$(TAG)'
-	scripts/packages.sh deploy
-	+$(MAKE) --no-print-directory ARCHS='$(or $(ARCHS),amd64 arm64)' image
-	+$(MAKE) --no-print-directory deb
-	+$(MAKE) --no-print-directory site
-	scripts/publish.sh '$(REGISTRY)' $(O) '$(or $(ARCHS),amd64 arm64)' $(SKOPEO_ARGS) -- $(HELM_ARGS)
-
-# after `make publish`
-github-release:
-	@command -v gh >/dev/null || scripts/packages.sh github
-	gh release create v$(VERSION) --verify-tag --title 'netclaim $(VERSION)' --notes-file build/publish/notes.md build/publish/files/*
-
 uninstall:
 	rm -f $(DAEMONS:%=$(DESTDIR)$(libexecdir)/%) $(DESTDIR)$(bindir)/statctl $(DESTDIR)$(bindir)/netclaim-run
 	rm -f $(DESTDIR)$(completionsdir)/statctl $(DESTDIR)$(zshcompletionsdir)/_statctl $(DESTDIR)$(fishcompletionsdir)/statctl.fish
@@ -620,19 +384,8 @@ uninstall:
 	rm -f $(MAN_FILES)
 	rm -rf $(DESTDIR)$(docdir)
 
-# debhelper writes into debian/, so it gets a copy of that, beside links to everything else
-deb:
-	$(if $(SYSROOT),$(error the package is built on a machine of its architecture))
-	scripts/packages.sh deb
-	+$(MAKE) --no-print-directory -j$(JOBS) all mans
-	rm -rf build/deb
-	mkdir -p build/deb/source
-	ln -s $(filter-out %/debian %/build,$(wildcard $(CURDIR)/*)) $(CURDIR)/build build/deb/source
-	cp -rL debian build/deb/source
-	cd build/deb/source && DEB_DIR=$(CURDIR)/build/deb DEB_BUILD_OPTIONS=noautodbgsym debian/rules binary
-	rm -rf build/deb/source
+include scripts/tests.mk scripts/release.mk
 
-.PHONY: FORCE all amd64 arm64 cross-deps deploy test-all-deps attackwalk bench benches check check-all check-part check-feature check-list publish github-release unit-deps clean clustertest localtest crashwalk deb demo demo-cluster deps e2e e2e-short format fuzz fuzzers help image install integration lint manifests mans matrix modelwalk modelwalk-defects quick site syntax test test-deps \
-	uninstall unit units vmtest
+.PHONY: FORCE all amd64 arm64 cross-deps clean demo demo-cluster deps format help install manifests mans uninstall
 .SECONDARY:
 .DELETE_ON_ERROR:

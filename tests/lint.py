@@ -17,7 +17,7 @@ from lib import tools
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 JOBS = f"-j{os.cpu_count()}"
 RELEASE = ROOT / "build/release"
-CODE = {".c", ".h", ".proto", ".py", ".sh"}
+CODE = {".c", ".h", ".mk", ".proto", ".py", ".sh"}
 WORDS = ("iif", "nd", "te")  # that codespell takes for misspelt
 # Files that this commit has are older than the checks of format, types and circles, and are left as they are.
 OLD_FILES = "1594f87"

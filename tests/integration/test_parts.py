@@ -82,7 +82,8 @@ def test_each_file_belongs_to_a_feature():
 def test_workflows_call_targets_that_exist():
     text = "".join(path.read_text() for path in ROOT.glob(".github/workflows/*"))
     called = set(re.findall(r"(?:target:|run: make|\(make -s) ([a-z-]+)", text))
-    targets = re.search(r"^\.PHONY:(.*)", (ROOT / "Makefile").read_text(), re.MULTILINE)[1]
+    rules = subprocess.check_output(["make", "--print-data-base", "help"], cwd=ROOT, text=True)
+    targets = re.search(r"^\.PHONY:(.*)", rules, re.MULTILINE)[1]
     assert {"check", "check-part", "publish"} <= called <= set(targets.split())
     argv = ["make", "-s", "--no-print-directory", "check-list", "FORMAT=json"]
     assert json.loads(subprocess.check_output(argv, cwd=ROOT)) == [*parts.PARTS]
