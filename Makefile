@@ -175,20 +175,15 @@ $(foreach m,$(filter dmgr-%,$(DAEMONS)),$(eval LAYERS_$(m) := $(LAYERS_managers)
 LAYERS_statctl := kube wire parameters record base
 LAYERS_netclaim-run := container netdev wire parameters record base
 
-# the layers inside statd/, in the same order
+# The parts of a directory are its subdirectories, the lowest last. A part uses only the parts after it, and the directory's own
+# files use all of them. This order is checked like that of the layers.
 PARTS_statd := status reconfigure offer goals node cluster store claims slices tables config metrics
-
-# those of them that statctl links, too: it reads configurations and claims as statd does
-SHARED_statctl := claims slices tables config
-
-# the layers inside statctl/
 PARTS_statctl := convert multus
-
-# the layers inside operatord/
 PARTS_operatord := annotation names leader
-
-# the layers inside dmgr-sriov/
 PARTS_dmgr-sriov := handover inventory port state provision pci
+
+# the parts of statd that statctl links, too: it reads configurations and claims as statd does
+SHARED_statctl := claims slices tables config
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_record := $(call pc-libs,jansson $(MSGPACK))
@@ -230,10 +225,11 @@ $(PROBE): Makefile
 	   echo 'PROBED_PACK := $(call ld-option,$(PACK_RELOCATIONS))'; \
 	   echo 'PROBED_WARN := $(foreach f,$(WARN_GCC),$(call cc-option,$(f)))'; } > $@
 
-# A program is its main.o and an archive of its other files, which tests link too.
-layers = $(patsubst %,$(O)/obj/common/%.a,$(1))
+# A program is its main.o and an archive for each directory of its other files. Tests link these archives too.
+with-parts = $(foreach d,$(1) $(addprefix $(1)/,$(PARTS_$(1))),$(if $(call srcs,$(d)),$(d)))
+layers = $(foreach l,$(1),$(patsubst %,$(O)/obj/%.a,$(call with-parts,common/$(l))))
 COMMON := $(call layers,$(LAYERS))
-$(foreach l,$(LAYERS),$(eval $(O)/obj/common/$(l).a: $(call objs,common/$(l))))
+$(foreach d,$(COMMON:$(O)/obj/%.a=%),$(eval $(O)/obj/$(d).a: $(call objs,$(d))))
 $(O)/proto.a: $(PB_O)
 # the declaration of each device manager is compiled into statd as well
 TYPES_statd := $(O)/types.a

@@ -142,17 +142,20 @@ def may_include():
     listed = {name: names.split() for name, names in listed.items()}
     listed.update({f"LAYERS_{program}": listed["LAYERS_managers"] for program in programs() if program.startswith("dmgr-")})
     may = {}
+
+    def with_parts(directory):
+        return [directory, *(f"{directory}/{name}" for name in listed.get(f"PARTS_{directory}", []))]
+
+    def allow(directory, layers, shared=()):
+        own = with_parts(directory)
+        below = [*shared, *(part for name in layers for part in with_parts(f"common/{name}"))]
+        may.update({part: own[at + 1:] + below for at, part in enumerate(own)})
     for layer in listed["LAYERS"]:
-        may[f"common/{layer}"] = [f"common/{name}" for name in listed.get(f"BELOW_{layer}", [])]
+        allow(f"common/{layer}", listed.get(f"BELOW_{layer}", []))
     for program in programs():
-        common = [f"common/{name}" for name in listed[f"LAYERS_{program}"]]
-        parts = [f"{program}/{name}" for name in listed.get(f"PARTS_{program}", [])]
-        shared = [f"statd/{name}" for name in listed.get(f"SHARED_{program}", [])]
-        for at, part in enumerate(parts):
-            may[part] = parts[at + 1:] + shared + common
-        may[program] = [program, *parts, *shared, *common]
+        allow(program, listed[f"LAYERS_{program}"], [f"statd/{name}" for name in listed.get(f"SHARED_{program}", [])])
     for declared in ROOT.glob("dmgr-*/type.c"):  # also of a manager that is not built yet
-        may.setdefault(declared.parent.name, ["common/wire", "common/parameters", "common/record", "common/base"])
+        may.setdefault(declared.parent.name, ["common/wire", *may["common/wire"]])
     return may
 
 
@@ -161,6 +164,9 @@ def layers(files):
     for path in files:
         own = str(path.relative_to(ROOT).parent)
         if path.suffix not in (".c", ".h") or own.startswith("tests"):
+            continue
+        if own not in may:
+            problems.append(f"{path.relative_to(ROOT)}: {own} is in no list of layers or parts in the Makefile")
             continue
         text = path.read_text()
         if path.name == "manager_list.c":  # all that statd knows of a manager is what it declares
