@@ -9,7 +9,6 @@
 #include "statd/claims/claim_follow.h"
 #include "statd/claims/link_sysctls.h"
 #include "statd/goals/leases.h"
-#include "statd/goals/steps.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
 

@@ -73,3 +73,45 @@ void goal_pause(struct goal *g, uint64_t pause_ms);
 char *goal_describe(const struct goal *g);
 
 void goal_close_sockets(struct goal *g);
+
+static inline bool manager_can(
+	const struct goal *g, const struct allocation *a, enum ability ability)
+{
+	return peer_can(&g->s->peers, allocation_manager(g, a), ability);
+}
+
+static inline enum place allocation_place(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!row_is_in_a_sandbox(row))
+		return PLACE_HOST;
+	if (row_is_visiting(row))
+		return PLACE_VISIT;
+	return g->sandbox && str_equal(row->sandbox_id, g->sandbox->id) ? PLACE_SANDBOX
+									: PLACE_OTHER;
+}
+
+/* The sandbox in which the device may be, or else the goal's; NULL: neither. */
+static inline const char *allocation_sandbox(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (row_is_in_a_sandbox(row))
+		return row->sandbox_id;
+	return g->sandbox ? g->sandbox->id : NULL;
+}
+
+/* The namespace and the netlink socket for the allocation's manager, borrowed; -1: not open. */
+static inline void allocation_fds(
+	const struct goal *g, const struct allocation *a, int ret[static 2])
+{
+	const char *sandbox_id = allocation_sandbox(g, a);
+	const struct manager_type *manager = manager_type_parse(allocation_row(g, a)->manager);
+
+	ret[0] = ret[1] = -1;
+	if (sandbox_id)
+		ret[0] = sandbox_netns(&g->s->sandboxes, sandbox_id);
+	if (sandbox_id && str_equal(sandbox_id, g->sockets.sandbox_id))
+		ret[1] = g->sockets.fds[manager->socket];
+}

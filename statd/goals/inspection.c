@@ -10,7 +10,6 @@
 #include "statd/goals/addresses.h"
 #include "statd/goals/findings.h"
 #include "statd/goals/settle.h"
-#include "statd/goals/steps.h"
 
 #define FIRST_PAUSE_MS 2000 /* between two announcements: RFC 5227, 1.1 */
 #define MOST_PAUSE_MS  60000

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "statd/node/node.h"
+
 /* Stores what the tables say of a claim: its record, the marks of its pods, and its status. */
 
-#include "statd/goals/types.h"
 
 /* Writes the claim's record from its rows and from whether its status is due. Deletes the record
  * of a claim that holds nothing. */

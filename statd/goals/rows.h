@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "statd/node/node.h"
+
 /* Questions about rows of the allocations table, and changes to a copy of one. */
 
-#include "statd/goals/types.h"
 
 /* The index value of rows whose pod is unknown. */
 #define POD_UNKNOWN ""

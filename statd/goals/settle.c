@@ -19,7 +19,6 @@
 #include "statd/goals/findings.h"
 #include "statd/goals/follow.h"
 #include "statd/goals/leases.h"
-#include "statd/goals/steps.h"
 
 #define DHCP_PAUSES 3
 
