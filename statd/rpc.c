@@ -9,14 +9,14 @@
 #include <unistd.h>
 
 #include "common/base/log.h"
-#include "statd/goals/addresses.h"
+#include "statd/allocations/addresses.h"
 #include "statd/goals/handover.h"
-#include "statd/goals/inspection.h"
-#include "statd/goals/renewals.h"
+#include "statd/upkeep/inspection.h"
+#include "statd/upkeep/renewals.h"
 #include "statd/goals/requests.h"
 #include "statd/goals/run.h"
 #include "statd/goals/sandboxes.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 #include "statd/node/node.h"
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"

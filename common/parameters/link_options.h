@@ -189,7 +189,7 @@ struct learnt {
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
 	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
-	struct rec_bool is_withheld; /* the link is to be without the address: statd/goals/leases.h */
+	struct rec_bool is_withheld; /* the link is to be without the address: statd/upkeep/leases.h */
 	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
 	struct rec_bool returns; /* the same client is expected back; unset: the lease is of a release that did not ask */
 	/* of the device's pool */

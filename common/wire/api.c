@@ -476,7 +476,7 @@ static RECORD(rec_pod_sync_result, struct pod_sync_result, "pods wanted", NULL,
 /* --- methods ------------------------------------------------------------------------------ */
 
 /* Deadlines: a manager's call may wait for a slow adapter, so it has seconds; they begin when the manager is free
- * (statd/goals/queue.c). An attach and a detach outlast the 2 s of the runtime (the NRI default): nrihookd answers the
+ * (statd/machine/queue.c). An attach and a detach outlast the 2 s of the runtime (the NRI default): nrihookd answers the
  * runtime that they are under way. The kubelet gives 45 s to a whole prepare. */
 static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_MANAGER_HELLO] = {"manager.hello", "manager", "statd", &rec_manager_hello,

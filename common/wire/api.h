@@ -229,7 +229,7 @@ struct device_row {
 extern const struct rec_desc rec_device_row;         /* all */
 extern const struct rec_desc rec_device_row_statedb; /* the columns of the Cilium Network Driver */
 
-/* Addresses that the attach must still check for conflicts: statd/goals/step_ask.c. */
+/* Addresses that the attach must still check for conflicts: statd/steps/step_ask.c. */
 struct address_probe {
 	struct rec_int asked;    /* a bit for each address of the parameters */
 	struct rec_int n_static; /* the first of them are the claim's own */
@@ -293,7 +293,7 @@ struct alloc_row {
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
 	struct udp_answers *answers; /* NULL: its link needs none */
-	struct rec_bool is_inspection_due; /* statd/goals/inspection.h: no inspection has passed yet */
+	struct rec_bool is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
 	struct address_probe *probe; /* NULL: no question is open */
 };
 extern const struct rec_desc rec_alloc_row;
@@ -508,7 +508,7 @@ struct device_ask_result {
 	char *no_carrier;      /* a link that could not ask; NULL: all could */
 };
 
-/* Inspect: one round of checking a link in a running pod (statd/goals/inspection.h). api_inspect.c describes the members. */
+/* Inspect: one round of checking a link in a running pod (statd/upkeep/inspection.h). api_inspect.c describes the members. */
 struct device_inspect {
 	struct device_alloc *allocation;
 	const char *if_name;

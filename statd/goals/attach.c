@@ -27,9 +27,9 @@
 #include "common/base/log.h"
 #include "common/wire/claim_files.h"
 #include "statd/goals/attach_rows.h"
-#include "statd/goals/follow.h"
-#include "statd/goals/settle.h"
-#include "statd/goals/steps.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/settle.h"
+#include "statd/steps/steps.h"
 
 #define MAX_CLAIMS        256 /* in a reply: api.c */
 #define SERVICES_PAUSE_MS 2

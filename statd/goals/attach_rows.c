@@ -12,12 +12,12 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_names.h"
-#include "statd/goals/follow.h"
-#include "statd/goals/findings.h"
-#include "statd/goals/inspection.h"
-#include "statd/goals/renewals.h"
-#include "statd/goals/settle.h"
-#include "statd/goals/steps.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/findings.h"
+#include "statd/upkeep/inspection.h"
+#include "statd/upkeep/renewals.h"
+#include "statd/upkeep/settle.h"
+#include "statd/steps/steps.h"
 
 /* Adds the keys of the rows of a container's claim. Usually the claim is the pod's own: then the
  * table is not searched, and nothing is added. Returns whether the claim has any row. */

@@ -3,7 +3,7 @@
 
 /* Finds and frees leftovers: devices that a manager has prepared for a claim without a row. */
 
-#include "statd/goals/goal.h"
+#include "statd/machine/goal.h"
 
 struct audit {
 	enum peer_role manager;

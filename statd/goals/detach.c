@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "statd/goals/sandboxes.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 
 struct detach {
 	struct goal goal;

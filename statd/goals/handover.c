@@ -11,7 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 
 struct handover {
 	struct statd *s;

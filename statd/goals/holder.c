@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "statd/claims/claim_results.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 #include "statd/tables/overlap.h"
 
 struct search {

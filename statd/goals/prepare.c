@@ -32,12 +32,12 @@
 #include "statd/claims/claim_lease.h"
 #include "statd/claims/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
-#include "statd/goals/addresses.h"
-#include "statd/goals/goal.h"
+#include "statd/allocations/addresses.h"
+#include "statd/machine/goal.h"
 #include "statd/goals/holder.h"
-#include "statd/goals/monitor.h"
+#include "statd/allocations/monitor.h"
 #include "statd/goals/prepare_rows.h"
-#include "statd/goals/steps.h"
+#include "statd/steps/steps.h"
 
 #define FIRST_STEPS                                                                            \
 	(DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_HOLDER) |             \

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "statd/claims/claim_identity.h"
-#include "statd/goals/addresses.h"
+#include "statd/allocations/addresses.h"
 
 /* given: addresses that this call has given to other devices. */
 static int resolve_item(const struct goal *g, const struct plan *plan, struct plan_item *item,

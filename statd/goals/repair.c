@@ -15,7 +15,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/attach_rows.h"
-#include "statd/goals/steps.h"
+#include "statd/steps/steps.h"
 
 #define FIRST_STEPS (DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_UNDO))
 

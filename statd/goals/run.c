@@ -18,7 +18,7 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_allocate.h"
 #include "statd/goals/requests.h"
-#include "statd/goals/rows.h"
+#include "statd/allocations/rows.h"
 
 #define MAX_RUNS  256
 #define RETURN_MS 20000 /* for netclaim-run, after a restart of statd */

@@ -15,10 +15,10 @@
 
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
-#include "statd/goals/inspection.h"
+#include "statd/upkeep/inspection.h"
 #include "statd/goals/repair.h"
-#include "statd/goals/settle.h"
-#include "statd/goals/steps.h"
+#include "statd/upkeep/settle.h"
+#include "statd/steps/steps.h"
 
 static void step_of_kind(struct goal *g, struct allocation *a UNUSED)
 {

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 
 void sandbox_end(struct statd *s, const char *sandbox_id)
 {

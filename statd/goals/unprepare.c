@@ -19,10 +19,10 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/goals/addresses.h"
+#include "statd/allocations/addresses.h"
 #include "statd/goals/audit.h"
-#include "statd/goals/monitor.h"
-#include "statd/goals/settle.h"
+#include "statd/allocations/monitor.h"
+#include "statd/upkeep/settle.h"
 
 struct unprepare {
 	struct goal goal;

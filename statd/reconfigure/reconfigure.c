@@ -23,7 +23,7 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/record/check.h"
-#include "statd/goals/settle.h"
+#include "statd/upkeep/settle.h"
 #include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"

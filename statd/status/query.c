@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "common/wire/process.h"
-#include "statd/goals/renewals.h"
-#include "statd/goals/rows.h"
+#include "statd/upkeep/renewals.h"
+#include "statd/allocations/rows.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/reconfigure/reconfigure.h"

@@ -14,7 +14,7 @@
 #include "common/metrics/endpoint.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_filter.h"
-#include "statd/goals/rows.h"
+#include "statd/allocations/rows.h"
 
 #define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */
 #define PAUSE_MS       20   /* for an attach, in the first half of that time */

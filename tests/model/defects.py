@@ -39,8 +39,8 @@ class Defect:
 
 DEFECTS = (
     Defect("reserved-for-two", "after a restart a claim that is not reserved for exactly one pod is forgotten", (
-        ("statd/goals/restore.c", "if (s->records.complete && s->broken.n == 0) {", "if (false) {"),
-        ("statd/goals/restore.c", "	if (is_to_be_restored(s, claim.metadata->uid) &&", """
+        ("statd/allocations/restore.c", "if (s->records.complete && s->broken.n == 0) {", "if (false) {"),
+        ("statd/allocations/restore.c", "	if (is_to_be_restored(s, claim.metadata->uid) &&", """
 	while (claim.status && claim.status->reserved_for.n != 1 &&
 		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim.metadata->uid)) {
 		cleanup_free char *key = xstrdup(
@@ -49,20 +49,20 @@ DEFECTS = (
 	}
 	if (is_to_be_restored(s, claim.metadata->uid) &&"""))),
     Defect("out-of-turn", "a claim follows its new pod while its devices still leave the one before", (
-        ("statd/goals/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
-        ("statd/goals/queue.c", "		assert(claim->queue == turn);\n", ""))),
+        ("statd/machine/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
+        ("statd/machine/queue.c", "		assert(claim->queue == turn);\n", ""))),
     Defect("allocated-anew", "a claim that is allocated anew keeps its earlier devices for ever", (
         ("statd/claims/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
     Defect("known-by-its-object", "after a restart the API's objects alone say what is prepared", (
         ("statd/store/record.c", "*ret_other = strncmp(id.data, r->boot_id, BOOT_ID_SIZE - 1) != 0;", "*ret_other = true;"),)),
     Defect("half-freed", "a device whose free has failed half way is prepared again, without its port's settings", (
-        ("statd/goals/step_setup.c", "	if (a->can_stay && a->before == STATE_HELD)\n		row.state.v = STATE_HELD;\n",
+        ("statd/steps/step_setup.c", "	if (a->can_stay && a->before == STATE_HELD)\n		row.state.v = STATE_HELD;\n",
          "	if (a->can_stay)\n		row.state.v = state_if_kept(a);\n"),
         ("statd/goals/unprepare.c", "if (a->can_stay && a->before == STATE_PREPARED) {", "if (false) {")),
         "mlx5", "is prepared and Ready, but its port has",
         ("lose", "during", "starved", "interrupted", "restart", "run", "slow", "command", "jam")),
     Defect("lost-with-its-parent", "a child that was deleted with its parent stays attached", (
-        ("statd/goals/settle.c", "DUE_IF(is_suspected, STEP_VERIFY)", "DUE_IF(is_suspected && 0, STEP_VERIFY)"),),
+        ("statd/upkeep/settle.c", "DUE_IF(is_suspected, STEP_VERIFY)", "DUE_IF(is_suspected && 0, STEP_VERIFY)"),),
         "macvlan", "does not have its link"),
 )
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "common/base/util.h"
-#include "statd/goals/persist.h"
+#include "statd/allocations/persist.h"
 #include "tests/unit/unit.h"
 
 /* The calls that were made, in order. */

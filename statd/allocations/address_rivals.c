@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/allocations/address_rivals.h"
+
+#include <string.h>
+
+#include "statd/allocations/addresses.h"
+#include "statd/allocations/rows.h"
+
+static const char *vrf_of(const struct alloc_row *row)
+{
+	const struct vrf_option *vrf = config_interface(row->config)->vrf;
+
+	return vrf ? vrf->name : NULL;
+}
+
+static bool is_rival(const struct alloc_row *row, const struct alloc_row *other)
+{
+	if (!other->config || (strcmp(row->device_name, other->device_name) == 0 &&
+				      str_equal(row->share_id, other->share_id)))
+		return false;
+	return row->config->vlan.v == other->config->vlan.v ||
+	       (strcmp(row->pod_uid, other->pod_uid) == 0 &&
+		       str_equal(vrf_of(row), vrf_of(other)));
+}
+
+/* A leased address that no link has is used again only after a server was asked, which may have given it away. */
+static bool is_only_remembered(const struct alloc_row *row, const char *address)
+{
+	return str_equal(row->leased, address) && !row->is_lease_new.v &&
+	       (config_withholds_lease(row->config) || !row_was_attached(row));
+}
+
+void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
+{
+	TABLE_FOR_EACH (at, s->tables.allocations) {
+		const struct interface_options *i = config_interface(alloc_row_of(at)->config);
+
+		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
+			if (to->n < REC_MAX_ITEMS && !is_only_remembered(alloc_row_of(at),
+							     i->addresses.v[n].address))
+				strlist_add(to, i->addresses.v[n].address);
+	}
+}
+
+static bool has_address(const struct alloc_row *row, struct ip ip)
+{
+	const struct interface_options *i = config_interface(row->config);
+	struct ip own;
+
+	for (size_t n = 0; n < i->addresses.n; n++)
+		if (ip_parse(i->addresses.v[n].address, &own) && ip_compare(own, ip) == 0 &&
+			!is_only_remembered(row, i->addresses.v[n].address))
+			return true;
+	return false;
+}
+
+const struct alloc_row *row_find_rival(
+	const struct statd *s, const struct alloc_row *row, const char *address)
+{
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	TABLE_FOR_EACH (at, s->tables.allocations)
+		if (has_address(alloc_row_of(at), ip) && is_rival(row, alloc_row_of(at)))
+			return alloc_row_of(at);
+	return NULL;
+}
+
+/* The other device's claim may be another tenant's, so only the device is named. */
+static int check_unique(const struct statd *s, const struct alloc_row *row, const char *address,
+	struct err *err)
+{
+	const struct alloc_row *rival = row_find_rival(s, row, address);
+	cleanup_free char *source = row_address_source(row);
+
+	if (!rival)
+		return 0;
+	return err_set(err, ERR_BUSY, "%s has given %s, which device %s has already", source,
+		address, rival->device_name);
+}
+
+int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
+	struct err *err)
+{
+	cleanup_free char *source = row_address_source(row);
+
+	for (size_t i = 0; i < result->addresses.n; i++)
+		if (check_unique(s, row, result->addresses.v[i], err) < 0)
+			return -1;
+	if (row->offer)
+		rec_fini(&rec_address_result, row->offer);
+	row->offer = xrealloc(row->offer, 1, sizeof(*row->offer));
+	rec_copy(&rec_address_result, row->offer, result);
+	if (config_learn(row->config, result, err) < 0)
+		return -1;
+	return config_check_routers(row->config, source, err);
+}

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/allocations/persist.h"
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+#include "statd/allocations/monitor.h"
+#include "statd/allocations/rows.h"
+
+#define SPACE_PAUSE_MS 2000
+
+/* --- the record --------------------------------------------------------------------------- */
+
+/* Fills the record, which borrows everything but the lists themselves from the rows. */
+static void collect_rows(const struct statd *s, const char *claim_uid, struct claim_record *ret)
+{
+	const struct table_row *at =
+		table_index_first(s->tables.monitors, MONITOR_BY_CLAIM, claim_uid);
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
+		struct alloc_row saved = *row;
+
+		saved.problems.v = NULL;
+		saved.problems.n = 0;
+		LIST_ADD(&ret->devices, saved);
+	}
+	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM))
+		LIST_ADD(&ret->monitors, *monitor_row_of(at));
+}
+
+static int write_or_remove(struct statd *s, struct claim_record *record, struct err *err)
+{
+	const struct claim_ref *due = status_queue_due(&s->status, record->uid);
+
+	record->status_due = (struct rec_bool){due != NULL, due != NULL};
+	if (record->devices.n > 0) {
+		record->namespace = record->devices.v[0].claim_namespace;
+		record->name = record->devices.v[0].claim_name;
+	} else if (record->monitors.n > 0) {
+		record->namespace = record->monitors.v[0].claim_namespace;
+		record->name = record->monitors.v[0].claim_name;
+	} else if (due) {
+		record->namespace = due->namespace;
+		record->name = due->name;
+	} else {
+		return records_remove(&s->records, record->uid, err);
+	}
+	return records_write(&s->records, record, err);
+}
+
+static int64_t version_of_row(const struct alloc_row *row)
+{
+	const struct device_config *c = row->config;
+
+	if (alloc_row_is_on_bridge(row))
+		return RECORD_VERSION;
+	if (c &&
+		(config_interface(c)->source_routing_only.v || config_withholds_lease(c) ||
+			config_queue(c)->netkit.v || (c->learnt && c->learnt->has_plain_id.v) ||
+			packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
+			packet_rules_use_from(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
+		return RECORD_VERSION;
+	if (row->filter || (c && (packet_filter_field(&c->packets) ||
+					 (c->learnt && c->learnt->pool_filters.v))))
+		return RECORD_VERSION_FILTERED;
+	return RECORD_VERSION_UNFILTERED;
+}
+
+static int64_t version_of(const struct claim_record *record)
+{
+	int64_t version = RECORD_VERSION_UNFILTERED;
+
+	LIST_FOR_EACH (const struct alloc_row, row, &record->devices)
+		version = MAX(version, version_of_row(row));
+	return version;
+}
+
+static void watch_space(struct statd *s);
+
+static void on_space_due(struct retry *retry)
+{
+	struct statd *s = container_of(retry, struct statd, space_retry);
+
+	config_status_changed(&s->cluster.status);
+	watch_space(s);
+}
+
+/* The node's condition shows a full state directory. The kernel does not report when there is room again. */
+static void watch_space(struct statd *s)
+{
+	struct err err;
+
+	if (s->space_retry.is_waiting || records_check_space(&s->records, &err) == 0)
+		return;
+	s->space_retry.run = on_space_due;
+	retry_in(&s->goals.retries, &s->space_retry, SPACE_PAUSE_MS);
+}
+
+int record_write(struct statd *s, const char *claim_uid, struct err *err)
+{
+	struct claim_record record = {.uid = (char *)(uintptr_t)claim_uid};
+	int rc;
+
+	collect_rows(s, claim_uid, &record);
+	record.version = (struct rec_int){version_of(&record), true};
+	rc = write_or_remove(s, &record, err);
+	free(record.devices.v);
+	free(record.monitors.v);
+	if (rc == 0)
+		strlist_remove(&s->broken, claim_uid);
+	else
+		watch_space(s);
+	return rc;
+}
+
+void record_write_or_log(struct statd *s, const char *claim_uid)
+{
+	struct err err;
+
+	if (record_write(s, claim_uid, &err) < 0)
+		LOG(ERROR, FIELDS(F("claim", claim_uid), F("err", err.message)),
+			"the record of a claim is not up to date");
+}
+
+/* --- the marks of pods -------------------------------------------------------------------- */
+
+/* nrihookd asks about the pods that are marked. Those whose devices Multus attaches start
+ * without statd. */
+int record_mark_pods(struct statd *s, const char *claim_uid, struct err *err)
+{
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
+		if (row->multus)
+			continue;
+		if (*row->pod_uid && records_pod_add(&s->records, row->pod_uid, err) < 0)
+			return -1;
+		for (size_t j = 0; j < row->pods.n; j++)
+			if (records_pod_add(&s->records, row->pods.v[j], err) < 0)
+				return -1;
+	}
+	return 0;
+}
+
+/* Few rows name no pod: those of a claim that was restored from a status with several
+ * consumers. */
+static bool pod_has_marking_rows(const struct statd *s, const char *pod_uid)
+{
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod_uid)
+		if (!row->multus)
+			return true;
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, POD_UNKNOWN)
+		if (!row->multus && strlist_has(&row->pods, pod_uid))
+			return true;
+	return false;
+}
+
+void record_check_pod(struct statd *s, const char *pod_uid)
+{
+	if (*pod_uid && s->broken.n == 0 && !pod_has_marking_rows(s, pod_uid))
+		records_pod_remove(&s->records, pod_uid);
+}
+
+static bool keep_pod(void *ctx, const char *pod_uid)
+{
+	const struct statd *s = ctx;
+
+	return pod_has_marking_rows(s, pod_uid);
+}
+
+/* While a record cannot be read, each mark may belong to one of its pods, so none is
+ * removed. */
+void record_prune_pods(struct statd *s)
+{
+	if (s->broken.n == 0)
+		records_pods_prune(&s->records, keep_pod, s);
+}
+
+/* --- the status --------------------------------------------------------------------------- */
+
+void status_follow_rows(struct statd *s, const struct claim_ref *claim, unsigned delay_ms)
+{
+	cleanup_free const struct alloc_row **rows = NULL;
+	const char *driver = s->config.spec.driver_name;
+	json_t *devices;
+	struct err err;
+	size_t n = 0;
+
+	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim->uid) {
+		if (alloc_row_of(at)->unfinished.v)
+			continue;
+		rows = xrealloc(rows, n + 1, sizeof(*rows));
+		rows[n++] = alloc_row_of(at);
+	}
+	if (n == 0 && !claim_has_monitors(s, claim->uid)) {
+		status_queue_remove(&s->status, claim);
+	} else if (claim_status_entries(rows, n, driver, wall_ms(), &devices, &err) == 0) {
+		monitor_status_entries(&s->tables, claim->uid, driver, devices);
+		status_queue_write(&s->status, claim, NULL, devices, delay_ms, NULL, NULL);
+	} else {
+		LOG(ERROR, FIELDS(F("claim", claim->uid), F("err", err.message)),
+			"claim status cannot be written");
+	}
+}
+
+bool status_follow_claim(struct statd *s, const char *claim_uid, unsigned delay_ms)
+{
+	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {
+		const struct claim_ref claim = row_claim(alloc_row_of(at));
+
+		/* a device whose free has failed loses the entry that calls it ready */
+		if (alloc_row_of(at)->unfinished.v &&
+			!problem_find(alloc_row_of(at), PROBLEM_FAILED))
+			continue;
+		status_follow_rows(s, &claim, delay_ms);
+		return true;
+	}
+	return false;
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/steps/address_doubt.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "common/record/check.h"
+#include "statd/allocations/address_rivals.h"
+#include "statd/allocations/addresses.h"
+#include "statd/steps/steps.h"
+
+#define DISTANCES       5 /* 1, 2, 4, 8 and 16 addresses from each end of the range */
+#define LEAST_WITNESSES 3
+#define LEAST_OF_SUBNET                                                                        \
+	8 /* answers of one host that show a proxy, if the range is its whole subnet */
+
+struct address_doubt {
+	size_t at; /* index of the address */
+	char mac[TAKEN_MAC_SIZE];
+	struct ip witnesses[2 * DISTANCES]; /* addresses outside the range */
+	size_t n_witnesses;
+	struct err failure;
+};
+
+/* The span from the first to the last address that the pool has in this subnet. */
+static struct ip_span span_of_ranges(const struct address_pool *pool, struct ip_span subnet)
+{
+	cleanup_ip_set struct ip_set all = {0}, own = {0};
+
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+		cleanup_ip_set struct ip_set set = address_range_set(range);
+
+		ip_set_add(&all, &set);
+	}
+	own = ip_set_common(&all, &(struct ip_set){&subnet, 1});
+	return own.n > 0 ? (struct ip_span){own.v[0].first, own.v[own.n - 1].last} : subnet;
+}
+
+static void add_witness(
+	const struct goal *g, const struct allocation *a, struct ip_span subnet, struct ip ip)
+{
+	struct address_doubt *doubt = a->search.doubt;
+	char text[IP_TEXT_SIZE];
+
+	if (ip_compare(subnet.first, ip) < 0 && ip_compare(ip, subnet.last) < 0 &&
+		!taken_node_use(&g->s->address_turns.taken, ip_format(ip, text)) &&
+		!row_find_rival(g->s, allocation_row(g, a), text))
+		doubt->witnesses[doubt->n_witnesses++] = ip;
+}
+
+void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const char *mac,
+	const struct err *failure)
+{
+	struct ip_span subnet = {0}, range;
+	unsigned distance = 0;
+
+	a->search.doubt = NEW(struct address_doubt, .at = i, .failure = *failure);
+	a->search.pace = PACE_DOUBT;
+	(void)snprintf(a->search.doubt->mac, sizeof(a->search.doubt->mac), "%s", mac);
+	str_sanitize(a->search.doubt->mac);
+	(void)ip_span_of_subnet(address_at(g, a, i), &subnet);
+	range = span_of_ranges(row_address_pool(g->s, allocation_row(g, a)), subnet);
+	for (unsigned n = 0; n < DISTANCES; n++) {
+		for (; distance < 1u << n; distance++)
+			range = (struct ip_span){
+				ip_before(range.first), ip_after(range.last, 1)};
+		add_witness(g, a, subnet, range.first);
+		add_witness(g, a, subnet, range.last);
+	}
+}
+
+/* With the length of the subnet, as a request has it. The caller frees it. */
+static char *witness_text(const struct goal *g, const struct allocation *a, size_t n)
+{
+	const struct address_doubt *doubt = a->search.doubt;
+	char text[IP_TEXT_SIZE];
+
+	return xasprintf("%s%s", ip_format(doubt->witnesses[n], text),
+		strchr(address_at(g, a, doubt->at), '/'));
+}
+
+void address_doubt_ask(const struct goal *g, const struct allocation *a, struct device_ask *to)
+{
+	const struct address_doubt *doubt = a->search.doubt;
+
+	strlist_add(&to->addresses, address_at(g, a, doubt->at));
+	strmap_set(&to->hosts, address_at(g, a, doubt->at), doubt->mac);
+	for (size_t n = 0; n < doubt->n_witnesses; n++) {
+		cleanup_free char *witness = witness_text(g, a, n);
+
+		strlist_add(&to->addresses, witness);
+	}
+}
+
+static size_t count_proxied(
+	const struct goal *g, const struct allocation *a, const struct strmap *answers)
+{
+	size_t n_proxied = 0;
+
+	for (size_t n = 0; n < a->search.doubt->n_witnesses; n++) {
+		cleanup_free char *witness = witness_text(g, a, n);
+
+		n_proxied += str_equal(strmap_get(answers, witness), a->search.doubt->mac);
+	}
+	return n_proxied;
+}
+
+/* One witness may be a real host that answers sooner than the proxy. */
+static bool is_proxy(const struct goal *g, const struct allocation *a, size_t n_proxied)
+{
+	const struct address_doubt *doubt = a->search.doubt;
+
+	if (doubt->n_witnesses < LEAST_WITNESSES)
+		return n_proxied == doubt->n_witnesses &&
+		       taken_count_answers(&g->s->address_turns.taken, doubt->mac) >=
+			       LEAST_OF_SUBNET;
+	return n_proxied >= MAX(doubt->n_witnesses - 1, LEAST_WITNESSES);
+}
+
+static int keep_address(struct goal *g, struct allocation *a, const char *why)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free struct address_doubt *doubt = take_ptr(a->search.doubt);
+	const char *address = address_at(g, a, doubt->at);
+	cleanup_free char *note = xasprintf("device %s gets %s although %s answers for it: %s",
+		row->device_name, address, doubt->mac, why);
+
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ADDRESS_CONFLICT, note);
+	taken_set_answer(&g->s->address_turns.taken, address, NULL);
+	address_wants_set(&g->s->address_turns.wants, row_address_pool(g->s, row),
+		row->claim_namespace, row->claim_name, is_ipv6(address), false);
+	a->search.asked &= ~(1u << doubt->at);
+	a->search.pace = PACE_SLOW;
+	return 1;
+}
+
+int address_doubt_judge(
+	struct goal *g, struct allocation *a, const struct strmap *answers, bool is_last)
+{
+	struct taken_addresses *taken = &g->s->address_turns.taken;
+	const struct address_doubt *doubt = a->search.doubt;
+	const char *address = address_at(g, a, doubt->at);
+	const size_t n_proxied = count_proxied(g, a, answers);
+	const bool is_alive = strmap_get(answers, address) != NULL;
+
+	if (!row_address_pool(g->s, allocation_row(g, a))) {
+		goal_fail(g, &doubt->failure);
+		return -1;
+	}
+	if (a->search.round > 1 && !taken_node_use(taken, address) &&
+		is_proxy(g, a, n_proxied)) {
+		taken_set_proxy(taken, doubt->mac);
+		return keep_address(g, a,
+			"that is a proxy, which also answers for addresses that no host has, so a conflict cannot be detected");
+	}
+	if (is_last && !is_alive)
+		return keep_address(g, a,
+			"no host answers a unicast to that MAC address, so the answer was from a switch's table");
+	if (!is_last && (!is_alive || n_proxied > 0 || a->search.round == 1))
+		return 0;
+	goal_fail(g, &doubt->failure);
+	return -1;
+}

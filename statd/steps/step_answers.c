@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The step that has netnsd correct the source of UDP answers in a pod (netnsd/answer_table.c).
+ *
+ * A manager names the addresses that need this because of its link. The pod has one table for the
+ * addresses of all its rows, so the step runs once for a goal, when all links are up.
+ *
+ * A pod also starts on a kernel that cannot do this. Its rows then have a problem, and stay due: statd
+ * tries again when it restarts, or when the configuration changes.
+ */
+#include "statd/steps/steps.h"
+
+#include "common/base/log.h"
+
+/* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
+ * family is used instead. */
+static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
+{
+	const bool is_source_only = config_interface(row->config)->source_routing_only.v;
+	bool has_family[2] = {false, false};
+
+	if (to->addresses.n + row->answers->addresses.n > MAX_ANSWER_ADDRESSES) {
+		LOG(WARN, FIELDS(F("pod", row->pod_uid), F("device", row->device_name)),
+			"the pod has too many addresses, so its UDP servers may not answer from those of this device");
+		return;
+	}
+	for (size_t i = 0; i < row->answers->addresses.n; i++)
+		strlist_add_once(&to->addresses, row->answers->addresses.v[i]);
+	for (size_t i = 0; is_source_only && i < row->addresses.n; i++) {
+		const struct ip_prefix ip = ip_prefix_from(row->addresses.v[i]);
+
+		if (!has_family[ip_prefix_is_v6(&ip)] &&
+			strlist_has(&to->addresses, ip_address_text(&ip).s))
+			strmap_set(&to->links, ip_address_text(&ip).s, row->pod_if_name);
+		has_family[ip_prefix_is_v6(&ip)] = true;
+	}
+}
+
+/* The addresses of all rows in the sandbox, sorted. `without` may be NULL. */
+static struct udp_answers answers_of_sandbox(
+	const struct statd *s, const char *sandbox_id, const struct alloc_row *without)
+{
+	struct udp_answers all = {0};
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id)
+		if (row != without && row->answers)
+			add_answers_of(row, &all);
+	if (all.addresses.n > 0)
+		qsort((void *)all.addresses.v, all.addresses.n, sizeof(*all.addresses.v),
+			str_compare_p);
+	return all;
+}
+
+static void report_lack(struct goal *g, const struct alloc_row *row, const char *text)
+{
+	cleanup_free char *note = xasprintf("device %s: %s", row->device_name, text);
+
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ATTACH_INCOMPLETE, note);
+}
+
+static void take_outcome(struct goal *g, struct allocation *a, const struct err *err)
+{
+	cleanup_free char *text = NULL;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (err && row.answers->addresses.n > 0)
+		text = xasprintf(
+			"a UDP server that listens on all addresses may answer from the wrong one: %s",
+			err->kind == ERR_NOT_FOUND ? "netnsd is older than statd: update it"
+						   : err->message);
+	if (problem_set(&row, PROBLEM_UDP_ANSWERS, text)) {
+		allocation_changes_status(a, STATUS_DELAY_MS);
+		if (text)
+			report_lack(g, &row, text);
+	}
+	if (!err)
+		row.answers->is_due = (struct rec_bool){0};
+	if (!err && row.answers->addresses.n == 0)
+		row_drop_answers(&row);
+	(void)allocation_put(g, a, &row);
+	a->due &= ~DUE(STEP_ANSWERS);
+	if (err && err->kind != ERR_INVALID)
+		a->claim->chores |= DUE(STEP_UPDATE);
+}
+
+static void on_answers_set(struct goal *g, struct allocation *first, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	if (err && g->silent == PEER_NETNSD && first->stage != LINK_IN_USE) {
+		attach_failed(g, first, err, "setting its rules for UDP");
+		return;
+	}
+	FOR_EACH_ALLOCATION (a, g)
+		if ((a == first || (a->aim == first->aim && a->due & DUE(STEP_ANSWERS))) &&
+			allocation_row(g, a)->answers &&
+			str_equal(allocation_sandbox(g, a), allocation_sandbox(g, first)))
+			take_outcome(g, a, err);
+}
+
+void step_answers(struct goal *g, struct allocation *a)
+{
+	struct udp_answers request = answers_of_sandbox(g->s, allocation_sandbox(g, a), NULL);
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, API_NETNS_ANSWERS, &request, fds, on_answers_set);
+	rec_fini(&rec_udp_answers, &request);
+}
+
+static void on_answers_removed(
+	void *ctx UNUSED, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	if (err && err->kind != ERR_INVALID)
+		LOG(WARN, FIELDS(F("err", err->message)),
+			"cannot remove the rules for UDP answers from the namespace of netclaim-run");
+}
+
+void answers_remove(struct goal *g, const struct alloc_row *row)
+{
+	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
+	struct rpc_conn *netnsd = peer_conn(&g->s->peers, PEER_NETNSD);
+	struct udp_answers rest;
+
+	if (!row->answers || netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
+		return;
+	rest = answers_of_sandbox(g->s, row->sandbox_id, row);
+	(void)rpc_start(g->s->loop, netnsd, API_NETNS_ANSWERS, &rest, &netns_fd, 0,
+		on_answers_removed, NULL);
+	rec_fini(&rec_udp_answers, &rest);
+}

@@ -1,0 +1,293 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that ask other hosts whether they have a device's addresses.
+ *
+ *	ASK ─▶ LISTEN ─▶ ASK ─▶ … ─▶ no host has answered
+ *	 ▲                │ a host has an address of the pool
+ *	 └── the next one ┘ if there is none: is that host real? (address_doubt.h)
+ *
+ * The node asks by its own link in the address's subnet, and the device is set up while it listens.
+ * In a subnet that the node is not in, the device asks itself, during a visit (step_dhcp.c). The
+ * manager is free for other pods between the rounds.
+ *
+ * If the node asks, and a taken address can be replaced, the prepare does not wait for silence. The kernel
+ * goes on listening while the runtime makes the sandbox, and the attach begins with the last rounds.
+ */
+#include "statd/steps/steps.h"
+
+#include "common/base/log.h"
+#include "statd/steps/address_doubt.h"
+#include "statd/allocations/addresses.h"
+
+#define N_ROUNDS          4
+#define ROUNDS_OF_PREPARE 2 /* if the attach does the others */
+
+/* When each round begins. A host on a wire answers within a millisecond, so a taken address costs
+ * little; the later rounds are for a lost packet and a busy host. */
+static const uint64_t rounds_ms[][N_ROUNDS] = {
+	[PACE_USUAL] = {0, 2, 14, 32},
+	[PACE_SLOW] = {0, 2, 32, 128},
+	[PACE_DOUBT] = {0, 32, 200, 900},
+};
+
+#define MAX_SKIPPED 256 /* for one device: more than a /24 has */
+#define MAX_SILENCE_MS                                                                         \
+	10000 /* an attach asks anew after that, since the kernel may forget an answer */
+#define CARRIER_MS       5000 /* a copper port negotiates for some seconds */
+#define CARRIER_PAUSE_MS 100
+
+static bool is_asked(const struct allocation *a, size_t i)
+{
+	return a->search.asked >> i & 1;
+}
+
+/* --- from the prepare to the attach ------------------------------------------------------- */
+
+/* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these. */
+static bool attach_can_finish(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+
+	return a->aim == AIM_PREPARED && g->now.step != STEP_ASK_ALONE &&
+	       a->search.pace == PACE_USUAL && !(a->due & DUE(STEP_ASK_ALONE)) &&
+	       (!pool || (pool->ranges.n > 0 && !row_has_only_address(g->s, row)));
+}
+
+/* probe NULL: no question is open. */
+static void store_probe(struct goal *g, struct allocation *a, const struct address_probe *probe)
+{
+	struct alloc_row row;
+
+	if (!probe && !allocation_row(g, a)->probe)
+		return;
+	allocation_take(g, a, &row);
+	free(row.probe);
+	row.probe = probe ? xmemdup(probe, sizeof(*probe)) : NULL;
+	(void)allocation_put(g, a, &row);
+}
+
+static void leave_to_attach(struct goal *g, struct allocation *a, bool is_listening)
+{
+	store_probe(g, a,
+		&(struct address_probe){{a->search.asked, true},
+			{(int64_t)a->search.n_static, true},
+			{wall_ms() - (int64_t)(now_ms() - a->wait_ms), is_listening}});
+}
+
+/* If this attach fails, the next one begins with the first round. */
+void address_probe_resume(struct goal *g, struct allocation *a)
+{
+	const struct address_probe *stored = allocation_row(g, a)->probe;
+	struct address_probe probe = stored ? *stored : (struct address_probe){0};
+	const int64_t listened_ms = wall_ms() - probe.since_ms.v;
+
+	if (!stored)
+		return;
+	a->search = (struct address_search){.since_ms = now_ms(),
+		.n_static = (size_t)probe.n_static.v,
+		.asked = (uint32_t)probe.asked.v};
+	a->due |= DUE(STEP_ASK);
+	if (probe.since_ms.set && listened_ms >= 0 && listened_ms <= MAX_SILENCE_MS) {
+		a->wait_ms = now_ms() - (uint64_t)listened_ms;
+		a->search.round = (uint64_t)listened_ms < rounds_ms[PACE_USUAL][N_ROUNDS - 1]
+					  ? ROUNDS_OF_PREPARE
+					  : N_ROUNDS - 1;
+		a->due |= DUE(STEP_LISTEN);
+	}
+	probe.since_ms = (struct rec_int){0};
+	store_probe(g, a, &probe);
+}
+
+/* --- an answer ---------------------------------------------------------------------------- */
+
+static void report_skipped(
+	struct goal *g, struct allocation *a, const char *address, const char *why)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *note =
+		xasprintf("%s: %s is skipped, because %s", source, address, why);
+
+	if (a->search.n_skipped++ > 0) {
+		LOG(DEBUG, FIELDS(F("claim", row->claim_uid)), "%s", note);
+		return;
+	}
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ADDRESS_SKIPPED, note);
+}
+
+static int give_up_asking(struct goal *g, const struct allocation *a, struct err *err)
+{
+	const struct ip_set all = {&(struct ip_span){.last = {UINT64_MAX, UINT64_MAX}}, 1};
+	cleanup_free char *source = row_address_source(allocation_row(g, a));
+	cleanup_free char *answers = taken_describe_answers(
+		&g->s->address_turns.taken, &all, now_ms() - a->search.since_ms);
+
+	return err_set(err, ERR_CONFLICT,
+		"%s: other hosts have all %d addresses that were tried: %s", source,
+		MAX_SKIPPED, answers);
+}
+
+/* Returns 1 if the rounds begin anew, and -1 if the goal has failed. */
+static int take_conflict(struct goal *g, struct allocation *a, size_t i, const char *mac)
+{
+	const struct address_pool *pool = row_address_pool(g->s, allocation_row(g, a));
+	cleanup_free char *why = xasprintf("the host %.*s has it", TAKEN_MAC_SIZE - 1, mac);
+	cleanup_free char *address = xstrdup(address_at(g, a, i));
+	struct err err;
+
+	str_sanitize(why);
+	if (i < a->search.n_static) {
+		address_report_conflict(g, a, i, why);
+		a->search.asked &= ~(1u << i);
+		return 0;
+	}
+	if (!row_has_ordinal_address(g->s, allocation_row(g, a))) {
+		taken_set_answer(&g->s->address_turns.taken, address, mac);
+		report_skipped(g, a, address, why);
+	}
+	/* the first rounds have missed this host, so others may be as slow */
+	if (a->aim == AIM_ATTACHED)
+		a->search.pace = PACE_SLOW;
+	if ((a->search.n_skipped < MAX_SKIPPED ? address_skip(g, a, i, why, &err)
+					       : give_up_asking(g, a, &err)) == 0)
+		return 1;
+	if (!pool || pool->ranges.n == 0) {
+		goal_fail(g, &err);
+		return -1;
+	}
+	address_doubt_begin(g, a, i, mac, &err);
+	return 1;
+}
+
+/* Returns as take_conflict() does. */
+static int take_answers(struct goal *g, struct allocation *a, const struct strmap *answers)
+{
+	bool has_new = false;
+
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES && !a->search.doubt; i++) {
+		const char *address = is_asked(a, i) ? address_at(g, a, i) : NULL;
+		const char *mac = address ? strmap_get(answers, address) : NULL;
+		const int rc =
+			mac && !taken_is_by_proxy(&g->s->address_turns.taken, address, mac)
+				? take_conflict(g, a, i, mac)
+				: 0;
+
+		if (rc < 0)
+			return -1;
+		has_new |= rc > 0;
+	}
+	return has_new;
+}
+
+/* --- the rounds --------------------------------------------------------------------------- */
+
+/* Silence proves nothing without a carrier. A static address is the user's decision. */
+static void wait_for_carrier(struct goal *g, struct allocation *a, const char *link)
+{
+	struct err err;
+
+	a->search.round = 0;
+	if (attach_can_finish(g, a)) {
+		leave_to_attach(g, a, false);
+	} else if (g->now.step == STEP_ASK && now_ms() - a->search.since_ms < CARRIER_MS) {
+		a->due |= DUE(STEP_LISTEN) | DUE(STEP_ASK);
+	} else {
+		(void)err_set(&err, ERR_BUSY,
+			"%s has no carrier, so other hosts cannot be asked whether they have the address; check its cable and its port on the switch",
+			g->now.step == STEP_ASK ? link : "its link");
+		address_check_failed(g, a, &err);
+	}
+}
+
+static void end_rounds(struct goal *g, struct allocation *a)
+{
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
+		if (is_asked(a, i))
+			taken_set_answer(&g->s->address_turns.taken, address_at(g, a, i), NULL);
+	store_probe(g, a, NULL);
+}
+
+static void on_answers(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_ask_result *r = result;
+	int rc;
+
+	if (err) {
+		address_check_failed(g, a, err);
+		return;
+	}
+	if (r->no_carrier && a->search.asked >> a->search.n_static) {
+		wait_for_carrier(g, a, r->no_carrier);
+		return;
+	}
+	if (a->search.round++ == 0)
+		a->wait_ms = now_ms();
+	rc = a->search.doubt
+		     ? address_doubt_judge(g, a, &r->answers, a->search.round == N_ROUNDS)
+		     : take_answers(g, a, &r->answers);
+	if (rc < 0)
+		return;
+	if (rc > 0 && a->search.asked) {
+		a->search.round = 0;
+		goal_repeat_step(g);
+	} else if (!a->search.asked || a->search.round == N_ROUNDS) {
+		end_rounds(g, a);
+	} else if (a->search.round == ROUNDS_OF_PREPARE && attach_can_finish(g, a)) {
+		leave_to_attach(g, a, true);
+	} else {
+		a->due |= DUE(STEP_LISTEN) | DUE(g->now.step);
+	}
+}
+
+static void call_ask(struct goal *g, struct allocation *a, enum api_method method,
+	struct device_ask request, const int *fds)
+{
+	const bool is_first = a->search.round == 0, is_last = a->search.round == N_ROUNDS - 1;
+
+	request.is_first = (struct rec_bool){is_first, is_first};
+	request.is_last = (struct rec_bool){is_last, is_last};
+	if (a->search.doubt)
+		address_doubt_ask(g, a, &request);
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES && !a->search.doubt; i++)
+		if (is_asked(a, i))
+			strlist_add(&request.addresses, address_at(g, a, i));
+	goal_call(g, allocation_manager(g, a), method, &request, fds, on_answers);
+	strlist_fini(&request.addresses);
+	strmap_fini(&request.hosts);
+}
+
+void step_ask(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+	struct device_alloc alloc = row_alloc(row);
+	const struct device_ask request = {
+		.allocation = pool && pool->conflict_detection.v ? &alloc : NULL};
+
+	call_ask(g, a, API_DEVICE_ASK, request, NULL);
+}
+
+void step_ask_alone(struct goal *g, struct allocation *a)
+{
+	const struct device_ask request = {.if_name = allocation_row(g, a)->pod_if_name};
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	call_ask(g, a, API_DEVICE_ASK_ALONE, request, &fds[1]);
+}
+
+/* The devices of a claim listen at the same time: each pause counts from the first round. */
+void step_listen(struct goal *g, struct allocation *a)
+{
+	const uint64_t waited_ms = now_ms() - a->wait_ms;
+	const uint64_t due_ms = rounds_ms[a->search.pace][a->search.round];
+
+	if (a->search.round == 0)
+		goal_pause(g, CARRIER_PAUSE_MS);
+	else if (waited_ms < due_ms && !attach_can_finish(g, a))
+		goal_pause(g, due_ms - waited_ms);
+}

@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that move a device into a sandbox.
+ *
+ *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ SYSCTL ─▶ UP ─▶ PROBE (step_probe.c)
+ *	                   ▲  │ missing
+ *	                   │  ▼
+ *	                  RECOVER
+ *
+ * CHECK is in step_check.c. A device without sysctls is up when it is attached. A device with sysctls stays
+ * down until they are set, so that it is never active with other settings. Each link with addresses has some.
+ * UP therefore never creates a link: if the link is gone by then, the goal fails and is tried again as a whole.
+ * step_filter.c adds the steps for packet filters.
+ *
+ * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL.
+ */
+#include "statd/steps/steps.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_filter.h"
+#include "statd/claims/claim_follow.h"
+#include "statd/claims/link_sysctls.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/leases.h"
+
+/* --- BEGIN -------------------------------------------------------------------------------- */
+
+/* The rules that steer the pod's traffic are made of these, and found again by them. */
+static void take_pod_ips(struct alloc_row *row, const struct strlist *ips)
+{
+	struct strlist *own = &config_learnt(row->config)->pod_ips;
+
+	if (row_is_in_a_sandbox(row) && own->n > 0)
+		return;
+	strlist_fini(own);
+	strlist_add_all(own, ips);
+}
+
+/* All rows name the sandbox, and are recorded so, before the first device moves. */
+void step_begin_attach(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (config_steers(row.config))
+		take_pod_ips(&row, g->pod_ips);
+	if (!row_is_in_a_sandbox(&row))
+		row_set_sandbox(&row, g->sandbox->id, plan_if_name(row.config, row.prepared));
+	row.state.v = STATE_ATTACHING;
+	(void)allocation_put(g, a, &row);
+}
+
+/* --- ATTACH, UP --------------------------------------------------------------------------- */
+
+/* Takes the addresses of the interface. Returns whether the claim's status changes. */
+static bool take_network(struct alloc_row *row, const struct device_attach_result *r)
+{
+	cleanup_free char *before = NULL, *now = NULL;
+
+	if (row->attached_ms.set && str_equal(row->mac, r->mac) &&
+		strlist_has_same(&row->addresses, &r->addresses))
+		return false;
+	before = row_network(row);
+	if (!row->attached_ms.set)
+		row->attached_ms = (struct rec_int){wall_ms(), true};
+	str_replace(&row->mac, r->mac);
+	strlist_fini(&row->addresses);
+	strlist_add_all(&row->addresses, &r->addresses);
+	now = row_network(row);
+	/* the files may have what was in an earlier sandbox */
+	if (row->has_left.v || strcmp(before, now) != 0)
+		row_outdate_files(row);
+	return true;
+}
+
+/* Takes what the manager knows of the device only now. A manager does not repeat its note when the
+ * call is repeated, unless it returns the device. Returns whether the claim's status changes. */
+static bool take_device(struct alloc_row *row, const struct device_attach_result *r)
+{
+	const bool is_other =
+		r->device && !packed_equal(row->prepared_device, r->device->state);
+	const bool has_news =
+		(r->device || r->note) && problem_set(row, PROBLEM_INCOMPLETE, r->note);
+
+	if (is_other)
+		row_outdate_files(row);
+	if (r->device)
+		row_set_prepared(row, r->device);
+	return is_other || has_news;
+}
+
+/* A link that the pod has had keeps its place, because the pod could choose what is found now. The place of a
+ * lost link is dropped also if the new one is unknown, or else the next verdict would find it missing. */
+static bool takes_place(
+	const struct goal *g, const struct alloc_row *row, const struct device_attach_result *r)
+{
+	if (g->now.step == STEP_ATTACH && problem_find(row, PROBLEM_LOST))
+		return true;
+	return r->link && !(row->link && r->was_there.v);
+}
+
+/* Puts the manager's answer into the row, and goes on from this stage. A link that is down gets its
+ * addresses by a later call. */
+static void take_answer(struct goal *g, struct allocation *a,
+	const struct device_attach_result *r, enum link_stage stage)
+{
+	const bool is_down = stage == LINK_DOWN && !r->was_there.v;
+	struct alloc_row row;
+	bool is_other;
+
+	allocation_take(g, a, &row);
+	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
+	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
+	if (takes_place(g, &row, r))
+		row_set_link(&row, r->link);
+	if (is_down)
+		lease_see_new_link(a, &row);
+	if (r->answers)
+		row_want_answers(&row, &r->answers->addresses);
+	is_other = take_device(&row, r);
+	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
+	if (row.attached_ms.set)
+		row.has_left = (struct rec_bool){0};
+	/* the MTU is still due if the parent returns to that of the stored view */
+	if (r->outdated && r->view && row.view && r->view->mtu.v != row.view->mtu.v)
+		strlist_add_once(&row_change(&row)->paths, "interface.mtu");
+	if (r->view && !r->outdated && !is_down) {
+		free(row.view);
+		row.view = xmemdup(r->view, sizeof(*r->view));
+	}
+	(void)allocation_put(g, a, &row);
+	link_reach(g, a, stage);
+	files_write_soon(g, a);
+}
+
+void attach_take_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *if_name = xstrdup(row->pod_if_name), *mac = xstrdup_opt(row->mac);
+
+	take_answer(g, a,
+		&(struct device_attach_result){
+			.if_name = if_name, .mac = mac, .addresses = *addresses},
+		LINK_UP);
+}
+
+/* For the answer about a link that is up. */
+static void take_change(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	struct err err;
+
+	if (!r->outdated) {
+		link_change_done(g, a);
+		return;
+	}
+	(void)err_set(&err, ERR_CONFLICT, "%s", r->outdated);
+	link_step_failed(g, a, &err, NULL, true);
+}
+
+/* No object of the API has the subnet of all pods. */
+static void add_cluster(
+	const struct goal *g, const struct alloc_row *row, struct device_attach *to)
+{
+	const struct strlist *configured = &g->s->config.spec.cluster_subnets;
+	const bool lacks_services = services_are_unknown(g->s);
+
+	strlist_add_all(&to->cluster_subnets, configured);
+	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
+	list_service_addresses(g->s, &to->service_addresses);
+	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
+	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
+	FOR_EACH_ALLOC_ROW_WITH (other, &g->s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
+		if (other != row && other->attached_ms.set && config_has_routing(other->config))
+			LIST_ADD(&to->others,
+				(struct other_link){other->pod_if_name, other->config});
+}
+
+void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
+	step_answer_fn *on_answer)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	/* its manager then finds the link there, even if the pod has changed its name and mark */
+	const bool may_be_there = a->was_there || request.in_place.v || a->is_there;
+	struct device_alloc alloc = row_alloc(row);
+	int fds[2];
+
+	alloc.view = row->view;
+	request.allocation = &alloc;
+	request.if_name = plan_if_name(row->config, row->prepared);
+	request.sandbox_id = allocation_sandbox(g, a);
+	request.may_be_there = (struct rec_bool){may_be_there, may_be_there};
+	request.change = row->change;
+	if (config_has_routing(row->config) || row->change)
+		add_cluster(g, row, &request);
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
+	strlist_fini(&request.cluster_subnets);
+	strlist_fini(&request.service_addresses);
+	free(request.others.v);
+}
+
+static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (a->is_recovered || !*row->pod_uid) {
+		attach_failed(g, a, err, "still not found after re-creating it on demand");
+		return;
+	}
+	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),
+		"allocated device link not found; re-creating on demand");
+	a->due |= DUE(STEP_RECOVER) | DUE(STEP_ATTACH);
+}
+
+/* A device that was in the sandbox before stays if the goal fails: the pod may be using it. */
+static void on_attached(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_attach_result *r = result;
+
+	if (err && err->kind == ERR_NOT_FOUND) {
+		link_is_missing(g, a, err);
+		return;
+	}
+	a->is_there = !err || g->is_unsure;
+	a->is_moved = a->is_there && !a->was_there && (err || !r->was_there.v);
+	if (err) {
+		attach_failed(g, a, err, NULL);
+		return;
+	}
+	/* an interrupted attach may have left it down */
+	take_answer(g, a, r,
+		r->was_there.v && a->before == STATE_ATTACHED ? LINK_IN_USE
+		: a->is_kept_down                             ? LINK_DOWN
+							      : LINK_UP);
+	if (a->stage != LINK_DOWN)
+		take_change(g, a, r);
+}
+
+void step_attach(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct link_facts facts = link_facts_of(g->s, row);
+	struct device_attach request = {0};
+	struct name_list names = {0};
+
+	a->is_kept_down =
+		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
+		filter_wanted(&g->s->config.spec.pools, &g->s->tables, row).anti_spoofing.set;
+	request.keep_down = (struct rec_bool){a->is_kept_down, a->is_kept_down};
+	if (name_is_checked_by_attach(g, a)) {
+		strlist_add(&names.names, plan_if_name(row->config, row->prepared));
+		strlist_add(&names.claim_uids, row->claim_uid);
+		request.check = &names;
+	}
+	call_attach(g, a, request, on_attached);
+	strlist_fini(&names.names);
+	strlist_fini(&names.claim_uids);
+}
+
+void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	take_answer(g, a, r, LINK_UP);
+	take_change(g, a, r);
+}
+
+/* --- UPDATE ------------------------------------------------------------------------------- */
+
+static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	a->is_there = true;
+	if (err && err->kind == ERR_NOT_FOUND)
+		strlist_add_once(&a->claim->suspects, a->key);
+	if (err) {
+		link_step_failed(g, a, err, NULL, true);
+		return;
+	}
+	take_answer(g, a, result, a->stage);
+	take_change(g, a, result);
+}
+
+/* A link that the pod has set down stays down. The probe announces an address that returns. */
+void step_update(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool gets_address = row->change &&
+				  strlist_has(&row->change->paths, CHANGE_LEASE) &&
+				  !config_withholds_lease(row->config);
+	struct device_probe probe = {.if_name = row->pod_if_name};
+	struct err err;
+
+	if (goal_record(g, &err) < 0)
+		link_step_failed(g, a, &err, NULL, true);
+	else
+		call_attach(g, a,
+			(struct device_attach){.in_place = {true, true},
+				.keep_down = {true, true},
+				.probe = gets_address ? &probe : NULL},
+			on_updated);
+}
+
+/* --- SYSCTL ------------------------------------------------------------------------------- */
+
+static void on_sysctls_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	if (err)
+		link_step_failed(g, a, err, "failed to apply sysctl settings", true);
+	else
+		link_change_done(g, a);
+}
+
+void step_sysctl(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool is_new = a->stage != LINK_IN_USE;
+	struct netns_sysctl request = {.if_name = row->pod_if_name};
+	int fds[2];
+
+	for (size_t i = 0; row->change && i < row->change->sysctls.n; i++)
+		if (!is_new || !row->change->sysctls.v[i].value)
+			LIST_ADD(&request.settings, row->change->sysctls.v[i]);
+	if (is_new)
+		link_sysctls(row->config, &request);
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, fds, on_sysctls_set);
+	free(request.settings.v);
+}

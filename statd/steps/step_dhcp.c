@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps for addresses from DHCP servers, by ipam-dhcp.
+ *
+ * A server sees a device's link, so the link must be up before the pod exists. On the host that
+ * would connect the host to the pod's network, and the owner of a packet socket can send by every
+ * link of the socket's namespace. So the link visits a sandbox of its own, a new namespace that has
+ * nothing else, and leaves it like any other sandbox:
+ *
+ *	VISIT ─▶ SOCKET ─▶ VISIT_ATTACH ─▶ PROBE ─▶ PACKET_SOCKET ─▶ LEASE or RELEASE ─▶ DETACH
+ *
+ * LEASE follows the setup, which decides the link's MAC address and VLAN. RELEASE precedes the
+ * free. While the pod runs, ipam-dhcp has a socket in the pod's namespace (RENEW). Only the first
+ * depends on the pool: the row has the address, whatever the configuration says later. An attach
+ * repeats LEASE in the pod's namespace if an earlier sandbox has had the address (leases.h).
+ *
+ * For a pool with conflictDetection the link makes the same visit to ask other hosts (step_ask.c).
+ *
+ * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
+ * does too, and the device is freed.
+ */
+#include "statd/steps/steps.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <strings.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim.h"
+#include "statd/claims/claim_defaults.h"
+#include "statd/allocations/address_rivals.h"
+#include "statd/allocations/addresses.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/leases.h"
+#include "statd/upkeep/renewals.h"
+
+#define DUE_OF_DHCP                                                                            \
+	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
+		DUE(STEP_RELEASE) | DUE(STEP_RENEW) | DUE(STEP_ASK_ALONE))
+
+int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
+{
+	static const enum peer_role needed[] = {PEER_IPAM_DHCP, PEER_NETNSD_DHCP};
+	cleanup_free char *source = row_address_source(row);
+
+	if (!manager_type_parse(row->manager)->moves_link || !row_needs_attach(row))
+		return err_set(err, ERR_INVALID,
+			"%s has DHCP, for which device %s has no link of its own", source,
+			row->device_name);
+	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
+		if (!peer_conn(&s->peers, needed[i]))
+			return err_set(err, ERR_UNAVAILABLE,
+				"%s needs %s, which is not connected; %s", source,
+				peer_role_name(needed[i]), peer_advice(needed[i]));
+	return 0;
+}
+
+static void forget_lease(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	free(take_ptr(row.leased));
+	(void)allocation_put(g, a, &row);
+}
+
+/* A daemon that has ended gets all leases when it connects again. */
+static void renewal_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	struct err why = *err;
+
+	if (!peer_conn(&g->s->peers, PEER_IPAM_DHCP))
+		(void)err_set(&why, ERR_UNAVAILABLE, "ipam-dhcp does not run on this node; %s",
+			peer_advice(PEER_IPAM_DHCP));
+	if (err->kind == ERR_DEADLINE || err->kind == ERR_BUSY) {
+		a->claim->chores |= DUE(STEP_RENEW);
+		g->silent = g->peer;
+	} else {
+		g->silent = PEER_NONE;
+	}
+	renewal_end(g, a, &why);
+}
+
+void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	a->due &= ~DUE_OF_DHCP;
+	if (a->aim == AIM_PREPARED) {
+		goal_fail(g, err);
+	} else if (a->aim == AIM_ATTACHED) {
+		attach_failed(g, a, err, NULL);
+	} else if (a->aim == AIM_KEEP) {
+		renewal_failed(g, a, err);
+	} else {
+		LOG(INFO,
+			FIELDS(F("device", allocation_row(g, a)->device_name),
+				F("err", err->message)),
+			"the address is not given back to its DHCP server; its lease ends later");
+		forget_lease(g, a);
+	}
+}
+
+/* --- the visit ---------------------------------------------------------------------------- */
+
+static void set_sandbox(struct goal *g, struct allocation *a, const char *sandbox_id)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row_set_sandbox(
+		&row, sandbox_id, sandbox_id ? plan_if_name(row.config, row.prepared) : NULL);
+	(void)allocation_put(g, a, &row);
+}
+
+static int enter(struct goal *g, struct allocation *a, int netns_fd, struct err *err)
+{
+	cleanup_free char *sandbox_id = xasprintf("dhcp.%s", a->claim->uid);
+
+	if (sandbox_put(&g->s->sandboxes, sandbox_id, netns_fd, err) < 0)
+		return -1;
+	set_sandbox(g, a, sandbox_id);
+	if (goal_record(g, err) == 0)
+		return 0;
+	set_sandbox(g, a, NULL);
+	sandbox_drop_unused(g->s, sandbox_id);
+	return -1;
+}
+
+static void on_namespace(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds)
+{
+	const enum goal_step purpose = a->due & DUE(STEP_ASK_ALONE) ? STEP_ASK_ALONE
+				       : a->aim == AIM_FREE         ? STEP_RELEASE
+								    : STEP_LEASE;
+	struct err failure;
+
+	if (err && err->kind == ERR_NOT_FOUND) {
+		(void)err_set(&failure, ERR_UNAVAILABLE,
+			"conflictDetection needs a newer netnsd: update it to the version of statd");
+		dhcp_failed(g, a, &failure);
+	} else if (err)
+		dhcp_failed(g, a, err);
+	else if (enter(g, a, fds[0], &failure) < 0)
+		dhcp_failed(g, a, &failure);
+	else
+		a->due |= DUE(STEP_VISIT_ATTACH) | DUE(purpose);
+}
+
+void step_visit(struct goal *g, struct allocation *a)
+{
+	const struct empty nothing = {0};
+	struct err err;
+
+	if (a->due & DUE(STEP_ASK_ALONE))
+		goal_call(g, PEER_NETNSD, API_NETNS_CREATE, &nothing, NULL, on_namespace);
+	else if (dhcp_check(g->s, allocation_row(g, a), &err) < 0)
+		dhcp_failed(g, a, &err);
+	else
+		goal_call(g, PEER_NETNSD_DHCP, API_NETNS_CREATE, &nothing, NULL, on_namespace);
+}
+
+static void on_attached(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_attach_result *attached = result;
+	struct alloc_row row;
+
+	if (err) {
+		dhcp_failed(g, a, err);
+		return;
+	}
+	allocation_take(g, a, &row);
+	row_set_sandbox(&row, row.sandbox_id, attached->if_name);
+	(void)allocation_put(g, a, &row);
+	if (manager_can(g, a, ABILITY_PROBE))
+		a->due |= DUE(STEP_PROBE);
+	a->wait_ms = now_ms();
+}
+
+/* The earlier pod of a StatefulSet may still have this MAC address, and would neither see the
+ * question nor send its answer. So a child asks with another one; a function may be unable to. */
+static char *mac_for_asking(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	char *mac;
+
+	if (!(a->due & DUE(STEP_ASK_ALONE)) || !config_mac(row->config) ||
+		manager_type_parse(row->manager)->kinds != KIND_CHILD ||
+		!row_has_ordinal_address(g->s, row))
+		return NULL;
+	mac = xstrdup(config_mac(row->config));
+	mac[1] = mac[1] == '2' ? '6' : '2'; /* locally administered, unicast */
+	return mac;
+}
+
+void step_visit_attach(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	struct device_alloc alloc = row_alloc(row);
+	const struct device_attach request = {.allocation = &alloc,
+		.if_name = row->pod_if_name,
+		.sandbox_id = row->sandbox_id};
+	cleanup_free char *mac = mac_for_asking(g, a);
+	struct bare_config bare;
+	int fds[2];
+
+	alloc.config = config_without_addresses(row->config, &bare);
+	if (mac)
+		bare.interface.mac = mac;
+	allocation_fds(g, a, fds);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_attached);
+}
+
+/* --- the server --------------------------------------------------------------------------- */
+
+static void on_packet_socket(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds)
+{
+	if (err)
+		dhcp_failed(g, a, err);
+	else
+		g->sockets.packet_fd = take_fd(&fds[0]);
+}
+
+void step_packet_socket(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct netns_socket request = {
+		.protocol = {NETNS_DHCP, true}, .if_name = row->pod_if_name};
+	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
+
+	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
+}
+
+static void drop_leased_address(struct alloc_row *row)
+{
+	struct interface_options *options = row->config->interface;
+	struct address_option *old = LIST_FIND(&options->addresses, address, row->leased);
+	const struct address_option *end = options->addresses.v + options->addresses.n;
+
+	if (!old)
+		return;
+	rec_fini(&rec_address_option, old);
+	memmove(old, old + 1, (size_t)(end - old - 1) * sizeof(*old));
+	options->addresses.n--;
+}
+
+/* Without a stable MAC address in the client identifier, the next pod is another client. */
+static bool is_stable_client(const struct device_config *config, const char *client_mac)
+{
+	const char *stable =
+		config_mac(config) ? config_mac(config) : learnt_of(config)->client_mac;
+
+	return stable && client_mac && strcasecmp(stable, client_mac) == 0;
+}
+
+static void learn_lease(
+	struct goal *g, struct alloc_row *row, const struct address_result *result)
+{
+	const struct taken_addresses *taken = &g->s->address_turns.taken;
+	const char *why = taken_is_next_hop(taken, result->addresses.v[0])
+				  ? NULL
+				  : taken_node_use(taken, result->addresses.v[0]);
+	struct learnt *learnt = config_learnt(row->config);
+	cleanup_free char *host_name = NULL;
+	struct err err;
+
+	if (row->leased)
+		drop_leased_address(row);
+	if (why)
+		(void)err_set(&err, ERR_BUSY, "the DHCP server has given %s, but %s",
+			result->addresses.v[0], why);
+	if (why || row_learn(g->s, row, result, &err) < 0)
+		goal_fail(g, &err);
+	/* also of a lease that is refused, so that the undo gives it back */
+	str_replace(&row->leased, result->addresses.v[0]);
+	str_replace(&learnt->lease, row->leased);
+	learnt->returns.v &= is_stable_client(row->config, result->client_mac);
+	str_replace(&learnt->client_mac, result->client_mac);
+	learnt->lease_end = lease_end_after(result->seconds);
+	host_name = row_host_name(g->s, row);
+	str_replace(&learnt->host_name, host_name);
+}
+
+/* The server may have reserved the address for a pod that is the node's router. If a host answers for it, the next
+ * try refuses it. */
+static void ask_if_next_hop(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!taken_is_next_hop(&g->s->address_turns.taken, row->leased))
+		return;
+	a->search.asked = 1u << (row->config->interface->addresses.n - 1);
+	a->search.round = 0;
+	a->due |= DUE(STEP_ASK);
+}
+
+/* In a pod the link is up already, and gets the address as an update. */
+static void take_lease(
+	struct goal *g, struct allocation *a, const struct address_result *result)
+{
+	struct alloc_row row;
+
+	lease_drop_news(g, a);
+	allocation_take(g, a, &row);
+	if (!result->is_unanswered.v)
+		learn_lease(g, &row, result);
+	row.is_lease_new = (struct rec_bool){true, true};
+	if (a->aim == AIM_ATTACHED && !goal_has_failed(g)) {
+		lease_set_withheld(&row, false);
+		(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
+		if (row.filter)
+			row.filter->rules.v = 0;
+	}
+	(void)allocation_put(g, a, &row);
+	if (a->aim == AIM_PREPARED && !goal_has_failed(g))
+		ask_if_next_hop(g, a);
+	if (a->aim != AIM_ATTACHED || goal_has_failed(g))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	link_describe(g, a);
+	link_reach(g, a, LINK_UP);
+	a->due |= DUE(STEP_UPDATE);
+}
+
+static void on_asked(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	struct err wrapped;
+
+	if (err) {
+		cleanup_free char *source = row_address_source(allocation_row(g, a));
+		const int64_t vlan = alloc_row_host_vlan(allocation_row(g, a));
+
+		wrapped = *err;
+		if (vlan && g->now.step == STEP_LEASE &&
+			str_equal(err->message, DHCP_NO_ANSWER))
+			(void)err_set(&wrapped, err->kind,
+				DHCP_NO_ANSWER
+				" in VLAN %" PRId64
+				". Check that the node's port on the switch carries that VLAN with tags. " ADVICE_VLAN_BYPASS,
+				vlan);
+		(void)err_wrap(&wrapped, "%s", source);
+		dhcp_failed(g, a, &wrapped);
+	} else if (g->now.step == STEP_LEASE) {
+		take_lease(g, a, result);
+	} else if (g->now.step == STEP_RELEASE) {
+		forget_lease(g, a);
+	} else {
+		renewal_end(g, a, NULL);
+	}
+}
+
+/* A device may have the same MAC address as one in another VLAN, and the same server. One that shares its address with others in its VLAN is known by its claim. */
+static struct rec_int iaid_of(const struct alloc_row *row)
+{
+	return (struct rec_int){row->config->vlan.v, !row->prepared->shares_mac.v};
+}
+
+/* A lease is over if a server has given its withheld address to another device of the node. */
+static struct rec_int seconds_of(const struct statd *s, const struct alloc_row *row)
+{
+	if (config_withholds_lease(row->config) && row_find_rival(s, row, row->leased))
+		return (struct rec_int){0, true};
+	return lease_seconds_left(row);
+}
+
+static void ask(struct goal *g, const struct allocation *a, enum api_method method)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *id = row_address_id(row), *host_name = row_host_name(g->s, row);
+	const struct address_leased request = {
+		.id = id,
+		.address = row->leased,
+		.iaid = iaid_of(row),
+		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.host_name = host_name,
+		.has_plain_id = learnt_of(row->config)->has_plain_id,
+		.seconds = method == API_ADDRESS_RENEW ? seconds_of(g->s, row)
+						       : (struct rec_int){0},
+		.is_withheld = {method == API_ADDRESS_RENEW &&
+					config_withholds_lease(row->config),
+			true},
+	};
+
+	goal_call(g, PEER_IPAM_DHCP, method, &request, &g->sockets.packet_fd, on_asked);
+	close_fd(&g->sockets.packet_fd);
+}
+
+void step_lease(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *id = row_address_id(row), *host_name = row_host_name(g->s, row);
+	struct address_device request = {
+		.id = id,
+		.iaid = iaid_of(row),
+		.broadcast = row->prepared->shares_mac,
+		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.host_name = host_name,
+		.has_plain_id = learnt_of(row->config)->has_plain_id,
+		.address = row->leased,
+		.seconds = seconds_of(g->s, row),
+	};
+	cleanup_ip_set struct ip_set of_node = {0};
+
+	row_rival_addresses(g->s, row, &request.taken);
+	taken_add_living_node(&g->s->address_turns.taken, &of_node);
+	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
+	ip_set_format(&of_node, &request.of_node);
+	goal_call(g, PEER_IPAM_DHCP, API_ADDRESS_LEASE, &request, &g->sockets.packet_fd,
+		on_asked);
+	close_fd(&g->sockets.packet_fd);
+	strlist_fini(&request.taken);
+	strlist_fini(&request.of_node);
+}
+
+void step_release(struct goal *g, struct allocation *a)
+{
+	ask(g, a, API_ADDRESS_RELEASE);
+}
+
+void step_renew(struct goal *g, struct allocation *a)
+{
+	ask(g, a, API_ADDRESS_RENEW);
+}

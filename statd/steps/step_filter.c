@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The steps that set a device's packet filter in its sandbox (netnsd/tables.h).
+ *
+ *	FILTER ─▶ ATTACH, down ─▶ SYSCTL ─▶ GUARD ─▶ UP ─▶ GUARD ─▶ PROBE ─▶ GUARD
+ *
+ * FILTER is for ingress and egress, and precedes the link. GUARD is for antiSpoofing and a booked
+ * bandwidth, and needs the link. It is repeated for the addresses that the kernel gives the link.
+ *
+ * The row says which tables are in force, and is recorded as uncertain before they change. So after a
+ * restart or a change of the configuration only those are written that differ. If that fails for a
+ * running pod, it keeps its earlier tables and has a problem until a retry succeeds. A link that is
+ * not up yet stays down, and the attach fails.
+ *
+ * The steps have the manager's lane, so that an attach overtakes the updates of all other pods.
+ */
+#include "statd/steps/steps.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_bond.h"
+#include "statd/claims/claim_filter.h"
+#include "statd/claims/link_sysctls.h"
+#include "statd/upkeep/follow.h"
+
+static const struct rec_int uncertain = {0, true};
+
+static struct row_filter wanted_of(const struct statd *s, const struct alloc_row *row)
+{
+	return filter_wanted(&s->config.spec.pools, &s->tables, row);
+}
+
+static bool differs(struct rec_int a, struct rec_int b)
+{
+	return a.set != b.set || a.v != b.v;
+}
+
+#define SETTING_FILTER "setting its filter"
+
+/* The table for sources hangs on one link, and has its MAC address. That for bridged frames has its index. */
+void filter_see_link(
+	struct alloc_row *row, const struct device_attach_result *link, bool is_new)
+{
+	const struct interface_options *options = config_interface(row->config);
+
+	if (!row->filter)
+		return;
+	if (is_new || !str_equal(row->mac, link->mac))
+		row->filter->anti_spoofing.v = 0;
+	if (link->link && (!row->link || row->link->ifindex.v != link->link->ifindex.v) &&
+		alloc_row_is_on_bridge(row))
+		row->filter->rules.v = 0;
+	for (size_t i = 0; i < link->addresses.n; i++)
+		if (!strlist_has(&row->addresses, link->addresses.v[i]) &&
+			!LIST_FIND(&options->addresses, address, link->addresses.v[i]))
+			row->filter->rules.v = row->filter->anti_spoofing.v = 0;
+}
+
+/* --- results ------------------------------------------------------------------------------ */
+
+/* Gives the part of row->filter that the running step sets this value. */
+static void set_present(struct goal *g, struct allocation *a, struct rec_int value)
+{
+	struct row_filter present;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	present = filter_present(&row);
+	*(g->now.step == STEP_FILTER ? &present.rules : &present.anti_spoofing) = value;
+	free(take_ptr(row.filter));
+	if (present.rules.set || present.anti_spoofing.set)
+		row.filter = xmemdup(&present, sizeof(present));
+	if (!differs(wanted_of(g->s, &row).rules, present.rules) &&
+		!differs(wanted_of(g->s, &row).anti_spoofing, present.anti_spoofing) &&
+		problem_set(&row, PROBLEM_FILTER, NULL))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	(void)allocation_put(g, a, &row);
+}
+
+static struct err explained(const struct err *err)
+{
+	struct err better = *err;
+
+	if (err->kind == ERR_NOT_FOUND)
+		(void)err_set(&better, ERR_UNAVAILABLE,
+			"netnsd knows no filters: update it to the version of statd");
+	return better;
+}
+
+static void on_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	const struct err better = err ? explained(err) : (struct err)ERR_INIT;
+	const bool was_due = a->claim->is_record_due;
+
+	if (err) {
+		link_step_failed(g, a, &better, SETTING_FILTER, true);
+		return;
+	}
+	set_present(g, a, a->filter_value);
+	/* "uncertain" stays true, and the end of the attach writes the record anyway */
+	if (a->aim == AIM_ATTACHED && allocation_row(g, a)->state.v == STATE_ATTACHING)
+		a->claim->is_record_due = was_due;
+}
+
+/* Returns whether the call can follow, which makes this value true. */
+static bool begin_change(struct goal *g, struct allocation *a, struct rec_int value)
+{
+	struct err err;
+
+	if (filter_fits_row(&g->s->config.spec.pools, allocation_row(g, a), &err) < 0) {
+		link_step_failed(g, a, &err, SETTING_FILTER, false);
+		return false;
+	}
+	a->filter_value = value;
+	set_present(g, a, uncertain);
+	if (goal_record(g, &err) == 0)
+		return true;
+	link_step_failed(g, a, &err, SETTING_FILTER, true);
+	return false;
+}
+
+static void call(struct goal *g, const struct allocation *a, enum api_method method,
+	const void *request, step_answer_fn *on_answer)
+{
+	int fds[2];
+
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, method, request, fds, on_answer);
+}
+
+/* The first member of a bond has its addresses. */
+static const struct alloc_row *row_of_interface(
+	const struct statd *s, const struct alloc_row *row)
+{
+	const struct table_row *at = NULL;
+
+	while ((at = bond_next_row(&s->tables, row, at)))
+		if (config_is_first_member(alloc_row_of(at)->config))
+			return alloc_row_of(at);
+	return row;
+}
+
+static void add_configured(const struct alloc_row *row, size_t max, struct strlist *to)
+{
+	LIST_FOR_EACH (
+		const struct address_option, address, &config_interface(row->config)->addresses)
+		if (to->n < max)
+			strlist_add(to, address->address);
+}
+
+/* A veth on a bridge is meant for guests behind a bridge in the pod, whose frames no filter could examine. */
+static struct rec_int unbridged_link(const struct statd *s, const struct alloc_row *row)
+{
+	const struct row_filter wanted = wanted_of(s, row);
+
+	if (!row->link || !alloc_row_is_on_bridge(row))
+		return (struct rec_int){0};
+	return wanted.rules.set || wanted.anti_spoofing.set ? row->link->ifindex
+							    : (struct rec_int){0, true};
+}
+
+/* --- FILTER ------------------------------------------------------------------------------- */
+
+/* A socket can be bound to a member of a bond. */
+static void list_links(const struct alloc_row *row, struct strlist *ret)
+{
+	char member[BOND_NAME_SIZE];
+
+	strlist_add(ret, plan_if_name(row->config, row->prepared));
+	for (int64_t i = 0; config_is_member(row->config) && i < row->config->learnt->members.v;
+		i++)
+		strlist_add(ret, bond_member_name(row->config->pod_if_name, i, member));
+}
+
+static void call_filter(struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct pool *pool =
+		pool_find(&g->s->config.spec.pools, row->logical_pool ? row->logical_pool : "");
+	struct packet_filter filters[NETNS_MAX_FILTERS];
+	char member[BOND_NAME_SIZE];
+	struct netns_filter request = {.name = filter_link_name(row, member),
+		.filters.v = filters,
+		.unbridged = unbridged_link(g->s, row)};
+
+	if (pool && packet_filter_field(&pool->packets))
+		filters[request.filters.n++] = pool->packets;
+	if (row->config && packet_filter_field(&row->config->packets))
+		filters[request.filters.n++] = row->config->packets;
+	list_links(row, &request.links);
+	/* a VRF's addresses are unknown outside of it, and its own packets do not come by the loopback */
+	if (!config_interface(row->config)->vrf) {
+		add_configured(
+			row_of_interface(g->s, row), MAX_LINK_ADDRESSES, &request.addresses);
+		strlist_add_all(&request.addresses, &row->addresses);
+	}
+	call(g, a, API_NETNS_FILTER, &request, on_set);
+	strlist_fini(&request.addresses);
+	strlist_fini(&request.links);
+}
+
+void step_filter(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct rec_int wanted = wanted_of(g->s, row).rules;
+	struct err err;
+
+	if (!differs(wanted, filter_present(row).rules)) { /* only its problem is over */
+		set_present(g, a, wanted);
+	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
+		(void)err_set(&err, ERR_INVALID,
+			"pool %s had a filter, and is no longer in the configuration: restore the pool, or delete the pod",
+			row->logical_pool);
+		link_step_failed(g, a, &err, SETTING_FILTER, false);
+	} else if (begin_change(g, a, wanted)) {
+		call_filter(g, a);
+	}
+}
+
+/* --- GUARD -------------------------------------------------------------------------------- */
+
+static bool has_autoconf(const struct alloc_row *row)
+{
+	struct netns_sysctl sysctls = {0};
+	bool is_on = true;
+
+	link_sysctls(row->config, &sysctls);
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &sysctls.settings)
+		if (setting->family.v == SYSCTL_IPV6 && strcmp(setting->value, "0") == 0 &&
+			(strcmp(setting->leaf, "autoconf") == 0 ||
+				strcmp(setting->leaf, "accept_ra") == 0))
+			is_on = false;
+	free(sysctls.settings.v);
+	return is_on;
+}
+
+static void call_guard(struct goal *g, const struct allocation *a, step_answer_fn *on_answer)
+{
+	const struct alloc_row *own = allocation_row(g, a), *row = row_of_interface(g->s, own);
+	struct netns_guard request = {
+		.if_name = plan_if_name(row->config, row->prepared),
+		.anti_spoofing = {wanted_of(g->s, own).anti_spoofing.set, true},
+		.autoconf = {has_autoconf(row), true},
+		.bits_per_s = filter_bandwidth(own),
+		.unbridged = unbridged_link(g->s, own),
+	};
+
+	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
+	for (size_t i = 0; row->config && i < row->config->neighbors.n; i++)
+		if (row->config->neighbors.v[i].proxy.v)
+			strlist_add(
+				&request.addresses, row->config->neighbors.v[i].destination);
+	/* without source routing, the answers for all addresses in one subnet leave by one link */
+	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, own->pod_uid)
+		if (*own->pod_uid && alloc_row_of(at) != row &&
+			str_equal(alloc_row_of(at)->logical_pool, own->logical_pool))
+			add_configured(alloc_row_of(at), NETNS_MAX_SOURCES, &request.addresses);
+	call(g, a, API_NETNS_GUARD, &request, on_answer);
+	strlist_fini(&request.addresses);
+}
+
+/* The qdisc limits all other traffic, so a node that cannot do this still serves the claim. */
+static void on_bandwidth_set(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	cleanup_free char *note = NULL;
+	struct alloc_row row;
+
+	if (!err)
+		return;
+	if (g->silent == PEER_NETNSD) {
+		attach_failed(g, a, err, "limiting its bandwidth");
+		return;
+	}
+	note = xasprintf("the booked bandwidth is not enforced for packet sockets: %s",
+		explained(err).message);
+	allocation_take(g, a, &row);
+	if (!problem_find(&row, PROBLEM_INCOMPLETE))
+		a->is_incomplete |= problem_set(&row, PROBLEM_INCOMPLETE, note);
+	(void)allocation_put(g, a, &row);
+}
+
+void step_guard(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct rec_int wanted = wanted_of(g->s, row).anti_spoofing;
+
+	if (wanted.set || filter_present(row).anti_spoofing.set) {
+		if (begin_change(g, a, wanted))
+			call_guard(g, a, on_set);
+	} else if (a->stage == LINK_DOWN && filter_bandwidth(row).set) {
+		call_guard(g, a, on_bandwidth_set);
+	}
+}
+
+/* --- after the link has left -------------------------------------------------------------- */
+
+static void on_removed(
+	void *ctx UNUSED, const struct err *err, const void *result UNUSED, int *fds UNUSED)
+{
+	if (err)
+		LOG(WARN, FIELDS(F("err", err->message)),
+			"a device's filter stays in the namespace of its command");
+}
+
+/* netnsd serves its calls in order, so the next device there need not wait for these answers. */
+void filter_remove(struct goal *g, const struct alloc_row *row)
+{
+	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
+	struct rpc_conn *netnsd = peer_conn(&g->s->peers, PEER_NETNSD);
+	char member[BOND_NAME_SIZE];
+	struct netns_filter filter = {.unbridged = {0, alloc_row_is_on_bridge(row)}};
+
+	if (netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
+		return;
+	if (filter_present(row).rules.set) {
+		filter.name = filter_link_name(row, member);
+		list_links(row, &filter.links);
+		(void)rpc_start(g->s->loop, netnsd, API_NETNS_FILTER, &filter, &netns_fd, 0,
+			on_removed, NULL);
+		strlist_fini(&filter.links);
+	}
+	if (filter_present(row).anti_spoofing.set || filter_bandwidth(row).set)
+		(void)rpc_start(g->s->loop, netnsd, API_NETNS_GUARD,
+			&(struct netns_guard){
+				.if_name = plan_if_name(row->config, row->prepared),
+				.unbridged = filter.unbridged},
+			&netns_fd, 0, on_removed, NULL);
+}

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The step that holds a device's addresses against the node's, before the setup.
+ *
+ *	an address     that the node has or uses as a next hop
+ *	of a range     is replaced
+ *	of an ordinal  fails this try: the pod waits for it
+ *	of a plugin    fails this try: the plugin is asked again
+ *	of the claim   is refused if the node has it in the device's network, and else reported
+ *
+ * A next hop may be the pod itself, as a router. So the pod gets that address if its source has no
+ * other one, and no host answers for it.
+ *
+ * The manager is asked for each device, so its answer also has what the node got a moment ago. It
+ * decides which addresses other hosts are asked for (step_ask.c).
+ */
+#include "statd/steps/steps.h"
+
+#include "common/base/log.h"
+#include "common/record/check.h"
+#include "statd/allocations/address_rivals.h"
+#include "statd/allocations/addresses.h"
+
+const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
+{
+	return config_interface(allocation_row(g, a)->config)->addresses.v[i].address;
+}
+
+static size_t count_addresses(const struct goal *g, const struct allocation *a)
+{
+	return config_interface(allocation_row(g, a)->config)->addresses.n;
+}
+
+/* --- what is done about an address that is taken ------------------------------------------ */
+
+void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err)
+{
+	struct err wrapped = *err;
+
+	(void)err_wrap(&wrapped, "checking the addresses of device %s",
+		allocation_row(g, a)->device_name);
+	goal_fail(g, &wrapped);
+}
+
+void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *note = xasprintf("device %s gets the static address %s, although %s",
+		row->device_name, address_at(g, a, i), why);
+
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ADDRESS_CONFLICT, note);
+}
+
+static int replace(struct goal *g, struct allocation *a, const struct address_pool *pool,
+	size_t i, struct err *err)
+{
+	struct address_swap swap = {.at = i,
+		.n_static = a->search.n_static,
+		.search_ms = now_ms() - a->search.since_ms};
+	struct statd *s = g->s;
+	struct alloc_row row;
+	int rc;
+
+	allocation_take(g, a, &row);
+	swap.namespace = row.claim_namespace;
+	swap.claim_name = row.claim_name;
+	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
+		&swap, row.config, err);
+	if (rc == 0 && a->aim == AIM_ATTACHED) {
+		row_outdate_files(&row);
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
+	(void)allocation_put(g, a, &row);
+	/* the operator enlarges a part whose addresses are taken */
+	if (rc < 0 && s->cluster.object.is_operators && !pool->node_local.v)
+		err->kind = ERR_BUSY;
+	config_status_changed(&s->cluster.status);
+	return rc;
+}
+
+int address_skip(
+	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+	const char *address = address_at(g, a, i);
+	cleanup_free char *source = row_address_source(row);
+
+	if (pool && address_pool_range_of_pod(
+			    pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
+		return err_set(err, ERR_BUSY, "%s: pod %s waits for its address %s, because %s",
+			source, row->pod_name, address, why);
+	if (pool && pool->ranges.n > 0)
+		return replace(g, a, pool, i, err);
+	g->gets_other_address = true;
+	return err_set(err, ERR_BUSY, "%s has given %s, but %s", source, address, why);
+}
+
+/* --- the survey --------------------------------------------------------------------------- */
+
+static int check_static(struct goal *g, struct allocation *a, size_t i,
+	const struct device_survey_result *survey, struct err *err)
+{
+	const char *address = address_at(g, a, i),
+		   *link = strmap_get(&survey->holders, address);
+	const struct alloc_row *rival = row_find_rival(g->s, allocation_row(g, a), address);
+	cleanup_free char *why = NULL;
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	if (link && strlist_has(&survey->shared, address))
+		return err_set(err, ERR_INVALID,
+			"parameters.interface.addresses: the node has %s itself, on %s in the network of device %s: choose another address",
+			address, link, allocation_row(g, a)->device_name);
+	if (link)
+		why = xasprintf("the node has it on %s", link);
+	else if (rival)
+		why = xasprintf("device %s of this node has it, too", rival->device_name);
+	else if (ip_set_has(&g->s->address_turns.taken.next_hops, ip))
+		why = xstrdup("the node uses it as a next hop");
+	if (why)
+		address_report_conflict(g, a, i, why);
+	return why ? 1 : 0;
+}
+
+/* Whether the address is a next hop of the node, and the only one that the pod's source gives it. */
+static bool may_be_router(struct goal *g, const struct allocation *a, const char *address)
+{
+	struct taken_addresses *taken = &g->s->address_turns.taken;
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+
+	if (!pool || !taken_is_next_hop(taken, address))
+		return false;
+	return pool->ipam ? taken_is_given_again(taken, address)
+			  : row_has_only_address(g->s, row);
+}
+
+/* Returns 1 if one was replaced, and -1 if the goal has failed. */
+static int skip_those_of_node(struct goal *g, struct allocation *a)
+{
+	int n_skipped = 0;
+	struct err err;
+
+	for (size_t i = a->search.n_static; i < count_addresses(g, a); i++) {
+		const char *why =
+			taken_node_use(&g->s->address_turns.taken, address_at(g, a, i));
+
+		if (!why || may_be_router(g, a, address_at(g, a, i)))
+			continue;
+		if (address_skip(g, a, i, why, &err) < 0) {
+			goal_fail(g, &err);
+			return -1;
+		}
+		n_skipped++;
+	}
+	return n_skipped > 0;
+}
+
+/* Whether other hosts are asked for the address. A plugin may know its network, so only on request. */
+static bool is_asked_for(const struct address_pool *pool, bool is_static, bool is_near)
+{
+	if (pool && pool->conflict_detection.set)
+		return pool->conflict_detection.v;
+	return is_near && (is_static || (pool && pool->ranges.n > 0));
+}
+
+static void choose_questions(
+	struct goal *g, struct allocation *a, const struct device_survey_result *survey)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+	bool has_far = false, asks_alone;
+	struct err err;
+
+	for (size_t i = 0; i < count_addresses(g, a); i++) {
+		const bool is_static = i < a->search.n_static;
+		const bool is_near = strlist_has(&survey->near, address_at(g, a, i));
+		const int rc = is_static ? check_static(g, a, i, survey, &err) : 0;
+
+		if (rc < 0) {
+			goal_fail(g, &err);
+			return;
+		}
+		if (rc > 0 ||
+			!(is_asked_for(pool, is_static, is_near) ||
+				(!is_static && taken_is_next_hop(&g->s->address_turns.taken,
+						       address_at(g, a, i)))))
+			continue;
+		a->search.asked |= 1u << i;
+		has_far |= !is_near;
+	}
+	/* The answer to a child that shares its MAC address would go to the parent. Before its setup
+	 * the device shows only the type that the configuration gives it. */
+	asks_alone = has_far && !row->prepared->shares_mac.v &&
+		     config_interface_type(row->config) != INTERFACE_IPVLAN;
+	a->due |= asks_alone ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
+			     : DUE_IF(a->search.asked, STEP_ASK);
+}
+
+static void on_surveyed(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_survey_result *survey = result;
+	struct taken_addresses *taken = &g->s->address_turns.taken;
+	int rc;
+
+	if (err) {
+		address_check_failed(g, a, err);
+		return;
+	}
+	if (!a->search.hash.set || survey->hash.v != a->search.hash.v)
+		taken_set_node(taken, survey);
+	/* another manager may have reported another state since the request */
+	rc = survey->hash.v == taken->hash.v ? skip_those_of_node(g, a) : 1;
+	if (rc > 0)
+		goal_repeat_step(g);
+	else if (rc == 0)
+		choose_questions(g, a, survey);
+}
+
+void step_survey(struct goal *g, struct allocation *a)
+{
+	struct device_alloc alloc = row_alloc(allocation_row(g, a));
+	const struct device_survey request = {&alloc, g->s->address_turns.taken.hash};
+
+	if (!manager_can(g, a, ABILITY_SURVEY)) {
+		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),
+			"its addresses are not checked against the node's: update its manager to the version of statd");
+		return;
+	}
+	a->search.hash = request.hash;
+	goal_call(g, allocation_manager(g, a), API_DEVICE_SURVEY, &request, NULL, on_surveyed);
+}

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The steps of an allocation (next_step.h), by the files that have them. The runner has removed
+ * the step from those that are due before it calls the function. */
+
+#include "statd/machine/goal.h"
+
+/* step_setup.c: on the host. A step for all does the same to each allocation that is as far. */
+step_fn step_observe, step_setup, step_recover, step_free;
+step_fn step_begin_free, step_delete; /* for all */
+
+/* For the answer to a call that may be unfinished; NULL: it is done. Has the step repeated and returns 1, or fails if that has
+ * taken too long. */
+int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
+
+/* step_check.c: the names in a sandbox */
+step_fn step_check;
+bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a);
+
+/* step_attach.c: into a sandbox */
+step_fn step_begin_attach, step_attach, step_update, step_sysctl;
+/* request has what differs between the steps. */
+void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
+	step_answer_fn *on_answer);
+void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r);
+/* The attached link has these addresses now. */
+void attach_take_addresses(
+	struct goal *g, struct allocation *a, const struct strlist *addresses);
+
+/* step_filter.c: packet filters */
+step_fn step_filter, step_guard;
+/* Marks those tables in the copy of a row as uncertain that depend on what is new in its link. */
+void filter_see_link(
+	struct alloc_row *row, const struct device_attach_result *link, bool is_new);
+/* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
+void filter_remove(struct goal *g, const struct alloc_row *row);
+
+/* step_answers.c: the answers of UDP servers */
+step_fn step_answers;
+/* As filter_remove(). */
+void answers_remove(struct goal *g, const struct alloc_row *row);
+
+/* step_probe.c: until a link can be used */
+step_fn step_up, step_probe, step_pause;
+
+/* step_detach.c: out of a sandbox */
+step_fn step_detach, step_reclaim;
+/* Marks the allocation as detaching, and returns its row. */
+const struct alloc_row *detach_begin(struct goal *g, struct allocation *a);
+/* Gives the allocation up: its device stays in its sandbox. */
+void detach_failed(struct goal *g, struct allocation *a, const struct err *err);
+
+/* step_verify.c: what the kernel has taken from a claim */
+step_fn step_look_for, step_verify, step_watch, step_resume;
+void watch_failed(struct goal *g, struct allocation *a, const struct err *err);
+void allocation_set_lost(struct goal *g, struct allocation *a, const char *why);
+/* Has a repair begin when the goal has ended, or leave this allocation out. */
+void allocation_set_repairable(struct allocation *a, bool is_repairable);
+/* For a copy of the allocation's row: if it was lost, it is repaired. */
+void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row);
+
+/* step_rdma.c */
+step_fn step_rdma, step_rdma_back;
+
+/* step_socket.c */
+step_fn step_socket;
+
+/* step_files.c */
+step_fn step_files;
+/* Makes the step due if the allocation's row says that its files are out of date. */
+void files_write_soon(struct goal *g, struct allocation *a);
+
+/* step_address.c: pools whose addresses come from a plugin */
+step_fn step_address;
+
+/* step_survey.c: addresses that the node has */
+step_fn step_survey;
+void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err);
+/* An address of the allocation's parameters, borrowed until the row changes. */
+const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
+/* Replaces an address of a pool that is taken; why: "the node has it". Fails if the source has no other one now. */
+int address_skip(
+	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err);
+/* For a static address that is taken, which stays. */
+void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
+
+/* step_ask.c: addresses that other hosts have */
+step_fn step_ask, step_ask_alone, step_listen;
+/* Makes the rounds due that the prepare has left to the attach. */
+void address_probe_resume(struct goal *g, struct allocation *a);
+
+/* step_dhcp.c */
+step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
+/* Fails unless the device of this row can have an address from its DHCP pool now. */
+int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
+/* Ends the allocation's exchange with a DHCP server. */
+void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Problems of the network behind a pod's link. inspection.h looks for them. */
+
+#include "statd/machine/goal.h"
+
+/* row may be NULL. */
+bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row);
+/* Reports the end of a problem as an Event of the pod. */
+void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text);
+/* Sets a problem in the copy of a row, and reports each change to the pod. text NULL: the problem is over.
+ * Returns whether it has changed. */
+bool finding_set(struct statd *s, struct alloc_row *row, enum problem_kind kind,
+	enum event_reason reason, const char *text);
+
+/* NULL: the row's link has a carrier, or is in no pod. */
+const char *carrier_fault(const struct statd *s, const struct alloc_row *row);
+/* Gives the copy of a row the problem of carrier_fault(). Returns whether that has changed. */
+bool carrier_follow(struct statd *s, struct alloc_row *row);

@@ -1,0 +1,288 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/upkeep/follow.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "common/base/siphash.h"
+#include "statd/claims/claim_filter.h"
+#include "statd/claims/claim_follow.h"
+#include "statd/claims/link_sysctls.h"
+#include "statd/upkeep/leases.h"
+
+#define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
+
+/* --- the subnets of the cluster ----------------------------------------------------------- */
+
+static void watch_services(struct statd *s)
+{
+	if (s->cluster.kube && !s->stopping)
+		service_subnets_watch(&s->service_subnets, s->cluster.kube);
+}
+
+bool row_needs_services(struct statd *s, const struct alloc_row *row)
+{
+	const enum addressing addressing = config_interface(row->config)->addressing.v;
+
+	if (!s->cluster.kube || !row->config ||
+		(row->config->routes.n == 0 && addressing != ADDRESSING_SLAAC &&
+			addressing != ADDRESSING_INHERIT))
+		return false;
+	watch_services(s);
+	return true;
+}
+
+bool services_are_unknown(const struct statd *s)
+{
+	return s->service_subnets.watch && !s->service_subnets.is_known;
+}
+
+/* Returns whether the set had an address of the row's link. */
+static bool remove_addresses_of(struct ip_set *set, const struct alloc_row *row)
+{
+	bool had_one = false;
+	struct ip ip;
+
+	for (size_t i = 0; set->n > 0 && i < row->addresses.n; i++)
+		if (ip_parse(row->addresses.v[i], &ip) && ip_set_has(set, ip)) {
+			ip_set_remove(set, &(struct ip_set){&(struct ip_span){ip, ip}, 1});
+			had_one = true;
+		}
+	return had_one;
+}
+
+void list_service_addresses(const struct statd *s, struct strlist *to)
+{
+	cleanup_ip_set struct ip_set set = ip_set_parse(&s->config.service_addresses);
+
+	if (set.n == 0)
+		return;
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		(void)remove_addresses_of(&set, row);
+	ip_set_format(&(struct ip_set){set.v, MIN(set.n, MAX_SERVICE_SPANS)}, to);
+}
+
+bool row_has_service_address(const struct statd *s, const struct alloc_row *row)
+{
+	cleanup_ip_set struct ip_set set = ip_set_parse(&s->config.service_addresses);
+
+	return remove_addresses_of(&set, row);
+}
+
+static int64_t half_hash_of(const struct strlist *subnets)
+{
+	cleanup_free char *all = strlist_join(subnets, " ");
+
+	return (int64_t)(siphash_stable(all, strlen(all)) % HALF_HASHES);
+}
+
+/* A hash in two halves. The first covers clusterSubnets and the addresses of Services. The second covers the
+ * ServiceCIDRs, and keeps its value while they are unknown. */
+static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
+{
+	cleanup_strlist struct strlist addresses = {0};
+	int64_t configured, services;
+
+	if (!config_has_routing(row->config))
+		return row->cluster_hash;
+	watch_services(s);
+	list_service_addresses(s, &addresses);
+	configured =
+		(half_hash_of(&s->config.spec.cluster_subnets) + half_hash_of(&addresses)) %
+		HALF_HASHES;
+	services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
+					   : half_hash_of(&s->service_subnets.subnets);
+	return (struct rec_int){configured * HALF_HASHES + services, true};
+}
+
+/* --- the description ---------------------------------------------------------------------- */
+
+static bool can_follow(const struct statd *s, const struct alloc_row *row)
+{
+	return row->config && !row->unfinished.v && row_needs_attach(row) &&
+	       manager_type_parse(row->manager)->moves_link &&
+	       peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_UPDATE);
+}
+
+/* Sets the problem in the copy of a row. err NULL: the problem is over. */
+static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *row,
+	enum problem_kind kind, const struct err *err)
+{
+	const char *subject = kind == PROBLEM_FILTER ? "its filter is" : "its settings are";
+	cleanup_free char *text =
+		err ? xasprintf("%s not up to date: %s", subject, err->message) : NULL;
+	cleanup_free char *note =
+		err ? xasprintf("device %s: %s", row->device_name, text) : NULL;
+
+	if (!problem_set(row, kind, text))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (!err)
+		return;
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		kind == PROBLEM_FILTER ? EVENT_FILTER_FAILED : EVENT_DEVICE_OUTDATED, note);
+}
+
+static void follow_parameters(struct goal *g, struct allocation *a, struct alloc_row *row)
+{
+	struct device_config config;
+	struct rec_int hash;
+	struct err err;
+	const int rc = follow_describe(&g->s->config.spec, row, &config, &err);
+
+	if (!rec_equal(&rec_device_config, &config, row->config)) {
+		follow_change(row, &config);
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
+	rec_fini(&rec_device_config, &config);
+	hash = cluster_hash_of(g->s, row);
+	if (hash.v != row->cluster_hash.v)
+		strlist_add_once(&row_change(row)->paths, CHANGE_CLUSTER);
+	row->cluster_hash = hash;
+	/* do not overwrite a step's error while its change is pending */
+	if (!row->change || !problem_find(row, PROBLEM_OUTDATED))
+		set_problem(g, a, row, PROBLEM_OUTDATED, rc < 0 ? &err : NULL);
+}
+
+void link_describe(struct goal *g, struct allocation *a)
+{
+	const struct pool *pool;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
+	if (pool && row.config && pool_learn_filter(pool, row.config))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (can_follow(g->s, &row))
+		follow_parameters(g, a, &row);
+	(void)allocation_put(g, a, &row);
+}
+
+bool row_is_behind(struct statd *s, const struct alloc_row *row)
+{
+	const struct link_facts facts = link_facts_of(s, row);
+	struct device_config config;
+	struct err err;
+	bool differs;
+
+	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
+		return true;
+	if (!can_follow(s, row))
+		return false;
+	differs = follow_describe(&s->config.spec, row, &config, &err) < 0 ||
+		  !rec_equal(&rec_device_config, &config, row->config);
+	rec_fini(&rec_device_config, &config);
+	return differs || cluster_hash_of(s, row).v != row->cluster_hash.v;
+}
+
+/* --- the steps ---------------------------------------------------------------------------- */
+
+struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row)
+{
+	const struct row_filter wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
+	const struct row_filter present = filter_present(row);
+	struct netns_sysctl sysctls = {0};
+
+	link_sysctls(row->config, &sysctls);
+	free(sysctls.settings.v);
+	return (struct link_facts){
+		.has_sysctls = sysctls.settings.n > 0,
+		.has_bandwidth = filter_bandwidth(row).set,
+		.has_rdma = row_has_rdma(row),
+		.lacks_filter = wanted.rules.set != present.rules.set ||
+				wanted.rules.v != present.rules.v,
+		.lacks_guard = wanted.anti_spoofing.set != present.anti_spoofing.set ||
+			       wanted.anti_spoofing.v != present.anti_spoofing.v,
+		.lacks_settings = row->change && row->change->paths.n > 0,
+		.lacks_sysctls = row->change && row->change->sysctls.n > 0,
+		.lacks_answers = row->answers && row->answers->is_due.v,
+		.has_problem = problem_find(row, PROBLEM_FILTER),
+	};
+}
+
+void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	struct link_facts facts = link_facts_of(g->s, row);
+	const bool is_elsewhere = stage == LINK_UNSEEN && !a->was_there;
+
+	facts.enters = is_elsewhere && manager_type_parse(row->manager)->moves_link;
+	facts.lacks_filter |= is_elsewhere && filter_present(row).rules.set;
+	/* a manager that can update a link also probes it in STEP_UP */
+	facts.needs_probe = a->stage == LINK_DOWN && config_has_addresses(row->config) &&
+			    manager_can(g, a, ABILITY_PROBE) &&
+			    !manager_can(g, a, ABILITY_UPDATE);
+	facts.needs_lease = lease_is_due(a, row);
+	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
+	a->stage = stage;
+	a->due |= steps_of_link(stage, &facts);
+}
+
+static void report_update(struct goal *g, const struct alloc_row *row)
+{
+	cleanup_strlist struct strlist names = {0};
+	cleanup_free char *list = NULL, *note = NULL;
+
+	for (size_t i = 0; g->now.step == STEP_SYSCTL && i < row->change->sysctls.n; i++)
+		strlist_add_once(&names, row->change->sysctls.v[i].leaf);
+	if (g->now.step != STEP_SYSCTL)
+		strlist_add_all(&names, &row->change->paths);
+	strlist_remove(&names, CHANGE_NODE);
+	strlist_remove(&names, CHANGE_CLUSTER);
+	strlist_remove(&names, CHANGE_LEASE);
+	strlist_remove(&names, CHANGE_ADVERTISED);
+	if (names.n == 0 || !row->logical_pool)
+		return;
+	list = strlist_join(&names, ", ");
+	note = xasprintf("device %s of pool %s has new values for: %s", row->device_name,
+		row->logical_pool, list);
+	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_DEVICE_UPDATED, note);
+}
+
+void link_change_done(struct goal *g, struct allocation *a)
+{
+	const bool had_problem = problem_find(allocation_row(g, a), PROBLEM_OUTDATED);
+	struct link_change done, rest = {0};
+	struct alloc_row row;
+
+	if (!allocation_row(g, a)->change)
+		return;
+	allocation_take(g, a, &row);
+	if (a->stage == LINK_IN_USE)
+		report_update(g, &row);
+	done = *row.change;
+	rest.sysctls = done.sysctls;
+	done.sysctls = (struct link_change){0}.sysctls;
+	*row.change = g->now.step == STEP_SYSCTL ? done : rest;
+	rec_fini(&rec_link_change, g->now.step == STEP_SYSCTL ? &rest : &done);
+	if (row.change->paths.n + row.change->sysctls.n == 0) {
+		rec_fini(&rec_link_change, row.change);
+		free(take_ptr(row.change));
+	}
+	(void)allocation_put(g, a, &row);
+	if (had_problem) /* compare again, to clear the problem or report the next one */
+		a->claim->chores |= DUE(STEP_UPDATE);
+}
+
+void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
+	const char *what, bool is_worth_a_retry)
+{
+	const bool is_of_filter = g->now.step == STEP_FILTER || g->now.step == STEP_GUARD;
+	const bool is_running =
+		a->stage == LINK_IN_USE ||
+		(a->stage == LINK_UNSEEN && a->was_there && a->before == STATE_ATTACHED);
+	struct alloc_row row;
+
+	if (a->aim == AIM_ATTACHED && !is_running) {
+		attach_failed(g, a, err, what);
+		return;
+	}
+	allocation_take(g, a, &row);
+	set_problem(g, a, &row, is_of_filter ? PROBLEM_FILTER : PROBLEM_OUTDATED, err);
+	(void)allocation_put(g, a, &row);
+	if (is_worth_a_retry)
+		a->claim->chores |= DUE(STEP_UPDATE);
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Brings a link to its description (statd/claims/claim_follow.h). An attach, a repair, a restart
+ * and a change of the configuration or the node all do that in the same way:
+ *
+ *	link_describe() ─▶ link_reach(stage) ─▶ steps ─▶ the manager's answer ─▶ link_reach(stage)
+ */
+
+#include "statd/machine/goal.h"
+
+/* Gives the allocation's row its present description. What differs becomes row->change. */
+void link_describe(struct goal *g, struct allocation *a);
+/* Records the link's stage, and schedules the steps that it still needs. */
+void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
+struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
+
+/* Whether the row's description has changed, or its pod lacks a part of it. */
+bool row_is_behind(struct statd *s, const struct alloc_row *row);
+/* Whether its routes may cover the cluster's Services. If so, statd watches their subnets. */
+bool row_needs_services(struct statd *s, const struct alloc_row *row);
+bool services_are_unknown(const struct statd *s);
+/* Adds the spans of load balancer and external addresses that pods reach by eth0. An address that a pod of
+ * this node has is left out, because the node may have no path to that pod. */
+void list_service_addresses(const struct statd *s, struct strlist *to);
+/* Whether the row's link has such an address, so that the list changes when the link comes or goes. */
+bool row_has_service_address(const struct statd *s, const struct alloc_row *row);
+
+/* The current step has put its part of row->change in force. */
+void link_change_done(struct goal *g, struct allocation *a);
+/* The current step has failed. A new link's attach fails, with `what` in its message. A running pod
+ * keeps what it has, and the failure is reported. */
+void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
+	const char *what, bool is_worth_a_retry);

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Inspects a link in a running pod: two seconds after its attach, when its carrier returns, and for
+ * `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the same address,
+ * a router that answers the node but not the pod, and a port that STP blocks.
+ *
+ *	ask ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
+ *
+ * Each round is a step of a settle, and the pauses are outside of any goal, so no call for the claim
+ * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
+ */
+
+#include "statd/machine/goal.h"
+
+/* For the copy of a row whose link is new in its pod. */
+void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
+/* After a restart, for a row whose inspection had not ended. */
+void inspection_resume(struct statd *s, const char *key);
+/* The devices' faults have changed: updates the rows whose carrier is lost or back. */
+void inspection_see_carriers(struct statd *s);
+step_fn step_inspect;
+
+/* Serves the method diagnose. */
+void inspection_diagnose(void *statd, struct rpc_call *call, const void *request, int *fds);

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/upkeep/leases.h"
+
+#include <string.h>
+
+#include "common/base/log.h"
+#include "statd/claims/claim_defaults.h"
+#include "statd/claims/claim_follow.h"
+#include "statd/allocations/addresses.h"
+#include "statd/upkeep/findings.h"
+
+#define NOT_CONFIRMED "the DHCP server has not confirmed it for the new link yet"
+
+/* --- the end of a lease ------------------------------------------------------------------- */
+
+struct rec_int lease_end_after(struct rec_int seconds)
+{
+	return (struct rec_int){seconds.set ? wall_ms() / 1000 + seconds.v : 0, seconds.set};
+}
+
+struct rec_int lease_seconds_left(const struct alloc_row *row)
+{
+	const struct rec_int end = learnt_of(row->config)->lease_end;
+
+	return (struct rec_int){MIN(MAX(end.v - wall_ms() / 1000, 0), UINT32_MAX), end.set};
+}
+
+static bool has_ended(const struct alloc_row *row)
+{
+	const struct rec_int left = lease_seconds_left(row);
+
+	return left.set && left.v == 0;
+}
+
+/* --- withholding the address -------------------------------------------------------------- */
+
+void lease_set_withheld(struct alloc_row *row, bool is_withheld)
+{
+	struct device_config config;
+
+	if (config_withholds_lease(row->config) == is_withheld)
+		return;
+	rec_copy(&rec_device_config, &config, row->config);
+	config_learnt(&config)->is_withheld = (struct rec_bool){is_withheld, is_withheld};
+	follow_change(row, &config);
+}
+
+/* why NULL: the address has a lease. */
+static void set_no_lease(struct allocation *a, struct alloc_row *row, const char *why)
+{
+	cleanup_free char *text = why ? xasprintf(NO_LEASE_TEXT "%s", why) : NULL;
+
+	if (problem_set(row, PROBLEM_NO_LEASE, text))
+		allocation_changes_status(a, STATUS_DELAY_MS);
+}
+
+static void report_loss(struct goal *g, const struct alloc_row *row, const char *problem)
+{
+	cleanup_free char *note = xasprintf("device %s: %s", row->device_name, problem);
+
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_LEASE_LOST, note);
+}
+
+static void end_lease(
+	struct goal *g, struct allocation *a, struct alloc_row *row, const char *why)
+{
+	const bool is_news = !config_withholds_lease(row->config) || !has_ended(row);
+	cleanup_free char *text = xasprintf(
+		"%s. The pod is without %s until the server leases it again; a new pod would get another address",
+		why, row->leased);
+
+	lease_set_withheld(row, true);
+	config_learnt(row->config)->lease_end = (struct rec_int){0, true};
+	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
+	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
+	set_no_lease(a, row, text);
+	if (is_news)
+		report_loss(g, row, problem_text(row, PROBLEM_NO_LEASE));
+	a->claim->chores |= DUE(STEP_UPDATE);
+}
+
+/* why NULL: the lease is renewed. */
+static void set_not_renewed(
+	struct goal *g, struct allocation *a, struct alloc_row *row, const char *why)
+{
+	cleanup_free char *text =
+		why ? xasprintf(
+			      "its DHCP lease is not renewed, and the pod loses %s when the lease ends: %s",
+			      row->leased, why)
+		    : NULL;
+
+	if (!problem_set(row, PROBLEM_NOT_RENEWED, text))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (text)
+		report_loss(g, row, text);
+}
+
+bool lease_is_due(const struct allocation *a, const struct alloc_row *row)
+{
+	const bool pod_runs = row->state.v == STATE_ATTACHED || problem_find(row, PROBLEM_LOST);
+
+	return config_withholds_lease(row->config) && (a->is_moved || !pod_runs);
+}
+
+void lease_see_new_link(struct allocation *a, struct alloc_row *row)
+{
+	if (!row->leased || (row->is_lease_new.v && !has_ended(row)))
+		return;
+	lease_set_withheld(row, true);
+	if (!lease_is_due(a, row) && !problem_find(row, PROBLEM_NO_LEASE))
+		set_no_lease(a, row, NOT_CONFIRMED);
+}
+
+/* --- reports of ipam-dhcp ----------------------------------------------------------------- */
+
+static void drop_news(struct node_claim *claim, const char *id)
+{
+	struct address_lost *news = LIST_FIND(&claim->leases, id, id);
+
+	if (!news)
+		return;
+	rec_fini(api_method_info(API_ADDRESS_LOST)->request, news);
+	*news = claim->leases.v[--claim->leases.n];
+}
+
+void lease_drop_news(struct goal *g, struct allocation *a)
+{
+	cleanup_free char *id = row_address_id(allocation_row(g, a));
+
+	drop_news(a->claim, id);
+}
+
+void lease_add_news(struct node_claim *claim, const struct address_lost *news)
+{
+	struct address_lost copy;
+
+	drop_news(claim, news->id);
+	rec_copy(api_method_info(API_ADDRESS_LOST)->request, &copy, news);
+	LIST_ADD(&claim->leases, copy);
+}
+
+/* A lease that is only overdue still runs. */
+static void take_lease_back(struct goal *g, struct allocation *a, struct alloc_row *row,
+	const struct address_lost *news)
+{
+	const char *lost = problem_text(row, PROBLEM_NO_LEASE);
+
+	if (!news->is_overdue.v && (problem_find(row, PROBLEM_NOT_RENEWED) ||
+					   (lost && !strstr(lost, NOT_CONFIRMED))))
+		finding_report_end(g->s, row, "it has its DHCP lease again");
+	if (config_withholds_lease(row->config))
+		a->claim->chores |= DUE(STEP_UPDATE);
+	lease_set_withheld(row, false);
+	if (news->seconds.set)
+		config_learnt(row->config)->lease_end = lease_end_after(news->seconds);
+	set_no_lease(a, row, NULL);
+	set_not_renewed(g, a, row, news->reason);
+}
+
+/* If a server only fails to confirm a lease whose end is unknown, the pod keeps the address. */
+void lease_take_news(struct goal *g, struct allocation *a)
+{
+	cleanup_free char *id = row_address_id(allocation_row(g, a));
+	const struct address_lost *news = LIST_FIND(&a->claim->leases, id, id);
+	struct alloc_row row;
+
+	if (!news || !allocation_row(g, a)->leased)
+		return;
+	allocation_take(g, a, &row);
+	if (!news->reason || news->is_overdue.v) {
+		take_lease_back(g, a, &row, news);
+	} else if (news->is_over.v) {
+		end_lease(g, a, &row, news->reason);
+	} else {
+		set_no_lease(a, &row, *news->reason ? news->reason : "no reason given");
+		report_loss(g, &row, problem_text(&row, PROBLEM_NO_LEASE));
+	}
+	(void)allocation_put(g, a, &row);
+}
+
+/* --- renewals ----------------------------------------------------------------------------- */
+
+/* A bond has its address also while the member with the lease is lost. */
+bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row)
+{
+	if (!row->leased || !row_was_attached(row))
+		return false;
+	if (config_is_member(row->config))
+		return sandbox_netns(&s->sandboxes, row->sandbox_id) >= 0;
+	return row_is_attached(s, row, row->sandbox_id);
+}
+
+void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (err && has_ended(&row)) {
+		cleanup_free char *why = xasprintf("it has expired, because %s", err->message);
+
+		end_lease(g, a, &row, why);
+	} else {
+		set_not_renewed(g, a, &row, err ? err->message : NULL);
+	}
+	(void)allocation_put(g, a, &row);
+}

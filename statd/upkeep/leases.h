@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Keeps a DHCP address on a pod's link only while there is a lease for it. At all
+ * other times the address is withheld: it stays in the row, and the manager leaves it off the link.
+ *
+ *	the lease is refused, or ends   withheld until ipam-dhcp has the same address again
+ *	a repair makes a new link       withheld until the server confirms the lease
+ *	a new sandbox, as after a boot  withheld while the attach asks for a lease, which may have another address
+ *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
+ */
+
+#include "statd/machine/goal.h"
+
+bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
+/* Gives the row the problem that its lease is not renewed. err NULL: it is renewed. */
+void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err);
+
+/* Keeps a report of ipam-dhcp for the claim's next settle, which calls lease_take_news(). */
+void lease_add_news(struct node_claim *claim, const struct address_lost *news);
+void lease_take_news(struct goal *g, struct allocation *a);
+/* Forgets the reports about an allocation's earlier lease. */
+void lease_drop_news(struct goal *g, struct allocation *a);
+
+/* For the copy of a row whose link is new in its pod, and has no address yet. */
+void lease_see_new_link(struct allocation *a, struct alloc_row *row);
+/* Whether the attach must get a lease, because the pod would start without its address. */
+bool lease_is_due(const struct allocation *a, const struct alloc_row *row);
+/* Changes the copy of a row. Its link follows by STEP_UPDATE. */
+void lease_set_withheld(struct alloc_row *row, bool is_withheld);
+
+/* Converts between the end of a lease in a row, and the seconds until then that ipam-dhcp uses. Unset stays unset. */
+struct rec_int lease_end_after(struct rec_int seconds);
+struct rec_int lease_seconds_left(const struct alloc_row *row);

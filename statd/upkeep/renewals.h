@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Has ipam-dhcp renew the leases of pods, whatever the configuration says. If it cannot, an alarm rings when a lease ends. */
+
+#include "statd/machine/goal.h"
+
+/* For the leases of a claim, or with NULL all leases. Waits some seconds for a DHCP daemon that is not connected. */
+void renewals_soon(struct statd *s, const char *claim_uid);
+/* The result of STEP_RENEW. err NULL: ipam-dhcp renews the lease. */
+void renewal_end(struct goal *g, struct allocation *a, const struct err *err);
+/* Adds a note if pods have leases, and the configuration no longer has DHCP. */
+void renewals_note(const struct statd *s, struct strlist *to);
