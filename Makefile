@@ -177,13 +177,13 @@ LAYERS_netclaim-run := container netdev wire parameters record base
 
 # The parts of a directory are its subdirectories, the lowest last. A part uses only the parts after it, and the directory's own
 # files use all of them. This order is checked like that of the layers.
-PARTS_statd := status reconfigure offer goals steps upkeep machine allocations node cluster store claims slices tables config metrics
+PARTS_statd := status reconfigure offer goals steps upkeep machine allocations node cluster store plan claims addresses slices tables config metrics
 PARTS_statctl := convert multus
 PARTS_operatord := annotation names leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 
 # the parts of statd that statctl links, too: it reads configurations and claims as statd does
-SHARED_statctl := claims slices tables config
+SHARED_statctl := plan claims addresses slices tables config
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_record := $(call pc-libs,jansson $(MSGPACK))

@@ -6,7 +6,7 @@
  * do not do what their author wants. Each is a text "FILE:LINE: MESSAGE".
  */
 
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 #include "statd/config/address_pool.h"
 
 /* What the files have. Zeroed, it is empty. */

@@ -24,7 +24,7 @@
 #include "statctl/route_warnings.h"
 #include "statctl/words.h"
 #include "statd/claims/claim_form.h"
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 
 #define GROUP_KIND "CiliumNetworkDriverClusterConfig"
 

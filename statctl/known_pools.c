@@ -9,8 +9,8 @@
 
 #include "common/record/json_member.h"
 #include "common/record/spelling.h"
-#include "statd/claims/claim_addresses.h"
-#include "statd/claims/claim_identity.h"
+#include "statd/addresses/claim_addresses.h"
+#include "statd/plan/claim_identity.h"
 
 #define SPACE " \t\r\n"
 

@@ -6,7 +6,7 @@
  * knows the pool of a device; before the allocation only a request's class names it.
  */
 
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 
 struct known_pools {
 	struct known_pool *v;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rules of statd/claims/claim_limits.c in CEL, as Kubernetes 1.34 has it.
+ * The rules of statd/plan/claim_limits.c in CEL, as Kubernetes 1.34 has it.
  *
  * The policy sees parameters as they are written: names in any case, and each setting in all its
  * spellings. It cannot read a DeviceClass, so whether a class's own value is allowed is decided here,
@@ -16,7 +16,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "statd/claims/claim_limits.h"
+#include "statd/plan/claim_limits.h"
 
 #define NAME "netclaim-limits"
 

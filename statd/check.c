@@ -8,7 +8,7 @@
 #include "common/base/cli.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 #include "statd/config/config.h"
 #include "statd/store/store.h"
 

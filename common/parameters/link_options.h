@@ -65,7 +65,7 @@ struct interface_options {
 	struct REC_ENUM_OF(enum interface_type) type;
 	struct ipvlan_options *ipvlan;
 	char *mac;
-	struct rec_bool stable_mac; /* statd replaces it by mac: statd/claims/claim_identity.h */
+	struct rec_bool stable_mac; /* statd replaces it by mac: statd/plan/claim_identity.h */
 	struct rec_int mtu, tx_queue_len;
 	struct rec_int gso_max_size, gro_max_size, gso_ipv4_max_size, gro_ipv4_max_size;
 	struct rec_bool promiscuous, all_multicast;

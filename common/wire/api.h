@@ -287,7 +287,7 @@ struct alloc_row {
 	struct rec_bool is_lease_new; /* no pod has used it yet, so the first attach need not ask the server */
 	struct link_place *link; /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
-	/* for statd/claims/claim_follow.h */
+	/* for statd/plan/claim_follow.h */
 	struct address_result *offer; /* routes and gateways from its plugin or DHCP server; NULL: it has neither */
 	struct link_change *change;   /* NULL: its pod has all that config says */
 	struct link_view *view;

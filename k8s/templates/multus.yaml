@@ -2,7 +2,7 @@
 {{- /*
 Serves the annotation of Multus. One policy turns its entries into limits for the DeviceClasses below, and the other refuses
 what the first cannot serve. CEL has no JSON parser, so they find the names with regular expressions. statd parses the text
-again, and refuses the pod if it reads other networks: statd/claims/claim_annotation.h.
+again, and refuses the pod if it reads other networks: statd/plan/claim_annotation.h.
 */}}
 {{- include "netclaim.defaults" . }}
 {{- if .Values.multusAnnotation.enabled }}

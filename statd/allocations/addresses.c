@@ -11,8 +11,8 @@
 #include <strings.h>
 
 #include "common/record/check.h"
-#include "statd/claims/claim_defaults.h"
-#include "statd/claims/claim_lease.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/plan/claim_lease.h"
 #include "statd/allocations/rows.h"
 
 #define MAX_HOST_NAME      63

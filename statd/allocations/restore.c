@@ -24,7 +24,7 @@
 
 #include "common/base/log.h"
 #include "common/kube/kube.h"
-#include "statd/claims/claim_follow.h"
+#include "statd/plan/claim_follow.h"
 #include "statd/allocations/monitor.h"
 #include "statd/allocations/persist.h"
 #include "statd/allocations/rows.h"

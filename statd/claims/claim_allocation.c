@@ -12,8 +12,8 @@
  * Unknown input is refused, because it may change the meaning of the rest: a new field of a
  * result in a later API, or a misspelt parameter.
  */
-#include "statd/claims/claim_addresses.h"
-#include "statd/claims/claim_defaults.h"
+#include "statd/addresses/claim_addresses.h"
+#include "statd/addresses/claim_defaults.h"
 #include "statd/claims/claim_internal.h"
 
 int plan_item_error(const struct plan_item *item, struct err *err)

@@ -11,7 +11,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/claim_names.h"
+#include "statd/plan/claim_names.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/inspection.h"

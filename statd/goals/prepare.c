@@ -29,8 +29,8 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/claims/claim_lease.h"
-#include "statd/claims/claim_ports.h"
+#include "statd/plan/claim_lease.h"
+#include "statd/plan/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
 #include "statd/allocations/addresses.h"
 #include "statd/machine/goal.h"

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "statd/claims/claim_identity.h"
+#include "statd/plan/claim_identity.h"
 #include "statd/allocations/addresses.h"
 
 /* given: addresses that this call has given to other devices. */

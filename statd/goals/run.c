@@ -16,7 +16,7 @@
 #include <utlist.h>
 
 #include "common/base/log.h"
-#include "statd/claims/claim_allocate.h"
+#include "statd/plan/claim_allocate.h"
 #include "statd/goals/requests.h"
 #include "statd/allocations/rows.h"
 

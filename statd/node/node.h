@@ -10,7 +10,7 @@
 
 #include "common/base/daemon.h"
 #include "common/wire/rpc.h"
-#include "statd/claims/claim_addresses.h"
+#include "statd/addresses/claim_addresses.h"
 #include "statd/cluster/cluster.h"
 #include "statd/cluster/service_subnets.h"
 #include "statd/config/config.h"

@@ -2,7 +2,7 @@
 #include "statd/reconfigure/outside_limits.h"
 
 #include "common/base/log.h"
-#include "statd/claims/claim_limits.h"
+#include "statd/plan/claim_limits.h"
 
 #define MAX_DESCRIBED 20
 

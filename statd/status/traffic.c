@@ -13,7 +13,7 @@
 
 #include "common/metrics/endpoint.h"
 #include "statd/claims/claim.h"
-#include "statd/claims/claim_filter.h"
+#include "statd/plan/claim_filter.h"
 #include "statd/allocations/rows.h"
 
 #define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */

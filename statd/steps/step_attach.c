@@ -19,9 +19,9 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/claims/claim_filter.h"
-#include "statd/claims/claim_follow.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/plan/claim_follow.h"
+#include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/leases.h"
 

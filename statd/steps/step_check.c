@@ -7,8 +7,8 @@
 #include "statd/steps/steps.h"
 
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/claim_filter.h"
-#include "statd/claims/claim_names.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/plan/claim_names.h"
 
 /* Gives the allocation, with the other members of its bond, the next free number. */
 static void renumber(struct goal *g, const struct allocation *first)

@@ -27,7 +27,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
-#include "statd/claims/claim_defaults.h"
+#include "statd/addresses/claim_defaults.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/allocations/addresses.h"
 #include "statd/upkeep/follow.h"

@@ -20,8 +20,8 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/claim_filter.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
 
 static const struct rec_int uncertain = {0, true};

@@ -14,8 +14,8 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
-#include "statd/claims/claim_follow.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/plan/claim_follow.h"
+#include "statd/addresses/link_sysctls.h"
 
 #define CARRIER_MS     5000  /* a copper port negotiates for some seconds */
 #define ADDRESS_MS     20000 /* pod.attach has 30 s */

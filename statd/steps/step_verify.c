@@ -14,7 +14,7 @@
 
 #include "common/base/log.h"
 #include "common/record/check.h"
-#include "statd/claims/claim_follow.h"
+#include "statd/plan/claim_follow.h"
 #include "statd/upkeep/follow.h"
 
 static void tell(

@@ -28,7 +28,7 @@
 #include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"
-#include "statd/claims/claim_ports.h"
+#include "statd/plan/claim_ports.h"
 #include "statd/claims/podclaims.h"
 
 #define STATUS_SUFFIX ".status.json"

@@ -21,7 +21,7 @@
 #include "common/base/log.h"
 #include "common/kube/doc.h"
 #include "statd/claims/claim_mask.h"
-#include "statd/claims/claim_ports.h"
+#include "statd/plan/claim_ports.h"
 #include "statd/claims/podclaims.h"
 #include "statd/store/store_kube_internal.h"
 

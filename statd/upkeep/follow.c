@@ -5,9 +5,9 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
-#include "statd/claims/claim_filter.h"
-#include "statd/claims/claim_follow.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/plan/claim_follow.h"
+#include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/leases.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */

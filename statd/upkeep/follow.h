@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Brings a link to its description (statd/claims/claim_follow.h). An attach, a repair, a restart
+ * Brings a link to its description (statd/plan/claim_follow.h). An attach, a repair, a restart
  * and a change of the configuration or the node all do that in the same way:
  *
  *	link_describe() ─▶ link_reach(stage) ─▶ steps ─▶ the manager's answer ─▶ link_reach(stage)

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/claims/claim_defaults.h"
-#include "statd/claims/claim_follow.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/plan/claim_follow.h"
 #include "statd/allocations/addresses.h"
 #include "statd/upkeep/findings.h"
 

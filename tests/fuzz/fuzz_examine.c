@@ -10,7 +10,7 @@
 #include "common/kube/manifest.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/claim_internal.h"
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 #include "tests/fuzz/fuzz.h"
 
 #define DRIVER	 "networkdriver.cilium.io"

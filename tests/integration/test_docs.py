@@ -222,7 +222,7 @@ def test_network_of_the_top_is_accepted(builddir):
 
 
 def test_manual_has_the_list_of_what_a_running_pod_keeps():
-    source = (ROOT / "statd/claims/claim_defaults.c").read_text()
+    source = (ROOT / "statd/addresses/claim_defaults.c").read_text()
     in_code = re.findall(r'"(.+)"', re.search(r"kept\[\] = {(.*?)}", source, re.DOTALL)[1])
     in_manual = page("netclaim.5").partition("## Changes under a running pod")[2].partition("##")[0]
     assert in_code and re.findall(r"^- _(.+)_$", in_manual, re.MULTILINE) == in_code

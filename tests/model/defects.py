@@ -52,7 +52,7 @@ DEFECTS = (
         ("statd/machine/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
         ("statd/machine/queue.c", "		assert(claim->queue == turn);\n", ""))),
     Defect("allocated-anew", "a claim that is allocated anew keeps its earlier devices for ever", (
-        ("statd/claims/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
+        ("statd/plan/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
     Defect("known-by-its-object", "after a restart the API's objects alone say what is prepared", (
         ("statd/store/record.c", "*ret_other = strncmp(id.data, r->boot_id, BOOT_ID_SIZE - 1) != 0;", "*ret_other = true;"),)),
     Defect("half-freed", "a device whose free has failed half way is prepared again, without its port's settings", (

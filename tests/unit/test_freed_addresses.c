@@ -2,7 +2,7 @@
 /* Who had which address last. */
 #include <check.h>
 
-#include "statd/claims/freed_addresses.h"
+#include "statd/addresses/freed_addresses.h"
 #include "tests/unit/unit.h"
 
 static struct ip_span everything = {.last = {UINT64_MAX, UINT64_MAX}};

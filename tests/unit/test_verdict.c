@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "statd/claims/address_wants.h"
+#include "statd/addresses/address_wants.h"
 #include "statd/config/verdict.h"
 #include "tests/unit/unit.h"
 

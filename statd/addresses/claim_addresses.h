@@ -8,9 +8,9 @@
  * node's records. A claim keeps its address as long as its device, and what frees the device frees the address.
  */
 
-#include "statd/claims/address_wants.h"
-#include "statd/claims/freed_addresses.h"
-#include "statd/claims/taken_addresses.h"
+#include "statd/addresses/address_wants.h"
+#include "statd/addresses/freed_addresses.h"
+#include "statd/addresses/taken_addresses.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/taken_addresses.h"
+#include "statd/addresses/taken_addresses.h"
 
 #include <string.h>
 

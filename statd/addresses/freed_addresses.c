@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/freed_addresses.h"
+#include "statd/addresses/freed_addresses.h"
 
 #include <string.h>
 

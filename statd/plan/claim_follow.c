@@ -3,17 +3,17 @@
  * A pod gets a setting when the setting changes, and at no other time. So what the pod has changed
  * itself stays until the administrator changes the same setting.
  */
-#include "statd/claims/claim_follow.h"
+#include "statd/plan/claim_follow.h"
 
 #include <string.h>
 
 #include "statd/claims/claim.h"
-#include "statd/claims/claim_addresses.h"
-#include "statd/claims/claim_defaults.h"
-#include "statd/claims/claim_filter.h"
-#include "statd/claims/claim_fit.h"
-#include "statd/claims/claim_limits.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/addresses/claim_addresses.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/plan/claim_fit.h"
+#include "statd/plan/claim_limits.h"
+#include "statd/addresses/link_sysctls.h"
 
 #define ROUTES "routes"
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Whether parameters fit a device in its pool: one of the node, or an example of those that a configuration offers. */
-#include "statd/claims/claim_fit.h"
+#include "statd/plan/claim_fit.h"
 
 #include <string.h>
 
 #include "common/record/check.h"
 #include "statd/claims/claim_access.h"
-#include "statd/claims/claim_filter.h"
+#include "statd/plan/claim_filter.h"
 #include "statd/claims/claim_internal.h"
 
 /* What a manager saves of a virtual function, with the other fields of the status, is less. */

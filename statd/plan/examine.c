@@ -3,13 +3,13 @@
  * A claim that is allocated has its parameters in the allocation, with those of its classes. Any other claim has them in
  * its spec, and so has a template; those of the classes are added for each request.
  */
-#include "statd/claims/examine.h"
+#include "statd/plan/examine.h"
 
 #include <string.h>
 
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
-#include "statd/claims/claim_limits.h"
+#include "statd/plan/claim_limits.h"
 
 struct examining {
 	const struct doc *doc;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_filter.h"
+#include "statd/plan/claim_filter.h"
 
 #include "common/base/quantity.h"
 #include "statd/claims/claim_bond.h"

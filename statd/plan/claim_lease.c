@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_lease.h"
+#include "statd/plan/claim_lease.h"
 
 #include "common/record/json_member.h"
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_addresses.h"
+#include "statd/addresses/claim_addresses.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "common/record/check.h"
 #include "common/record/json_member.h"
-#include "statd/claims/claim_defaults.h"
-#include "statd/claims/link_sysctls.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/addresses/link_sysctls.h"
 
 static const char *why_no_more(const struct address_use *use)
 {

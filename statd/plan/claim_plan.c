@@ -13,14 +13,14 @@
 #include <string.h>
 
 #include "common/record/check.h"
-#include "statd/claims/claim_annotation.h"
+#include "statd/plan/claim_annotation.h"
 #include "statd/claims/claim_bond.h"
-#include "statd/claims/claim_capacity.h"
-#include "statd/claims/claim_fit.h"
-#include "statd/claims/claim_identity.h"
+#include "statd/plan/claim_capacity.h"
+#include "statd/plan/claim_fit.h"
+#include "statd/plan/claim_identity.h"
 #include "statd/claims/claim_internal.h"
-#include "statd/claims/claim_limits.h"
-#include "statd/claims/claim_names.h"
+#include "statd/plan/claim_limits.h"
+#include "statd/plan/claim_names.h"
 #include "statd/slices/filtered_offers.h"
 #include "statd/tables/overlap.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_names.h"
+#include "statd/plan/claim_names.h"
 
 #include <string.h>
 

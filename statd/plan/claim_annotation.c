@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_annotation.h"
+#include "statd/plan/claim_annotation.h"
 
 #include "common/record/check.h"
 

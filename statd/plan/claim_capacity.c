@@ -4,7 +4,7 @@
  * of a device (resource.k8s.io/v1, CapacityRequestPolicy). It decides by the ResourceSlice, which may be older
  * than the inventory, and it forgets a share as soon as its claim is deleted.
  */
-#include "statd/claims/claim_capacity.h"
+#include "statd/plan/claim_capacity.h"
 
 #include <string.h>
 

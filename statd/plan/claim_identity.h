@@ -7,7 +7,7 @@
  */
 
 #include "statd/claims/claim.h"
-#include "statd/claims/freed_addresses.h"
+#include "statd/addresses/freed_addresses.h"
 
 struct device_identity {
 	const char *cluster_id, *namespace;

@@ -3,7 +3,7 @@
  * An ipvlan interface cannot have a MAC address of its own. It has the derived one only in its DHCP
  * messages, as learnt.clientMAC.
  */
-#include "statd/claims/claim_identity.h"
+#include "statd/plan/claim_identity.h"
 
 #include "common/base/siphash.h"
 #include "statd/claims/claim_bond.h"

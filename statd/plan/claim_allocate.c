@@ -3,12 +3,12 @@
  * What only a scheduler can decide (selectors in CEL, constraints, alternatives) is refused by name: a
  * device that the user did not mean is worse than none.
  */
-#include "statd/claims/claim_allocate.h"
+#include "statd/plan/claim_allocate.h"
 
 #include <string.h>
 
 #include "common/record/check.h"
-#include "statd/claims/claim_capacity.h"
+#include "statd/plan/claim_capacity.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/claims/parameters.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_ports.h"
+#include "statd/plan/claim_ports.h"
 
 #include <string.h>
 

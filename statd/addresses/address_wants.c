@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/address_wants.h"
+#include "statd/addresses/address_wants.h"
 
 #include <string.h>
 

@@ -7,7 +7,7 @@
  */
 
 #include "common/kube/doc.h"
-#include "statd/claims/claim_fit.h"
+#include "statd/plan/claim_fit.h"
 
 /* What the device of one request would get. */
 struct examined_request {

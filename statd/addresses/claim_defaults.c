@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/claim_defaults.h"
+#include "statd/addresses/claim_defaults.h"
 
 /* What a running pod keeps on purpose, because a change would break its connections or needs the
  * link to be down. It also keeps the settings of a bond, and all of SCOPE_PORT, such as the VLAN.

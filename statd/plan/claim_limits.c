@@ -3,13 +3,13 @@
  * The checks see parameters in their canonical form, after the merge, so spellings and the forms of
  * other drivers need no thought here. Each rule stands beside its form in CEL, which statctl/policy.c applies to all spellings.
  */
-#include "statd/claims/claim_limits.h"
+#include "statd/plan/claim_limits.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "common/record/mp.h"
-#include "statd/claims/claim_annotation.h"
+#include "statd/plan/claim_annotation.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/claims/link_sysctls.h"
+#include "statd/addresses/link_sysctls.h"
 
 #include <string.h>
 

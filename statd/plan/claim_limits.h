@@ -8,7 +8,7 @@
  * the class, too. `parameters` and `final` limit only the claim.
  */
 
-#include "statd/claims/claim_fit.h"
+#include "statd/plan/claim_fit.h"
 
 /* How a value of one form is limited. */
 struct value_limit {
