@@ -18,7 +18,7 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
-#include "common/manager/link_rules.h"
+#include "common/manager/routing/link_rules.h"
 #include "common/netdev/nl_far_child.h"
 #include "common/netdev/nl_neighbor.h"
 #include "dmgr-macvlan/host_link.h"

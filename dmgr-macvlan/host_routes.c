@@ -11,7 +11,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "common/manager/link_rules.h"
+#include "common/manager/routing/link_rules.h"
 #include "common/netdev/nl_neighbor.h"
 #include "common/netdev/nl_route.h"
 

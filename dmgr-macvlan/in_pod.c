@@ -2,7 +2,7 @@
 /*
  * A child is created in the pod and deleted there, so nothing is moved and nothing restored.
  *
- *	create, down ─▶ mark ─▶ limit its rate ─▶ the claim's settings, up (common/manager/link_setup.h)
+ *	create, down ─▶ mark ─▶ limit its rate ─▶ the claim's settings, up (common/manager/link/link_setup.h)
  *
  * The kernel cannot set an alias when it creates a link. A child that a kill has left without a mark is found by its index.
  *
@@ -17,8 +17,8 @@
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
 #include "common/manager/link_made.h"
-#include "common/manager/link_restore.h"
-#include "common/manager/link_setup.h"
+#include "common/manager/origin/link_restore.h"
+#include "common/manager/link/link_setup.h"
 #include "common/netdev/nl_child.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/host_access.h"

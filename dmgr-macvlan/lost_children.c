@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "common/base/siphash.h"
-#include "common/manager/link_count.h"
+#include "common/manager/checks/link_count.h"
 #include "common/record/check.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"

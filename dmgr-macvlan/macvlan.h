@@ -3,7 +3,7 @@
 
 /* Devices that are children of an interface of the host. The ctx of all operations is a struct macvlan. */
 
-#include "common/manager/damper.h"
+#include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
 #include "common/netdev/link_reports.h"
 #include "common/netdev/pci_function.h"

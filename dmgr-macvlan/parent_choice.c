@@ -12,7 +12,7 @@
 
 #include <string.h>
 
-#include "common/manager/node_use.h"
+#include "common/manager/node/node_use.h"
 #include "common/netdev/nl_route.h"
 #include "common/record/check.h"
 #include "common/record/pattern.h"

@@ -9,8 +9,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/manager/device_list.h"
-#include "common/manager/node_use.h"
+#include "common/manager/inventory/device_list.h"
+#include "common/manager/node/node_use.h"
 #include "common/netdev/link_reports.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"

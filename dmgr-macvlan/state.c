@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/manager/attributes.h"
+#include "common/manager/inventory/attributes.h"
 #include "dmgr-macvlan/macvlan.h"
 
 int child_state_check(const void *state, const char *device, struct err *err)

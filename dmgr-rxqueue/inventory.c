@@ -5,7 +5,7 @@
  */
 #include "dmgr-rxqueue/inventory.h"
 
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 #include "common/netdev/link_reports.h"
 #include "dmgr-rxqueue/dedication.h"
 #include "dmgr-rxqueue/reservations.h"

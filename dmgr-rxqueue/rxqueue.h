@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "common/manager/damper.h"
+#include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
 #include "common/netdev/ethtool_set.h"
 #include "dmgr-rxqueue/channels.h"

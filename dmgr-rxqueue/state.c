@@ -4,7 +4,7 @@
 #include <net/if.h>
 #include <string.h>
 
-#include "common/manager/attributes.h"
+#include "common/manager/inventory/attributes.h"
 #include "common/record/json_member.h"
 
 static bool is_reserved(const struct rxqueue_state *s, int64_t queue)

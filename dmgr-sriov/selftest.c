@@ -21,7 +21,7 @@
 #include <unistd.h>
 
 #include "common/base/cli.h"
-#include "common/manager/node_use.h"
+#include "common/manager/node/node_use.h"
 #include "common/netdev/rdma.h"
 #include "common/netdev/sysfs.h"
 #include "dmgr-sriov/handover/handover.h"

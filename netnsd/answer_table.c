@@ -13,7 +13,7 @@
  * the server can send from the address without help, as by IP_PKTINFO, and has chosen another one on purpose. If a
  * flow calls another address after it has had an answer, it leaves the earlier `called`.
  *
- * The kernel then routes the answer again, by the rules for its new source (common/manager/answer_plan.c).
+ * The kernel then routes the answer again, by the rules for its new source (common/manager/routing/answer_plan.c).
  * The packets of sockets that are bound to an address are neither recorded nor changed. To recognize them,
  * the kernel needs CONFIG_NFT_SOCKET. Without that option the rules see all UDP packets. The answers of a bound
  * socket then put its flow into `sent`, so that their source is not corrected.

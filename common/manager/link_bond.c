@@ -19,7 +19,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/manager/link_setup.h"
+#include "common/manager/link/link_setup.h"
 #include "common/parameters/parameter.h"
 #include "common/netdev/nl_bond.h"
 #include "common/netdev/patience.h"

@@ -2,7 +2,7 @@
 #include "common/manager/link_view.h"
 
 #include "common/base/siphash.h"
-#include "common/manager/cluster_plan.h"
+#include "common/manager/routing/cluster_plan.h"
 #include "common/netdev/node_addresses.h"
 
 /* Takes the node's addresses from the manager's cache, and the parent's MTU from the kernel. */

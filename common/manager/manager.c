@@ -15,8 +15,8 @@
  * the way in, descriptors are checked for what they are here, and what a device's state means
  * is the manager's own to check.
  */
-#include "common/manager/link_count.h"
-#include "common/manager/link_setup.h"
+#include "common/manager/checks/link_count.h"
+#include "common/manager/link/link_setup.h"
 #include "common/manager/link_view.h"
 #include "common/manager/manager_internal.h"
 
@@ -25,7 +25,7 @@
 
 #include "common/base/hash.h"
 #include "common/base/log.h"
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 #include "common/netdev/netns.h"
 #include "common/wire/statd_client.h"
 

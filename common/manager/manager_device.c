@@ -4,7 +4,7 @@
 #include <sys/epoll.h>
 
 #include "common/base/log.h"
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 #include "common/manager/manager.h"
 
 int manager_state_open(

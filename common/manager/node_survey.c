@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/node_survey.h"
 
-#include "common/manager/segment.h"
+#include "common/manager/node/segment.h"
 
 /* Names the link of the node that has the address, if possible one in the device's network. The
  * device's own link loses its addresses when it leaves the host. */

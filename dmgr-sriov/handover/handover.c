@@ -8,7 +8,7 @@
  *	         port's VLAN and what else the claim asks of the port  ->  set what it asks of the link's
  *	         driver (common/manager/link_ethtool.h)  ->  bind it to vfio-pci
  *	attach:  set port and driver again, if they differ  ->  move the link into the pod
- *	         (common/manager/link_move.h)
+ *	         (common/manager/link/link_move.h)
  *	detach:  move the link to the host, restore its settings
  *	free:    restore the port  ->  bind the kernel's driver  ->  restore the link, remove the mark
  *
@@ -30,7 +30,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
-#include "common/manager/link_restore.h"
+#include "common/manager/origin/link_restore.h"
 #include "common/netdev/patience.h"
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/handover/function_rdma.h"

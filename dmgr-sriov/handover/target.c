@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/manager/node_use.h"
+#include "common/manager/node/node_use.h"
 #include "dmgr-sriov/inventory/nics.h"
 #include "dmgr-sriov/inventory/physical.h"
 #include "dmgr-sriov/inventory/scan.h"

@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#include "common/manager/link_count.h"
+#include "common/manager/checks/link_count.h"
 #include "dmgr-sriov/handover/target.h"
 #include "dmgr-sriov/port/port.h"
 

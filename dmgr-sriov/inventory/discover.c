@@ -13,7 +13,7 @@
 #include "dmgr-sriov/inventory/discover.h"
 
 #include "common/base/log.h"
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 #include "common/record/check.h"
 #include "common/netdev/sysfs.h"
 #include "dmgr-sriov/inventory/link_names.h"

@@ -3,7 +3,7 @@
 
 /* The links that an inventory needs, from one listing: those of the functions, and those on top of others. */
 
-#include "common/manager/node_use.h"
+#include "common/manager/node/node_use.h"
 
 struct link_table {
 	struct link_list links; /* sorted by name */

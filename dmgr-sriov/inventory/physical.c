@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/manager/node_use.h"
+#include "common/manager/node/node_use.h"
 #include "common/netdev/ethtool_link.h"
 #include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/port/port.h"

@@ -7,7 +7,7 @@
 #include "dmgr-sriov/state/state.h"
 
 /* Whether a claim can have this link. ERR_CONFLICT if the node uses it or that of a virtual function
- * (common/manager/node_use.h), or if the link of a virtual function is in another namespace without a claim. ERR_INVALID if
+ * (common/manager/node/node_use.h), or if the link of a virtual function is in another namespace without a claim. ERR_INVALID if
  * it cannot move. */
 int physical_check_unused(
 	struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err);

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/manager/attributes.h"
+#include "common/manager/inventory/attributes.h"
 #include "common/record/mp.h"
 
 /* --- attributes --------------------------------------------------------------------------- */

@@ -6,8 +6,8 @@
 #include <strings.h>
 
 #include "common/base/log.h"
-#include "common/manager/link_mark.h"
-#include "common/manager/link_restore.h"
+#include "common/manager/origin/link_mark.h"
+#include "common/manager/origin/link_restore.h"
 #include "dmgr-sriov/port/port_access.h"
 
 static const struct vf_vlan no_vlan = {.proto = ETH_P_8021Q};

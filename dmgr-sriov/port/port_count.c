@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#include "common/manager/link_count.h"
+#include "common/manager/checks/link_count.h"
 #include "dmgr-sriov/state/held.h"
 #include "dmgr-sriov/state/state.h"
 

@@ -16,7 +16,7 @@
 #include <strings.h>
 
 #include "common/base/log.h"
-#include "common/manager/link_restore.h"
+#include "common/manager/origin/link_restore.h"
 #include "common/netdev/patience.h"
 #include "dmgr-sriov/port/port_access.h"
 

@@ -3,7 +3,7 @@
 
 /* The root struct: all state of dmgr-sriov. It is the ctx of all operations. */
 
-#include "common/manager/damper.h"
+#include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
 #include "common/netdev/nl.h"
 #include "common/netdev/uplink.h"

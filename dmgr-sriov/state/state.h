@@ -6,7 +6,7 @@
  * more fields for a prepared device. The latter is in the claim's record and status.
  */
 
-#include "common/manager/link_origin.h"
+#include "common/manager/origin/link_origin.h"
 #include "common/netdev/nl.h"
 #include "common/wire/api.h"
 #include "dmgr-sriov/pci/pci.h"

@@ -25,8 +25,8 @@ EFFECTS = ["None", "NoSchedule", "NoExecute"]
 NO_CARRIER = f"{nc.DRIVER}/no-carrier"
 TOLERATIONS = [[{"operator": "Exists", **effect}] for effect in ({}, {"key": NO_CARRIER, "effect": "NoSchedule"}, {"effect": "NoExecute"})]
 
-BOOT_SECONDS = 300  # until then a manager that starts gives a port without a carrier some time: common/manager/damper.c
-SETTLE_SECONDS = 90  # a carrier that was lost several times counts as lost for up to a minute: common/manager/damper.c
+BOOT_SECONDS = 300  # until then a manager that starts gives a port without a carrier some time: common/manager/inventory/damper.c
+SETTLE_SECONDS = 90  # a carrier that was lost several times counts as lost for up to a minute: common/manager/inventory/damper.c
 
 
 class Port(NamedTuple):

@@ -3,7 +3,7 @@
 #include <check.h>
 
 #include "common/base/util.h"
-#include "common/manager/damper.h"
+#include "common/manager/inventory/damper.h"
 #include "tests/unit/unit.h"
 
 #define QUIET_MS 300  /* from an event to its look, as in common/manager/manager.c */

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An inventory before it is sent, and what is prepared of it. */
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/manager/prepared.h"
+#include "common/manager/inventory/prepared.h"
 #include "common/record/mp.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"

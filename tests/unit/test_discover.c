@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "common/manager/prepared.h"
+#include "common/manager/inventory/prepared.h"
 #include "dmgr-sriov/inventory/discover.h"
 #include "dmgr-sriov/inventory/events.h"
 #include "dmgr-sriov/inventory/scan.h"

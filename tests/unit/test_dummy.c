@@ -9,7 +9,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/manager/link_move.h"
+#include "common/manager/link/link_move.h"
 #include "tests/unit/unit.h"
 
 #define UID   "1f0c-uid"

@@ -6,7 +6,7 @@
  * Every request that changes something goes through a wrapper here that can refuse it: one
  * alone, as a kernel that fails once, or one and all after it, as a process that died there.
  */
-#include "common/manager/link_move.h"
+#include "common/manager/link/link_move.h"
 
 #include <check.h>
 #include <errno.h>

@@ -19,9 +19,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/manager/link_move.h"
-#include "common/manager/link_rules.h"
-#include "common/manager/link_setup.h"
+#include "common/manager/link/link_move.h"
+#include "common/manager/routing/link_rules.h"
+#include "common/manager/link/link_setup.h"
 #include "common/netdev/netns.h"
 #include "common/netdev/nl_rule.h"
 #include "tests/unit/unit.h"

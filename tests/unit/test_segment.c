@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/manager/segment.h"
+#include "common/manager/node/segment.h"
 #include "tests/unit/unit.h"
 
 #define BRIDGE          "link add br0 type bridge\nlink set p master br0\n"

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/manager/device_list.h"
+#include "common/manager/inventory/device_list.h"
 #include "statd/slices/faults.h"
 #include "statd/slices/publish.h"
 #include "statd/slices/slice_limits.h"

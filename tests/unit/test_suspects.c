@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* When a manager names a device that may have changed. */
-#include "common/manager/suspects.h"
+#include "common/manager/inventory/suspects.h"
 #include "tests/unit/unit.h"
 
 #define MANY     100

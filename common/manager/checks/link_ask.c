@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The kernel sends the ARP requests and neighbor solicitations and parses the answers, so no daemon
+ * needs a packet socket. A new entry in the neighbor table that is marked as used is resolved at
+ * once (neigh_add(), net/core/neighbour.c). The kernel would repeat its request after a second, so
+ * each round deletes the entry and makes a new one.
+ *
+ * On the host the sender is the node's own address. In a namespace without addresses it is 0.0.0.0,
+ * which makes the request a probe of RFC 5227. The address in question is never announced.
+ */
+#include "common/manager/checks/link_ask.h"
+
+#include <linux/if_addr.h>
+#include <linux/rtnetlink.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/random.h>
+
+#include "common/netdev/nl_bridge.h"
+#include "common/netdev/nl_neighbor.h"
+#include "common/record/check.h"
+
+#define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */
+
+/* The entry has the MAC address from the start, so only its state shows an answer. */
+static int ask_host(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
+	const char *address, const struct neighbor_entry *entry, struct device_ask_result *to,
+	struct err *err)
+{
+	struct link_neighbor host = {.address = ip_prefix_from(address)};
+
+	if (entry->is_static || (entry->is_reachable && !ask->is_first.v)) {
+		strmap_set(&to->answers, address, entry->mac);
+		return 0;
+	}
+	if (entry->exists && nl_neighbor_remove(nl, link->ifindex, &host, err) < 0)
+		return -1;
+	(void)snprintf(host.mac, sizeof(host.mac), "%s", strmap_get(&ask->hosts, address));
+	return ask->is_last.v ? 0 : nl_neighbor_probe(nl, link->ifindex, &host, err);
+}
+
+/* An entry from before the first round may be of a pod that has ended. A cloud's network answers
+ * with the interface's own MAC address for the addresses that it has assigned to that interface. */
+static int ask_by(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
+	const char *address, struct device_ask_result *to, struct err *err)
+{
+	const struct ip_prefix ip = ip_prefix_from(address);
+	struct neighbor_entry entry;
+
+	if (nl_neighbor_get(nl, link->ifindex, &ip, &entry, err) < 0)
+		return -1;
+	if (!(link->flags & LINK_CARRIER) || !(link->flags & IFF_RUNNING)) {
+		str_replace(&to->no_carrier, link->name);
+		str_sanitize(to->no_carrier);
+		return 0;
+	}
+	if (strmap_get(&ask->hosts, address))
+		return ask_host(nl, link, ask, address, &entry, to, err);
+	if (*entry.mac && (entry.is_static || !ask->is_first.v) &&
+		strcasecmp(entry.mac, link->mac) != 0) {
+		strmap_set(&to->answers, address, entry.mac);
+		return 0;
+	}
+	if (entry.is_static)
+		return 0;
+	if (entry.exists && nl_neighbor_remove(nl, link->ifindex,
+				    &(struct link_neighbor){.address = ip}, err) < 0)
+		return -1;
+	return ask->is_last.v ? 0 : nl_neighbor_resolve(nl, link->ifindex, &ip, err);
+}
+
+static bool has_neighbors(const struct link_info *link)
+{
+	return link->up && !(link->flags & (IFF_NOARP | IFF_LOOPBACK | IFF_POINTOPOINT));
+}
+
+/* --- on the host -------------------------------------------------------------------------- */
+
+/* Of the links in the address's subnet, the one with the longest prefix. Returns 1 if there is none. */
+static int find_near_link(struct nl *host, const struct node_net *net, const char *address,
+	struct link_info *ret, struct err *err)
+{
+	const struct own_address *best = NULL;
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	LIST_FOR_EACH (const struct own_address, a, &net->own) {
+		cleanup_link_info struct link_info link = {0};
+
+		if (ip_compare(a->subnet.first, ip) > 0 || ip_compare(ip, a->subnet.last) > 0 ||
+			(best && best->length >= a->length))
+			continue;
+		if (nl_link_get_by_index(host, a->ifindex, &link, err) < 0 &&
+			err->kind != ERR_NOT_FOUND)
+			return -1;
+		if (has_neighbors(&link))
+			best = a;
+	}
+	return best ? nl_link_get_by_index(host, best->ifindex, ret, err) : 1;
+}
+
+/* A bridge without ports has no carrier, and no host to ask. */
+static bool is_empty_bridge(struct nl *host, const struct link_info *link)
+{
+	struct err unknown;
+
+	return str_equal(link->kind, "bridge") && !(link->flags & LINK_CARRIER) &&
+	       nl_bridge_has_ports(host, link, &unknown) == 0;
+}
+
+int link_ask_on_host(struct nl *host, const struct node_net *net, const char *uplink,
+	const struct device_ask *ask, struct device_ask_result *ret, struct err *err)
+{
+	for (size_t i = 0; i < ask->addresses.n; i++) {
+		const char *address = ask->addresses.v[i];
+		cleanup_link_info struct link_info link = {0};
+		int rc = find_near_link(host, net, address, &link, err);
+
+		if (rc > 0 && uplink)
+			rc = nl_link_get(host, uplink, &link, err);
+		if (rc == 0 && has_neighbors(&link) && !is_empty_bridge(host, &link))
+			rc = ask_by(host, &link, ask, address, ret, err);
+		if (rc < 0)
+			return err_wrap(err, "asking for %s", address);
+	}
+	return 0;
+}
+
+/* --- alone -------------------------------------------------------------------------------- */
+
+/* A solicitation needs a link-local address, and that of the kernel is tentative for a second. This
+ * one ends when the link leaves the namespace. */
+static int add_link_local(struct nl *nl, int ifindex, struct err *err)
+{
+	struct link_address a = {.local = ip_prefix_from("fe80::/64"),
+		.flags = IFA_F_NODAD,
+		.scope = RT_SCOPE_LINK};
+	cleanup_address_list struct address_list present = {0};
+
+	if (nl_address_list_all(nl, ifindex, &present, err) < 0)
+		return -1;
+	for (size_t i = 0; i < present.n; i++)
+		if (present.v[i].flags & IFA_F_NODAD)
+			return 0;
+	(void)!getrandom(a.local.bytes + 8, 8, 0); /* up to 256 bytes are never short */
+	return nl_address_add(nl, ifindex, &a, err);
+}
+
+int link_ask_alone(struct nl *nl, const struct device_ask *ask, struct device_ask_result *ret,
+	struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+
+	if (!ask->if_name)
+		return err_set(err, ERR_INVALID, "ifName: is missing");
+	/* without a table of local routes every address is a broadcast: __inet_dev_addr_type() */
+	if (nl_link_get(nl, ask->if_name, &link, err) < 0 ||
+		(ask->is_first.v && nl_link_set_up(nl, LOOPBACK_INDEX, true, err) < 0))
+		return -1;
+	for (size_t i = 0; i < ask->addresses.n && has_neighbors(&link); i++) {
+		const char *address = ask->addresses.v[i];
+
+		if ((ask->is_first.v && is_ipv6(address) &&
+			    add_link_local(nl, link.ifindex, err) < 0) ||
+			ask_by(nl, &link, ask, address, ret, err) < 0)
+			return err_wrap(err, "asking for %s", address);
+	}
+	return 0;
+}

@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/manager/checks/link_inspect.h"
+
+#include <limits.h>
+#include <linux/rtnetlink.h>
+#include <strings.h>
+
+#include "common/manager/checks/link_ask.h"
+#include "common/manager/checks/link_probe.h"
+#include "common/manager/link/link_setup.h"
+#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/nl_route.h"
+#include "common/record/check.h"
+
+#define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */
+
+static struct rec_bool known(bool value)
+{
+	return (struct rec_bool){value, true};
+}
+
+static char *text_of(const struct ip_prefix *ip)
+{
+	return ip->bits ? xstrdup(ip_address_text(ip).s) : NULL;
+}
+
+/* --- the router --------------------------------------------------------------------------- */
+
+/* NULL: the node has no address in a subnet with this one. */
+static const struct own_address *node_address_near(const struct node_net *node, struct ip ip)
+{
+	LIST_FOR_EACH (const struct own_address, own, &node->own)
+		if (own_address_has_subnet(own) && ip_compare(own->subnet.first, ip) <= 0 &&
+			ip_compare(ip, own->subnet.last) <= 0)
+			return own;
+	return NULL;
+}
+
+/* The router of the address's source, or else the gateway of a route, or else the node's router in that subnet. */
+static struct ip_prefix router_of_address(
+	const struct link_inspection *k, const struct ip_prefix *address)
+{
+	const struct device_config *config = k->request->allocation->config;
+	const struct own_address *near = node_address_near(k->node, ip_of(address));
+	struct ip_prefix router =
+		ip_prefix_from(config_router(config, ip_prefix_is_v6(address)));
+
+	if (config_refuses_routes(config))
+		return (struct ip_prefix){0};
+	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
+		const struct ip_prefix gateway = ip_prefix_from(route->gateway);
+
+		if (!router.bits && ip_prefix_has(address, &gateway))
+			router = gateway;
+	}
+	if (router.bits || !near)
+		return router;
+	router = node_net_router(k->node, near);
+	return ip_prefix_has(address, &router) || ip_prefix_is_link_local(&router)
+		       ? router
+		       : (struct ip_prefix){0};
+}
+
+/* Of the first address that the link has now, and that has a router. The pod or the node may be the router itself. */
+static struct ip_prefix find_link_router(
+	const struct link_inspection *k, const struct strlist *present)
+{
+	const struct interface_options *options =
+		config_interface(k->request->allocation->config);
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address);
+		const struct ip_prefix router = router_of_address(k, &address);
+
+		if (router.bits && strlist_has(present, ip_prefix_text(&address).s) &&
+			!ip_address_equal(&router, &address) &&
+			!ip_set_has(&k->node->addresses, ip_of(&router)))
+			return router;
+	}
+	return (struct ip_prefix){0};
+}
+
+/* A known host is asked by unicast, so that its entry stays in use meanwhile. */
+static int ask_neighbor(struct nl *nl, int ifindex, const struct ip_prefix *address,
+	const char *known_mac, struct err *err)
+{
+	struct link_neighbor neighbor = {.address = *address};
+
+	(void)snprintf(neighbor.mac, sizeof(neighbor.mac), "%s", known_mac);
+	if (*known_mac)
+		return nl_neighbor_probe(nl, ifindex, &neighbor, err);
+	if (nl_neighbor_remove(nl, ifindex, &neighbor, err) < 0)
+		return -1;
+	return nl_neighbor_resolve(nl, ifindex, address, err);
+}
+
+static int ask_router_from_node(const struct link_inspection *k, const struct ip_prefix *router,
+	struct link_findings *to, struct err *err)
+{
+	const struct own_address *near = node_address_near(k->node, ip_of(router));
+	struct neighbor_entry entry;
+
+	if (!near || ip_prefix_is_link_local(router))
+		return 0;
+	if (nl_neighbor_get(k->host, near->ifindex, router, &entry, err) < 0)
+		return -1;
+	if (entry.is_static)
+		return 0;
+	if (k->request->round.v > ROUND_OF_NODE) {
+		to->router_answers_node = known(entry.is_reachable);
+		return 0;
+	}
+	return ask_neighbor(k->host, near->ifindex, router, entry.mac, err);
+}
+
+/* After the first round the pod asks by broadcast: the router may have another MAC address by now. */
+static int ask_router(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct ip_prefix router = find_link_router(k, &to->addresses);
+	struct neighbor_entry entry;
+
+	if (!router.bits)
+		return 0;
+	to->router = text_of(&router);
+	if (nl_neighbor_get(k->pod, link->ifindex, &router, &entry, err) < 0)
+		return -1;
+	if (entry.is_static)
+		return 0;
+	if (k->request->round.v == 0)
+		return ask_neighbor(k->pod, link->ifindex, &router, entry.mac, err);
+	to->router_answers = known(entry.is_reachable);
+	if (entry.is_reachable) {
+		to->router_mac = xstrdup(entry.mac);
+		return 0;
+	}
+	if (ask_neighbor(k->pod, link->ifindex, &router, "", err) < 0)
+		return -1;
+	return ask_router_from_node(k, &router, to, err);
+}
+
+/* --- other hosts with the same address ---------------------------------------------------- */
+
+/* A link cannot ask for an address that it has, so the node asks, in its own subnets. The link's own answer does not count. */
+static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct interface_options *options =
+		config_interface(k->request->allocation->config);
+	struct device_ask ask = {.is_first = known(k->request->round.v == 0),
+		.is_last = known(k->request->round.v > 0)};
+	struct device_ask_result result = {0};
+	int rc;
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (!config_withholds(k->request->allocation->config, option->address))
+			strlist_add(&ask.addresses, option->address);
+	rc = link_ask_on_host(k->host, k->node, NULL, &ask, &result, err);
+	for (size_t i = 0; i < result.answers.n; i++)
+		if (strcasecmp(result.answers.v[i].value, link->mac) != 0)
+			strmap_set(&to->rivals, result.answers.v[i].key,
+				result.answers.v[i].value);
+	rec_fini(api_method_info(API_DEVICE_ASK)->result, &result);
+	strlist_fini(&ask.addresses);
+	return rc;
+}
+
+/* --- the route ---------------------------------------------------------------------------- */
+
+/*
+ * Whether an address is probably that of another pod of this node. own: the pod's address in the cluster.
+ * Flannel has the node's pods on one bridge, and Calico gives each a veth with a route. Cilium sends to
+ * the pods of all nodes by a gateway that is the node itself, and gives each node a /24 or /120.
+ */
+static bool is_local_pod(const struct link_inspection *k, const struct ip_prefix *address,
+	const struct ip_prefix *own)
+{
+	cleanup_link_info struct link_info way = {0};
+	struct ip_prefix near = *own;
+	struct link_route route, to_own;
+	struct err ignored;
+
+	if (!own->bits || !nl_route_look_up(k->host, address, &route) ||
+		route.type != RTN_UNICAST)
+		return false;
+	near.length = near.bits - CHAR_BIT;
+	if (route.gateway.bits)
+		return ip_set_has(&k->node->addresses, ip_of(&route.gateway)) &&
+		       ip_prefix_has(&near, address);
+	if (nl_route_look_up(k->host, own, &to_own) && to_own.ifindex == route.ifindex)
+		return true;
+	return !ip_set_has(&k->node->subnets, ip_of(address)) &&
+	       nl_link_get_by_index(k->host, route.ifindex, &way, &ignored) == 0 &&
+	       str_equal(way.kind, "veth");
+}
+
+static int look_up_destination(const struct link_inspection *k, const struct link_info *link,
+	struct link_findings *to, struct err *err)
+{
+	const struct ip_prefix destination = ip_prefix_from(k->request->destination);
+	cleanup_link_info struct link_info way = {0};
+	struct neighbor_entry entry;
+	struct link_route route;
+
+	to->is_node = known(ip_set_has(&k->node->addresses, ip_of(&destination)));
+	if (!nl_route_look_up(k->pod, &destination, &route))
+		return 0;
+	if (nl_link_get_by_index(k->pod, route.ifindex, &way, err) < 0)
+		return -1;
+	to->route_link = xstrdup(way.name);
+	str_sanitize(to->route_link);
+	to->route_gateway = text_of(&route.gateway);
+	to->route_is_own = known(route.ifindex == link->ifindex);
+	to->is_local_pod = known(route.type == RTN_UNICAST && !to->route_is_own.v &&
+				 is_local_pod(k, &destination, &route.source));
+	if (nl_neighbor_get(k->pod, route.ifindex,
+		    route.gateway.bits ? &route.gateway : &destination, &entry, err) < 0)
+		return -1;
+	to->next_hop_is_silent = known(entry.exists && !entry.is_static && !*entry.mac);
+	return 0;
+}
+
+/* --- the link ----------------------------------------------------------------------------- */
+
+/* By index, since the pod may have renamed it. A member's index is not its bond's, so a bond is read by name. */
+static int read_inspected_link(
+	const struct link_inspection *k, struct link_info *ret, struct err *err)
+{
+	const struct device_alloc *a = k->request->allocation;
+
+	if (a->link && !config_is_member(a->config))
+		return nl_link_get_by_index(k->pod, (int)a->link->ifindex.v, ret, err);
+	return nl_link_get(k->pod, k->request->if_name, ret, err);
+}
+
+/* The pod's bridge receives the answers in place of such a link, and a guest may have its address by now. */
+static bool is_bridged(struct nl *pod, const struct link_info *link)
+{
+	cleanup_link_info struct link_info master = {0};
+	struct err gone;
+
+	return link->master &&
+	       nl_link_get_by_index(pod, (int)link->master, &master, &gone) == 0 &&
+	       str_equal(master.kind, "bridge");
+}
+
+/* Compares the pod's addresses with the subnets that the node has on this interface. Returns NULL if
+ * an address is in one of them. Otherwise returns the first subnet of an IP family that the pod has. */
+static char *find_other_subnet(
+	const struct node_net *node, int ifindex, const struct strlist *addresses)
+{
+	struct ip_prefix other = {0};
+
+	LIST_FOR_EACH (const struct own_address, own, &node->own) {
+		const struct ip_prefix subnet = ip_span_first_subnet(own->subnet);
+
+		if (own->ifindex != ifindex || !own_address_has_subnet(own) ||
+			ip_prefix_is_link_local(&subnet))
+			continue;
+		for (size_t i = 0; i < addresses->n; i++) {
+			const struct ip_prefix address = ip_prefix_from(addresses->v[i]);
+
+			if (ip_prefix_has(&subnet, &address))
+				return NULL;
+			if (!other.bits && address.bits == subnet.bits)
+				other = subnet;
+		}
+	}
+	return other.bits ? xstrdup(ip_prefix_text(&other).s) : NULL;
+}
+
+/* Reads the node's end of a pod's veth. *ret stays zeroed for other links. */
+static void read_port(struct nl *host, const struct link_info *link, struct link_info *ret)
+{
+	struct err gone;
+
+	if (str_equal(link->kind, "veth") && link->far_lower)
+		(void)nl_link_get_by_index(host, (int)link->far_lower, ret, &gone);
+}
+
+/* Returns the index of the node's interface that is on the same LAN as the link; 0: there is none. */
+static int lan_of(const struct link_info *link, const struct link_info *port)
+{
+	const bool is_child =
+		str_equal(link->kind, "macvlan") || str_equal(link->kind, "ipvlan");
+
+	return (int)(is_child ? link->far_lower : port->master);
+}
+
+/* The ports of all pods have the same MAC address, so a port with another address is not a pod's. */
+static bool is_uplink_beside(const void *ctx, const struct link_info *link)
+{
+	const struct link_info *port = ctx;
+
+	return link->master == port->master && link->flags & LINK_CARRIER &&
+	       strcmp(link->mac, port->mac) != 0;
+}
+
+static bool lacks_uplink(struct nl *host, const struct link_info *port)
+{
+	cleanup_link_info struct link_info uplink = {0};
+	struct err err;
+
+	return port->master && nl_link_find(host, is_uplink_beside, port, &uplink, &err) < 0 &&
+	       err.kind == ERR_NOT_FOUND;
+}
+
+int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
+{
+	const struct device_inspect *r = k->request;
+	cleanup_address_list struct address_list addresses = {0};
+	cleanup_link_info struct link_info link = {0}, port = {0};
+
+	if (read_inspected_link(k, &link, err) < 0)
+		return err->kind == ERR_NOT_FOUND ? 0 : -1;
+	ret->is_up = known(link.up);
+	read_port(k->host, &link, &port);
+	ret->has_carrier = known(link.flags & LINK_CARRIER && port.port_block != PORT_DISABLED);
+	if (nl_address_list_all(k->pod, link.ifindex, &addresses, err) < 0 ||
+		(r->destination && look_up_destination(k, &link, ret, err) < 0))
+		return -1;
+	link_address_texts(&addresses, &ret->addresses);
+	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
+	ret->other_subnet = find_other_subnet(k->node, lan_of(&link, &port), &ret->addresses);
+	if (is_bridged(k->pod, &link))
+		ret->is_bridged = known(true);
+	if (port.port_block == PORT_BLOCKED_BY_STP)
+		ret->is_stp_blocked = known(true);
+	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
+		link.flags & IFF_NOARP || !r->allocation->config)
+		return 0;
+	if (r->announces.v)
+		return link_setup_is_complete(&link) && *link.broadcast
+			       ? link_announce(k->pod, &link, err)
+			       : 0;
+	if (ask_router(k, &link, ret, err) < 0)
+		return -1;
+	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))
+		ret->lacks_uplink = known(true);
+	return r->asks_rivals.v ? ask_for_rivals(k, &link, ret, err) : 0;
+}

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/manager/checks/router_watch.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+#include <utlist.h>
+
+#include "common/manager/routing/link_rules.h"
+#include "common/netdev/nl_route.h"
+
+struct router_watch {
+	struct router_watch *next;
+	struct router_watches *owner;
+	uv_poll_t poll;
+	int fd;
+	bool needs_update;
+	char *device, *share_id;
+};
+
+static struct router_watch *find_router_watch(
+	const struct router_watches *watches, const struct device_alloc *a)
+{
+	struct router_watch *w = watches->all;
+
+	while (w &&
+		!(str_equal(w->device, a->device->name) && str_equal(w->share_id, a->share_id)))
+		w = w->next;
+	return w;
+}
+
+bool router_watch_runs(const struct router_watches *watches, const struct device_alloc *a)
+{
+	return find_router_watch(watches, a) != NULL;
+}
+
+bool router_watch_is_missing(const struct router_watches *watches, const struct device_alloc *a)
+{
+	const struct router_watch *each;
+	int n;
+
+	if (!config_takes_advertisements(a->config) || find_router_watch(watches, a))
+		return false;
+	LL_COUNT(watches->all, each, n);
+	return n < MAX_ROUTER_WATCHES;
+}
+
+static void router_watch_free(uv_handle_t *poll)
+{
+	struct router_watch *w = poll->data;
+
+	free(w->device);
+	free(w->share_id);
+	free(w);
+}
+
+static void router_watch_close(struct router_watch *w)
+{
+	LL_DELETE(w->owner->all, w);
+	uv_close((uv_handle_t *)&w->poll, router_watch_free);
+	close_fd(&w->fd);
+}
+
+void router_watch_stop(struct router_watches *watches, const struct device_alloc *a)
+{
+	struct router_watch *w;
+
+	while ((w = a ? find_router_watch(watches, a) : watches->all))
+		router_watch_close(w);
+}
+
+static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSED)
+{
+	struct router_watch *w = poll->data;
+
+	router_watch_close(w);
+	w->owner->changed(w->owner->ctx, w->device);
+}
+
+/* A new address shows by its local route. The reports of addresses would come with each advertisement. The
+ * answers to a dump pass, too. */
+static int subscribe_to_routes(int fd, struct err *err)
+{
+	struct sock_filter program[] = {
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 6, 0),
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 4, 0),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
+			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_protocol)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 2, 0),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
+			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_LOCAL, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
+		BPF_STMT(BPF_RET | BPF_K, 0),
+	};
+	const struct sock_fprog filter = {ARRAY_SIZE(program), program};
+	const int group = RTNLGRP_IPV6_ROUTE;
+
+	if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) < 0 ||
+		setsockopt(fd, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &group, sizeof(group)) < 0)
+		return err_errno(err, errno, "asking for reports of routes");
+	return 0;
+}
+
+/* Also true if the routes cannot be read. */
+static bool has_router_or_its_table(int fd, const struct device_alloc *a)
+{
+	cleanup_route_list struct route_list routes = {0};
+	cleanup_nl struct nl pod = {0};
+	struct err err;
+
+	if (config_interface(a->config)->addressing.v == ADDRESSING_SLAAC ||
+		nl_init(&pod, fd, &err) < 0 || nl_route_list_unicast(&pod, &routes, &err) < 0)
+		return true;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (ip_prefix_is_v6(&route->destination) &&
+			(route->proto == RTPROT_RA || route->table >= ANSWER_TABLES))
+			return true;
+	return false;
+}
+
+bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a)
+{
+	struct router_watch *w = find_router_watch(watches, a);
+
+	if (!w || !w->needs_update)
+		return false;
+	w->needs_update = false;
+	return true;
+}
+
+int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
+	const struct device_alloc *a, int fd, struct err *err)
+{
+	cleanup_free struct router_watch *w = NEW(struct router_watch, .owner = watches);
+	cleanup_close int own = fd;
+	int rc;
+
+	if (subscribe_to_routes(own, err) < 0)
+		return -1;
+	w->needs_update = has_router_or_its_table(own, a);
+	if ((rc = uv_poll_init(loop, &w->poll, own)) < 0)
+		return err_errno(err, -rc, "watching its routers");
+	w->poll.data = w;
+	w->fd = take_fd(&own);
+	w->device = xstrdup(a->device->name);
+	w->share_id = xstrdup_opt(a->share_id);
+	(void)uv_poll_start(&w->poll, UV_READABLE, on_route_report);
+	w->next = watches->all;
+	watches->all = take_ptr(w);
+	return 0;
+}

@@ -1,0 +1,593 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ *	link down:  MAC, MTU and other numbers, flags ─▶ VRF ─▶ (sysctls, by netnsd) ─▶ addrgenmode ─▶ addresses ─▶ up
+ *	link up:    routes ─▶ rules ─▶ neighbors ─▶ what keeps the cluster on the pod's own interface
+ *
+ * The order is the kernel's: a port of a VRF loses its routes and its addresses of IPv6 when it becomes one; a MAC address
+ * decides on those that are made from it; a link that is down has neither routes nor neighbors.
+ *
+ * After a kill a link that is down is set up from the beginning, and each setting that exists is taken for set. Before a
+ * link with routes, rules or neighbors is up its mark says that it is unfinished. So one that is up and has no such mark
+ * is whole, and is the pod's to change. It gets the same steps, but only for the settings that have changed since.
+ */
+#include "common/manager/link/link_setup.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <linux/if_addr.h>
+#include <string.h>
+#include <strings.h>
+
+#include "common/base/log.h"
+#include "common/manager/routing/link_routes.h"
+#include "common/manager/routing/link_rules.h"
+#include "common/manager/routing/link_vrf.h"
+#include "common/netdev/patience.h"
+#include "common/netdev/tcx.h"
+#include "common/record/check.h"
+
+#define MAC_WAIT_MS 1000 /* the cause must reach the runtime, which waits for 2 s */
+
+static bool inherits(const struct device_config *config)
+{
+	return config_interface(config)->addressing.v == ADDRESSING_INHERIT;
+}
+
+/* --- on the host -------------------------------------------------------------------------- */
+
+#define MAX_NAMED_PROGRAMS 32
+
+static char *note_programs(const struct strlist *ids)
+{
+	struct buf note = BUF_INIT;
+
+	if (ids->n == 0)
+		return NULL;
+	buf_puts(&note, "BPF programs of the host were detached:");
+	for (size_t i = 0; i < MIN(ids->n, MAX_NAMED_PROGRAMS); i++)
+		buf_printf(&note, "%s %s", i ? "," : "", ids->v[i]);
+	if (ids->n > MAX_NAMED_PROGRAMS)
+		buf_printf(&note, " and %zu more", ids->n - MAX_NAMED_PROGRAMS);
+	return buf_take(&note);
+}
+
+static int refuse_program(struct err *err)
+{
+	if (err->sys == EBUSY)
+		(void)err_wrap(err, "a BPF link, which is pinned or belongs to a process, holds a program");
+	err->sys = 0; /* it is no reset of the adapter, which would be waited for */
+	return err_wrap(err, "interface.disableEbpfPrograms");
+}
+
+int link_setup_detach_programs(struct nl *host, const struct link_info *link, const struct device_config *config,
+	char **ret_note, struct err *err)
+{
+	const bool is_of_a_bus = !*link->kind; /* one that was made for its claim has none of tc's */
+	cleanup_strlist struct strlist ids = {0};
+	int rc = 0;
+
+	*ret_note = NULL;
+	if (!config_interface(config)->disable_ebpf.v)
+		return 0;
+	for (int i = 0; rc == 0 && i < LINK_XDP_MAX; i++) {
+		if (!link->xdp[i])
+			continue;
+		strlist_printf(&ids, "%u", link->xdp[i]);
+		rc = nl_link_detach_xdp(host, link->ifindex, (enum link_xdp)i, err);
+	}
+	if (rc == 0 && is_of_a_bus) {
+		tcx_list(link->ifindex, &ids);
+		rc = tcx_detach_all(link->ifindex, err);
+	}
+	if (rc == 0)
+		*ret_note = note_programs(&ids);
+	return rc < 0 ? refuse_program(err) : 0;
+}
+
+/* --- the interface ------------------------------------------------------------------------ */
+
+#define NUMBER(name, member, which, usual) {"interface." name, offsetof(struct interface_options, member), which, usual}
+
+/* In the order in which they must be set: enum link_number. */
+static const struct {
+	const char *path;
+	size_t offset; /* of a struct rec_int in struct interface_options */
+	enum link_number which;
+	uint32_t usual; /* of a new Ethernet link */
+} numbers[] = {
+	NUMBER("mtu", mtu, LINK_MTU, 1500),
+	NUMBER("txQueueLen", tx_queue_len, LINK_TX_QUEUE_LEN, 1000),
+	NUMBER("gsoMaxSize", gso_max_size, LINK_GSO_MAX_SIZE, 65536),
+	NUMBER("groMaxSize", gro_max_size, LINK_GRO_MAX_SIZE, 65536),
+	NUMBER("gsoIPv4MaxSize", gso_ipv4_max_size, LINK_GSO_IPV4_MAX_SIZE, 65536),
+	NUMBER("groIPv4MaxSize", gro_ipv4_max_size, LINK_GRO_IPV4_MAX_SIZE, 65536),
+};
+
+static bool has_changed(const struct link_setup *s, const char *path)
+{
+	return s->a->change && strlist_has(&s->a->change->paths, path);
+}
+
+static const struct rec_int *number_of(const struct interface_options *options, size_t i)
+{
+	return (const void *)((const char *)options + numbers[i].offset);
+}
+
+static bool has_numbers(const struct interface_options *options)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (number_of(options, i)->set)
+			return true;
+	return false;
+}
+
+static uint32_t limited(const struct link_setup *s, enum link_number which, int64_t number)
+{
+	return which == LINK_MTU && s->max_mtu ? MIN((uint32_t)number, s->max_mtu) : (uint32_t)number;
+}
+
+/* Without its parameter a link has the number that it had on the host. For a child that is its parent's MTU. */
+static int set_number(const struct link_setup *s, const struct link_info *link, size_t i, struct err *err)
+{
+	const struct rec_int *value = number_of(config_interface(s->config), i), *own = &s->origin->numbers[numbers[i].which];
+	const int64_t number = value->set ? value->v : own->set ? own->v : numbers[i].usual;
+
+	/* an older kernel ignores it without an error */
+	if (!(link->known >> numbers[i].which & 1))
+		return value->set ? err_set(err, ERR_UNAVAILABLE, "%s: this kernel does not have it", numbers[i].path) : 0;
+	if (nl_link_set_number(s->pod, link->ifindex, numbers[i].which, limited(s, numbers[i].which, number), err) == 0)
+		return 0;
+	if (link->far_lower && own->set && number > own->v)
+		(void)err_set(err, err->kind, "%" PRId64 " is more than the %" PRId64 " of its parent", number, own->v);
+	return err_wrap(err, "%s", numbers[i].path);
+}
+
+/* Also one that it has already: it may change with another one. */
+static int set_numbers(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if ((number_of(config_interface(s->config), i)->set || has_changed(s, numbers[i].path)) &&
+			set_number(s, link, i, err) < 0)
+			return -1;
+	return 0;
+}
+
+static unsigned with_flag(unsigned flags, unsigned flag, const struct rec_bool *wanted, bool is_new, bool is_changed)
+{
+	if (!is_changed && !(is_new && wanted->set))
+		return flags;
+	return wanted->v ? flags | flag : flags & ~flag;
+}
+
+static int set_flags(const struct link_setup *s, const struct link_info *link, bool is_new, struct err *err)
+{
+	const struct interface_options *options = config_interface(s->config);
+	const unsigned promiscuous =
+		with_flag(link->flags, IFF_PROMISC, &options->promiscuous, is_new, has_changed(s, "interface.promiscuous"));
+	const unsigned flags =
+		with_flag(promiscuous, IFF_ALLMULTI, &options->all_multicast, is_new, has_changed(s, "interface.allMulticast"));
+
+	if (flags == link->flags || nl_link_set_flags(s->pod, link->ifindex, flags, err) == 0)
+		return 0;
+	return err_wrap(err, options->promiscuous.set ? "interface.promiscuous" : "interface.allMulticast");
+}
+
+/* A DHCP server names one MTU for all hosts, and not every adapter can have it. */
+static void try_learnt_mtu(const struct link_setup *s, const struct link_info *link)
+{
+	const struct learnt *learnt = s->config->learnt;
+	struct err err;
+
+	if (learnt && learnt->mtu.set && !config_interface(s->config)->mtu.set &&
+		nl_link_set_number(s->pod, link->ifindex, LINK_MTU, limited(s, LINK_MTU, learnt->mtu.v), &err) < 0)
+		LOG(WARN, FIELDS(F("link", s->a->if_name), F("err", err.message)),
+			"the link keeps its MTU instead of that of the DHCP server");
+}
+
+static int set_interface(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	const struct interface_options *options = config_interface(s->config);
+
+	if (options->mac && strcasecmp(options->mac, link->mac) != 0 &&
+		nl_link_set_mac(s->pod, link->ifindex, options->mac, err) < 0)
+		return err_wrap(err, "interface.hardwareAddr");
+	if (set_numbers(s, link, err) < 0 || set_flags(s, link, true, err) < 0)
+		return -1;
+	try_learnt_mtu(s, link);
+	if (options->vrf && link_vrf_join(s->pod, link, options->vrf, err) < 0)
+		return err_wrap(err, "interface.vrf");
+	return 0;
+}
+
+/* After the sysctls: one of them is the secret that "stable-privacy" needs. */
+static int set_addr_gen_mode(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	const struct interface_options *options = config_interface(s->config);
+	const int mode = (int)options->addr_gen_mode.v;
+
+	/* the mode that it had is gone with its move */
+	if (!options->addr_gen_mode.set || nl_link_set_addr_gen_mode(s->pod, link->ifindex, mode, err) == 0)
+		return 0;
+	return err_wrap(err, "interface.addrGenMode");
+}
+
+/* --- addresses ---------------------------------------------------------------------------- */
+
+/* A route's source must be in use, which an address of IPv6 is not before other hosts have been asked for it. */
+static bool is_source(const struct link_setup *s, const struct link_address *a)
+{
+	struct ip_prefix source;
+
+	for (size_t i = 0; i < s->config->routes.n; i++)
+		if (ip_prefix_parse(s->config->routes.v[i].source, &source) && ip_address_equal(&a->local, &source))
+			return true;
+	return inherits(s->config) && link_origin_has_source(s->origin, &a->local);
+}
+
+static int add_address(const struct link_setup *s, int ifindex, struct link_address *a, struct err *err)
+{
+	if (is_source(s, a))
+		a->flags |= IFA_F_NODAD;
+	if (config_interface(s->config)->source_routing_only.v)
+		a->flags |= IFA_F_NOPREFIXROUTE;
+	return nl_address_add(s->pod, ifindex, a, err) < 0 && err->kind != ERR_CONFLICT ? -1 : 0;
+}
+
+static void address_of(const struct address_option *option, struct link_address *ret)
+{
+	*ret = (struct link_address){
+		.local = ip_prefix_from(option->address),
+		.peer = ip_prefix_from(option->peer),
+		.broadcast = ip_prefix_from(option->broadcast),
+		.flags = (option->no_dad.v ? IFA_F_NODAD : 0) |
+			 (option->no_prefix_route.v ? (uint32_t)IFA_F_NOPREFIXROUTE : 0),
+		.metric = (uint32_t)option->metric.v,
+		.is_temporary = option->valid_lifetime.set || option->preferred_lifetime.set,
+		.valid_s = option->valid_lifetime.set ? (uint32_t)option->valid_lifetime.v : UINT32_MAX,
+	};
+	ret->preferred_s = option->preferred_lifetime.set ? (uint32_t)option->preferred_lifetime.v : ret->valid_s;
+	if (option->peer)
+		ret->peer.length = ret->local.length;
+	else if (!option->broadcast)
+		ret->broadcast = ip_broadcast_of(&ret->local);
+}
+
+static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
+{
+	for (size_t i = 0; i < s->origin->addresses.n; i++) {
+		struct link_address a;
+
+		origin_address_get(&s->origin->addresses.v[i], &a);
+		*a.label = '\0'; /* it has the link's name on the host */
+		if (!ip_prefix_is_link_local(&a.local) && add_address(s, ifindex, &a, err) < 0)
+			return err_wrap(err, "interface.addressing: address %s of the host", s->origin->addresses.v[i].local);
+	}
+	return 0;
+}
+
+static int set_addresses(const struct link_setup *s, int ifindex, struct err *err)
+{
+	const struct interface_options *options = config_interface(s->config);
+
+	for (size_t i = 0; i < options->addresses.n; i++) {
+		struct link_address a;
+
+		address_of(&options->addresses.v[i], &a);
+		if (!config_withholds(s->config, options->addresses.v[i].address) && add_address(s, ifindex, &a, err) < 0)
+			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address);
+	}
+	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
+}
+
+/* With the address the kernel deletes the routes that depend on it. */
+static int update_lease(const struct link_setup *s, int ifindex, struct err *err)
+{
+	struct link_address a;
+
+	if (!has_changed(s, CHANGE_LEASE) || !s->config->learnt || !s->config->learnt->lease)
+		return 0;
+	address_of(&(struct address_option){.address = s->config->learnt->lease}, &a);
+	if ((config_withholds_lease(s->config) ? nl_address_del(s->pod, ifindex, &a, err) : add_address(s, ifindex, &a, err)) < 0)
+		return err_wrap(err, "its address from DHCP, %s", s->config->learnt->lease);
+	return 0;
+}
+
+static bool is_configured_subnet(const struct device_config *config, const struct ip_prefix *subnet)
+{
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(config)->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address), own = ip_prefix_subnet(&address);
+
+		if (ip_prefix_equal(&own, subnet))
+			return true;
+	}
+	return false;
+}
+
+/* The kernel keeps what a link has taken from a router until its lifetime ends, also if accept_ra is 0 by then. */
+static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
+{
+	cleanup_address_list struct address_list addresses = {0};
+	cleanup_route_list struct route_list routes = {0};
+
+	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
+		return 0;
+	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_list_unicast(s->pod, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (route->ifindex == ifindex && route->proto == RTPROT_RA && nl_route_del(s->pod, route, err) < 0)
+			return -1;
+	LIST_FOR_EACH (const struct link_address, a, &addresses) {
+		const struct ip_prefix subnet = ip_prefix_subnet(&a->local);
+
+		if (!(a->flags & IFA_F_MANAGETEMPADDR))
+			continue;
+		if (nl_address_del(s->pod, ifindex, a, err) < 0)
+			return -1;
+		LIST_FOR_EACH (const struct link_route, route, &routes)
+			if (route->ifindex == ifindex && route->proto == RTPROT_KERNEL &&
+				ip_prefix_equal(&route->destination, &subnet) && !is_configured_subnet(s->config, &subnet) &&
+				nl_route_del(s->pod, route, err) < 0)
+				return -1;
+	}
+	return 0;
+}
+
+/* --- neighbors ---------------------------------------------------------------------------- */
+
+static void neighbor_of(const struct neighbor_option *option, struct link_neighbor *ret)
+{
+	*ret = (struct link_neighbor){.flags = option->proxy.v ? NTF_PROXY : 0};
+	ret->address = ip_prefix_from(option->destination);
+	if (option->mac && !option->proxy.v)
+		(void)snprintf(ret->mac, sizeof(ret->mac), "%s", option->mac);
+}
+
+static int set_neighbors(const struct link_setup *s, int ifindex, struct err *err)
+{
+	struct link_neighbor neighbor;
+
+	for (size_t i = 0; inherits(s->config) && i < s->origin->neighbors.n; i++) {
+		origin_neighbor_get(&s->origin->neighbors.v[i], &neighbor);
+		if (nl_neighbor_set(s->pod, ifindex, &neighbor, err) < 0)
+			return err_wrap(err, "interface.addressing: neighbor %s of the host", ip_address_text(&neighbor.address).s);
+	}
+	for (size_t i = 0; i < s->config->neighbors.n; i++) {
+		neighbor_of(&s->config->neighbors.v[i], &neighbor);
+		if (nl_neighbor_set(s->pod, ifindex, &neighbor, err) < 0)
+			return err_wrap(err, "neighbors[%zu] %s", i, ip_address_text(&neighbor.address).s);
+	}
+	return 0;
+}
+
+/* Gives a child the neighbors by which it reaches its node, and removes earlier ones. */
+static int set_node_neighbors(const struct link_setup *s, int ifindex, bool is_new, struct err *err)
+{
+	cleanup_neighbor_list struct neighbor_list present = {0};
+
+	if (!s->of_node)
+		return 0;
+	if (!is_new && nl_neighbor_list(s->pod, ifindex, &present, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_neighbor, old, &present) {
+		bool is_wanted = old->proto != LINK_PROTO;
+
+		LIST_FOR_EACH (const struct link_neighbor, wanted, s->of_node)
+			is_wanted |= ip_address_equal(&wanted->address, &old->address);
+		if (!is_wanted && nl_neighbor_remove(s->pod, ifindex, old, err) < 0)
+			return err_wrap(err, "hostAccess: removing the neighbor %s", ip_address_text(&old->address).s);
+	}
+	LIST_FOR_EACH (const struct link_neighbor, wanted, s->of_node)
+		if (nl_neighbor_set(s->pod, ifindex, wanted, err) < 0)
+			return err_wrap(err, "hostAccess: adding the neighbor %s", ip_address_text(&wanted->address).s);
+	return 0;
+}
+
+/* --- all options -------------------------------------------------------------------------- */
+
+bool link_setup_has_options(const struct device_config *config)
+{
+	const struct interface_options *i = config_interface(config);
+
+	if (!config)
+		return false;
+	return config->routes.n || config->rules.n || config->neighbors.n || i->mac || has_numbers(i) ||
+	       i->promiscuous.set || i->all_multicast.set || i->addr_gen_mode.set || i->addresses.n || i->vrf ||
+	       inherits(config) || i->addressing.v == ADDRESSING_SLAAC;
+}
+
+bool link_setup_is_complete(const struct link_info *link)
+{
+	const char *end = strchr(link->alias, ' ');
+
+	return link->up && !(end && strcmp(end, LINK_MARK_UNFINISHED) == 0);
+}
+
+/* Whether there are settings that only a link has which is up. A link that was lost may have left rules. */
+static bool has_routing(const struct link_setup *s)
+{
+	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
+	       config_routes_by_source(s->config) || link_cluster_is_touched(&s->cluster, s->config) ||
+	       (s->of_node && s->of_node->n > 0) || (s->cluster.node && s->a->allocation->view) ||
+	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
+}
+
+static bool changes_routes(const struct link_setup *s)
+{
+	return has_changed(s, "routes") || has_changed(s, "interface.defaultRoute") ||
+	       has_changed(s, "interface.sourceRouting") || has_changed(s, CHANGE_LEASE) ||
+	       (has_changed(s, "rules") && config_routes_by_source(s->config));
+}
+
+/* Removes what the link's earlier parameters have added. Rules outlast a link, so this is also for a new one. */
+static int drop_changed(const struct link_setup *s, int ifindex, struct route_list *dropped, struct err *err)
+{
+	const struct link_change *change = s->a->change;
+	struct link_neighbor neighbor;
+
+	if (!change)
+		return 0;
+	LIST_FOR_EACH (const struct neighbor_option, option, &change->neighbors) {
+		neighbor_of(option, &neighbor);
+		if (nl_neighbor_remove(s->pod, ifindex, &neighbor, err) < 0)
+			return err_wrap(err, "removing the neighbor %s", option->destination);
+	}
+	if (changes_routes(s) && link_routes_drop(s->pod, ifindex, s->config, change, dropped, err) < 0)
+		return -1;
+	return link_rules_remove(s->pod, change->rules.v, change->rules.n, s->a->if_name, err);
+}
+
+static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	const struct claimed_link own = {
+		.info = link, .config = s->config, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){0}};
+
+	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, s->answers, err) : 0;
+}
+
+/* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan has its
+ * MAC address, which may be this one's. alias may be NULL. */
+static int bring_up(const struct link_setup *s, const struct link_info *link, const char *alias, struct err *err)
+{
+	const char *mac = config_interface(s->config)->mac;
+	struct patience patience = {.end_ms = now_ms() + MAC_WAIT_MS};
+
+	while ((alias ? nl_link_set_alias_and_up(s->pod, link->ifindex, alias, err)
+		      : nl_link_set_up(s->pod, link->ifindex, true, err)) < 0) {
+		if (err->sys != EADDRINUSE)
+			return -1;
+		if (!patience_waits(&patience, &(const struct err){.sys = EBUSY}))
+			return err_wrap(
+				err, "another interface on its parent has the MAC address %s", mac ? mac : link->mac);
+	}
+	return 0;
+}
+
+static int set_up(const struct link_setup *s, const struct link_info *link, struct err *err)
+{
+	char unfinished[LINK_ALIAS_SIZE];
+
+	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, s->mark);
+	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
+		return -1;
+	/* also if it needs no rule now: the pod may have some from before the link was lost */
+	if (s->cluster.node && config_has_routing(s->config) && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
+		return -1;
+	return bring_up(s, link, has_routing(s) ? unfinished : NULL, err);
+}
+
+int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
+{
+	cleanup_route_list struct route_list dropped = {0};
+
+	if (drop_changed(s, link->ifindex, &dropped, err) < 0)
+		return -1;
+	if (!link_setup_has_options(s->config)) {
+		/* the parent's MTU may have changed while the link was down */
+		if (!link->up && set_numbers(s, link, err) < 0)
+			return -1;
+		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
+	}
+	if (!link->up && set_interface(s, link, err) < 0)
+		return -1;
+	if (!link->up && keep_down)
+		return 0;
+	if (!link->up && set_up(s, link, err) < 0)
+		return -1;
+	if (!has_routing(s))
+		return 0;
+	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
+		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
+		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
+		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
+		return -1;
+	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
+}
+
+bool attach_only_updates(const struct device_attach *a)
+{
+	return a->in_place.v && a->keep_down.v;
+}
+
+/* Saves the first failure of several steps. */
+static void keep_first(int rc, const struct err *failure, struct err *first)
+{
+	if (rc < 0 && first->kind == ERR_NONE)
+		*first = *failure;
+}
+
+static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
+	cleanup_route_list struct route_list dropped = {0};
+	struct err err;
+
+	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
+	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
+		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
+	if (link->up && changes_routes(s))
+		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
+	if (change_has_rules(s->a->change))
+		keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
+	if (link->up && has_changed(s, "neighbors"))
+		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
+	if (link->up) {
+		keep_first(set_node_neighbors(s, link->ifindex, false, &err), &err, first);
+		keep_first(keep_cluster(s, link, &err), &err, first);
+	}
+	return first->kind == ERR_NONE ? 0 : -1;
+}
+
+int link_update(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	struct err err;
+
+	err_clear(first);
+	if (!s->config || !s->a->change || s->a->change->paths.n == 0)
+		return 0;
+	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
+			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
+			keep_first(set_number(s, link, i, &err), &err, first);
+	if (has_changed(s, "interface.mtu"))
+		try_learnt_mtu(s, link);
+	keep_first(set_flags(s, link, false, &err), &err, first);
+	keep_first(update_lease(s, link->ifindex, &err), &err, first);
+	keep_first(drop_advertised(s, link->ifindex, &err), &err, first);
+	return update_routing(s, link, first);
+}
+
+void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name)
+{
+	const struct vrf_option *vrf = config_interface(config)->vrf;
+	struct err err = ERR_INIT;
+
+	if ((config && link_rules_remove(pod, config->rules.v, config->rules.n, if_name, &err) < 0) || link_routes_clean(pod, config, &err) < 0 ||
+		link_cluster_clean(pod, &err) < 0 || (vrf && link_vrf_drop(pod, vrf, &err) < 0))
+		LOG(WARN, FIELDS(F("link", if_name), F("err", err.message)),
+			"what was set beside the link stays in the pod's network namespace");
+}
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+void link_address_texts(const struct address_list *list, struct strlist *to)
+{
+	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++)
+		if (list->v[i].scope < RT_SCOPE_LINK && !(list->v[i].is_tentative && list->v[i].flags & IFA_F_MANAGETEMPADDR))
+			strlist_add(to, ip_prefix_text(&list->v[i].local).s);
+}
+
+void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
+	struct strlist *addresses)
+{
+	cleanup_link_info struct link_info now = {0};
+	cleanup_address_list struct address_list list = {0};
+	struct err err;
+
+	if (config_interface(config)->mac && nl_link_get_by_index(pod, link->ifindex, &now, &err) == 0)
+		link = &now;
+	if (*link->mac)
+		*mac = xstrdup(link->mac);
+	if (nl_address_list_all(pod, link->ifindex, &list, &err) == 0)
+		link_address_texts(&list, addresses);
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Sets up a link in a pod as its claim asks: `interface`, `routes`, `rules` and `neighbors` of struct
+ * device_config. Errors name the option.
+ */
+
+#include "common/manager/routing/link_cluster.h"
+#include "common/manager/origin/link_mark.h"
+#include "common/manager/origin/link_origin.h"
+#include "common/parameters/link_options.h"
+
+struct link_setup {
+	struct nl *pod;
+	const struct device_config *config; /* NULL: no options */
+	const struct link_origin *origin;   /* has the addresses and routes that the link inherits */
+	const char *mark;
+	const struct device_attach *a;       /* has its name in the pod, and what has changed */
+	const struct neighbor_list *of_node; /* as in struct link_ends */
+	uint32_t max_mtu;                    /* as in struct link_ends */
+	struct link_cluster cluster;
+	struct udp_answers **answers; /* receives the addresses for netns.answers */
+};
+
+/* Whether there is anything to do but to bring the link up. */
+bool link_setup_has_options(const struct device_config *config);
+
+/* Detaches the BPF programs of a link that is on the host, if its claim asks for that: they would see and change the pod's
+ * packets. They are not attached again, because only a program's owner can do that. *ret_note says which they were; NULL:
+ * there were none. */
+int link_setup_detach_programs(struct nl *host, const struct link_info *link, const struct device_config *config,
+	char **ret_note, struct err *err);
+
+/* Whether a link that is in the pod, under its name, has all that its claim asks for. */
+bool link_setup_is_complete(const struct link_info *link);
+
+/* Sets up a link that is in the pod, under its name. With keep_down only what does not depend on sysctls is set, and the
+ * link stays down; the next call completes it. A call can be repeated, and completes what an earlier one has left
+ * incomplete. */
+int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err);
+
+/* Gives a link that its pod uses what s->a->change names. After a failure the other changes are still made. */
+int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
+/* Whether the request is only for that, and leaves a link down that the pod has set down. */
+bool attach_only_updates(const struct device_attach *a);
+
+/* Reads the addresses that the link has in the pod. link: as it was before it was set up with config. *mac is NULL if it has
+ * none. */
+void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
+	struct strlist *addresses);
+
+/* Adds the addresses as a claim's status has them: without the link-local ones, which every interface has, and
+ * without advertised ones that may still turn out to be duplicates. */
+void link_address_texts(const struct address_list *list, struct strlist *to);
+
+/* Removes what the claim's options have left in the pod's namespace beside the link, which is not there any more: rules,
+ * routes for the cluster, and the VRF if nothing else uses it. A failure is logged: the namespace may end at any moment. */
+void link_setup_clean(struct nl *pod, const struct device_config *config, const char *if_name);

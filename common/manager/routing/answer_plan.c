@@ -1,0 +1,293 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A link with a router gets a table with a default route. The rules for each of its addresses are:
+ *
+ *	from <address> to <subnet of Services>        the main table, since no request comes from there
+ *	from <address> to <route of another network>  the link's table
+ *	from <address>                                the main table, without its default routes
+ *	from <address>                                the link's table
+ *
+ * So routes that the pod adds, for example into a tunnel, keep their effect. "Another network" is a second
+ * claimed link that has a router: its hosts call this link by that router. If the second link has no
+ * router, the pod may be the router of those hosts, and answers them directly.
+ *
+ * A socket that is not bound has no source when its route is looked up, so no rule matches.
+ */
+#include "common/manager/routing/answer_plan.h"
+
+#include "common/base/log.h"
+#include "common/manager/routing/link_rules.h"
+
+#define ANSWER_METRIC     1024 /* the kernel would change 0 to this in IPv6 */
+#define MAX_SPARE_ROUTERS 3
+#define MAX_RULES_WITH_DESTINATION                                                             \
+	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
+
+/* One family of one claimed link. */
+struct answering {
+	const struct link_cluster *cluster;
+	const struct pod_routing *pod;
+	const struct claimed_link *link;
+	const struct claimed_link *all; /* of the pod */
+	size_t n_all;
+	struct cluster_plan *plan;
+};
+
+static bool is_route_of(const struct pod_routing *pod, const struct claimed_link *link,
+	const struct link_route *route)
+{
+	return route->ifindex == link->info->ifindex && route->proto != CLUSTER_PROTO &&
+	       ip_prefix_is_v6(&route->destination) == pod->v6 &&
+	       !ip_prefix_is_link_local(&route->destination);
+}
+
+static bool takes_requests(const struct pod_routing *pod, const struct link_address *a)
+{
+	return ip_prefix_is_v6(&a->local) == pod->v6 && a->scope < RT_SCOPE_LINK;
+}
+
+/* --- the router --------------------------------------------------------------------------- */
+
+/* The gateway of the link's default route, or none. The main table comes first. */
+static struct ip_prefix default_gateway(
+	const struct pod_routing *pod, const struct claimed_link *link, bool is_advertised)
+{
+	const struct link_route *best = NULL;
+
+	LIST_FOR_EACH (const struct link_route, route, &pod->routes)
+		if (is_route_of(pod, link, route) &&
+			ip_prefix_is_default(&route->destination) && route->gateway.bits &&
+			(route->proto == RTPROT_RA) == is_advertised &&
+			(!best || (best->table != RT_TABLE_MAIN &&
+					  route->table == RT_TABLE_MAIN)))
+			best = route;
+	return best ? best->gateway : (struct ip_prefix){0};
+}
+
+static struct ip_prefix router_of_node(
+	const struct node_net *node, const struct link_address *of_pod)
+{
+	LIST_FOR_EACH (const struct own_address, own, &node->own) {
+		struct ip_span subnet = own->subnet;
+		const struct ip_prefix router = node_net_router(node, own);
+
+		if (router.bits &&
+			ip_set_has(&(struct ip_set){&subnet, 1}, ip_of(&of_pod->local)) &&
+			(ip_prefix_is_link_local(&router) ||
+				ip_prefix_has(&of_pod->local, &router)))
+			return router;
+	}
+	return (struct ip_prefix){0};
+}
+
+static struct ip_prefix find_router(const struct link_cluster *cluster,
+	const struct pod_routing *pod, const struct claimed_link *link)
+{
+	struct ip_prefix router = default_gateway(pod, link, false);
+	bool has_address = false;
+
+	if (!router.bits)
+		router = ip_prefix_from(config_router(link->config, pod->v6));
+	if (!router.bits)
+		router = default_gateway(pod, link, true);
+	LIST_FOR_EACH (const struct link_address, a, &link->addresses)
+		if (!router.bits && takes_requests(pod, a))
+			router = router_of_node(cluster->node, a);
+	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
+		if (ip_address_equal(&a->local, &router)) /* the pod is the router */
+			return (struct ip_prefix){0};
+		has_address |= takes_requests(pod, a);
+	}
+	return has_address ? router : (struct ip_prefix){0};
+}
+
+struct link_route answer_plan_router(const struct link_cluster *cluster,
+	const struct pod_routing *pod, const struct claimed_link *link)
+{
+	struct link_route route = {.destination.bits = pod->v6 ? 128 : 32,
+		.table = ANSWER_TABLES + (uint32_t)link->info->ifindex,
+		.metric = ANSWER_METRIC,
+		.type = RTN_UNICAST,
+		.ifindex = link->info->ifindex};
+
+	if (link->info->up && config_has_addresses(link->config) &&
+		!config_interface(link->config)->vrf && !config_refuses_routes(link->config))
+		route.gateway = find_router(cluster, pod, link);
+	route.on_link = !ip_prefix_is_link_local(&route.gateway);
+	LIST_FOR_EACH (const struct link_route, other, &pod->routes) {
+		if (!is_route_of(pod, link, other) || other->table != RT_TABLE_MAIN)
+			continue;
+		if (!other->gateway.bits && ip_prefix_has(&other->destination, &route.gateway))
+			route.on_link = false;
+		if (ip_prefix_is_default(&other->destination))
+			memcpy(route.metrics, other->metrics, sizeof(route.metrics));
+	}
+	return route;
+}
+
+/* --- the link's table --------------------------------------------------------------------- */
+
+/* Whether it is a route that the link has by its addresses or parameters, and no default route. */
+static bool is_specific_route(const struct pod_routing *pod, const struct claimed_link *link,
+	const struct link_route *route)
+{
+	return is_route_of(pod, link, route) && route->table == RT_TABLE_MAIN &&
+	       route->destination.length > DEFAULT_ROUTE_MAX_LEN &&
+	       (route->proto == RTPROT_KERNEL || route->proto == LINK_PROTO);
+}
+
+/* If the router is one of several that advertise themselves, the others follow with higher metrics. The kernel
+ * passes over a router that does not answer: find_rr_leaf(), net/ipv6/route.c. */
+static void add_spare_routers(const struct answering *k)
+{
+	const struct ip_prefix advertised = default_gateway(k->pod, k->link, true);
+	struct link_route spare = k->link->router;
+
+	if (!ip_address_equal(&advertised, &spare.gateway))
+		return;
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+		if (!is_route_of(k->pod, k->link, route) || route->proto != RTPROT_RA ||
+			!ip_prefix_is_default(&route->destination) ||
+			ip_address_equal(&route->gateway, &advertised) ||
+			spare.metric == ANSWER_METRIC + MAX_SPARE_ROUTERS)
+			continue;
+		spare.gateway = route->gateway;
+		spare.metric++;
+		cluster_plan_add_route(k->plan, spare);
+	}
+}
+
+/* Routes without a gateway come first, because they lead to the gateways. */
+static void fill_answer_table(const struct answering *k)
+{
+	for (int has_gateway = 0; has_gateway <= 1; has_gateway++)
+		LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+			struct link_route copy = *route;
+
+			copy.table = k->link->router.table;
+			if (is_specific_route(k->pod, k->link, route) &&
+				(route->gateway.bits > 0) == has_gateway)
+				cluster_plan_add_route(k->plan, copy);
+		}
+	cluster_plan_add_route(k->plan, k->link->router);
+	add_spare_routers(k);
+}
+
+/* Whether the table of sourceRouting has a default route, which makes these rules unnecessary. */
+static bool has_source_default(const struct answering *k)
+{
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes)
+		if (is_route_of(k->pod, k->link, route) &&
+			ip_prefix_is_default(&route->destination) &&
+			route->table == SOURCE_TABLES + (uint32_t)route->ifindex)
+			return true;
+	return false;
+}
+
+/* Whether all default routes of the main table were advertised on this link, as in a cluster without
+ * IPv6. The kernel then chooses a router that is alive. */
+static bool has_only_advertised_defaults(const struct answering *k)
+{
+	bool has_one = false;
+
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
+		if (route->table != RT_TABLE_MAIN ||
+			!ip_prefix_equal(&route->destination, &k->link->router.destination))
+			continue;
+		if (route->ifindex != k->link->info->ifindex || route->proto != RTPROT_RA)
+			return false;
+		has_one = true;
+	}
+	return has_one;
+}
+
+/* --- rules -------------------------------------------------------------------------------- */
+
+/* These rules come after those of the claim. */
+static void want_answer_rule(const struct answering *k, struct link_rule rule)
+{
+	rule.priority = PRIORITY_MAIN - 1;
+	if (!rule.destination.bits || k->plan->rules.n < MAX_RULES_WITH_DESTINATION)
+		cluster_plan_add_rule(k->plan, k->pod->v6, rule);
+	else
+		k->plan->lacks_rules = true;
+}
+
+static bool is_of_other_network(const struct answering *k, const struct link_route *route)
+{
+	ARRAY_FOR_EACH (const struct claimed_link, other, k->all, k->n_all)
+		if (other != k->link && other->router.gateway.bits &&
+			is_specific_route(k->pod, other, route))
+			return true;
+	return false;
+}
+
+static void answer_from(const struct answering *k, struct ip_prefix address)
+{
+	const uint32_t table = k->link->router.table;
+
+	for (size_t i = 0; i < k->cluster->subnets->n; i++) {
+		const struct ip_prefix subnet = ip_prefix_from(k->cluster->subnets->v[i]);
+
+		if (subnet.bits == k->plan->pod_address.bits &&
+			!ip_prefix_has(&subnet, &k->plan->pod_address))
+			want_answer_rule(k, (struct link_rule){.source = address,
+						    .destination = subnet,
+						    .table = RT_TABLE_MAIN});
+	}
+	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes)
+		if (is_of_other_network(k, route))
+			want_answer_rule(k, (struct link_rule){.source = address,
+						    .destination = route->destination,
+						    .table = table});
+	want_answer_rule(k, (struct link_rule){.source = address,
+				    .table = RT_TABLE_MAIN,
+				    .least_length = DEFAULT_ROUTE_MAX_LEN + 1});
+	want_answer_rule(k, (struct link_rule){.source = address, .table = table});
+}
+
+/* With sourceRoutingOnly, a socket that is bound to the link finds no route of it in the main table. */
+static void route_bound_sockets(const struct answering *k, uint32_t table)
+{
+	struct link_rule rule = {.table = table};
+
+	memcpy(rule.outgoing, k->link->info->name, sizeof(rule.outgoing));
+	want_answer_rule(k, rule);
+}
+
+static void plan_answers(const struct answering *k)
+{
+	const struct claimed_link *link = k->link;
+	const bool is_source_only = config_interface(link->config)->source_routing_only.v;
+	const bool needs_table = link->router.gateway.bits && !has_source_default(k) &&
+				 !has_only_advertised_defaults(k);
+	size_t n = 0;
+
+	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)
+		return;
+	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
+		if (!takes_requests(k->pod, a) || ++n > MAX_LINK_ADDRESSES)
+			continue;
+		if (link->answers)
+			strlist_add_once(link->answers, ip_address_text(&a->local).s);
+		if (needs_table)
+			answer_from(k, ip_prefix_host(&a->local));
+	}
+	if (is_source_only && n > 0)
+		route_bound_sockets(k, SOURCE_TABLES + (uint32_t)link->info->ifindex);
+	if (is_source_only && needs_table)
+		route_bound_sockets(k, link->router.table);
+	if (needs_table)
+		fill_answer_table(k);
+}
+
+void answer_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
+	const struct claimed_link *links, size_t n_links, struct cluster_plan *to)
+{
+	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
+		plan_answers(&(struct answering){cluster, pod, link, links, n_links, to});
+	if (to->lacks_rules)
+		LOG(WARN, NO_FIELDS,
+			"a pod needs more than %d routing rules, so some answers to hosts of its other networks may leave by the wrong interface: give it fewer addresses or routes",
+			MAX_RULES_WITH_DESTINATION);
+}

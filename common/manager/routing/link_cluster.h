@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Gives a pod the rules and routes of cluster_plan.h and answer_plan.h for all its claimed links, and removes others. */
+
+#include "common/manager/routing/cluster_plan.h"
+#include "common/wire/api.h"
+
+/* For a link that is up, with its addresses, routes, rules and neighbors. `a` has the pod's other links.
+ * Can be repeated. On success *answers, which may be NULL before, has what the link needs of netnsd. */
+int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
+	const struct claimed_link *link, const struct device_attach *a,
+	struct udp_answers **answers, struct err *err);
+/* Removes all that link_cluster_keep() has added, unless the pod still has a claimed link. */
+int link_cluster_clean(struct nl *pod, struct err *err);

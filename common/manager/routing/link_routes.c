@@ -1,0 +1,369 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * No route of the pod is changed or deleted, so the pod is as it was when the link leaves.
+ *
+ * A route yields to others to the same destination by a higher metric. It is then used for sockets
+ * that are bound to the link, and when the others are gone. A route that was learnt always yields. One
+ * of the claim yields only if its metric is taken, and only to a default route or to the route of
+ * another device; otherwise the claim contradicts the pod's network, and is refused.
+ *
+ * No metric is lower than the 0 of a usual default route. So a default route that is to be preferred
+ * is also added as its two halves, which are more specific.
+ */
+#include "common/manager/routing/link_routes.h"
+
+#include <linux/if_addr.h>
+#include <sys/socket.h>
+
+#include "common/manager/routing/link_rules.h"
+#include "common/manager/routing/link_vrf.h"
+#include "common/netdev/nl_rule.h"
+
+#define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
+
+struct routing {
+	struct nl *pod;
+	int ifindex;
+	const struct device_config *config;
+	const struct link_origin *origin;
+	uint32_t table; /* of routes that name none */
+	bool is_own;    /* that table is the link's alone */
+	const struct route_list *dropped;
+};
+
+/* --- one route ---------------------------------------------------------------------------- */
+
+static int add_behind(const struct routing *r, struct link_route route,
+	const struct route_rivals *rivals, struct err *err)
+{
+	if (rivals->is_there || rivals->highest_metric == UINT32_MAX)
+		return 0;
+	LIST_FOR_EACH (const struct link_route, old, r->dropped) {
+		struct link_route in_place = route;
+
+		in_place.metric = old->metric;
+		if (ip_prefix_equal(&old->destination, &route.destination) &&
+			old->table == route.table && old->metric >= route.metric &&
+			old->metric < rivals->highest_metric &&
+			nl_route_add(r->pod, &in_place, err) == 0)
+			return 0;
+	}
+	if (rivals->n > 0)
+		route.metric = MAX(route.metric, rivals->highest_metric + 1);
+	return nl_route_add(r->pod, &route, err);
+}
+
+static int add_yielding(const struct routing *r, const struct link_route *route,
+	struct route_rivals *ret, struct err *err)
+{
+	if (nl_route_rivals(r->pod, route, LINK_PROTO, ret, err) < 0)
+		return -1;
+	return add_behind(r, *route, ret, err);
+}
+
+static int add_as_asked(
+	const struct routing *r, const struct link_route *route, struct err *err)
+{
+	struct route_rivals rivals;
+
+	if (nl_route_add(r->pod, route, err) == 0)
+		return 0;
+	if (err->kind != ERR_CONFLICT ||
+		nl_route_rivals(r->pod, route, LINK_PROTO, &rivals, err) < 0)
+		return -1;
+	if (!rivals.is_there && rivals.has_foreign &&
+		!ip_prefix_is_default(&route->destination))
+		return err_set(err, ERR_CONFLICT,
+			"the pod has another route to it with the same metric");
+	return add_behind(r, *route, &rivals, err);
+}
+
+static int add_halves(const struct routing *r, struct link_route route, struct err *err)
+{
+	struct route_rivals rivals;
+
+	route.destination.length = 1;
+	for (int half = 0; half < 2; half++) {
+		route.destination.bytes[0] = half ? 0x80 : 0;
+		if (add_yielding(r, &route, &rivals, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
+static int add_route(const struct routing *r, const struct link_route *route, bool is_learnt,
+	struct err *err)
+{
+	const struct interface_options *options = config_interface(r->config);
+	const bool has_say = options->default_route.set &&
+			     ip_prefix_is_default(&route->destination) &&
+			     route->table == r->table && !r->is_own;
+	struct route_rivals rivals;
+
+	if (has_say && options->default_route.v == DEFAULT_ROUTE_NONE)
+		return 0;
+	if (!has_say && !is_learnt)
+		return add_as_asked(r, route, err);
+	if (add_yielding(r, route, &rivals, err) < 0)
+		return -1;
+	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED && rivals.n > 0)
+		return add_halves(r, *route, err);
+	return 0;
+}
+
+/* --- all routes of a table ---------------------------------------------------------------- */
+
+static void route_of(
+	const struct routing *r, const struct route_option *option, struct link_route *ret)
+{
+	const bool v6 = route_is_ipv6(option);
+
+	*ret = (struct link_route){
+		.destination = {.bits = v6 ? 128 : 32},
+		.gateway = ip_prefix_from(option->gateway),
+		.source = ip_prefix_from(option->source),
+		.ifindex = r->ifindex,
+		.table = option->table.v ? (uint32_t)option->table.v : r->table,
+		.metric = (uint32_t)option->metric.v,
+		.proto = LINK_PROTO,
+		.type = RTN_UNICAST,
+		.on_link = option->on_link.v,
+	};
+	if (!v6)
+		ret->scope = option->scope.set ? (uint8_t)option->scope.v
+			     : option->gateway ? (uint8_t)RT_SCOPE_UNIVERSE
+					       : (uint8_t)RT_SCOPE_LINK;
+	ret->metrics[RTAX_MTU] = (uint32_t)option->mtu.v;
+	ret->metrics[RTAX_ADVMSS] = (uint32_t)option->adv_mss.v;
+	if (!route_is_default(option))
+		ret->destination = ip_prefix_from(option->destination);
+}
+
+static bool has_address(const struct link_origin *origin, const struct ip_prefix *address)
+{
+	struct ip_prefix own;
+
+	for (size_t i = 0; i < origin->addresses.n; i++)
+		if (ip_prefix_parse(origin->addresses.v[i].local, &own) &&
+			ip_address_equal(&own, address))
+			return true;
+	return false;
+}
+
+static int inherit_route(const struct routing *r, struct link_route *route, struct err *err)
+{
+	if (ip_prefix_is_link_local(&route->destination))
+		return 0;
+	if (route->table == RT_TABLE_MAIN)
+		route->table = r->table;
+	if (!has_address(r->origin, &route->source))
+		route->source = (struct ip_prefix){0}; /* it is another link's on the host */
+	if (add_route(r, route, true, err) < 0)
+		return err_wrap(err, "interface.addressing: route of the host to %s",
+			ip_prefix_text(&route->destination).s);
+	return 0;
+}
+
+/* Whether the route cannot be used while the link is without its address from DHCP. */
+static bool needs_withheld_lease(const struct device_config *c, const struct link_route *route)
+{
+	struct ip_prefix lease;
+	size_t n_ipv4 = 0;
+
+	if (!c->learnt || !config_withholds_lease(c) || ip_prefix_is_v6(&route->destination))
+		return false;
+	lease = ip_prefix_from(c->learnt->lease);
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(c)->addresses)
+		n_ipv4 += ip_prefix_from(option->address).bits == lease.bits;
+	return n_ipv4 == 1 || ip_prefix_has(&lease, &route->gateway) ||
+	       ip_address_equal(&lease, &route->source);
+}
+
+static int add_routes(const struct routing *r, bool with_gateway, struct err *err)
+{
+	const struct device_config *c = r->config;
+	const bool inherits = config_interface(c)->addressing.v == ADDRESSING_INHERIT &&
+			      !config_refuses_routes(c);
+	const bool are_learnt = c->learnt && c->learnt->routes.v;
+	struct link_route route;
+
+	for (size_t i = 0; inherits && i < r->origin->routes.n; i++) {
+		origin_route_get(&r->origin->routes.v[i], r->ifindex, &route);
+		if ((route.gateway.bits > 0) == with_gateway &&
+			inherit_route(r, &route, err) < 0)
+			return -1;
+	}
+	for (size_t i = 0; i < c->routes.n; i++) {
+		route_of(r, &c->routes.v[i], &route);
+		if ((route.gateway.bits > 0) != with_gateway ||
+			needs_withheld_lease(c, &route) ||
+			add_route(r, &route, are_learnt, err) == 0)
+			continue;
+		if (are_learnt)
+			return err_wrap(err,
+				"the route to %s via %s, of its address pool or server",
+				ip_prefix_text(&route.destination).s,
+				c->routes.v[i].gateway ? c->routes.v[i].gateway : "the link");
+		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination);
+	}
+	return 0;
+}
+
+/* Those without a gateway first: by them the gateways are reached. */
+static int fill_table(const struct routing *r, struct err *err)
+{
+	return add_routes(r, false, err) < 0 ? -1 : add_routes(r, true, err);
+}
+
+/* --- a table of its own ------------------------------------------------------------------- */
+
+/* With sourceRoutingOnly every address has IFA_F_NOPREFIXROUTE, so the parameters decide. */
+static bool wants_subnet_route(const struct device_config *config, const struct link_address *a)
+{
+	if (!config_interface(config)->source_routing_only.v)
+		return !(a->flags & IFA_F_NOPREFIXROUTE);
+	LIST_FOR_EACH (const struct address_option, option, &config->interface->addresses) {
+		const struct ip_prefix address = ip_prefix_from(option->address);
+
+		if (ip_address_equal(&address, &a->local))
+			return !option->no_prefix_route.v;
+	}
+	return true;
+}
+
+/* As the kernel does in the main table. */
+static int add_subnet(const struct routing *r, const struct link_address *a, struct err *err)
+{
+	const struct link_route route = {
+		.destination = ip_prefix_subnet(a->peer.bits ? &a->peer : &a->local),
+		.ifindex = r->ifindex,
+		.table = r->table,
+		.scope = ip_prefix_is_v6(&a->local) ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
+		.proto = LINK_PROTO,
+		.type = RTN_UNICAST,
+	};
+
+	return wants_subnet_route(r->config, a) ? add_route(r, &route, true, err) : 0;
+}
+
+static int add_source_rule(
+	const struct routing *r, const struct link_address *a, struct err *err)
+{
+	struct link_rule rule = {.family = ip_prefix_family(&a->local),
+		.source = ip_prefix_host(&a->local),
+		.table = r->table,
+		.proto = SOURCE_PROTO};
+
+	return link_rule_add(r->pod, &rule, err);
+}
+
+static int route_by_source(const struct routing *r, struct err *err)
+{
+	cleanup_address_list struct address_list addresses = {0};
+
+	if (nl_address_list_all(r->pod, r->ifindex, &addresses, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_address, a, &addresses)
+		if (a->scope < RT_SCOPE_LINK &&
+			(add_subnet(r, a, err) < 0 || add_source_rule(r, a, err) < 0))
+			return err_wrap(err, "address %s", ip_prefix_text(&a->local).s);
+	return fill_table(r, err);
+}
+
+/* Removes the rules for this table, and for empty ones: the routes of a link have left with it. */
+static int remove_source_rules(struct nl *pod, int family, uint32_t table, struct err *err)
+{
+	cleanup_rule_list struct rule_list rules = {0};
+
+	if (nl_rule_list(pod, family, SOURCE_PROTO, &rules, err) < 0)
+		return -1;
+	for (size_t i = 0; i < MIN(rules.n, MAX_SOURCE_RULES); i++) {
+		bool is_empty;
+
+		if (nl_route_table_is_empty(pod, rules.v[i].table, &is_empty, err) < 0 ||
+			((is_empty || rules.v[i].table == table) &&
+				nl_rule_del(pod, &rules.v[i], err) < 0))
+			return -1;
+	}
+	return 0;
+}
+
+int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err)
+{
+	if (!config_routes_by_source(config))
+		return 0;
+	if (remove_source_rules(pod, AF_INET, 0, err) < 0 ||
+		remove_source_rules(pod, AF_INET6, 0, err) < 0)
+		return err_wrap(err, "interface.sourceRouting");
+	return 0;
+}
+
+static bool is_dropped(const struct routing *r, const struct link_change *change,
+	const struct link_route *route)
+{
+	const bool is_default = route->destination.length <= 1; /* or one of its halves */
+	const bool inherits = config_interface(r->config)->addressing.v == ADDRESSING_INHERIT;
+	struct link_route dropped;
+
+	if (route->proto != LINK_PROTO && (!inherits || route_is_of_the_kernel(route)))
+		return false;
+	if (route->table == SOURCE_TABLES + (uint32_t)r->ifindex &&
+		!config_routes_by_source(r->config))
+		return true;
+	if (is_default && strlist_has(&change->paths, "interface.defaultRoute"))
+		return true;
+	LIST_FOR_EACH (const struct route_option, option, &change->routes) {
+		route_of(r, option, &dropped);
+		if (ip_prefix_equal(&dropped.gateway, &route->gateway) &&
+			(ip_prefix_equal(&dropped.destination, &route->destination) ||
+				(is_default &&
+					ip_prefix_has(
+						&dropped.destination, &route->destination) &&
+					ip_prefix_is_default(&dropped.destination))))
+			return true;
+	}
+	return false;
+}
+
+int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_change *change, struct route_list *dropped, struct err *err)
+{
+	const struct routing r = {.pod = pod, .ifindex = ifindex, .config = config};
+	const uint32_t table = SOURCE_TABLES + (uint32_t)ifindex;
+	cleanup_route_list struct route_list routes = {0};
+
+	if (change_has_rules(change) &&
+		(remove_source_rules(pod, AF_INET, table, err) < 0 ||
+			remove_source_rules(pod, AF_INET6, table, err) < 0))
+		return err_wrap(err, "interface.sourceRouting");
+	if (nl_route_list(pod, ifindex, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes)
+		if (is_dropped(&r, change, route))
+			LIST_ADD(dropped, *route);
+	LIST_FOR_EACH (const struct link_route, route, dropped)
+		if (nl_route_del(pod, route, err) < 0)
+			return err_wrap(err, "removing the route to %s",
+				ip_prefix_text(&route->destination).s);
+	return 0;
+}
+
+int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct route_list *dropped, struct err *err)
+{
+	const struct interface_options *options = config_interface(config);
+	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false, dropped};
+
+	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
+		return err_wrap(err, "interface.vrf");
+	if (!options->source_routing_only.v && fill_table(&r, err) < 0)
+		return -1;
+	if (!config_routes_by_source(config))
+		return 0;
+	/* a link that was lost has left the rules of a table with another number */
+	if (link_routes_clean(pod, config, err) < 0)
+		return -1;
+	r.table = SOURCE_TABLES + (uint32_t)ifindex;
+	r.is_own = true;
+	return route_by_source(&r, err) < 0 ? err_wrap(err, "interface.sourceRouting") : 0;
+}

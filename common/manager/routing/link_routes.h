@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The routes of a link in a pod: those of its claim, those that were learnt for it, and its own table. */
+
+#include "common/manager/origin/link_origin.h"
+#include "common/netdev/nl_route.h"
+#include "common/wire/api.h"
+#include "common/parameters/link_options.h"
+
+/* The link must be up and have its addresses. A route that it has is not added again. origin has the
+ * routes that it inherits. Errors name the option. */
+int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct route_list *dropped, struct err *err);
+
+/* Removes the link's routes that the change drops, or that link_routes_add() must add in another way.
+ * Adds them to the list, so that a route which replaces one gets its place among those of other links. */
+int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_change *change, struct route_list *dropped, struct err *err);
+
+/* Removes the rules of interface.sourceRouting whose link has left the pod. */
+int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err);

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/manager/routing/link_rules.h"
+
+#include <linux/rtnetlink.h>
+#include <sys/socket.h>
+
+#include "common/record/check.h"
+
+/* One without a subnet is for IPv4, as with ip-rule(8). */
+static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
+{
+	*ret = (struct link_rule){
+		.family = is_ipv6(r->destination ? r->destination : r->source) ? AF_INET6 : AF_INET,
+		.source = ip_prefix_from(r->source),
+		.destination = ip_prefix_from(r->destination),
+		.priority = (uint32_t)r->priority.v,
+		.mark = (uint32_t)r->mark.v,
+		.mask = r->mask.set ? (uint32_t)r->mask.v : r->mark.set ? UINT32_MAX : 0,
+		.table = r->table.v ? (uint32_t)r->table.v : RT_TABLE_MAIN,
+		.proto = LINK_PROTO,
+	};
+	if (!ret->mask)
+		ret->mark = 0; /* it matches any */
+	if (r->incoming.v)
+		(void)snprintf(ret->incoming, sizeof(ret->incoming), "%s", if_name);
+}
+
+/* The rule of the pod that was added for want, which may have no priority. */
+static const struct link_rule *find(const struct rule_list *list, const struct link_rule *want)
+{
+	struct link_rule same = *want;
+
+	LIST_FOR_EACH (const struct link_rule, rule, list) {
+		same.priority = want->priority ? want->priority : rule->priority;
+		if (link_rule_equal(rule, &same))
+			return rule;
+	}
+	return NULL;
+}
+
+/* The next free one before that of the main table. The rules for the cluster make room. */
+static uint32_t free_priority(const struct rule_list *list)
+{
+	uint32_t priority = PRIORITY_MAIN - 1;
+
+	for (size_t i = 0; i < list->n; i++)
+		if (list->v[i].priority == priority && list->v[i].proto != CLUSTER_PROTO && priority > 1) {
+			priority--;
+			i = SIZE_MAX; /* from the first one again */
+		}
+	return priority;
+}
+
+int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err)
+{
+	cleanup_rule_list struct rule_list there = {0};
+
+	if (nl_rule_list(pod, want->family, 0, &there, err) < 0)
+		return -1;
+	if (find(&there, want))
+		return 0;
+	if (!want->priority)
+		want->priority = free_priority(&there);
+	return nl_rule_add(pod, want, err);
+}
+
+/* From the last to the first: each gets a priority before that of the one that was added last. */
+int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err)
+{
+	for (size_t i = config->rules.n; i-- > 0;) {
+		struct link_rule want;
+
+		rule_of(&config->rules.v[i], if_name, &want);
+		if (link_rule_add(pod, &want, err) < 0)
+			return err_wrap(err, "rules[%zu]", i);
+	}
+	return 0;
+}
+
+int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err)
+{
+	for (size_t i = 0; i < n; i++) {
+		cleanup_rule_list struct rule_list there = {0};
+		const struct link_rule *rule;
+		struct link_rule want;
+
+		rule_of(&rules[i], if_name, &want);
+		if (nl_rule_list(pod, want.family, LINK_PROTO, &there, err) < 0)
+			return err_wrap(err, "rules[%zu]", i);
+		rule = find(&there, &want);
+		if (rule && nl_rule_del(pod, rule, err) < 0 && err->kind != ERR_NOT_FOUND)
+			return err_wrap(err, "rules[%zu]", i);
+	}
+	return 0;
+}
