@@ -6,7 +6,7 @@
  */
 #include "operatord/division_facts.h"
 
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 #include "operatord/stock.h"
 
 struct facts {

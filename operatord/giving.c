@@ -11,7 +11,7 @@
  */
 #include "operatord/giving.h"
 
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 #include "operatord/free_spans.h"
 #include "operatord/stock.h"
 

@@ -6,8 +6,8 @@
  */
 #include "operatord/node_spec.h"
 
-#include "common/kube/network_addresses.h"
-#include "common/kube/network_nodes.h"
+#include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/network_nodes.h"
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"

@@ -7,8 +7,8 @@
  */
 
 #include "common/base/hash.h"
-#include "common/kube/json_hash.h"
-#include "common/kube/selector.h"
+#include "common/kube/documents/json_hash.h"
+#include "common/kube/objects/selector.h"
 #include "common/record/ip_set.h"
 
 /* An entry of spec.networks. */

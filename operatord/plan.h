@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "common/kube/selector.h"
+#include "common/kube/objects/selector.h"
 
 #define PLAN_NONE SIZE_MAX
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/holding.h"
 

@@ -3,7 +3,7 @@
 
 /* What a node reports in the status of its NodeConfig. Nodes are not trusted, so all sizes are bounded. */
 
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/ip_set.h"
 
 enum report {

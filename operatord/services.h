@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 #include "common/record/ip_set.h"
 
 struct services {

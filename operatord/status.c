@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status.h"
 
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/network_status.h"
 #include "operatord/rollout.h"

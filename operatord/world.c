@@ -11,8 +11,8 @@
 #include <time.h>
 
 #include "common/base/log.h"
-#include "common/kube/network_addresses.h"
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 
 #define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"

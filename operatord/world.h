@@ -16,7 +16,7 @@
 
 #include "common/base/hash.h"
 #include "common/kube/kube.h"
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 #include "operatord/ledger.h"
 #include "operatord/node_spec.h"
 #include "operatord/report.h"

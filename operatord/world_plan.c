@@ -2,7 +2,7 @@
 /* Finds the spec that each node should have, and compares its NodeConfig with that. */
 #include "operatord/world.h"
 
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 #include "operatord/plan.h"
 
 #define SILENT_MS 60000

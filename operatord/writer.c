@@ -7,7 +7,7 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/kube/kube_event.h"
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/own_fields.h"
 #include "operatord/ledger_calls.h"
 #include "operatord/rollout.h"
 #include "operatord/status.h"

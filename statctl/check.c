@@ -12,8 +12,8 @@
 #include <strings.h>
 
 #include "common/base/cli.h"
-#include "common/kube/json_mask.h"
-#include "common/kube/network_addresses.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/objects/network_addresses.h"
 #include "common/record/json_member.h"
 #include "statctl/address_warnings.h"
 #include "statctl/commands.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/config_conflicts.h"
 
-#include "common/kube/json_hash.h"
+#include "common/kube/documents/json_hash.h"
 #include "common/record/json_member.h"
 
 #define CHART_CONFIG "netclaim" /* the name of the chart's ClusterConfig */

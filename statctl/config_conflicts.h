@@ -7,7 +7,7 @@
  * only if one of the two selects all nodes, or if their selectors are the same.
  */
 
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 struct config_conflicts {
 	json_t *names; /* a selector as text -> the first ClusterConfig that has it */

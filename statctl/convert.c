@@ -6,7 +6,7 @@
  * The policies are applied after all definitions, so the order of the input does not matter.
  */
 #include "common/base/cli.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/record/check.h"
 #include "statctl/commands.h"
 #include "statctl/convert/networks.h"

@@ -4,7 +4,7 @@
 /* The objects that the networks of a valid configuration stand for. */
 
 #include "common/base/util.h"
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 /* Adds a DeviceClass for each network, by its name; k8s/templates/networks.yaml makes the same. */
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver);

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/kube/json_mask.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
 #include "statctl/multus.h"
 #include "statctl/multus/answer.h"

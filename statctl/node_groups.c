@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/node_groups.h"
 
-#include "common/kube/network_nodes.h"
+#include "common/kube/objects/network_nodes.h"
 #include "common/record/json_member.h"
 #include "statd/config/networks.h"
 

@@ -8,7 +8,7 @@
  * the networks, which has the entries with that selector and those without any.
  */
 
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 struct node_group {
 	json_t *config;        /* a NodeConfig */

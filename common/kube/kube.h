@@ -19,7 +19,7 @@
 #include <uv.h>
 
 #include "common/base/err.h"
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 #include "common/kube/kube_access.h"
 #include "common/kube/kube_count.h"
 

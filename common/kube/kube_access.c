@@ -21,7 +21,7 @@
 #include "common/base/landlock.h"
 #include "common/base/util.h"
 #include "common/kube/kube_reader.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
 #include "common/record/rec.h"
 

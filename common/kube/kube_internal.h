@@ -11,7 +11,7 @@
 
 #include "common/base/util.h"
 #include "common/kube/curl_uv.h"
-#include "common/kube/json_text.h"
+#include "common/kube/documents/json_text.h"
 #include "common/kube/kube.h"
 #include "common/kube/kube_files.h"
 #include "common/kube/kube_lines.h"

@@ -3,8 +3,8 @@
 
 #include "common/base/hash.h"
 #include "common/base/ip.h"
-#include "common/kube/multus_selection.h"
-#include "common/kube/node_config.h"
+#include "common/kube/objects/multus_selection.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 
 #define EXTENDED_CLAIM "resource.kubernetes.io/extended-resource-claim"

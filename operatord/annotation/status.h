@@ -12,7 +12,7 @@
 
 #include <jansson.h>
 
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 
 #define NETWORK_STATUS "k8s.v1.cni.cncf.io/network-status"
 

@@ -12,7 +12,7 @@
 #include <utlist.h>
 
 #include "common/base/log.h"
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 
 #define MAX_CALLS  16
 #define MAX_RUN_MS 20  /* then the watches and the election have their turn */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/names/pod.h"
 
-#include "common/kube/json_hash.h"
-#include "common/kube/node_config.h"
+#include "common/kube/documents/json_hash.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});

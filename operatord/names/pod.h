@@ -7,9 +7,9 @@
  */
 
 #include "common/base/hash.h"
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 #include "common/record/check.h"
-#include "common/kube/selector.h"
+#include "common/kube/objects/selector.h"
 
 struct names_pod {
 	char *name;

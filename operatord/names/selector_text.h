@@ -10,7 +10,7 @@
  * Unlike kubectl it refuses an empty text, and the comparisons of numbers, which no LabelSelector has.
  */
 
-#include "common/kube/selector.h"
+#include "common/kube/objects/selector.h"
 
 #define SELECTOR_TEXT_MAX 4096 /* bytes */
 

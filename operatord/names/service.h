@@ -3,8 +3,8 @@
 
 /* What a Service asks for with the annotations DRIVER/pods and DRIVER/network. */
 
-#include "common/kube/json_mask.h"
-#include "common/kube/selector.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/objects/selector.h"
 
 struct names_service {
 	char *namespace, *name, *uid;

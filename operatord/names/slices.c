@@ -12,7 +12,7 @@
  */
 #include "operatord/names/slices.h"
 
-#include "common/kube/json_hash.h"
+#include "common/kube/documents/json_hash.h"
 #include "common/record/json_member.h"
 
 /* kube-proxy ignores slices with this label; the admission policy demands it. */

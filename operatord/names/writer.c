@@ -18,7 +18,7 @@
 
 #include "common/base/log.h"
 #include "common/kube/kube_event.h"
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 #include "operatord/leader/controller.h"
 

@@ -9,7 +9,7 @@
  * names match without regard to case, and null is the same as an absent field.
  */
 
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 #define GLOBAL_NAMESPACE "default" /* Multus does not isolate its definitions */
 

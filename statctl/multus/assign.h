@@ -10,7 +10,7 @@
 
 #include "statctl/multus/findings.h"
 #include "statctl/multus/grants.h"
-#include "common/kube/multus_selection.h"
+#include "common/kube/objects/multus_selection.h"
 
 #define NETWORK_RESOURCE "k8s.v1.cni.cncf.io/resourceName"
 

@@ -8,7 +8,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "common/kube/json_shape.h"
+#include "common/kube/documents/json_shape.h"
 
 /* A member that an object shall have; value is JSON. */
 struct setting {

@@ -7,7 +7,7 @@
  * function of records.
  */
 
-#include "common/kube/multus_selection.h"
+#include "common/kube/objects/multus_selection.h"
 #include "common/wire/api.h"
 #include "statd/claims/parameters.h"
 #include "statd/config/config.h"

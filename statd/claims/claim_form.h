@@ -7,8 +7,8 @@
  * not looked at, which the server ignores in a new object.
  */
 
-#include "common/kube/json_mask.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/documents/manifest.h"
 
 struct claim_form_rules {
 	const char *driver_name;

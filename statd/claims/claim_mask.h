@@ -9,7 +9,7 @@
 #include <jansson.h>
 
 #include "common/base/err.h"
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 
 /* For ResourceClaims and Pods; the owner is a driver's name. Lists keep their length, so that
  * positions in status.devices remain valid. */

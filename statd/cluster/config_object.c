@@ -11,11 +11,11 @@
 
 #include "common/base/file.h"
 #include "common/base/log.h"
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 #include "common/kube/kube_event.h"
-#include "common/kube/network_addresses.h"
-#include "common/kube/node_config.h"
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/node_config.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 
 #define SAVED_FILE      "config.json"

@@ -6,7 +6,7 @@
  * configuration on. If it is invalid, the last accepted one stays in use. If it is deleted, the node offers
  * no devices any more, as with a configuration without device managers, and claims keep theirs. What is in use
  * is saved in the state directory, so that this is also true after a restart of statd. An object whose fields
- * the server hides (common/kube/own_fields.h) is not used either.
+ * the server hides (common/kube/objects/own_fields.h) is not used either.
  */
 
 #include "common/kube/kube.h"

@@ -2,7 +2,7 @@
 #include "statd/cluster/range_overlap.h"
 
 #include "common/base/log.h"
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 #include "statd/cluster/config_object.h"
 
 #define AGAIN_MS  30000

@@ -4,7 +4,7 @@
 /* Pools of IP addresses for the interfaces of pods: ranges of subnets, as the host-local plugin of CNI has them, or
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
-#include "common/kube/address_pool_fields.h"
+#include "common/kube/objects/address_pool_fields.h"
 #include "common/wire/api.h"
 
 extern const struct rec_desc rec_address_pool;

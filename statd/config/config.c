@@ -13,8 +13,8 @@
 
 #include <string.h>
 
-#include "common/kube/json_mask.h"
-#include "common/kube/node_config.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 

@@ -10,7 +10,7 @@
  *	netclaim.yaml:14: spec.pools[1].name: duplicated pool name: fast-net (first at line 9)
  */
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/wire/api.h"
 #include "common/record/rec.h"
 #include "statd/config/address_pool.h"

@@ -2,7 +2,7 @@
 /* The fields of a network, and what one network cannot have together. */
 #include <string.h>
 
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 #include "common/record/check.h"
 #include "statd/config/networks.h"
 

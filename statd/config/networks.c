@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 #include "common/record/json_member.h"
 #include "common/record/pattern.h"
 #include "statd/config/pool_attributes.h"

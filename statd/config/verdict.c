@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 
 /* Shortens the text between two characters. */

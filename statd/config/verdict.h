@@ -20,7 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 
 struct verdict {
 	int64_t generation;  /* metadata.generation of the spec that it is about */

@@ -3,7 +3,7 @@
 
 /* Ports that a claim names as its pod's containers do: rxQueue.podEndpoint.port. */
 
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 #include "statd/claims/claim.h"
 
 /* The fields of a pod that plan_find_ports(), plan_learn_clients() and annotation_assign() read, and of a list of pods. */

@@ -6,7 +6,7 @@
  * parameters for a driver, each with its place, and what the device of each request would get.
  */
 
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 #include "statd/plan/claim_fit.h"
 
 /* What the device of one request would get. */

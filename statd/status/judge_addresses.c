@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/status/judge_addresses.h"
 
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 #include "common/record/json_member.h"
 
 #define LOOKUP_MS 10000 /* between two checks that a waiting claim still exists */

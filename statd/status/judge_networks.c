@@ -2,7 +2,7 @@
 #include "statd/status/judge_networks.h"
 
 #include "common/base/siphash.h"
-#include "common/kube/json_hash.h"
+#include "common/kube/documents/json_hash.h"
 #include "statd/reconfigure/empty_pools.h"
 
 static enum peer_role role_of(const struct network *network)

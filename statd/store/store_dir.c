@@ -24,7 +24,7 @@
 
 #include "common/base/file.h"
 #include "common/base/util.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"

@@ -19,7 +19,7 @@
 
 #include "common/base/hash.h"
 #include "common/base/log.h"
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 #include "statd/claims/claim_mask.h"
 #include "statd/plan/claim_ports.h"
 #include "statd/claims/podclaims.h"

@@ -7,8 +7,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/kube/manifest.h"
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/manifest.h"
+#include "common/kube/documents/json_mask.h"
 #include "statd/claims/claim_mask.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/one_object.h"

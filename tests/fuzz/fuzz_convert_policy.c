@@ -5,7 +5,7 @@
  */
 #include <assert.h>
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/parameters/packet_filter.h"
 #include "common/record/json_member.h"
 #include "statctl/convert/policy.h"

@@ -6,8 +6,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/kube/json_text.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/json_text.h"
+#include "common/kube/documents/manifest.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/one_object.h"
 

@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/plan/examine.h"

@@ -11,7 +11,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/kube/kube_access.h"
 #include "common/kube/kube_internal.h"
 #include "tests/fuzz/fuzz.h"

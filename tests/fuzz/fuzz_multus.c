@@ -10,7 +10,7 @@
 #include "statctl/multus/answer.h"
 #include "statctl/multus/delegate.h"
 #include "statctl/multus/grants.h"
-#include "common/kube/multus_selection.h"
+#include "common/kube/objects/multus_selection.h"
 #include "tests/fuzz/fuzz.h"
 
 /* A network has a name and a namespace, and a failure adds none. */

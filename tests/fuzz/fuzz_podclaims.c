@@ -4,7 +4,7 @@
  */
 #include <assert.h>
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "common/record/check.h"
 #include "statd/claims/podclaims.h"
 #include "tests/fuzz/fuzz.h"

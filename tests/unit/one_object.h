@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 
 /* Parses a text that must have exactly one object. */
 static inline int manifest_parse_one(const char *name, const char *text, size_t len,

@@ -6,9 +6,9 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "common/kube/manifest.h"
-#include "common/kube/json_mask.h"
-#include "common/kube/json_text.h"
+#include "common/kube/documents/manifest.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/documents/json_text.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"
 #include "tests/unit/records.h"

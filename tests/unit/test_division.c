@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 #include "common/record/address_range.h"
 #include "operatord/division.h"
 #include "operatord/ledger_plan.h"

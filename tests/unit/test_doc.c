@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Manifests and documents: texts and the trees or the messages that they become. */
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "tests/unit/one_object.h"
 
 #include <check.h>

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "common/base/util.h"
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 #include "tests/unit/unit.h"
 
 #define PEM(what) "-----BEGIN " what "-----\nMIIB\n-----END " what "-----\n"

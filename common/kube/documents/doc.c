@@ -5,15 +5,15 @@
  * Jansson does not know lines, so the text is kept: text and tree have the same shape, and the
  * lines are found by walking both side by side. Only messages need them.
  */
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 #include <string.h>
 
 #include "common/base/text_file.h"
 #include "common/base/util.h"
-#include "common/kube/json_mask.h"
-#include "common/kube/json_text.h"
-#include "common/kube/yaml_json.h"
+#include "common/kube/documents/json_mask.h"
+#include "common/kube/documents/json_text.h"
+#include "common/kube/documents/yaml_json.h"
 #include "common/record/json_member.h"
 
 struct node_line {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/own_fields.h"
+#include "common/kube/objects/own_fields.h"
 
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 
 #define MAX_NAMED 8 /* fields in a message */

@@ -4,7 +4,7 @@
  * part can be JSON or YAML and a mistake in one leaves the others readable. The parts are written as
  * one JSON text in which every value keeps its line. The objects are places in that text.
  */
-#include "common/kube/manifest.h"
+#include "common/kube/documents/manifest.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "common/base/text_file.h"
-#include "common/kube/json_text.h"
-#include "common/kube/yaml_json.h"
+#include "common/kube/documents/json_text.h"
+#include "common/kube/documents/yaml_json.h"
 
 #define MAX_LIST_DEPTH 8 /* of lists in lists: each level walks the text again */
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules for keys and values are those of k8s.io/apimachinery, pkg/util/validation, which
  * the API server applies to labels, but only in part to the selectors in custom resources. */
-#include "common/kube/selector.h"
+#include "common/kube/objects/selector.h"
 
 #include <ctype.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/json_hash.h"
+#include "common/kube/documents/json_hash.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/node_config.h"
+#include "common/kube/objects/node_config.h"
 
 #include "common/record/json_member.h"
 

@@ -8,7 +8,7 @@
  */
 
 #include "common/base/err.h"
-#include "common/kube/json_text.h"
+#include "common/kube/documents/json_text.h"
 
 enum shape_kind {
 	SHAPE_TEXT,

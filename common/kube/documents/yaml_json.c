@@ -7,7 +7,7 @@
  * and the reason. No value that is accepted has a NUL, so what is left of them after a mask is
  * found by searching for that beginning.
  */
-#include "common/kube/yaml_json.h"
+#include "common/kube/documents/yaml_json.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -15,8 +15,8 @@
 #include <string.h>
 #include <yaml.h>
 
-#include "common/kube/json_text.h"
-#include "common/kube/yaml_scalar.h"
+#include "common/kube/documents/json_text.h"
+#include "common/kube/documents/yaml_scalar.h"
 
 #define REFUSED_START "\"\\u0000\\u0000"
 #define TAG_PREFIX    "tag:yaml.org,2002:"

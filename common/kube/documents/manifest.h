@@ -14,7 +14,7 @@
  * others, and memory is that of the file's text and of one object.
  */
 
-#include "common/kube/doc.h"
+#include "common/kube/documents/doc.h"
 
 #define MANIFEST_MAX_BYTES        (64u << 20) /* of manifest_read_input() */
 #define MANIFEST_MAX_OBJECTS      100000      /* and documents that cannot be read */

@@ -3,7 +3,7 @@
  * kubectl resolves plain scalars by YAML 1.1 (go.yaml.in/yaml/v2, resolve.go), without the numbers
  * of base 60, and leaves a date as text. It writes a float without a fraction as an integer.
  */
-#include "common/kube/yaml_scalar.h"
+#include "common/kube/documents/yaml_scalar.h"
 
 #include <errno.h>
 #include <math.h>

@@ -6,7 +6,7 @@
  * statd/config/networks.h expands the rest, which only a node needs to know.
  */
 
-#include "common/kube/address_pool_fields.h"
+#include "common/kube/objects/address_pool_fields.h"
 
 extern const struct rec_desc rec_shared_addresses; /* ADDRESS_POOL_SHARED_FIELDS */
 /* Copies each field of the table that the network has, and `to` does not have yet. */

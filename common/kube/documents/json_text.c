@@ -5,7 +5,7 @@
  * the open brackets in a buffer, one byte each, so that deep nesting costs at most as many bytes of
  * the heap as the text has.
  */
-#include "common/kube/json_text.h"
+#include "common/kube/documents/json_text.h"
 
 #include <assert.h>
 #include <jansson.h>

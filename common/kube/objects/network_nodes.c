@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/network_nodes.h"
+#include "common/kube/objects/network_nodes.h"
 
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 #include "common/record/json_member.h"
 
 int network_selector_init(struct selector *ret, const json_t *network, struct err *err)

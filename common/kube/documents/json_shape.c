@@ -4,7 +4,7 @@
  * keeps only one of several members with the same name. No table refers to itself, so the tables
  * limit the depth of the recursion.
  */
-#include "common/kube/json_shape.h"
+#include "common/kube/documents/json_shape.h"
 
 #include <jansson.h>
 #include <string.h>

@@ -4,7 +4,7 @@
  * in the short form, and addresses only in JSON. The CNI library checks the name of the interface in both forms, before it
  * calls a plugin.
  */
-#include "common/kube/multus_selection.h"
+#include "common/kube/objects/multus_selection.h"
 
 #include <arpa/inet.h>
 #include <net/if.h>
@@ -13,7 +13,7 @@
 
 #include "common/base/util.h"
 #include "common/record/ip_set.h"
-#include "common/kube/json_shape.h"
+#include "common/kube/documents/json_shape.h"
 
 static void selection_fini(struct selection *s)
 {

@@ -6,7 +6,7 @@
  * spec.networks. A node gets at most one of them, and never sees a selector.
  */
 
-#include "common/kube/selector.h"
+#include "common/kube/objects/selector.h"
 
 /* Parses the nodeSelector of an entry: labels as in a pod, a LabelSelector, or both. Without a
  * nodeSelector the result matches all nodes. After ERR_INVALID *ret is empty. */

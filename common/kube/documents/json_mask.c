@@ -3,11 +3,11 @@
  * The text is written again without what goes, except for its line breaks. The recursion is the table's,
  * never the text's: each step down is one from a mask to the mask of one of its members.
  */
-#include "common/kube/json_mask.h"
+#include "common/kube/documents/json_mask.h"
 
 #include <string.h>
 
-#include "common/kube/json_text.h"
+#include "common/kube/documents/json_text.h"
 
 struct masking {
 	const char *owner;

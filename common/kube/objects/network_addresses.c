@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/network_addresses.h"
+#include "common/kube/objects/network_addresses.h"
 
 #include <string.h>
 

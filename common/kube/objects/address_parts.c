@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/kube/address_parts.h"
+#include "common/kube/objects/address_parts.h"
 
 #include "common/record/address_range.h"
 #include "common/record/check.h"
