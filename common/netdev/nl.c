@@ -27,7 +27,6 @@
 #include "common/base/random.h"
 #include "common/netdev/netlink.h"
 #include "common/netdev/nl_internal.h"
-#include "common/netdev/rdma.h"
 
 /* The kernel works on a request inside send(), so its answer is there at once; only one that
  * was dropped for want of buffer space is waited for. */

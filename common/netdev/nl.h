@@ -123,6 +123,8 @@ struct nl {
 int nl_init(struct nl *nl, int fd, struct err *err);
 /* The same for generic netlink. */
 int nl_init_generic(struct nl *nl, int fd, struct err *err);
+/* As nl_init(). Opening a socket makes the kernel load ib_core, so do it only for a claim that wants RDMA. */
+int nl_init_rdma(struct nl *nl, int fd, struct err *err);
 void nl_fini(struct nl *nl);
 #define cleanup_nl __attribute__((cleanup(nl_fini)))
 /* Has a socket of our own namespace read links and addresses in a pod's, which has this number in ours, until

@@ -20,9 +20,6 @@ struct rdma_device {
 	char protocol[8]; /* "ib", "roce", "iw" */
 };
 
-/* As nl_init(). Opening a socket makes the kernel load ib_core, so do it only for a claim that wants RDMA. */
-int nl_init_rdma(struct nl *nl, int fd, struct err *err);
-
 /* Whether a device belongs to one namespace. */
 int rdma_is_exclusive(struct nl *nl, bool *ret, struct err *err);
 
