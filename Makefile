@@ -179,6 +179,7 @@ LAYERS_netclaim-run := container netdev wire parameters record base
 # files use all of them. This order is checked like that of the layers.
 PARTS_common/manager := checks link routing origin inventory node
 PARTS_common/kube := objects documents
+PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep machine allocations node cluster store plan claims addresses slices tables config metrics
 PARTS_statctl := convert multus
 PARTS_operatord := annotation names leader

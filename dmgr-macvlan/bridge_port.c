@@ -18,9 +18,9 @@
 #include <string.h>
 
 #include "common/base/siphash.h"
-#include "common/netdev/nl_bridge.h"
-#include "common/netdev/nl_neighbor.h"
-#include "common/netdev/nl_netns.h"
+#include "common/netdev/links/nl_bridge.h"
+#include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_netns.h"
 
 #define PORT_MAC "fe:ff:ff:ff:ff:ff"
 

@@ -6,7 +6,7 @@
  * the host and belongs to the parent, which is a bridge of the node.
  */
 
-#include "common/netdev/nl_child.h"
+#include "common/netdev/links/nl_child.h"
 #include "dmgr-macvlan/macvlan.h"
 
 /* Refuses a parent that cannot have a port in this VLAN, or with vlan 0 any port. */

@@ -6,8 +6,8 @@
  */
 #include "dmgr-macvlan/child_rdma.h"
 
-#include "common/netdev/rdma.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/adapter/rdma.h"
+#include "common/netdev/sysfs/sysfs.h"
 
 static int check_shared(struct nl *nl, const struct child_state *s, struct err *err)
 {

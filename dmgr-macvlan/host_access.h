@@ -3,7 +3,7 @@
 
 /* hostAccess: the node reaches the macvlan children of a parent by their addresses. */
 
-#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/links/nl_neighbor.h"
 #include "dmgr-macvlan/macvlan.h"
 
 /* Sets has_access of the child, by its entry in the present configuration. */

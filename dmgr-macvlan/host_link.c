@@ -16,8 +16,8 @@
 #include <string.h>
 
 #include "common/base/siphash.h"
-#include "common/netdev/nl_child.h"
-#include "common/netdev/nl_filter.h"
+#include "common/netdev/links/nl_child.h"
+#include "common/netdev/links/nl_filter.h"
 #include "dmgr-macvlan/own_link.h"
 
 #define GROUP_HOST_LINKS 0x6e636c68 /* "nclh" */

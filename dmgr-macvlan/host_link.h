@@ -3,7 +3,7 @@
 
 /* The host's own macvlan on a parent with hostAccess, by which the node reaches the children. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 void host_link_name(int parent_ifindex, char out[static IFNAMSIZ]);
 /* ERR_NOT_FOUND: the parent has none. Call link_info_fini() for *ret, also after a failure. */

@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 
 #include "common/base/log.h"
-#include "common/netdev/reports.h"
+#include "common/netdev/netlink/reports.h"
 
 #define WHAT "reports of addresses and routes"
 

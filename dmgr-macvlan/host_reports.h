@@ -4,7 +4,7 @@
 /* The kernel's reports of what hostAccess depends on: the addresses and routes of the parents, and
  * the host's own macvlans with their routes. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 struct host_reports {
 	int fd;

@@ -12,8 +12,8 @@
 #include <strings.h>
 
 #include "common/manager/routing/link_rules.h"
-#include "common/netdev/nl_neighbor.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_route.h"
 
 /* --- what is wanted ----------------------------------------------------------------------- */
 

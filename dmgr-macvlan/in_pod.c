@@ -19,7 +19,7 @@
 #include "common/manager/link_made.h"
 #include "common/manager/origin/link_restore.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/nl_child.h"
+#include "common/netdev/links/nl_child.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"

@@ -2,7 +2,7 @@
 /* The manager as a process: its configuration, what it keeps open, its operations. */
 #include "dmgr-macvlan/macvlan.h"
 
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/parent_choice.h"

@@ -5,9 +5,9 @@
 
 #include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
-#include "common/netdev/link_reports.h"
-#include "common/netdev/pci_function.h"
-#include "common/netdev/uplink.h"
+#include "common/netdev/links/link_reports.h"
+#include "common/netdev/sysfs/pci_function.h"
+#include "common/netdev/adapter/uplink.h"
 #include "dmgr-macvlan/host_reports.h"
 #include "dmgr-macvlan/state.h"
 
@@ -104,7 +104,7 @@ struct macvlan {
 	struct REC_LIST(struct parent) parents; /* and their VLAN interfaces that entries use */
 	/* former_children: the list as it was before statd's restore. It is empty after the restore. */
 	struct REC_LIST(struct child) children, former_children;
-	int links_fd; /* common/netdev/link_reports.h */
+	int links_fd; /* common/netdev/links/link_reports.h */
 	struct host_reports host_reports;
 	int sys_fd;
 	uint64_t n_attaches;

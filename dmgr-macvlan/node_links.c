@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "common/manager/node/segment.h"
-#include "common/netdev/nl_far_child.h"
+#include "common/netdev/links/nl_far_child.h"
 
 #define FAR_SEARCH_MS 200 /* enough for thousands of namespaces; a call has 1.5 s */
 

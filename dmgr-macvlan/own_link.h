@@ -6,7 +6,7 @@
  * must have no IPv6 address, and both have the flag NOARP only when they are completely set up.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 /* Raises the link's MTU to the parent's, because the kernel only lowers it. Updates *link. The link
  * may be down and without NOARP afterwards, and the caller must then set it up again. */

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "common/manager/node/node_use.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_route.h"
 #include "common/record/check.h"
 #include "common/record/pattern.h"
 

@@ -11,7 +11,7 @@
 
 #include "common/manager/inventory/device_list.h"
 #include "common/manager/node/node_use.h"
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"

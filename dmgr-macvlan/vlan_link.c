@@ -22,8 +22,8 @@
 #include <linux/pkt_cls.h>
 #include <string.h>
 
-#include "common/netdev/nl_child.h"
-#include "common/netdev/nl_filter.h"
+#include "common/netdev/links/nl_child.h"
+#include "common/netdev/links/nl_filter.h"
 #include "dmgr-macvlan/node_links.h"
 #include "dmgr-macvlan/own_link.h"
 

@@ -7,8 +7,8 @@
 #include <netlink/attr.h>
 #include <sys/socket.h>
 
-#include "common/netdev/nl_generic.h"
-#include "common/netdev/reports.h"
+#include "common/netdev/netlink/nl_generic.h"
+#include "common/netdev/netlink/reports.h"
 
 #define WHAT "reports of changed queues"
 

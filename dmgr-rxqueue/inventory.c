@@ -6,7 +6,7 @@
 #include "dmgr-rxqueue/inventory.h"
 
 #include "common/manager/inventory/device_list.h"
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-rxqueue/dedication.h"
 #include "dmgr-rxqueue/reservations.h"
 #include "dmgr-rxqueue/rss.h"

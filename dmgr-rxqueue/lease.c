@@ -19,7 +19,7 @@
 #include <errno.h>
 
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/nl_netns.h"
+#include "common/netdev/links/nl_netns.h"
 #include "dmgr-rxqueue/inventory.h"
 #include "dmgr-rxqueue/netkit.h"
 #include "dmgr-rxqueue/reservations.h"

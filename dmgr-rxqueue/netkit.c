@@ -14,7 +14,7 @@
 
 #include <errno.h>
 
-#include "common/netdev/nl_netkit.h"
+#include "common/netdev/links/nl_netkit.h"
 
 static bool is_leased_to_pod(const struct netkit_place *at, const struct queue_lease *lease)
 {

@@ -5,7 +5,7 @@
 #include <netlink/attr.h>
 #include <netlink/msg.h>
 
-#include "common/netdev/nl_generic.h"
+#include "common/netdev/netlink/nl_generic.h"
 
 /* include/uapi/linux/netdev.h, which Debian 12 does not have */
 enum {

@@ -6,7 +6,7 @@
  * (Documentation/netlink/specs/netdev.yaml).
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 #define QUEUES_MAX 4096 /* of a link: rtnl_create_link(), net/core/rtnetlink.c */
 #define NO_LEASES "this kernel leases no queues: Linux 7.1 or later is needed"

@@ -10,7 +10,7 @@
 
 #include <errno.h>
 
-#include "common/netdev/ethtool.h"
+#include "common/netdev/ethtool/ethtool.h"
 
 LIST_TYPE(table, uint32_t);
 #define cleanup_table __attribute__((cleanup(table_fini)))

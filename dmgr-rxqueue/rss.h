@@ -3,7 +3,7 @@
 
 /* Keeps queues out of an adapter's RSS table, which spreads the node's traffic over them. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "dmgr-rxqueue/queues.h"
 #include "dmgr-rxqueue/record.h"
 

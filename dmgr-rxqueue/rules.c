@@ -12,7 +12,7 @@
 #include <linux/ethtool.h>
 #include <string.h>
 
-#include "common/netdev/ethtool.h"
+#include "common/netdev/ethtool/ethtool.h"
 
 #define MAX_RULES (1U << 20)
 #define READINGS  4 /* of a list that another program changes meanwhile */

@@ -3,7 +3,7 @@
 
 /* An adapter's n-tuple rules, which send chosen packets to a queue: `ethtool -N`. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/record/check.h"
 #include "common/parameters/link_options.h"
 

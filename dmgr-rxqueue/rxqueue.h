@@ -3,7 +3,7 @@
 
 #include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
-#include "common/netdev/ethtool_set.h"
+#include "common/netdev/ethtool/ethtool_set.h"
 #include "dmgr-rxqueue/channels.h"
 #include "dmgr-rxqueue/queues.h"
 #include "dmgr-rxqueue/rules.h"

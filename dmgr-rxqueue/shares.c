@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "common/record/json_member.h"
 #include "dmgr-rxqueue/inventory.h"
 #include "dmgr-rxqueue/lease.h"

@@ -3,7 +3,7 @@
 
 /* Header split (`ethtool -G tcp-data-split`, `hds-thresh`), which zero-copy receive of io_uring needs. */
 
-#include "common/netdev/ethtool_set.h"
+#include "common/netdev/ethtool/ethtool_set.h"
 #include "dmgr-rxqueue/record.h"
 
 /* Returns 1 if the driver lets it be set, 0 if not, -1 if it does not answer now. Changes nothing. */

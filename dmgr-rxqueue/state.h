@@ -6,8 +6,8 @@
 
 #include <jansson.h>
 
-#include "common/netdev/pci_function.h"
-#include "common/netdev/uplink.h"
+#include "common/netdev/sysfs/pci_function.h"
+#include "common/netdev/adapter/uplink.h"
 #include "common/wire/api.h"
 
 #define RXQUEUE_CAPACITY "rxQueues"

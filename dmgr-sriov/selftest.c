@@ -22,8 +22,8 @@
 
 #include "common/base/cli.h"
 #include "common/manager/node/node_use.h"
-#include "common/netdev/rdma.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/adapter/rdma.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/vf_device.h"

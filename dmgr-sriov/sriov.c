@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/handover/verify.h"
 #include "dmgr-sriov/inventory/discover.h"

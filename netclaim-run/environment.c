@@ -6,7 +6,7 @@
 #include <sys/resource.h>
 
 #include "common/container/variables.h"
-#include "common/netdev/pci_function.h"
+#include "common/netdev/sysfs/pci_function.h"
 
 /* The command sees all files of the node, but one that is missing is reported here, not by the command. */
 static int add_device(const struct prepared_device *device, struct strlist *to, struct err *err)

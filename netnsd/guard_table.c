@@ -15,8 +15,8 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "common/netdev/nl_bond.h"
-#include "common/netdev/nl_child.h"
+#include "common/netdev/links/nl_bond.h"
+#include "common/netdev/links/nl_child.h"
 #include "common/record/check.h"
 #include "netnsd/nft.h"
 #include "netnsd/tables.h"

@@ -3,7 +3,7 @@
  * Entering a network namespace.
  *
  * This process itself, which has one thread, opens a socket: it enters the namespace, opens the
- * socket, connects it to the kernel (common/netdev/netlink.h) and returns, with system calls
+ * socket, connects it to the kernel (common/netdev/netlink/netlink.h) and returns, with system calls
  * that never wait. If it cannot return it exits, because nothing else may run in a pod's
  * namespace. A child could do this too, but at its exit the kernel waits for an RCU grace
  * period (delayed_put_task_struct(), kernel/exit.c), and the link that is moved next would wait
@@ -46,8 +46,8 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
-#include "common/netdev/netlink.h"
-#include "common/netdev/rdma.h"
+#include "common/netdev/netlink/netlink.h"
+#include "common/netdev/adapter/rdma.h"
 #include "netnsd/dhcp_socket.h"
 
 #define REPLY_MS 300 /* a child has so much less time than its method, so that the caller receives the error */

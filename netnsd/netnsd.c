@@ -17,7 +17,7 @@
 #include <sys/vfs.h>
 
 #include "common/base/log.h"
-#include "common/netdev/netns.h"
+#include "common/netdev/netlink/netns.h"
 #include "netnsd/inside.h"
 #include "netnsd/nft.h"
 #include "netnsd/tables.h"

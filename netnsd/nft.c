@@ -25,7 +25,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/netdev/netlink.h"
+#include "common/netdev/netlink/netlink.h"
 
 #define MESSAGE_MAX      32768
 #define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */

@@ -18,7 +18,7 @@
 #include <sys/vfs.h>
 
 #include "common/base/util.h"
-#include "common/netdev/netns.h"
+#include "common/netdev/netlink/netns.h"
 
 int pod_netns_init(struct pod_netns *n, const char *dir, struct err *err)
 {

@@ -11,7 +11,7 @@
 #include <netlink/netlink.h>
 #include <netlink/socket.h>
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 struct datagram {
 	const void *bytes;

@@ -4,9 +4,9 @@
 #include <limits.h>
 #include <string.h>
 
-#include "common/netdev/pci_function.h"
-#include "common/netdev/sysfs.h"
-#include "common/netdev/vfio.h"
+#include "common/netdev/sysfs/pci_function.h"
+#include "common/netdev/sysfs/sysfs.h"
+#include "common/netdev/sysfs/vfio.h"
 
 #define SET_PATH(files, which, ...)                                                            \
 	(void)snprintf((files)->v[which].path, DEVICE_FILE_SIZE, __VA_ARGS__)

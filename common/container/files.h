@@ -6,7 +6,7 @@
  * struct device_access may be compromised, so it names no path: each is looked up in sysfs, and only for a network function.
  */
 
-#include "common/netdev/rdma.h"
+#include "common/netdev/adapter/rdma.h"
 #include "common/wire/access.h"
 
 enum device_file {

@@ -5,7 +5,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "common/netdev/pci_function.h"
+#include "common/netdev/sysfs/pci_function.h"
 #include "common/record/json_member.h"
 
 #define RESOURCE_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"

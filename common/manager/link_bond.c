@@ -21,8 +21,8 @@
 
 #include "common/manager/link/link_setup.h"
 #include "common/parameters/parameter.h"
-#include "common/netdev/nl_bond.h"
-#include "common/netdev/patience.h"
+#include "common/netdev/links/nl_bond.h"
+#include "common/netdev/netlink/patience.h"
 
 /* The request for a member's own link. It borrows from that for the bond. */
 struct member_request {

@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/netdev/ethtool.h"
-#include "common/netdev/ethtool_set.h"
+#include "common/netdev/ethtool/ethtool.h"
+#include "common/netdev/ethtool/ethtool_set.h"
 
 #define MAX_NUMBERS 8
 #define MAX_RSS_KEY 256

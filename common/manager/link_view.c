@@ -3,7 +3,7 @@
 
 #include "common/base/siphash.h"
 #include "common/manager/routing/cluster_plan.h"
-#include "common/netdev/node_addresses.h"
+#include "common/netdev/links/node_addresses.h"
 
 /* Takes the node's addresses from the manager's cache, and the parent's MTU from the kernel. */
 static struct link_view read_view(struct manager *m, const struct manager_device *d)

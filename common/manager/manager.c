@@ -26,7 +26,7 @@
 #include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/manager/inventory/device_list.h"
-#include "common/netdev/netns.h"
+#include "common/netdev/netlink/netns.h"
 #include "common/wire/statd_client.h"
 
 #define QUIET_MS  300  /* devices come and go by the dozen: looked at when they are done */

@@ -19,8 +19,8 @@
 #include "common/manager/checks/link_probe.h"
 #include "common/manager/link/link_setup.h"
 #include "common/manager/node_survey.h"
-#include "common/netdev/netns.h"
-#include "common/netdev/rdma.h"
+#include "common/netdev/netlink/netns.h"
+#include "common/netdev/adapter/rdma.h"
 
 #define TIDY_MS 20 /* after an answer others work for the same caller; devices are freed by the dozen, too */
 

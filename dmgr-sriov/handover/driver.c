@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/netdev/patience.h"
-#include "common/netdev/vfio.h"
+#include "common/netdev/netlink/patience.h"
+#include "common/netdev/sysfs/vfio.h"
 
 #define RENEW_WAIT_MS 5000 /* device.free has 10 s (common/wire/api.c) */
 

@@ -10,9 +10,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/netdev/patience.h"
-#include "common/netdev/rdma.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/netlink/patience.h"
+#include "common/netdev/adapter/rdma.h"
+#include "common/netdev/sysfs/sysfs.h"
 
 static bool is_soft(const struct target *t)
 {

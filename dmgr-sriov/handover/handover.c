@@ -18,7 +18,7 @@
  * the next user of the port.
  *
  * A link whose port has a claim's settings is down on the host: the node would be a host in the claim's
- * VLAN. Steps that an adapter refuses during a reset are repeated for a moment (common/netdev/patience.h).
+ * VLAN. Steps that an adapter refuses during a reset are repeated for a moment (common/netdev/netlink/patience.h).
  *
  * A function that is bound to another driver (vfio-pci) has no link and no mark. Nothing is
  * moved; the rest is the same.
@@ -31,7 +31,7 @@
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
 #include "common/manager/origin/link_restore.h"
-#include "common/netdev/patience.h"
+#include "common/netdev/netlink/patience.h"
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/handover/function_rdma.h"
 #include "dmgr-sriov/handover/port_guid.h"

@@ -17,8 +17,8 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
-#include "common/netdev/rdma.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/adapter/rdma.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/port/port_access.h"
 

@@ -15,7 +15,7 @@
 #include "common/base/log.h"
 #include "common/manager/inventory/device_list.h"
 #include "common/record/check.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/link_table.h"
 #include "dmgr-sriov/inventory/nics.h"

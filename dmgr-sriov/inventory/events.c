@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/inventory/events.h"
 
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/pci_errors.h"
 #include "dmgr-sriov/inventory/scan.h"

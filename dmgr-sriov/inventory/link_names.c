@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 #define MAX_ALTERNATIVES 64 /* names of one link: an administrator gives a few */
 

@@ -13,7 +13,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/node/node_use.h"
-#include "common/netdev/ethtool_link.h"
+#include "common/netdev/ethtool/ethtool_link.h"
 #include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "common/netdev/reports.h"
+#include "common/netdev/netlink/reports.h"
 #include "dmgr-sriov/inventory/nics.h"
 #include "dmgr-sriov/inventory/pci_errors.h"
 #include "dmgr-sriov/inventory/seen.h"

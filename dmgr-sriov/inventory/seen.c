@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 #include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/state/held.h"
 

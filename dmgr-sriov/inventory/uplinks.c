@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/netdev/link_reports.h"
-#include "common/netdev/patience.h"
+#include "common/netdev/links/link_reports.h"
+#include "common/netdev/netlink/patience.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/state/held.h"
 

@@ -17,8 +17,8 @@
 #include <sys/stat.h>
 
 #include "common/base/util.h"
-#include "common/netdev/pci_link.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/sysfs/pci_link.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "common/record/rec.h"
 
 #define CLASS_ETHERNET 0x0200 /* base class and subclass: linux/pci_ids.h */

@@ -8,7 +8,7 @@
  */
 
 #include "common/base/util.h"
-#include "common/netdev/pci_function.h"
+#include "common/netdev/sysfs/pci_function.h"
 
 struct uplink;
 

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/netdev/pci_link.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/sysfs/pci_link.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "common/record/check.h"
 
 static bool count_virtfn(void *ctx, int dir UNUSED, const char *name)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/netdev/pci_link.h"
+#include "common/netdev/sysfs/pci_link.h"
 #include "dmgr-sriov/pci/pci.h"
 
 struct owner {

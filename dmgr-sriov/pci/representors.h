@@ -4,7 +4,7 @@
 /* In switchdev mode each virtual function has a second link on the host, its representor: the function's port on the adapter's
  * switch, to which a bridge or rules of tc are attached (Documentation/networking/representors.rst). */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 struct representors {
 	char (*names)[IFNAMSIZ]; /* by the function's index; "": it has none on the host */

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "common/netdev/reports.h"
+#include "common/netdev/netlink/reports.h"
 
 #define KERNEL_GROUP 1    /* lib/kobject_uevent.c; 2 is udev's */
 

@@ -13,7 +13,7 @@
  * function has no link or Multus attaches it.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/state/state.h"

@@ -3,8 +3,8 @@
 
 #include <errno.h>
 
-#include "common/netdev/patience.h"
-#include "common/netdev/uplink.h"
+#include "common/netdev/netlink/patience.h"
+#include "common/netdev/adapter/uplink.h"
 
 #define KERNEL_ENOTSUPP                                                                        \
 	524 /* include/linux/errno.h; bnxt_set_vf_vlan() returns it to user space */

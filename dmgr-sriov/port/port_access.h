@@ -3,10 +3,10 @@
 
 /*
  * Reads and writes the port of a virtual function, one setting at a time. Both wait a moment for an adapter that is resetting
- * (common/netdev/patience.h), and fail with ERR_BUSY after that. vf is the current state of the function.
+ * (common/netdev/netlink/patience.h), and fail with ERR_BUSY after that. vf is the current state of the function.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "dmgr-sriov/pci/pci.h"
 
 /* The settings of a port: those of enum vf_number, and these. */

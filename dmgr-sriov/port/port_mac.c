@@ -17,7 +17,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/origin/link_restore.h"
-#include "common/netdev/patience.h"
+#include "common/netdev/netlink/patience.h"
 #include "dmgr-sriov/port/port_access.h"
 
 static bool is_same(const char *a, const char *b)

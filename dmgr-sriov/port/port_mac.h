@@ -7,7 +7,7 @@
  * host, which is updated; its name is "" if there is none.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/state/state.h"

@@ -18,7 +18,7 @@
 
 #include "common/base/child.h"
 #include "common/base/log.h"
-#include "common/netdev/sysfs.h"
+#include "common/netdev/sysfs/sysfs.h"
 #include "common/wire/access.h"
 #include "dmgr-sriov/pci/pci.h"
 

@@ -4,7 +4,7 @@
 /* The child of provision.h, and the messages between it and its parent. */
 
 #include "common/base/privileges.h"
-#include "common/netdev/pci_function.h"
+#include "common/netdev/sysfs/pci_function.h"
 
 /* A request to bind has a socket with it, on which it is answered. Others are answered on the child's own. */
 struct provision_request {

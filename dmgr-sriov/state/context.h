@@ -5,8 +5,8 @@
 
 #include "common/manager/inventory/damper.h"
 #include "common/manager/manager.h"
-#include "common/netdev/nl.h"
-#include "common/netdev/uplink.h"
+#include "common/netdev/netlink/nl.h"
+#include "common/netdev/adapter/uplink.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/pci/representors.h"
 #include "dmgr-sriov/provision/rebind.h"
@@ -52,7 +52,7 @@ struct pci_error {
 struct sriov {
 	struct manager_host host;
 	int sys_fd, uevent_fd;
-	int links_fd;           /* common/netdev/link_reports.h */
+	int links_fd;           /* common/netdev/links/link_reports.h */
 	const char *sysfs_root; /* borrowed from the command line */
 	struct provisioner *provisioner;
 	struct rebinds rebinds;

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/netdev/ethtool_link.h"
+#include "common/netdev/ethtool/ethtool_link.h"
 #include "common/record/check.h"
 #include "dmgr-sriov/state/config.h"
 

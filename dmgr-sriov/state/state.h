@@ -7,7 +7,7 @@
  */
 
 #include "common/manager/origin/link_origin.h"
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 #include "dmgr-sriov/pci/pci.h"
 

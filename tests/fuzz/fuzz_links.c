@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/netdev/nl.h"
-#include "common/netdev/link_reports.h"
-#include "common/netdev/node_addresses.h"
-#include "common/netdev/pci_link.h"
+#include "common/netdev/netlink/nl.h"
+#include "common/netdev/links/link_reports.h"
+#include "common/netdev/links/node_addresses.h"
+#include "common/netdev/sysfs/pci_link.h"
 #include "tests/fuzz/fuzz.h"
 
 static void on_address(void *ctx UNUSED, const struct node_address *address)

@@ -3,10 +3,10 @@
  * Answers of the kernel to requests for links, what belongs to them and their drivers' settings, in the place of what its socket would bring. The
  * input is one datagram; a message in it whose sequence number is 0 answers our request.
  */
-#include "common/netdev/ethtool_set.h"
-#include "common/netdev/nl_neighbor.h"
-#include "common/netdev/nl_route.h"
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/ethtool/ethtool_set.h"
+#include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_route.h"
+#include "common/netdev/links/nl_rule.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/netlink_peer.h"
 

@@ -6,9 +6,9 @@
 #include <linux/genetlink.h>
 #include <netlink/attr.h>
 
-#include "common/netdev/devlink.h"
-#include "common/netdev/ethtool_driver.h"
-#include "common/netdev/nl_generic.h"
+#include "common/netdev/adapter/devlink.h"
+#include "common/netdev/ethtool/ethtool_driver.h"
+#include "common/netdev/netlink/nl_generic.h"
 #include "tests/netlink_peer.h"
 #include "tests/unit/unit.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The dummy manager's decisions, on a host that is a table: the functions of common/netdev/nl.h that
+ * The dummy manager's decisions, on a host that is a table: the functions of common/netdev/netlink/nl.h that
  * it calls there are replaced at link time. What the kernel does is tested elsewhere.
  */
 #include "dmgr-dummy/dummy.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* On the real kernel: the features of a link in a network namespace of the test's own. */
-#include "common/netdev/ethtool.h"
-#include "common/netdev/ethtool_set.h"
+#include "common/netdev/ethtool/ethtool.h"
+#include "common/netdev/ethtool/ethtool_set.h"
 #include "tests/unit/unit.h"
 
 #include <check.h>

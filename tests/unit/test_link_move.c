@@ -21,8 +21,8 @@
 #include <unistd.h>
 
 #include "common/base/log.h"
-#include "common/netdev/netns.h"
-#include "common/netdev/nl_internal.h"
+#include "common/netdev/netlink/netns.h"
+#include "common/netdev/netlink/nl_internal.h"
 #include "tests/unit/unit.h"
 
 #define LINK "vf0"

@@ -22,8 +22,8 @@
 #include "common/manager/link/link_move.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/netns.h"
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/netlink/netns.h"
+#include "common/netdev/links/nl_rule.h"
 #include "tests/unit/unit.h"
 
 #define LINK "vf0"

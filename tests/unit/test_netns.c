@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What a peer may send for a namespace or a socket, on the real kernel. */
-#include "common/netdev/netns.h"
+#include "common/netdev/netlink/netns.h"
 
 #include <check.h>
 #include <errno.h>

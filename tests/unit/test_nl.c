@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Links over rtnetlink, on the real kernel, in a network namespace of the test's own. */
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "tests/unit/unit.h"
 
 #include <check.h>
@@ -18,8 +18,8 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "common/netdev/netlink.h"
-#include "common/netdev/nl_internal.h"
+#include "common/netdev/netlink/netlink.h"
+#include "common/netdev/netlink/nl_internal.h"
 
 static struct nl nl;
 static struct err err;

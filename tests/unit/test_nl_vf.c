@@ -11,7 +11,7 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-#include "common/netdev/nl_internal.h"
+#include "common/netdev/netlink/nl_internal.h"
 #include "tests/unit/unit.h"
 
 /* --- a kernel ----------------------------------------------------------------------------- */

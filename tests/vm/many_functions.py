@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """dmgr-sriov reads and sets VLANs of a physical function with 512 virtual functions. The kernel lists them in one
-attribute, whose 16-bit length wraps (common/netdev/nl_vf.c); from Linux 7.3 on it lists the first 256 only, and this test fails.
+attribute, whose 16-bit length wraps (common/netdev/links/nl_vf.c); from Linux 7.3 on it lists the first 256 only, and this test fails.
 
 The physical function is a netdevsim device. It is not on a PCI bus, so sysfs is made of files. The virtual functions have
 no links: dmgr-sriov changes their VLANs and nothing else.

@@ -16,8 +16,8 @@
 #include <strings.h>
 #include <sys/random.h>
 
-#include "common/netdev/nl_bridge.h"
-#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/links/nl_bridge.h"
+#include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 
 #define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/nl_netns.h"
+#include "common/netdev/links/nl_netns.h"
 
 static const char *identity_of(const struct link_info *link)
 {

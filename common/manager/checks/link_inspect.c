@@ -8,8 +8,8 @@
 #include "common/manager/checks/link_ask.h"
 #include "common/manager/checks/link_probe.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/nl_neighbor.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_route.h"
 #include "common/record/check.h"
 
 #define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */

@@ -13,7 +13,7 @@
 
 #include "common/manager/origin/link_mark.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/links/nl_neighbor.h"
 
 /* The kernel also deletes all neighbors of the link then, the permanent ones included. Until they are
  * back the link's mark says that it is unfinished, so that the next attach completes it. */

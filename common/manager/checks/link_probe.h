@@ -3,7 +3,7 @@
 
 /* Whether a link that is up in a pod can be used yet. Nothing here waits: statd asks again. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 
 /* Fills *ret with what the link still waits for, and with its addresses. If it waits for nothing,

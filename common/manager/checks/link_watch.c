@@ -9,7 +9,7 @@
 #include "common/manager/inventory/damper.h"
 #include "common/manager/inventory/device_list.h"
 #include "common/manager/checks/link_count.h"
-#include "common/netdev/link_reports.h"
+#include "common/netdev/links/link_reports.h"
 
 #define MAX_WATCHES 32 /* each takes one of a manager's descriptors */
 

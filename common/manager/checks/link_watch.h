@@ -9,7 +9,7 @@
 
 #include <uv.h>
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 
 struct link_watches {

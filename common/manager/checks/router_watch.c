@@ -9,7 +9,7 @@
 #include <utlist.h>
 
 #include "common/manager/routing/link_rules.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_route.h"
 
 struct router_watch {
 	struct router_watch *next;

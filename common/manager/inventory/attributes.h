@@ -12,8 +12,8 @@
  */
 
 #include "common/base/util.h"
-#include "common/netdev/pci_function.h"
-#include "common/netdev/uplink.h"
+#include "common/netdev/sysfs/pci_function.h"
+#include "common/netdev/adapter/uplink.h"
 #include "common/record/packed.h"
 
 /* Those of one device, packed as they are added; each name once. Zeroed, it has none. */

@@ -34,7 +34,7 @@
 #include "common/base/log.h"
 #include "common/manager/origin/link_restore.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/patience.h"
+#include "common/netdev/netlink/patience.h"
 
 /* --- finding ------------------------------------------------------------------------------ */
 

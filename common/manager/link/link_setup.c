@@ -22,8 +22,8 @@
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/link_vrf.h"
-#include "common/netdev/patience.h"
-#include "common/netdev/tcx.h"
+#include "common/netdev/netlink/patience.h"
+#include "common/netdev/links/tcx.h"
 #include "common/record/check.h"
 
 #define MAC_WAIT_MS 1000 /* the cause must reach the runtime, which waits for 2 s */

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "common/base/hash.h"
-#include "common/netdev/node_addresses.h"
-#include "common/netdev/reports.h"
+#include "common/netdev/links/node_addresses.h"
+#include "common/netdev/netlink/reports.h"
 
 int node_net_open(struct node_net *net, struct err *err)
 {

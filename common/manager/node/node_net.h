@@ -9,7 +9,7 @@
  * wakes only for the node's addresses and default routes, on which running pods depend.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/record/ip_set.h"
 
 /* One address of one link. */

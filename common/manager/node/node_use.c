@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/netdev/nl_route.h"
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/links/nl_route.h"
+#include "common/netdev/links/nl_rule.h"
 
 /* The two ends of a pair name each other as their lower link. */
 bool link_is_upper(const struct link_info *link)

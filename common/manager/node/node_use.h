@@ -11,7 +11,7 @@
  * restored after the claim. A link on top that is in another network namespace is not found, because the kernel does not show it.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 /* The links of the host that are on top of another one. Zeroed, it has none. */
 struct uppers {

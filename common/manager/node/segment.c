@@ -6,7 +6,7 @@
  */
 #include "common/manager/node/segment.h"
 
-#include "common/netdev/nl_bridge.h"
+#include "common/netdev/links/nl_bridge.h"
 
 #define MAX_DEPTH 8 /* of links on top of each other: MAX_NEST_DEV, linux/netdevice.h */
 

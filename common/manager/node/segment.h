@@ -7,7 +7,7 @@
  * to be.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 
 /* Whether the host's link `ifindex` is in the same layer-2 network as a device that is on the
  * host's link `uplink`, in VLAN `vlan` (0: untagged). False if one of the links is missing, and

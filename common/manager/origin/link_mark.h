@@ -7,7 +7,7 @@
  * root there can change it.
  */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/wire/api.h"
 
 #define LINK_MARK_PREFIX "netclaim:"

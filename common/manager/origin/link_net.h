@@ -3,11 +3,11 @@
 
 /* Addresses, routes and permanent neighbors of a link, as records: those that it has on the host. */
 
-#include "common/netdev/nl_neighbor.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_route.h"
 #include "common/record/rec.h"
 
-#define MAX_ORIGIN_ADDRESSES 64 /* as many as are listed: common/netdev/nl_address.c */
+#define MAX_ORIGIN_ADDRESSES 64 /* as many as are listed: common/netdev/links/nl_address.c */
 /* A claim's status has 10 KiB, and a link that is handed out is no router's. */
 #define MAX_ORIGIN_ROUTES    32
 #define MAX_ORIGIN_NEIGHBORS 32

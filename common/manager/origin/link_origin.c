@@ -8,7 +8,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/origin/link_mark.h"
-#include "common/netdev/ethtool.h"
+#include "common/netdev/ethtool/ethtool.h"
 #include "common/record/check.h"
 
 #define MAX_ALTNAMES 64 /* what udev gives is a handful */
@@ -106,7 +106,7 @@ RECORD(rec_link_origin, struct link_origin, "link", NULL, "a link as it was on t
 	XDP(LINK_XDP_DRIVER, "XDPDriver"),
 	XDP(LINK_XDP_OFFLOAD, "XDPOffload"),
 	REC_STRLIST(struct link_origin, ethtool, "Ethtool", REC_OPTIONAL, ETHTOOL_SETTINGS,
-		check_setting, "what ethtool(8) sets: common/netdev/ethtool.h"),
+		check_setting, "what ethtool(8) sets: common/netdev/ethtool/ethtool.h"),
 	REC_INT(struct link_origin, flags, "Flags", REC_OPTIONAL, 0, UINT32_MAX,
 		"IFF_* (linux/if.h)"),
 	REC_INT(struct link_origin, addr_gen_mode, "AddrGenMode", REC_OPTIONAL, 0, UINT8_MAX,

@@ -7,7 +7,7 @@
  */
 
 #include "common/manager/origin/link_net.h"
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/record/rec.h"
 
 /* Unset fields are not restored. */
@@ -17,7 +17,7 @@ struct link_origin {
 	struct strlist altnames;
 	struct rec_int numbers[LINK_NUMBER_MAX];
 	struct rec_int xdp[LINK_XDP_MAX]; /* IDs of its XDP programs; unset: it had none */
-	struct strlist ethtool;           /* common/netdev/ethtool.h; empty: unknown */
+	struct strlist ethtool;           /* common/netdev/ethtool/ethtool.h; empty: unknown */
 	struct rec_int flags, addr_gen_mode;
 	struct rec_int ifindex; /* restored if no other link has it */
 	char *master;           /* name of the link that it was a port of */

@@ -27,8 +27,8 @@
 
 #include "common/base/log.h"
 #include "common/base/random.h"
-#include "common/netdev/ethtool.h"
-#include "common/netdev/tcx.h"
+#include "common/netdev/ethtool/ethtool.h"
+#include "common/netdev/links/tcx.h"
 
 #define TRAVEL_PREFIX "nc" /* and 13 hex digits: a name as long as one can be */
 _Static_assert(IFNAMSIZ == sizeof(TRAVEL_PREFIX) + 13, "13 digits");

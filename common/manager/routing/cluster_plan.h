@@ -8,8 +8,8 @@
  */
 
 #include "common/manager/routing/node_reach.h"
-#include "common/netdev/nl_route.h"
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/links/nl_route.h"
+#include "common/netdev/links/nl_rule.h"
 #include "common/parameters/link_options.h"
 
 /* IFLA_GROUP of a claimed link in a pod, if it is a bond or has addresses or routes: "ncbo" */

@@ -17,7 +17,7 @@
 
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/link_vrf.h"
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/links/nl_rule.h"
 
 #define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
 

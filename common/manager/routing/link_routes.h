@@ -4,7 +4,7 @@
 /* The routes of a link in a pod: those of its claim, those that were learnt for it, and its own table. */
 
 #include "common/manager/origin/link_origin.h"
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_route.h"
 #include "common/wire/api.h"
 #include "common/parameters/link_options.h"
 

@@ -3,7 +3,7 @@
 
 /* The rules of policy routing that a claim asks for. They are the pod's namespace's and outlive the link there. */
 
-#include "common/netdev/nl_rule.h"
+#include "common/netdev/links/nl_rule.h"
 #include "common/parameters/link_options.h"
 
 /* Of the routes and rules that are added for a claim: RTPROT_* of a number that iproute2's rt_protos does not name. */

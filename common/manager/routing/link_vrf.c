@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/routing/link_vrf.h"
 
-#include "common/netdev/nl_route.h"
+#include "common/netdev/links/nl_route.h"
 
 /* IFLA_GROUP of a VRF that was made here: "ncvr". Unlike an alias it can be set when a link is created. */
 #define GROUP_MADE 0x6e637672

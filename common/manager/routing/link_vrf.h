@@ -3,7 +3,7 @@
 
 /* The VRF of a pod that a claim asks for. Several links may be its ports. */
 
-#include "common/netdev/nl.h"
+#include "common/netdev/netlink/nl.h"
 #include "common/parameters/link_options.h"
 
 /* Makes the link a port of this VRF, which is made if the pod has none of this name. The link must be down. ERR_CONFLICT:

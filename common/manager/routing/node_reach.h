@@ -4,7 +4,7 @@
 /* Whether a claimed link reaches an address of the node that is in one of the link's subnets. */
 
 #include "common/manager/node/node_net.h"
-#include "common/netdev/nl_neighbor.h"
+#include "common/netdev/links/nl_neighbor.h"
 
 enum node_reach {
 	REACH_NONE,

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* Neighbors of a link, over rtnetlink: permanent ones, and those that the kernel resolves. */
+
+#include "common/netdev/netlink/nl.h"
+
+struct link_neighbor {
+	struct ip_prefix address;
+	char mac[LINK_MAC_SIZE];    /* "" for a proxy: the link answers for the address */
+	uint8_t flags;              /* NTF_* (linux/neighbour.h) */
+	uint8_t proto;              /* RTPROT_* */
+};
+
+LIST_TYPE(neighbor_list, struct link_neighbor);
+#define cleanup_neighbor_list __attribute__((cleanup(neighbor_list_fini)))
+
+#define MAX_LISTED_NEIGHBORS 256
+
+/* Lists those of a link that do not age, and its proxies: the first MAX_LISTED_NEIGHBORS. *ret is zeroed. */
+int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
+/* The same without proxies and without a limit, so it is not for a pod's namespace. */
+int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
+/* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
+int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+/* Deletes the entry for its address, also one that the kernel has resolved. It is no error if there is none. */
+int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+
+/* What the neighbor table has for one address. */
+struct neighbor_entry {
+	bool exists;
+	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
+	bool is_reachable;       /* its host has answered lately */
+	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
+};
+int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
+/* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
+int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+/* Has the kernel ask this host by unicast, within a tick of its clock. The entry is reachable once the host has answered. */
+int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);

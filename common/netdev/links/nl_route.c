@@ -1,0 +1,416 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * libnl-route builds the request that adds a route. Its version 3.7 does not know the router preference, which
+ * is added to the built message. Routes are read here, because it also drops what says that one is temporary,
+ * or has a nexthop object.
+ */
+#include "common/netdev/links/nl_route.h"
+
+#include <errno.h>
+#include <netlink/attr.h>
+#include <netlink/errno.h>
+#include <netlink/route/route.h>
+#include <string.h>
+
+#include "common/netdev/netlink/nl_internal.h"
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+/* attrs are those of a route, or of one of its next hops. RTA_VIA has a gateway of IPv6 for a route of IPv4. */
+static struct ip_prefix read_gateway(const struct nlattr *attrs, int len)
+{
+	const struct nlattr *via = nla_find(attrs, len, RTA_VIA);
+	struct ip_prefix gateway = {.bits = 128, .length = 128};
+
+	if (!via || nla_len(via) != sizeof(struct rtvia) + sizeof(gateway.bytes))
+		return nl_ip_or_none(nla_find(attrs, len, RTA_GATEWAY));
+	memcpy(gateway.bytes, ((const struct rtvia *)nla_data(via))->rtvia_addr, sizeof(gateway.bytes));
+	return gateway;
+}
+
+static void read_metrics(uint32_t out[static RTAX_MAX + 1], struct nlattr *list)
+{
+	struct nlattr *attrs[RTAX_MAX + 1];
+
+	if (!list || nla_parse_nested(attrs, RTAX_MAX, list, NULL) < 0)
+		return;
+	for (int i = 1; i <= RTAX_MAX; i++)
+		if (i != RTAX_CC_ALGO) /* a text */
+			out[i] = nl_u32_or_0(attrs[i]);
+}
+
+static bool is_temporary(const struct nlattr *cacheinfo)
+{
+	struct rta_cacheinfo info;
+
+	if (!cacheinfo || nla_len(cacheinfo) < (int)sizeof(info))
+		return false;
+	memcpy(&info, nla_data(cacheinfo), sizeof(info));
+	return info.rta_expires != 0;
+}
+
+bool route_reader_next(struct route_reader *r)
+{
+	const struct nlattr *attrs;
+	struct rtnexthop hop;
+	const int size = sizeof(hop);
+
+	if (!r->hops || r->end - r->hops < size)
+		return false;
+	memcpy(&hop, r->hops, sizeof(hop));
+	if (hop.rtnh_len < size || hop.rtnh_len > r->end - r->hops)
+		return false;
+	attrs = (const void *)(r->hops + size);
+	r->route.ifindex = hop.rtnh_ifindex;
+	r->route.gateway = read_gateway(attrs, hop.rtnh_len - size);
+	r->route.on_link = hop.rtnh_flags & RTNH_F_ONLINK;
+	r->is_special |= nla_find(attrs, hop.rtnh_len - size, RTA_ENCAP) != NULL;
+	r->hops += MIN((hop.rtnh_len + 3) / 4 * 4, r->end - r->hops);
+	return true;
+}
+
+bool route_reader_init(struct route_reader *r, struct nlmsghdr *h)
+{
+	const struct rtmsg *body = nlmsg_data(h);
+	struct nlattr *attrs[RTA_MAX + 1];
+
+	if (nlmsg_parse(h, sizeof(*body), attrs, RTA_MAX, NULL) < 0 ||
+		(body->rtm_family != AF_INET && body->rtm_family != AF_INET6))
+		return false;
+	*r = (struct route_reader){
+		.is_multipath = attrs[RTA_MULTIPATH] != NULL,
+		.is_cached = body->rtm_flags & RTM_F_CLONED,
+		.is_special = attrs[RTA_ENCAP] || attrs[RTA_SRC],
+	};
+	r->is_plain = !r->is_multipath && !r->is_cached && !r->is_special && !attrs[RTA_NH_ID] &&
+		      !is_temporary(attrs[RTA_CACHEINFO]);
+	r->route = (struct link_route){
+		.destination = nl_prefix_or_none(attrs[RTA_DST], body->rtm_dst_len),
+		.gateway = read_gateway(nlmsg_attrdata(h, sizeof(*body)), nlmsg_attrlen(h, sizeof(*body))),
+		.source = nl_ip_or_none(attrs[RTA_PREFSRC]),
+		.table = attrs[RTA_TABLE] ? nl_u32_or_0(attrs[RTA_TABLE]) : body->rtm_table,
+		.metric = nl_u32_or_0(attrs[RTA_PRIORITY]),
+		.scope = body->rtm_scope,
+		.proto = body->rtm_protocol,
+		.type = body->rtm_type,
+		.tos = body->rtm_tos,
+		.pref = nl_u8_or_0(attrs[RTA_PREF]),
+		.on_link = body->rtm_flags & RTNH_F_ONLINK,
+		.ifindex = (int)nl_u32_or_0(attrs[RTA_OIF]),
+	};
+	if (!attrs[RTA_DST])
+		r->route.destination.bits = body->rtm_family == AF_INET ? 32 : 128;
+	read_metrics(r->route.metrics, attrs[RTA_METRICS]);
+	if (attrs[RTA_MULTIPATH]) {
+		r->hops = nla_data(attrs[RTA_MULTIPATH]);
+		r->end = r->hops + nla_len(attrs[RTA_MULTIPATH]);
+		(void)route_reader_next(r);
+	}
+	return r->route.destination.bits > 0;
+}
+
+/* Reads a message of an answer. A kernel without IPv6 answers a request for that family with all others. */
+static bool read_route(struct nl_msg *msg, int family, struct route_reader *ret)
+{
+	return nlmsg_hdr(msg)->nlmsg_type == RTM_NEWROUTE && route_reader_init(ret, nlmsg_hdr(msg)) &&
+	       ip_prefix_family(&ret->route.destination) == family;
+}
+
+/* Whether the first next hop can stand for the route. */
+static bool is_unicast(const struct route_reader *r)
+{
+	return r->route.type == RTN_UNICAST && r->route.ifindex && !r->is_special && !r->is_cached;
+}
+
+static const int families[] = {AF_INET, AF_INET6};
+
+/* Creates the request of a dump that the kernel filters by this attribute, unless the value is 0. */
+static struct nl_msg *dump_request(int family, int attr, uint32_t value)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)family};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, NLM_F_DUMP, &body, sizeof(body));
+
+	if (value)
+		nl_put_u32(msg, attr, value);
+	return msg;
+}
+
+struct harvest {
+	int ifindex, family; /* ifindex 0: the unicast routes of all links */
+	bool all_hops;
+	size_t max, allocated;
+	struct route_list list;
+};
+
+static bool is_wanted(const struct harvest *h, const struct route_reader *r)
+{
+	if (!h->ifindex)
+		return is_unicast(r);
+	return r->route.ifindex == h->ifindex && (h->all_hops ? !r->is_cached : r->is_plain);
+}
+
+static int on_route(struct nl_msg *msg, void *ctx)
+{
+	struct route_reader r;
+	struct harvest *h = ctx;
+
+	if (h->list.n == h->max || !read_route(msg, h->family, &r))
+		return NL_OK;
+	do {
+		if (!is_wanted(h, &r))
+			continue;
+		h->list.v = array_grown(h->list.v, h->list.n, &h->allocated, sizeof(r.route));
+		h->list.v[h->list.n++] = r.route;
+	} while (h->all_hops && route_reader_next(&r));
+	return NL_OK;
+}
+
+static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct err *err)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
+		struct nl_msg *msg = dump_request(families[i], RTA_OIF, (uint32_t)h.ifindex);
+
+		h.family = families[i];
+		if (nl_collect(nl, msg, on_route, &h, &h.list.n, sizeof(h.list.n), err) < 0) {
+			route_list_fini(&h.list);
+			return h.ifindex ? err_wrap(err, "listing the routes of link %d", h.ifindex) : err_wrap(err, "listing the routes");
+		}
+	}
+	*ret = h.list;
+	return 0;
+}
+
+int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
+{
+	return list(nl, (struct harvest){.ifindex = ifindex, .max = MAX_LISTED_ROUTES}, ret, err);
+}
+
+int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err)
+{
+	return list(nl, (struct harvest){.max = MAX_UNICAST_ROUTES}, ret, err);
+}
+
+int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
+{
+	return list(nl, (struct harvest){.ifindex = ifindex, .all_hops = true, .max = SIZE_MAX}, ret, err);
+}
+
+/* A lookup answers with the one next hop that it has chosen. */
+static int on_lookup(struct nl_msg *msg, void *ctx)
+{
+	struct route_reader r;
+
+	if (route_reader_init(&r, nlmsg_hdr(msg)) && !r.is_multipath)
+		*(struct link_route *)ctx = r.route;
+	return NL_OK;
+}
+
+bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
+	struct err unreachable;
+
+	*ret = (struct link_route){0};
+	nl_put_ip(msg, RTA_DST, address);
+	return nl_ask(nl, msg, on_lookup, ret, &unreachable) == 0 && ret->ifindex > 0;
+}
+
+bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)
+{
+	struct link_route route;
+
+	return nl_route_look_up(nl, address, &route) && route.type == RTN_UNICAST && !route.gateway.bits &&
+	       route.ifindex == ifindex;
+}
+
+struct table_search {
+	uint32_t after, lowest;
+};
+
+static int on_default(struct nl_msg *msg, void *ctx)
+{
+	struct nlmsghdr *h = nlmsg_hdr(msg);
+	const struct rtmsg *body = nlmsg_data(h);
+	struct table_search *s = ctx;
+	uint32_t table;
+
+	if (h->nlmsg_type != RTM_NEWROUTE || !nlmsg_valid_hdr(h, sizeof(*body)) ||
+		body->rtm_dst_len > DEFAULT_ROUTE_MAX_LEN || body->rtm_type != RTN_UNICAST)
+		return NL_OK;
+	table = nl_u32_or_0(nlmsg_find_attr(h, sizeof(*body), RTA_TABLE));
+	if (table > s->after && (!s->lowest || table < s->lowest))
+		s->lowest = table;
+	return NL_OK;
+}
+
+/* The kernel's filter knows every way in which a route can use a link: fib_info_nh_uses_dev(), fib6_info_uses_dev(). */
+int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err)
+{
+	struct nl_msg *msg = dump_request(family, RTA_OIF, (uint32_t)ifindex);
+	struct table_search s = {.after = *table};
+
+	if (nl_collect(nl, msg, on_default, &s, &s, sizeof(s), err) < 0)
+		return err_wrap(err, "looking for default routes");
+	*table = s.lowest;
+	return s.lowest != 0;
+}
+
+struct default_search {
+	int family, ifindex;
+	uint32_t metric;
+};
+
+static int on_main_default(struct nl_msg *msg, void *ctx)
+{
+	const struct rtmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	struct default_search *s = ctx;
+	struct route_reader r;
+
+	if (!nlmsg_valid_hdr(nlmsg_hdr(msg), sizeof(*body)) || body->rtm_dst_len || !read_route(msg, s->family, &r) ||
+		!is_unicast(&r) || r.route.table != RT_TABLE_MAIN || r.route.tos || (s->ifindex && r.route.metric >= s->metric))
+		return NL_OK;
+	s->ifindex = r.route.ifindex;
+	s->metric = r.route.metric;
+	return NL_OK;
+}
+
+int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
+{
+	struct default_search s = {0};
+
+	for (size_t i = 0; !s.ifindex && i < ARRAY_SIZE(families); i++) {
+		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, RT_TABLE_MAIN);
+
+		s.family = families[i];
+		if (nl_collect(nl, msg, on_main_default, &s, &s, sizeof(s), err) < 0 && err->sys != ENOENT)
+			return err_wrap(err, "looking for the default route");
+	}
+	*ret_ifindex = s.ifindex;
+	return 0;
+}
+
+static int on_any(struct nl_msg *msg, void *ctx)
+{
+	*(bool *)ctx = nlmsg_hdr(msg)->nlmsg_type != RTM_NEWROUTE;
+	return NL_OK;
+}
+
+int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err)
+{
+	*ret = true;
+	for (size_t i = 0; *ret && i < ARRAY_SIZE(families); i++) {
+		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, table);
+
+		/* ENOENT: nothing has ever used it */
+		if (nl_collect(nl, msg, on_any, ret, ret, sizeof(*ret), err) < 0 && err->sys != ENOENT)
+			return err_wrap(err, "listing the routes of table %u", table);
+	}
+	return 0;
+}
+
+struct rival_search {
+	const struct link_route *route;
+	uint8_t own_proto;
+	struct route_rivals *found;
+};
+
+static int on_rival(struct nl_msg *msg, void *ctx)
+{
+	const struct rival_search *s = ctx;
+	struct route_reader r;
+	const struct link_route *other = &r.route;
+
+	if (!read_route(msg, ip_prefix_family(&s->route->destination), &r) || r.is_cached || other->table != s->route->table ||
+		other->type != s->route->type || !ip_prefix_equal(&other->destination, &s->route->destination))
+		return NL_OK;
+	if (r.is_plain && other->ifindex == s->route->ifindex && ip_address_equal(&other->gateway, &s->route->gateway)) {
+		s->found->is_there = true;
+		return NL_OK;
+	}
+	s->found->n++;
+	s->found->highest_metric = MAX(s->found->highest_metric, other->metric);
+	s->found->has_foreign |= other->proto != s->own_proto && other->proto != RTPROT_KERNEL;
+	return NL_OK;
+}
+
+int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_proto,
+	struct route_rivals *ret, struct err *err)
+{
+	struct nl_msg *msg = dump_request(ip_prefix_family(&route->destination), RTA_TABLE, route->table);
+	struct rival_search s = {route, own_proto, ret};
+
+	*ret = (struct route_rivals){0};
+	if (nl_collect(nl, msg, on_rival, &s, ret, sizeof(*ret), err) < 0 && err->sys != ENOENT)
+		return err_wrap(err, "listing the routes of table %u", route->table);
+	return 0;
+}
+
+/* --- adding and deleting ------------------------------------------------------------------ */
+
+static void add_next_hop(struct rtnl_route *to, const struct link_route *r)
+{
+	cleanup_nl_addr struct nl_addr *gateway = nl_address_of(&r->gateway);
+	struct rtnl_nexthop *hop = allocated(rtnl_route_nh_alloc());
+
+	rtnl_route_nh_set_ifindex(hop, r->ifindex);
+	if (r->on_link)
+		rtnl_route_nh_set_flags(hop, RTNH_F_ONLINK);
+	if (gateway && r->gateway.bits == r->destination.bits)
+		rtnl_route_nh_set_gateway(hop, gateway);
+	else if (gateway)
+		(void)rtnl_route_nh_set_via(hop, gateway);
+	rtnl_route_add_nexthop(to, hop);
+}
+
+static void describe(struct rtnl_route *to, const struct link_route *r)
+{
+	cleanup_nl_addr struct nl_addr *destination = nl_address_of(&r->destination);
+	cleanup_nl_addr struct nl_addr *source = nl_address_of(&r->source);
+
+	/* these fail only for addresses of different families, and for numbers that they do not know */
+	(void)rtnl_route_set_dst(to, destination);
+	(void)rtnl_route_set_type(to, r->type);
+	if (source)
+		(void)rtnl_route_set_pref_src(to, source);
+	for (int i = 1; i <= RTAX_MAX; i++)
+		if (r->metrics[i])
+			(void)rtnl_route_set_metric(to, i, r->metrics[i]);
+	if (r->metric)
+		rtnl_route_set_priority(to, r->metric);
+	rtnl_route_set_table(to, r->table);
+	rtnl_route_set_scope(to, r->scope);
+	rtnl_route_set_protocol(to, r->proto);
+	rtnl_route_set_tos(to, r->tos);
+	add_next_hop(to, r);
+}
+
+static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags,
+	const struct link_route *route, struct err *err)
+{
+	struct rtnl_route *object;
+	struct nl_msg *msg = NULL;
+	int rc;
+
+	if (!route->destination.bits || (route->source.bits && route->source.bits != route->destination.bits))
+		return err_set(err, ERR_INVALID, "the route is invalid, or mixes IPv4 and IPv6");
+	object = allocated(rtnl_route_alloc());
+	describe(object, route);
+	rc = build(object, flags, &msg);
+	rtnl_route_put(object);
+	if (rc < 0)
+		return err_set(err, ERR_INVALID, "building the request: %s", nl_geterror(rc));
+	if (route->pref)
+		nl_put(msg, RTA_PREF, &route->pref, sizeof(route->pref));
+	return nl_ip_command(nl, msg, ip_prefix_is_v6(&route->destination), err);
+}
+
+int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, route, err);
+}
+
+int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_del_request, 0, route, err) < 0 && err->sys != ESRCH ? -1 : 0;
+}
