@@ -181,7 +181,7 @@ PARTS_common/manager := checks link routing origin inventory node
 PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep machine allocations node cluster store plan claims addresses slices tables config metrics
-PARTS_statctl := convert multus
+PARTS_statctl := commands check convert multus output connection
 PARTS_operatord := annotation names leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 

@@ -6,8 +6,8 @@
 #include "common/base/cli.h"
 #include "common/base/log.h"
 #include "common/base/util.h"
-#include "statctl/commands.h"
-#include "statctl/methods.h"
+#include "statctl/commands/commands.h"
+#include "statctl/commands/methods.h"
 #include "statd/config/config.h"
 
 struct statctl_options {

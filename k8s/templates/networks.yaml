@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
-{{- /* One configuration for all nodes, and what pods name. statctl/expansion.c makes the same classes. */}}
+{{- /* One configuration for all nodes, and what pods name. statctl/check/expansion.c makes the same classes. */}}
 {{- include "netclaim.defaults" . }}
 {{- include "netclaim.checkSelectors" .Values.networks }}
 {{- include "netclaim.dropEmptyKeys" (list .Values.networks .Values.nodeConfig) }}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The checks see parameters in their canonical form, after the merge, so spellings and the forms of
- * other drivers need no thought here. Each rule stands beside its form in CEL, which statctl/policy.c applies to all spellings.
+ * other drivers need no thought here. Each rule stands beside its form in CEL, which statctl/check/policy.c applies to all spellings.
  */
 #include "statd/plan/claim_limits.h"
 

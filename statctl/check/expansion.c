@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/check/expansion.h"
+
+#include "common/record/json_member.h"
+#include "statd/config/config.h"
+
+/* From which sharing pays. k8s/templates/NOTES.txt has the same figures. */
+#define MANY_NETWORKS 4
+#define MANY_DEVICES  16
+
+void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver)
+{
+	JSON_FOR_EACH (
+		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
+		const char *pool = text_at(network, "name");
+		cleanup_free char *name = xasprintf("%s.%s", pool, driver);
+		json_t *selector = json_pack("{s{so}}", "cel", "expression",
+			json_sprintf(
+				"device.driver == \"%s\" && device.attributes[\"%s\"].pool == \"%s\"",
+				driver, driver, pool));
+		json_t *config = json_pack("{s{ss s{ss}}}", "opaque", "driver", driver,
+			"parameters", "pool", pool);
+		json_t *spec = json_pack("{so s[o] s[o]}", "extendedResourceName",
+			json_sprintf("%s/%s", driver, pool), "selectors", selector, "config",
+			config);
+
+		(void)json_object_set_new(classes, name,
+			json_pack("{ss ss s{ss} so}", "apiVersion", "resource.k8s.io/v1",
+				"kind", "DeviceClass", "metadata", "name", name, "spec", spec));
+	}
+}
+
+void advise_sharing(const struct doc *doc, const json_t *node_config, struct strlist *to)
+{
+	const json_t *spec = json_object_get(node_config, "spec");
+	json_auto_t *names = json_object(); /* entries for different nodes may have one name */
+
+	JSON_FOR_EACH (entry, json_object_get(spec, "networks")) {
+		struct network n = {0};
+		struct err err;
+		json_auto_t *for_any_node = json_copy((json_t *)(uintptr_t)entry);
+
+		(void)json_object_del(for_any_node, "nodeSelector");
+		if (rec_decode(&rec_network, for_any_node, REC_LENIENT, "", NULL, &n, &err) ==
+				0 &&
+			network_can_be_shared(&n) && !n.shared.set && !n.address &&
+			(!n.count.set || n.count.v >= MANY_DEVICES))
+			(void)json_object_set_new(names, n.name, json_true());
+		rec_fini(&rec_network, &n);
+	}
+	if (json_object_size(names) >= MANY_NETWORKS &&
+		!json_is_boolean(json_object_get(spec, "sharedNetworks")))
+		strlist_printf(to,
+			"%s: each of %zu networks costs the control plane up to 2 MiB on each node; from Kubernetes 1.36, \"sharedNetworks: true\" saves most of that",
+			doc_name(doc), json_object_size(names));
+}
+
+json_t *expand_object(const json_t *object, const json_t *node_config)
+{
+	json_auto_t *long_form = config_long_form(node_config);
+	json_t *result = json_deep_copy(object);
+
+	(void)json_object_set_new(
+		object == node_config ? result : json_object_get(result, "spec"), "spec",
+		json_deep_copy(json_object_get(long_form, "spec")));
+	return result;
+}
