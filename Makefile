@@ -182,7 +182,7 @@ PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep machine allocations node cluster store plan claims addresses slices tables config metrics
 PARTS_statctl := commands check convert multus output connection
-PARTS_operatord := annotation names leader
+PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 
 # the parts of statd that statctl links, too: it reads configurations and claims as statd does

@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 #include "common/record/json_member.h"
-#include "operatord/status.h"
+#include "operatord/status/status.h"
 
 #define PAGE_SIZE        100
 #define MAX_LISTED_NODES 20 /* for each kind of report */

@@ -13,8 +13,8 @@
 #include "operatord/operatord.h"
 
 #include "common/base/log.h"
-#include "operatord/division.h"
-#include "operatord/ledger_calls.h"
+#include "operatord/division/division.h"
+#include "operatord/writes/ledger_calls.h"
 
 #define LEASE_NAME   "netclaim-operator"
 #define SETTLE_MS    10     /* events that come together are one decision */

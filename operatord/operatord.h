@@ -6,9 +6,9 @@
 #include "common/base/daemon.h"
 #include "common/metrics/endpoint.h"
 #include "operatord/leader/election.h"
-#include "operatord/rollout.h"
-#include "operatord/world.h"
-#include "operatord/writer.h"
+#include "operatord/status/rollout.h"
+#include "operatord/world/world.h"
+#include "operatord/writes/writer.h"
 
 struct operator_options {
 	struct daemon_options base;

@@ -3,7 +3,7 @@
  * describes them. A ClusterConfig is a label: there are as many as an administrator made. */
 #include "common/metrics/metric_text.h"
 #include "common/record/json_member.h"
-#include "operatord/network_status.h"
+#include "operatord/status/network_status.h"
 #include "operatord/operatord.h"
 
 struct scraping {

@@ -7,9 +7,9 @@
  */
 #include <malloc.h>
 
-#include "operatord/division.h"
-#include "operatord/ledger_plan.h"
-#include "operatord/rollout.h"
+#include "operatord/division/division.h"
+#include "operatord/writes/ledger_plan.h"
+#include "operatord/status/rollout.h"
 
 #define SMALLEST 1250
 #define TIMES    5

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "common/base/util.h"
-#include "operatord/plan.h"
+#include "operatord/world/plan.h"
 
 #define SMALLEST 1250
 #define LARGEST  20000

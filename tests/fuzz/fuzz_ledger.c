@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "operatord/ledger.h"
+#include "operatord/world/ledger.h"
 #include "tests/fuzz/fuzz.h"
 
 static void put(void *ctx, const char *node, struct holding *holding)

@@ -6,9 +6,9 @@
 #include <assert.h>
 #include <string.h>
 
-#include "operatord/division.h"
-#include "operatord/rollout.h"
-#include "operatord/status.h"
+#include "operatord/division/division.h"
+#include "operatord/status/rollout.h"
+#include "operatord/status/status.h"
 #include "tests/fuzz/fuzz.h"
 
 static void take_event(struct world *w, const char *line, size_t len)

@@ -10,9 +10,9 @@
 
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/address_range.h"
-#include "operatord/division.h"
-#include "operatord/ledger_plan.h"
-#include "operatord/rollout.h"
+#include "operatord/division/division.h"
+#include "operatord/writes/ledger_plan.h"
+#include "operatord/status/rollout.h"
 #include "tests/unit/unit.h"
 
 #define N_NODES 12

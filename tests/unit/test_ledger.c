@@ -10,7 +10,7 @@
 
 #include "common/record/json_member.h"
 #include "common/record/rec.h"
-#include "operatord/ledger_calls.h"
+#include "operatord/writes/ledger_calls.h"
 #include "tests/unit/unit.h"
 
 #define N_NODES     32

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "operatord/plan.h"
+#include "operatord/world/plan.h"
 #include "tests/unit/unit.h"
 
 static json_t *parse(const char *text)

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "operatord/rollout.h"
-#include "operatord/status.h"
+#include "operatord/status/rollout.h"
+#include "operatord/status/status.h"
 #include "tests/unit/unit.h"
 
 #define NOW      UINT64_C(1000000)

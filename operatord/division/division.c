@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Each decision begins with a copy of the ledger and changes that: first it takes from the nodes what they
+ * are not to have, then giving.c gives them what they need. Deciding twice gives the same result, so
+ * the ledger is written only when an input changes.
+ *
+ * A decision takes time for every node. It is therefore made only if something has changed that it reads:
+ * the configurations, the ledger, the time, or the division_facts_of() a node that an event has touched.
+ *
+ * The addresses of Nodes and Services are in no part. They are not in the ledger either: each decision reads them anew.
+ * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
+ */
+#include "operatord/division/division.h"
+
+#include <utlist.h>
+
+#include "operatord/division/division_facts.h"
+#include "operatord/division/giving.h"
+#include "operatord/division/stock.h"
+#include "operatord/division/usage.h"
+
+/* The API server ends a request after this time. Until then a write of a former leader may still put
+ * addresses into a NodeConfig, and the report of a deleted node may be on its way. */
+#define SETTLE_S 60
+
+/* A draft has times that count from its decision, so one that waits for the ledger is made again. */
+#define DRAFT_S    5
+/* Addresses in use outside a node's own that are kept from the others. A compromised node could name all. */
+#define MAX_STRAYS 256
+
+static int compare_spans(const void *a, const void *b)
+{
+	const struct ip_span *x = a, *y = b;
+
+	return ip_compare(x->first, y->first);
+}
+
+/* Sorts a set whose spans were appended. Returns the addresses that were in several of them. */
+static struct ip_set sort_and_find_overlaps(struct ip_set *spans)
+{
+	struct ip_set overlaps = {0};
+	struct ip reach = {0};
+
+	if (spans->n > 1)
+		qsort(spans->v, spans->n, sizeof(*spans->v), compare_spans);
+	for (size_t i = 0; i < spans->n; i++) {
+		const struct ip_span span = spans->v[i];
+		const bool goes_further = i == 0 || ip_compare(span.last, reach) > 0;
+
+		if (i > 0 && ip_compare(span.first, reach) <= 0)
+			ip_set_append(&overlaps,
+				(struct ip_span){span.first, goes_further ? reach : span.last});
+		if (goes_further)
+			reach = span.last;
+	}
+	ip_set_sort(spans);
+	ip_set_sort(&overlaps);
+	return overlaps;
+}
+
+/* --- taking ------------------------------------------------------------------------------- */
+
+static struct ip_set unknown_of(const struct row *row, const struct ip_set *addresses)
+{
+	struct ip_set unknown = ip_set_without(addresses, &row->draft.part);
+
+	ip_set_remove(&unknown, &row->draft.retired);
+	return unknown;
+}
+
+static void collect_taken(struct division *d)
+{
+	ip_set_fini(&d->taken);
+	FOR_EACH_NODE (row, d->w) {
+		ip_set_append_all(&d->taken, &row->draft.part);
+		ip_set_append_all(&d->taken, &row->draft.retired);
+	}
+	ip_set_sort(&d->taken);
+}
+
+static bool has_unknown_ranges(const struct world *w)
+{
+	FOR_EACH_NODE (row, w) {
+		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
+
+		if (unknown.n > 0)
+			return true;
+	}
+	return false;
+}
+
+/* A node keeps ranges that the ledger does not have: the ledger was lost or restored from a backup, or its
+ * NodeConfig was made by hand. If the ledger gives any of them to another node they are retired, so that
+ * the other node loses them. Ranges that several NodeConfigs have, as release 0.2.0 made them, are nobody's. */
+static void adopt_ranges(struct division *d)
+{
+	cleanup_ip_set struct ip_set all = {0}, contested = {0};
+
+	if (!has_unknown_ranges(d->w))
+		return;
+	FOR_EACH_NODE (row, d->w)
+		ip_set_append_all(&all, &row->ranges);
+	contested = sort_and_find_overlaps(&all);
+	ip_set_add(&d->w->divided.scarce, &contested);
+	collect_taken(d);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
+
+		if (ip_set_count_common(&unknown, &contested) == 0)
+			ip_set_add(holding_is_empty(&row->draft) &&
+						   ip_set_count_common(&unknown, &d->taken) == 0
+					   ? &row->draft.part
+					   : &row->draft.retired,
+				&unknown);
+	}
+}
+
+static void retire_unwanted(struct row *row)
+{
+	static const struct ip_set none;
+	cleanup_ip_set struct ip_set unwanted =
+		ip_set_without(&row->draft.part, row->owner ? &row->variant->ranges : &none);
+
+	if (!row->is_kept)
+		retire(row, &unwanted);
+}
+
+static void retire_reserved(struct division *d)
+{
+	ip_set_fini(&d->w->reserved);
+	ip_set_append_all(&d->w->reserved, services_addresses(&d->w->services));
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set own =
+			ip_set_common(&row->node_addresses, &d->w->divided.ranges);
+
+		ip_set_append_all(&d->w->reserved, &own);
+	}
+	for (const struct config *c = d->w->configs; c; c = c->hh.next)
+		ip_set_append_all(&d->w->reserved, &c->spec.reserved);
+	ip_set_sort(&d->w->reserved);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set found =
+			ip_set_common(&row->draft.part, &d->w->reserved);
+
+		retire(row, &found);
+	}
+}
+
+/* Pods that began before the division have addresses from anywhere in the range. */
+static void retire_strays(const struct division *d, struct row *row)
+{
+	cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->status.in_use);
+	cleanup_ip_set struct ip_set strays = ip_set_common(&unknown, &d->w->divided.ranges),
+				     kept = {0};
+	const uint64_t n_kept =
+		strays.n ? ip_set_count_common(&row->draft.retired, &row->status.in_use) : 0;
+
+	kept = ip_set_take(&strays, MAX_STRAYS - MIN(n_kept, MAX_STRAYS), MAX_STRAYS);
+	retire(row, &kept);
+}
+
+/* Only what the ledger has as retired: its generation and time are not yet those of the rest. */
+static void release(struct division *d, struct row *row)
+{
+	const struct holding *h = &row->holding;
+	cleanup_ip_set struct ip_set unused = {0};
+
+	if (row->is_off && !row->exists && !row->write.call && row->write.expected == 0) {
+		holding_fini(&row->draft);
+		return;
+	}
+	if (h->retired.n == 0 || h->is_gone == row->is_node)
+		return;
+	if (h->is_gone ? row->exists || !division_time_has_come(d, h->until_s)
+		       : !row->status.is_in_use_current ||
+				 (row->generation <= h->generation &&
+					 !division_time_has_come(d, h->until_s)))
+		return;
+	unused = ip_set_without(&h->retired, &row->status.in_use);
+	ip_set_remove(&unused, &row->ranges);
+	ip_set_remove(&row->draft.retired, &unused);
+}
+
+/* An address that a pod of another node may have leaves a node's part. */
+static void retire_contested(struct division *d)
+{
+	cleanup_ip_set struct ip_set retired = {0};
+
+	FOR_EACH_NODE (row, d->w)
+		ip_set_append_all(&retired, &row->draft.retired);
+	d->shared = sort_and_find_overlaps(&retired);
+	FOR_EACH_NODE (row, d->w) {
+		cleanup_ip_set struct ip_set contested =
+			ip_set_common(&row->draft.part, &retired);
+
+		retire(row, &contested);
+		ip_set_add(&d->shared, &contested);
+	}
+}
+
+/* --- the whole division ------------------------------------------------------------------- */
+
+static void count_addresses(const struct division *d)
+{
+	cleanup_ip_set struct ip_set retired = {0};
+
+	FOR_EACH_NODE (row, d->w)
+		ip_set_append_all(&retired, &row->draft.retired);
+	ip_set_sort(&retired);
+	for (struct config *c = d->w->configs; c; c = c->hh.next)
+		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
+			cleanup_ip_set struct ip_set unclaimed =
+				ip_set_without(&supply->ranges, &d->taken);
+
+			supply->n_free = ip_set_count(&unclaimed);
+			supply->n_retired = ip_set_count_common(&supply->ranges, &retired);
+		}
+}
+
+/* A machine may go on without its Node, and so may its pods. One that netclaim never ran on has none with addresses. */
+static bool may_have_pods(const struct row *row)
+{
+	if (row->status.is_in_use_current)
+		return row->status.in_use.n > 0;
+	return !row->exists || row->report != REPORT_NONE;
+}
+
+static void set_times(const struct division *d, struct row *row)
+{
+	struct holding *draft = &row->draft;
+	cleanup_ip_set struct ip_set more =
+		ip_set_without(&draft->retired, &row->holding.retired);
+
+	if (more.n == 0 && draft->is_gone != row->is_node)
+		return;
+	draft->is_gone = !row->is_node;
+	draft->generation = row->exists ? row->generation : 0;
+	draft->until_s =
+		d->now_s +
+		(draft->is_gone && may_have_pods(row) ? d->hold_s : MIN(d->hold_s, SETTLE_S));
+}
+
+static void divide(struct division *d)
+{
+	adopt_ranges(d);
+	FOR_EACH_NODE (row, d->w) {
+		release(d, row);
+		retire_unwanted(row);
+		retire_strays(d, row);
+	}
+	retire_reserved(d);
+	retire_contested(d);
+	collect_taken(d);
+	ip_set_add(&d->taken, &d->w->reserved);
+	give_addresses(d);
+	count_addresses(d);
+	FOR_EACH_NODE (row, d->w)
+		set_times(d, row);
+}
+
+static void forget_last_division(struct world *w, int64_t now_s)
+{
+	struct divided *last = &w->divided;
+
+	ip_set_fini(&last->ranges);
+	ip_set_fini(&last->scarce);
+	*last = (struct divided){.is_current = true, .at_s = now_s, .next_s = INT64_MAX};
+	for (struct config *c = w->configs; c; c = c->hh.next) {
+		c->rows = NULL;
+		ip_set_add(&last->ranges, &c->spec.ranges);
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			c->spec.supplies[i].n_short = 0;
+	}
+	FOR_EACH_NODE (row, w) {
+		holding_copy(&row->draft, &row->holding);
+		if (row->owner)
+			LL_PREPEND2(row->owner->rows, row, next_of_owner);
+	}
+}
+
+bool division_is_current(struct world *w, int64_t now_s)
+{
+	struct divided *last = &w->divided;
+
+	if (w->replan || w->has_new_specs || w->services.is_outdated || now_s >= last->next_s ||
+		(w->ledger.is_due && now_s >= last->at_s + DRAFT_S))
+		last->is_current = false;
+	for (const struct row *row; (row = world_next_touched(w));)
+		last->is_current = last->is_current && row->facts == division_facts_of(w, row);
+	return last->is_current;
+}
+
+int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
+{
+	struct division d = {.w = w, .hold_s = hold_s, .now_s = now_s};
+
+	if (division_is_current(w, now_s))
+		return w->divided.next_s;
+	w->n_changes++;
+	forget_last_division(w, now_s);
+	if (w->ledger.is_usable)
+		divide(&d);
+	usage_explain_shortages(w);
+	FOR_EACH_NODE (row, w) {
+		row->facts = division_facts_of(w, row);
+		row->has_draft = !holding_equal(&row->draft, &row->holding);
+	}
+	w->ledger.is_full = false;
+	world_ledger_find_due(w);
+	ip_set_fini(&d.taken);
+	ip_set_fini(&d.shared);
+	ip_set_fini(&d.awaited);
+	return w->divided.next_s;
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "operatord/division/stock.h"
+
+#include "common/record/json_member.h"
+
+/* For addressesPerNode and for pods that wait. Releases after 0.2.0 accept 64 ranges, for both families. */
+#define MAX_SPANS_IF_NEEDED 24
+/* Waiting pods of a node that count at a time. A compromised node could name any number. */
+#define MAX_WAITING         256
+
+struct stock stock_of(const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(&row->draft.part, &supply->ranges);
+	const uint64_t n = ip_set_count(&own);
+
+	return (struct stock){.n = n,
+		.n_unused = n - ip_set_count_common(&own, &row->status.in_use),
+		.n_spans = own.n};
+}
+
+/* The supply of the other family in the same pool, or NULL. That of IPv4 comes first. */
+static const struct supply *other_family(
+	const struct node_spec *spec, const struct supply *supply)
+{
+	const size_t at = (size_t)(supply - spec->supplies),
+		     other = supply->is_v6 ? at - 1 : at + 1;
+
+	return other < spec->n_supplies && spec->supplies[other].pool == supply->pool
+		       ? &spec->supplies[other]
+		       : NULL;
+}
+
+/* Whether a pod of the node waits for a pool that the node's new spec does not have. */
+static bool waits_for_unknown_pool(const struct row *row)
+{
+	const json_t *pools = json_object_get(row->variant->tree, "addressPools");
+
+	JSON_FOR_EACH_MEMBER (name, count, row->status.waiting)
+		if (!json_find_by(pools, "name", name))
+			return true;
+	return false;
+}
+
+/* A pod needs both families. It waits for IPv6 only when its node has an address of IPv4 for it, so
+ * that two nodes cannot block each other. A node that reports no number counts as one pod. */
+uint64_t pods_waiting(const struct row *row, const struct supply *supply)
+{
+	const struct supply *other;
+	const json_t *reported;
+	uint64_t n;
+
+	if (row->status.wants.n == 0 || row->is_down || supply->per_node ||
+		!variant_has_supply(row->variant, supply))
+		return 0;
+	reported = json_object_get(row->status.waiting, supply->pool);
+	/* Pools can share a subnet. In an older spec the pool may have another name. */
+	if (row->status.waiting && !reported &&
+		(row->has_spec || supply->is_fixed || !waits_for_unknown_pool(row)))
+		return 0;
+	other = other_family(&row->owner->spec, supply);
+	if (ip_set_count_common(&row->status.wants, &supply->ranges) == 0 &&
+		!(other && ip_set_count_common(&row->status.wants, &other->ranges) > 0))
+		return 0;
+	n = reported && !supply->is_fixed
+		    ? (uint64_t)MIN(json_integer_value(reported), MAX_WAITING)
+		    : 1;
+	return other && supply->is_v6 ? MIN(n, stock_of(row, other).n_unused) : n;
+}
+
+/* A waiting pod may be of another network that uses the same addresses. */
+bool lacks_network(const struct row *row, const struct supply *supply)
+{
+	return supply->entry && row->status.lacks_networks &&
+	       json_is_string(json_object_get(row->status.networks, supply->pool)) &&
+	       !json_object_get(row->status.waiting, supply->pool);
+}
+
+bool draws_from(const struct row *row, const struct supply *supply)
+{
+	return variant_has_supply(row->variant, supply) && !lacks_network(row, supply) &&
+	       (!row->is_down || supply->per_node);
+}
+
+/* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it
+ * keeps the number of spans that it has. */
+size_t max_spans(const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set held = {0};
+
+	if (row->status.reports_in_use)
+		return MAX_SPANS_IF_NEEDED;
+	held = ip_set_common(&row->holding.part, &supply->ranges);
+	return MIN(MAX(held.n, (size_t)MAX_SPANS), (size_t)MAX_SPANS_IF_NEEDED);
+}
+
+void retire(struct row *row, const struct ip_set *addresses)
+{
+	ip_set_add(&row->draft.retired, addresses);
+	ip_set_remove(&row->draft.part, addresses);
+}
+
+struct ip_set unused_of(
+	const struct ip_set *addresses, const struct row *row, const struct supply *supply)
+{
+	struct ip_set unused = ip_set_common(addresses, &supply->ranges);
+
+	ip_set_remove(&unused, &row->status.in_use);
+	return unused;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* What one node has of a supply in its draft, and what it needs. */
+
+#include "operatord/world/world.h"
+
+/* Of a node in a supply: release 0.2.0 accepts 16 ranges in a pool. */
+#define MAX_SPANS 8
+
+struct stock {
+	uint64_t n, n_unused;
+	size_t n_spans;
+};
+
+struct stock stock_of(const struct row *row, const struct supply *supply);
+/* How many pods of the node wait for an address of this supply of its owner. */
+uint64_t pods_waiting(const struct row *row, const struct supply *supply);
+/* Whether the node reports that it cannot offer the supply's network. */
+bool lacks_network(const struct row *row, const struct supply *supply);
+/* Whether the node gets addresses of this supply of its owner. */
+bool draws_from(const struct row *row, const struct supply *supply);
+/* The most spans that the node's part of the supply can have. */
+size_t max_spans(const struct row *row, const struct supply *supply);
+
+/* Moves addresses from the node's part to its retired ones. */
+void retire(struct row *row, const struct ip_set *addresses);
+/* Those of the addresses that are in the supply, and that no pod of the node has. */
+struct ip_set unused_of(
+	const struct ip_set *addresses, const struct row *row, const struct supply *supply);

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Decides which NodeConfigs are written now; a function of the world and the time alone.
+ *
+ *	no NodeConfig yet                         create it
+ *	it had the spec, and was changed          put the spec back
+ *	it has the spec, with another part        replace it
+ *	another spec, and few nodes are busy      replace it, and the node is busy
+ *	another spec, and it has to wait          put its part into the spec that it has
+ *	nobody has the node                       delete it; withdraw its pools while the node has addresses
+ *
+ * A node is busy from the change of its NodeConfig until it reports that the change broke nothing:
+ * see enum report. One that refuses it, loses a network, or stays busy for too long, is an obstacle:
+ * then no other node gets the spec, until that node has it or the spec changes. A node that has never
+ * reported anything is busy for a while, and then no longer in the way.
+ *
+ * A node that is not Ready is neither busy nor an obstacle. It gets the spec when another node runs it,
+ * so that nodes which come back together do not all begin with one that no node has tried.
+ */
+
+#include "operatord/world/world.h"
+
+struct rollout_limits {
+	int64_t max_busy; /* nodes of a configuration; a percentage, rounded up, if is_percent */
+	bool is_percent;
+	uint64_t deadline_ms; /* a busy node becomes an obstacle */
+	uint64_t silence_ms;  /* a node without a report is no longer busy */
+};
+
+/* Parses "3" or "10%". */
+int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *err);
+
+/* Sets the step of each row, and tally and obstacle of each configuration. The owners must be
+ * determined. Returns when the result may change without an event; UINT64_MAX: not. */
+uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now);
+/* Whether all of its nodes have the spec, and none is busy or degraded. */
+bool rollout_is_complete(const struct config *c);

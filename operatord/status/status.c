@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "operatord/status/status.h"
+
+#include "common/kube/objects/own_fields.h"
+#include "common/record/json_member.h"
+#include "operatord/status/network_status.h"
+#include "operatord/status/rollout.h"
+
+#define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
+
+/* A condition as it should be; status NULL: there should be none. */
+struct wanted {
+	const char *type, *status, *reason, *message;
+};
+
+static size_t find_place(const json_t *conditions, const char *type)
+{
+	size_t i = 0;
+
+	while (i < json_array_size(conditions) && !str_equal(text_at(json_array_get(conditions, i), "type"), type))
+		i++;
+	return i;
+}
+
+static bool has_text(const json_t *object, const char *name, const char *text)
+{
+	return str_equal(json_string_value(json_object_get(object, name)), text);
+}
+
+static void set_condition(
+	json_t *conditions, const struct wanted *wanted, json_int_t generation, int64_t wall_now_ms)
+{
+	const size_t place = find_place(conditions, wanted->type);
+	json_t *condition = json_array_get(conditions, place);
+	char now[RFC3339_SIZE];
+
+	if (!wanted->status) {
+		(void)json_array_remove(conditions, place);
+		return;
+	}
+	if (!condition) {
+		condition = json_pack("{ss}", "type", wanted->type);
+		(void)json_array_append_new(conditions, condition);
+	}
+	if (!has_text(condition, "status", wanted->status))
+		(void)json_object_set_new(condition, "lastTransitionTime",
+			json_string(rfc3339_format(wall_now_ms, false, now)));
+	(void)json_object_set_new(condition, "status", json_string(wanted->status));
+	(void)json_object_set_new(condition, "reason", json_string(wanted->reason));
+	(void)json_object_set_new(condition, "message", json_string(wanted->message));
+	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
+}
+
+/* The node, its state and the cause; the caller frees it. */
+static char *describe_node(const struct row *row, const char *state)
+{
+	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
+
+	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
+}
+
+static char *obstacle_text(const struct row *row)
+{
+	if (row->report == REPORT_LOST_NETWORK)
+		return describe_node(row, "has lost a network by this change");
+	return describe_node(row, row->report == REPORT_REFUSED ? "refuses the configuration"
+								: "does not run the configuration in time");
+}
+
+char *status_explain_unstorable(const struct config *c)
+{
+	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields of this configuration. Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
+		c->unstorable->name);
+}
+
+/* *ret_text has the message, the caller's. */
+static struct wanted rollout_condition(const struct config *c, const char *ledger_problem, char **ret_text)
+{
+	struct wanted wanted = {.type = CONDITION_ROLLOUT, .status = "False"};
+
+	if (c->invalid || c->spec.invalid) {
+		wanted.reason = "InvalidNodeSelector";
+		*ret_text = xstrdup(c->invalid ? c->invalid : c->spec.invalid);
+	} else if (c->contested) {
+		wanted.reason = "Conflict";
+		*ret_text = xasprintf("node %s belongs to %s, which is older", c->contested->name,
+			c->contested->owner ? c->contested->owner->name : "another configuration");
+	} else if (c->unstorable) {
+		wanted.reason = REASON_FIELDS_HIDDEN;
+		*ret_text = status_explain_unstorable(c);
+	} else if (ledger_problem && c->spec.n_supplies > 0) {
+		wanted.reason = "AddressesNotDivided";
+		*ret_text = xstrdup(ledger_problem);
+	} else if (c->obstacle) {
+		wanted.reason = "Stopped";
+		*ret_text = obstacle_text(c->obstacle);
+	} else if (!rollout_is_complete(c)) {
+		wanted.reason = "InProgress";
+		if (c->awaited)
+			*ret_text = describe_node(c->awaited, "is applying the configuration");
+		else if (c->degraded)
+			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node");
+	} else {
+		wanted.status = "True";
+		wanted.reason = "Complete";
+		if (c->tally.down > 0)
+			*ret_text = xasprintf("nodes that are not Ready, and were not waited for: %zu", c->tally.down);
+	}
+	wanted.message = *ret_text ? *ret_text : "";
+	return wanted;
+}
+
+static void describe_shortage(const struct supply *s, struct buf *to)
+{
+	buf_printf(to, "%saddress pool %s has no IPv%c address left for node %s", to->len ? "; " : "", s->pool,
+		s->is_v6 ? '6' : '4', s->short_node);
+	if (s->n_short > 1)
+		buf_printf(to, " and %zu more", s->n_short - 1);
+	if (s->shortage && !s->per_node) {
+		buf_printf(to, ": %s", s->shortage);
+		return;
+	}
+	buf_puts(to, s->per_node ? ": enlarge its ranges, or lower addressesPerNode" : ": enlarge its ranges");
+	if (s->per_node && s->n_free > 0)
+		buf_puts(to, " (the free ones are in too many small pieces)");
+	if (s->n_retired > 0)
+		buf_puts(to, " (some are retired: pods may still have them)");
+}
+
+/* text gets the message. */
+static struct wanted exhausted_condition(const struct config *c, struct buf *text)
+{
+	for (size_t i = 0; i < c->spec.n_supplies && text->len < MAX_MESSAGE; i++)
+		if (c->spec.supplies[i].n_short > 0)
+			describe_shortage(&c->spec.supplies[i], text);
+	if (text->len > 0)
+		return (struct wanted){CONDITION_EXHAUSTED, "True", "RangeTooSmall", text->data};
+	return (struct wanted){CONDITION_EXHAUSTED, c->spec.n_supplies > 0 ? "False" : NULL, "EnoughAddresses", ""};
+}
+
+bool status_has_rollout(const struct world *w, const struct config *c)
+{
+	const json_t *present = find_condition(c->status, CONDITION_ROLLOUT);
+	cleanup_free char *text = NULL;
+	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
+
+	return has_text(present, "reason", rollout.reason) && has_text(present, "message", rollout.message) &&
+	       json_integer_value(json_object_get(present, "observedGeneration")) == c->generation;
+}
+
+json_t *status_make(const struct world *w, const struct config *c, int64_t wall_now_ms)
+{
+	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
+	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
+	json_t *conditions = json_object_get(status, "conditions"), *own;
+	cleanup_free char *text = NULL;
+	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
+	cleanup_buf struct buf shortage = BUF_INIT;
+	const struct wanted exhausted = exhausted_condition(c, &shortage);
+
+	if (!conditions) {
+		conditions = json_array();
+		(void)json_object_set_new(status, "conditions", conditions);
+	}
+	set_condition(conditions, &conflict, c->generation, wall_now_ms);
+	set_condition(conditions, &rollout, c->generation, wall_now_ms);
+	own = json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT));
+	(void)(c->fields ? json_object_set(own, CONDITION_FIELDS, c->fields) : json_object_del(own, CONDITION_FIELDS));
+	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
+	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
+	(void)json_object_set_new(status, "nodes",
+		json_pack("{sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",
+			(json_int_t)c->tally.updated, "applied", (json_int_t)c->tally.applied, "refused",
+			(json_int_t)c->tally.refused, "notReady",
+			c->tally.down > 0 || json_object_get(json_object_get(status, "nodes"), "notReady")
+				? json_integer((json_int_t)c->tally.down) : NULL));
+	if (c->spec.n_entries > 0 || json_object_get(status, "networks"))
+		(void)json_object_set_new(status, "networks", network_status_list(w, c));
+	return status;
+}

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A node's part is written as rangeStart and rangeEnd, so every release of statd understands it. A range
+ * is repeated for each span that the node has in it, and left out if it has none. A range of a
+ * StatefulSet goes to all nodes as it is.
+ */
+#include "operatord/world/node_spec.h"
+
+#include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/network_nodes.h"
+#include "common/record/address_range.h"
+#include "common/record/check.h"
+#include "common/record/json_member.h"
+
+/* --- networks and supplies ---------------------------------------------------------------- */
+
+static void add_entry(struct node_spec *s, const json_t *network)
+{
+	struct network_entry *entry = &s->entries[s->n_entries++];
+	struct err err;
+
+	entry->name = text_at(network, "name");
+	entry->address_pool = *text_at(network, "addressPool") ? text_at(network, "addressPool")
+							       : entry->name;
+	while (!str_equal(s->entries[entry->first].name, entry->name))
+		entry->first++;
+	entry->is_invalid = network_selector_init(&entry->selector, network, &err) < 0;
+	if (!entry->is_invalid || s->invalid)
+		return;
+	s->invalid = xasprintf("network %s: nodeSelector: %s", entry->name, err.message);
+	str_sanitize(s->invalid);
+}
+
+static void add_supplies(
+	struct node_spec *s, const json_t *pool, const struct network_entry *entry)
+{
+	const json_int_t per_node =
+		json_integer_value(json_object_get(pool, "addressesPerNode"));
+	cleanup_ip_set struct ip_set ranges = {0}, fixed = {0};
+
+	if (!*text_at(pool, "name") || !address_ranges_of_pool(pool, &ranges))
+		return;
+	if (entry)
+		network_pool_add_fixed(pool, &fixed);
+	ip_set_add(&s->fixed, &fixed);
+	ip_set_remove(&ranges, &s->reserved);
+	ip_set_add(&s->ranges, &ranges);
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		const struct ip_set own = ip_set_of_family(&ranges, is_v6);
+
+		if (own.n == 0)
+			continue;
+		s->supplies = xrealloc(s->supplies, s->n_supplies + 1, sizeof(*s->supplies));
+		s->supplies[s->n_supplies++] =
+			(struct supply){.pool = entry ? entry->name : text_at(pool, "name"),
+				.entry = entry,
+				.is_v6 = is_v6,
+				.is_fixed = ip_set_count_common(&own, &fixed) > 0,
+				.configured = own,
+				.per_node = (uint64_t)MAX(per_node, 0)};
+	}
+}
+
+void node_spec_init(struct node_spec *s, const json_t *spec)
+{
+	json_t *tree = json_deep_copy(spec), *pools = json_array();
+	json_auto_t *with_all_pools = json_pack("{so}", "addressPools", pools);
+	const json_t *networks = json_object_get(tree, "networks");
+	const size_t n_given = json_array_size(json_object_get(tree, "addressPools"));
+
+	*s = (struct node_spec){.text = json_canonical(spec),
+		.tree = tree,
+		.entries = xcalloc(json_array_size(networks) + 1, sizeof(*s->entries))};
+	(void)json_array_extend(pools, json_object_get(tree, "addressPools"));
+	JSON_FOR_EACH (network, networks) {
+		json_t *pool = network_divided_pool(network);
+
+		add_entry(s, network);
+		(void)json_array_append_new(pools, pool ? pool : json_null());
+	}
+	s->reserved = address_ranges_reserved(with_all_pools);
+	JSON_FOR_EACH_AT (i, pool, pools)
+		add_supplies(s, pool, i < n_given ? NULL : &s->entries[i - n_given]);
+	if (s->n_supplies + s->n_entries == 0)
+		json_decref(take_ptr(s->tree));
+}
+
+static void free_variants(struct node_spec *s)
+{
+	HASH_FOR_EACH (struct variant, v, s->variants) {
+		HASH_DELETE(hh, s->variants, v);
+		free(v->has_entry);
+		free(v->has_supply);
+		free(v->text);
+		json_decref(v->tree);
+		ip_set_fini(&v->ranges);
+		free(v);
+	}
+}
+
+void node_spec_fini(struct node_spec *s)
+{
+	free_variants(s);
+	ARRAY_FOR_EACH (struct supply, supply, s->supplies, s->n_supplies) {
+		ip_set_fini(&supply->configured);
+		ip_set_fini(&supply->ranges);
+		free(supply->shortage);
+	}
+	ARRAY_FOR_EACH (struct network_entry, entry, s->entries, s->n_entries)
+		selector_fini(&entry->selector);
+	free(s->supplies);
+	free(s->entries);
+	ip_set_fini(&s->ranges);
+	ip_set_fini(&s->reserved);
+	ip_set_fini(&s->fixed);
+	json_decref(s->tree);
+	free(s->text);
+	free(s->invalid);
+	*s = (struct node_spec){0};
+}
+
+void node_spec_set_fixed(struct node_spec *s, const struct ip_set *fixed)
+{
+	free_variants(s);
+	ARRAY_FOR_EACH (struct supply, supply, s->supplies, s->n_supplies) {
+		ip_set_add(&supply->ranges, &supply->configured);
+		if (!supply->is_fixed)
+			ip_set_remove(&supply->ranges, fixed);
+	}
+}
+
+/* --- variants ----------------------------------------------------------------------------- */
+
+bool network_entry_selects(const struct network_entry *entry, const struct labels *labels)
+{
+	return !entry->is_invalid && selector_matches(&entry->selector, labels);
+}
+
+/* given: the variant's spec. It may have the address pool of a network that the node does not get. */
+static bool needs_supply(
+	const struct variant *v, const json_t *given, const struct supply *supply)
+{
+	const struct network_entry *entry = supply->entry, *all = v->spec->entries;
+
+	return !entry || v->has_entry[entry - all] ||
+	       (entry == &all[entry->first] &&
+		       json_find_by(
+			       json_object_get(given, "addressPools"), "name", entry->name));
+}
+
+/* Takes has_entry. */
+static struct variant *variant_new(const struct node_spec *s, bool *has_entry)
+{
+	json_auto_t *given =
+		s->tree ? spec_with_networks(s->tree, has_entry)
+			: json_loads(s->text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+	struct variant *v = NEW(struct variant, .spec = s, .has_entry = has_entry,
+		.has_supply = xcalloc(s->n_supplies + 1, sizeof(bool)),
+		.text = json_canonical(given), .hash = json_hash(given));
+
+	for (size_t i = 0; i < s->n_supplies; i++) {
+		v->has_supply[i] = needs_supply(v, given, &s->supplies[i]);
+		if (!v->has_supply[i])
+			continue;
+		ip_set_add(&v->ranges, &s->supplies[i].ranges);
+		if (!v->tree)
+			v->tree = spec_with_address_pools(given);
+	}
+	return v;
+}
+
+const struct variant *node_spec_variant(struct node_spec *s, const struct labels *labels)
+{
+	const size_t key_size = (s->n_entries + 1) * sizeof(bool);
+	cleanup_free bool *has_entry = xcalloc(1, key_size), *has_name = xcalloc(1, key_size);
+	struct variant *v;
+
+	for (size_t i = 0; i < s->n_entries; i++)
+		if (!has_name[s->entries[i].first] &&
+			network_entry_selects(&s->entries[i], labels))
+			has_entry[i] = has_name[s->entries[i].first] = true;
+	HASH_FIND(hh, s->variants, has_entry, key_size, v);
+	if (v)
+		return v;
+	v = variant_new(s, take_ptr(has_entry));
+	HASH_ADD_KEYPTR(hh, s->variants, v->has_entry, key_size, v);
+	return v;
+}
+
+bool variant_has_supply(const struct variant *v, const struct supply *supply)
+{
+	return v->has_supply[supply - v->spec->supplies];
+}
+
+/* --- what a node gets --------------------------------------------------------------------- */
+
+static char *text_in(const json_t *object, const char *name)
+{
+	return (char *)(uintptr_t)json_string_value(json_object_get(object, name));
+}
+
+/* Adds the range once for each span that it has of *rest, and removes these from there. */
+static void add_pieces(json_t *to, const json_t *range, struct ip_set *rest)
+{
+	const struct address_range r = {text_in(range, "subnet"), text_in(range, "rangeStart"),
+		text_in(range, "rangeEnd"), text_in(range, "gateway"), NULL};
+	cleanup_ip_set struct ip_set all = address_range_set(&r);
+	cleanup_ip_set struct ip_set own = ip_set_common(rest, &all);
+
+	address_range_add_pieces(to, range,
+		&(struct ip_set){own.v, MIN(own.n, MAX_POOL_RANGES - json_array_size(to))});
+	ip_set_remove(rest, &own);
+}
+
+/* Removes the addresses that it uses from *part. */
+static json_t *pool_of_node(const json_t *pool, struct ip_set *part)
+{
+	json_t *own = json_copy((json_t *)(uintptr_t)pool), *pieces = json_array();
+	const json_t *ranges = json_object_get(pool, "ranges");
+	json_auto_t *without = json_array();
+	bool has_family[2] = {false, false};
+
+	JSON_FOR_EACH (range, ranges)
+		if (text_in(range, "statefulSet"))
+			(void)json_array_append_new(pieces, json_shared(range));
+	JSON_FOR_EACH (range, ranges) {
+		const size_t before = json_array_size(pieces);
+
+		if (!text_in(range, "statefulSet"))
+			add_pieces(pieces, range, part);
+		has_family[is_ipv6(text_at(range, "subnet"))] |=
+			json_array_size(pieces) > before;
+	}
+	JSON_FOR_EACH (range, ranges)
+		if (!has_family[is_ipv6(text_at(range, "subnet"))] &&
+			!text_in(range, "statefulSet"))
+			(void)json_array_append(without, json_object_get(range, "subnet"));
+	(void)json_object_set_new(own, "ranges", pieces);
+	if (json_array_size(without) > 0)
+		(void)json_object_set(own, "withoutPart", without);
+	return own;
+}
+
+static json_t *render_pool(
+	const struct variant *v, const json_t *pool, const struct ip_set *part)
+{
+	const json_t *name = json_object_get(pool, "name");
+	cleanup_ip_set struct ip_set own = {0};
+	bool is_divided = false;
+
+	ARRAY_FOR_EACH (const struct supply, supply, v->spec->supplies, v->spec->n_supplies) {
+		cleanup_ip_set struct ip_set of_family = {0};
+
+		/* Compare pointers: several pools may have one name, and all trees share its text. */
+		if (supply->pool != json_string_value(name))
+			continue;
+		of_family = ip_set_common(part, &supply->ranges);
+		ip_set_add(&own, &of_family);
+		is_divided = true;
+	}
+	return is_divided ? pool_of_node(pool, &own) : json_shared(pool);
+}
+
+json_t *variant_render(const struct variant *v, const struct ip_set *part)
+{
+	json_t *spec, *pools;
+
+	if (!v->tree)
+		return json_loads(v->text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+	spec = json_copy(v->tree);
+	pools = json_array();
+	JSON_FOR_EACH (pool, json_object_get(v->tree, "addressPools"))
+		(void)json_array_append_new(pools, render_pool(v, pool, part));
+	(void)json_object_set_new(spec, "addressPools", pools);
+	return spec;
+}
+
+uint64_t variant_hash(const struct variant *v, const struct ip_set *part)
+{
+	json_auto_t *spec = v->tree ? variant_render(v, part) : NULL;
+
+	return spec ? json_hash(spec) : v->hash;
+}

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "operatord/world/report.h"
+
+#include <string.h>
+
+#include "common/kube/objects/own_fields.h"
+#include "common/record/json_member.h"
+#include "operatord/world/holding.h"
+
+#define MAX_CAUSE  200  /* bytes of a node's message that the ClusterConfig's status repeats */
+#define MAX_LACKS  1024 /* bytes: as many as statd writes */
+#define MAX_IN_USE 8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
+#define MAX_ITEMS  256  /* subnets, pools or networks */
+#define MAX_NAME   64
+
+static char *bounded_text(const char *text, size_t max_bytes)
+{
+	char *copy = xmemdup0(text, strnlen(text, max_bytes));
+
+	str_sanitize(copy);
+	return copy;
+}
+
+static bool has_status(const json_t *condition, const char *status)
+{
+	return str_equal(text_at(condition, "status"), status);
+}
+
+/* A node whose spec has hidden fields goes on with them, and writes no status. --wait-applied reads no spec. */
+static bool is_stale(const json_t *object)
+{
+	const json_t *status = json_object_get(object, "status"),
+		     *observed = json_object_get(status, "observedGeneration");
+	const json_t *spec = json_object_get(object, "spec");
+
+	return (observed && !json_equal(observed,
+				    json_object_get(json_object_get(object, "metadata"),
+					    "generation"))) ||
+	       (spec && own_fields_are_missing(spec,
+				json_object_get(find_condition(status, CONDITION_ACCEPTED),
+					CONDITION_FIELDS)));
+}
+
+static const json_t *networks_of(const json_t *status)
+{
+	return json_object_get(find_condition(status, CONDITION_OFFERED), CONDITION_NETWORKS);
+}
+
+/* --- the report --------------------------------------------------------------------------- */
+
+static const json_t *find_lost_network(const json_t *status)
+{
+	JSON_FOR_EACH (network, networks_of(status))
+		if (*text_at(network, "problem") && *text_at(network, "offeredWith"))
+			return network;
+	return NULL;
+}
+
+/* Whether each problem in lacks, a list with semicolons, also occurs in before. */
+static bool lacked_all(const char *before, const char *lacks)
+{
+	cleanup_free char *copy = bounded_text(lacks, MAX_LACKS);
+	char *rest = copy;
+
+	for (const char *lack; (lack = strsep(&rest, ";"));)
+		if (!strstr(before, lack + strspn(lack, " ")))
+			return false;
+	return *lacks;
+}
+
+/* before: NULL if no rollout has changed this NodeConfig. */
+static enum report judge_applied(const json_t *status, const char *before)
+{
+	const json_t *applied = find_condition(status, "Applied");
+	const char *reason = text_at(applied, "reason");
+
+	if (has_status(applied, "True"))
+		return REPORT_APPLIED;
+	if (str_equal(reason, REASON_NO_ADDRESSES))
+		return REPORT_NO_ADDRESSES;
+	/* An older CRD drops the list of networks, without which a loss cannot be seen. */
+	if (str_equal(reason, REASON_LACKS_NETWORK) && (networks_of(status) || !before))
+		return REPORT_LACKS_NETWORK;
+	if (before ? lacked_all(before, text_at(applied, "message"))
+		   : str_equal(reason, REASON_DEGRADED))
+		return REPORT_LACKS_AS_BEFORE;
+	return REPORT_PENDING;
+}
+
+static enum report judge_object(const json_t *object)
+{
+	const json_t *status = json_object_get(object, "status");
+	const json_t *accepted = find_condition(status, "Accepted");
+	const char *before = find_annotation(object, ANNOTATION_LACKED);
+
+	if (!json_object_get(status, "observedGeneration"))
+		return REPORT_NONE;
+	if (is_stale(object))
+		return before && lacked_all(before, LACK_OF_REPORTS) ? REPORT_LACKS_AS_BEFORE
+								     : REPORT_PENDING;
+	if (!has_status(accepted, "True"))
+		return has_status(accepted, "False") ? REPORT_REFUSED : REPORT_PENDING;
+	return find_lost_network(status) ? REPORT_LOST_NETWORK : judge_applied(status, before);
+}
+
+static char *cause_of(const json_t *object, enum report report)
+{
+	const json_t *status = json_object_get(object, "status"),
+		     *lost = find_lost_network(status);
+	const json_t *condition =
+		find_condition(status, report == REPORT_REFUSED ? "Accepted" : "Applied");
+	char *cause;
+
+	if (is_stale(object))
+		return xstrdup("it has not reported yet; check that netclaim runs there");
+	if (!condition || report == REPORT_APPLIED || report == REPORT_NONE)
+		return NULL;
+	if (report == REPORT_LOST_NETWORK)
+		cause = xasprintf(
+			"%.*s: %.*s; undo the change of the network or of the node's labels, or give the network a nodeSelector without this node",
+			MAX_NAME, text_at(lost, "name"), MAX_CAUSE, text_at(lost, "problem"));
+	else
+		cause = xasprintf("%.*s: %.*s", MAX_NAME, text_at(condition, "reason"),
+			MAX_CAUSE, text_at(condition, "message"));
+	str_sanitize(cause);
+	return cause;
+}
+
+enum report read_report(const json_t *object, char **ret_cause)
+{
+	const enum report report = judge_object(object);
+
+	if (ret_cause)
+		*ret_cause = cause_of(object, report);
+	return report;
+}
+
+bool report_is_success(enum report report)
+{
+	return report == REPORT_APPLIED || report == REPORT_NO_ADDRESSES ||
+	       report == REPORT_LACKS_NETWORK;
+}
+
+/* --- the details -------------------------------------------------------------------------- */
+
+static void read_in_use(struct node_status *s, const json_t *status)
+{
+	const json_t *list = json_object_get(status, STATUS_IN_USE);
+	cleanup_ip_set struct ip_set all = {0};
+
+	s->is_in_use_current = false;
+	if (!list || !spans_decode(list, &all))
+		return;
+	ip_set_fini(&s->in_use);
+	s->in_use = ip_set_take(&all, MAX_IN_USE, MAX_IN_USE);
+	s->reports_in_use = true;
+	s->is_in_use_current =
+		all.n == 0 && !s->is_stale && json_object_get(status, "observedGeneration");
+}
+
+/* An older definition of the NodeConfig drops the subnets. The pods may then wait in any. */
+static void read_wants(struct node_status *s, const json_t *condition)
+{
+	const json_t *subnets = json_object_get(condition, CONDITION_SUBNETS);
+	struct ip_span span;
+
+	ip_set_fini(&s->wants);
+	s->reports_wants = condition != NULL;
+	if (!has_status(condition, "False"))
+		return;
+	if (!subnets)
+		ip_set_append(&s->wants, (struct ip_span){.last = {UINT64_MAX, UINT64_MAX}});
+	for (size_t i = 0; i < MIN(json_array_size(subnets), (size_t)MAX_ITEMS); i++)
+		if (ip_span_of_subnet(json_string_value(json_array_get(subnets, i)), &span))
+			ip_set_append(&s->wants, span);
+	ip_set_sort(&s->wants);
+}
+
+/* Takes ownership of value. */
+static void set_bounded(json_t *map, const char *name, json_t *value)
+{
+	if (json_object_size(map) < MAX_ITEMS && strlen(name) <= MAX_NAME)
+		(void)json_object_set(map, name, value);
+	json_decref(value);
+}
+
+static void read_waiting(struct node_status *s, const json_t *waiting)
+{
+	json_decref(s->waiting);
+	s->waiting = waiting ? json_object() : NULL;
+	JSON_FOR_EACH_MEMBER (pool, count, waiting)
+		set_bounded(s->waiting, pool,
+			json_integer(MAX(1, MIN(json_integer_value(count), MAX_IN_USE))));
+}
+
+static void read_networks(struct node_status *s, const json_t *networks)
+{
+	json_decref(s->networks);
+	s->networks = networks ? json_object() : NULL;
+	s->lacks_networks = false;
+	JSON_FOR_EACH (network, networks) {
+		cleanup_free char *problem =
+			bounded_text(text_at(network, "problem"), MAX_CAUSE);
+
+		s->lacks_networks |= *problem != '\0';
+		set_bounded(s->networks, text_at(network, "name"),
+			*problem ? json_string(problem) : json_true());
+	}
+}
+
+void node_status_read(struct node_status *s, const json_t *object)
+{
+	const json_t *status = json_object_get(object, "status");
+	const json_t *applied = find_condition(status, "Applied"),
+		     *addresses = find_condition(status, CONDITION_ADDRESSES);
+
+	s->is_stale = is_stale(object);
+	read_in_use(s, status);
+	read_wants(s, addresses);
+	read_waiting(s, json_object_get(addresses, CONDITION_WAITING));
+	read_networks(s, networks_of(status));
+	free(s->lacks);
+	s->lacks = has_status(applied, "False")
+			   ? bounded_text(text_at(applied, "message"), MAX_LACKS)
+			   : NULL;
+}
+
+void node_status_fini(struct node_status *s)
+{
+	ip_set_fini(&s->in_use);
+	ip_set_fini(&s->wants);
+	json_decref(s->waiting);
+	json_decref(s->networks);
+	free(s->lacks);
+	*s = (struct node_status){0};
+}

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the spec that each node should have, and compares its NodeConfig with that. */
+#include "operatord/world/world.h"
+
+#include "common/kube/objects/address_parts.h"
+#include "operatord/world/plan.h"
+
+#define SILENT_MS 60000
+
+/* --- owners ------------------------------------------------------------------------------- */
+
+struct arrays {
+	struct plan_node *nodes;
+	struct row **rows; /* of nodes */
+	size_t n_nodes;
+	struct plan_config *configs;
+	struct config **owners; /* of configs */
+	size_t n_configs;
+};
+
+static void fill(struct arrays *a, struct world *w)
+{
+	const size_t n_rows = HASH_COUNT(w->rows) + 1, n_configs = HASH_COUNT(w->configs) + 1;
+
+	*a = (struct arrays){
+		.nodes = xcalloc(n_rows, sizeof(*a->nodes)),
+		.rows = xcalloc(n_rows, sizeof(struct row *)),
+		.configs = xcalloc(n_configs, sizeof(*a->configs)),
+		.owners = xcalloc(n_configs, sizeof(struct config *)),
+	};
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		if (row->is_node) {
+			a->rows[a->n_nodes] = row;
+			a->nodes[a->n_nodes++].labels = &row->labels;
+		}
+	for (struct config *c = w->configs; c; c = c->hh.next) {
+		a->owners[a->n_configs] = c;
+		a->configs[a->n_configs++] = (struct plan_config){.created = c->created,
+			.name = c->name,
+			.selector = c->invalid ? NULL : &c->selector};
+	}
+}
+
+/* A node that is off loses its NodeConfig, and with that its ranges and its report of addresses in use. */
+static void set_owner(struct row *row, struct config *c)
+{
+	row->owner =
+		c && row->is_off && (c->spec.n_supplies > 0 || !holding_is_empty(&row->holding))
+			? NULL
+			: c;
+	row->variant = row->owner ? node_spec_variant(&row->owner->spec, &row->labels) : NULL;
+}
+
+static void apply(const struct arrays *a, struct world *w)
+{
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		set_owner(row, NULL);
+	for (size_t i = 0; i < a->n_nodes; i++)
+		if (a->nodes[i].owner != PLAN_NONE)
+			set_owner(a->rows[i], a->owners[a->nodes[i].owner]);
+	for (size_t i = 0; i < a->n_configs; i++) {
+		const size_t node = a->configs[i].contested;
+
+		a->owners[i]->contested = node == PLAN_NONE ? NULL : a->rows[node];
+	}
+}
+
+static void find_owners(struct world *w)
+{
+	struct arrays a;
+
+	fill(&a, w);
+	plan_owners(a.nodes, a.n_nodes, a.configs, a.n_configs);
+	apply(&a, w);
+	free(a.nodes);
+	free(a.rows);
+	free(a.configs);
+	free(a.owners);
+}
+
+static void share_fixed_addresses(struct world *w)
+{
+	cleanup_ip_set struct ip_set fixed = {0};
+
+	for (const struct config *c = w->configs; c; c = c->hh.next)
+		ip_set_add(&fixed, &c->spec.fixed);
+	for (struct config *c = w->configs; c; c = c->hh.next)
+		node_spec_set_fixed(&c->spec, &fixed);
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		row->compared = 0;
+}
+
+/* An existing node that has reported must be not Ready and tainted; the annotation is not enough. */
+static bool is_declared_off(const struct world *w, const struct row *row)
+{
+	return row->is_out_of_service ||
+	       (str_equal(w->ledger.released, row->name) &&
+		       (!row->is_node || !row->exists || row->report == REPORT_NONE));
+}
+
+/* --- NodeConfigs -------------------------------------------------------------------------- */
+
+/* Release 0.2.0 copied the spec unchanged, with the whole ranges. */
+static bool has_spec_of(const struct row *row, const struct variant *v)
+{
+	return row->exists &&
+	       (row->spec == v->hash || row->spec == variant_hash(v, &row->ranges));
+}
+
+/* A configuration whose selector became invalid keeps the nodes that have its spec. */
+static bool is_kept(const struct world *w, const struct row *row)
+{
+	for (struct config *c = w->configs; row->is_node && !row->is_off && c; c = c->hh.next)
+		if (c->invalid && has_spec_of(row, node_spec_variant(&c->spec, &row->labels)))
+			return true;
+	return false;
+}
+
+json_t *row_new_address_pools(const struct row *row)
+{
+	json_auto_t *present = NULL, *wanted = NULL;
+
+	if (!row->address_pools || row->is_foreign)
+		return NULL;
+	present = json_loads(row->address_pools, 0, NULL);
+	wanted = variant_render(row->variant, &row->holding.part);
+	return address_pools_with_parts(present, json_object_get(wanted, "addressPools"));
+}
+
+static void compare_spec(struct row *row)
+{
+	json_auto_t *pools = NULL;
+
+	row->compared = row->variant->hash;
+	row->wanted = variant_hash(row->variant, &row->holding.part);
+	row->has_spec =
+		(row->exists && row->spec == row->wanted) || has_spec_of(row, row->variant);
+	pools = row->has_spec ? NULL : row_new_address_pools(row);
+	row->new_pools = json_hash(pools);
+}
+
+static void compare_services(struct world *w)
+{
+	const struct ip_set *all = services_addresses(&w->services);
+	cleanup_ip_set struct ip_set of_nodes = {0};
+
+	for (const struct row *row = w->rows; row && all->n > 0; row = row->hh.next) {
+		cleanup_ip_set struct ip_set own = ip_set_common(&row->node_addresses, all);
+
+		ip_set_append_all(&of_nodes, &own);
+	}
+	ip_set_sort(&of_nodes);
+	services_annotate(&w->services, &of_nodes);
+	for (struct row *row = w->rows; row; row = row->hh.next)
+		row->lacks_services = row->services != w->services.annotation_hash;
+}
+
+void world_plan(struct world *w)
+{
+	const uint64_t now = now_ms();
+
+	world_drop_unused(w);
+	for (struct row *row = w->rows; row; row = row->hh.next) {
+		const bool is_silent =
+			row->status.is_stale && row->unanswered_ms + SILENT_MS <= now;
+
+		w->replan |= row->is_off != is_declared_off(w, row);
+		row->is_off = is_declared_off(w, row);
+		if (row->is_off || row->is_silent != is_silent)
+			world_touch(w, row);
+		row->is_silent = is_silent;
+	}
+	if (w->replan || w->has_new_specs || w->services.is_outdated)
+		w->divided.is_current = false;
+	if (w->has_new_specs)
+		share_fixed_addresses(w);
+	if (w->replan)
+		find_owners(w);
+	w->replan = w->has_new_specs = false;
+	compare_services(w);
+	for (struct row *row = w->rows; row; row = row->hh.next) {
+		const bool was_kept = row->is_kept,
+			   must_compare = row->variant && row->compared != row->variant->hash;
+
+		row->is_kept = !row->owner && is_kept(w, row);
+		if (must_compare)
+			compare_spec(row);
+		if (must_compare || row->is_kept != was_kept)
+			world_touch(w, row);
+	}
+}

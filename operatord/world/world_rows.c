@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The table of rows, and the queue of those that the division must look at. */
+#include <assert.h>
+#include <string.h>
+#include <utlist.h>
+
+#include "operatord/world/world.h"
+
+struct row *world_row(struct world *w, const char *name)
+{
+	struct row *row = HASH_GET(w->rows, name);
+
+	if (row)
+		return row;
+	row = NEW(struct row, .name = xstrdup(name), .page = ledger_page_of(name));
+	HASH_ADD_KEYPTR(hh, w->rows, row->name, strlen(row->name), row);
+	return row;
+}
+
+void world_touch(struct world *w, struct row *row)
+{
+	w->n_changes++;
+	if (!row->prev_touched)
+		DL_APPEND2(w->touched, row, prev_touched, next_touched);
+}
+
+static void untouch(struct world *w, struct row *row)
+{
+	if (row->prev_touched)
+		DL_DELETE2(w->touched, row, prev_touched, next_touched);
+	row->prev_touched = NULL;
+}
+
+struct row *world_next_touched(struct world *w)
+{
+	struct row *row = w->touched;
+
+	if (row)
+		untouch(w, row);
+	return row;
+}
+
+void row_free(struct row *row)
+{
+	labels_fini(&row->labels);
+	free(row->name);
+	free(row->uid);
+	free(row->message);
+	ip_set_fini(&row->node_addresses);
+	ip_set_fini(&row->ranges);
+	node_status_fini(&row->status);
+	free(row->address_pools);
+	free(row->shortages);
+	free(row->wanted_shortages);
+	holding_fini(&row->holding);
+	holding_fini(&row->draft);
+	free(row);
+}
+
+void row_drop_if_unused(struct world *w, struct row *row)
+{
+	if (row->is_node || row->is_down || row->exists || row->write.call ||
+		!holding_is_empty(&row->holding) || row->node_addresses.n > 0 ||
+		row->is_in_head)
+		return;
+	untouch(w, row);
+	w->divided.is_current = false;
+	assert(w->rows);
+	HASH_DELETE(hh, w->rows, row);
+	row_free(row);
+}
