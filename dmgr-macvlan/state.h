@@ -3,7 +3,6 @@
 
 /* The state of a child as statd stores it, and the device that it is. */
 
-#include "common/wire/api.h"
 #include "dmgr-macvlan/type.h"
 
 #define CAPACITY_INTERFACES "interfaces"

@@ -8,7 +8,7 @@
 
 #include "common/netdev/sysfs/pci_function.h"
 #include "common/netdev/adapter/uplink.h"
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 #define RXQUEUE_CAPACITY "rxQueues"
 

@@ -24,6 +24,7 @@
 #include "common/manager/node/node_use.h"
 #include "common/netdev/adapter/rdma.h"
 #include "common/netdev/sysfs/sysfs.h"
+#include "common/wire/api.h"
 #include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/vf_device.h"

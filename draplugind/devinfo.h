@@ -9,7 +9,7 @@
  */
 
 #include "common/base/err.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 /* Adds the names of a device's files. Multus looks for one under the name by which it knows the resource: the pool's, or with
  * the contract cdi the claim's. claim_name may be NULL. Adds nothing if these are no names of a device. */

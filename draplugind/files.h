@@ -7,7 +7,7 @@
  * The kubelet's directories and the CDI directory are root's, and what is in the CDI directory
  * the container runtime carries out as root. So the process that reads what the kubelet sends
  * writes none of it. The child is forked while draplugind is root and stays root, without any
- * capability. It receives which claim has which devices, in the records of common/wire/api.h with
+ * capability. It receives which claim has which devices, in the records of common/wire/api_front.h with
  * their checks; names and contents of files are its own, of one form each. See common/base/child.h
  * for its end.
  */

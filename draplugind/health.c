@@ -12,6 +12,7 @@
 
 #include "common/base/log.h"
 #include "common/record/mp.h"
+#include "common/wire/api.h"
 #include "proto/health.pb.h"
 
 #define TIMEOUT_S   120

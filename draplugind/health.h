@@ -8,7 +8,7 @@
 
 #include <uv.h>
 
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 #include "draplugind/grpc.h"
 
 #define HEALTH_MAX_WATCHERS 16 /* a kubelet has one, and after a restart another */

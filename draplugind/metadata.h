@@ -11,7 +11,7 @@
 
 #include "common/base/err.h"
 #include "common/base/file.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 struct metadata {
 	const char *dir; /* the plugin's data directory, absolute; it must be there */

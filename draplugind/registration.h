@@ -10,7 +10,6 @@
 
 #include <uv.h>
 
-#include "common/wire/api.h"
 #include "draplugind/files.h"
 #include "draplugind/grpc.h"
 

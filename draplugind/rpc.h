@@ -5,6 +5,7 @@
  * Calls of statd's about claims, which outlive a restart of it.
  */
 
+#include "common/wire/api_front.h"
 #include "common/wire/statd_client.h"
 
 struct dra_rpc_call;

@@ -10,6 +10,7 @@
 #include "common/container/variables.h"
 #include "common/record/check.h"
 #include "common/record/mp.h"
+#include "common/wire/api.h"
 
 const struct rec_desc *writer_claim_desc(void)
 {

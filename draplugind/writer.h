@@ -9,7 +9,6 @@
  * their checks, and what a file says is this module's alone.
  */
 
-#include "common/wire/api.h"
 #include "draplugind/bind.h"
 #include "draplugind/cdi.h"
 #include "draplugind/devinfo.h"

@@ -6,7 +6,7 @@
  * Delegation" for what the plugin gets, and "Section 5: Result Types" for its answer.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_address.h"
 
 #define CNI_MAX_OUTPUT (64u << 10) /* bytes that a plugin may print */
 

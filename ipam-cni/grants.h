@@ -11,6 +11,7 @@
 
 #include <uv.h>
 
+#include "common/wire/api_address.h"
 #include "common/wire/rpc.h"
 
 struct grant;

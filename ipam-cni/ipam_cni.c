@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "common/base/log.h"
+#include "common/wire/api_manager.h"
 
 /* --- serving ------------------------------------------------------------------------------ */
 

@@ -6,7 +6,7 @@
 #include <netinet/in.h>
 
 #include "common/base/ip.h"
-#include "common/wire/api.h"
+#include "common/wire/api_address.h"
 
 #define LEASE_FOREVER UINT32_MAX /* as DHCP has it: RFC 2131, 3.3 */
 #define MIN_LEASE_S   10 /* a shorter one would end before its renewal is repeated */

@@ -3,7 +3,7 @@
 
 /* What a command gets of its devices beside their interfaces: the same variables and limit as a container. */
 
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 /* Appends the variables as NAME=value, each with its NUL. */
 int environment_of(const struct run_result *devices, struct buf *to, struct err *err);

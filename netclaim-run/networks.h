@@ -3,7 +3,8 @@
 
 /* The claim that --network stands for. A network is a pool, whose defaults set up the device. */
 
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
+#include "common/wire/api_query.h"
 
 /* Makes a DNS label from the base name of a path. The caller frees it. */
 char *networks_label(const char *path);

@@ -6,7 +6,7 @@
  * process ends (statd/goals/run.c).
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 #include "common/wire/statd_client.h"
 
 struct run_options {

@@ -12,6 +12,7 @@
 
 #include "common/base/err.h"
 #include "common/wire/api.h"
+#include "common/wire/api_netns.h"
 
 /* Returns such a socket, bound, with CLOEXEC set, or -1. own_netns is our own namespace; if the kernel does not let
  * us return to it, the process exits. */

@@ -15,7 +15,7 @@
 #include <linux/netfilter/nf_tables.h>
 
 #include "common/record/ip_set.h"
-#include "common/wire/api.h"
+#include "common/wire/api_netns.h"
 
 #define NFT_NAME_SIZE      32
 /* The end of the text that is passed to nft_commit() for a table with counters. Newer kernels have both within nf_tables. */

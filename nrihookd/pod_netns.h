@@ -9,7 +9,7 @@
 #include <sys/types.h>
 
 #include "common/base/err.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 /* Where container runtimes keep them. */
 #define POD_NETNS_DIR "/run/netns"

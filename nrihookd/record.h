@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "common/base/err.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 enum record_answer {
 	RECORD_UNKNOWN, /* only statd knows */

@@ -23,6 +23,7 @@
 #include "common/parameters/parameter.h"
 #include "common/netdev/links/nl_bond.h"
 #include "common/netdev/netlink/patience.h"
+#include "common/wire/api.h"
 
 /* The request for a member's own link. It borrows from that for the bond. */
 struct member_request {

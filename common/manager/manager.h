@@ -22,7 +22,6 @@
 #include "common/manager/inventory/prepared.h"
 #include "common/manager/checks/router_watch.h"
 #include "common/manager/inventory/suspects.h"
-#include "common/wire/api.h"
 #include "common/wire/manager_type.h"
 
 /* The open descriptors and state of the common part, valid from before open() until the process

@@ -2,7 +2,7 @@
 #include "common/wire/allocation_state.h"
 
 #include "common/base/util.h"
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 const char *const allocation_state_names[] = {
 	[STATE_HELD] = "held",

@@ -2,8 +2,9 @@
 /* The records of the address.* methods. */
 #include "common/wire/api_internal.h"
 #include "common/record/ip_set.h"
+#include "common/wire/api_address.h"
 
-static int check_ip_span(const char *text, struct err *err)
+int check_ip_span(const char *text, struct err *err)
 {
 	struct ip_span span;
 
@@ -98,44 +99,3 @@ RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that 
 	REC_BOOL(struct address_lost, is_over, "over", REC_OPTIONAL, "the lease has ended, or a server refuses it"),
 	REC_BOOL(struct address_lost, is_overdue, "overdue", REC_OPTIONAL, "the lease still runs, but no server renews it"),
 	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"));
-
-/* --- addresses that others have ----------------------------------------------------------- */
-
-RECORD(rec_device_survey, struct device_survey, "survey", NULL,
-	"a device that is to get addresses",
-	REC_SUB(struct device_survey, allocation, "allocation", REC_REQUIRED, struct device_alloc, &rec_device_alloc,
-		"with the addresses that it is to get"),
-	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the last answer"));
-
-RECORD(rec_device_survey_result, struct device_survey_result, "node's network", NULL,
-	"answer to device.survey",
-	REC_INT(struct device_survey_result, hash, "hash", REC_REQUIRED, 0, MAX_ANY_INT,
-		"of addresses and nextHops, which are left out if the request has the same"),
-	REC_STRLIST(struct device_survey_result, addresses, "addresses", REC_OPTIONAL, 0, check_ip_span, "of the node"),
-	REC_STRLIST(struct device_survey_result, next_hops, "nextHops", REC_OPTIONAL, 0, check_ip_span,
-		"of the node's routes in any table"),
-	REC_STRLIST(struct device_survey_result, near, "near", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"the device's addresses that are in a subnet of the node"),
-	REC_STRMAP(struct device_survey_result, holders, "holders", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"address of the device -> link of the node that has it"),
-	REC_STRLIST(struct device_survey_result, shared, "shared", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"the addresses whose holder is in the device's network"));
-
-RECORD(rec_device_ask, struct device_ask, "question", NULL,
-	"one round of ARP and neighbor discovery",
-	REC_STRLIST(struct device_ask, addresses, "addresses", REC_REQUIRED, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"that are asked for"),
-	REC_BOOL(struct device_ask, is_first, "first", REC_OPTIONAL, "what the kernel remembers does not count"),
-	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
-	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc, &rec_device_alloc,
-		"whose uplink asks for addresses outside the node's subnets"),
-	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name, "the link that asks, in a namespace of its own"),
-	REC_STRMAP(struct device_ask, hosts, "hosts", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"address -> MAC address, for those that are asked by unicast"));
-
-RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
-	"the hosts that have answered",
-	REC_STRMAP(struct device_ask_result, answers, "answers", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_prefix,
-		"address -> MAC address of the host that has it"),
-	REC_STR(struct device_ask_result, no_carrier, "noCarrier", REC_OPTIONAL, REC_MAX_TEXT, NULL,
-		"a link that could not ask"));

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The fields of devices, allocations and the rows of statd's tables. */
+#include "common/wire/api_device.h"
+#include "common/wire/api_address.h"
 #include "common/wire/api_internal.h"
 
 /* --- devices ------------------------------------------------------------------------------ */
@@ -82,6 +84,14 @@ static RECORD(rec_address_probe, struct address_probe, "probe", NULL, "addresses
 	REC_INT(struct address_probe, n_static, "static", REC_REQUIRED, 0, MAX_LINK_ADDRESSES, "how many are the claim's own"),
 	REC_INT(struct address_probe, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT, "in milliseconds of 1970"));
 
+RECORD(rec_link_place, struct link_place, "place of a link", NULL, "a link in a pod",
+	REC_INT(struct link_place, netns_id, "netnsID", REC_REQUIRED, 0, INT32_MAX,
+		"of the pod's namespace, on the host"),
+	REC_INT(struct link_place, ifindex, "ifIndex", REC_REQUIRED, 1, INT32_MAX,
+		"in that namespace"),
+	REC_STR(struct link_place, identity, "identity", REC_OPTIONAL, MAX_LABEL, NULL,
+		"its device on a bus, or its kind"));
+
 RECORD(rec_link_view, struct link_view, "view", NULL, "what a link's settings depend on",
 	REC_INT(struct link_view, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT, "of the node's addresses, and of hostAccess"),
 	REC_INT(struct link_view, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "the most that the link's parent allows"));
@@ -144,6 +154,22 @@ RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
 		"it was attached with a note of its manager (restore, verify, watch)"));
 
 /* --- rows --------------------------------------------------------------------------------- */
+
+RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
+	"the tables of an allocation in its sandbox",
+	REC_INT(struct row_filter, rules, "Rules", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"hash of the pool's ingress and egress, or 1 for the claim's alone; 0: uncertain; unset: none"),
+	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, 1,
+		"1: in force; 0: uncertain; unset: none"));
+
+RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
+	"the addresses that UDP servers are to answer from",
+	REC_STRLIST(struct udp_answers, addresses, "addresses", REC_OPTIONAL,
+		MAX_ANSWER_ADDRESSES, check_ip_address, "of the pod; unset: none"),
+	REC_STRMAP(struct udp_answers, links, "links", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
+		"address -> the link whose multicasts and broadcasts are answered from it"),
+	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
+		"the rules in the sandbox may differ from this list"));
 
 #define DEVICE_ROW_CILIUM                                                                                  \
 	REC_STR(struct device_row, name, "Name", REC_REQUIRED, MAX_LABEL, NULL,                            \

@@ -9,7 +9,7 @@
  * under the RPC's 16 MiB.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 #include "common/record/check.h"
 
 #define MAX_DEVICES     DEVICE_LIST_MAX_DEVICES /* of one manager */
@@ -33,17 +33,30 @@
 #define MAX_WORD        32
 #define MAX_TEXT        1024
 
+int check_ip_span(const char *text, struct err *err);
+
+/* api_manager.c */
+extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
+	rec_manager_record, rec_alloc_list, rec_restore_result, rec_device_result,
+	rec_device_free_result, rec_name_list, rec_name_list_result, rec_device_appeared,
+	rec_device_probe, rec_device_probe_result, rec_device_attach, rec_device_attach_result,
+	rec_device_rdma, rec_device_verdict, rec_device_reclaim_result, rec_device_audit,
+	rec_device_audit_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
+	rec_device_ask_result, rec_device_inspect, rec_link_findings, rec_counters,
+	rec_device_count, rec_device_count_result;
+/* api_netns.c */
+extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
+	rec_netns_filter, rec_netns_guard, rec_netns_drops;
+/* api_address.c */
+extern const struct rec_desc rec_address_plugins, rec_address_plugins_result,
+	rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost;
+/* api_front.c */
+extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_state,
+	rec_claim_ref, rec_claim_prepare_result, rec_claim_expected, rec_claim_changed,
+	rec_devices_health, rec_pod_attach, rec_pod_attach_result, rec_pod_detach,
+	rec_pod_check_result, rec_run_start, rec_run_end, rec_run_result, rec_pod_ref,
+	rec_pod_sync, rec_pod_sync_result;
 /* api_query.c */
 extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_event,
-	rec_status_result, rec_pools_result, rec_history_result, rec_monitors_result;
-/* api_traffic.c */
-extern const struct rec_desc rec_device_count, rec_device_count_result, rec_traffic_result;
-/* api_filter.c */
-extern const struct rec_desc rec_netns_filter, rec_netns_guard, rec_netns_drops;
-/* api_address.c */
-extern const struct rec_desc rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost,
-	rec_address_plugins, rec_address_plugins_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
-	rec_device_ask_result;
-
-/* api_inspect.c */
-extern const struct rec_desc rec_device_inspect, rec_link_findings, rec_diagnose_request;
+	rec_status_result, rec_pools_result, rec_history_result, rec_monitors_result,
+	rec_diagnose_request, rec_traffic_result;

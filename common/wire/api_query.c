@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The records that clients of query.sock receive. */
 #include "common/wire/api_internal.h"
+#include "common/wire/api_query.h"
 
 RECORD(rec_table_list, struct table_list, "tables", NULL, "which tables",
 	REC_STR(struct table_list, table, "table", REC_OPTIONAL, MAX_LABEL, NULL,
@@ -173,3 +174,54 @@ RECORD(rec_monitors_result, struct monitors_result, "monitors", NULL,
 	"devices that claims see without holding them",
 	REC_RECS(struct monitors_result, monitors, "monitors", REC_ALWAYS, 0, struct monitor_row,
 		&rec_monitor_row, "in the order of their claims' UIDs"));
+
+RECORD(rec_diagnose_request, struct diagnose_request, "allocation", NULL,
+	"the device that is to be checked",
+	REC_STR(struct diagnose_request, claim_uid, "claimUID", REC_REQUIRED, 0, check_uid,
+		"of its claim"),
+	REC_STR(struct diagnose_request, device, "device", REC_REQUIRED, REC_MAX_TEXT, NULL,
+		"its name"),
+	REC_STR(struct diagnose_request, share_id, "shareID", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"of a shared device"),
+	REC_STR(struct diagnose_request, destination, "destination", REC_OPTIONAL, 0,
+		check_ip_address, "whose route is looked up; no packet is sent there"));
+
+/* --- traffic ------------------------------------------------------------------------------ */
+
+#define TEXT(member, name, max, doc)                                                           \
+	REC_STR(struct traffic_row, member, name, REC_OPTIONAL, max, NULL, doc)
+
+RECORD(rec_traffic_row, struct traffic_row, "traffic row", NULL,
+	"the traffic of one allocation",
+	REC_STR(struct traffic_row, device, "device", REC_REQUIRED, MAX_LABEL, NULL,
+		"of the allocation"),
+	TEXT(share_id, "shareID", MAX_UID, "unset: dedicated"),
+	TEXT(manager, "manager", MAX_WORD, "type of its manager"),
+	TEXT(pool, "pool", MAX_POOL, "configured pool at prepare time"),
+	TEXT(namespace, "namespace", MAX_SUBDOMAIN, "of claim and pod"),
+	TEXT(claim_name, "claimName", MAX_SUBDOMAIN, "ResourceClaim"),
+	TEXT(claim_uid, "claimUID", MAX_UID, "of that claim"),
+	TEXT(pod_name, "podName", MAX_SUBDOMAIN, "that the claim is reserved for"),
+	TEXT(pod_uid, "podUID", MAX_UID, "of that pod"),
+	TEXT(if_name, "ifName", MAX_IF_NAME, "that its link was given in the pod"),
+	TEXT(bond, "bond", MAX_IF_NAME, "that this link is a member of"),
+	REC_BOOL(struct traffic_row, of_port, "ofPort", REC_OPTIONAL,
+		"the counters are those of its port"),
+	REC_BOOL(struct traffic_row, carrier, "carrier", REC_OPTIONAL,
+		"its link is up and has a carrier"),
+	REC_SUB(struct traffic_row, counters, "counters", REC_OPTIONAL, struct counters,
+		&rec_counters, "unset: there are none"),
+	TEXT(problem, "problem", MAX_ERROR, "why they could not be read"),
+	REC_INT(struct traffic_row, read_ms, "readMs", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"when they were read, in milliseconds of 1970"),
+	REC_SUB(struct traffic_row, rates, "rates", REC_OPTIONAL, struct counters,
+		&rec_counters, "per second; only from statctl traffic --watch"),
+	REC_SUB(struct traffic_row, drops, "filterDrops", REC_OPTIONAL, struct drops,
+		&rec_drops, "unset: it has no filter"),
+	REC_SUB(struct traffic_row, drop_rates, "filterDropRates", REC_OPTIONAL, struct drops,
+		&rec_drops, "per second; only from statctl traffic --watch"));
+
+RECORD(rec_traffic_result, struct traffic_result, "traffic", NULL,
+	"the traffic of all allocations",
+	REC_RECS(struct traffic_result, allocations, "allocations", REC_ALWAYS, 0,
+		struct traffic_row, &rec_traffic_row, "in the order of their keys"));

@@ -8,7 +8,7 @@
  */
 
 #include "common/parameters/parameter.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 /* The lists of a pool's filter; statd/config/pool.c says which attribute each is compared with. */
 enum filter_list {

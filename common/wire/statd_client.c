@@ -6,6 +6,8 @@
 #include "common/base/daemon.h"
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "common/wire/api_front.h"
+#include "common/wire/api_manager.h"
 #include "common/wire/process.h"
 
 #define PAUSE_FIRST_MS 1000

@@ -14,7 +14,6 @@
 #include "common/base/cli.h"
 #include "common/base/err.h"
 #include "common/base/privileges.h"
-#include "common/wire/api.h"
 #include "common/wire/rpc.h"
 
 /* --- options ------------------------------------------------------------------------------ */

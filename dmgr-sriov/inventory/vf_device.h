@@ -4,6 +4,7 @@
 /* The device that a virtual function is to statd, with the attributes by which pools, device classes and claims select it.
  * The table in netclaim-dmgr-sriov(8) describes each. */
 
+#include "common/wire/api_device.h"
 #include "dmgr-sriov/state/state.h"
 
 /* Creates the device from its state. max_mtu is the maximum of the link's driver; 0 if it cannot be

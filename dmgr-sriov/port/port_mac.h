@@ -8,7 +8,7 @@
  */
 
 #include "common/netdev/netlink/nl.h"
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/state/state.h"
 

@@ -5,6 +5,7 @@
 
 #include "common/netdev/ethtool/ethtool_link.h"
 #include "common/record/check.h"
+#include "common/wire/access.h"
 #include "dmgr-sriov/state/config.h"
 
 static RECORD(rec_port_vlan, struct port_vlan, "port", NULL,

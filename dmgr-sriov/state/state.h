@@ -8,7 +8,6 @@
 
 #include "common/manager/origin/link_origin.h"
 #include "common/netdev/netlink/nl.h"
-#include "common/wire/api.h"
 #include "dmgr-sriov/pci/pci.h"
 
 /* Of 512 functions: a claim's status has 10 KiB for everything (statd/claims/claim_data.c). */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/record/json_member.h"
+#include "common/wire/api_front.h"
 #include "statctl/commands/commands.h"
 
 enum alloc_state alloc_state(const struct alloc_row *a)

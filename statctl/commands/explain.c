@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/record/ip_set.h"
+#include "common/wire/api_front.h"
 #include "statctl/commands/commands.h"
 #include "statctl/commands/explain_filter.h"
 #include "statd/config/pool.h"

@@ -3,7 +3,7 @@
 
 /* The lines of `statctl explain` about packet filters. */
 
-#include "common/wire/api.h"
+#include "common/wire/api_query.h"
 
 void explain_filter_of_pool(const struct pool_status *pool);
 /* The filters of the allocation's pool and claim, and whether they are set. */

@@ -5,6 +5,7 @@
 
 #include <uv.h>
 
+#include "common/wire/api_query.h"
 #include "common/wire/rpc.h"
 
 struct statctl {

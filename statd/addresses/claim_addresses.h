@@ -8,6 +8,7 @@
  * node's records. A claim keeps its address as long as its device, and what frees the device frees the address.
  */
 
+#include "common/wire/api_address.h"
 #include "statd/addresses/address_wants.h"
 #include "statd/addresses/freed_addresses.h"
 #include "statd/addresses/taken_addresses.h"

@@ -3,7 +3,7 @@
 
 /* The sysctls of a link in a pod: those of its claim, and those that its addresses need. */
 
-#include "common/wire/api.h"
+#include "common/wire/api_netns.h"
 
 /* Whether the claim gives the link addresses of IPv6, or may do so. */
 bool link_needs_ipv6(const struct device_config *c);

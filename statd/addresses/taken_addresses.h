@@ -7,8 +7,8 @@
  * address is checked before a pod gets it.
  */
 
-#include "common/wire/api.h"
 #include "common/record/ip_set.h"
+#include "common/wire/api_manager.h"
 
 #define TAKEN_SKIP_MS     600000 /* so long an address is not tried again while others are free */
 #define TAKEN_MAX_ANSWERS 1024

@@ -8,7 +8,7 @@
  */
 
 #include "common/kube/objects/multus_selection.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 #include "statd/claims/parameters.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"

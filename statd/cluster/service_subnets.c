@@ -5,7 +5,7 @@
 #include "common/kube/kube.h"
 #include "common/record/json_member.h"
 #include "common/record/check.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 #define AWAIT_MS        1000 /* the container runtime waits 2 s for an attach */
 #define PAGE_SIZE_CIDRS 100

@@ -5,7 +5,6 @@
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
 #include "common/kube/objects/address_pool_fields.h"
-#include "common/wire/api.h"
 
 extern const struct rec_desc rec_address_pool;
 

@@ -11,7 +11,6 @@
  */
 
 #include "common/kube/documents/manifest.h"
-#include "common/wire/api.h"
 #include "common/record/rec.h"
 #include "statd/config/address_pool.h"
 #include "statd/config/networks.h"

@@ -3,7 +3,6 @@
 
 /* The types of device managers, by number and by name. */
 
-#include "common/wire/api.h"
 #include "common/wire/manager_type.h"
 
 #define MANAGERS_MAX 16

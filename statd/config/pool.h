@@ -6,7 +6,6 @@
  * Network Driver ("Pool filters" and "Filter conflict rules"). Pure functions of records.
  */
 
-#include "common/wire/api.h"
 #include "common/record/rec.h"
 #include "statd/config/limits.h"
 #include "statd/config/manager_types.h"

@@ -3,7 +3,7 @@
 
 /* The taints that devices with faults get: spec.deviceTaints of the configuration. */
 
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 struct device_taints {
 	struct REC_ENUM_OF(enum taint_effect) effects[FAULT_MAX];

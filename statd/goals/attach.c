@@ -31,7 +31,7 @@
 #include "statd/upkeep/settle.h"
 #include "statd/steps/steps.h"
 
-#define MAX_CLAIMS        256 /* in a reply: api.c */
+#define MAX_CLAIMS        256 /* in a reply: api_front.c */
 #define SERVICES_PAUSE_MS 2
 
 struct attach {

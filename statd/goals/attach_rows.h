@@ -8,11 +8,11 @@
 struct attach_pod {
 	char *uid, *sandbox_id;
 	char *name;            /* NULL: unknown */
-	struct strlist claims; /* of its containers: api.h, struct pod_ref */
-	struct strlist ips;    /* api.h, struct pod_attach */
+	struct strlist claims; /* of its containers: api_front.h, struct pod_ref */
+	struct strlist ips;    /* api_front.h, struct pod_attach */
 	int netns_fd;
 	char *netns_path; /* NULL: unknown */
-	bool is_sealed;   /* api.h, struct pod_attach */
+	bool is_sealed;   /* api_front.h, struct pod_attach */
 };
 
 /* Adds the UIDs of the claims that are the pod's or may become so; one may occur several times. */

@@ -6,7 +6,7 @@
  * explain`. It is for people only: nothing depends on it, and it is lost when statd ends.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_query.h"
 #include "statd/claims/claim.h"
 #include "statd/tables/table.h"
 

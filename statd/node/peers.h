@@ -6,7 +6,6 @@
  * state.
  */
 
-#include "common/wire/api.h"
 #include "common/wire/rpc.h"
 #include "statd/config/manager_types.h"
 

@@ -9,7 +9,7 @@
  * DeviceClass of that name, its parameters apply, but not its selectors.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 #include "statd/tables/schema.h"
 
 struct allocate_rules {

@@ -7,7 +7,6 @@
  * the configuration. The device's manager adds what depends on the node.
  */
 
-#include "common/wire/api.h"
 #include "statd/config/config.h"
 
 /* Completes a row that an earlier release has written, or that was restored from a claim's status. */

@@ -8,7 +8,6 @@
  */
 
 #include "common/base/log.h"
-#include "common/wire/api.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 

@@ -7,7 +7,7 @@
  * sample in a dry run (statd/offer/features.c), and of each slice that is written.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_query.h"
 
 enum slice_feature {
 	SLICE_SHARES, /* allowMultipleAllocations and requestPolicy of devices */

@@ -3,6 +3,7 @@
 
 /* Has the managers read the counters of all allocations, when a client asks for them. */
 
+#include "common/wire/api_query.h"
 #include "common/wire/rpc.h"
 
 struct statd;

@@ -12,7 +12,7 @@
 #include "common/base/util.h"
 #include "common/base/siphash.h"
 #include "common/kube/kube_event.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 /* events.k8s.io/v1: note may have 1024 bytes, reportingInstance 128. */
 #define NOTE_MAX     1024

@@ -257,7 +257,7 @@ static int read_file(int dir, const char *name, size_t max, struct buf *to, stru
 	return 0;
 }
 
-/* A row's share is always shown (api.c), and empty if there is none. */
+/* A row's share is always shown (api_device.c), and empty if there is none. */
 static void unset_empty_shares(struct claim_record *record)
 {
 	LIST_FOR_EACH (struct alloc_row, row, &record->devices)

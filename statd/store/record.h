@@ -27,7 +27,7 @@
 #include <stdint.h>
 
 #include "common/base/privileges.h"
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 /* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
  * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, a plain client identifier,

@@ -15,7 +15,7 @@
 #include <uv.h>
 
 #include "common/base/err.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 #include "statd/store/store.h"
 
 

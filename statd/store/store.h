@@ -13,7 +13,7 @@
 #include <uv.h>
 
 #include "common/base/err.h"
-#include "common/wire/api.h"
+#include "common/wire/api_front.h"
 
 struct store;
 struct claim;

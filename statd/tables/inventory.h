@@ -4,7 +4,6 @@
 /* Writes the inventories of the managers into the devices table; nothing else writes
  * devices. */
 
-#include "common/wire/api.h"
 #include "statd/tables/schema.h"
 
 /* Replaces the manager's devices in the table by `list`, its complete inventory, in one

@@ -6,7 +6,6 @@
  * keys and indexes are those of the Cilium Network Driver.
  */
 
-#include "common/wire/api.h"
 #include "common/wire/manager_type.h"
 #include "statd/tables/table.h"
 

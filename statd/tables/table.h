@@ -22,7 +22,7 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
-#include "common/wire/api.h"
+#include "common/wire/api_query.h"
 #include "statd/tables/row_order.h"
 
 struct db;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/manager/link_made.h"
+#include "common/wire/api.h"
 #include "tests/dmgr-ifb/type.h"
 
 struct ifb {

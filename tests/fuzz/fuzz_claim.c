@@ -7,6 +7,7 @@
 #include <assert.h>
 
 #include "common/kube/documents/manifest.h"
+#include "common/wire/api.h"
 #include "statd/claims/claim.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/unit/one_object.h"

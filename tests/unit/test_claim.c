@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/wire/api.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_splice.h"
 #include "tests/unit/records.h"

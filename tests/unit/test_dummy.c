@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "common/manager/link/link_move.h"
+#include "common/wire/api.h"
 #include "tests/unit/unit.h"
 
 #define UID   "1f0c-uid"

@@ -23,6 +23,7 @@
 #include "common/base/log.h"
 #include "common/netdev/netlink/netns.h"
 #include "common/netdev/netlink/nl_internal.h"
+#include "common/wire/api.h"
 #include "tests/unit/unit.h"
 
 #define LINK "vf0"

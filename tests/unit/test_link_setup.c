@@ -24,6 +24,7 @@
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/netlink/netns.h"
 #include "common/netdev/links/nl_rule.h"
+#include "common/wire/api.h"
 #include "tests/unit/unit.h"
 
 #define LINK "vf0"

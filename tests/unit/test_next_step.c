@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The rules of a claim's life, by table: transitions, next steps, and rows of version 1. */
 #include "common/base/util.h"
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 #include "statd/machine/next_step.h"
 #include "tests/unit/unit.h"
 

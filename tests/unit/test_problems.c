@@ -2,7 +2,7 @@
 /* The list of an allocation's problems, and the columns of the record that follow from it. */
 #include <string.h>
 
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 #include "tests/unit/unit.h"
 
 #define RATE  "the booked bandwidth is not enforced"

@@ -8,6 +8,7 @@
 #include "common/wire/api.h"
 #include "common/record/mp.h"
 #include "common/record/rec.h"
+#include "common/wire/api_query.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
 

@@ -9,6 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/wire/api_manager.h"
+#include "common/wire/api_netns.h"
 #include "common/wire/rpc.h"
 #include "tests/unit/unit.h"
 

@@ -7,7 +7,7 @@
  */
 
 #include "common/manager/node/node_net.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 /* Asks by the node's link that is in each address's subnet, or else by uplink, which may be NULL.
  * *ret is zeroed. */

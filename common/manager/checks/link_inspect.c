@@ -11,6 +11,7 @@
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/netdev/links/nl_route.h"
 #include "common/record/check.h"
+#include "common/wire/api.h"
 
 #define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */
 

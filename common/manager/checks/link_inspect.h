@@ -9,7 +9,7 @@
  */
 
 #include "common/manager/node/node_net.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 struct link_inspection {
 	struct nl *pod, *host;

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "common/netdev/netlink/nl.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 struct link_watches {
 	struct link_watch *all;

@@ -11,7 +11,7 @@
 
 #include <uv.h>
 
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 #define MAX_ROUTER_WATCHES 512 /* max_fds of a manager has room for these */
 

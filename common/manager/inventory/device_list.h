@@ -6,7 +6,7 @@
  * administrators have chosen. A device that statd would refuse is omitted, with a note.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 /* Whether statd accepts this device: encodes and decodes it with the table of the API. */
 int device_check(const struct device *device, struct err *err);

@@ -7,7 +7,7 @@
  * cannot be read.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_device.h"
 
 struct prepared;
 

@@ -9,7 +9,7 @@
  * and again is reported only after a pause, which is longer the more devices change with it.
  */
 
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 struct suspect_history {
 	char *device;

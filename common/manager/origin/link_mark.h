@@ -8,10 +8,10 @@
  */
 
 #include "common/netdev/netlink/nl.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 #define LINK_MARK_PREFIX "netclaim:"
-/* "netclaim:<claim uid>:<device>[:<share>]", each at most 63 bytes (api.h). What follows behind a
+/* "netclaim:<claim uid>:<device>[:<share>]", each at most 63 bytes (api_internal.h). What follows behind a
  * space is LINK_MARK_UNFINISHED, or from a version before 0.2 and means nothing. */
 #define LINK_MARK_SIZE   208
 /* The link is up in a pod, but has not all routes that its claim asks for. */

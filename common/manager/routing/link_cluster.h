@@ -4,7 +4,7 @@
 /* Gives a pod the rules and routes of cluster_plan.h and answer_plan.h for all its claimed links, and removes others. */
 
 #include "common/manager/routing/cluster_plan.h"
-#include "common/wire/api.h"
+#include "common/wire/api_manager.h"
 
 /* For a link that is up, with its addresses, routes, rules and neighbors. `a` has the pod's other links.
  * Can be repeated. On success *answers, which may be NULL before, has what the link needs of netnsd. */

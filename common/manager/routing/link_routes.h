@@ -5,8 +5,8 @@
 
 #include "common/manager/origin/link_origin.h"
 #include "common/netdev/links/nl_route.h"
-#include "common/wire/api.h"
 #include "common/parameters/link_options.h"
+#include "common/wire/api_device.h"
 
 /* The link must be up and have its addresses. A route that it has is not added again. origin has the
  * routes that it inherits. Errors name the option. */

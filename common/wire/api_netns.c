@@ -1,6 +1,42 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The records of the tables of nftables: between statd and netnsd, and in the rows of allocations. */
+#include "common/wire/api_netns.h"
+
 #include "common/wire/api_internal.h"
+
+const char *const netns_protocol_names[] = {[NETNS_ROUTE] = "route",
+	[NETNS_GENERIC] = "generic",
+	[NETNS_DHCP] = "dhcp",
+	[NETNS_RDMA] = "rdma",
+	NULL};
+
+FIELDS_OF(netns_socket_fields){
+	REC_ENUM(struct netns_socket, protocol, "protocol", REC_REQUIRED, enum netns_protocol,
+		netns_protocol_names, "route, generic or RDMA netlink, or packets for DHCP"),
+	REC_STR(struct netns_socket, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
+		"interface in the namespace; only for dhcp"),
+};
+
+static int check_netns_socket(const void *rec, struct err *err)
+{
+	const struct netns_socket *s = rec;
+
+	if ((s->protocol.v == NETNS_DHCP) == (s->if_name != NULL))
+		return 0;
+	return err_set(
+		err, ERR_INVALID, "ifName: %s", s->if_name ? "is only for dhcp" : "is missing");
+}
+REC_DESC(rec_netns_socket, struct netns_socket, "socket", netns_socket_fields,
+	check_netns_socket, "which socket to open");
+
+RECORD(rec_netns_rdma, struct netns_rdma, "RDMA device", NULL, "an RDMA device in a namespace",
+	REC_INT(struct netns_rdma, index, "index", REC_REQUIRED, 0, UINT32_MAX,
+		"of the RDMA device"));
+
+RECORD(rec_netns_sysctl, struct netns_sysctl, "settings", NULL, "sysctls of one interface",
+	REC_STR(struct netns_sysctl, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"interface in the namespace"),
+	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 0,
+		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"));
 
 const char *const drop_cause_names[] = {
 	[DROP_INGRESS] = "ingress",
@@ -61,19 +97,3 @@ RECORD(rec_drops, struct drops, "drops", NULL, "packets that a device's filter h
 	DROPS(DROP_BANDWIDTH, "bandwidth", "to be sent beyond the booked bandwidth"),
 	DROPS(DROP_BRIDGED, "bridged",
 		"from or to a bridge in the pod, which no filter can examine"));
-
-RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
-	"the tables of an allocation in its sandbox",
-	REC_INT(struct row_filter, rules, "Rules", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"hash of the pool's ingress and egress, or 1 for the claim's alone; 0: uncertain; unset: none"),
-	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, 1,
-		"1: in force; 0: uncertain; unset: none"));
-
-RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
-	"the addresses that UDP servers are to answer from",
-	REC_STRLIST(struct udp_answers, addresses, "addresses", REC_OPTIONAL,
-		MAX_ANSWER_ADDRESSES, check_ip_address, "of the pod; unset: none"),
-	REC_STRMAP(struct udp_answers, links, "links", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
-		"address -> the link whose multicasts and broadcasts are answered from it"),
-	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
-		"the rules in the sandbox may differ from this list"));

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The records of the methods address.*, between statd and ipam-cni or ipam-dhcp. */
+
+#include "common/parameters/link_options.h"
+#include "common/record/rec.h"
+
+/* An address from a process that gives them out, for one device of a claim. The process keeps it for the
+ * same id, also over restarts, until address.keep does not name that. */
+struct address_take {
+	char *id;            /* "<claim's UID>.<device, or ID of its share>" */
+	char *pool;          /* of the node's configuration */
+	struct packed *ipam; /* its settings, as the plugin understands them */
+	char *pod_namespace, *pod_name,
+		*pod_uid; /* for the plugin's own records; the name may be NULL */
+	char *if_name; /* of the device in the pod; NULL: "net1", as in the records of release 0.2.0 */
+};
+#define DHCP_NO_ANSWER "no DHCP server has answered" /* the whole message of that failure */
+struct address_result {
+	struct strlist addresses; /* "10.0.0.2/24" */
+	struct REC_LIST(struct route_option) routes;
+	struct strlist gateways; /* the routers of their subnets */
+	/* of DHCP */
+	struct rec_int mtu;
+	char *client_mac;       /* if the request has an IAID */
+	struct rec_int seconds; /* of the lease */
+	struct rec_bool
+		is_unanswered; /* no server has answered, so this is the earlier lease; only addresses is set */
+};
+/* Whether ipam-cni can call these plugins. */
+struct address_plugins {
+	struct strlist types;
+};
+struct address_plugins_result {
+	struct strlist lacks; /* a sentence for each that it cannot */
+};
+extern const struct rec_desc rec_address_take, rec_address_result;
+struct address_keep {
+	struct strlist ids;        /* of all that is in use; everything else is given back */
+	struct strlist claim_uids; /* claims whose devices are unknown, and may have any */
+};
+
+/* An address from a DHCP server. Each call has a packet socket of the device's link: netns.socket. */
+struct address_device {
+	char *id; /* as in address.take */
+	/* With it the client identifier has the form of RFC 4361, with the link's MAC address. Without, it is id. */
+	struct rec_int iaid;
+	struct rec_bool broadcast; /* the link receives nothing else before it has an address */
+	struct strlist taken; /* addresses that other devices have, and that are declined */
+	struct strlist
+		of_node; /* the node's addresses and next hops, in spans; none of them is requested */
+	char *client_mac; /* stands for the link's address in all messages; NULL: none does */
+	char *host_name;  /* NULL: none is sent */
+	struct rec_bool
+		has_plain_id; /* the client identifier is the MAC address alone: RFC 2132, 9.14 */
+	char *address; /* of an earlier lease, which is asked for; NULL: there was none */
+	struct rec_int seconds; /* that are left of it; unset: unknown */
+};
+struct address_leased {
+	char *id, *address;
+	struct rec_int
+		iaid; /* both as of address.lease; without client_mac the client identifier is id */
+	char *client_mac;
+	char *host_name;
+	struct rec_bool has_plain_id;
+	struct rec_int seconds; /* that are left of the lease; unset: unknown */
+	struct rec_bool
+		is_withheld; /* the link waits for the address, so a server is asked at once */
+};
+struct address_lost {
+	char *id, *reason; /* NULL: there is a lease */
+	struct rec_bool
+		is_over; /* with a reason: the lease has ended or is refused, and is not only unconfirmed */
+	struct rec_bool
+		is_overdue; /* with a reason: the lease still runs, but is not renewed */
+	struct rec_int
+		seconds; /* without a reason: of the lease, if a server has just granted it */
+};

@@ -1,0 +1,404 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/wire/api_manager.h"
+
+#include "common/record/ip_set.h"
+#include "common/wire/api_internal.h"
+
+const char *const ability_names[] = {
+	[ABILITY_PROBE] = "probe",
+	[ABILITY_BONDS] = "bonds",
+	[ABILITY_DRIVERS] = "drivers",
+	[ABILITY_SURVEY] = "survey",
+	[ABILITY_VERIFY] = "verify",
+	[ABILITY_UPDATE] = "update",
+	[ABILITY_ANSWERS] = "answers",
+	[ABILITY_INSPECT] = "inspect",
+	[ABILITY_NETKIT] = "netkit",
+	NULL,
+};
+
+RECORD(rec_manager_hello, struct manager_hello, "hello", NULL, "a process that connects",
+	REC_STR(struct manager_hello, type, "type", REC_REQUIRED, MAX_WORD, NULL,
+		"a manager's type, netns, netns-dhcp or ipam"),
+	REC_STR(struct manager_hello, version, "version", REC_REQUIRED, MAX_WORD, NULL,
+		"of the program"),
+	REC_STR(struct manager_hello, left_open, "leftOpen", REC_OPTIONAL, MAX_TEXT, NULL,
+		"what the kernel cannot restrict for this process"),
+	REC_BOOL(struct manager_hello, probes, "probes", REC_OPTIONAL,
+		"as a device manager it serves device.probe"),
+	REC_STRLIST(struct manager_hello, can, "can", REC_OPTIONAL, 64, NULL,
+		"the abilities of a device manager: probe, bonds, drivers, survey, verify"));
+
+RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NULL,
+	"the configuration of a manager",
+	REC_OBJECT(struct manager_hello_result, config, "config", REC_REQUIRED,
+		"its section of deviceManagerConfigs"),
+	REC_BOOL(struct manager_hello_result, offers_physical, "offersPhysicalFunctions",
+		REC_OPTIONAL, "whether a pool offers physical functions"),
+	REC_BOOL(struct manager_hello_result, binds, "bindsFunctions", REC_OPTIONAL,
+		"whether a pool lets functions be bound to another driver, or anew"),
+	REC_BOOL(struct manager_hello_result, repeats, "repeats", REC_OPTIONAL,
+		"whether statd repeats a call whose answer is unfinished"),
+	REC_BOOL(struct manager_hello_result, records, "records", REC_OPTIONAL,
+		"whether statd has manager.record"),
+	REC_PACKED(struct manager_hello_result, record, "record", REC_OPTIONAL,
+		"what the manager has recorded in this boot; only in the answer to the hello"));
+
+RECORD(rec_manager_record, struct manager_record, "record", NULL,
+	"what a manager has to undo when its configuration ends",
+	REC_PACKED(struct manager_record, record, "record", REC_OPTIONAL,
+		"the manager's own; unset: there is none"));
+
+static int check_note(const char *text, struct err *err)
+{
+	if (!*text || strlen(text) >= DEVICE_LIST_NOTE_SIZE)
+		return err_set(
+			err, ERR_INVALID, "must have 1 to %d bytes", DEVICE_LIST_NOTE_SIZE - 1);
+	return 0;
+}
+
+RECORD(rec_device_list, struct device_list, "inventory", NULL, "devices of a manager",
+	REC_RECS(struct device_list, devices, "devices", REC_OPTIONAL,
+		MAX_DEVICES + DEVICE_LIST_MAX_FORMS, struct device, &rec_device,
+		"the complete inventory"),
+	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
+		check_note, "what an operator should know, a sentence each"),
+	REC_STRLIST(struct device_list, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
+		check_note,
+		"those of the notes that name a part of the configuration which is not in effect"));
+
+RECORD(rec_alloc_list, struct alloc_list, "allocations", NULL, "allocations of a manager",
+	REC_RECS(struct alloc_list, allocations, "allocations", REC_OPTIONAL, MAX_ALLOCATIONS,
+		struct device_alloc, &rec_device_alloc, "what was prepared before"));
+
+static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
+	"one restored allocation",
+	REC_SUB(struct restore_verdict, device, "device", REC_OPTIONAL, struct device,
+		&rec_device, "rebuilt"),
+	REC_STR(struct restore_verdict, error, "error", REC_OPTIONAL, MAX_ERROR, NULL,
+		"why it could not be"),
+	REC_STR(struct restore_verdict, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, NULL,
+		"of its link in the sandbox, if that is up and needs no attach"),
+	REC_STR(struct restore_verdict, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
+		"of that link"),
+	REC_STRLIST(struct restore_verdict, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		NULL, "of that link"));
+
+RECORD(rec_restore_result, struct restore_result, "verdicts", NULL, "answer to a restore",
+	REC_RECS(struct restore_result, verdicts, "verdicts", REC_OPTIONAL, MAX_ALLOCATIONS,
+		struct restore_verdict, &rec_restore_verdict, "one each, in order"));
+
+RECORD(rec_device_result, struct device_result, "prepared device", NULL,
+	"answer to setup and recover",
+	REC_SUB(struct device_result, device, "device", REC_REQUIRED, struct device,
+		&rec_device, "prepared"),
+	REC_STR(struct device_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR, NULL,
+		"what it waits for: record the device and repeat the call"),
+	REC_STR(struct device_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
+		"what the pod's user should know"));
+
+RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
+	"answer to free",
+	REC_STR(struct device_free_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR,
+		NULL, "what it waits for: repeat the call"));
+
+RECORD(rec_name_list, struct name_list, "names", NULL, "names to be checked in a namespace",
+	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,
+		check_kernel_if_name, "interface names about to be used"),
+	REC_STRLIST(struct name_list, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_POD_DEVICES,
+		check_uid, "claims whose marked links do not count"),
+	REC_STRLIST(struct name_list, numbered, "numbered", REC_OPTIONAL, MAX_POD_DEVICES,
+		check_kernel_if_name,
+		"those names that are returned if they exist, instead of an error"));
+
+RECORD(rec_name_list_result, struct name_list_result, "checked names", NULL, "answer to check",
+	REC_STRLIST(struct name_list_result, taken, "taken", REC_OPTIONAL, MAX_POD_DEVICES,
+		check_kernel_if_name, "the numbered names that exist in the pod"));
+
+RECORD(rec_device_appeared, struct device_appeared, "device", NULL,
+	"a device of which there is news",
+	REC_STR(struct device_appeared, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
+		"of the device"));
+
+RECORD(rec_device_probe, struct device_probe, "probe", NULL, "an interface, and what it needs",
+	REC_STR(struct device_probe, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"interface in the pod"),
+	REC_BOOL(struct device_probe, ipv6, "ipv6", REC_OPTIONAL,
+		"its addresses of IPv6 must not be tentative"),
+	REC_BOOL(struct device_probe, slaac, "slaac", REC_OPTIONAL,
+		"it must have an address from a router"));
+
+const char *const link_wait_names[] = {[LINK_WAIT_NOTHING] = "nothing",
+	[LINK_WAIT_CARRIER] = "carrier",
+	[LINK_WAIT_DAD] = "dad",
+	[LINK_WAIT_ROUTER] = "router",
+	NULL};
+
+RECORD(rec_device_probe_result, struct device_probe_result, "probed device", NULL,
+	"answer to probe",
+	REC_ENUM(struct device_probe_result, waits_for, "waitsFor", REC_REQUIRED,
+		enum link_wait, link_wait_names,
+		"before it can be used; dad: duplicate address detection"),
+	REC_STRLIST(struct device_probe_result, addresses, "ips", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, NULL, "of the interface as it is now"));
+
+static RECORD(rec_other_link, struct other_link, "link", NULL,
+	"another claimed link of the pod",
+	REC_STR(struct other_link, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its name in the pod"),
+	REC_SUB(struct other_link, config, "config", REC_REQUIRED, struct device_config,
+		&rec_device_config, "its parameters"));
+
+RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device and a sandbox",
+	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
+		struct device_alloc, &rec_device_alloc, "what is attached"),
+	/* what the claim asks for was checked as such; without a wish it is the device's own */
+	REC_STR(struct device_attach, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its name in the pod"),
+	REC_STR(struct device_attach, sandbox_id, "sandboxID", REC_REQUIRED, 0,
+		check_sandbox_id, "the pod's sandbox"),
+	REC_BOOL(struct device_attach, keep_down, "keepDown", REC_OPTIONAL,
+		"it is not brought up yet"),
+	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
+		"it was attached to this sandbox before"),
+	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL,
+		2 * MAX_CLUSTER_SUBNETS, check_ip_subnet,
+		"which the pod keeps reaching by its own interface"),
+	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
+		"the subnet of the pods is derived from the pod's own address"),
+	REC_STRLIST(struct device_attach, service_addresses, "serviceAddresses", REC_OPTIONAL,
+		MAX_SERVICE_SPANS, NULL,
+		"spans of load balancer and external addresses, which the pod keeps reaching by its own interface"),
+	REC_BOOL(struct device_attach, lacks_services, "lacksServices", REC_OPTIONAL,
+		"the subnets of Services are not known yet, so no rule is removed"),
+	REC_BOOL(struct device_attach, in_place, "inPlace", REC_OPTIONAL,
+		"the link is neither created nor moved"),
+	REC_SUB(struct device_attach, change, "change", REC_OPTIONAL, struct link_change,
+		&rec_link_change, "what a link that is up already is to get"),
+	REC_RECS(struct device_attach, others, "others", REC_OPTIONAL, 0, struct other_link,
+		&rec_other_link, "the links with which it shares the rules for the cluster"),
+	REC_SUB(struct device_attach, check, "check", REC_OPTIONAL, struct name_list,
+		&rec_name_list, "a device.check to do first"),
+	REC_SUB(struct device_attach, probe, "probe", REC_OPTIONAL, struct device_probe,
+		&rec_device_probe, "a device.probe to do afterwards"));
+
+RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
+	"answer to attach",
+	REC_STR(struct device_attach_result, if_name, "ifName", REC_REQUIRED, MAX_IF_NAME,
+		check_kernel_if_name, "its name in the pod"),
+	REC_BOOL(struct device_attach_result, was_there, "wasThere", REC_OPTIONAL,
+		"nothing had to be changed"),
+	REC_SUB(struct device_attach_result, device, "device", REC_OPTIONAL, struct device,
+		&rec_device, "the prepared device, if some of it is known only now"),
+	REC_STR(struct device_attach_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
+		"what the pod's user should know"),
+	REC_STR(struct device_attach_result, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC,
+		NULL, "of the interface as it is now"),
+	REC_STRLIST(struct device_attach_result, addresses, "ips", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, NULL, "of the interface as it is now"),
+	REC_STR(struct device_attach_result, member, "member", REC_OPTIONAL, MAX_IF_NAME,
+		check_kernel_if_name, "name of its own link, if ifName is a bond"),
+	REC_SUB(struct device_attach_result, link, "link", REC_OPTIONAL, struct link_place,
+		&rec_link_place, "for device.count"),
+	REC_SUB(struct device_attach_result, view, "view", REC_OPTIONAL, struct link_view,
+		&rec_link_view, "for which the link is set up now"),
+	REC_STR(struct device_attach_result, outdated, "outdated", REC_OPTIONAL, MAX_ERROR,
+		NULL, "why the link lacks a part of the change"),
+	REC_SUB(struct device_attach_result, answers, "answers", REC_OPTIONAL,
+		struct udp_answers, &rec_udp_answers,
+		"what the link needs of netns.answers; unset: unchanged"),
+	REC_SUB(struct device_attach_result, probed, "probed", REC_OPTIONAL,
+		struct device_probe_result, &rec_device_probe_result,
+		"the answer to the request's probe"));
+
+RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
+	"an RDMA device and its interface",
+	REC_SUB(struct device_rdma, allocation, "allocation", REC_REQUIRED, struct device_alloc,
+		&rec_device_alloc, "whose RDMA device it is"),
+	REC_STR(struct device_rdma, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its interface in the pod"),
+	REC_STRLIST(struct device_rdma, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		NULL, "of that interface"));
+
+static RECORD(rec_link_addresses, struct link_addresses, "link", NULL, "a link in a pod",
+	REC_STRLIST(struct link_addresses, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		NULL, "that it has now"));
+
+RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to verify",
+	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL,
+		"how the claim has lost it"),
+	REC_BOOL(struct device_verdict, is_back, "back", REC_OPTIONAL,
+		"it is to be recovered or attached again now"),
+	REC_STR(struct device_verdict, impaired, "impaired", REC_OPTIONAL, MAX_ERROR, NULL,
+		"what it lacks although the pod has it"),
+	REC_BOOL(struct device_verdict, wants_watch, "watch", REC_OPTIONAL,
+		"device.watch is to follow"),
+	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL,
+		"the node has changed since its last attach"),
+	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses,
+		&rec_link_addresses, "if it can get addresses from router advertisements"));
+
+RECORD(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device", NULL,
+	"answer to reclaim",
+	REC_BOOL(struct device_reclaim_result, not_found, "notFound", REC_OPTIONAL,
+		"the link is not on the host; if its namespace has ended, it was deleted with it"));
+
+RECORD(rec_device_audit, struct device_audit, "audit", NULL, "which claims are known",
+	REC_STRLIST(struct device_audit, claim_uids, "claimUIDs", REC_OPTIONAL, MAX_ALLOCATIONS,
+		check_uid, "claims that have allocations, or are being prepared"));
+
+RECORD(rec_device_audit_result, struct device_audit_result, "leftovers", NULL,
+	"answer to an audit",
+	REC_RECS(struct device_audit_result, leftovers, "leftovers", REC_OPTIONAL, MAX_DEVICES,
+		struct device_alloc, &rec_device_alloc,
+		"what was found: device.free undoes it"));
+
+/* --- addresses that others have ----------------------------------------------------------- */
+
+RECORD(rec_device_survey, struct device_survey, "survey", NULL,
+	"a device that is to get addresses",
+	REC_SUB(struct device_survey, allocation, "allocation", REC_REQUIRED,
+		struct device_alloc, &rec_device_alloc, "with the addresses that it is to get"),
+	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"of the last answer"));
+
+RECORD(rec_device_survey_result, struct device_survey_result, "node's network", NULL,
+	"answer to device.survey",
+	REC_INT(struct device_survey_result, hash, "hash", REC_REQUIRED, 0, MAX_ANY_INT,
+		"of addresses and nextHops, which are left out if the request has the same"),
+	REC_STRLIST(struct device_survey_result, addresses, "addresses", REC_OPTIONAL, 0,
+		check_ip_span, "of the node"),
+	REC_STRLIST(struct device_survey_result, next_hops, "nextHops", REC_OPTIONAL, 0,
+		check_ip_span, "of the node's routes in any table"),
+	REC_STRLIST(struct device_survey_result, near, "near", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "the device's addresses that are in a subnet of the node"),
+	REC_STRMAP(struct device_survey_result, holders, "holders", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, check_ip_prefix,
+		"address of the device -> link of the node that has it"),
+	REC_STRLIST(struct device_survey_result, shared, "shared", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, check_ip_prefix,
+		"the addresses whose holder is in the device's network"));
+
+RECORD(rec_device_ask, struct device_ask, "question", NULL,
+	"one round of ARP and neighbor discovery",
+	REC_STRLIST(struct device_ask, addresses, "addresses", REC_REQUIRED, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "that are asked for"),
+	REC_BOOL(struct device_ask, is_first, "first", REC_OPTIONAL,
+		"what the kernel remembers does not count"),
+	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
+	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc,
+		&rec_device_alloc,
+		"whose uplink asks for addresses outside the node's subnets"),
+	REC_STR(struct device_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
+		"the link that asks, in a namespace of its own"),
+	REC_STRMAP(struct device_ask, hosts, "hosts", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix,
+		"address -> MAC address, for those that are asked by unicast"));
+
+RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
+	"the hosts that have answered",
+	REC_STRMAP(struct device_ask_result, answers, "answers", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, check_ip_prefix,
+		"address -> MAC address of the host that has it"),
+	REC_STR(struct device_ask_result, no_carrier, "noCarrier", REC_OPTIONAL, REC_MAX_TEXT,
+		NULL, "a link that could not ask"));
+
+/* --- device.inspect ----------------------------------------------------------------------- */
+
+#define MAX_ROUND 16
+
+RECORD(rec_device_inspect, struct device_inspect, "inspection", NULL,
+	"one round of checking a link in its pod",
+	REC_SUB(struct device_inspect, allocation, "allocation", REC_REQUIRED,
+		struct device_alloc, &rec_device_alloc, "whose link is checked"),
+	REC_STR(struct device_inspect, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its name in the pod"),
+	REC_INT(struct device_inspect, round, "round", REC_REQUIRED, 0, MAX_ROUND,
+		"0 only asks; the later ones read the answers"),
+	REC_BOOL(struct device_inspect, asks_rivals, "rivals", REC_OPTIONAL,
+		"the node asks whether another host has the link's addresses"),
+	REC_BOOL(struct device_inspect, announces, "announce", REC_OPTIONAL,
+		"the link announces its addresses instead of asking"),
+	REC_STR(struct device_inspect, destination, "destination", REC_OPTIONAL, 0,
+		check_ip_address, "whose route is looked up; no packet is sent there"));
+
+RECORD(rec_link_findings, struct link_findings, "findings", NULL,
+	"a link in its pod, as it is now",
+	REC_BOOL(struct link_findings, is_up, "up", REC_OPTIONAL,
+		"unset: the pod does not have the link"),
+	REC_BOOL(struct link_findings, has_carrier, "carrier", REC_OPTIONAL, "of the link"),
+	REC_BOOL(struct link_findings, is_bridged, "bridged", REC_OPTIONAL,
+		"the link is a port of a bridge in the pod, so no host was asked"),
+	REC_BOOL(struct link_findings, is_stp_blocked, "stpBlocked", REC_OPTIONAL,
+		"STP blocks the link's port on the node's bridge, so the router and the addresses were not checked"),
+	REC_BOOL(struct link_findings, lacks_uplink, "lacksUplink", REC_OPTIONAL,
+		"on the node's bridge, only the ports of pods have a carrier"),
+	REC_STRLIST(struct link_findings, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "of the link"),
+	REC_INT(struct link_findings, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "of the link"),
+	REC_STR(struct link_findings, other_subnet, "otherSubnet", REC_OPTIONAL, 0,
+		check_ip_prefix,
+		"a subnet of the node on the link's parent; unset: the link is in such a subnet, or there is none"),
+	REC_STRMAP(struct link_findings, rivals, "rivals", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "address -> MAC address of another host that has it"),
+	REC_STR(struct link_findings, router, "router", REC_OPTIONAL, 0, check_ip_address,
+		"of the link's network"),
+	REC_BOOL(struct link_findings, router_answers, "routerAnswers", REC_OPTIONAL,
+		"the pod; unset: it was not asked"),
+	REC_STR(struct link_findings, router_mac, "routerMAC", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"of its answer"),
+	REC_BOOL(struct link_findings, router_answers_node, "routerAnswersNode", REC_OPTIONAL,
+		"unset: the node has not asked it"),
+	REC_STR(struct link_findings, route_link, "routeLink", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"by which the pod sends to the destination; unset: it has no route"),
+	REC_STR(struct link_findings, route_gateway, "routeGateway", REC_OPTIONAL, 0,
+		check_ip_address, "of that route"),
+	REC_BOOL(struct link_findings, route_is_own, "routeIsOwn", REC_OPTIONAL,
+		"that route is by this link"),
+	REC_BOOL(struct link_findings, next_hop_is_silent, "nextHopIsSilent", REC_OPTIONAL,
+		"the pod has asked for the route's next hop, and has no answer"),
+	REC_BOOL(struct link_findings, is_node, "destinationIsNode", REC_OPTIONAL,
+		"the destination is an address of the node"),
+	REC_BOOL(struct link_findings, is_local_pod, "destinationIsLocalPod", REC_OPTIONAL,
+		"the destination is another pod of the node, by the node's routes"));
+
+/* --- device.count ------------------------------------------------------------------------- */
+
+#define COUNTER(which, name, doc)                                                              \
+	REC_INT(struct counters, v[which], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)
+
+RECORD(rec_counters, struct counters, "counters", NULL, "traffic, as the pod sees it",
+	COUNTER(COUNTER_RX_BYTES, "rxBytes", "received"),
+	COUNTER(COUNTER_RX_PACKETS, "rxPackets", "received"),
+	COUNTER(COUNTER_RX_DROPS, "rxDrops", "packets that were received and dropped"),
+	COUNTER(COUNTER_RX_ERRORS, "rxErrors", "bad packets that were received"),
+	COUNTER(COUNTER_TX_BYTES, "txBytes", "sent"),
+	COUNTER(COUNTER_TX_PACKETS, "txPackets", "sent"),
+	COUNTER(COUNTER_TX_DROPS, "txDrops", "packets that were dropped instead of sent"),
+	COUNTER(COUNTER_TX_ERRORS, "txErrors", "packets that could not be sent"));
+
+static RECORD(rec_counted_device, struct counted_device, "device", NULL,
+	"a device whose counters are wanted",
+	REC_STR(struct counted_device, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
+		"of the device"),
+	REC_SUB(struct counted_device, link, "link", REC_OPTIONAL, struct link_place,
+		&rec_link_place, "as device.attach has returned it; unset: its port counts"));
+
+RECORD(rec_device_count, struct device_count, "devices", NULL, "which counters to read",
+	REC_RECS(struct device_count, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
+		struct counted_device, &rec_counted_device, "prepared devices"));
+
+static RECORD(rec_device_traffic, struct device_traffic, "traffic", NULL,
+	"the counters of one device",
+	REC_SUB(struct device_traffic, counters, "counters", REC_OPTIONAL, struct counters,
+		&rec_counters, "unset: there are none"),
+	REC_STR(struct device_traffic, problem, "problem", REC_OPTIONAL, MAX_ERROR, NULL,
+		"why they could not be read"),
+	REC_STR(struct device_traffic, if_name, "ifName", REC_OPTIONAL, MAX_IF_NAME, NULL,
+		"the name that the link has now"),
+	REC_BOOL(struct device_traffic, carrier, "carrier", REC_OPTIONAL,
+		"its link is up and has a carrier"));
+
+RECORD(rec_device_count_result, struct device_count_result, "counters", NULL, "answer to count",
+	REC_RECS(struct device_count_result, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
+		struct device_traffic, &rec_device_traffic, "one each, in order"));

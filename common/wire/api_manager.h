@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The records of the methods manager.* and device.*, between statd and the device managers. */
+
+#include "common/wire/api_device.h"
+
+/* What a device manager can do beyond that of release 0.2.0. */
+enum ability {
+	ABILITY_PROBE,
+	ABILITY_BONDS,
+	ABILITY_DRIVERS,
+	ABILITY_SURVEY,
+	ABILITY_VERIFY,
+	ABILITY_UPDATE,
+	ABILITY_ANSWERS,
+	ABILITY_INSPECT,
+	ABILITY_NETKIT,
+	ABILITY_MAX
+};
+extern const char *const ability_names[];
+
+struct manager_hello {
+	const char *type; /* a manager's type, "netns", "netns-dhcp" or "ipam" */
+	const char *version;
+	const char *left_open; /* process_left_open() */
+	struct rec_bool
+		probes; /* release 0.3.0 has only this, and the abilities up to ABILITY_DRIVERS */
+	struct strlist can; /* ability_names, and those of later releases */
+};
+/* Also the request of manager.configure. */
+struct manager_hello_result {
+	json_t *config; /* the manager's section of deviceManagerConfigs; {} for the others */
+	struct rec_bool offers_physical; /* a pool offers physical functions */
+	struct rec_bool
+		binds; /* a pool lets functions be bound to another driver, or anew for a GUID */
+	struct rec_bool repeats;     /* statd repeats a call whose answer is unfinished */
+	struct rec_bool records;     /* statd has manager.record */
+	const struct packed *record; /* the last one; only in the answer to the hello */
+};
+struct manager_record {
+	const struct packed *record; /* NULL: nothing is left to undo */
+};
+
+extern const struct rec_desc rec_device_list; /* the inventory */
+#define DEVICE_LIST_MAX_DEVICES 4096          /* 64 slices of 64 */
+#define DEVICE_LIST_MAX_FORMS                                                                  \
+	256 /* shared devices with numbered spares; they do not count as devices above */
+/* Notes are read by people, all at once, in `statctl status`. */
+#define DEVICE_LIST_MAX_NOTES 64
+#define DEVICE_LIST_NOTE_SIZE                                                                  \
+	(2 * ERR_MESSAGE_MAX) /* an error message, and as much around it */
+struct device_list {
+	struct REC_LIST(struct device) devices;
+	struct strlist notes; /* what an operator should know, a sentence each: all of them */
+	struct strlist
+		lacks; /* those of the notes that name a part of the configuration which is not in effect */
+};
+
+struct alloc_list {
+	struct REC_LIST(struct device_alloc) allocations;
+};
+struct restore_verdict {
+	struct device *device; /* rebuilt, or NULL and then error */
+	char *error;
+	char *if_name,
+		*mac; /* of its link in the sandbox; if_name NULL: that may need an attach */
+	struct strlist addresses; /* of that link */
+};
+struct restore_result {
+	struct REC_LIST(struct restore_verdict) verdicts; /* one each, in order */
+};
+
+/* An unfinished call is repeated after its device was recorded. So a manager can have something recorded before it goes on, and
+ * serve other pods while a driver is slow. */
+struct device_result {
+	struct device *device; /* prepared */
+	char *unfinished;      /* what it waits for; NULL: it is done */
+	char *note;            /* what the pod's user should know; NULL: nothing */
+};
+struct device_free_result {
+	char *unfinished;
+};
+
+/* A device whose link has appeared on the host, or which is suspected of another change. */
+struct device_appeared {
+	const char *name;
+};
+
+#define NAMES_ARE_INVALID "pod interface allocations is invalid"
+struct name_list {
+	struct strlist names;
+	struct strlist claim_uids; /* links that carry the mark of one of these do not count */
+	struct strlist numbered; /* those of names for which statd can choose another number */
+};
+struct name_list_result {
+	struct strlist taken; /* those of numbered that the pod has */
+};
+
+/* Audit: what in the kernel carries a mark of ours and belongs to no claim of the list. */
+struct device_audit {
+	struct strlist claim_uids;
+};
+struct device_audit_result {
+	struct REC_LIST(struct device_alloc) leftovers; /* such that device.free undoes each */
+};
+
+#define MAX_CLUSTER_SUBNETS 32 /* of the configuration, and as many of Services */
+
+/* Another claimed link of the same pod. */
+struct other_link {
+	const char *if_name;
+	struct device_config *config;
+};
+
+/* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
+ * namespace already), moves it in, names it and brings it up. One that was kept down is brought
+ * up by a second call. One that is up already gets what has changed. Detach takes the same. */
+struct device_attach {
+	struct device_alloc *allocation;
+	const char *if_name; /* final name in the pod */
+	const char *sandbox_id;
+	struct rec_bool keep_down;      /* it is not to be up before its sysctls are set */
+	struct rec_bool may_be_there;   /* it was attached to this sandbox before */
+	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
+	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
+	struct strlist
+		service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
+	/* only for a manager with ABILITY_UPDATE */
+	struct rec_bool
+		lacks_services; /* cluster_subnets is incomplete, so no rule is removed */
+	struct rec_bool
+		in_place; /* the link is neither created nor moved: ERR_NOT_FOUND if the pod lacks it */
+	struct link_change *change;
+	struct REC_LIST(struct other_link) others;
+	struct name_list *check; /* the request of a device.check to do first, or NULL */
+	struct device_probe
+		*probe; /* the request of a device.probe to do afterwards, or NULL */
+};
+struct device_attach_result {
+	char *if_name;
+	struct rec_bool was_there; /* it had been attached before: nothing was changed */
+	/* The prepared device, if some of it is known only now. Its containers' files are written anew. */
+	struct device *device;
+	char *note; /* what the pod's user should know; NULL: nothing */
+	/* of the interface as it is now; unset: unknown */
+	char *mac;
+	struct strlist addresses; /* "10.0.0.2/24" */
+	char *member; /* of a member of a bond: the name of its own link; if_name is the bond's */
+	struct link_place *link; /* NULL: it has none, or unknown */
+	struct link_view *view;  /* NULL: the link does not depend on the node */
+	char *outdated; /* why a link that was there lacks a part of the change; NULL: it has all */
+	struct device_probe_result *probed;
+	struct udp_answers *answers; /* NULL: unchanged */
+};
+
+/* The RDMA device of an attached link follows it. */
+struct device_rdma {
+	struct device_alloc *allocation;
+	const char *if_name;      /* of the link in the pod */
+	struct strlist addresses; /* of that link */
+};
+
+/* Probe: whether an attached link can be used yet. If so, the manager announces its addresses. */
+struct device_probe {
+	const char *if_name;
+	struct rec_bool ipv6;  /* its addresses of IPv6 must not be tentative */
+	struct rec_bool slaac; /* one of them must be from a router's advertisement */
+};
+enum link_wait { LINK_WAIT_NOTHING, LINK_WAIT_CARRIER, LINK_WAIT_DAD, LINK_WAIT_ROUTER };
+extern const char *const link_wait_names[];
+struct device_probe_result {
+	struct REC_ENUM_OF(enum link_wait) waits_for;
+	struct strlist addresses; /* as in struct device_attach_result */
+};
+
+/* Survey: what the node has of the addresses in an allocation's parameters. */
+struct device_survey {
+	struct device_alloc *allocation;
+	struct rec_int hash; /* of the last answer of any manager */
+};
+struct device_survey_result {
+	struct rec_int hash;
+	struct strlist addresses,
+		next_hops; /* of the node, in spans; left out if the hash is that of the request */
+	/* of the allocation's addresses: */
+	struct strlist near;   /* those in a subnet of the node */
+	struct strmap holders; /* address -> link of the node that has it */
+	struct strlist shared; /* those whose holder is in the device's network */
+};
+
+/* One round of asking whether other hosts have addresses. It returns the answers to the rounds before it. */
+struct device_ask {
+	struct strlist addresses;
+	struct rec_bool is_first; /* what the kernel remembers does not count */
+	struct rec_bool is_last;  /* nothing more is sent */
+	struct device_alloc *
+		allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
+	const char *if_name; /* device.solicit: the link that asks */
+	struct strmap hosts; /* address -> MAC address, for those that are asked by unicast */
+};
+struct device_ask_result {
+	struct strmap answers; /* address -> MAC address of the host that has it */
+	char *no_carrier;      /* a link that could not ask; NULL: all could */
+};
+
+/* Inspect: one round of checking a link in a running pod (statd/upkeep/inspection.h). api_manager.c describes the members. */
+struct device_inspect {
+	struct device_alloc *allocation;
+	const char *if_name;
+	struct rec_int round;
+	struct rec_bool asks_rivals, announces;
+	const char *destination;
+};
+struct link_findings {
+	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked, lacks_uplink;
+	struct rec_int mtu;
+	struct strlist addresses;
+	struct strmap rivals;
+	char *other_subnet, *router, *router_mac;
+	struct rec_bool router_answers, router_answers_node;
+	/* of the destination */
+	char *route_link, *route_gateway;
+	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;
+};
+
+/* Traffic, as the pod sees it: RX is what it has received. */
+enum counter {
+	COUNTER_RX_BYTES,
+	COUNTER_RX_PACKETS,
+	COUNTER_RX_DROPS,
+	COUNTER_RX_ERRORS,
+	COUNTER_TX_BYTES,
+	COUNTER_TX_PACKETS,
+	COUNTER_TX_DROPS,
+	COUNTER_TX_ERRORS,
+	COUNTER_MAX
+};
+struct counters {
+	struct rec_int v[COUNTER_MAX]; /* unset: it is not counted */
+};
+
+#define DEVICE_COUNT_MAX 32 /* devices of one call: an attach may wait behind it */
+struct counted_device {
+	char *name;
+	struct link_place *link; /* NULL: its port counts for it */
+};
+struct device_count {
+	struct REC_LIST(struct counted_device) devices;
+};
+struct device_traffic {
+	struct counters *counters; /* NULL: there are none */
+	char *problem;             /* why they could not be read */
+	struct rec_bool carrier;   /* of a link */
+	char *if_name;             /* that it has now */
+};
+struct device_count_result {
+	struct REC_LIST(struct device_traffic) devices; /* one each, in order */
+};
+
+struct link_addresses {
+	struct strlist addresses;
+};
+
+/* Verify: whether a prepared device still is as it was set up and attached. */
+struct device_verdict {
+	char *lost; /* what has happened to it; NULL: nothing */
+	struct rec_bool
+		is_back; /* a recover or an attach would give it something that it lacks, also if it is not lost */
+	char *impaired;              /* why the device is impaired, or NULL */
+	struct rec_bool wants_watch; /* device.watch is to follow */
+	struct rec_bool
+		is_outdated; /* the manager's view differs from that of the allocation */
+	struct link_addresses *link; /* of a link whose routers are watched; else NULL */
+};
+
+/* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */
+struct device_reclaim_result {
+	/* nothing of the device is on the host, which is right if its link ended with its namespace;
+	 * whether that has ended the manager cannot tell */
+	struct rec_bool not_found;
+};

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* The records of the methods netns.*, which netnsd serves. */
+
+#include "common/wire/api_device.h"
+
+enum netns_protocol {
+	NETNS_ROUTE,
+	NETNS_GENERIC,
+	NETNS_DHCP, /* a packet socket for the answers of DHCP servers on one link */
+	NETNS_RDMA,
+};
+extern const char *const netns_protocol_names[];
+struct netns_socket {
+	struct REC_ENUM_OF(enum netns_protocol) protocol;
+	const char *if_name; /* of NETNS_DHCP */
+};
+struct netns_rdma {
+	struct rec_int index; /* of the RDMA device */
+};
+/* Directories with settings for each interface: conf and neigh of a family. */
+struct netns_sysctl {
+	const char *if_name;
+	struct REC_LIST(struct sysctl_setting) settings;
+};
+
+#define NETNS_MAX_SOURCES 512 /* of a link, its proxies and its siblings */
+#define NETNS_MAX_FILTERS 2   /* of a pool and a claim */
+struct netns_filter {
+	const char *name;     /* of the device's own link */
+	struct strlist links; /* that link, or a bond and its members */
+	struct strlist
+		addresses; /* its own: ingress holds for them on the pod's other links, too */
+	struct REC_LIST(struct packet_filter) filters;
+	struct rec_int
+		unbridged; /* index of a link that must carry no frames of a bridge; 0: none; unset: no change */
+};
+struct netns_guard {
+	const char *if_name; /* of a bond it includes the members */
+	struct rec_bool anti_spoofing;
+	struct strlist addresses; /* beside those that the link has now */
+	struct rec_bool autoconf;
+	struct rec_int bits_per_s;
+	struct rec_int unbridged; /* as above */
+};
+struct netns_drops {
+	const char *filter,
+		*guard; /* name and if_name of the above; NULL: that table is not read */
+};
+
+enum drop_cause {
+	DROP_INGRESS,
+	DROP_EGRESS,
+	DROP_SPOOFING,
+	DROP_BANDWIDTH,
+	DROP_BRIDGED,
+	DROP_MAX
+};
+extern const char *const drop_cause_names[];
+struct drops {
+	struct rec_int v[DROP_MAX]; /* packets; unset: the device has no such rule */
+};
+extern const struct rec_desc rec_drops;
