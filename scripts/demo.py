@@ -14,7 +14,7 @@ BUILD = sys.argv[1]
 os.environ["NETCLAIM_BUILD"] = BUILD
 os.environ["PATH"] = "/usr/sbin:/sbin:" + os.environ.get("PATH", "/usr/bin:/bin")
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests/integration"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests/lib"))
 # pylint: disable=wrong-import-position
 import netclaim as nc
 import nsfd

@@ -46,9 +46,9 @@ $(TOOLS): $(O)/tests/cluster/%: $(O)/obj/tests/cluster/%.o $(COMMON)
 		-Wl,--end-group $(LIBS_kube) $(LIBS_record) $(LIBS_base)
 
 # test tool: confines itself like a daemon and tries what is forbidden
-ATTEMPTS := $(O)/tests/integration/attempts
+ATTEMPTS := $(O)/tests/lib/attempts
 
-$(ATTEMPTS): $(O)/obj/tests/integration/attempts.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
+$(ATTEMPTS): $(O)/obj/tests/lib/attempts.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
 	$(call say,LD)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $< -Wl,--start-group $(filter %.a,$^) -Wl,--end-group $(LIBS_everything)

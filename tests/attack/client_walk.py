@@ -25,7 +25,7 @@ import tempfile
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model", "fuzz")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "crash", "model", "fuzz")]
 
 import msgpack
 

@@ -22,7 +22,7 @@ import tempfile
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "crash", "model")]
 
 import made_up_devices as devices
 import netclaim as nc

@@ -16,7 +16,7 @@ import sys
 import time
 
 if __name__ == "__main__":
-    sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+    sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lib"))
 
 import bpf
 import ethtool

@@ -29,7 +29,7 @@ import time
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "crash", "model")]
 
 import bpf
 import ethtool

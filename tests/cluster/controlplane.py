@@ -29,7 +29,7 @@ from typing import NamedTuple
 import yaml
 
 HERE = pathlib.Path(__file__).resolve().parent
-for directory in (HERE, HERE.parent / "integration"):
+for directory in (HERE, HERE.parent / "lib"):
     if str(directory) not in sys.path:
         sys.path.insert(0, str(directory))
 import servers  # noqa: E402

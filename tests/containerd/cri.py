@@ -12,7 +12,7 @@ import sys
 
 import grpc
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "lib"))
 import pbmini as pb  # noqa: E402
 
 IMAGE = "localhost/netclaim/pause:1"

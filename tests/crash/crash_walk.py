@@ -48,7 +48,7 @@ import zlib
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "containerd", "crash")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "containerd", "crash")]
 
 import netclaim as nc
 import mprpc

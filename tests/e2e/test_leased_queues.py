@@ -22,7 +22,7 @@ pytestmark = pytest.mark.needs_root
 
 ADAPTER, QUEUE = "ens3f0", 7
 BRIDGE_PLUGIN = "$NETCLAIM_CACHE/containerd/21/usr/lib/cni/bridge"
-PYTHON = f"env PYTHONPATH={ROOT}/tests/integration /usr/bin/python3 -BS"
+PYTHON = f"env PYTHONPATH={ROOT}/tests/lib /usr/bin/python3 -BS"
 
 
 @pytest.fixture

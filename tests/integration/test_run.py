@@ -336,7 +336,7 @@ def test_is_for_root_only(host):
     socket = host.runtime_dir / "front.sock"
     os.chown(socket, -1, 64702)
     done = subprocess.run(["/usr/bin/python3", "-c", CALL, socket, "64702"], capture_output=True, text=True, check=True,
-                          env={"PYTHONPATH": os.path.dirname(__file__), "PYTHONDONTWRITEBYTECODE": "1"})
+                          env={"PYTHONPATH": os.path.dirname(nc.__file__), "PYTHONDONTWRITEBYTECODE": "1"})
     assert done.stdout == "conflict only root can run a command with devices\n"
 
 

@@ -172,7 +172,7 @@ def test_that_waits_for_ever_fails_alone(rundir):
     tests = procs.ROOT / "tests"
     done = subprocess.run(
         ["/usr/bin/python3", "-m", "pytest", "-c", "/dev/null", "-p", "no:cacheprovider", "-p", "conftest", rundir],
-        env={"PYTHONPATH": f"{tests}:{tests}/integration:{tests}/lib", "NETCLAIM_TEST_SECONDS": "1", "PATH": "/usr/bin:/usr/sbin",
+        env={"PYTHONPATH": f"{tests}:{tests}/lib", "NETCLAIM_TEST_SECONDS": "1", "PATH": "/usr/bin:/usr/sbin",
              "PYTHONDONTWRITEBYTECODE": "1"},
         capture_output=True, text=True, check=False, timeout=60)
     assert "1 failed, 1 passed" in done.stdout, done.stdout + done.stderr

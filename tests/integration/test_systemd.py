@@ -111,7 +111,7 @@ def test_root_does_not_reach_the_runtime(started, daemon):
 
 def test_a_pod_gets_its_device(started):
     got = json.loads(started.run("env", "PYTHONDONTWRITEBYTECODE=1", f"PYTHONPATH={ROOT}/tests/lib", "/usr/bin/python3",
-                                 ROOT / "tests/integration/pod_on_node.py"))
+                                 ROOT / "tests/lib/pod_on_node.py"))
     assert "error" not in got["prepared"] and len(got["files"]) > 1
     assert got["refusal"][0] == 0, got["refusal"]
     assert sorted(got["links"]) == ["eth0", "lo", "net1"] and got["arp_filter"] == "1"

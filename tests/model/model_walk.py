@@ -32,7 +32,7 @@ import traceback
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
     TESTS = pathlib.Path(__file__).resolve().parents[1]
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "crash", "model")]
 
 import machine as model
 import managers

@@ -28,7 +28,7 @@ import time
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 if __name__ == "__main__":
     sys.dont_write_bytecode = True
-    sys.path[:0] = [str(TESTS / name) for name in ("lib", "integration", "crash", "model")]
+    sys.path[:0] = [str(TESTS / name) for name in ("lib", "crash", "model")]
 
 from twin_compare import compare  # noqa: E402
 from twin_events import COMPARE, Chooser, choose_setup  # noqa: E402

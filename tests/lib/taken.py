@@ -10,7 +10,7 @@ import subprocess
 import procs as procs_module
 from sysfs_tree import SysfsTree
 
-ATTEMPTS = procs_module.BUILD / "tests/integration/attempts"
+ATTEMPTS = procs_module.BUILD / "tests/lib/attempts"
 FILES = ("root/authorized_keys", "root/program", "kubelet/pki/kubelet-client-current.pem", "run/state/claims/uid.json")
 SOCKETS = ("run/front.sock", "run/manager.sock", "nri/nri.sock", "root/containerd.sock")
 ABSTRACT = f"netclaim-attempt-{os.getpid()}"
