@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Fish completion for statctl(1). tests/integration/test_statctl.py compares it with --help.
+# Fish completion for statctl(1). tests/integration/statctl/test_statctl.py compares it with --help.
 
 # The program as it stands on the command line, with its --runtime-dir.
 function __statctl_run

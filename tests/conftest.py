@@ -40,23 +40,24 @@ def pytest_addoption(parser):
     parser.addoption("--shard", default="1/1", metavar="N/COUNT", help="divide the tests into COUNT sets by their names, and run set N")
 
 
-def is_selected(config, test):
+def is_selected(config, item):
+    test = tiers.name_of(item.nodeid)
     tier, feature = config.getoption("tier"), config.getoption("feature")
     number, count = map(int, config.getoption("shard").split("/"))
-    return (zlib.crc32(test.encode()) % count == number - 1 and (not feature or features.has_test(feature, test)) and
+    return (zlib.crc32(test.encode()) % count == number - 1 and (not feature or features.has_test(feature, item.path, item.name)) and
             (not tier or tiers.tier_of(test, tiers.features()) == tier))
 
 
 def is_in_make_test(item):
     """Of the first tier, `make test` runs the quick tests that need only Debian's packages."""
     needs_more = item.path.name in ("test_lint.py", "test_tools.py") or "containerd" in getattr(item, "fixturenames", ())
-    return item.path.parent.name == "integration" and not needs_more and not item.get_closest_marker("slow")
+    return item.path.parents[1].name == "integration" and not needs_more and not item.get_closest_marker("slow")
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     """Selects the tests. Tests that share a containerd run in one process of pytest-xdist: each start takes seconds."""
-    items[:] = [item for item in items if is_selected(config, tiers.name_of(item.nodeid))]
+    items[:] = [item for item in items if is_selected(config, item)]
     for item in items:
         if "containerd" in getattr(item, "fixturenames", ()):
             item.add_marker(pytest.mark.xdist_group("containerd"))

@@ -475,7 +475,7 @@ def vm_without_landlock(suite, build, nodes=()):
     return in_vm(
         suite,
         build,
-        nodes or ["-rP", "-k", "taken_over", "tests/integration/test_privileges.py"],
+        nodes or ["-rP", "-k", "taken_over", "tests/integration/isolation/test_privileges.py"],
         "lsm=capability",
     )
 

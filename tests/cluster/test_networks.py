@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """statctl multus, a library for network annotations that many programs share, and the pod-resources API as the kubelet has it.
 
-Multus itself is not among them: tests/integration/test_statctl_multus.py has a model of it."""
+Multus itself is not among them: tests/integration/multus/test_statctl_multus.py has a model of it."""
 import json
 import random
 import re

@@ -1,27 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Which tests belong to a feature. tests/features.toml has the rule, and tiers.py the names."""
+"""Which tests belong to a feature: those of its directory, and those that features.toml adds."""
 
 import functools
 import pathlib
 import re
 import tomllib
 
-TABLE = pathlib.Path(__file__).resolve().parents[1] / "features.toml"
+TESTS = pathlib.Path(__file__).resolve().parents[1]
 
 
 @functools.cache
 def table():
-    """Feature -> the expression that finds one of its words."""
-    return {
-        name: re.compile(rf"(?<![a-z])(?:{'|'.join(map(re.escape, words))})", re.IGNORECASE)
-        for name, words in tomllib.loads(TABLE.read_text(encoding="utf-8")).items()
-    }
-
-
-def has_test(feature, test):
-    return bool(table()[feature].search(test))
+    return tomllib.loads((TESTS / "features.toml").read_text(encoding="utf-8"))
 
 
 def has_file(feature, path):
     """Whether all tests of the file belong to the feature."""
-    return has_test(feature, f"{path.parent.name}.{path.stem}.")
+    listed = table()[feature]["files"]
+    return path.parent == TESTS / "integration" / feature or str(path.relative_to(TESTS)) in listed
+
+
+def has_test(feature, path, name):
+    """name: the test's function with its parameters."""
+    word = table()[feature].get("word")
+    has_word = word and re.search(rf"(?<![a-z]){word}", name, re.IGNORECASE)
+    return bool(has_word) or has_file(feature, path)

@@ -2,7 +2,7 @@
 """Which tests of pytest `make check` runs, and which are left to `make check-all`.
 
 tests/tiers.toml has the rule. A test is known here by its name in a JUnit report, such as
-"integration.test_gates.test_reason[containerd-2.1]".
+"integration.claims.test_gates.test_reason[containerd-2.1]".
 """
 
 import dataclasses

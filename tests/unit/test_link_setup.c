@@ -4,7 +4,7 @@
  * and one to be the pod, and all that is in them compared as a text.
  *
  * Every request to the kernel goes through send_or_fail(), which can lose it: one alone, or one and all after it, as a
- * process that died there. A VRF needs another kernel than that of many test machines: tests/integration/test_dmgr_dummy.py.
+ * process that died there. A VRF needs another kernel than that of many test machines: tests/integration/dummy/test_dmgr_dummy.py.
  */
 #include <check.h>
 #include <errno.h>

@@ -2,7 +2,7 @@
 /*
  * Ports of virtual functions: the kernel's answer about a physical function is made here, byte by
  * byte as the kernel makes it, with as many functions as no adapter of a test has. What real
- * adapters answer is tested in tests/integration/test_sriov_vm.py.
+ * adapters answer is tested in tests/integration/sriov/test_sriov_vm.py.
  */
 #include <arpa/inet.h>
 #include <check.h>

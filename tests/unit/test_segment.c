@@ -2,7 +2,7 @@
 /*
  * Which links are in one layer-2 network, on the real kernel. The cases with VLANs, ipvlan and
  * bonds need another kernel than that of many test machines, and run if the program has the
- * argument "all": tests/integration/test_node_keeps_links.py.
+ * argument "all": tests/integration/networks/test_node_keeps_links.py.
  */
 #include <check.h>
 #include <sched.h>

@@ -4,7 +4,7 @@ and after the claim all is as before.
 
 The virtual functions in sysfs are files. Their ports are those of a netdevsim device, which has every setting; the links
 of two of them are another netdevsim device and the physical function of a real adapter, whose drivers have more settings
-than that of its virtual functions (tests/integration/test_sriov_vm.py has those)."""
+than that of its virtual functions (tests/integration/sriov/test_sriov_vm.py has those)."""
 import json
 import os
 import pathlib

@@ -58,7 +58,7 @@ def pod():
 
 
 def process_version():
-    return (pathlib.Path(__file__).parents[2] / "VERSION").read_text().strip()
+    return (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
 
 
 def status(pid):

@@ -163,7 +163,7 @@ def test_inventory(statd, start, host, tree):
     (tree.dir(VF1) / "ptp/ptp3").mkdir(parents=True)
     tree.device("0000:03:00.0", "e1000e", "eth9")
     process = start()
-    version = (pathlib.Path(__file__).parents[2] / "VERSION").read_text().strip()
+    version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
     assert statd.next_hello() == {"type": "sr-iov", "version": version, "probes": True,
                                   "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit"]}
     assert statd.inventories.empty()

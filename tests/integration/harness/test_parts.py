@@ -58,7 +58,7 @@ def test_interrupted_run_continues(tmp_path, sources, expected):
 
 
 def collected(*options):
-    argv = [*suites.PYTEST, "--collect-only", "-q", *options, "tests/integration/test_filters.py"]
+    argv = [*suites.PYTEST, "--collect-only", "-q", *options, "tests/integration/filters/test_filters.py"]
     return re.findall(r"::(.*)", subprocess.check_output(argv, cwd=ROOT, text=True))
 
 
@@ -74,9 +74,11 @@ def test_feature_has_tests_of_both_tiers_and_of_other_files():
 
 
 def test_each_file_belongs_to_a_feature():
-    files = [*ROOT.glob("tests/*/test_*.py"), *ROOT.glob("tests/unit/test_*.c")]
+    files = [*ROOT.glob("tests/**/test_*.py"), *ROOT.glob("tests/unit/test_*.c")]
     orphans = [p.name for p in files if not any(features.has_file(f, p) for f in features.table())]
-    assert not orphans, "add them to tests/features.toml"
+    assert not orphans, "move them to tests/integration/FEATURE, or add them to tests/features.toml"
+    listed = [name for entry in features.table().values() for name in entry["files"]]
+    assert [name for name in listed if not (features.TESTS / name).exists()] == []
 
 
 def test_workflows_call_targets_that_exist():

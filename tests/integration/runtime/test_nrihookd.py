@@ -1795,4 +1795,4 @@ def test_list_of_tests_is_right():
             assert f"START_TEST({name})" in units
         else:
             here = pathlib.Path(__file__)
-            assert f"def {name}(" in (here.with_name(where) if where else here).read_text(), name
+            assert f"def {name}(" in (next(here.parents[1].rglob(where)) if where else here).read_text(), name

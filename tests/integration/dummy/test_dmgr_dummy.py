@@ -106,7 +106,7 @@ def manager(statd, start):
 
 def test_it_greets_restores_and_publishes(statd, start):
     process = start()
-    version = (pathlib.Path(__file__).parents[2] / "VERSION").read_text().strip()
+    version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
     assert statd.next_hello() == {"type": "dummy", "version": version, "probes": True,
                                   "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit"]}
     gone = alloc("dummy7")  # no longer in the inventory, and yet somebody has it
