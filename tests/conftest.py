@@ -41,11 +41,11 @@ def pytest_addoption(parser):
 
 
 def is_selected(config, item):
-    test = tiers.name_of(item.nodeid)
+    test, mark = tiers.name_of(item.nodeid), item.get_closest_marker("second_tier")
     tier, feature = config.getoption("tier"), config.getoption("feature")
     number, count = map(int, config.getoption("shard").split("/"))
     return (zlib.crc32(test.encode()) % count == number - 1 and (not feature or features.has_test(feature, item.path, item.name)) and
-            (not tier or tiers.tier_of(test, tiers.features()) == tier))
+            (not tier or tiers.tier_of(test, tiers.features(), mark and mark.args[0]) == tier))
 
 
 def is_in_make_test(item):

@@ -172,6 +172,7 @@ def definition_without_subnets(operator):
 
 
 @pytest.mark.usefixtures("definition_without_subnets")
+@pytest.mark.second_tier("addresses of the node's LAN")
 def test_pod_waits_with_an_older_definition(operator, nodes):
     """The node does not write its status again and again, and it gets the address."""
     operator.make_config("all", spec=node_spec("172.31.0.1", "172.31.0.1"))

@@ -82,6 +82,7 @@ def test_pod_costs_two_writes(real_node, played, world):
 
 
 @pytest.mark.needs_root
+@pytest.mark.second_tier("large clusters")
 def test_freed_address_is_reported_without_another_change(real_node, played, world):
     start(real_node, played, world, LAN)
     assert not refusals(real_node, played, "lan", "ab")
@@ -137,6 +138,7 @@ def test_released_ledger_is_folded_by_operators_that_are_killed(played, procs, p
 
 
 @pytest.mark.parametrize("version", releases.since("0.5.0"))
+@pytest.mark.second_tier("other machines")
 def test_released_ledger_with_pages_is_read_whole(played, procs, version):
     operator = played.operator
     add_nodes(operator, 80)

@@ -229,6 +229,7 @@ def test_pages_that_are_too_long_become_shorter(start, cluster, proxy, maps):
         assert all(len(o["data"]["text"]) == 1_000_000 for o in objects if "text" in (o.get("data") or {}))
 
 
+@pytest.mark.second_tier("lists and watches that expire")
 def test_a_list_that_takes_too_long_ends_with_410(start, cluster, proxy, maps):
     for name in "abcde":
         cluster.ok("POST", maps, config_map(name))
@@ -316,6 +317,7 @@ def test_a_watch_whose_connection_ends_goes_on(start, cluster, proxy, maps):
         assert all(300 <= s <= 600 for s in seconds) and len(seconds) > 1
 
 
+@pytest.mark.second_tier("lists and watches that expire")
 def test_a_watch_that_is_too_far_behind_begins_again(start, cluster, proxy, maps):
     cluster.ok("POST", maps, config_map("old"))
     cluster.ok("POST", maps, config_map("stays"))

@@ -65,6 +65,7 @@ def test_node_config_without_devices_is_refused(helm):
 
 @each_helm
 @pytest.mark.parametrize("path", sorted(ROOT.glob("k8s/examples/*.yaml")), ids=lambda p: p.stem)
+@pytest.mark.second_tier("other machines")
 def test_configuration_of_each_example_works_as_values(helm, path):
     config = next(o for o in yaml.safe_load_all(path.read_text()) if o["kind"].endswith("Config"))
     spec = config["spec"].get("spec", config["spec"])

@@ -217,6 +217,7 @@ def test_refused_writes(netclaim, proxy, code):
         rule.wait()
 
 
+@pytest.mark.second_tier("operator")
 def test_server_restarts(netclaim):
     netclaim.make_node("n1")
     netclaim.make_config("c1")
@@ -265,6 +266,7 @@ def test_one_of_two_writes(netclaim, proxy):
     netclaim.wait_owners(n1="c1", n2="c1", n3="c1")
 
 
+@pytest.mark.second_tier("operator")
 def test_leader_is_killed_while_it_writes(netclaim, proxy):
     """What it had sent arrives after what the next leader has written, and changes nothing."""
     netclaim.make_node("n1")
@@ -304,6 +306,7 @@ def test_server_refuses_late_writes(netclaim):
     assert netclaim.owners() == {"n1": "new"}
 
 
+@pytest.mark.second_tier("operator")
 def test_leader_without_a_server(netclaim, proxy):
     """It stops before the other begins."""
     netclaim.make_node("n1")

@@ -85,6 +85,7 @@ def test_pod_that_asks_for_two_is_told_why_it_waits(real_node, played, world, pl
     assert "gets one interface, not 2" in plugin(f"explain {node.namespace}/two")
 
 
+@pytest.mark.second_tier("large clusters")
 def test_server_without_shares_gets_numbered_devices(cluster, real_node, played, world):
     cluster.restart({"DRAConsumableCapacity": False})
     start(real_node, played, world, LAN | {"shared": True})

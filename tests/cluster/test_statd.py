@@ -582,6 +582,7 @@ def test_a_namespace_named_as_that_of_commands(setting, cluster):
         assert setting.unprepare(claim) == ""
 
 
+@pytest.mark.second_tier("an API server that fails")
 def test_server_that_is_down_after_a_boot_is_waited_for(setting, cluster):
     """Only the claims' status says then what is held."""
     netclaim = setting.netclaim
@@ -604,6 +605,7 @@ def test_server_that_is_down_after_a_boot_is_waited_for(setting, cluster):
     assert setting.unprepare(claim) == ""
 
 
+@pytest.mark.second_tier("an API server that fails")
 def test_unprepare_needs_no_server(setting, cluster):
     netclaim = setting.netclaim
     netclaim.template("one", "fast-net")

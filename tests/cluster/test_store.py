@@ -221,6 +221,7 @@ BRIEF_SECONDS = 30
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="root alone can have files that statd's user may not read")
 @pytest.mark.parametrize("in_time", [True, False], ids=["before it expires", "after it has expired"])
+@pytest.mark.second_tier("renewed credentials")
 def test_client_certificate_that_is_renewed(cluster, procs, rundir, in_time):
     """In files that statd may not read once it has become its user."""
     netclaim = ClusterNetclaim(procs, rundir, cluster)

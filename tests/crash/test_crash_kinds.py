@@ -55,5 +55,6 @@ def test_nothing_is_lost_of_a_whole_nic():
 
 
 @pytest.mark.in_vm
+@pytest.mark.second_tier("bonds")
 def test_nothing_is_lost_of_a_bond():
     walk("bond", ("device.attach", "device.detach"), 8)

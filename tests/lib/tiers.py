@@ -27,7 +27,7 @@ class Feature:
 @functools.cache
 def features():
     table = tomllib.loads(TABLE.read_text(encoding="utf-8"))
-    return [Feature(name, **entry) for name, entry in table.items()]
+    return [Feature(name, **{"moved": []} | entry) for name, entry in table.items()]
 
 
 @functools.cache
@@ -45,8 +45,11 @@ def name_of(node_id):
     return f"{path.removesuffix('.py').replace('/', '.')}.{test}"
 
 
-def tier_of(test, table):
-    moved = any(matches(pattern, test) for feature in table for pattern in feature.moved)
+def tier_of(test, table, section=None):
+    """section: the argument of the test's mark second_tier, if it has one."""
+    if section is not None and section not in (feature.name for feature in table):
+        raise LookupError(f'{test}: {TABLE.name} has no section "{section}" with tests that stay')
+    moved = section or any(matches(pattern, test) for entry in table for pattern in entry.moved)
     stays = (matches(pattern, test) for feature in table for pattern in feature.stays)
     return REST if moved and not any(stays) else CHECK
 

@@ -74,6 +74,7 @@ def test_pods_that_are_created_meanwhile(cluster, _round):
     assert [e["message"] for e in warnings if e["involvedObject"].get("uid") in new] == []
 
 
+@pytest.mark.second_tier("restarts under a real kubelet")
 def test_pod_whose_claim_is_prepared_just_before(cluster):
     """Its sandbox is made when draplugind has ended. Its first command needs its link."""
     # the network plugin waits for this lock, and the runtime for the plugin

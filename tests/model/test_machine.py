@@ -43,6 +43,7 @@ def prepare(uid):
 @pytest.mark.parametrize("world", (PORTS, FUNCTIONS, CHILDREN, BY_CNI, QUEUES, LEASES),
                          ids=("ports", "functions", "children", "multus", "queues", "leases"))
 @pytest.mark.parametrize("seed", range(10))
+@pytest.mark.second_tier("random events of a node")
 def test_every_step_has_an_outcome(world, seed):
     """Whatever happened before, and every world can be seen."""
     chooser = model_walk.Chooser(seed, DEVICES, model_walk.NO_LINKS if world.n_queues else (), LOSSES.get(world, ()))

@@ -262,6 +262,7 @@ def test_it_moves_by_dhcp(start, world, server):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("daemon", ["ipam-dhcp", "statd"])
+@pytest.mark.second_tier("a pod that is created again")
 def test_dhcp_server_learns_its_name(start, server, daemon):
     def all_had_the_name():
         asked = server.count("DHCPDISCOVER") + server.count("DHCPREQUEST")

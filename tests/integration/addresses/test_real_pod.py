@@ -287,6 +287,7 @@ def test_no_router(machine):
     assert "no router has advertised a prefix" in refusal(machine, link(addressing="SLAAC"))
 
 
+@pytest.mark.second_tier("an address that does not come")
 def test_port_with_spanning_tree(machine, world, server):
     """The kernel's own: a port listens for 15 s and learns for 15 s before it forwards."""
     configure(world.peer, f"link set {WIRE} type bridge stp_state 1 forward_delay 1500")
@@ -315,6 +316,7 @@ def test_server_offers_an_address_that_another_device_has(machine, server):
     assert server.count("DHCPDECLINE") == 1
 
 
+@pytest.mark.second_tier("an address that does not come")
 def test_server_has_no_other_address(machine, server):
     server.start(addresses="10.8.0.10,10.8.0.10")
     machine.start([DHCP])

@@ -161,6 +161,7 @@ def test_a_pod_with_a_claim(world):
 
 
 @pytest.mark.needs_dummy
+@pytest.mark.second_tier("dummy links")
 def test_a_pod_with_a_dummy_link(world):
     """The same with dmgr-dummy itself, which the test VM can run."""
     test_a_pod_with_a_claim(world)

@@ -189,6 +189,7 @@ def test_claims_through_the_kubelet(busy):
         busy.wait_descriptors(before)
 
 
+@pytest.mark.second_tier("many pods at once")
 def test_calls_with_many_claims(busy):
     busy.daemons.append(busy.netclaim.start_draplugind("--log-level", "info"))
     claims = busy.claims()
@@ -331,6 +332,7 @@ def test_sandboxes_by_the_hook(busy, rundir, namespaces):
     runtime.stop()
 
 
+@pytest.mark.second_tier("many pods at once")
 def test_real_links(procs, rundir, pytestconfig):
     """A few dozens: every link is in its pod, and the host's are as before."""
     count = 48

@@ -166,6 +166,7 @@ int strcmp(const char *a, const char *b)
 
 @pytest.mark.slow
 @pytest.mark.skipif("asan" in BUILD.name, reason="the sanitizer has its own strcmp()")
+@pytest.mark.second_tier("many pods at once")
 def test_restart_is_linear_in_pods(node, rundir):
     """Counts the comparisons of texts in statd and nrihookd."""
     library, count = rundir / "counter.so", rundir / "count"

@@ -256,6 +256,7 @@ def test_statd_is_killed_while_a_server_is_asked(node):
     assert node.manager.asked("device.reclaim") and node.manager.asked("device.free")
 
 
+@pytest.mark.second_tier("nothing is lost when a daemon is killed")
 def test_manager_ends_while_a_server_is_asked(node, server):
     """The device is not there when the claim is prepared again, and the next manager gets it back."""
     with concurrent.futures.ThreadPoolExecutor(1) as beside:

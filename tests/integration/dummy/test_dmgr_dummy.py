@@ -487,6 +487,7 @@ def test_option_of_the_link(statd, manager, host, pod, option, keep_down):
 
 
 @pytest.mark.needs_dummy
+@pytest.mark.second_tier("dummy links")
 def test_two_links_of_a_vrf(statd, manager, host, pod):
     """It is there as long as one of them, and one that the pod had before is left alone."""
     config = {"interface": {"vrf": {"name": "blue"}}}

@@ -247,6 +247,7 @@ def test_lists_around_the_size_that_gets_a_set(node, count):
 
 
 @pytest.mark.in_vm
+@pytest.mark.second_tier("packet filters")
 def test_port_of_a_vrf(node):
     node.start_filtered(ingress=WEB, egress=WEB)
     with node.use(0, at(5, interface={"vrf": {"name": "red"}})) as use:

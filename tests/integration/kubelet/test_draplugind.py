@@ -733,6 +733,7 @@ def test_another_driver_name_is_another_start(node):
     assert "the driver is called differently now" in node.process.log
 
 
+@pytest.mark.second_tier("a statd that refuses a daemon")
 def test_a_statd_that_refuses_us(node):
     """The claims' errors say so, and when it does not any more, it goes on."""
     kubelet = node.registered()

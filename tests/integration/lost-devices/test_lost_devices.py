@@ -220,6 +220,7 @@ def failed_repairs(node):
 
 
 @pytest.mark.parametrize("meets", ["a duplicate", "a kill"])
+@pytest.mark.second_tier("lost devices")
 def test_repair_waits_for_duplicate_address_detection(node, world, meets):
     node.start()
     with node.use(0, {"ipv6Addr": "fd00:8::5/64"}) as use:
@@ -246,6 +247,7 @@ def test_repair_waits_for_duplicate_address_detection(node, world, meets):
         wait_ready(use)
 
 
+@pytest.mark.second_tier("lost devices")
 def test_events_do_not_lengthen_the_pauses_of_a_repair(node, world):
     node.start()
     with node.use(0, {"ipv6Addr": "fd00:8::5/64"}) as use:

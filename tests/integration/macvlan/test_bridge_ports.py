@@ -482,6 +482,7 @@ def test_port_that_stp_blocks_is_reported_until_it_forwards(node, network):
         wait_ready(use)
 
 
+@pytest.mark.second_tier("ports of a bridge")
 def test_dhcp_waits_for_stp(node):
     server = node.serve()
     node.host.ip(f"link set {BRIDGE} type bridge stp_state 1 forward_delay 200")

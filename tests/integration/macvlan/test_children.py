@@ -377,6 +377,7 @@ def test_ipvlan(node, mode):
 
 
 @pytest.mark.in_vm
+@pytest.mark.second_tier("children and whole NICs")
 def test_vlan_on_a_bond(node):
     world = node.world
     workloads.load_module("bonding", "max_bonds=0")
@@ -396,6 +397,7 @@ def test_vlan_on_a_bond(node):
 
 
 @pytest.mark.in_vm
+@pytest.mark.second_tier("children and whole NICs")
 def test_links_of_other_programs(node):
     configure(
         node.world.node,

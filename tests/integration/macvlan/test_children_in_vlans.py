@@ -122,6 +122,7 @@ def test_node_stays_out_of_the_vlan(node, world, kind):
         assert "lladdr" not in world.peer.ip(f"neigh show {NODE[0]} dev v7")
 
 
+@pytest.mark.second_tier("children in VLANs")
 def test_interface_of_the_node_is_left_alone(node, world):
     own = f"link add link {PARENT} name own7 mtu 1400 up type vlan id 7"
     world.node.ip(own)
@@ -138,6 +139,7 @@ def test_interface_of_the_node_is_left_alone(node, world):
     assert "NOARP" not in link_in(world.node, "own7")["flags"]
 
 
+@pytest.mark.second_tier("children in VLANs")
 def test_vlan_interface_is_offered_only_while_the_node_has_none(node, world):
     node.start_groups({"vlan": 7, "type": "vlan"}, {"group": "plain"})
     with node.use("net-0", at(2)) as use:

@@ -307,6 +307,7 @@ def test_hosts_macvlan_follows_the_parents_mtu(node, mtus):
 
 
 @pytest.mark.slow
+@pytest.mark.second_tier("host access")
 def test_changes_on_the_host_are_followed(node):
     host = node.world.node
     node.start(ON)
@@ -339,6 +340,7 @@ def test_changes_on_the_host_are_followed(node):
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("strace"), reason="needs strace")
 @pytest.mark.skipif("asan" in str(BUILD), reason="its leak check does not run under strace")
+@pytest.mark.second_tier("host access")
 def test_manager_is_killed_before_each_request(node):
     node.start(ON)
 

@@ -92,6 +92,7 @@ def test_vlan_of_the_node_above_its_macvlan(node):
 
 
 @pytest.mark.in_vm
+@pytest.mark.second_tier("the node keeps its links")
 def test_segments_with_vlans_and_bonds():
     workloads.load_module("bonding", "max_bonds=0")
     subprocess.run([BUILD / "tests/unit/test_segment", "all"], check=True)

@@ -63,6 +63,7 @@ def files_below(directory):
     return {str(path.relative_to(directory)): path.read_bytes() for path in directory.rglob("*") if path.is_file()}
 
 
+@pytest.mark.second_tier("image")
 def test_same_each_time(image, tmp_path):
     """Also of other copies of the programs, in another time zone and with another umask."""
     copies, out = tmp_path / "copies", tmp_path / "out"

@@ -40,11 +40,13 @@ def test_version():
     assert re.match(r"netclaim \((.*?)\)", (ROOT / "debian/changelog").read_text())[1] == version
 
 
+@pytest.mark.second_tier("Debian package")
 def test_lintian(package):
     done = subprocess.run(["lintian", "--fail-on", "error,warning", package], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.mark.second_tier("Debian package")
 def test_examples(package):
     listed = subprocess.run(["dpkg-deb", "--contents", package], capture_output=True, text=True, check=True).stdout
     assert set(re.findall(r"/usr/share/doc/netclaim/examples/(.+)", listed)) == {path.name for path in ROOT.glob("k8s/examples/*")}
@@ -56,6 +58,7 @@ def files(node):
                         "-name", "*netclaim*", "-o", "-name", "statctl*").splitlines())
 
 
+@pytest.mark.second_tier("Debian package")
 def test_install_update_purge(node, package):
     assert files(node) == set()
     node.run("dpkg", "--no-triggers", "--install", package)

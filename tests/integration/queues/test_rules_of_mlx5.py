@@ -75,12 +75,14 @@ def test_rule_that_is_added_between_count_and_list(node, adapter):
 
 
 @pytest.mark.parametrize("command", [sim.RULE_COUNT, sim.RULE_ALL, sim.GRSSH])
+@pytest.mark.second_tier("adapters of other drivers")
 def test_read_that_fails_is_no_empty_table(node, adapter, command):
     adapter.refusals[command] = errno.EINVAL
     node.start()
     assert node.offered() == [] and "Invalid argument" in node.notes()
 
 
+@pytest.mark.second_tier("adapters of other drivers")
 def test_adapter_without_the_feature_may_refuse_the_count(node, adapter):
     """mlx4_en_get_rxnfc()"""
     adapter.has_ntuple, adapter.refusals[sim.RULE_COUNT] = False, errno.EINVAL
@@ -89,6 +91,7 @@ def test_adapter_without_the_feature_may_refuse_the_count(node, adapter):
 
 
 @pytest.mark.parametrize("driver", ["gve"])
+@pytest.mark.second_tier("adapters of other drivers")
 def test_all_traffic_on_gve(node, adapter):
     node.start()
     use = node.use({"allTraffic": True})
@@ -116,6 +119,7 @@ def test_header_split(node, adapter, gro):
     assert adapter.driver.shown_split(adapter) in (AUTO, OFF) and not adapter.gro
 
 
+@pytest.mark.second_tier("adapters of other drivers")
 def test_gro_of_the_administrator_stays(node, adapter):
     adapter.gro = True
     node.start(headerSplit=True)
@@ -125,6 +129,7 @@ def test_gro_of_the_administrator_stays(node, adapter):
     assert (adapter.split, adapter.gro) == (AUTO, True)
 
 
+@pytest.mark.second_tier("adapters of other drivers")
 def test_threshold_that_is_refused_leaves_gro_off(node, adapter):
     node.start(headerSplit=True, headerSplitThreshold=128)
     assert "headerSplit: hds-thresh" in node.notes() and not adapter.gro

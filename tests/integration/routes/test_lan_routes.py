@@ -416,5 +416,6 @@ def test_more_seeds(drawn_world, procs, rundir, seed):
 
 @pytest.mark.in_vm
 @pytest.mark.parametrize("seed", range(FIRST_SEED, FIRST_SEED + 3))
+@pytest.mark.second_tier("addresses of the node's LAN")
 def test_what_worked_still_works_with_ipvlan(drawn_world, procs, rundir, seed):
     check_harms_no_one(LanNode(procs, rundir, drawn_world), "ipvlan", *draw(seed)[1:3])

@@ -92,6 +92,7 @@ def test_pod_that_was_missed(hooked):
     hooked.process.wait_log("late attach: 1 devices")
 
 
+@pytest.mark.second_tier("a runtime that restarts")
 def test_runtime_restarts(hooked):
     hooked.start()
     pod = hooked.lab.pod("p1")

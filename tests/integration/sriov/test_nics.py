@@ -171,6 +171,7 @@ def real(procs, rundir, world):
 
 
 @pytest.mark.needs_igb
+@pytest.mark.second_tier("children and whole NICs")
 def test_bound_for_its_claim(real):
     sriovlib.ip("link", "set", sriovlib.link_of(real.address), "mtu", "1400")
     before = real.settings()
@@ -185,6 +186,7 @@ def test_bound_for_its_claim(real):
 
 @pytest.mark.needs_igb
 @pytest.mark.parametrize("is_same", [False, True], ids=["another", "the same"])
+@pytest.mark.second_tier("children and whole NICs")
 def test_unplugged_under_its_pod(real, is_same):
     """What is plugged in there next gets nothing of the claim if it has another MAC address."""
     link = sriovlib.link_of(real.address)
