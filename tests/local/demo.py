@@ -13,7 +13,9 @@ from collections.abc import Callable
 
 sys.dont_write_bytecode = True
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[1:1] = [str(TESTS / name) for name in ("e2e", "cluster", "lib")]
+sys.path[1:1] = [
+    str(TESTS / name) for name in ("e2e", "cluster", "lib") if str(TESTS / name) not in sys.path
+]
 os.environ["PATH"] += ":/usr/sbin:/sbin"
 import local_cluster  # noqa: E402
 from local_cluster import IPV4, IPV6, LocalCluster  # noqa: E402
