@@ -280,7 +280,7 @@ def test_a_watch_costs_nothing_while_nothing_happens(start, cluster, tunnel, nam
 
     def wake_ups(tool):
         with open(f"/proc/{tool.pid}/status", encoding="ascii") as f:
-            return sum(int(line.split()[1]) for line in f if "ctxt_switches" in line)
+            return sum(int(line.split()[1]) for line in f if line.startswith("voluntary_ctxt_switches"))
     with start(tunnel.url) as tool:
         synced(tool.watch(maps))
         wait_for(lambda: [c.verb for c in cluster.calls((namespace, "everything"), since)] == ["list", "watch"], 20, "the watch")

@@ -316,7 +316,7 @@ def test_child_that_hangs_is_given_up(statd, procs, rundir, pod):
 def is_running(pid):
     try:
         return status(pid)["State"][0] != "Z"
-    except FileNotFoundError:
+    except (FileNotFoundError, ProcessLookupError):
         return False
 
 
