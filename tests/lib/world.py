@@ -44,6 +44,8 @@ WIRE = "wire"
 PEER = ("10.8.0.1", "fd00:8::1")  # on the wire, in a /24 and a /64
 OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default route leads there
 
+# Without these, Linux answers and sends ARP for OUTSIDE on the LAN, and a pod needs no gateway.
+ARP_OF_A_ROUTER = ("net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_announce=2")
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
 
 # kube-proxy forwards no invalid packet. Cilium and Calico drop foreign sources of a pod.
@@ -248,6 +250,7 @@ class World(contextlib.ExitStack):
             f"address add fe80::10/64 dev {UPLINK} nodad",
             *(f"route add default via {router}" for router in ROUTER),
         )
+        self.peer.run("sysctl", "-w", *ARP_OF_A_ROUTER)
         self.node.run("sysctl", "-w", *FORWARDING)
         self.node.run("nft", NODE_RULES)
         configure(self.peer, f"link show far-{UPLINK}", f"link show {LAN}")

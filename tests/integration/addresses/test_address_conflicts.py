@@ -79,6 +79,7 @@ def test_pod_moves_behind_arp_suppression(node, procs, rundir, world, network):
     ids=["range", "ordinal", "fixed"],
 )
 def test_proxy_stops_no_pod(node, world, network, proxied):
+    world.peer.run("sysctl", "-w", "net.ipv4.conf.all.arp_ignore=0")  # answers for local routes
     for half in ("192.0.2.32/27", "192.0.2.64/27") if proxied.endswith("32/26") else (proxied,):
         world.peer.ip(f"route add local {half} dev lo")
     start_impatient(node, network)

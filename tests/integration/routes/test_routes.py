@@ -46,6 +46,16 @@ def test_route_names_the_router(node, world, network, claim):
         assert [source_seen(use.pod, world.peer, OUTSIDE[0])] == addresses_of(use.pod)
 
 
+def test_pod_without_a_gateway_does_not_reach_beyond_the_router(node, world):
+    node.start_networks(NETWORK | {"routes": [FAR]})
+    with Use(node, "lan-0", None) as use:
+        assert source_seen(use.pod, world.peer, OUTSIDE[0], seconds=1) is None
+        # nor does the pod learn a way from the router's own ARP request
+        (own,) = addresses_of(use.pod)
+        assert source_seen(world.peer, use.pod, own, OUTSIDE[0], seconds=1) is None
+        assert source_seen(use.pod, world.peer, ROUTER[0]) == own
+
+
 def test_route_of_a_claim_follows_the_gateway(node):
     node.start_networks(ROUTED)
     with Use(node, "lan-0", BY_ROUTER) as use:
