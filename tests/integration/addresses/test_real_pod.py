@@ -255,6 +255,7 @@ def test_neighbor_learns_a_reused_address(machine, world, beside, late):
     wait_for(lambda: {neighbor(world, address) for address in OWN} == {mac}, what="the new MAC")
 
 
+@pytest.mark.slow
 def test_link_without_a_carrier_does_not_stop_its_pod(machine, world):
     machine.start()
     world.peer.ip("link set far-fn0 down")
@@ -306,6 +307,7 @@ def holding(machine, parameters):
     return subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
 
+@pytest.mark.slow
 def test_server_offers_an_address_that_another_device_has(machine, server):
     """The client declines it, and takes the next one."""
     server.start("--dhcp-sequential-ip", addresses="10.8.0.10,10.8.0.11")

@@ -843,6 +843,7 @@ def test_a_line_that_is_wrong_is_a_failure(http1, start, bad, what):
 
 
 @pytest.mark.parametrize("code, message", [(504, "Too large resource version: 10, current: 5"), (503, "not yet")])
+@pytest.mark.slow
 def test_a_version_that_the_server_never_had_is_given_up(http1, start, code, message):
     """As after its data was restored from an older copy, whatever the server or a proxy says of it."""
     ahead = lambda c: reply(c, code, status(code, message))  # noqa: E731

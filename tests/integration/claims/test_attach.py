@@ -721,6 +721,7 @@ def attach_held(manager):
         manager.peer.methods["device.attach"] = attach
 
 
+@pytest.mark.slow
 def test_attach_that_the_manager_ends_too_late_is_taken_back(at, netns):
     """The runtime gets its answer at once; the device does not stay where nobody expects it."""
     at.prepare("c1", [result("dummy0")])
@@ -758,6 +759,7 @@ def test_more_descriptors_than_there_may_be(at, netns):
     assert at.netclaim.status()["ready"]
 
 
+@pytest.mark.slow
 def test_device_in_use_stays_when_its_manager_is_late(at, netns):
     """statd has restarted, and attaches again what the pod has."""
     at.prepare("c1", [result("dummy0")])

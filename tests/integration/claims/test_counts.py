@@ -14,6 +14,7 @@ pytestmark = pytest.mark.needs_root
 
 
 @pytest.mark.skipif("asan" in BUILD.name, reason="the benchmark's peers are of the release build")
+@pytest.mark.slow
 def test_calls_of_a_plain_claim_stay_within_the_table(tmp_path):
     bench, figures = ROOT / "tests/bench", tmp_path / "figures.json"
     subprocess.run([bench / "bench.py", "--only", "counts", "--json", figures], check=True)

@@ -549,6 +549,7 @@ def test_claim_by_its_uid(at, netns):
 # --- failures of statd and managers ----------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_setup_that_passes_its_deadline_is_undone(at):
     """The manager answers too late and has done the work; it frees the device when it comes to that. Until
     then the device is held."""

@@ -81,6 +81,7 @@ def test_lease(statd, server, pod):
     wait_for(lambda: server.given().keys() == {"other.eth1"}, what="the end of the lease")
 
 
+@pytest.mark.slow
 def test_renewal(statd, server, pod):
     """The server is asked alone, and all are when it does not answer."""
     server.start("--dhcp-option=58,3", "--dhcp-option=59,5", lease="2m")
@@ -92,6 +93,7 @@ def test_renewal(statd, server, pod):
     assert server.count("DHCPDISCOVER") == 1
 
 
+@pytest.mark.slow
 def test_server_that_forgets(statd, server, pod):
     """The pod's address is another client's now: statd hears that, and when the first has it again."""
     server.start("--dhcp-option=58,3", "--dhcp-option=59,4", "--dhcp-authoritative", lease="2m")

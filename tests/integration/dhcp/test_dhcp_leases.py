@@ -160,6 +160,7 @@ def test_new_sandbox_gets_another_address_after_a_refusal(node, world):
 # --- a running pod --------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_refused_address_leaves_the_pod_and_returns(node, world):
     routes = [{"destination": "10.9.0.0/16", "viaRouter": True}]
     server = node.serve(*RENEWS_SOON)

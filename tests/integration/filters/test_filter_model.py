@@ -170,6 +170,7 @@ def check_claim(node, draw, of_pool, edges):
 
 
 @pytest.mark.parametrize("pools", [pytest.param(4, id="few"), pytest.param(60, id="many")])
+@pytest.mark.slow
 def test_kernel_agrees_with_the_model(procs, rundir, world, pools):
     seed = int(os.environ.get("NETCLAIM_SEED", pools))
     print("NETCLAIM_SEED", seed)

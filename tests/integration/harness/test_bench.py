@@ -12,6 +12,7 @@ pytestmark = pytest.mark.needs_root
 
 
 @pytest.mark.skipif("asan" in BUILD.name, reason="the benchmark's peers are of the release build")
+@pytest.mark.slow
 def test_group_does_not_meet_the_links_of_an_earlier_group(tmp_path):
     """The group sriov creates links with fixed names, and does not delete them."""
     figures = tmp_path / "figures.json"

@@ -62,6 +62,7 @@ def collected(*options):
     return re.findall(r"::(.*)", subprocess.check_output(argv, cwd=ROOT, text=True))
 
 
+@pytest.mark.slow
 def test_each_test_is_in_one_shard():
     shards = [collected(option) for _, option in parts.shards("", 2)]
     assert sorted(sum(shards, [])) == sorted(collected())
@@ -81,6 +82,7 @@ def test_each_file_belongs_to_a_feature():
     assert [name for name in listed if not (features.TESTS / name).exists()] == []
 
 
+@pytest.mark.slow
 def test_workflows_call_targets_that_exist():
     text = "".join(path.read_text() for path in ROOT.glob(".github/workflows/*"))
     called = set(re.findall(r"(?:target:|run: make|\(make -s) ([a-z-]+)", text))
@@ -116,6 +118,7 @@ run["main"]()
         (["break", "make test", "make check"], "test test check", 1),
     ],
 )
+@pytest.mark.slow
 def test_make_check_continues_after_make_test(tmp_path, steps, expected, status):
     def runner(*words):
         argv = ["/usr/bin/python3", "-c", FIRST_TIER, *words, ROOT / "tests/run", tmp_path]

@@ -45,6 +45,7 @@ def test_end_that_nobody_asked_for_counts(processes):
         processes.finish()
 
 
+@pytest.mark.slow
 def test_child_left_behind_counts(processes):
     process = shell(processes, "sleep 60 & exit 0")
     assert process.wait_exit() == 0

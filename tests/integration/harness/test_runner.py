@@ -227,6 +227,7 @@ def test_vm_shows_a_directory_once(rundir):
     assert (status, found) == (0, [str(project)]), text
 
 
+@pytest.mark.slow
 def test_vm_that_does_not_boot_is_worth_another_try(rundir):
     stands_still = """#!/bin/sh
 while [ "$1" != -pidfile ]; do shift; done

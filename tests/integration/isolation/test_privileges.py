@@ -170,6 +170,7 @@ def test_holds_what_its_sign_says(running, name):
     assert found <= COMMON | MORE[name] and MORE[name] <= found, found
 
 
+@pytest.mark.slow
 def test_child_that_makes_functions(procs, rundir):
     """It holds nothing but being root, and is there for as long as something is to be made."""
     tree = SysfsTree(rundir / "sys")

@@ -171,6 +171,7 @@ def test_waits_for_a_statd_that_comes_later(node):
 
 
 @pytest.mark.parametrize("deleted", ["registry_socket", "dra_socket"])
+@pytest.mark.slow
 def test_registers_again_when_a_socket_was_deleted(node, deleted):
     """The kubelet deregisters the driver then, or finds out when it connects again."""
     kubelet = node.registered()

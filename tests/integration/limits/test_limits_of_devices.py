@@ -156,6 +156,7 @@ def outside(limit, has):
 
 
 @pytest.mark.parametrize("seed, count", [(1, 30), (2, 400), (3, 400)])
+@pytest.mark.slow
 def test_pod_has_nothing_outside_its_limits(adapter_node, seed, count):
     rng, node = random.Random(seed), adapter_node
     functions = node.simulation.add("ice", "port0", 12).functions

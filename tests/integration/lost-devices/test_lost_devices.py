@@ -87,6 +87,7 @@ def create_parent(world):
     world.node.ip(f"link set {PARENT} up")
 
 
+@pytest.mark.slow
 def test_parent_is_deleted_and_created_again(node, world):
     node.start(statd=ENDPOINT)
     node.start_draplugind()
@@ -504,6 +505,7 @@ def test_link_on_the_host_ends_no_sandbox(adapter_node):
         wait_ready(use)
 
 
+@pytest.mark.slow
 def test_whole_nic_in_a_pod_loses_its_carrier(adapter_node):
     node = adapter_node
     nic = node.simulation.add("ice", "lan1")

@@ -434,6 +434,7 @@ def test_filter_and_anti_spoofing(node):
 @pytest.mark.parametrize(
     "rules", [{"ingress": FROM_ROUTER}, {"antiSpoofing": True}], ids=["ingress", "antiSpoofing"]
 )
+@pytest.mark.slow
 def test_guest_does_not_bypass_a_filter(node, guest, rules, is_later):
     node.start_networks(BARE if is_later else BARE | rules)
     with Use(node, "lan-0", None) as use:
@@ -469,6 +470,7 @@ def test_forward_policy_of_the_node_and_the_rule_of_the_manual(node):
 
 
 @pytest.mark.parametrize("network", [BARE, PORTS], ids=["bare", "with an address"])
+@pytest.mark.slow
 def test_port_that_stp_blocks_is_reported_until_it_forwards(node, network):
     node.host.ip(f"link set {BRIDGE} type bridge stp_state 1 forward_delay 3000")
     node.start_networks(network)

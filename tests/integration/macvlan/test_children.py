@@ -228,6 +228,7 @@ def test_children_that_exclude_each_other(node, first, second, message):
 # --- parents
 
 
+@pytest.mark.slow
 def test_parent_comes_fails_and_goes(node):
     world = node.world
     node.start({"parentIfName": "late", "count": 1})

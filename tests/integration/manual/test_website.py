@@ -87,6 +87,7 @@ def check_index(site: pathlib.Path) -> None:
     assert "<runtime-dir> (connect)" in index["netnsd/index.html#privileges"]["text"]
 
 
+@pytest.mark.slow
 def test_links_contents_and_index(site: pathlib.Path) -> None:
     """One test, so that only one of pytest's processes makes the site."""
     check_links(site)

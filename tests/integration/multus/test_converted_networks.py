@@ -219,6 +219,7 @@ def add_parent(node, world, rundir, is_adapter):
 @pytest.mark.parametrize(
     "case", [pytest.param(c, marks=pytest.mark.in_vm) if c in NEED_VM else c for c in CHAINS]
 )
+@pytest.mark.slow
 def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
     """procs comes last, so that the daemons end before the simulated adapter."""
     node = Node(procs, rundir, world)

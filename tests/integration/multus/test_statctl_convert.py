@@ -279,6 +279,7 @@ def test_failure_leaves_the_other_definitions(config, field):
     assert (done.status, done.fields("error"), done.networks) == (FAILED, [field], [LAN])
 
 
+@pytest.mark.slow
 def test_a_node_accepts_the_networks():
     configs = [config for config, _ in [*COMPLETE_CASES.values(), *INCOMPLETE_CASES]]
     for config in configs:

@@ -86,6 +86,7 @@ def test_hosts_have_time_to_answer_an_address_probe(node, world):
                 pass
 
 
+@pytest.mark.slow
 def test_failed_repair_is_repeated_without_an_event(node, world):
     """The node sees nothing of it when another host gives up the pod's address."""
 
@@ -119,6 +120,7 @@ def test_slaac_address_is_filtered_on_eth0_too(node, world):
         assert not node.connects(use, world.node, use.pod, address, 81)
 
 
+@pytest.mark.slow
 def test_filter_change_that_is_interrupted_and_undone(node):
     """statd is killed before each message that it reads while it opens a port."""
     closed, opened = LAN | {"ingress": []}, LAN | {"ingress": [{"ports": [{"port": 5432}]}]}

@@ -90,6 +90,7 @@ def test_not_offered_for_as_long_as_the_node_uses_it(adapter_node, function, use
     ],
     ids=["IPv4", "IPv6"],
 )
+@pytest.mark.slow
 def test_table_counts_if_a_rule_selects_it_for_more_than_the_link(
     adapter_node, function, family, own, other, subnet
 ):

@@ -34,6 +34,7 @@ def make(*arguments):
     ),
     ids=("PREFIX", "directories"),
 )
+@pytest.mark.slow
 def test_installed_files_name_their_own_directories(tmp_path, variables):
     done = make("install", f"DESTDIR={tmp_path}", *variables.split())
     assert done.returncode == 0, done.stderr

@@ -279,6 +279,7 @@ def test_filter_knows_a_corrected_answer(node, world):
         assert_answers(world.host, use.pod, use.pod.addresses[0])
 
 
+@pytest.mark.slow
 def test_full_table_drops_nothing(node, world):
     node.start_networks(NETWORK)
     with (

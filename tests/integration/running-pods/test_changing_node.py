@@ -168,6 +168,7 @@ def test_address_that_comes_during_an_update(node, world):
         delay.kill()
 
 
+@pytest.mark.slow
 def test_parents_mtu_rises_during_an_update(node, world):
     """strace(1) slows the manager's requests, so that it has not answered statd yet."""
     start(node, NETWORK)

@@ -660,6 +660,7 @@ def test_container_while_statd_does_not_answer(node):
     assert plugin.event(CREATE, pod("a", path)) == (0, "")
 
 
+@pytest.mark.slow
 def test_container_while_statd_is_away(node):
     """A pod that statd said nothing of yet may have devices, so it has to wait; others do not."""
     path = node.netns.make("cni-1")
@@ -680,6 +681,7 @@ def test_container_while_statd_is_away(node):
         assert plugin.event(CREATE, pod(ident, path)) == (0, "")
 
 
+@pytest.mark.slow
 def test_statd_is_away_for_long(node):
     """Nothing is waited for then: the runtime serves one pod at a time."""
     path = node.netns.make("cni-1")

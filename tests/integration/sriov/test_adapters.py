@@ -180,6 +180,7 @@ def test_a_prepare_does_not_read_every_function(node):
 
 
 @pytest.mark.parametrize("driver", ["mlx5", "ice", "i40e", "bnxt"])
+@pytest.mark.slow
 def test_nothing_is_freed_while_the_adapter_resets(node, driver):
     function = start(node, driver, count=1)
     before = snapshot(node, function)
@@ -226,6 +227,7 @@ def test_a_start_during_a_short_reset_finds_no_pci_error(node):
     assert "pci-error" not in node.statctl("-o", "wide", "devices")
 
 
+@pytest.mark.slow
 def test_a_reset_of_a_function_that_ends_late_counts(node):
     function = start(node, "ice", count=1, resetFunctions=True)
     function.adapter.probe_seconds = 5.5  # dmgr-sriov waits for 5
@@ -317,6 +319,7 @@ def test_functions_that_come_late_are_offered(node):
     node.manager.wait_log("3 virtual functions were made")
 
 
+@pytest.mark.slow
 def test_driver_that_creates_nothing_while_its_port_is_down(node):
     adapter = node.simulation.add("bnxt", "port0")
     adapter.most_functions = 2
@@ -332,6 +335,7 @@ def test_driver_that_creates_nothing_while_its_port_is_down(node):
 # --- a port that is down
 
 
+@pytest.mark.slow
 def test_functions_of_a_port_that_is_down_have_a_taint(node):
     function = start(node, "ixgbe")
     node.world.node.ip("link set port0 down")

@@ -653,6 +653,7 @@ def test_sysfs_must_be_there(procs, rundir, host, root, why):
 
 # --- provisioning
 
+@pytest.mark.slow
 def test_functions_are_made(statd, start, tree):
     """One interface that cannot be served keeps nobody else's functions away, and is tried again."""
     tree.pf("0000:02:00.0", "pf1", total=4)
@@ -1260,6 +1261,7 @@ def test_states_that_say_something_else(statd, host, vf0):
     assert host.alias() == ""
 
 
+@pytest.mark.slow
 def test_driver_that_hangs_keeps_nobody_waiting(statd, start, tree):
     """A lease on the file holds its writer, as a driver does; other functions are handed out meanwhile."""
     tree.pf("0000:02:00.0", "pf1", total=4)

@@ -61,6 +61,7 @@ def test_functions_return_after_a_port_that_no_pool_offers(node):
     wait_for(lambda: node.pools() == {FUNCTION: "functions"}, what="the function that is free")
 
 
+@pytest.mark.slow
 def test_port_that_loses_its_carrier_while_a_claim_has_it(node, wire):
     """Its link is down for the claim; afterwards it is a fault, also if the manager has restarted meanwhile."""
     claim = nc.Claim(node, "port", [result(PORT)])
