@@ -42,7 +42,7 @@ class Project:
         self.lint.OLD_FILES = self.lint.OLD_TESTS = "HEAD"
 
     def write(self, name, text):
-        (self.root / name).parent.mkdir(exist_ok=True)
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
     def problems(self, check):
@@ -138,6 +138,24 @@ def test_result_is_kept_until_an_input_changes(project, monkeypatch):
     assert checked() == ["tool/new.c"]
     project.write("settings", "stricter")
     assert checked() == names
+
+
+@pytest.mark.parametrize(
+    ("name", "included", "problem"),
+    [
+        ("common/net/upper/a.c", "common/net/lower", ""),
+        ("common/net/lower/a.c", "common/net/upper", "may not include"),
+        ("common/net/upper/a.c", "common/net", "may not include"),
+        ("common/net/other/a.c", "common/net/lower", "is in no list"),
+        ("tool/a.c", "common/net/lower", ""),
+    ],
+)
+def test_parts_of_a_layer_have_an_order(project, name, included, problem):
+    lists = ("LAYERS := net", "PARTS_common/net := upper lower", "LAYERS_tool := net")
+    project.write("Makefile", "\n".join((*lists, "LAYERS_managers := net", MAKEFILE)))
+    project.write(name, f'#include "{included}/b.h"\n')
+    found = project.problems("layers")
+    assert problem in found and bool(found) == bool(problem)
 
 
 def test_missing_history_is_explained(project):
