@@ -5,7 +5,6 @@
 
 /* Stores what the tables say of a claim: its record, the marks of its pods, and its status. */
 
-
 /* Writes the claim's record from its rows and from whether its status is due. Deletes the record
  * of a claim that holds nothing. */
 int record_write(struct statd *s, const char *claim_uid, struct err *err);

@@ -5,7 +5,6 @@
 
 /* Questions about rows of the allocations table, and changes to a copy of one. */
 
-
 /* The index value of rows whose pod is unknown. */
 #define POD_UNKNOWN ""
 

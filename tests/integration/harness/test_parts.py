@@ -58,7 +58,13 @@ def test_interrupted_run_continues(tmp_path, sources, expected):
 
 
 def collected(*options):
-    argv = [*suites.PYTEST, "--collect-only", "-q", *options, "tests/integration/filters/test_filters.py"]
+    argv = [
+        *suites.PYTEST,
+        "--collect-only",
+        "-q",
+        *options,
+        "tests/integration/filters/test_filters.py",
+    ]
     return re.findall(r"::(.*)", subprocess.check_output(argv, cwd=ROOT, text=True))
 
 

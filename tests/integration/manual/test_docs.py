@@ -8,6 +8,7 @@ import subprocess
 import pytest
 import yaml
 
+import features
 from procs import ROOT
 
 DAEMONS = ("statd", "draplugind", "nrihookd", "netnsd", "dmgr-dummy", "dmgr-sriov", "dmgr-rxqueue", "dmgr-macvlan", "ipam-cni", "ipam-dhcp",
@@ -206,6 +207,20 @@ def test_top_lists_every_room():
     text = (ROOT / "docs/architecture.md").read_text()
     for room in [*ROOMS, ROOT / "common", ROOT / "tests"]:
         assert f"[{room.name}/](../{room.name}/README.md)" in text
+
+
+def test_map_has_every_directory_and_feature():
+    text = (ROOT / "docs/architecture.md").read_text().partition("\n## Directories\n")[2]
+    drawn, above = set(), []
+    for line in filter(None, text.split("```")[1].splitlines()):
+        if not line.startswith(" "):
+            top, line = line[:16].strip(), " " * 16 + line[16:]
+        above = [*above[:line.startswith(" " * 18)], line.split()[0]]
+        drawn.add(ROOT.joinpath(top, *above))
+    assert drawn == {path.parent for room in (*ROOMS, ROOT / "common") for path in room.glob("*/**/*.c")} | {ROOT / "common/netdev"}
+    rows = dict(re.findall(r"^\| `([a-z-]+)` \|.*\| (.*) \|$", text, re.MULTILINE))
+    assert list(rows) == list(features.table())
+    assert [name for name in re.findall("`(.*?)`", "".join(rows.values())) if not (ROOT / name).exists()] == []
 
 
 def test_top_lists_every_page():
