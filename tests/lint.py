@@ -138,7 +138,7 @@ def unless_passed(tool, settings, names, check):
 
 def may_include():
     """Which directories the files of a directory may include, as the Makefile has it for the link."""
-    listed = dict(re.findall(r"^((?:LAYERS|PARTS|SHARED|BELOW)\S*) := ([a-z ]+)$", (ROOT / "Makefile").read_text(), re.MULTILINE))
+    listed = dict(re.findall(r"^((?:LAYERS|PARTS|SHARED|BELOW)\S*) := ([a-z_ ]+)$", (ROOT / "Makefile").read_text(), re.MULTILINE))
     listed = {name: names.split() for name, names in listed.items()}
     listed.update({f"LAYERS_{program}": listed["LAYERS_managers"] for program in programs() if program.startswith("dmgr-")})
     may = {}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The state of an allocation. statd/machine/next_step.h says which state may follow which. */
+/* The state of an allocation. statd/state_machine/next_step.h says which state may follow which. */
 
 #include <stdbool.h>
 

@@ -15,7 +15,7 @@ const struct rec_desc rec_empty = {
 };
 
 /* Deadlines: a manager's call may wait for a slow adapter, so it has seconds; they begin when the manager is free
- * (statd/machine/queue.c). An attach and a detach outlast the 2 s of the runtime (the NRI default): nrihookd answers the
+ * (statd/state_machine/queue.c). An attach and a detach outlast the 2 s of the runtime (the NRI default): nrihookd answers the
  * runtime that they are under way. The kubelet gives 45 s to a whole prepare. */
 static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_MANAGER_HELLO] = {"manager.hello", "manager", "statd", &rec_manager_hello,

@@ -3,7 +3,7 @@
 
 /* Determines the devices for a sandbox, and their states in the end; a part of attach.c and repair.c. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 struct attach_pod {
 	char *uid, *sandbox_id;

@@ -3,7 +3,7 @@
 
 /* Finds and frees leftovers: devices that a manager has prepared for a claim without a row. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 struct audit {
 	enum peer_role manager;

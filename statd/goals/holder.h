@@ -4,7 +4,7 @@
 /* Frees devices whose claims no longer have them, when another claim needs them. */
 
 #include "statd/claims/claim.h"
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* Adds the keys of rows that no pod uses and that may be in the way of this claim, one for each
  * other claim. has_devices: the claim's devices are free, and only something else is in use. */

@@ -33,7 +33,7 @@
 #include "statd/plan/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
 #include "statd/allocations/addresses.h"
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 #include "statd/goals/holder.h"
 #include "statd/allocations/monitor.h"
 #include "statd/goals/prepare_rows.h"

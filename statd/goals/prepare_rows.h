@@ -5,7 +5,7 @@
  * goal; a part of prepare.c. */
 
 #include "statd/claims/claim.h"
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* Completes the plan's new devices from the inventory and the address pools. Fails if one cannot be
  * had, or if nobody would move it into the pod. */

@@ -3,7 +3,7 @@
 
 /* The goal that gives a running pod the devices which it has lost. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* For the runner: starts it for the claims of a goal that has found a device back. */
 void repair_after(struct goal *g);

@@ -3,7 +3,7 @@
 
 /* What the container runtime says of its sandboxes, compared with the allocations. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* Notes that the sandbox has ended, and stops the attaches to it. */
 void sandbox_end(struct statd *s, const char *sandbox_id);

@@ -11,7 +11,7 @@
  * Both are tested at once, in rounds of step_ask.c. The pod gets the address if either is found.
  */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* mac has answered for the allocation's address i. failure: for the goal, if that host is real. */
 void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const char *mac,

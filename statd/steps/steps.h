@@ -4,7 +4,7 @@
 /* The steps of an allocation (next_step.h), by the files that have them. The runner has removed
  * the step from those that are due before it calls the function. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* step_setup.c: on the host. A step for all does the same to each allocation that is as far. */
 step_fn step_observe, step_setup, step_recover, step_free;

@@ -3,7 +3,7 @@
 
 /* Problems of the network behind a pod's link. inspection.h looks for them. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* row may be NULL. */
 bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row);

@@ -8,7 +8,7 @@
  *	link_describe() ─▶ link_reach(stage) ─▶ steps ─▶ the manager's answer ─▶ link_reach(stage)
  */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* Gives the allocation's row its present description. What differs becomes row->change. */
 void link_describe(struct goal *g, struct allocation *a);

@@ -12,7 +12,7 @@
  * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
  */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* For the copy of a row whose link is new in its pod. */
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row);

@@ -11,7 +11,7 @@
  *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
  */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
 /* Gives the row the problem that its lease is not renewed. err NULL: it is renewed. */

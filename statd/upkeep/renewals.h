@@ -3,7 +3,7 @@
 
 /* Has ipam-dhcp renew the leases of pods, whatever the configuration says. If it cannot, an alarm rings when a lease ends. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* For the leases of a claim, or with NULL all leases. Waits some seconds for a DHCP daemon that is not connected. */
 void renewals_soon(struct statd *s, const char *claim_uid);

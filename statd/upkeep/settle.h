@@ -3,7 +3,7 @@
 
 /* The goal without a caller: a claim finishes what nobody will ask for again. */
 
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 /* Has the claim settle as soon as its other goals allow. The caller may add chores to the result. */
 struct node_claim *settle_soon(struct statd *s, const char *claim_uid);

@@ -49,8 +49,8 @@ DEFECTS = (
 	}
 	if (is_to_be_restored(s, claim.metadata->uid) &&"""))),
     Defect("out-of-turn", "a claim follows its new pod while its devices still leave the one before", (
-        ("statd/machine/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
-        ("statd/machine/queue.c", "		assert(claim->queue == turn);\n", ""))),
+        ("statd/state_machine/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
+        ("statd/state_machine/queue.c", "		assert(claim->queue == turn);\n", ""))),
     Defect("allocated-anew", "a claim that is allocated anew keeps its earlier devices for ever", (
         ("statd/plan/claim_plan.c", "		strlist_add(&plan->stale, key.data);\n", ""),)),
     Defect("known-by-its-object", "after a restart the API's objects alone say what is prepared", (

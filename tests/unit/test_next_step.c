@@ -2,7 +2,7 @@
 /* The rules of a claim's life, by table: transitions, next steps, and rows of version 1. */
 #include "common/base/util.h"
 #include "common/wire/api_device.h"
-#include "statd/machine/next_step.h"
+#include "statd/state_machine/next_step.h"
 #include "tests/unit/unit.h"
 
 #define N_STATES (STATE_RELEASING + 1)

@@ -8,7 +8,7 @@
  * After a failure nothing more is set up or attached, but detaching and freeing go on: one device
  * that is stuck does not keep the others.
  */
-#include "statd/machine/next_step.h"
+#include "statd/state_machine/next_step.h"
 
 #include <assert.h>
 

@@ -4,7 +4,7 @@
 /* Decides when a goal runs: when it is the first in the queue of each of its claims, and, for a
  * call to a manager, when it has that manager's lane. */
 
-#include "statd/machine/types.h"
+#include "statd/state_machine/types.h"
 
 void queue_init(struct statd *s, void (*run)(struct goal *g));
 /* No goal may be queued. Drops those that wait for a retry. */

@@ -10,7 +10,7 @@
  * hundreds, only alternate with the others, so that a new pod is prepared meanwhile. When a call passes its deadline the manager hangs; then
  * nothing waits, so that all callers learn of it within one deadline.
  */
-#include "statd/machine/queue.h"
+#include "statd/state_machine/queue.h"
 
 #include <assert.h>
 #include <string.h>

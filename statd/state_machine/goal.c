@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/machine/goal.h"
+#include "statd/state_machine/goal.h"
 
 #include <assert.h>
 

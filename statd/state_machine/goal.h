@@ -4,7 +4,7 @@
 /* What the kinds of goals and their steps do with a goal. */
 
 #include "statd/allocations/persist.h"
-#include "statd/machine/queue.h"
+#include "statd/state_machine/queue.h"
 #include "statd/allocations/rows.h"
 
 /* call: that waits for it, or NULL. due: its first steps. */

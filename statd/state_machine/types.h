@@ -9,7 +9,7 @@
  */
 
 #include "common/base/hash.h"
-#include "statd/machine/next_step.h"
+#include "statd/state_machine/next_step.h"
 #include "statd/node/node.h"
 
 struct address_doubt;
