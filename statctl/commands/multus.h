@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The command `multus`: where its objects come from. What follows from them is in statctl/multus/. */
+/* The command `multus`: where its objects come from. What follows from them is in statctl/prediction/. */
 
 #include "statctl/commands/commands.h"
-#include "statctl/multus/findings.h"
-#include "statctl/multus/grants.h"
+#include "statctl/prediction/findings.h"
+#include "statctl/prediction/grants.h"
 
 struct multus_sources {
 	enum multus_release release;
