@@ -196,9 +196,10 @@ def test_docker_build(debian, docker, buildkit, tmp_path):
 def test_make_test(debian):
     """In a clone of the last commit, with an empty cache."""
     output("git", "clone", "--quiet", "--depth=1", f"file://{ROOT}", debian / SOURCE)
-    script = f"{GET_MAKE} && unset NETCLAIM_CACHE && time make test 2>&1; ls ~/.cache/netclaim"
+    cache = "/var/tmp/cache"  # the usual one has this machine's Kubernetes mounted in it
+    script = f"{GET_MAKE} && export NETCLAIM_CACHE={cache} && time make test 2>&1; ls {cache}"
     printed = output(SCRIPT, "run", debian, f"exec 2>&1; {script}")
     print(printed[-2000:])
     assert re.search(r"^\d{4,} passed, 0 failed", printed, re.MULTILINE)
     assert not {"cluster", "releases", "vm"} & set(printed.rpartition("\nsys\t")[2].split())
-    assert not (debian / "root/.cache/netclaim/tools/bin/go").exists()
+    assert not (debian / cache[1:] / "tools/bin/go").exists()
