@@ -135,6 +135,7 @@ def test_parent_goes_while_a_daemon_is_away(node, world, away, returns):
         if away == "statd":
             node.start_statd()
             node.wait_ready()
+            node.wait_peer("netnsd", "connected")
             wait_lost(use, PARENT)
             try:
                 use.attach()  # as nrihookd does
@@ -499,6 +500,7 @@ def test_link_on_the_host_ends_no_sandbox(adapter_node):
             function.make_link()
         node.start_statd()
         node.wait_ready()
+        node.wait_peer("netnsd", "connected")
         wait_lost(use, "its link is on the host")
         assert node.rows()[0]["SandboxID"] == use.sandbox["sandboxID"]
         use.attach()
