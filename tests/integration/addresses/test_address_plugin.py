@@ -301,7 +301,9 @@ def test_killed_at_random(node):
             if random.random() < 0.5:
                 before = node.given()
                 call = node.prepare_beside(held[device])
-                wait_for(random.choice((lambda: True, node.kept_files, lambda: node.given() - before)), 10)
+                moment = random.choice((lambda: True, node.kept_files, lambda: node.given() - before))
+                # the plugin may give an address of `before` again, which it was just taking back
+                wait_for(lambda: call.done() or moment(), 10)
                 node.ipam.kill()
                 node.start_ipam(wait=False)
                 call.result(60)
