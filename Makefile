@@ -229,10 +229,12 @@ $(PROBE): Makefile
 	   echo 'PROBED_WARN := $(foreach f,$(WARN_GCC),$(call cc-option,$(f)))'; } > $@
 
 # A program is its main.o and an archive for each directory of its other files. Tests link these archives too.
+# An archive also depends on its directory, so that it loses the object of a source that was moved or deleted.
+members = $(call objs,$(1)) $(1)/.
 with-parts = $(foreach d,$(1) $(addprefix $(1)/,$(PARTS_$(1))),$(if $(call srcs,$(d)),$(d)))
 layers = $(foreach l,$(1),$(patsubst %,$(O)/obj/%.a,$(call with-parts,common/$(l))))
 COMMON := $(call layers,$(LAYERS))
-$(foreach d,$(COMMON:$(O)/obj/%.a=%),$(eval $(O)/obj/$(d).a: $(call objs,$(d))))
+$(foreach d,$(COMMON:$(O)/obj/%.a=%),$(eval $(O)/obj/$(d).a: $(call members,$(d))))
 $(O)/proto.a: $(PB_O)
 # the declaration of each device manager is compiled into statd as well
 TYPES_statd := $(O)/types.a
@@ -241,8 +243,8 @@ parts = $(patsubst %,$(O)/obj/$(1)/%.a,$(PARTS_$(1))) $(TYPES_$(1))
 shared = $(if $(SHARED_$(1)),$(patsubst %,$(O)/obj/statd/%.a,$(SHARED_$(1))) $(TYPES_statd))
 PROGRAM_ARCHIVES := $(foreach p,$(PROGRAMS),$(O)/$(p).a $(call parts,$(p)))
 define program
-$(O)/$(1).a: $(filter-out %/main.o,$(call objs,$(1)))
-$(foreach l,$(PARTS_$(1)),$(eval $(O)/obj/$(1)/$(l).a: $(call objs,$(1)/$(l))))
+$(O)/$(1).a: $(filter-out %/main.o,$(call members,$(1)))
+$(foreach l,$(PARTS_$(1)),$(eval $(O)/obj/$(1)/$(l).a: $(call members,$(1)/$(l))))
 $(O)/$(1): $(O)/obj/$(1)/main.o $(O)/$(1).a $(call parts,$(1)) $(call shared,$(1)) $(call layers,$(LAYERS_$(1))) \
 		$(O)/proto.a
 	$$(call say,LD)
@@ -254,7 +256,7 @@ $(O)/%.a:
 	@mkdir -p $(@D)
 	$(call say,AR)
 	$(Q)rm -f $@
-	$(Q)$(AR) rcs $@ $^
+	$(Q)$(AR) rcs $@ $(filter %.o,$^)
 
 # Generated headers are built first; the .d files list which object needs which.
 $(O)/obj/%.o: %.c Makefile VERSION | $(PB_H) $(PB_ARCHIVE)

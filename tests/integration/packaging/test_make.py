@@ -76,3 +76,20 @@ def test_warning_is_an_error_only_on_request(tmp_path):
     header.write_text("")
     assert make("WERROR=1", *arguments).returncode == 0
     assert make("WERROR=1", "--question", *arguments).returncode == 0
+
+
+def test_archive_loses_the_object_of_a_source_that_has_gone(tmp_path):
+    """Otherwise a build after `git pull` links the old code."""
+    (tmp_path / "common/base").mkdir(parents=True)
+    for name in ("Makefile", "VERSION", "scripts"):
+        (tmp_path / name).symlink_to(ROOT / name)
+    for name in ("stays", "goes"):
+        (tmp_path / f"common/base/{name}.c").write_text(f"int {name};\n")
+    archive = tmp_path / "out/obj/common/base.a"
+    arguments = ["-C", tmp_path, f"O={tmp_path}/out", "PROTOS=", archive]
+    assert make(*arguments).returncode == 0
+    for path in (tmp_path / "out").rglob("*.a"):  # the clock of files is coarse
+        os.utime(path, ns=(0, max(o.stat().st_mtime_ns for o in path.parent.glob("base/*.o"))))
+    (tmp_path / "common/base/goes.c").unlink()
+    assert make(*arguments).returncode == 0
+    assert subprocess.check_output(["ar", "t", archive], text=True).split() == ["stays.o"]
