@@ -66,7 +66,7 @@ void host_access_take_addresses(struct child *child, const struct device_config 
 	strlist_fini(&child->addresses);
 	for (size_t i = 0; i < options->addresses.n; i++)
 		if (!config_withholds(config, options->addresses.v[i].address))
-			strlist_add(&child->addresses, options->addresses.v[i].address);
+			strlist_add(&child->addresses, options->addresses.v[i].address->text);
 	child->has_eui64 = options->addressing.v == ADDRESSING_SLAAC &&
 			   options->addr_gen_mode.v == ADDR_GEN_EUI64;
 }
@@ -182,11 +182,8 @@ static int open_access(
 static bool has_own_neighbor(
 	const struct device_config *config, const struct ip_prefix *address)
 {
-	struct ip_prefix other;
-
 	for (size_t i = 0; config && i < config->neighbors.n; i++)
-		if (ip_prefix_parse(config->neighbors.v[i].destination, &other) &&
-			ip_address_equal(&other, address))
+		if (ip_address_equal(&config->neighbors.v[i].destination->prefix, address))
 			return true;
 	return false;
 }
@@ -374,7 +371,8 @@ bool host_access_converge(struct macvlan *m, struct device_list *inventory)
 		if (converge_parent(m, parents.v[i], &err) == 0 || err.sys == ENODEV)
 			continue;
 		(void)err_wrap(&err, "parent %s: hostAccess", parents.v[i]);
-		manager_lack(&m->host, inventory, LOG_WARN, err.message);
+		manager_lack(&m->host, inventory, LOG_WARN,
+			(struct lack_key){"no-host-access", NULL, parents.v[i]}, err.message);
 		again |= host_access_is_needed(m, parents.v[i]);
 	}
 	return again;

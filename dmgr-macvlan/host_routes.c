@@ -67,8 +67,8 @@ void host_routes_add(
 	LIST_FOR_EACH (const struct link_address, a, own)
 		if (child->has_eui64 && has_subnet(a) && a->local.length == 64)
 			want_route(to, child, own,
-				ip_to_prefix((struct ip){
-					ip_of(&a->local).high, eui64_of(child->mac)}));
+				ip_to_prefix((struct ip){.high = ip_of(&a->local).high,
+					.low = eui64_of(child->mac)}));
 }
 
 static int compare_address(const void *address, const void *route)

@@ -280,7 +280,7 @@ static void fit_mtu(struct macvlan *m, struct manager_device *d, struct child *c
 	const struct device_attach *a, const struct link_info *bridge, struct rec_int *ret)
 {
 	const bool follows = a->change && strlist_has(&a->change->paths, "interface.mtu");
-	const bool brings_up = a->in_place.v && !a->keep_down.v;
+	const bool brings_up = attach_mode(a) == ATTACH_BRING_UP;
 
 	/* An attach that only brings the link up does not correct its MTU. Keep lowered_mtu then: it makes
 	 * the next device.verify report the link as outdated. */
@@ -317,7 +317,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 		return -1;
 	link->up &= !child->was_down;
 	child->lost_ipv6 &= link->up;
-	if (link->up || !a->keep_down.v)
+	if (link->up || !attach_keeps_down(a))
 		drops_note = add_host_access(m, d, child, &of_node, &note);
 	ends.of_node = &of_node;
 	ends.max_mtu = bridge.numbers[LINK_MTU];
@@ -336,6 +336,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 		child_make_device(d->name, s, parent_find(m, s->parent), ret->device);
 	}
 	ret->note = take_ptr(note);
+	ret->lacks_host_route = (struct rec_bool){child->has_note, child->has_note};
 	return 0;
 }
 
@@ -374,10 +375,10 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 
 	if (!s->ifindex.set || !child)
 		return err_set(err, ERR_NOT_FOUND, "it is not prepared");
-	if (child->was_down && attach_only_updates(a))
+	if (child->was_down && attach_mode(a) == ATTACH_UPDATE)
 		return err_set(err, ERR_NOT_FOUND, "its link has been down with its parent");
 	found = find_in_pod(d, a, ends, &link, err);
-	if (found < 0 && (err->kind != ERR_NOT_FOUND || a->in_place.v ||
+	if (found < 0 && (err->kind != ERR_NOT_FOUND || attach_mode(a) != ATTACH_ENTER ||
 				 create(ctx, d, a->if_name, ends, &link, err) < 0))
 		return -1;
 	if (mark(ends->pod, d, &link, err) == 0 &&

@@ -280,7 +280,7 @@ static bool has_ipv6(const struct device_config *config)
 	const struct interface_options *options = config_interface(config);
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (is_ipv6(option->address))
+		if (rec_ip_is_v6(option->address))
 			return true;
 	return options->addressing.v == ADDRESSING_SLAAC;
 }

@@ -267,6 +267,21 @@ static int read_node(struct macvlan *m, struct link_list *links, struct device_l
 	return has_default ? follow_default(m, inventory, err) : 0;
 }
 
+void parent_lack(struct macvlan *m, struct device_list *inventory,
+	const struct macvlan_iface *iface, const char *code, struct err *why)
+{
+	char *cause;
+
+	str_sanitize(why->message);
+	cause = xstrdup(why->message);
+	if (iface->group)
+		(void)err_wrap(why, "group %s", iface->group);
+	str_sanitize(why->message);
+	manager_lack(&m->host, inventory, LOG_WARN,
+		(struct lack_key){code, iface->group, iface->parent}, why->message);
+	inventory->lacks.v[inventory->lacks.n - 1].cause = cause;
+}
+
 int parent_choices_update(struct macvlan *m, struct device_list *inventory, struct err *err)
 {
 	cleanup_link_list struct link_list links = {0};
@@ -280,10 +295,8 @@ int parent_choices_update(struct macvlan *m, struct device_list *inventory, stru
 		struct parent_choice choice = {.iface = iface};
 
 		if (choose_parent(m, &links, &choice, &why) < 0) {
-			(void)err_wrap(
-				&why, "group %s: parent %s", iface->group, iface->parent);
-			str_sanitize(why.message);
-			manager_lack(&m->host, inventory, LOG_WARN, why.message);
+			(void)err_wrap(&why, "parent %s", iface->parent);
+			parent_lack(m, inventory, iface, "no-parent", &why);
 		}
 		LIST_ADD(&m->choices, choice);
 	}

@@ -8,6 +8,9 @@
 /* Sets m->choices and m->watches_all, and adds a note for each entry without a parent. All links must be watched. Returns
  * 1 if it must be repeated a little later. */
 int parent_choices_update(struct macvlan *m, struct device_list *inventory, struct err *err);
+/* Reports that an entry has no children, because of its parent. Changes *why. */
+void parent_lack(struct macvlan *m, struct device_list *inventory,
+	const struct macvlan_iface *iface, const char *code, struct err *why);
 /* Writes the name of the link on which a child of this group is made now, or "" if there is none. Returns false, and
  * writes nothing, if the configuration has no such group. */
 bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAMSIZ]);

@@ -422,9 +422,8 @@ static void offer(struct offering *o, struct parent_choice *choice)
 			check_vlan_offer(o, &s, &link, &shown, &why) < 0) ||
 		check_other_entries(o, &s, &why) < 0) {
 		m->lacks_parent = true;
-		if (s.group)
-			(void)err_wrap(&why, "group %s", s.group);
-		manager_lack(&m->host, o->to, LOG_WARN, why.message);
+		parent_lack(
+			m, o->to, iface, link.ifindex ? "unusable-parent" : "no-parent", &why);
 		if (check_master(&m->host.nl, &link, &why) < 0)
 			note_taken_vlans(m, s.parent, o->to);
 		return;

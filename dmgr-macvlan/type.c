@@ -274,7 +274,7 @@ const char *child_family(const struct child_state *s)
 static int refuse_choice(const struct child_state *s, const char *parameter, const char *what,
 	const char *configured, struct err *err)
 {
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.%s: the node's configuration gives the children of %s %s %s",
 		parameter, child_family(s), what, configured);
 }
@@ -328,7 +328,7 @@ static int choose_type(
 		s->vlan = config->vlan;
 		return 0;
 	}
-	(void)err_set(err, ERR_INVALID,
+	(void)err_field(err,
 		"parameters.vlan: is missing, and the children of %s are VLAN interfaces",
 		child_family(s));
 	return FIT_INCOMPLETE;
@@ -363,20 +363,19 @@ int child_check_options(
 	const enum addressing addressing = config_interface(config)->addressing.v;
 
 	if (s->type.v == CHILD_BRIDGE && config && config->rdma.v)
-		return err_set(
-			err, ERR_INVALID, "parameters.rdma: not supported with type bridge");
+		return err_field(err, "parameters.rdma: not supported with type bridge");
 	if (s->type.v != CHILD_IPVLAN)
 		return 0;
 	if (config_mac(config))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.hardwareAddr: an ipvlan interface has the address of its parent");
 	if (config_interface(config)->stable_mac.v && addressing != ADDRESSING_DHCP &&
 		!config_interface(config)->address_pool)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP: remove it");
 	if (s->mode.v != MODE_L2 &&
 		(addressing == ADDRESSING_DHCP || addressing == ADDRESSING_SLAAC))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.addressing: %s needs broadcasts, and ipvlan has none in mode %s",
 			addressing_names[addressing], child_mode_names[s->mode.v]);
 	return 0;
@@ -392,11 +391,11 @@ static int check_parameters(
 	int rc;
 
 	if (i->type.set && i->type.v == INTERFACE_PASSTHROUGH)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.type: %s is a child of an interface, which stays on the host",
 			d->subject);
 	if (i->addressing.v == ADDRESSING_INHERIT)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.addressing: %s is created in the pod, and has no addresses to inherit",
 			d->subject);
 	if (rec_unpack(&rec_child_state, &packed, &s, err) < 0)

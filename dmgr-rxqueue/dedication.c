@@ -34,7 +34,8 @@ struct adapter {
 static void lack(struct round *round, const struct adapter *a, struct err *err)
 {
 	(void)err_wrap(err, "RX queue interface %s", a->link->name);
-	manager_lack(&round->r->host, round->inventory, LOG_WARN, err->message);
+	manager_lack(&round->r->host, round->inventory, LOG_WARN,
+		(struct lack_key){"queues-not-dedicated", NULL, a->link->name}, err->message);
 }
 
 /* An interface that is down has no active queues. Its table stays until it is up, or no longer needed. */

@@ -97,7 +97,9 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 						      owner ? &owner->flows : NULL, &why) < 0) {
 			(void)err_wrap(&why, "RX queue %s/%u %s", link->name, queue,
 				owner ? "of a claim is not dedicated" : "is not offered");
-			manager_lack(&r->host, inventory, LOG_WARN, why.message);
+			manager_lack(&r->host, inventory, LOG_WARN,
+				(struct lack_key){"queue-has-other-traffic", NULL, link->name},
+				why.message);
 			port->is_withheld = true;
 			port->nic.is_dedicated &= !owner;
 			if (!owner)
@@ -192,7 +194,9 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSE
 
 		if (look(r, iface, &ports[n_ports], ret, &why) < 0) {
 			(void)err_wrap(&why, "RX queue interface %s", iface->if_name);
-			manager_lack(&r->host, ret, LOG_WARN, why.message);
+			manager_lack(&r->host, ret, LOG_WARN,
+				(struct lack_key){"unusable-adapter", iface->if_name, NULL},
+				why.message);
 		}
 		n_ports += ports[n_ports].ifindex > 0;
 	}

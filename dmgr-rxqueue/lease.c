@@ -227,7 +227,7 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	struct rxqueue_state *s = d->state;
-	struct leasing l = {.is_in_place = a->in_place.v};
+	struct leasing l = {.is_in_place = attach_mode(a) != ATTACH_ENTER};
 	const int rc = attach(ctx, d, a, ends, &l, ret, err);
 
 	nl_fini(&l.pod);

@@ -94,13 +94,13 @@ static int check_bond(const struct device_config *c, const char *subject, struct
 	const enum bond_mode mode = bond_mode(c->bond);
 
 	if (mode == BOND_8023AD)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.bond.mode: 802.3ad cannot work over %s, a virtual function: a "
 			"switch has one LACP partner on a port, and all functions share the "
 			"port; use active-backup, or whole adapters",
 			subject);
 	if (mode == BOND_BALANCE_TLB || mode == BOND_BALANCE_ALB)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.bond.mode: %s cannot work over %s, a virtual function: it "
 			"moves MAC addresses between the members and sends with those of "
 			"others, which the spoof check of a port drops; use active-backup, or "
@@ -108,7 +108,7 @@ static int check_bond(const struct device_config *c, const char *subject, struct
 			bond_mode_names[mode], subject);
 	if (bond_keeps_own_macs(c) || config_sets_link_mac(c) || (c->vf && c->vf->trust.v))
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.bond.%s: the bond would change the MAC address of %s, "
 		"a virtual function, which its port may refuse: set interface.hardwareAddr or vf.trust",
 		mode == BOND_ACTIVE_BACKUP ? "failOverMac" : "mode", subject);
@@ -117,13 +117,13 @@ static int check_bond(const struct device_config *c, const char *subject, struct
 static int check_parameters(const struct candidate *d, const struct device_config *c, struct err *err)
 {
 	if (c->bond && c->rdma.v)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.rdma: the RDMA device of a member would not have the addresses of its bond: set \"rdma: false\"");
 	if (c->bond && d->device->part_of && check_bond(c, d->subject, err) < 0)
 		return -1;
 	if (!c->umad.v || c->rdma.v)
 		return 0;
-	(void)err_set(err, ERR_INVALID, "parameters.rdmaUmad: needs \"rdma: true\"");
+	(void)err_field(err, "parameters.rdmaUmad: needs \"rdma: true\"");
 	return FIT_INCOMPLETE;
 }
 

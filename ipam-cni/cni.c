@@ -152,8 +152,8 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 	ret->routes.v = xcalloc(answer->routes.n, sizeof(*ret->routes.v));
 	LIST_FOR_EACH (const struct cni_route, route, &answer->routes) {
 		ret->routes.v[ret->routes.n++] = (struct route_option){
-			.destination = xstrdup(route->destination),
-			.gateway = xstrdup_opt(gateway_of(answer, route)),
+			.destination = rec_ip_new(route->destination),
+			.gateway = rec_ip_new(gateway_of(answer, route)),
 			.mtu = {route->mtu.v, route->mtu.v != 0},
 			.adv_mss = {route->adv_mss.v, route->adv_mss.v != 0},
 			.metric = {route->priority.v, route->priority.v != 0},

@@ -32,8 +32,8 @@ static struct route_option route_of(const struct ip_prefix *own, const struct le
 	const bool is_outside = has_gateway && !ip_prefix_has(own, &gateway);
 
 	return (struct route_option){
-		.destination = xstrdup(ip_prefix_text(&destination).s),
-		.gateway = has_gateway ? xstrdup(ip_address_text(&gateway).s) : NULL,
+		.destination = rec_ip_new(ip_prefix_text(&destination).s),
+		.gateway = has_gateway ? rec_ip_new(ip_address_text(&gateway).s) : NULL,
 		.on_link = {is_outside, is_outside},
 	};
 }

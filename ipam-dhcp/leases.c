@@ -123,10 +123,22 @@ static void answer(struct device_lease *d, const struct err *err)
 
 /* --- its session -------------------------------------------------------------------------- */
 
+/* Without a lease the address is only kept. */
+static void report_lease(const struct device_lease *d)
+{
+	const bool has_answer = d->reports_all && session_lease(d->session);
+	struct address_result result = {0};
+
+	if (has_answer)
+		session_result(d->session, &result);
+	d->all->changed(d->all->ctx,
+		&(struct address_lost){.id = d->id, .seconds = result.seconds, .lease = has_answer ? &result : NULL});
+	rec_fini(&rec_address_result, &result);
+}
+
 static void on_leased(void *ctx)
 {
 	struct device_lease *d = ctx;
-	const struct lease *lease = session_lease(d->session); /* NULL: it is only kept */
 
 	if (d->asked) {
 		session_release(d->session);
@@ -136,8 +148,7 @@ static void on_leased(void *ctx)
 	if (d->call)
 		answer(d, NULL);
 	else if (d->is_lost || d->reports_all)
-		d->all->changed(d->all->ctx,
-			&(struct address_lost){.id = d->id, .seconds = {lease ? lease->seconds : 0, lease && d->reports_all}});
+		report_lease(d);
 	d->is_lost = false;
 }
 
@@ -220,16 +231,21 @@ void leases_take(struct leases *l, const struct address_device *request, int *fd
 void leases_renew(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call)
 {
 	struct device_lease *d = find_or_add(l, request->id);
-	const struct empty nothing = {0};
+	struct address_result result = {0};
 	struct err err;
 
 	if (d->call)
 		refuse(d);
 	d->reports_all = request->is_withheld.set;
-	if (session_keep(d->session, fd, request, &err) < 0)
+	if (session_keep(d->session, fd, request, &err) < 0) {
 		rpc_reply_err(call, &err);
-	else
-		rpc_reply(call, &nothing, NULL);
+		return;
+	}
+	/* a renewal may have changed it while statd was not running */
+	if (session_lease(d->session))
+		session_result(d->session, &result);
+	rpc_reply(call, &(struct address_renewed){session_lease(d->session) ? &result : NULL}, NULL);
+	rec_fini(&rec_address_result, &result);
 }
 
 void leases_release(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call)

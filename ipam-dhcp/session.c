@@ -16,6 +16,7 @@
 #include <sys/socket.h>
 
 #include "common/base/log.h"
+#include "common/wire/api_device.h"
 #include "ipam-dhcp/packet.h"
 #include "ipam-dhcp/substitute.h"
 
@@ -35,6 +36,7 @@ struct session {
 	uv_poll_t *poll; /* NULL: there is no socket */
 	int fd;
 	int ifindex;
+	int vlan; /* as in address.lease; 0: none */
 	uint64_t look_ms; /* until it is looked whether the link has left; 0: it is there */
 	const struct session_events *events;
 	void *ctx;
@@ -105,8 +107,12 @@ void session_result(const struct session *s, struct address_result *ret)
 
 int session_problem(const struct session *s, struct err *err)
 {
+	if (s->client.problem.kind == ERR_NONE && s->vlan)
+		return err_set(err, ERR_BUSY,
+			"no DHCP server has answered in VLAN %d. Check that the node's port on the switch carries that VLAN with tags. " ADVICE_VLAN_BYPASS,
+			s->vlan);
 	if (s->client.problem.kind == ERR_NONE)
-		return err_set(err, ERR_BUSY, DHCP_NO_ANSWER);
+		return err_set(err, ERR_BUSY, "no DHCP server has answered");
 	*err = s->client.problem;
 	return -1;
 }
@@ -301,6 +307,7 @@ static int take_socket(struct session *s, int *fd, struct client_id *ret_id, str
 	s->fd = take_fd(fd);
 	s->ifindex = link.sll_ifindex;
 	s->look_ms = 0;
+	s->vlan = 0;
 	*ret_id = (struct client_id){.device = s->id, .text = s->id};
 	memcpy(ret_id->mac, link.sll_addr, MAC_SIZE);
 	return 0;
@@ -381,6 +388,7 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 	id.is_plain = request->has_plain_id.v;
 	set_host_name(&id, request->host_name);
 	id.needs_broadcast = request->broadcast.v;
+	s->vlan = (int)request->vlan.v;
 	set_taken(s, &request->taken);
 	ip_set_fini(&s->of_node);
 	s->of_node = ip_set_parse(&request->of_node);

@@ -30,7 +30,11 @@ spanning tree, which forwards nothing for 30 seconds after its link comes up. Th
 device moves into the pod, so make the port an edge port if the pod's first packets must arrive.
 
 From the answer, ipam-dhcp uses the address, the subnet mask, the lease times, the routes or the router, and the
-MTU. It declines an address that another device of the node has in the same VLAN.
+MTU. A running pod follows changes of the routes, the router and the MTU when its lease is renewed.
+
+ipam-dhcp declines an address that another device of the node has in the same VLAN, or for which another host answers a
+probe; see *Address conflicts* in *netclaim*(5). It asks again after ten seconds. After three declined addresses the
+attempt fails, and the kubelet repeats it.
 
 ## Confirming a lease
 

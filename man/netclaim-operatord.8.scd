@@ -60,7 +60,7 @@ configuration within *--deadline*. It continues when that node runs the configur
 ClusterConfig changes. Nodes with such problems are the first to get the next change.
 
 A node that cannot offer a new network does not stop the rollout. Neither does a node that only lacks what it already lacked
-before the change; the operator notes that in the NodeConfig's annotation _netclaim-lacked-before_.
+before the change; the operator notes that in the NodeConfig's annotations _netclaim-lacked-before_ and _netclaim-lacked-codes_.
 While the _nodeSelector_ of a network is invalid, no node gets the change.
 
 A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.
@@ -75,8 +75,10 @@ operatord divides the _ranges_ of each network and address pool, *netclaim*(5), 
 two pods get the same address. The addresses that a node receives are its _part_. operatord writes the part into the
 node's NodeConfig, and the node gives out these addresses by itself.
 
-All address pools of all ClusterConfigs share one address space. A part therefore survives a restart or failover of
-the operator, a new name of the address pool, and a node's move to another ClusterConfig with the same range.
+All address pools of all ClusterConfigs share one address space, unless they name another in _addressSpace_. A part
+therefore survives a restart or failover of the operator, a new name of the address pool, and a node's move to another
+ClusterConfig with the same range. When an address pool gets another space, each node holds its addresses in both spaces
+until it runs the new configuration and has reported which of them are in use.
 
 ## The size of a part
 
@@ -90,12 +92,14 @@ There are these exceptions:
 - With _addressesPerNode_, each node has exactly that many addresses.
 - A range with _nodeLocal_ is not divided.
 - A range with _statefulSet_ goes to all nodes as it is, and its addresses are in no node's part.
-- A fixed address goes to the node whose pod waits for it.
+- A fixed address goes to the node whose pod waits for it, and leaves that node when no pod has it.
+- A node whose condition _Ready_ is _False_, as during a graceful shutdown, gives up its part, except with
+  _addressesPerNode_. If _Ready_ is _Unknown_, the node cannot report, and keeps its part.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Only the first 64 addresses
 of each Node count, because a node writes its own status. In the same way, no part has the
-_externalIPs_, _loadBalancerIP_ or load balancer addresses of any Service.
+_externalIPs_, _loadBalancerIP_ or load balancer addresses of any Service. This applies in every address space.
 
 A part has at most 8 spans of consecutive addresses for each family of an address pool, or 24 if
 _addressesPerNode_ or waiting pods need more. Where the addresses of Nodes cut a range into small spans, a node

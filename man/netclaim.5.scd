@@ -187,9 +187,9 @@ _exclude_
 _address_
 	Instead of _range_: one address, such as _192.168.1.53/24_. If _subnet_ is given, the prefix length can be
 	omitted. If a network has only one address of a family, that address is a _fixed address_, even if it is
-	written as a _range_. No other network gives a fixed address to a pod.
+	written as a _range_. No other network of its address space gives a fixed address to a pod.
 
-_ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _reconcilerDisabled_
+_ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _addressSpace_, _reconcilerDisabled_
 	As in an address pool. A network can have both _ranges_ and _subnet_; then _ranges_ are used first.
 
 _routerAdvertisements_
@@ -500,8 +500,14 @@ A range with _statefulSet: NAMESPACE/NAME_ is reserved for that StatefulSet. On 
 _NAME-N_ gets the first address plus _N_, not counting the range's gateway. A pod whose address would lie beyond
 _rangeEnd_ is refused. If the address is in use, the pod waits. No other pod gets one of these addresses from any
 range. An address pool has at most one such range for each StatefulSet and family, and no two such ranges may overlap.
-If the range has no _gateway_, it uses the gateway of a range that surrounds it. The operator does not divide the
-range, and all nodes may have it.
+The operator does not divide the range, and all nodes may have it.
+
+An address has the _gateway_ of its range. If that range has none, or if the address comes from a pod's annotation and
+lies in no range, it has the gateway of another range of its subnet.
+
+Address pools with different values of _addressSpace_ are separate networks, and may give out the same addresses. The
+value is a name of up to 253 letters, digits, '.', '\_' and '-'. All address pools without the field are in one space. In
+a named space the pod's device sends each probe itself, because the node's link may lead to another network.
 
 Each node gives out addresses by itself, so the other ranges of two NodeConfigs must not overlap. If they do, the
 node that was configured last gets the condition _AddressesUnique_ with the value _False_, which names the other
@@ -520,6 +526,10 @@ _nodeLocal_
 _withoutPart_
 	Set by the operator in a NodeConfig: the subnets in which the operator has no address left for
 	the node.
+
+_subnets_
+	Set by the operator in a NodeConfig, if the node's part does not show them all: the subnets and
+	gateways of the whole address pool, in the form of _ranges_. The node gives out no address from them.
 
 Instead of _ranges_ a pool can have _ipam_, which is the object of that name in a network
 configuration of CNI: the _type_ of an IPAM plugin and the plugin's settings. The node must run
@@ -575,10 +585,11 @@ neighbor solicitation. _conflictDetection_ of the address pool chooses which add
 
 _not set_
 	The node probes those addresses of ranges that lie in one of the node's subnets. These are the subnets of the
-	node's addresses; for a /32 or /128 address, the subnet of a route on the same link.
+	node's addresses; for a /32 or /128 address, the subnet of a route on the same link. An address from DHCP is probed in
+	any subnet.
 
 _true_
-	All addresses of ranges and plugins are probed. Outside the node's subnets, the pod's device sends the probe
+	All addresses are probed. Outside the node's subnets, the pod's device sends the probe
 	itself, in its VLAN. Its link then goes up and down once before the pod gets it, and other pods wait while the
 	kernel does that. For an ipvlan the parent sends the probe instead, from an address of the node.
 
@@ -591,8 +602,7 @@ pod gets the next address and the Event _AddressSkipped_. For ten minutes the sk
 address is free, and *statctl status* names it. A claim is refused after 256 addresses that are in use.
 
 A probe does not find a host that is switched off, or a macvlan that another program has created on the same parent.
-If a VF or NIC sends the probe itself, it cannot detect an old pod that uses the same MAC address. An address from
-DHCP is probed only after the pod has started.
+If a VF or NIC sends the probe itself, it cannot detect an old pod that uses the same MAC address.
 
 Some network equipment answers for hosts that do not exist. If such an answer would leave a pod without an address,
 netclaim examines the answer for up to a second. In two cases the pod then gets the address, with the Event

@@ -104,8 +104,8 @@ static struct nft_spans ports_of(const struct packet_rule *rule, enum transport 
 
 		if (port->protocol.v == transport)
 			ip_set_append(
-				&ports.keys, (struct ip_span){{0, (uint64_t)port->first.v},
-						     {0, (uint64_t)last}});
+				&ports.keys, (struct ip_span){{.low = (uint64_t)port->first.v},
+						     {.low = (uint64_t)last}});
 	}
 	ip_set_sort(&ports.keys);
 	return ports;
@@ -206,7 +206,7 @@ static bool implies_discovery(const struct packet_filter *filter, const struct d
 
 static void allow_implied_discovery(const struct chains *c, const char *chain)
 {
-	struct ip_span of_clients = {{0, FIRST_CLIENT_PORT}, {0, UINT16_MAX}};
+	struct ip_span of_clients = {{.low = FIRST_CLIENT_PORT}, {.low = UINT16_MAX}};
 	struct nft_spans ports = {.type = NFT_KEY_PORT, .keys = {&of_clients, 1}};
 
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {

@@ -468,12 +468,8 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 	if (bridged_table_set(r->if_name, r->unbridged, err) < 0 ||
 		nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)
 		return -1;
-	if ((r->anti_spoofing.v || r->bits_per_s.set) && add_chains(&g, r, err) < 0) {
-		if (err->kind ==
-			ERR_NOT_FOUND) /* that would mean that netnsd lacks the method */
-			err->kind = ERR_CONFLICT;
+	if ((r->anti_spoofing.v || r->bits_per_s.set) && add_chains(&g, r, err) < 0)
 		return -1;
-	}
 	return nft_commit(&g.nft,
 		"Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit" NFT_NEEDS_COUNTERS,
 		err);

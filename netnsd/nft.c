@@ -60,7 +60,7 @@ static void message_end(struct nft *nft, const struct nlmsghdr *message)
 static int refuse(int sys, struct err *err)
 {
 	(void)err_errno(err, sys, "nftables");
-	err->kind = ERR_INTERNAL; /* ERR_NOT_FOUND would mean that netnsd lacks the method */
+	err->kind = ERR_INTERNAL;
 	return -1;
 }
 

@@ -99,7 +99,7 @@ definitions:
         addressesInUse:
           <<: &texts {type: array, x-kubernetes-list-type: atomic, items: {type: string}}
           description: >-
-            The addresses that claims on the node have from address pools, each as one address or as FIRST-LAST. The
+            The addresses that claims on the node have from address pools, each as one address or as FIRST-LAST, and with %NUMBER if it is in an addressSpace. The
             operator gives them to no other node. Absent if the operator has not made this object, or if the node does
             not know all of its claims yet. A freed address may stay in the list for 30 seconds.
         conditions: &conditions
@@ -145,6 +145,23 @@ definitions:
                 description: "Only in the condition PodsHaveAddresses: the number of waiting claims, by address pool."
                 type: object
                 additionalProperties: {type: integer}
+              lacks:
+                type: array
+                x-kubernetes-list-type: atomic
+                description: "Only in the condition Applied of a NodeConfig: what its message says, for programs."
+                items:
+                  description: One part of the configuration that is not in effect.
+                  type: object
+                  properties:
+                    code:
+                      description: What is wrong, such as no-parent or not-connected.
+                      type: string
+                    entry:
+                      description: The entry of the configuration, by its group, interface name or pattern.
+                      type: string
+                    subject:
+                      description: The link, plugin or daemon that it is about.
+                      type: string
               networks:
                 <<: &list {type: array, x-kubernetes-list-type: atomic}
                 description: "Only in the condition NetworksOffered of a NodeConfig: all networks of the node."

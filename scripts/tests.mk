@@ -27,6 +27,7 @@ WRAP_link_table := $(call wrap,nl_link_get nl_link_find_all)
 WRAP_link_move := $(call wrap,nl_link_set_name nl_link_set_number nl_link_set_mac nl_link_set_broadcast \
 	nl_link_detach_xdp nl_link_set_up nl_link_add_altname nl_link_del_altname nl_link_find nl_link_move \
 	nl_link_move_up)
+WRAP_cluster_plan := $(call wrap,nl_address_list_all node_reach_of)
 WRAP_nl := $(call wrap,now_ms)
 WRAP_nl_vf := $(call wrap,nl_talk)
 WRAP_http := $(call wrap,uv_timer_start)
@@ -181,6 +182,11 @@ modelwalk-defects: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all build/release/tests/bench/dmgr-standin
 	/usr/bin/python3 tests/model/defects.py
 
+mutants: test-deps
+	tests/tools.sh universalmutator
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release units
+	/usr/bin/python3 -B tests/model/mutants.py $(MUTANTS_ARGS)
+
 attackwalk: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all $(ATTEMPTS)
 	NETCLAIM_BUILD=$(O) tests/attack/attackwalk.sh $(ATTACKWALK_ARGS)
@@ -190,5 +196,5 @@ bench: test-deps
 	NETCLAIM_BUILD=$(O) tests/bench/bench.py $(BENCH_ARGS)
 
 .PHONY: attackwalk bench benches check check-all check-feature check-list check-part clustertest crashwalk e2e \
-	e2e-short fuzz fuzzers integration lint localtest matrix modelwalk modelwalk-defects quick syntax test \
+	e2e-short fuzz fuzzers integration lint localtest matrix modelwalk modelwalk-defects mutants quick syntax test \
 	test-all-deps test-deps unit unit-deps units vmtest

@@ -168,7 +168,7 @@ static void serve_manager_devices(
 		n_spare += device->form.set && device->form.v == FORM_SPARE;
 	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n - n_spare);
 	peer_set_state(&s->peers, role, "published", count);
-	peer_set_notes(&s->peers, role, &list->notes, &list->lacks);
+	peer_set_notes(&s->peers, role, &list->notes, &list->lacks, &list->lack_messages);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),
 		"inventory published");
 	s->life->check_ready(s);

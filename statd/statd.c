@@ -398,11 +398,18 @@ void statd_start(struct statd *s)
 	cluster_begin(&s->cluster, s->loop, s->records.dir_fd, &cluster_owner, s);
 }
 
+static void on_last_report(void *ctx, const struct kube_error *error UNUSED, const json_t *object UNUSED)
+{
+	statd_job_end(ctx);
+}
+
 void statd_stop(void *ctx)
 {
 	struct statd *s = ctx;
 
 	s->stopping = true;
+	if (config_status_report_freed(&s->cluster.status, on_last_report, s))
+		statd_job_begin(s);
 	retries_stop(&s->goals.retries);
 	service_subnets_stop(&s->service_subnets);
 	cluster_stop(&s->cluster);

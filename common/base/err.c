@@ -20,6 +20,7 @@ static const struct err_kind_info kinds[ERR_KIND_MAX] = {
 	[ERR_UNAVAILABLE] = {"unavailable", 14, true},
 	[ERR_DEADLINE] = {"deadline", 4, true},
 	[ERR_INTERNAL] = {"internal", 13, true},
+	[ERR_NO_METHOD] = {"no_method", 12, false},
 };
 
 const struct err_kind_info *err_kind_info(enum err_kind kind)
@@ -73,6 +74,7 @@ int(err_vset)(struct err *err, enum err_kind kind, const char *fmt, va_list ap)
 	assert(kind > ERR_NONE && kind < ERR_KIND_MAX);
 	err->kind = kind;
 	err->sys = 0;
+	err->path_at = err->path_len = 0;
 	n = vsnprintf(err->message, sizeof(err->message), fmt, ap);
 	if (n < 0 || n >= ERR_MESSAGE_MAX)
 		mark_cut(err->message);
@@ -104,21 +106,83 @@ int(err_errno)(struct err *err, int sys, const char *fmt, ...)
 	return -1;
 }
 
-int(err_wrap)(struct err *err, const char *fmt, ...)
+/* Returns the length of the text. */
+__attribute__((format(printf, 2, 0))) static size_t prepend(struct err *err, const char *fmt, va_list ap)
 {
 	char text[ERR_MESSAGE_MAX], tail[ERR_MESSAGE_MAX];
-	va_list ap;
 	int n;
 
-	va_start(ap, fmt);
 	if (vsnprintf(text, sizeof(text), fmt, ap) < 0)
 		text[0] = '\0';
-	va_end(ap);
 	memcpy(tail, err->message, sizeof(tail));
 	n = snprintf(err->message, sizeof(err->message), "%s: %s", text, tail);
 	if (n < 0 || n >= ERR_MESSAGE_MAX)
 		mark_cut(err->message);
+	return strlen(text);
+}
+
+/* A path that was cut off is none. */
+static void set_path(struct err *err, size_t at, size_t len)
+{
+	const bool is_whole = len > 0 && at + len + strlen(": ") <= strlen(err->message);
+
+	err->path_at = is_whole ? (unsigned short)at : 0;
+	err->path_len = is_whole ? (unsigned short)len : 0;
+}
+
+int(err_wrap)(struct err *err, const char *fmt, ...)
+{
+	va_list ap;
+	size_t len;
+
+	va_start(ap, fmt);
+	len = prepend(err, fmt, ap);
+	va_end(ap);
+	set_path(err, len + strlen(": ") + err->path_at, err->path_len);
 	return -1;
+}
+
+int(err_wrap_field)(struct err *err, const char *fmt, ...)
+{
+	va_list ap;
+	size_t len;
+
+	va_start(ap, fmt);
+	len = prepend(err, fmt, ap);
+	va_end(ap);
+	set_path(err, 0, len);
+	return -1;
+}
+
+int(err_field)(struct err *err, const char *fmt, ...)
+{
+	const char *end;
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)err_vset(err, ERR_INVALID, fmt, ap);
+	va_end(ap);
+	end = strstr(err->message, ": ");
+	set_path(err, 0, end ? (size_t)(end - err->message) : 0);
+	return -1;
+}
+
+bool err_is_at(const struct err *err, const char *path)
+{
+	const char *own = err->message + err->path_at;
+	const size_t len = strlen(path);
+
+	return len <= err->path_len && strncmp(own, path, len) == 0 && (len == err->path_len || own[len] == '.' || own[len] == '[');
+}
+
+const char *err_from_path(const struct err *err)
+{
+	return err->message + err->path_at;
+}
+
+const char *err_after_path(const struct err *err)
+{
+	return err_from_path(err) + (err->path_len ? err->path_len + strlen(": ") : 0);
 }
 
 int(err_kernel_needs)(struct err *err, const char *option)
@@ -130,5 +194,6 @@ void err_clear(struct err *err)
 {
 	err->kind = ERR_NONE;
 	err->sys = 0;
+	err->path_at = err->path_len = 0;
 	err->message[0] = '\0';
 }

@@ -31,12 +31,14 @@ enum err_kind {
 	ERR_UNAVAILABLE, /* a required process or kernel feature is missing */
 	ERR_DEADLINE,    /* no answer in time; the operation may or may not have been done */
 	ERR_INTERNAL,    /* any other error, including refusals of the kernel */
+	ERR_NO_METHOD,   /* the peer does not know the method, as one of an older release may not */
 	ERR_KIND_MAX
 };
 
 struct err {
 	enum err_kind kind;
 	int sys; /* errno of the failed system call, or 0 */
+	unsigned short path_at, path_len; /* where message names the field that is wrong; path_len 0: it names none */
 	char message[ERR_MESSAGE_MAX];
 };
 
@@ -71,6 +73,16 @@ int err_errno(struct err *err, int sys, const char *fmt, ...)
 /* Puts "text: " before the present message. */
 int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 
+/* For a field that is wrong: ERR_INVALID, and the text has the form "PATH: cause". */
+int err_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+/* As err_wrap(), if the text is the path of a field. */
+int err_wrap_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+/* Whether the error's path is this one, or one below it. */
+bool err_is_at(const struct err *err, const char *path);
+/* The message from its path on, and what follows that path. Without a path both are the whole message. */
+const char *err_from_path(const struct err *err);
+const char *err_after_path(const struct err *err);
+
 /* Puts "the node's kernel needs OPTION for this: " before the present message. Call it if err->sys
  * is the errno that the kernel returns without that option. docs/kernel.md lists the options. */
 int err_kernel_needs(struct err *err, const char *option);
@@ -84,5 +96,7 @@ void err_clear(struct err *err);
 #define err_vset(...)  (err_vset(__VA_ARGS__), -1)
 #define err_errno(...) (err_errno(__VA_ARGS__), -1)
 #define err_wrap(...)  (err_wrap(__VA_ARGS__), -1)
+#define err_field(...) (err_field(__VA_ARGS__), -1)
+#define err_wrap_field(...) (err_wrap_field(__VA_ARGS__), -1)
 #define err_kernel_needs(...) (err_kernel_needs(__VA_ARGS__), -1)
 #endif

@@ -105,7 +105,7 @@ static uint64_t fit(struct manager *m, struct device_list *inventory)
 	uint64_t hash = device_list_fit(inventory, is_prepared, m, &left_out);
 
 	for (size_t i = 0; i < left_out.n; i++)
-		manager_lack(m->host, inventory, LOG_ERROR, left_out.v[i]);
+		manager_lack(m->host, inventory, LOG_ERROR, (struct lack_key){.code = "devices-left-out"}, left_out.v[i]);
 	strlist_fini(&m->host->noted);
 	strlist_add_all(&m->host->noted, &inventory->notes);
 	device_list_fit_notes(inventory);

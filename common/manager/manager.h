@@ -215,6 +215,6 @@ void manager_note(struct manager_host *host, struct device_list *inventory,
 	enum log_level level, const char *text);
 /* The same for a part of the configuration that is not in effect: the node then does not report it as applied. */
 void manager_lack(struct manager_host *host, struct device_list *inventory,
-	enum log_level level, const char *text);
+	enum log_level level, struct lack_key key, const char *text);
 /* Logs that free() does not change the link, because it does not belong to this claim. */
 void manager_leave_alone(const struct manager_device *d, const struct link_info *link);

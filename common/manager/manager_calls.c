@@ -217,7 +217,7 @@ static int update_node_net(const struct manager *m, struct err *err)
 	return node_net_update(&m->host->net, &m->host->nl, err);
 }
 
-/* To statd, ERR_NOT_FOUND means that a manager does not have the method, or that a link is missing. */
+/* To statd, ERR_NOT_FOUND means that the device's own link is missing, and not another one. */
 static int without_not_found(int rc, struct err *err)
 {
 	if (rc < 0 && err->kind == ERR_NOT_FOUND)
@@ -261,10 +261,10 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 	const struct link_inspection k = {&pod, &m->host->nl, &m->host->net, r};
 
 	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
-		return without_not_found(-1, err);
+		return -1;
 	if (r->round.v > 0 && lacks_router_watch(m, r->allocation))
 		suspects_add(&m->host->suspects, r->allocation->device->name);
-	return without_not_found(link_inspect(&k, result, err), err);
+	return link_inspect(&k, result, err);
 }
 
 static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
@@ -324,7 +324,7 @@ static int describe_attached(struct manager *m, struct moving *mv, const struct 
 
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));
-	if (!attach_only_updates(a) && config_needs_advertised_router(a->allocation->config) &&
+	if (attach_mode(a) != ATTACH_UPDATE && config_needs_advertised_router(a->allocation->config) &&
 		lacks_router_watch(m, a->allocation))
 		suspects_add(&m->host->suspects, mv->device.name);
 	if (!a->probe)
@@ -337,7 +337,7 @@ static int describe_attached(struct manager *m, struct moving *mv, const struct 
 static int attach_moving(struct manager *m, struct moving *mv, struct device_attach a, struct link_change *change,
 	struct device_attach_result *r, struct err *err)
 {
-	const bool brings_up = a.in_place.v && !a.keep_down.v;
+	const bool brings_up = attach_mode(&a) == ATTACH_BRING_UP;
 
 	if (a.check && link_check_names(&mv->pod, a.check, NULL, err) < 0)
 		return without_not_found(err_wrap(err, NAMES_ARE_INVALID), err);
@@ -353,7 +353,7 @@ static int attach_moving(struct manager *m, struct moving *mv, struct device_att
 		return -1;
 	if (!brings_up)
 		r->link = link_place_of(&mv->ends, r->member ? r->member : r->if_name);
-	return a.keep_down.v && !r->was_there.v ? 0 : without_not_found(describe_attached(m, mv, &a, r, err), err);
+	return attach_keeps_down(&a) && !r->was_there.v ? 0 : without_not_found(describe_attached(m, mv, &a, r, err), err);
 }
 
 static int serve_attach(struct manager *m, const void *request, int *fds, void *result,

@@ -75,10 +75,10 @@ void manager_note(struct manager_host *host, struct device_list *inventory,
 }
 
 void manager_lack(struct manager_host *host, struct device_list *inventory,
-	enum log_level level, const char *text)
+	enum log_level level, struct lack_key key, const char *text)
 {
 	manager_note(host, inventory, level, text);
-	strlist_add(&inventory->lacks, text);
+	(void)lacks_add(&inventory->lacks, key.code, key.entry, key.subject, "%s", text);
 }
 
 void manager_leave_alone(const struct manager_device *d, const struct link_info *link)

@@ -55,10 +55,9 @@ int node_survey(void *ctx, const struct manager_device *d, const struct device_s
 		ip_set_format(&net->next_hops, &ret->next_hops);
 	}
 	for (size_t i = 0; i < options->addresses.n; i++) {
-		const char *address = options->addresses.v[i].address;
-		struct ip ip = {0};
+		const char *address = options->addresses.v[i].address->text;
+		const struct ip ip = ip_of(&options->addresses.v[i].address->prefix);
 
-		(void)ip_parse(address, &ip);
 		if (ip_set_has(&net->subnets, ip))
 			strlist_add(&ret->near, address);
 		if (ip_set_has(&net->addresses, ip) &&

@@ -133,11 +133,10 @@ static int check_mode(const struct bond_options *o, struct err *err)
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
 		if (fields[i].is_set && !(fields[i].modes & 1u << bond_mode(o)))
-			return err_set(err, ERR_INVALID,
-				"parameters.bond.%s: has no effect in mode %s", fields[i].name,
-				bond_mode_names[bond_mode(o)]);
+			return err_field(err, "parameters.bond.%s: has no effect in mode %s",
+				fields[i].name, bond_mode_names[bond_mode(o)]);
 	if (o->hash.set && is_by_load)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.bond.xmitHashPolicy: mode balance-tlb uses it only with \"tlbDynamicLb: 0\"");
 	return 0;
 }
@@ -148,8 +147,8 @@ static int check_delay(
 {
 	if (ms % bond_miimon_ms(o) == 0)
 		return 0;
-	return err_set(err, ERR_INVALID, "parameters.bond.%s: must be a multiple of miimon, %u",
-		name, bond_miimon_ms(o));
+	return err_field(err, "parameters.bond.%s: must be a multiple of miimon, %u", name,
+		bond_miimon_ms(o));
 }
 
 /* The kernel deletes them when the address of a link changes (arp_netdev_event(), net/ipv4/arp.c). */
@@ -157,7 +156,7 @@ static int check_neighbors(const struct device_config *c, struct err *err)
 {
 	if (c->neighbors.n == 0 || c->bond->fail_over_mac.v != BOND_MAC_OF_ACTIVE)
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.neighbors: a bond that takes the MAC address of its active member loses them at each failover: set interface.hardwareAddr, and no failOverMac");
 }
 
@@ -168,17 +167,17 @@ int bond_check(const struct device_config *c, struct err *err)
 	if (!o)
 		return 0;
 	if (!o->mode.set) /* or limits, which name the fields, would not see the bond */
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.bond.mode: is missing: active-backup works with any switch");
 	if (strlen(c->pod_if_name) > BOND_MAX_NAME)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.podIfName: the name of a bond has at most %zu characters, because its members are named after it",
 			BOND_MAX_NAME);
 	if (config_interface(c)->addressing.v == ADDRESSING_INHERIT)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.addressing: a bond is created in the pod, and has no addresses to inherit");
 	if (config_sets_link_mac(c) && o->fail_over_mac.v == BOND_MAC_FOLLOWS)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.bond.failOverMac: 2 needs members with different MAC addresses, and interface.%s gives all the same",
 			config_interface(c)->mac ? "hardwareAddr" : "stableMAC");
 	if (check_mode(o, err) < 0 || check_delay(o, "updelay", o->up_delay_ms.v, err) < 0 ||

@@ -18,15 +18,15 @@ static int check_port(const struct device_config *c, struct err *err)
 	const char *of_link = config_interface(c)->mac;
 
 	if (of_link && strcasecmp(of_link, config_mac(c)) != 0)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.vf.mac: is %s, and interface.hardwareAddr is %s: a function has one address, set one of them",
 			config_mac(c), of_link);
 	if (!c->vf || c->vlan.v)
 		return 0;
 	if (c->vf->qos.v)
-		return err_set(err, ERR_INVALID, "parameters.vf.qos: only frames in a VLAN have a priority: set vlan");
+		return err_field(err, "parameters.vf.qos: only frames in a VLAN have a priority: set vlan");
 	if (c->vf->vlan_proto.v == VLAN_8021AD)
-		return err_set(err, ERR_INVALID, "parameters.vf.vlanProto: there is no VLAN: set vlan");
+		return err_field(err, "parameters.vf.vlanProto: there is no VLAN: set vlan");
 	return 0;
 }
 
@@ -37,9 +37,9 @@ static int check_type(const struct device_config *c, struct err *err)
 	const enum interface_type type = config_interface_type(c);
 
 	if (type == INTERFACE_VLAN && !c->vlan.v)
-		return err_set(err, ERR_INVALID, "parameters.interface.type: a VLAN interface needs its ID: set vlan");
+		return err_field(err, "parameters.interface.type: a VLAN interface needs its ID: set vlan");
 	if ((type == INTERFACE_MACVLAN || type == INTERFACE_IPVLAN) && c->vlan.v)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.vlan: an interface of the type %s is in the network of its parent: use a parent that is in the VLAN",
 			interface_type_names[type]);
 	return 0;
@@ -59,13 +59,13 @@ static const char *ipv6_field(const struct device_config *c)
 	if (c->interface->addressing.v == ADDRESSING_SLAAC)
 		return "interface.addressing";
 	for (size_t i = 0; i < c->interface->addresses.n; i++)
-		if (is_ipv6(c->interface->addresses.v[i].address))
+		if (rec_ip_is_v6(c->interface->addresses.v[i].address))
 			return "interface.addresses";
 	for (size_t i = 0; i < c->routes.n; i++)
-		if (is_ipv6(c->routes.v[i].destination) || is_ipv6(c->routes.v[i].gateway))
+		if (rec_ip_is_v6(c->routes.v[i].destination) || rec_ip_is_v6(c->routes.v[i].gateway))
 			return "routes";
 	for (size_t i = 0; i < c->neighbors.n; i++)
-		if (is_ipv6(c->neighbors.v[i].destination))
+		if (rec_ip_is_v6(c->neighbors.v[i].destination))
 			return "neighbors";
 	return NULL;
 }
@@ -77,7 +77,7 @@ static int check_mtu(const struct device_config *c, struct err *err)
 
 	if (!field)
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.interface.mtu: %" PRId64 " is too small for IPv6, which needs %d: enlarge it, or remove what %s has of IPv6",
 		mtu->v, IPV6_MTU_MIN, field);
 }
@@ -87,7 +87,7 @@ static int check_addr_gen_mode(const struct device_config *c, struct err *err)
 {
 	if (!c->interface || !c->interface->addr_gen_mode.set || c->interface->addr_gen_mode.v != ADDR_GEN_STABLE_PRIVACY)
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.interface.addrGenMode: stable-privacy needs a secret, an IPv6 address as interfaceSysctlIPv6.stable_secret; random makes one itself");
 }
 
@@ -102,15 +102,15 @@ struct relation {
 
 static void relate_address(const struct address_option *a, const struct ip_prefix *ip, struct relation *ret)
 {
-	struct ip_prefix own, peer;
+	struct ip_prefix own = a->address->prefix;
 
-	if (!ip_prefix_parse(a->address, &own) || own.bits != ip->bits)
+	if (own.bits != ip->bits)
 		return;
 	ret->has_family = true;
 	ret->is_own = ret->is_own || ip_address_equal(&own, ip);
-	if (ip_prefix_parse(a->peer, &peer)) {
-		peer.length = own.length;
-		own = peer;
+	if (a->peer) {
+		own = a->peer->prefix;
+		own.length = a->address->prefix.length;
 	}
 	ret->is_reached = ret->is_reached || (!a->no_prefix_route.v && ip_prefix_has(&own, ip));
 }
@@ -118,13 +118,12 @@ static void relate_address(const struct address_option *a, const struct ip_prefi
 static struct relation relation_to(const struct device_config *c, const struct ip_prefix *ip)
 {
 	struct relation r = {0};
-	struct ip_prefix subnet;
 
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++)
 		relate_address(&c->interface->addresses.v[i], ip, &r);
 	for (size_t i = 0; i < c->routes.n; i++)
-		if (!c->routes.v[i].gateway && ip_prefix_parse(c->routes.v[i].destination, &subnet))
-			r.is_reached = r.is_reached || ip_prefix_has(&subnet, ip);
+		if (!c->routes.v[i].gateway)
+			r.is_reached = r.is_reached || ip_prefix_has(&c->routes.v[i].destination->prefix, ip);
 	return r;
 }
 
@@ -146,24 +145,23 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 {
 	const struct route_option *r = &c->routes.v[at];
 	struct relation relation;
-	struct ip_prefix ip;
 
 	if (r->via_router.v && !r->gateway && config_has_addresses(c))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.routes[%zu].viaRouter: no range, DHCP server or IPAM plugin names a router for %s: give the route or the range a gateway",
-			at, r->destination);
-	if (ip_prefix_parse(r->source, &ip)) {
-		relation = relation_to(c, &ip);
+			at, r->destination->text);
+	if (r->source) {
+		relation = relation_to(c, &r->source->prefix);
 		if (relation.has_family && !relation.is_own)
-			return err_set(err, ERR_INVALID,
-				"parameters.routes[%zu].source: %s is not in interface.addresses", at, r->source);
+			return err_field(err,
+				"parameters.routes[%zu].source: %s is not in interface.addresses", at, r->source->text);
 	}
-	if (ip_prefix_parse(r->gateway, &ip) && !r->on_link.v && !is_link_local(&ip)) {
-		relation = relation_to(c, &ip);
+	if (r->gateway && !r->on_link.v && !is_link_local(&r->gateway->prefix)) {
+		relation = relation_to(c, &r->gateway->prefix);
 		if (relation.has_family && !relation.is_reached)
-			return err_set(err, ERR_INVALID,
+			return err_field(err,
 				"parameters.routes[%zu].gateway: %s is in no subnet of interface.addresses: correct it, or set onLink",
-				at, r->gateway);
+				at, r->gateway->text);
 	}
 	return 0;
 }
@@ -173,11 +171,11 @@ int parameters_check(const struct device_config *c, struct err *err)
 	if (bond_check(c, err) < 0)
 		return -1;
 	if (config_routes_by_source(c) && !config_has_addresses(c))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.sourceRouting%s: the interface has no address: set addresses, addressPool or addressing",
 			config_interface(c)->source_routing.v ? "" : "Only");
 	if (config_queue(c)->endpoint && config_queue(c)->all_traffic.v)
-		return err_set(err, ERR_INVALID, "parameters.rxQueue.allTraffic: includes podEndpoint: set one of them");
+		return err_field(err, "parameters.rxQueue.allTraffic: includes podEndpoint: set one of them");
 	if (check_type(c, err) < 0 || check_port(c, err) < 0 || check_mtu(c, err) < 0 || check_addr_gen_mode(c, err) < 0)
 		return -1;
 	for (size_t i = 0; !learns_addresses(c) && i < c->routes.n; i++)
@@ -190,10 +188,8 @@ int parameters_check(const struct device_config *c, struct err *err)
 
 static bool has_address(const struct device_config *c, const struct ip_prefix *ip)
 {
-	struct ip_prefix own;
-
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++)
-		if (ip_prefix_parse(c->interface->addresses.v[i].address, &own) && ip_address_equal(&own, ip))
+		if (ip_address_equal(&c->interface->addresses.v[i].address->prefix, ip))
 			return true;
 	return false;
 }
@@ -202,15 +198,13 @@ static bool has_address(const struct device_config *c, const struct ip_prefix *i
 static int check_addresses(
 	const struct device_config *c, const struct device_config *other, const char *other_name, struct err *err)
 {
-	struct ip_prefix ip;
-
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++) {
-		const char *address = c->interface->addresses.v[i].address;
+		const struct rec_ip *address = c->interface->addresses.v[i].address;
 
-		if (ip_prefix_parse(address, &ip) && has_address(other, &ip))
-			return err_set(err, ERR_INVALID,
+		if (has_address(other, &address->prefix))
+			return err_field(err,
 				"parameters.interface.addresses[%zu]: device %s has %s in the same pod, too", i,
-				other_name, address);
+				other_name, address->text);
 	}
 	return 0;
 }
@@ -223,7 +217,7 @@ int parameters_check_pair(
 	if (!str_equal(a ? a->name : NULL, b ? b->name : NULL))
 		return 0;
 	if (a && b && (a->table.set != b->table.set || a->table.v != b->table.v))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.vrf.table: device %s is in the same VRF %s with another table: set it for both, or for none",
 			other_name, a->name);
 	return check_addresses(c, other, other_name, err);

@@ -52,13 +52,13 @@ static int refuse(const struct parameter_at *at, unsigned left, const char *othe
 
 	(void)name_kinds(at->row->kinds, &takers);
 	if (other)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.%s: is for %s, and with %s the claim is for %s: take one of them out of the parameters",
 			at->path, takers.data, other, name_kinds(left, &others));
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (names[i].kinds == left)
 			kind = names[i].one;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.%s: is for %s, and %s is %s: take it out of the parameters",
 		at->path, takers.data, subject, kind ? kind : "none of these");
 }

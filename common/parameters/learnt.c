@@ -3,6 +3,24 @@
 #include "common/parameters/parameter.h"
 #include "common/record/check.h"
 
+static const char *const origin_names[] = {[ORIGIN_STATIC] = "static",
+	[ORIGIN_ANNOTATION] = "annotation",
+	[ORIGIN_RANGE] = "range",
+	[ORIGIN_PLUGIN] = "plugin",
+	[ORIGIN_DHCP] = "dhcp",
+	NULL};
+
+PARTS_OF(address_fact_fields){
+	PARAMETER_PART(NULL,
+		REC_IP(struct address_fact, address, "address", REC_REQUIRED, MAX_ADDRESS_TEXT,
+			check_ip_prefix, "one of the interface's addresses")),
+	PARAMETER_PART(
+		NULL, REC_ENUM(struct address_fact, origin, "origin", REC_REQUIRED,
+			      enum address_origin, origin_names, "where it has come from")),
+};
+static REC_DESC(rec_address_fact, struct address_fact, "an origin", address_fact_fields, NULL,
+	"the origin of an address");
+
 PARTS_OF(learnt_fields){
 	PARAMETER_PART("learnt routes $",
 		REC_BOOL(struct learnt, routes, "routes", REC_OPTIONAL,
@@ -21,7 +39,7 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL, REC_INT(struct learnt, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
 				     "of a DHCP server")),
 	PARAMETER_PART(
-		NULL, REC_STR(struct learnt, lease, "lease", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+		NULL, REC_IP(struct learnt, lease, "lease", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			      check_ip_prefix, "address from a DHCP server")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0,
 				     check_mac, "by which the DHCP server knows the client")),
@@ -65,6 +83,11 @@ PARTS_OF(learnt_fields){
 				     BOND_MAX_MEMBERS - 1, "its index in its bond")),
 	PARAMETER_PART(NULL, REC_INT(struct learnt, members, "members", REC_OPTIONAL, 2,
 				     BOND_MAX_MEMBERS, "of that bond")),
+	PARAMETER_PART(NULL, REC_RECS(struct learnt, addresses, "addresses", REC_OPTIONAL,
+				     MAX_LINK_ADDRESSES, struct address_fact, &rec_address_fact,
+				     "the origins of all addresses that are not static")),
+	PARAMETER_PART(NULL, REC_STR(struct learnt, address_space, "addressSpace", REC_OPTIONAL,
+				     0, NULL, "of the address pool")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");
@@ -81,9 +104,58 @@ bool config_withholds_lease(const struct device_config *config)
 	       config->learnt->is_withheld.v;
 }
 
-bool config_withholds(const struct device_config *config, const char *address)
+bool config_withholds(const struct device_config *config, const struct rec_ip *address)
 {
-	return config_withholds_lease(config) && str_equal(address, config->learnt->lease);
+	return config_withholds_lease(config) &&
+	       ip_prefix_equal(&address->prefix, &config->learnt->lease->prefix);
+}
+
+static struct address_fact *find_fact(const struct learnt *learnt, const struct rec_ip *address)
+{
+	for (size_t i = 0; learnt && i < learnt->addresses.n; i++)
+		if (ip_prefix_equal(&learnt->addresses.v[i].address->prefix, &address->prefix))
+			return &learnt->addresses.v[i];
+	return NULL;
+}
+
+enum address_origin config_origin(
+	const struct device_config *config, const struct rec_ip *address)
+{
+	const struct address_fact *fact = find_fact(config->learnt, address);
+
+	return fact ? fact->origin.v : ORIGIN_STATIC;
+}
+
+bool config_has_origin(const struct device_config *config, enum address_origin origin)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (config_origin(config, option->address) == origin)
+			return true;
+	return false;
+}
+
+bool config_was_given(const struct device_config *config, const struct rec_ip *address)
+{
+	const enum address_origin origin = config_origin(config, address);
+
+	return origin != ORIGIN_STATIC && origin != ORIGIN_ANNOTATION;
+}
+
+void config_set_origin(
+	struct device_config *config, const struct rec_ip *address, enum address_origin origin)
+{
+	struct address_fact *old = find_fact(config->learnt, address);
+
+	if (old) {
+		free(old->address);
+		*old = config->learnt->addresses.v[--config->learnt->addresses.n];
+	}
+	if (origin == ORIGIN_STATIC)
+		return;
+	(void)config_learnt(config);
+	LIST_ADD(&config->learnt->addresses,
+		(struct address_fact){rec_ip_copy(address), {origin, true}});
 }
 
 const char *config_name_pattern(const struct device_config *config)
@@ -107,7 +179,7 @@ bool config_needs_advertised_router(const struct device_config *config)
 	if (options->vrf || options->source_routing_only.v || config_refuses_routes(config))
 		return false;
 	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
-		has_ipv6 |= is_ipv6(own->address);
+		has_ipv6 |= rec_ip_is_v6(own->address);
 	return options->addressing.v == ADDRESSING_SLAAC ||
 	       (has_ipv6 && !config_router(config, true));
 }

@@ -31,14 +31,14 @@ int check_pod_if_name(const char *text, struct err *err)
 }
 
 PARTS_OF(address_fields){
-	PARAMETER_PART("$", REC_STR(struct address_option, address, "address", REC_REQUIRED,
+	PARAMETER_PART("$", REC_IP(struct address_option, address, "address", REC_REQUIRED,
 				    MAX_ADDRESS_TEXT, check_ip_prefix,
 				    "address with the length of its subnet: 10.0.0.2/24")),
 	PARAMETER_PART(" with peer $",
-		REC_STR(struct address_option, peer, "peer", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+		REC_IP(struct address_option, peer, "peer", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			check_ip_address, "the other end of a point-to-point link")),
 	PARAMETER_PART(" with broadcast $",
-		REC_STR(struct address_option, broadcast, "broadcast", REC_OPTIONAL,
+		REC_IP(struct address_option, broadcast, "broadcast", REC_OPTIONAL,
 			MAX_ADDRESS_TEXT, check_ip_address,
 			"of IPv4; unset: the last address of the subnet; 0.0.0.0: none")),
 	PARAMETER_PART(
@@ -63,12 +63,12 @@ static int check_address(const void *rec, struct err *err)
 {
 	const struct address_option *a = rec;
 
-	if (a->broadcast && (is_ipv6(a->address) || is_ipv6(a->broadcast)))
+	if (a->broadcast && (rec_ip_is_v6(a->address) || rec_ip_is_v6(a->broadcast)))
 		return err_set(
 			err, ERR_INVALID, "broadcast: only IPv4 has broadcast addresses");
-	if (a->peer && is_ipv6(a->address) != is_ipv6(a->peer))
+	if (a->peer && rec_ip_is_v6(a->address) != rec_ip_is_v6(a->peer))
 		return err_set(err, ERR_INVALID, "peer: %s and %s are not of the same family",
-			a->peer, a->address);
+			a->peer->text, a->address->text);
 	if (a->preferred_lifetime.set && a->valid_lifetime.set &&
 		a->preferred_lifetime.v > a->valid_lifetime.v)
 		return err_set(

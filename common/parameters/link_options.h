@@ -29,8 +29,8 @@
 #define MAX_LINK_NEIGHBORS 64
 
 struct address_option {
-	char *address;         /* "10.0.0.2/24" */
-	char *peer, *broadcast;
+	struct rec_ip *address; /* "10.0.0.2/24" */
+	struct rec_ip *peer, *broadcast;
 	struct rec_int metric; /* of the route to its subnet */
 	struct rec_bool no_dad, no_prefix_route;
 	struct rec_int valid_lifetime, preferred_lifetime; /* seconds; unset: for ever */
@@ -85,27 +85,30 @@ struct interface_options {
 extern const struct rec_desc rec_interface_options;
 
 struct route_option {
-	char *destination; /* "10.1.0.0/16", "default" */
-	char *gateway, *source;
+	struct rec_ip *destination; /* "10.1.0.0/16", "default" */
+	struct rec_ip *gateway, *source;
 	struct rec_int scope; /* RT_SCOPE_*: 0 universe, 253 link, 254 host */
 	struct rec_int table, metric, mtu, adv_mss;
 	struct rec_bool on_link;
 	struct rec_bool via_router; /* statd sets gateway to the router of the link's addresses */
 };
 
+/* Whether the destination is the word "default", whose family is that of the gateway. */
+bool route_has_any_family(const struct route_option *route);
 bool route_is_default(const struct route_option *route);
 bool route_is_ipv6(const struct route_option *route);
 
 struct rule_option {
 	struct rec_int priority; /* unset: a free one before that of the main table */
-	char *source, *destination;
+	struct rec_ip *source, *destination;
 	struct rec_int mark, mask;
 	struct rec_bool incoming; /* only what comes in by this link */
 	struct rec_int table;
 };
 
 struct neighbor_option {
-	char *destination, *mac;
+	struct rec_ip *destination;
+	char *mac;
 	struct rec_bool proxy;
 };
 
@@ -177,15 +180,30 @@ struct queue_options {
 #define NETKIT_DEFAULT_NAME "rxq0"
 extern const struct rec_desc rec_queue_options;
 
+enum address_origin {
+	ORIGIN_STATIC,     /* the parameters of the claim, its class or its pool */
+	ORIGIN_ANNOTATION, /* "ips" of the pod, if one of these is in a subnet of its network */
+	ORIGIN_RANGE,
+	ORIGIN_PLUGIN,
+	ORIGIN_DHCP,
+};
+
+struct address_fact {
+	struct rec_ip *address;
+	struct REC_ENUM_OF(enum address_origin) origin;
+};
+
 /* What statd knows of a link beyond its claim's parameters. It is stored with them, and no claim can set it. */
 struct learnt {
 	/* true: the routes are from a pool, a plugin or a DHCP server; false: there are to be none from there */
 	struct rec_bool routes;
+	struct REC_LIST(struct address_fact) addresses; /* all but the static ones */
+	char *address_space;    /* of its address pool; NULL: the default one */
 	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
 	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
-	char *lease;        /* the address from a DHCP server */
+	struct rec_ip *lease; /* the address from a DHCP server */
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
 	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
@@ -263,10 +281,15 @@ bool config_has_routing(const struct device_config *config);
 bool config_routes_by_source(const struct device_config *config);
 /* The podIfName with %d from which its name was numbered, or NULL. */
 const char *config_name_pattern(const struct device_config *config);
-/* The router of this family that has come with the link's addresses, or NULL. */
+/* Where an address of the link has come from. */
+enum address_origin config_origin(const struct device_config *config, const struct rec_ip *address);
+bool config_has_origin(const struct device_config *config, enum address_origin origin);
+/* Whether a range, a plugin or a DHCP server has chosen the address, and not the user. */
+bool config_was_given(const struct device_config *config, const struct rec_ip *address);
 /* Whether the link is to be without its address from DHCP; whether this is that address. */
 bool config_withholds_lease(const struct device_config *config);
-bool config_withholds(const struct device_config *config, const char *address);
+bool config_withholds(const struct device_config *config, const struct rec_ip *address);
+/* The router of this family that has come with the link's addresses, or NULL. */
 const char *config_router(const struct device_config *config, bool v6);
 /* Whether the link has IPv6 addresses whose answers would leave by a router that advertises itself. */
 bool config_needs_advertised_router(const struct device_config *config);
@@ -275,6 +298,8 @@ bool config_refuses_routes(const struct device_config *config);
 
 /* config->learnt, which is created if there is none. */
 struct learnt *config_learnt(struct device_config *config);
+/* ORIGIN_STATIC removes the entry of the address. */
+void config_set_origin(struct device_config *config, const struct rec_ip *address, enum address_origin origin);
 
 /* --- members of a bond -------------------------------------------------------------------- */
 

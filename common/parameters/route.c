@@ -1,22 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The parameters `routes`, `rules` and `neighbors`. */
-#include <string.h>
-
 #include "common/parameters/parameter.h"
 #include "common/record/check.h"
 
 PARTS_OF(route_fields){
 	PARAMETER_PART("route $",
-		REC_STR(struct route_option, destination, "destination", REC_REQUIRED,
+		REC_IP(struct route_option, destination, "destination", REC_REQUIRED,
 			MAX_ADDRESS_TEXT, check_ip_destination,
 			"subnet, or \"default\", whose family is that of the gateway")),
-	PARAMETER_PART(" via $", REC_STR(struct route_option, gateway, "gateway", REC_OPTIONAL,
+	PARAMETER_PART(" via $", REC_IP(struct route_option, gateway, "gateway", REC_OPTIONAL,
 					 MAX_ADDRESS_TEXT, check_ip_address, "next hop")),
 	PARAMETER_PART(" by the network's router",
 		REC_BOOL(struct route_option, via_router, "viaRouter", REC_OPTIONAL,
 			"the next hop is the router of the DHCP lease, range or IPAM plugin; gateway is used only if there is none")),
 	PARAMETER_PART(" from $",
-		REC_STR(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+		REC_IP(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			check_ip_address, "preferred source address")),
 	PARAMETER_PART(" with scope $",
 		REC_INT(struct route_option, scope, "scope", REC_OPTIONAL, 0, 254,
@@ -40,15 +38,15 @@ PARTS_OF(route_fields){
 static int check_route(const void *rec, struct err *err)
 {
 	const struct route_option *r = rec;
-	const bool is_default = strcmp(r->destination, "default") == 0;
 
-	if (r->gateway && !is_default && is_ipv6(r->gateway) != is_ipv6(r->destination))
+	if (r->gateway && !route_has_any_family(r) &&
+		rec_ip_is_v6(r->gateway) != rec_ip_is_v6(r->destination))
 		return err_set(err, ERR_INVALID,
-			"gateway: %s and %s are not of the same family", r->gateway,
-			r->destination);
-	if (r->gateway && r->source && is_ipv6(r->gateway) != is_ipv6(r->source))
+			"gateway: %s and %s are not of the same family", r->gateway->text,
+			r->destination->text);
+	if (r->gateway && r->source && rec_ip_is_v6(r->gateway) != rec_ip_is_v6(r->source))
 		return err_set(err, ERR_INVALID, "source: %s and %s are not of the same family",
-			r->source, r->gateway);
+			r->source->text, r->gateway->text);
 	if (r->scope.v != 0 && (r->gateway || r->via_router.v))
 		return err_set(err, ERR_INVALID, "scope: a route with a gateway has scope 0");
 	return 0;
@@ -56,28 +54,31 @@ static int check_route(const void *rec, struct err *err)
 REC_DESC(rec_route_option, struct route_option, "a route", route_fields, check_route,
 	"a route by the interface");
 
+bool route_has_any_family(const struct route_option *route)
+{
+	return route->destination->prefix.bits == 0;
+}
+
 bool route_is_default(const struct route_option *route)
 {
-	struct ip_prefix subnet;
-
-	return !ip_prefix_parse(route->destination, &subnet) || subnet.length == 0;
+	return route->destination->prefix.length == 0;
 }
 
 bool route_is_ipv6(const struct route_option *route)
 {
-	return is_ipv6(route->destination) ||
-	       (strcmp(route->destination, "default") == 0 &&
-		       (is_ipv6(route->gateway) || is_ipv6(route->source)));
+	return rec_ip_is_v6(route->destination) ||
+	       (route_has_any_family(route) &&
+		       (rec_ip_is_v6(route->gateway) || rec_ip_is_v6(route->source)));
 }
 
 PARTS_OF(rule_fields){
 	PARAMETER_PART(
 		" $", REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
 			      "0 or unset: the next free one before the main table's")),
-	PARAMETER_PART(" from $", REC_STR(struct rule_option, source, "source", REC_OPTIONAL,
+	PARAMETER_PART(" from $", REC_IP(struct rule_option, source, "source", REC_OPTIONAL,
 					  MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
 	PARAMETER_PART(
-		" to $", REC_STR(struct rule_option, destination, "destination", REC_OPTIONAL,
+		" to $", REC_IP(struct rule_option, destination, "destination", REC_OPTIONAL,
 				 MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
 	PARAMETER_PART(" with mark $", REC_INT(struct rule_option, mark, "mark", REC_OPTIONAL,
 					       0, UINT32_MAX, "firewall mark")),
@@ -95,10 +96,11 @@ static int check_rule(const void *rec, struct err *err)
 {
 	const struct rule_option *r = rec;
 
-	if (r->source && r->destination && is_ipv6(r->source) != is_ipv6(r->destination))
+	if (r->source && r->destination &&
+		rec_ip_is_v6(r->source) != rec_ip_is_v6(r->destination))
 		return err_set(err, ERR_INVALID,
-			"destination: %s and %s are not of the same family", r->destination,
-			r->source);
+			"destination: %s and %s are not of the same family",
+			r->destination->text, r->source->text);
 	if (r->mask.set && !r->mark.set)
 		return err_set(err, ERR_INVALID, "mask: has no mark");
 	return 0;
@@ -108,7 +110,7 @@ REC_DESC(rec_rule_option, struct rule_option, "a rule", rule_fields, check_rule,
 
 PARTS_OF(neighbor_fields){
 	PARAMETER_PART("neighbor $",
-		REC_STR(struct neighbor_option, destination, "destination", REC_REQUIRED,
+		REC_IP(struct neighbor_option, destination, "destination", REC_REQUIRED,
 			MAX_ADDRESS_TEXT, check_ip_address, "IP address")),
 	PARAMETER_PART(" at $", REC_STR(struct neighbor_option, mac, "hardwareAddr", REC_MAC, 0,
 					check_mac, "its MAC address")),

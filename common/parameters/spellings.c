@@ -33,7 +33,7 @@ static int add_sysctl(struct device_config *c, const char *main, const char *val
 	if (!other)
 		strmap_put(member_of_row(c, map), key, value);
 	else if (strcmp(other, value) != 0)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.%s: means %s, but %s is \"%.64s\": remove one of them",
 			path, value, main, other);
 	return 0;
@@ -52,9 +52,8 @@ static int copy_to_main(struct device_config *c, const struct parameter_at *at,
 		return add_sysctl(c, main, value, at->path, err);
 	other = rec_is_given(&row->field, c) ? format_value(type, member_of_row(c, row)) : NULL;
 	if (other && strcmp(other, value) != 0)
-		return err_set(err, ERR_INVALID,
-			"parameters.%s: is %s, but %s is %s: remove one of them", at->path,
-			value, main, other);
+		return err_field(err, "parameters.%s: is %s, but %s is %s: remove one of them",
+			at->path, value, main, other);
 	if (!other && type == REC_TYPE_STR)
 		*(char **)member_of_row(c, row) = take_ptr(value);
 	else if (!other)
@@ -67,7 +66,7 @@ static int move_dhcp(struct interface_options *i, struct err *err)
 {
 	if (i->dhcp.set && i->addressing.set &&
 		i->dhcp.v != (i->addressing.v == ADDRESSING_DHCP))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.dhcp: is %s, but addressing is %s: remove one of them",
 			i->dhcp.v ? "true" : "false", addressing_names[i->addressing.v]);
 	if (i->dhcp.set && !i->addressing.set) {
@@ -168,7 +167,7 @@ static void move_address(struct device_config *c, char **from)
 	if (!c->interface)
 		c->interface = xcalloc(1, sizeof(*c->interface));
 	i = c->interface;
-	LIST_ADD(&i->addresses, (struct address_option){.address = take_ptr(address)});
+	LIST_ADD(&i->addresses, (struct address_option){.address = rec_ip_new(address)});
 }
 
 int parameters_settle(struct device_config *c, struct err *err)

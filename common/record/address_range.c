@@ -10,40 +10,41 @@
 
 /* In a subnet of IPv4 the first address is its own and the last one that of all hosts, but for one
  * of two addresses (RFC 3021); in IPv6 the first is that of any router (RFC 4291). */
-static struct ip_span hosts_of(const char *subnet)
+struct ip_span subnet_hosts(const struct ip_prefix *subnet)
 {
-	struct ip_span span = {0};
+	struct ip_span span = ip_span_of(subnet);
 
-	(void)ip_span_of_subnet(subnet, &span);
 	if (ip_compare(span.first, span.last) == 0 ||
 		ip_compare(ip_after(span.first, 1), span.last) == 0)
 		return span;
 	span.first = ip_after(span.first, 1);
-	if (!is_ipv6(subnet))
+	if (!ip_prefix_is_v6(subnet))
 		span.last = ip_before(span.last);
 	return span;
 }
 
 static struct ip_span span_of(const struct address_range *r)
 {
-	struct ip_span span = hosts_of(r->subnet);
+	struct ip_span span = subnet_hosts(&r->subnet->prefix);
 
-	(void)ip_parse(r->first, &span.first);
-	(void)ip_parse(r->last, &span.last);
+	if (r->first)
+		span.first = ip_of(&r->first->prefix);
+	if (r->last)
+		span.last = ip_of(&r->last->prefix);
 	return span;
 }
 
-static int check_in_subnet(
-	const struct address_range *r, const char *field, const char *address, struct err *err)
+static int check_in_subnet(const struct address_range *r, const char *field,
+	const struct rec_ip *address, struct err *err)
 {
-	struct ip_span hosts = hosts_of(r->subnet);
-	struct ip ip;
+	struct ip_span hosts = subnet_hosts(&r->subnet->prefix);
 
-	if (!ip_parse(address, &ip) || (is_ipv6(address) == is_ipv6(r->subnet) &&
-					       ip_set_has(&(struct ip_set){&hosts, 1}, ip)))
+	if (!address ||
+		(address->prefix.bits == r->subnet->prefix.bits &&
+			ip_set_has(&(struct ip_set){&hosts, 1}, ip_of(&address->prefix))))
 		return 0;
-	return err_set(err, ERR_INVALID, "%s: %s is no address of a host in %s", field, address,
-		r->subnet);
+	return err_field(err, "%s: %s is no address of a host in %s", field, address->text,
+		r->subnet->text);
 }
 
 static int check_stateful_set(const char *text, struct err *err)
@@ -60,10 +61,9 @@ static int check_stateful_set(const char *text, struct err *err)
 
 static bool has_link_local_gateway(const struct address_range *r)
 {
-	const struct ip_prefix link_local = ip_prefix_from("fe80::/10"),
-			       gateway = ip_prefix_from(r->gateway);
+	const struct ip_prefix link_local = ip_prefix_from("fe80::/10");
 
-	return is_ipv6(r->subnet) && ip_prefix_has(&link_local, &gateway);
+	return rec_ip_is_v6(r->subnet) && ip_prefix_has(&link_local, rec_ip_prefix(r->gateway));
 }
 
 static int check_range(const void *rec, struct err *err)
@@ -77,18 +77,18 @@ static int check_range(const void *rec, struct err *err)
 			check_in_subnet(r, "gateway", r->gateway, err) < 0))
 		return -1;
 	if (ip_compare(span.first, span.last) > 0)
-		return err_set(err, ERR_INVALID, "rangeEnd: is before rangeStart");
+		return err_field(err, "rangeEnd: is before rangeStart");
 	return 0;
 }
 
 RECORD(rec_address_range, struct address_range, "a range", check_range, "a part of a subnet",
-	REC_STR(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
+	REC_IP(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
 		check_ip_subnet, "the subnet, such as 10.20.0.0/24"),
-	REC_STR(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
+	REC_IP(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "first address for pods; unset: the subnet's first"),
-	REC_STR(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
+	REC_IP(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address, "last address for pods; unset: the subnet's last"),
-	REC_STR(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
+	REC_IP(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address,
 		"address of the router, which no pod gets; in IPv6 it may be link-local"),
 	REC_STR(struct address_range, stateful_set, "statefulSet", REC_OPTIONAL, 0,
@@ -98,16 +98,18 @@ RECORD(rec_address_range, struct address_range, "a range", check_range, "a part 
 struct ip_set address_range_set(const struct address_range *r)
 {
 	struct ip_set set = {0};
-	struct ip_span gateway;
 
 	ip_set_append(&set, span_of(r));
-	if (r->gateway && ip_span_parse(r->gateway, &gateway))
+	if (r->gateway) {
+		struct ip_span gateway = ip_span_of(&r->gateway->prefix);
+
 		ip_set_remove(&set, &(struct ip_set){&gateway, 1});
+	}
 	return set;
 }
 
 /* Adds nothing if the range is not of the wanted sort. Returns whether it is valid. */
-static bool add_range(const json_t *object, bool is_reserved, struct ip_set *to)
+static bool add_range(const json_t *object, bool is_reserved, uint32_t space, struct ip_set *to)
 {
 	cleanup_ip_set struct ip_set set = {0};
 	struct address_range range = {0};
@@ -117,9 +119,14 @@ static bool add_range(const json_t *object, bool is_reserved, struct ip_set *to)
 		return false;
 	set = address_range_set(&range);
 	if ((range.stateful_set != NULL) == is_reserved)
-		ip_set_add(to, &set);
+		ip_set_add_in_space(to, &set, space);
 	rec_fini(&rec_address_range, &range);
 	return true;
+}
+
+uint32_t address_space_of_pool(const json_t *pool)
+{
+	return ip_space_of(text_at(pool, "addressSpace"));
 }
 
 bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
@@ -131,7 +138,8 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 	if (n == 0 || n > MAX_POOL_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
 		return false;
 	for (size_t i = 0; i < n; i++)
-		if (!add_range(json_array_get(ranges, i), false, &all))
+		if (!add_range(json_array_get(ranges, i), false, address_space_of_pool(pool),
+			    &all))
 			return false;
 	ip_set_add(to, &all);
 	return true;
@@ -144,7 +152,7 @@ struct ip_set address_ranges_reserved(const json_t *spec)
 	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
 		JSON_FOR_EACH (range, json_object_get(pool, "ranges"))
 			if (json_object_get(range, "statefulSet"))
-				(void)add_range(range, true, &all);
+				(void)add_range(range, true, address_space_of_pool(pool), &all);
 	return all;
 }
 
@@ -152,7 +160,7 @@ struct ip_set address_range_decode_set(const json_t *range)
 {
 	struct ip_set set = {0};
 
-	(void)add_range(range, false, &set);
+	(void)add_range(range, false, 0, &set);
 	return set;
 }
 

@@ -2,12 +2,16 @@
 #include "common/record/ip_set.h"
 
 #include <endian.h>
+#include <inttypes.h>
 #include <string.h>
 
+#include "common/base/siphash.h"
 #include "common/base/util.h"
 
 #define IPV4_MARK                                                                              \
 	UINT64_C(0xffff) /* the 32 bits before an address of IPv4: RFC 4291, 2.5.5.2 */
+
+#define SPACE_DIGITS 8
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
@@ -17,8 +21,8 @@ struct ip ip_of(const struct ip_prefix *prefix)
 
 	memcpy(halves, prefix->bytes, sizeof(halves));
 	if (prefix->bits == 32)
-		return (struct ip){0, IPV4_MARK << 32 | be64toh(halves[0]) >> 32};
-	return (struct ip){be64toh(halves[0]), be64toh(halves[1])};
+		return (struct ip){.low = IPV4_MARK << 32 | be64toh(halves[0]) >> 32};
+	return (struct ip){.high = be64toh(halves[0]), .low = be64toh(halves[1])};
 }
 
 struct ip_prefix ip_broadcast_of(const struct ip_prefix *prefix)
@@ -73,6 +77,8 @@ char *ip_format(struct ip ip, char out[static IP_TEXT_SIZE])
 
 int ip_compare(struct ip a, struct ip b)
 {
+	if (a.space != b.space)
+		return a.space < b.space ? -1 : 1;
 	if (a.high != b.high)
 		return a.high < b.high ? -1 : 1;
 	return (a.low > b.low) - (a.low < b.low);
@@ -80,37 +86,58 @@ int ip_compare(struct ip a, struct ip b)
 
 struct ip ip_after(struct ip ip, uint64_t n)
 {
-	return (struct ip){ip.high + (ip.low + n < n), ip.low + n};
+	return (struct ip){ip.high + (ip.low + n < n), ip.low + n, ip.space};
 }
 
 struct ip ip_before(struct ip ip)
 {
-	return (struct ip){ip.high - (ip.low == 0), ip.low - 1};
+	return (struct ip){ip.high - (ip.low == 0), ip.low - 1, ip.space};
 }
 
 /* --- spans -------------------------------------------------------------------------------- */
 
+uint32_t ip_space_of(const char *name)
+{
+	return name && *name ? (uint32_t)siphash_stable(name, strlen(name)) | 1 : 0;
+}
+
+/* Parses what follows the addresses of a span. */
+static bool parse_space(const char *text, struct ip_span *to)
+{
+	if (!*text)
+		return true;
+	if (strspn(text + 1, "0123456789abcdef") != SPACE_DIGITS || text[1 + SPACE_DIGITS])
+		return false;
+	to->first.space = to->last.space = strtoul(text + 1, NULL, 16);
+	return true;
+}
+
 bool ip_span_parse(const char *text, struct ip_span *ret)
 {
-	const size_t len = strcspn(text, "-");
-	char first[IP_TEXT_SIZE] = "";
+	const size_t len = strcspn(text, "%");
+	char first[IP_SPAN_TEXT_SIZE] = "", *dash;
 
 	if (len >= sizeof(first) || strchr(text, '/'))
 		return false;
 	memcpy(first, text, len);
-	return ip_parse(first, &ret->first) &&
-	       ip_parse(text[len] ? text + len + 1 : first, &ret->last) &&
-	       ip_compare(ret->first, ret->last) <= 0;
+	dash = strchr(first, '-');
+	if (dash)
+		*dash = '\0';
+	return ip_parse(first, &ret->first) && ip_parse(dash ? dash + 1 : first, &ret->last) &&
+	       ip_compare(ret->first, ret->last) <= 0 && parse_space(text + len, ret);
 }
 
 char *ip_span_format(const struct ip_span *span, char out[static IP_SPAN_TEXT_SIZE])
 {
-	const size_t len = strlen(ip_format(span->first, out));
+	size_t len = strlen(ip_format(span->first, out));
 
 	if (ip_compare(span->first, span->last) != 0) {
-		out[len] = '-';
-		(void)ip_format(span->last, out + len + 1);
+		out[len++] = '-';
+		len += strlen(ip_format(span->last, out + len));
 	}
+	if (span->first.space)
+		(void)snprintf(out + len, IP_SPAN_TEXT_SIZE - len, "%%%0*" PRIx32, SPACE_DIGITS,
+			(uint32_t)span->first.space);
 	return out;
 }
 
@@ -371,4 +398,23 @@ struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6)
 		if (ip_is_v6(set->v[i].first) == is_v6)
 			ip_set_append(&own, set->v[i]);
 	return own;
+}
+
+void ip_set_add_in_space(struct ip_set *set, const struct ip_set *other, uint32_t space)
+{
+	for (size_t i = 0; i < other->n; i++) {
+		struct ip_span span = other->v[i];
+
+		span.first.space = span.last.space = space;
+		ip_set_append(set, span);
+	}
+	ip_set_sort(set);
+}
+
+struct ip_set ip_set_in_space(const struct ip_set *set, uint32_t space)
+{
+	struct ip_set moved = {0};
+
+	ip_set_add_in_space(&moved, set, space);
+	return moved;
 }

@@ -16,6 +16,8 @@
 /* An address as a number. Those of IPv4 are in ::ffff:0:0/96. */
 struct ip {
 	uint64_t high, low;
+	uint64_t
+		space; /* ip_space_of() its address space; addresses of two spaces are never equal */
 };
 
 /* The addresses from first to last, both included. */
@@ -29,7 +31,7 @@ struct ip_set {
 };
 
 #define IP_TEXT_SIZE      46 /* INET6_ADDRSTRLEN */
-#define IP_SPAN_TEXT_SIZE (2 * IP_TEXT_SIZE)
+#define IP_SPAN_TEXT_SIZE (2 * IP_TEXT_SIZE + sizeof("%12345678"))
 #define MAX_SERVICE_SPANS                                                                      \
 	256 /* of the addresses of Services, from the operator to the managers */
 
@@ -51,7 +53,10 @@ int ip_compare(struct ip a, struct ip b);
 struct ip ip_after(struct ip ip, uint64_t n);
 struct ip ip_before(struct ip ip);
 
-/* Parses "10.0.0.2-10.0.0.9" or "10.0.0.2". */
+/* The number of the address space with this name, and 0 for NULL or "". It is stored, so it must not change. */
+uint32_t ip_space_of(const char *name);
+
+/* Parses "10.0.0.2-10.0.0.9" or "10.0.0.2". The number of an address space may follow, as in "10.0.0.2%0a1b2c3d". */
 bool ip_span_parse(const char *text, struct ip_span *ret);
 char *ip_span_format(const struct ip_span *span, char out[static IP_SPAN_TEXT_SIZE]);
 /* All addresses in the subnet of "10.0.0.2/24". */
@@ -85,3 +90,7 @@ uint64_t ip_set_count_common(const struct ip_set *a, const struct ip_set *b);
 bool ip_set_equal(const struct ip_set *a, const struct ip_set *b);
 /* A new set with the addresses of one family. */
 struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6);
+/* A new set with the same addresses, all in this address space. */
+struct ip_set ip_set_in_space(const struct ip_set *set, uint32_t space);
+/* Adds them to another set. */
+void ip_set_add_in_space(struct ip_set *set, const struct ip_set *other, uint32_t space);

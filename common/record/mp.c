@@ -256,7 +256,7 @@ int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at)
 
 	buf_puts(&path, root);
 	put_path(&path, at);
-	return path.len ? err_wrap(err, "%s", path.data) : -1;
+	return path.len ? err_wrap_field(err, "%s", path.data) : -1;
 }
 
 /* --- the second check --------------------------------------------------------------------- */

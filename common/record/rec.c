@@ -65,6 +65,7 @@ void rec_fini(const struct rec_desc *desc, void *rec)
 		case REC_TYPE_BOOL:
 		case REC_TYPE_ENUM: break;
 		case REC_TYPE_STR:
+		case REC_TYPE_IP:
 		case REC_TYPE_PACKED: free(ptr_load(at)); break;
 		case REC_TYPE_TREE:
 		case REC_TYPE_OBJECT: json_decref(ptr_load(at)); break;
@@ -117,6 +118,12 @@ static void copy_owned(const struct rec_desc *desc, void *rec, copy_fn *copy, vo
 			const char *text = ptr_load(at);
 
 			point_to(at, copy(ctx, text, text ? strlen(text) + 1 : 0, 1));
+			break;
+		}
+		case REC_TYPE_IP: {
+			const struct rec_ip *ip = ptr_load(at);
+
+			point_to(at, copy(ctx, ip, rec_ip_size(ip), alignof(struct rec_ip)));
 			break;
 		}
 		case REC_TYPE_PACKED: {
@@ -272,6 +279,7 @@ bool rec_field_equal(const struct rec_field *f, const void *a, const void *b)
 
 	switch (f->type) {
 	case REC_TYPE_STR: return text_equal(f, ptr_load(a), ptr_load(b));
+	case REC_TYPE_IP: return text_equal(f, rec_ip_text(ptr_load(a)), rec_ip_text(ptr_load(b)));
 	case REC_TYPE_INT:
 		return int_a->set == int_b->set && (!int_a->set || int_a->v == int_b->v);
 	case REC_TYPE_ENUM: return enum_equal(enum_load(a), enum_load(b));

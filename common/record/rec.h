@@ -22,6 +22,7 @@
 #include "common/base/err.h"
 #include "common/base/util.h"
 #include "common/record/packed.h"
+#include "common/record/rec_ip.h"
 
 struct rec_int {
 	int64_t v;
@@ -62,6 +63,7 @@ void strmap_fini(struct strmap *m);
 
 enum rec_type {
 	REC_TYPE_STR,
+	REC_TYPE_IP, /* struct rec_ip *, a text outside */
 	REC_TYPE_INT,
 	REC_TYPE_BOOL,
 	REC_TYPE_ENUM, /* a text outside, one of `names`, and its index here */
@@ -141,6 +143,12 @@ static inline const struct rec_field *rec_field_at(const struct rec_desc *desc, 
 	{                                                                                      \
 		.name = name_, .type = REC_TYPE_STR, .flags = flags_,                          \
 		.offset = REC_POINTER_(s, m, char), .max = max_, .check = check_,              \
+		.doc = doc_                                                                    \
+	}
+#define REC_IP(s, m, name_, flags_, max_, check_, doc_)                                        \
+	{                                                                                      \
+		.name = name_, .type = REC_TYPE_IP, .flags = flags_,                           \
+		.offset = REC_POINTER_(s, m, struct rec_ip), .max = max_, .check = check_,     \
 		.doc = doc_                                                                    \
 	}
 #define REC_INT(s, m, name_, flags_, min_, max_, doc_)                                         \
@@ -241,7 +249,10 @@ struct rec_source {
 	/* NULL: decoding ends at the first mistake. Otherwise it goes on, and the text of each one is
 	 * added here. */
 	struct strlist *mistakes;
+	struct strmap *by_path; /* if not NULL, also gets each mistake's path and its text from there on */
 };
+/* Adds err to the source's mistakes, if it collects them. */
+void rec_source_add_mistake(const struct rec_source *source, const struct err *err);
 
 /* Fills *rec. On failure err names the field as a path from `root` ("spec.pools[1].name"), in
  * front of it name and line when source is not NULL. root may be "". */

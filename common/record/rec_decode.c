@@ -53,6 +53,16 @@ static bool collects(const struct decoder *d)
 	return d->source && d->source->mistakes;
 }
 
+void rec_source_add_mistake(const struct rec_source *source, const struct err *err)
+{
+	cleanup_free char *path = xmemdup0(err_from_path(err), err->path_len);
+
+	if (source->mistakes)
+		strlist_add(source->mistakes, err->message);
+	if (source->by_path)
+		strmap_put(source->by_path, path, err_from_path(err));
+}
+
 /* Puts path, line and file in front of what is in err. */
 static int fail_at(const struct decoder *d, const struct mp_path *at)
 {
@@ -64,8 +74,7 @@ static int fail_at(const struct decoder *d, const struct mp_path *at)
 	line = line_of(d, at);
 	(void)(line ? err_wrap(d->err, "%s:%u", d->source->name, line)
 		    : err_wrap(d->err, "%s", d->source->name));
-	if (collects(d))
-		strlist_add(d->source->mistakes, d->err->message);
+	rec_source_add_mistake(d->source, d->err);
 	return -1;
 }
 
@@ -148,6 +157,21 @@ static int decode_text(const struct decoder *d, const struct mp_path *at,
 	}
 	if (f->check && f->check(text, d->err) < 0)
 		return fail_at(d, at);
+	return 0;
+}
+
+/* Decodes a field whose value is one text. */
+static int decode_text_field(const struct decoder *d, const struct mp_path *at,
+	const struct rec_field *f, struct mp_text from, void *to)
+{
+	cleanup_free char *text = NULL;
+
+	if (decode_text(d, at, f, from, bound(f, REC_MAX_TEXT), &text) < 0)
+		return -1;
+	if (f->type == REC_TYPE_IP)
+		ptr_store(to, rec_ip_new(text));
+	else
+		ptr_store(to, take_ptr(text));
 	return 0;
 }
 
@@ -385,8 +409,7 @@ static int decode_short(const struct decoder *d, const struct mp_path *at,
 	if (v.type != MP_TEXT)
 		return decode_record(d, at, desc, c, rec);
 	*c = next;
-	return decode_text(d, at, rec_field_at(desc, 0), v.text, bound(rec_field_at(desc, 0), REC_MAX_TEXT),
-		member(rec, rec_field_at(desc, 0)));
+	return decode_text_field(d, at, rec_field_at(desc, 0), v.text, member(rec, rec_field_at(desc, 0)));
 }
 
 static int decode_elements(const struct decoder *d, const struct mp_path *at,
@@ -437,11 +460,11 @@ static int decode_field(const struct decoder *d, const struct mp_path *at,
 	char digits[DIGITS_SIZE];
 	const struct mp_value v = next_value(d, f, f->type, &c, digits);
 
-	if (check_type(d, at, f, f->type, &v) < 0)
+	if (check_type(d, at, f, f->type == REC_TYPE_IP ? REC_TYPE_STR : f->type, &v) < 0)
 		return -1;
 	switch (f->type) {
 	case REC_TYPE_STR:
-		return decode_text(d, at, f, v.text, bound(f, REC_MAX_TEXT), to);
+	case REC_TYPE_IP: return decode_text_field(d, at, f, v.text, to);
 	case REC_TYPE_INT: return decode_int(d, at, f, v.number, to);
 	case REC_TYPE_BOOL:
 		*(struct rec_bool *)to = (struct rec_bool){.v = v.truth, .set = true};

@@ -10,6 +10,7 @@ bool rec_is_set(const struct rec_field *f, const void *at)
 	case REC_TYPE_ENUM: return enum_load(at).set;
 	case REC_TYPE_BOOL: return ((const struct rec_bool *)at)->set;
 	case REC_TYPE_STR:
+	case REC_TYPE_IP:
 	case REC_TYPE_TREE:
 	case REC_TYPE_OBJECT:
 	case REC_TYPE_PACKED: return ptr_load(at) != NULL;
@@ -25,7 +26,7 @@ bool rec_is_set(const struct rec_field *f, const void *at)
 
 static void put_unset(const struct rec_field *f, struct buf *to)
 {
-	if (f->type == REC_TYPE_STR)
+	if (f->type == REC_TYPE_STR || f->type == REC_TYPE_IP)
 		mp_put_text(to, "");
 	else if (f->type == REC_TYPE_STRLIST || f->type == REC_TYPE_LIST)
 		mp_put_list(to, 0);
@@ -37,6 +38,7 @@ static void put_field(const struct rec_field *f, const void *at, struct buf *to)
 {
 	switch (f->type) {
 	case REC_TYPE_STR: mp_put_text(to, ptr_load(at)); break;
+	case REC_TYPE_IP: mp_put_text(to, rec_ip_text(ptr_load(at))); break;
 	case REC_TYPE_INT: mp_put_int(to, ((const struct rec_int *)at)->v); break;
 	case REC_TYPE_BOOL: mp_put_bool(to, ((const struct rec_bool *)at)->v); break;
 	case REC_TYPE_ENUM: mp_put_text(to, f->names[enum_load(at).v]); break;

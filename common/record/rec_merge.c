@@ -10,6 +10,7 @@ static size_t member_size(enum rec_type type)
 	case REC_TYPE_BOOL: return sizeof(struct rec_bool);
 	case REC_TYPE_ENUM: return sizeof(struct raw_enum);
 	case REC_TYPE_STR:
+	case REC_TYPE_IP:
 	case REC_TYPE_TREE:
 	case REC_TYPE_OBJECT:
 	case REC_TYPE_PACKED:

@@ -104,7 +104,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"lists the devices whose addresses are in use; those of all others are given back"},
 	[API_ADDRESS_LEASE] = {"address.lease", "statd", "ipam-dhcp", &rec_address_device, &rec_address_result,
 		43000, 1, 0, true, "gets an address for a device from a DHCP server; receives a packet socket of its link"},
-	[API_ADDRESS_RENEW] = {"address.renew", "statd", "ipam-dhcp", &rec_address_leased, &rec_empty,
+	[API_ADDRESS_RENEW] = {"address.renew", "statd", "ipam-dhcp", &rec_address_leased, &rec_address_renewed,
 		1500, 1, 0, true, "keeps the lease of an address; receives a packet socket of the link in the pod"},
 	[API_ADDRESS_RELEASE] = {"address.release", "statd", "ipam-dhcp", &rec_address_leased, &rec_empty,
 		4000, 1, 0, true, "gives an address back to its DHCP server; receives a packet socket of the link"},

@@ -48,8 +48,10 @@ RECORD(rec_address_plugins, struct address_plugins, "plugins", NULL,
 
 RECORD(rec_address_plugins_result, struct address_plugins_result, "missing plugins", NULL,
 	"answer to address.plugins",
-	REC_STRLIST(struct address_plugins_result, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, NULL,
-		"a sentence for each plugin that cannot be called"));
+	REC_STRLIST(struct address_plugins_result, messages, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, NULL,
+		"a sentence for each plugin that cannot be called"),
+	REC_RECS(struct address_plugins_result, lacks, "lackFacts", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, struct lack, &rec_lack,
+		"the same, each with a code and the plugin's name"));
 
 RECORD(rec_address_keep, struct address_keep, "addresses in use", NULL,
 	"the devices that have addresses",
@@ -66,7 +68,7 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 		"of a client identifier as in RFC 4361; unset: the identifier is id"),
 	REC_BOOL(struct address_device, broadcast, "broadcast", REC_OPTIONAL, "servers must answer by broadcast"),
 	REC_STRLIST(struct address_device, taken, "taken", REC_OPTIONAL, 0, check_ip_prefix,
-		"addresses of other devices, which are declined"),
+		"addresses of other devices and hosts, which are declined"),
 	REC_STRLIST(struct address_device, of_node, "ofNode", REC_OPTIONAL, 0, check_ip_span,
 		"addresses and next hops of the node, which are not requested"),
 	REC_STR(struct address_device, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
@@ -76,7 +78,8 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 	REC_BOOL(struct address_device, has_plain_id, "plainClientID", REC_OPTIONAL,
 		"the client identifier is the MAC address alone"),
 	REC_STR(struct address_device, address, "address", REC_OPTIONAL, 0, check_ip_prefix, "of an earlier lease"),
-	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of that lease"));
+	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of that lease"),
+	REC_INT(struct address_device, vlan, "vlan", REC_OPTIONAL, 1, 4094, "whose tags the node adds, for the advice in an error"));
 
 RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	"an address that a device has",
@@ -98,4 +101,10 @@ RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that 
 		"why there is no lease; unset: there is one"),
 	REC_BOOL(struct address_lost, is_over, "over", REC_OPTIONAL, "the lease has ended, or a server refuses it"),
 	REC_BOOL(struct address_lost, is_overdue, "overdue", REC_OPTIONAL, "the lease still runs, but no server renews it"),
-	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"));
+	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"),
+	REC_SUB(struct address_lost, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,
+		"the answer with which it was granted"));
+
+RECORD(rec_address_renewed, struct address_renewed, "kept lease", NULL, "answer to address.renew",
+	REC_SUB(struct address_renewed, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,
+		"the server's last answer; unset: it has yet to confirm the address"));

@@ -5,6 +5,7 @@
 
 #include "common/parameters/link_options.h"
 #include "common/record/rec.h"
+#include "common/wire/lack.h"
 
 /* An address from a process that gives them out, for one device of a claim. The process keeps it for the
  * same id, also over restarts, until address.keep does not name that. */
@@ -16,7 +17,6 @@ struct address_take {
 		*pod_uid; /* for the plugin's own records; the name may be NULL */
 	char *if_name; /* of the device in the pod; NULL: "net1", as in the records of release 0.2.0 */
 };
-#define DHCP_NO_ANSWER "no DHCP server has answered" /* the whole message of that failure */
 struct address_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
 	struct REC_LIST(struct route_option) routes;
@@ -33,7 +33,8 @@ struct address_plugins {
 	struct strlist types;
 };
 struct address_plugins_result {
-	struct strlist lacks; /* a sentence for each that it cannot */
+	struct lacks lacks;      /* one for each that it cannot */
+	struct strlist messages; /* of these */
 };
 extern const struct rec_desc rec_address_take, rec_address_result;
 struct address_keep {
@@ -56,6 +57,7 @@ struct address_device {
 		has_plain_id; /* the client identifier is the MAC address alone: RFC 2132, 9.14 */
 	char *address; /* of an earlier lease, which is asked for; NULL: there was none */
 	struct rec_int seconds; /* that are left of it; unset: unknown */
+	struct rec_int vlan;    /* whose tags the node adds; only for the advice in an error */
 };
 struct address_leased {
 	char *id, *address;
@@ -68,6 +70,10 @@ struct address_leased {
 	struct rec_bool
 		is_withheld; /* the link waits for the address, so a server is asked at once */
 };
+struct address_renewed {
+	struct address_result
+		*lease; /* the server's last answer; NULL: it has yet to confirm the address */
+};
 struct address_lost {
 	char *id, *reason; /* NULL: there is a lease */
 	struct rec_bool
@@ -76,4 +82,5 @@ struct address_lost {
 		is_overdue; /* with a reason: the lease still runs, but is not renewed */
 	struct rec_int
 		seconds; /* without a reason: of the lease, if a server has just granted it */
+	struct address_result *lease; /* that server's answer, or NULL */
 };

@@ -301,6 +301,7 @@ FIELDS_OF(alloc_row_fields){
 		"its link has not been found well since its attach, or since a problem"),
 	REC_SUB(struct alloc_row, probe, "Probe", REC_OPTIONAL, struct address_probe, &rec_address_probe,
 		"what its attach must still ask other hosts"),
+	REC_BOOL(struct alloc_row, lacks_host_route, "LacksHostRoute", REC_OPTIONAL, "Note says why the node has no route to its link"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -49,7 +49,7 @@ extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
 	rec_netns_filter, rec_netns_guard, rec_netns_drops;
 /* api_address.c */
 extern const struct rec_desc rec_address_plugins, rec_address_plugins_result,
-	rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost;
+	rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost, rec_address_renewed;
 /* api_front.c */
 extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_state,
 	rec_claim_ref, rec_claim_prepare_result, rec_claim_expected, rec_claim_changed,

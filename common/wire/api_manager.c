@@ -63,9 +63,11 @@ RECORD(rec_device_list, struct device_list, "inventory", NULL, "devices of a man
 		"the complete inventory"),
 	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
 		check_note, "what an operator should know, a sentence each"),
-	REC_STRLIST(struct device_list, lacks, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
-		check_note,
-		"those of the notes that name a part of the configuration which is not in effect"));
+	REC_STRLIST(struct device_list, lack_messages, "lacks", REC_OPTIONAL,
+		DEVICE_LIST_MAX_NOTES, check_note,
+		"those of the notes that name a part of the configuration which is not in effect"),
+	REC_RECS(struct device_list, lacks, "lackFacts", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
+		struct lack, &rec_lack, "the same, each with a code and its entry"));
 
 RECORD(rec_alloc_list, struct alloc_list, "allocations", NULL, "allocations of a manager",
 	REC_RECS(struct alloc_list, allocations, "allocations", REC_OPTIONAL, MAX_ALLOCATIONS,
@@ -209,7 +211,9 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 		"what the link needs of netns.answers; unset: unchanged"),
 	REC_SUB(struct device_attach_result, probed, "probed", REC_OPTIONAL,
 		struct device_probe_result, &rec_device_probe_result,
-		"the answer to the request's probe"));
+		"the answer to the request's probe"),
+	REC_BOOL(struct device_attach_result, lacks_host_route, "lacksHostRoute", REC_OPTIONAL,
+		"the note says why the node has no route to the link"));
 
 RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 	"an RDMA device and its interface",
@@ -402,3 +406,28 @@ static RECORD(rec_device_traffic, struct device_traffic, "traffic", NULL,
 RECORD(rec_device_count_result, struct device_count_result, "counters", NULL, "answer to count",
 	REC_RECS(struct device_count_result, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
 		struct device_traffic, &rec_device_traffic, "one each, in order"));
+
+enum attach_mode attach_mode(const struct device_attach *a)
+{
+	if (!a->in_place.v)
+		return ATTACH_ENTER;
+	return a->keep_down.v ? ATTACH_UPDATE : ATTACH_BRING_UP;
+}
+
+bool attach_keeps_down(const struct device_attach *a)
+{
+	return a->keep_down.v;
+}
+
+void attach_keep_down(struct device_attach *a)
+{
+	a->keep_down = (struct rec_bool){true, true};
+}
+
+struct device_attach attach_request(enum attach_mode mode)
+{
+	const bool in_place = mode != ATTACH_ENTER, keep_down = mode == ATTACH_UPDATE;
+
+	return (struct device_attach){
+		.in_place = {in_place, in_place}, .keep_down = {keep_down, keep_down}};
+}

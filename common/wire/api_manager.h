@@ -4,6 +4,7 @@
 /* The records of the methods manager.* and device.*, between statd and the device managers. */
 
 #include "common/wire/api_device.h"
+#include "common/wire/lack.h"
 
 /* What a device manager can do beyond that of release 0.2.0. */
 enum ability {
@@ -53,8 +54,9 @@ extern const struct rec_desc rec_device_list; /* the inventory */
 struct device_list {
 	struct REC_LIST(struct device) devices;
 	struct strlist notes; /* what an operator should know, a sentence each: all of them */
-	struct strlist
+	struct lacks
 		lacks; /* those of the notes that name a part of the configuration which is not in effect */
+	struct strlist lack_messages; /* of these, for release 0.5.0 */
 };
 
 struct alloc_list {
@@ -137,12 +139,27 @@ struct device_attach {
 	struct device_probe
 		*probe; /* the request of a device.probe to do afterwards, or NULL */
 };
+/* The wire has the mode as two flags, in_place and keep_down. Only these functions use them. */
+enum attach_mode {
+	ATTACH_ENTER, /* creates the link in the pod or moves it there, and brings it up unless it is kept down */
+	ATTACH_BRING_UP, /* completes a link that was kept down */
+	ATTACH_UPDATE, /* gives a running pod's link what has changed; one that the pod has set down stays down */
+};
+enum attach_mode attach_mode(const struct device_attach *a);
+bool attach_keeps_down(const struct device_attach *a);
+/* Has the link stay down, so ATTACH_BRING_UP becomes ATTACH_UPDATE. */
+void attach_keep_down(struct device_attach *a);
+/* Returns a request with nothing but the mode. */
+struct device_attach attach_request(enum attach_mode mode);
+
 struct device_attach_result {
 	char *if_name;
 	struct rec_bool was_there; /* it had been attached before: nothing was changed */
 	/* The prepared device, if some of it is known only now. Its containers' files are written anew. */
 	struct device *device;
 	char *note; /* what the pod's user should know; NULL: nothing */
+	struct rec_bool
+		lacks_host_route; /* the note says why the node has no route to the link */
 	/* of the interface as it is now; unset: unknown */
 	char *mac;
 	struct strlist addresses; /* "10.0.0.2/24" */

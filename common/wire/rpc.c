@@ -453,7 +453,7 @@ static void on_unknown(struct rpc_conn *conn, const struct rpc_message *m)
 			"ignoring an unknown notification");
 		return;
 	}
-	(void)err_set(&err, ERR_NOT_FOUND, "there is no method %s on this socket", m->name);
+	(void)err_set(&err, ERR_NO_METHOD, RPC_NO_METHOD " %s on this socket", m->name);
 	send_error(conn, m->id, &err);
 }
 

@@ -62,6 +62,7 @@ int rpc_put_request(struct buf *out, enum api_method method, uint32_t id, const 
 	uint64_t deadline_ms, struct err *err);
 int rpc_put_notification(struct buf *out, enum api_method method, const void *params, struct err *err);
 int rpc_put_result(struct buf *out, enum api_method method, uint32_t id, const void *result, struct err *err);
+#define RPC_NO_METHOD "there is no method" /* how the message of ERR_NO_METHOD begins */
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error);
 
 /* --- rpc_stream.c ------------------------------------------------------------------------- */

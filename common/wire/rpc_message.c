@@ -87,13 +87,16 @@ static char *text_at(struct mp_cursor map, const char *key)
 void rpc_message_read_error(const struct rpc_message *m, struct err *ret)
 {
 	cleanup_free char *code = text_at(m->body, "code"), *message = text_at(m->body, "message");
-	struct mp_cursor error = m->body;
+	struct mp_cursor error = m->body, flag = m->body;
 	const struct mp_value v = mp_next(&error);
 
 	if (!message)
 		message = text_of(&v);
 	(void)err_set(ret, code ? err_kind_parse(code) : ERR_INTERNAL, "%s",
 		message ? message : "it failed without a reason");
+	/* release 0.5.0 sends no flag */
+	if (ret->kind == ERR_NOT_FOUND && (mp_find(&flag, "noMethod") || str_has_prefix(ret->message, RPC_NO_METHOD)))
+		ret->kind = ERR_NO_METHOD;
 }
 
 /* --- writing ------------------------------------------------------------------------------ */
@@ -166,15 +169,20 @@ int rpc_put_result(
 
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error)
 {
+	const bool lacks_method = error->kind == ERR_NO_METHOD; /* its released code is not_found */
 	char message[ERR_MESSAGE_MAX];
 
 	(void)snprintf(message, sizeof(message), "%s", error->message);
 	str_sanitize(message);
 	put_response(out, id);
-	mp_put_map(out, 2);
+	mp_put_map(out, 2 + lacks_method);
 	mp_put_text(out, "code");
-	mp_put_text(out, err_kind_info(error->kind)->name);
+	mp_put_text(out, err_kind_info(lacks_method ? ERR_NOT_FOUND : error->kind)->name);
 	mp_put_text(out, "message");
 	mp_put_text(out, message);
+	if (lacks_method) {
+		mp_put_text(out, "noMethod");
+		mp_put_bool(out, true);
+	}
 	mp_put_null(out);
 }

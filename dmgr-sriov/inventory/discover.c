@@ -320,7 +320,7 @@ static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 	return 0;
 }
 
-static int make_functions(struct sriov *s, struct strlist *notes)
+static int make_functions(struct sriov *s, struct lacks *notes)
 {
 	const unsigned wait_ms = s->has_waited ? 0 : s->scan.n_vfs ? BRIEF_WAIT_MS : PROVISION_WAIT_MS;
 	struct ports ports = {0};
@@ -342,7 +342,7 @@ int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 	const int left = make_functions(s, &ret->lacks);
 	int rc;
 
-	strlist_add_all(&ret->notes, &ret->lacks);
+	lacks_add_messages(&ret->lacks, &ret->notes);
 	if (scan_begin(s, err) < 0)
 		return -1;
 	scan_save(s);

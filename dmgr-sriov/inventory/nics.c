@@ -89,8 +89,13 @@ static void note_missing(struct sriov *s, const char *pattern, struct device_lis
 	else
 		text = xasprintf("nics: no adapter matches %s", pattern);
 	str_sanitize(text);
-	(link.ifindex || !pattern_has_wildcard(pattern) ? manager_lack : manager_note)(
-		&s->host, to, LOG_WARN, text);
+	if (link.ifindex || !pattern_has_wildcard(pattern))
+		manager_lack(&s->host, to, LOG_WARN,
+			(struct lack_key){link.ifindex ? "unusable-adapter" : "no-adapter",
+				pattern, NULL},
+			text);
+	else
+		manager_note(&s->host, to, LOG_WARN, text);
 }
 
 void nics_note_missing(struct sriov *s, struct device_list *to)

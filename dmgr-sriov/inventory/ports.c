@@ -9,7 +9,8 @@
 #include "dmgr-sriov/state/held.h"
 
 /* A physical function is down while a claim has it. */
-static void bring_up(struct sriov *s, const struct link_info *link, struct strlist *notes)
+static void bring_up(
+	struct sriov *s, const char *entry, const struct link_info *link, struct lacks *notes)
 {
 	struct err err;
 
@@ -20,8 +21,8 @@ static void bring_up(struct sriov *s, const struct link_info *link, struct strli
 			"the port was down, and was brought up");
 		return;
 	}
-	strlist_printf(
-		notes, "interface %s: cannot be brought up: %s", link->name, err.message);
+	(void)lacks_add(notes, "adapter-down", entry, link->name,
+		"interface %s: cannot be brought up: %s", link->name, err.message);
 }
 
 /* Whether it names a physical function that a pod has. */
@@ -44,9 +45,10 @@ bool ports_include(const struct sriov *s, const struct seen_pf *pf)
 
 /* link is zeroed if it is missing. Of several entries for a port, the first with a vfCount decides. */
 static void add_port(struct sriov *s, const struct sriov_iface *iface,
-	const struct link_info *link, struct ports *to, struct strlist *notes)
+	const struct link_info *link, struct ports *to, struct lacks *notes)
 {
 	struct provision_iface port = {.if_name = iface->if_name,
+		.entry = iface->if_name,
 		.count = (unsigned)iface->vf_count.v,
 		.any_count = iface->any_count.v};
 	struct provision_iface *earlier =
@@ -54,19 +56,19 @@ static void add_port(struct sriov *s, const struct sriov_iface *iface,
 
 	memcpy(port.link, link->name, sizeof(port.link));
 	if (link->ifindex && iface->bring_up.v)
-		bring_up(s, link, notes);
+		bring_up(s, iface->if_name, link, notes);
 	if (!earlier)
 		LIST_ADD(to, port);
 	else if (!earlier->count)
 		*earlier = port;
 	else if (port.count && port.count != earlier->count)
-		strlist_printf(notes,
+		(void)lacks_add(notes, "two-vf-counts", iface->if_name, link->name,
 			"interface %s: matches %s with vfCount %u, which applies, and %s with vfCount %u: give them the same",
 			link->name, earlier->if_name, earlier->count, port.if_name, port.count);
 }
 
-static void add_named(struct sriov *s, const struct sriov_iface *iface, struct ports *to,
-	struct strlist *notes)
+static void add_named(
+	struct sriov *s, const struct sriov_iface *iface, struct ports *to, struct lacks *notes)
 {
 	cleanup_link_info struct link_info link = {0};
 	struct err none;
@@ -100,7 +102,7 @@ static bool is_port(const struct sriov *s, const struct link_info *link)
 }
 
 static void add_matching(struct sriov *s, const struct sriov_iface *iface,
-	const struct link_list *links, struct ports *to, struct strlist *notes)
+	const struct link_list *links, struct ports *to, struct lacks *notes)
 {
 	bool is_found = is_in_pod(s, iface->if_name);
 
@@ -113,14 +115,15 @@ static void add_matching(struct sriov *s, const struct sriov_iface *iface,
 		is_found = true;
 	}
 	if (!is_found)
-		strlist_printf(notes, "interface %s: no physical function with SR-IOV matches",
+		(void)lacks_add(notes, "no-adapter", iface->if_name, NULL,
+			"interface %s: no physical function with SR-IOV matches",
 			iface->if_name);
 	to->is_incomplete |= !is_found;
 	to->may_grow |=
 		iface->vf_count.v > 0 && (!is_found || pattern_has_wildcard(iface->if_name));
 }
 
-void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes)
+void ports_open(struct sriov *s, struct ports *ret, struct lacks *notes)
 {
 	cleanup_link_list struct link_list links = {0};
 	bool has_patterns = false;
@@ -130,7 +133,7 @@ void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes)
 		has_patterns |= !pattern_is_name(iface->if_name);
 	if (has_patterns &&
 		nl_link_find_all(&s->host.nl, is_selected, &s->config, &links, &err) < 0)
-		strlist_printf(notes, "ifaces: %s", err.message);
+		(void)lacks_add(notes, "links-unknown", NULL, NULL, "ifaces: %s", err.message);
 	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
 		if (pattern_is_name(iface->if_name))
 			add_named(s, iface, ret, notes);

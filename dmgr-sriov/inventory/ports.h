@@ -3,6 +3,7 @@
 
 /* The physical functions that the entries of `ifaces` name. */
 
+#include "common/wire/lack.h"
 #include "dmgr-sriov/provision/provision.h"
 #include "dmgr-sriov/state/context.h"
 
@@ -15,6 +16,6 @@ struct ports {
 
 /* Finds the ports that are on the host, and brings up those with bringUp. Adds a note for what is not as configured. *ret is
  * zeroed. */
-void ports_open(struct sriov *s, struct ports *ret, struct strlist *notes);
+void ports_open(struct sriov *s, struct ports *ret, struct lacks *notes);
 /* Whether an entry names this physical function. */
 bool ports_include(const struct sriov *s, const struct seen_pf *pf);

@@ -189,18 +189,18 @@ static enum log_level level_of(const struct err *err)
 	return err->kind == ERR_BUSY && !err->sys ? LOG_INFO : log_level_of(err);
 }
 
-static void note(struct provisioner *p, struct strlist *notes, enum log_level level,
-	const struct provision_iface *iface, const char *what)
+static void note(struct provisioner *p, struct lacks *notes, enum log_level level,
+	const struct provision_iface *iface, const char *code, const char *what)
 {
 	cleanup_free char *text = xasprintf("interface %s: %s", iface->if_name, what);
 
 	tell(p, level, text);
-	strlist_add(notes, text);
+	(void)lacks_add(notes, code, iface->entry, iface->if_name, "%s", text);
 }
 
 /* There are some already. */
 static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
-	const struct provision_iface *iface, struct strlist *notes)
+	const struct provision_iface *iface, struct lacks *notes)
 {
 	cleanup_free char *text = NULL;
 
@@ -217,26 +217,26 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 		"configured; to have them made anew, remove them while no pod uses one: "
 		"echo 0 > /sys/bus/pci/devices/%s/sriov_numvfs, then restart dmgr-sriov",
 		pf->num_vfs, iface->count, pf->addr);
-	note(p, notes, LOG_WARN, iface, text);
+	note(p, notes, LOG_WARN, iface, "other-vf-count", text);
 }
 
 /* Whether it is done. */
 static bool work_off(struct provisioner *p, int sys_fd, const struct provision_iface *iface,
-	unsigned wait_ms, struct strlist *notes)
+	unsigned wait_ms, struct lacks *notes)
 {
 	const char *name = *iface->link ? iface->link : iface->if_name;
 	struct err err = ERR_INIT;
 	struct pci_pf pf;
 
 	if (pci_pf_by_name(sys_fd, name, &pf, &err) < 0) {
-		note(p, notes, LOG_ERROR, iface, err.message);
+		note(p, notes, LOG_ERROR, iface, "no-adapter", err.message);
 		return false;
 	}
 	if (iface->count > pf.total_vfs && !(iface->any_count && pf.total_vfs > 0)) {
 		(void)err_set(&err, ERR_INVALID,
 			"can have at most %u virtual functions, not %u", pf.total_vfs,
 			iface->count);
-		note(p, notes, LOG_ERROR, iface, err.message);
+		note(p, notes, LOG_ERROR, iface, "too-few-vfs", err.message);
 		return false;
 	}
 	/* while they are being created there are some already */
@@ -247,7 +247,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	if (iface->count == 0)
 		return true;
 	if (ask(p, pf.addr, MIN(iface->count, pf.total_vfs), wait_ms, &err) < 0) {
-		note(p, notes, level_of(&err), iface, err.message);
+		note(p, notes, level_of(&err), iface, "vfs-not-created", err.message);
 		return false;
 	}
 	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual functions were made",
@@ -259,7 +259,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 }
 
 int provision(struct provisioner *p, int sys_fd, const struct provision_iface *ifaces, size_t n,
-	unsigned wait_ms, bool keep_child, struct strlist *notes)
+	unsigned wait_ms, bool keep_child, struct lacks *notes)
 {
 	bool all = true;
 

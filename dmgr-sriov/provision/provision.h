@@ -12,12 +12,14 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
+#include "common/wire/lack.h"
 
 struct provision_iface {
 	const char *if_name; /* as configured; of a pattern or an address, link */
 	unsigned count;
 	char link[IFNAMSIZ]; /* the link's own name if if_name is an alternative one; "": the same */
 	bool any_count;      /* another number of functions is no lack */
+	const char *entry;   /* ifName as configured, also if that is a pattern or an address */
 };
 
 struct privileges;
@@ -41,7 +43,7 @@ bool provisioner_woken(struct provisioner *p);
  * interface that is not as configured. Returns 0 when all is done; the child has then ended, unless
  * keep_child. Returns 1 if the next call must continue. */
 int provision(struct provisioner *p, int sys_fd, const struct provision_iface *ifaces, size_t n,
-	unsigned wait_ms, bool keep_child, struct strlist *notes);
+	unsigned wait_ms, bool keep_child, struct lacks *notes);
 
 /* Sends a request to bind. Returns the socket on which it is answered, or -1. */
 int provisioner_ask(struct provisioner *p, const struct provision_request *request, struct err *err);

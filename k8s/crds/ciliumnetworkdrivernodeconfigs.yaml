@@ -67,9 +67,9 @@ spec:
                 items:
                   type: string
                 description: The addresses that claims on the node have from address pools, each as one address
-                  or as FIRST-LAST. The operator gives them to no other node. Absent if the operator has not made
-                  this object, or if the node does not know all of its claims yet. A freed address may stay in the
-                  list for 30 seconds.
+                  or as FIRST-LAST, and with %NUMBER if it is in an addressSpace. The operator gives them to no
+                  other node. Absent if the operator has not made this object, or if the node does not know all
+                  of its claims yet. A freed address may stay in the list for 30 seconds.
               conditions:
                 description: Accepted is True if the configuration is valid on the node; if not, the node continues
                   with the last valid one. Applied is True if the node runs this configuration, all of it; if not,
@@ -138,6 +138,23 @@ spec:
                       type: object
                       additionalProperties:
                         type: integer
+                    lacks:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: 'Only in the condition Applied of a NodeConfig: what its message says, for programs.'
+                      items:
+                        description: One part of the configuration that is not in effect.
+                        type: object
+                        properties:
+                          code:
+                            description: What is wrong, such as no-parent or not-connected.
+                            type: string
+                          entry:
+                            description: The entry of the configuration, by its group, interface name or pattern.
+                            type: string
+                          subject:
+                            description: The link, plugin or daemon that it is about.
+                            type: string
                     networks:
                       type: array
                       x-kubernetes-list-type: atomic
@@ -174,6 +191,10 @@ spec:
                   required:
                   - name
                   properties:
+                    addressSpace:
+                      description: 'A name for a separate network: it may use the same addresses as networks with
+                        another name or with none.'
+                      type: string
                     addressesPerNode:
                       description: 'Addresses of each family for a node when the operator divides the ranges; unset:
                         as many as it needs.'
@@ -181,8 +202,8 @@ spec:
                       minimum: 1
                       maximum: 65536
                     conflictDetection:
-                      description: 'Whether other hosts are asked for an address before a pod gets it; unset: if
-                        it is in a subnet of the node.'
+                      description: 'Whether other hosts are asked for an address before a pod gets it; unset: with
+                        DHCP, or if it is in a subnet of the node.'
                       type: boolean
                     dhcp:
                       description: 'Instead of ranges: {}, for a DHCP server in the device''s network. The node
@@ -296,6 +317,31 @@ spec:
                             description: The next hop is the router of the DHCP lease, range or IPAM plugin; gateway
                               is used only if there is none.
                             type: boolean
+                    subnets:
+                      description: 'Set by the operator: the subnets and their gateways, if the node''s part does
+                        not show them all.'
+                      type: array
+                      items:
+                        type: object
+                        required:
+                        - subnet
+                        properties:
+                          gateway:
+                            description: Address of the router, which no pod gets; in IPv6 it may be link-local.
+                            type: string
+                          rangeEnd:
+                            description: 'Last address for pods; unset: the subnet''s last.'
+                            type: string
+                          rangeStart:
+                            description: 'First address for pods; unset: the subnet''s first.'
+                            type: string
+                          statefulSet:
+                            description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
+                              and no other pod gets one.'
+                            type: string
+                          subnet:
+                            description: The subnet, such as 10.20.0.0/24.
+                            type: string
                     withoutPart:
                       description: 'Set by the operator: subnets of which it has no part for this node.'
                       type: array
@@ -660,6 +706,10 @@ spec:
                     addressPool:
                       description: Addresses come from this entry of addressPools, or from this other network.
                       type: string
+                    addressSpace:
+                      description: 'A name for a separate network: it may use the same addresses as networks with
+                        another name or with none.'
+                      type: string
                     addressesPerNode:
                       description: 'Addresses of each family for a node when the operator divides the ranges; unset:
                         as many as it needs.'
@@ -669,8 +719,8 @@ spec:
                         or DHCP offers; default false.
                       type: boolean
                     conflictDetection:
-                      description: 'Whether other hosts are asked for an address before a pod gets it; unset: if
-                        it is in a subnet of the node.'
+                      description: 'Whether other hosts are asked for an address before a pod gets it; unset: with
+                        DHCP, or if it is in a subnet of the node.'
                       type: boolean
                     count:
                       description: Devices on a node, by default 64; with sriov and infiniband the VFs of each adapter,

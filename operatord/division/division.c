@@ -14,6 +14,8 @@
 
 #include <utlist.h>
 
+#include "common/record/address_range.h"
+#include "common/record/json_member.h"
 #include "operatord/division/division_facts.h"
 #include "operatord/division/giving.h"
 #include "operatord/division/stock.h"
@@ -125,19 +127,78 @@ static void retire_unwanted(struct row *row)
 		retire(row, &unwanted);
 }
 
+/* The kubelet reports a shutdown before it ends the pods, and netclaim's pod ends last. With its whole
+ * part retired, the node frees each address by one report. A node that only stops answering keeps its part. */
+static void retire_if_stopping(struct row *row)
+{
+	cleanup_ip_set struct ip_set part = {0};
+
+	if (!row->is_stopping || !row->owner || !row->status.reports_wants)
+		return;
+	ip_set_add(&part, &row->draft.part);
+	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
+		row->owner->spec.n_supplies)
+		if (supply->per_node && variant_has_supply(row->variant, supply))
+			ip_set_remove(&part, &supply->ranges);
+	retire(row, &part);
+}
+
+/* Pods keep their addresses when their pool gets another address space. So what a node has in the old
+ * space is its own in the new one, too, until it runs the new spec and reports. */
+static void retire_in_new_space(struct row *row)
+{
+	cleanup_ip_set struct ip_set held = {0};
+	json_auto_t *pools = NULL;
+
+	if (!row->owner || !row->address_pools ||
+		!(row->has_spaces || row->owner->spec.has_spaces) || row->has_spec)
+		return;
+	pools = json_loads(row->address_pools, JSON_ALLOW_NUL, NULL);
+	ip_set_add(&held, &row->draft.part);
+	ip_set_add(&held, &row->draft.retired);
+	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
+		row->owner->spec.n_supplies) {
+		const json_t *pool = json_find_by(pools, "name", supply->pool);
+		cleanup_ip_set struct ip_set ranges = {0}, old = {0}, moved = {0},
+					     unknown = {0};
+
+		if (!pool || address_space_of_pool(pool) == supply->space)
+			continue;
+		ranges = ip_set_in_space(&supply->ranges, address_space_of_pool(pool));
+		old = ip_set_common(&held, &ranges);
+		moved = ip_set_in_space(&old, supply->space);
+		unknown = unknown_of(row, &moved);
+		retire(row, &unknown);
+	}
+}
+
+/* A pod reaches Nodes and Services through its cluster, so no address space has their addresses. */
+static void collect_reserved(struct world *w)
+{
+	cleanup_ip_set struct ip_set hosts = {0};
+
+	ip_set_append_all(&hosts, services_addresses(&w->services));
+	FOR_EACH_NODE (row, w)
+		ip_set_append_all(&hosts, &row->node_addresses);
+	ip_set_sort(&hosts);
+	ip_set_fini(&w->reserved);
+	for (const struct config *c = w->configs; c; c = c->hh.next) {
+		ip_set_add(&w->reserved, &c->spec.reserved);
+		ARRAY_FOR_EACH (
+			const struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
+			cleanup_ip_set struct ip_set ranges =
+				ip_set_in_space(&supply->configured, 0);
+			cleanup_ip_set struct ip_set found = ip_set_common(&ranges, &hosts);
+
+			if (found.n > 0)
+				ip_set_add_in_space(&w->reserved, &found, supply->space);
+		}
+	}
+}
+
 static void retire_reserved(struct division *d)
 {
-	ip_set_fini(&d->w->reserved);
-	ip_set_append_all(&d->w->reserved, services_addresses(&d->w->services));
-	FOR_EACH_NODE (row, d->w) {
-		cleanup_ip_set struct ip_set own =
-			ip_set_common(&row->node_addresses, &d->w->divided.ranges);
-
-		ip_set_append_all(&d->w->reserved, &own);
-	}
-	for (const struct config *c = d->w->configs; c; c = c->hh.next)
-		ip_set_append_all(&d->w->reserved, &c->spec.reserved);
-	ip_set_sort(&d->w->reserved);
+	collect_reserved(d->w);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set found =
 			ip_set_common(&row->draft.part, &d->w->reserved);
@@ -246,7 +307,9 @@ static void divide(struct division *d)
 	FOR_EACH_NODE (row, d->w) {
 		release(d, row);
 		retire_unwanted(row);
+		retire_if_stopping(row);
 		retire_strays(d, row);
+		retire_in_new_space(row);
 	}
 	retire_reserved(d);
 	retire_contested(d);

@@ -87,7 +87,8 @@ uint64_t division_facts_of(const struct world *w, const struct row *row)
 	const struct holding *h = &row->holding;
 	struct facts f = {0};
 
-	ADD_NUMBERS(&f, row->is_node, row->is_down, row->is_off, row->is_kept);
+	ADD_NUMBERS(
+		&f, row->is_node, row->is_down, row->is_stopping, row->is_off, row->is_kept);
 	add_outside_part(&f, w, row);
 	add_supplies(&f, row);
 	if (ip_set_count_common(scarce, &row->draft.part) > 0 ||

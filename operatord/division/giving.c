@@ -423,11 +423,21 @@ static bool is_kept_for_pods(const struct giving *g)
 	return false;
 }
 
+/* The counterpart of waits_for_pod(). */
+static void retire_unused_fixed(const struct giving *g)
+{
+	for (struct row *row = g->rows; row; row = row->next_of_supply)
+		if (count_spare(row, g->supply) > 0)
+			retire(row, &g->supply->ranges);
+}
+
 /* A node on which no pod waits is short only if its next pod would get no address. */
 static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
 {
 	struct giving g = giving_begin(d, c, supply);
 
+	if (waits_for_pod(&g))
+		retire_unused_fixed(&g);
 	for (struct row *row = g.rows; row && supply->per_node; row = row->next_of_supply)
 		give_per_node(&g, row);
 	if (!supply->per_node && g.n_rows > 0 && !waits_for_pod(&g) && !is_kept_for_pods(&g))

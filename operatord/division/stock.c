@@ -41,6 +41,14 @@ static bool waits_for_unknown_pool(const struct row *row)
 	return false;
 }
 
+/* A node reports the subnets in which pods wait without their address space. */
+static bool is_wanted(const struct row *row, const struct supply *supply)
+{
+	cleanup_ip_set struct ip_set wants = ip_set_in_space(&row->status.wants, supply->space);
+
+	return ip_set_count_common(&wants, &supply->ranges) > 0;
+}
+
 /* A pod needs both families. It waits for IPv6 only when its node has an address of IPv4 for it, so
  * that two nodes cannot block each other. A node that reports no number counts as one pod. */
 uint64_t pods_waiting(const struct row *row, const struct supply *supply)
@@ -58,8 +66,7 @@ uint64_t pods_waiting(const struct row *row, const struct supply *supply)
 		(row->has_spec || supply->is_fixed || !waits_for_unknown_pool(row)))
 		return 0;
 	other = other_family(&row->owner->spec, supply);
-	if (ip_set_count_common(&row->status.wants, &supply->ranges) == 0 &&
-		!(other && ip_set_count_common(&row->status.wants, &other->ranges) > 0))
+	if (!is_wanted(row, supply) && !(other && is_wanted(row, other)))
 		return 0;
 	n = reported && !supply->is_fixed
 		    ? (uint64_t)MIN(json_integer_value(reported), MAX_WAITING)

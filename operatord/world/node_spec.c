@@ -6,6 +6,7 @@
  */
 #include "operatord/world/node_spec.h"
 
+#include "common/kube/objects/address_subnets.h"
 #include "common/kube/objects/network_addresses.h"
 #include "common/kube/objects/network_nodes.h"
 #include "common/record/address_range.h"
@@ -45,6 +46,7 @@ static void add_supplies(
 	ip_set_add(&s->fixed, &fixed);
 	ip_set_remove(&ranges, &s->reserved);
 	ip_set_add(&s->ranges, &ranges);
+	s->has_spaces |= address_space_of_pool(pool) != 0;
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 		const struct ip_set own = ip_set_of_family(&ranges, is_v6);
 
@@ -55,6 +57,7 @@ static void add_supplies(
 			(struct supply){.pool = entry ? entry->name : text_at(pool, "name"),
 				.entry = entry,
 				.is_v6 = is_v6,
+				.space = address_space_of_pool(pool),
 				.is_fixed = ip_set_count_common(&own, &fixed) > 0,
 				.configured = own,
 				.per_node = (uint64_t)MAX(per_node, 0)};
@@ -194,17 +197,10 @@ bool variant_has_supply(const struct variant *v, const struct supply *supply)
 
 /* --- what a node gets --------------------------------------------------------------------- */
 
-static char *text_in(const json_t *object, const char *name)
-{
-	return (char *)(uintptr_t)json_string_value(json_object_get(object, name));
-}
-
 /* Adds the range once for each span that it has of *rest, and removes these from there. */
 static void add_pieces(json_t *to, const json_t *range, struct ip_set *rest)
 {
-	const struct address_range r = {text_in(range, "subnet"), text_in(range, "rangeStart"),
-		text_in(range, "rangeEnd"), text_in(range, "gateway"), NULL};
-	cleanup_ip_set struct ip_set all = address_range_set(&r);
+	cleanup_ip_set struct ip_set all = address_range_decode_set(range);
 	cleanup_ip_set struct ip_set own = ip_set_common(rest, &all);
 
 	address_range_add_pieces(to, range,
@@ -217,27 +213,28 @@ static json_t *pool_of_node(const json_t *pool, struct ip_set *part)
 {
 	json_t *own = json_copy((json_t *)(uintptr_t)pool), *pieces = json_array();
 	const json_t *ranges = json_object_get(pool, "ranges");
-	json_auto_t *without = json_array();
+	json_auto_t *without = json_array(), *subnets = address_subnets_of(pool);
 	bool has_family[2] = {false, false};
 
 	JSON_FOR_EACH (range, ranges)
-		if (text_in(range, "statefulSet"))
+		if (*text_at(range, "statefulSet"))
 			(void)json_array_append_new(pieces, json_shared(range));
 	JSON_FOR_EACH (range, ranges) {
 		const size_t before = json_array_size(pieces);
 
-		if (!text_in(range, "statefulSet"))
+		if (!*text_at(range, "statefulSet"))
 			add_pieces(pieces, range, part);
 		has_family[is_ipv6(text_at(range, "subnet"))] |=
 			json_array_size(pieces) > before;
 	}
 	JSON_FOR_EACH (range, ranges)
 		if (!has_family[is_ipv6(text_at(range, "subnet"))] &&
-			!text_in(range, "statefulSet"))
+			!*text_at(range, "statefulSet"))
 			(void)json_array_append(without, json_object_get(range, "subnet"));
 	(void)json_object_set_new(own, "ranges", pieces);
 	if (json_array_size(without) > 0)
 		(void)json_object_set(own, "withoutPart", without);
+	address_subnets_set(own, subnets);
 	return own;
 }
 
@@ -255,7 +252,7 @@ static json_t *render_pool(
 		if (supply->pool != json_string_value(name))
 			continue;
 		of_family = ip_set_common(part, &supply->ranges);
-		ip_set_add(&own, &of_family);
+		ip_set_add_in_space(&own, &of_family, 0);
 		is_divided = true;
 	}
 	return is_divided ? pool_of_node(pool, &own) : json_shared(pool);

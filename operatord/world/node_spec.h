@@ -24,6 +24,7 @@ struct network_entry {
 struct supply {
 	const char *pool; /* its name; the two supplies of one pool have the same pointer */
 	const struct network_entry *entry; /* NULL for a pool of spec.addressPools */
+	uint32_t space;                    /* in which its addresses are */
 	bool is_v6;
 	bool is_fixed; /* it is a network's only address of this family */
 	struct ip_set configured;
@@ -59,6 +60,7 @@ struct node_spec {
 	struct ip_set ranges;   /* of all supplies */
 	struct ip_set reserved; /* for StatefulSets: in no node's part */
 	struct ip_set fixed;    /* the addresses of the supplies with is_fixed */
+	bool has_spaces;        /* a supply has an address space of its own */
 	struct variant *variants;
 };
 

@@ -3,15 +3,17 @@
 
 #include <string.h>
 
+#include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/world/holding.h"
 
-#define MAX_CAUSE  200  /* bytes of a node's message that the ClusterConfig's status repeats */
-#define MAX_LACKS  1024 /* bytes: as many as statd writes */
-#define MAX_IN_USE 8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
-#define MAX_ITEMS  256  /* subnets, pools or networks */
-#define MAX_NAME   64
+#define MAX_CAUSE      200 /* bytes of a node's message that the ClusterConfig's status repeats */
+#define MAX_LACKS      1024 /* bytes: as many as statd writes */
+#define MAX_LACK_CODES 4096 /* bytes of their JSON */
+#define MAX_IN_USE     8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
+#define MAX_ITEMS      256  /* subnets, pools or networks */
+#define MAX_NAME       64
 
 static char *bounded_text(const char *text, size_t max_bytes)
 {
@@ -57,7 +59,7 @@ static const json_t *find_lost_network(const json_t *status)
 }
 
 /* Whether each problem in lacks, a list with semicolons, also occurs in before. */
-static bool lacked_all(const char *before, const char *lacks)
+static bool had_all_messages(const char *before, const char *lacks)
 {
 	cleanup_free char *copy = bounded_text(lacks, MAX_LACKS);
 	char *rest = copy;
@@ -68,9 +70,34 @@ static bool lacked_all(const char *before, const char *lacks)
 	return *lacks;
 }
 
-/* before: NULL if no rollout has changed this NodeConfig. */
-static enum report judge_applied(const json_t *status, const char *before)
+static bool has_element(const json_t *list, const json_t *wanted)
 {
+	JSON_FOR_EACH (element, list)
+		if (json_equal(element, wanted))
+			return true;
+	return false;
+}
+
+/* Whether the node lacks only what it lacked before the last change. Release 0.5.0 reports no codes. */
+static bool lacked_all(const json_t *object, const json_t *applied)
+{
+	const char *codes = find_annotation(object, ANNOTATION_LACKED_CODES);
+	json_auto_t *before = codes ? json_loads(codes, 0, NULL) : NULL;
+	const json_t *lacks = json_object_get(applied, CONDITION_LACKS);
+
+	if (!before || json_array_size(lacks) == 0)
+		return had_all_messages(find_annotation(object, ANNOTATION_LACKED),
+			text_at(applied, "message"));
+	for (size_t i = 0; i < MIN(json_array_size(lacks), (size_t)MAX_CONDITION_LACKS); i++)
+		if (!has_element(before, json_array_get(lacks, i)))
+			return false;
+	return true;
+}
+
+/* before: NULL if no rollout has changed this NodeConfig. */
+static enum report judge_applied(const json_t *object, const char *before)
+{
+	const json_t *status = json_object_get(object, "status");
 	const json_t *applied = find_condition(status, "Applied");
 	const char *reason = text_at(applied, "reason");
 
@@ -81,8 +108,7 @@ static enum report judge_applied(const json_t *status, const char *before)
 	/* An older CRD drops the list of networks, without which a loss cannot be seen. */
 	if (str_equal(reason, REASON_LACKS_NETWORK) && (networks_of(status) || !before))
 		return REPORT_LACKS_NETWORK;
-	if (before ? lacked_all(before, text_at(applied, "message"))
-		   : str_equal(reason, REASON_DEGRADED))
+	if (before ? lacked_all(object, applied) : str_equal(reason, REASON_DEGRADED))
 		return REPORT_LACKS_AS_BEFORE;
 	return REPORT_PENDING;
 }
@@ -96,11 +122,12 @@ static enum report judge_object(const json_t *object)
 	if (!json_object_get(status, "observedGeneration"))
 		return REPORT_NONE;
 	if (is_stale(object))
-		return before && lacked_all(before, LACK_OF_REPORTS) ? REPORT_LACKS_AS_BEFORE
-								     : REPORT_PENDING;
+		return before && str_has_prefix(before, LACK_OF_REPORTS)
+			       ? REPORT_LACKS_AS_BEFORE
+			       : REPORT_PENDING;
 	if (!has_status(accepted, "True"))
 		return has_status(accepted, "False") ? REPORT_REFUSED : REPORT_PENDING;
-	return find_lost_network(status) ? REPORT_LOST_NETWORK : judge_applied(status, before);
+	return find_lost_network(status) ? REPORT_LOST_NETWORK : judge_applied(object, before);
 }
 
 static char *cause_of(const json_t *object, enum report report)
@@ -169,7 +196,8 @@ static void read_wants(struct node_status *s, const json_t *condition)
 	if (!has_status(condition, "False"))
 		return;
 	if (!subnets)
-		ip_set_append(&s->wants, (struct ip_span){.last = {UINT64_MAX, UINT64_MAX}});
+		ip_set_append(&s->wants,
+			(struct ip_span){.last = {.high = UINT64_MAX, .low = UINT64_MAX}});
 	for (size_t i = 0; i < MIN(json_array_size(subnets), (size_t)MAX_ITEMS); i++)
 		if (ip_span_of_subnet(json_string_value(json_array_get(subnets, i)), &span))
 			ip_set_append(&s->wants, span);
@@ -208,6 +236,14 @@ static void read_networks(struct node_status *s, const json_t *networks)
 	}
 }
 
+static void read_lack_codes(struct node_status *s, const json_t *lacks)
+{
+	free(s->lack_codes);
+	s->lack_codes = json_array_size(lacks) > 0 ? json_canonical(lacks) : NULL;
+	if (s->lack_codes && strlen(s->lack_codes) > MAX_LACK_CODES)
+		free(take_ptr(s->lack_codes));
+}
+
 void node_status_read(struct node_status *s, const json_t *object)
 {
 	const json_t *status = json_object_get(object, "status");
@@ -219,6 +255,7 @@ void node_status_read(struct node_status *s, const json_t *object)
 	read_wants(s, addresses);
 	read_waiting(s, json_object_get(addresses, CONDITION_WAITING));
 	read_networks(s, networks_of(status));
+	read_lack_codes(s, json_object_get(applied, CONDITION_LACKS));
 	free(s->lacks);
 	s->lacks = has_status(applied, "False")
 			   ? bounded_text(text_at(applied, "message"), MAX_LACKS)
@@ -232,5 +269,6 @@ void node_status_fini(struct node_status *s)
 	json_decref(s->waiting);
 	json_decref(s->networks);
 	free(s->lacks);
+	free(s->lack_codes);
 	*s = (struct node_status){0};
 }

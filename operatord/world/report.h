@@ -37,6 +37,7 @@ struct node_status {
 	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */
 	json_t *networks; /* network -> true, or why it is not offered; NULL if not reported */
 	char *lacks;      /* the message of the condition Applied if that is False, or NULL */
+	char *lack_codes; /* its CONDITION_LACKS as JSON, or NULL */
 };
 
 /* Updates *s from a NodeConfig. */

@@ -33,7 +33,7 @@ uint64_t version_of(const json_t *object)
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
 JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
-	{LEDGER_RELEASE, NULL});
+	{ANNOTATION_LACKED_CODES, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -92,6 +92,7 @@ static void node_status_event(struct world *w, struct row *row, const json_t *ob
 	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
 		row->since_ms = now_ms();
 	row->is_down = is_down;
+	row->is_stopping = str_equal(text_at(ready, "status"), "False");
 	row->is_out_of_service =
 		is_down && json_find_by(json_object_get(json_object_get(object, "spec"), "taints"), "key", OUT_OF_SERVICE);
 	read_node_addresses(w, row, json_object_get(object, "status"));
@@ -99,7 +100,7 @@ static void node_status_event(struct world *w, struct row *row, const json_t *ob
 
 static void node_status_deleted(struct world *w, struct row *row)
 {
-	row->is_down = false;
+	row->is_down = row->is_stopping = false;
 	read_node_addresses(w, row, NULL);
 }
 
@@ -140,6 +141,9 @@ static void read_ranges(struct row *row, const json_t *spec)
 	ip_set_fini(&row->ranges);
 	row->ranges = address_ranges_of_spec(spec);
 	row->compared = 0;
+	row->has_spaces = false;
+	JSON_FOR_EACH (pool, address_pools)
+		row->has_spaces |= address_space_of_pool(pool) != 0;
 }
 
 /* When the object was last written, on our clock. So a new operator does not wait for all nodes

@@ -150,9 +150,11 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(world->services.annotation));
-	if (!row->write.is_only_part && row->report != REPORT_NONE)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
-			json_sprintf("%s%s", row->is_silent ? LACK_OF_REPORTS "; " : "", row->status.lacks ? row->status.lacks : ""));
+	if (row->write.is_only_part || row->report == REPORT_NONE)
+		return;
+	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
+		json_sprintf("%s%s", row->is_silent ? LACK_OF_REPORTS "; " : "", row->status.lacks ? row->status.lacks : ""));
+	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED_CODES, json_string(row->status.lack_codes ? row->status.lack_codes : ""));
 }
 
 /* Replaces the spec, or only its address pools. Labels and the annotations of others stay as they are. */

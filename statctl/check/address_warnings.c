@@ -26,19 +26,9 @@ static const char *member_text(const json_t *object, const char *name)
 	return json_string_value(json_object_get(object, name));
 }
 
-/* The same text for all spellings of a valid address, without the length of its subnet. */
-static const char *canonical_address(const char *address, char out[static IP_TEXT_SIZE])
-{
-	struct ip ip;
-
-	return ip_parse(address, &ip) ? ip_format(ip, out) : address;
-}
-
 void address_warnings_add_pools(
 	struct address_warnings *w, const struct address_pool_list *pools)
 {
-	char key[IP_TEXT_SIZE];
-
 	if (!w->gateways)
 		w->gateways = json_object();
 	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
@@ -46,7 +36,7 @@ void address_warnings_add_pools(
 		for (size_t k = 0; k < pool->ranges.n; k++)
 			if (pool->ranges.v[k].gateway)
 				(void)json_object_set_new(w->gateways,
-					canonical_address(pool->ranges.v[k].gateway, key),
+					ip_address_text(&pool->ranges.v[k].gateway->prefix).s,
 					json_string(pool->name));
 	}
 }
@@ -109,11 +99,11 @@ static void check_other_claims(const struct subject *s, const char *address, uns
 	(void)json_object_set_new(s->all->claimed, key, entry);
 }
 
-static void check_static_address(const struct subject *s, const char *written)
+static void check_static_address(const struct subject *s, const struct rec_ip *written)
 {
-	const unsigned line = line_of_value(s, written);
-	char text[IP_TEXT_SIZE];
-	const char *address = canonical_address(written, text);
+	const unsigned line = line_of_value(s, written->text);
+	const struct ip_text canonical = ip_address_text(&written->prefix);
+	const char *address = canonical.s;
 	const char *pool = member_text(s->all->gateways, address);
 
 	if (line == 0)
@@ -152,7 +142,7 @@ static void check_preferred_route(const struct subject *s)
 			return;
 	/* with IPv6 the parameter also ranks the routes that routers advertise */
 	for (size_t i = 0; i < options->addresses.n; i++)
-		if (strchr(options->addresses.v[i].address, ':'))
+		if (rec_ip_is_v6(options->addresses.v[i].address))
 			unless = unless ? unless
 					: xstrdup(", unless an IPv6 router advertises one");
 	if (!unless && r->unknown_class)
@@ -169,7 +159,7 @@ static void check_gateways(const struct subject *s)
 
 	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
 		cleanup_free char *why = route_why_doubtful(config, route, &s->all->subnets);
-		const unsigned line = why ? line_of_value(s, route->destination) : 0;
+		const unsigned line = why ? line_of_value(s, route->destination->text) : 0;
 
 		if (line > 0)
 			add_warning(s, line, "%s", why);

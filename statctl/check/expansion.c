@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/check/expansion.h"
 
+#include "common/kube/objects/network_addresses.h"
+#include "common/record/address_range.h"
 #include "common/record/json_member.h"
 #include "statd/config/config.h"
 
@@ -53,6 +55,42 @@ void advise_sharing(const struct doc *doc, const json_t *node_config, struct str
 		strlist_printf(to,
 			"%s: each of %zu networks costs the control plane up to 2 MiB on each node; from Kubernetes 1.36, \"sharedNetworks: true\" saves most of that",
 			doc_name(doc), json_object_size(names));
+}
+
+static bool has_same_link(const json_t *a, const json_t *b)
+{
+	return str_equal(text_at(a, "parent"), text_at(b, "parent")) &&
+	       json_integer_value(json_object_get(a, "vlan")) ==
+		       json_integer_value(json_object_get(b, "vlan"));
+}
+
+/* Networks with a nodeSelector are left out: one LAN often has another parent on other nodes. */
+void advise_spaces(const struct doc *doc, const json_t *node_config, struct strlist *to)
+{
+	json_auto_t *by_span = json_object();
+
+	JSON_FOR_EACH (
+		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
+		json_auto_t *pool = network_address_pool(network);
+		cleanup_ip_set struct ip_set addresses = {0};
+		char span[IP_SPAN_TEXT_SIZE];
+		const json_t *earlier;
+
+		if (json_object_get(network, "nodeSelector") ||
+			!address_ranges_of_pool(pool, &addresses) || addresses.n == 0)
+			continue;
+		earlier = json_object_get(by_span, ip_span_format(&addresses.v[0], span));
+		if (!earlier) {
+			(void)json_object_set_new(
+				by_span, span, json_copy((json_t *)(uintptr_t)network));
+		} else if (!has_same_link(earlier, network)) {
+			strlist_printf(to,
+				"%s:%u: the networks %.253s and %.253s are on different links and share their addresses, so each address goes to only one pod: if the links are not connected, give one of them an addressSpace",
+				doc_name(doc), doc_line(doc, network), text_at(earlier, "name"),
+				text_at(network, "name"));
+			str_sanitize(to->v[to->n - 1]);
+		}
+	}
 }
 
 json_t *expand_object(const json_t *object, const json_t *node_config)

@@ -10,5 +10,7 @@
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver);
 /* Adds a sentence if the configuration has so many networks that shared ones pay, and does not decide that. */
 void advise_sharing(const struct doc *doc, const json_t *node_config, struct strlist *to);
+/* Adds a sentence for each network that has the same addresses as an earlier one on another link. */
+void advise_spaces(const struct doc *doc, const json_t *node_config, struct strlist *to);
 /* A NodeConfig or ClusterConfig in the long form, the caller's. node_config: what a node gets of it. */
 json_t *expand_object(const json_t *object, const json_t *node_config);

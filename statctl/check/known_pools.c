@@ -170,6 +170,7 @@ static int try_claim(const struct node_config_spec *spec, const struct pool *poo
 	struct pool taking_all = *pool;
 	const struct plan_rules rules = {.driver_name = name,
 		.cluster_id = name,
+		.is_example = true,
 		.pools = &(struct pool_list){.pools = {&taking_all, 1}}};
 	json_auto_t *results = json_array();
 	const struct claim claim = {.metadata = &(struct claim_metadata){.name = name,
@@ -226,10 +227,8 @@ char *pool_why_refusing(const struct node_config *config, const struct examples 
 				    has_name ? pool->limits.v[i].namespaces.v[0] : any,
 				    &err) == 0)
 				return NULL;
-			if (!first) /* without the names of the example's request and device */
-				first = xstrdup(str_has_prefix(err.message, "request ")
-							? strchr(err.message, ':') + 2
-							: err.message);
+			if (!first)
+				first = xstrdup(err.message);
 		}
 	}
 	return take_ptr(first);

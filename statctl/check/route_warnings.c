@@ -1,20 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/check/route_warnings.h"
 
-#include "common/record/check.h"
-
-static void add_subnet_of(struct ip_set *to, const char *text)
+static void add_subnet_of(struct ip_set *to, struct ip_prefix address)
 {
-	struct ip_span span;
+	struct ip_span span = ip_span_of(&address);
 
-	if (ip_span_of_subnet(text, &span))
-		ip_set_add(to, &(struct ip_set){&span, 1});
+	ip_set_add(to, &(struct ip_set){&span, 1});
 }
 
 void address_pool_add_subnets(const struct address_pool *pool, struct ip_set *to)
 {
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		add_subnet_of(to, range->subnet);
+		add_subnet_of(to, range->subnet->prefix);
 }
 
 /* Whether the link sends everything to one peer, or has no subnet in which a router could be. */
@@ -30,14 +27,9 @@ static bool needs_no_router(const struct interface_options *options)
 static bool leads_to_gateway(
 	const struct device_config *config, const struct route_option *route)
 {
-	const struct ip_prefix destination = ip_prefix_from(route->destination);
-
-	LIST_FOR_EACH (const struct route_option, other, &config->routes) {
-		const struct ip_prefix gateway = ip_prefix_from(other->gateway);
-
-		if (gateway.bits && ip_prefix_has(&destination, &gateway))
+	LIST_FOR_EACH (const struct route_option, other, &config->routes)
+		if (ip_prefix_has(&route->destination->prefix, rec_ip_prefix(other->gateway)))
 			return true;
-	}
 	return false;
 }
 
@@ -51,11 +43,11 @@ static bool is_on_link(const struct device_config *config, const struct route_op
 	if (route_is_default(route))
 		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(never_routed); i++)
-		add_subnet_of(&near, never_routed[i]);
+		add_subnet_of(&near, ip_prefix_from(never_routed[i]));
 	LIST_FOR_EACH (
 		const struct address_option, address, &config_interface(config)->addresses)
-		add_subnet_of(&near, address->address);
-	add_subnet_of(&rest, route->destination);
+		add_subnet_of(&near, address->address->prefix);
+	add_subnet_of(&rest, route->destination->prefix);
 	ip_set_remove(&rest, &near);
 	ip_set_remove(&rest, subnets);
 	return rest.n == 0 || leads_to_gateway(config, route);
@@ -69,7 +61,7 @@ char *route_why_doubtful(const struct device_config *config, const struct route_
 		return NULL;
 	return xasprintf(
 		"the route to %s has no gateway, so it reaches only hosts on the link itself: add gateway, or viaRouter: true for the router of the range or DHCP lease; if the hosts are on the link, add scope: 253",
-		route->destination);
+		route->destination->text);
 }
 
 static char *why_no_dhcp_router(
@@ -80,7 +72,7 @@ static char *why_no_dhcp_router(
 			route_is_ipv6(route))
 			return xasprintf(
 				"the route to %s has viaRouter, but DHCP names no IPv6 router, so no pod starts: give the route a gateway",
-				route->destination);
+				route->destination->text);
 	return NULL;
 }
 
@@ -88,8 +80,9 @@ static char *why_no_dhcp_router(
 static bool has_gateway(const struct address_pool *pool, const struct route_option *route)
 {
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		if (range->gateway && (!route || str_equal(route->destination, "default") ||
-					      is_ipv6(range->gateway) == route_is_ipv6(route)))
+		if (range->gateway &&
+			(!route || route_has_any_family(route) ||
+				rec_ip_is_v6(range->gateway) == route_is_ipv6(route)))
 			return true;
 	return false;
 }
@@ -127,7 +120,7 @@ static bool may_get_default_route(
 		if (route_is_default(route))
 			return true;
 	LIST_FOR_EACH (const struct address_range, range, &source->ranges)
-		if (is_ipv6(range->subnet))
+		if (rec_ip_is_v6(range->subnet))
 			return true;
 	if (source->dhcp)
 		return !has_own && source->routes.n == 0;

@@ -91,7 +91,7 @@ void alloc_addresses(const struct alloc_row *a, struct strlist *ret)
 	for (size_t i = 0; i < a->addresses.n; i++)
 		strlist_add_once(ret, a->addresses.v[i]);
 	for (size_t i = 0; planned && !a->attached_ms.set && i < planned->addresses.n; i++)
-		strlist_add_once(ret, planned->addresses.v[i].address);
+		strlist_add_once(ret, planned->addresses.v[i].address->text);
 }
 
 /* --- columns ---------------------------------------------------------------------------------- */

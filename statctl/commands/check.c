@@ -495,6 +495,7 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 		strlist_printf(warnings, "%s: spec.multusAnnotation: has no effect here: set it in the values of the chart, or give each pod a claim with its addresses",
 			doc_name(doc));
 	advise_sharing(doc, of_node, &c->advice);
+	advise_spaces(doc, of_node, &c->advice);
 	if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	else

@@ -138,7 +138,7 @@ static void check_addresses(struct diagnosis *d)
 	const struct interface_options *options = config_interface(d->row->config);
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
-		const struct ip_prefix address = ip_prefix_from(option->address);
+		const struct ip_prefix address = option->address->prefix;
 
 		/* A small MTU makes the kernel remove IPv6 addresses. A later check names that cause. */
 		if (ip_prefix_is_v6(&address) && d->found.mtu.set &&
@@ -151,13 +151,15 @@ static void check_addresses(struct diagnosis *d)
 			!strlist_has(&d->found.addresses, ip_prefix_text(&address).s))
 			blame(d, "address", "add it again, or delete the pod",
 				"a process in the pod has removed the address %s",
-				option->address);
+				option->address->text);
 	}
 	for (size_t i = 0; i < d->found.addresses.n; i++)
 		output_field(i ? "" : "address", TINT_NONE, "%s", d->found.addresses.v[i]);
 	LIST_FOR_EACH (const struct strmap_entry, rival, &d->found.rivals)
 		blame(d, "conflict",
-			"give that host another address, or add this address to 'exclude' of the network and delete the pod",
+			d->row->leased
+				? "give that host another address, or take this address out of the DHCP server's range and delete the pod"
+				: "give that host another address, or add this address to 'exclude' of the network and delete the pod",
 			"the host %s also has the address %s", rival->value, rival->key);
 }
 
@@ -271,8 +273,8 @@ static void blame_subnet(struct diagnosis *d)
 static void check_way_back(struct diagnosis *d)
 {
 	const struct ip_text address = ip_address_text(&d->peer->address);
-	const char *note = problem_text(d->row, PROBLEM_INCOMPLETE);
-	const char *no_access = note ? strstr(note, "hostAccess: ") : NULL;
+	const char *no_access =
+		d->row->lacks_host_route.v ? problem_text(d->row, PROBLEM_INCOMPLETE) : NULL;
 	const struct link_findings *f = &d->found;
 
 	if (!has_family(d))

@@ -180,10 +180,8 @@ static bool is_first_row(const struct facts *f, size_t at)
 
 static bool has_address(const struct alloc_row *a, struct ip wanted)
 {
-	struct ip ip;
-
 	LIST_FOR_EACH (const struct address_option, option, &config_interface(a->config)->addresses)
-		if (ip_parse(option->address, &ip) && ip_compare(ip, wanted) == 0)
+		if (ip_compare(ip_of(&option->address->prefix), wanted) == 0)
 			return true;
 	return false;
 }

@@ -87,7 +87,8 @@ static json_t *of_records(const struct rec_field *f)
 static json_t *of_value(const struct rec_field *f)
 {
 	switch (f->type) {
-	case REC_TYPE_STR: return or_number(f, of_text(f));
+	case REC_TYPE_STR:
+	case REC_TYPE_IP: return or_number(f, of_text(f));
 	case REC_TYPE_INT: return of_number(f);
 	case REC_TYPE_BOOL: return of_type("boolean");
 	case REC_TYPE_ENUM: return of_names(f->names);

@@ -8,6 +8,7 @@
  */
 #include "statctl/convert/ipam.h"
 
+#include "common/kube/objects/address_pool_fields.h"
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
@@ -39,11 +40,9 @@ static bool span_has(struct ip_span span, struct ip ip)
 
 static struct ip_span hosts_of(const char *subnet)
 {
-	cleanup_free char *text = xstrdup(subnet);
-	cleanup_ip_set struct ip_set set =
-		address_range_set(&(struct address_range){.subnet = text});
+	const struct ip_prefix prefix = ip_prefix_from(subnet);
 
-	return set.v[0];
+	return subnet_hosts(&prefix);
 }
 
 /* Moves one end of a span to an address inside it. */
@@ -234,7 +233,7 @@ static void read_host_local(struct section *ipam)
 		"is not needed: netclaim keeps its own record of addresses");
 	section_drop(ipam, "resolvConf", REMARK_NOTE, DNS_REMARK);
 	section_remark(ipam, "type", REMARK_NOTE,
-		"host-local gives every node the whole range, netclaim divides it among the nodes: add nodeLocal: true if the network ends at the node");
+		"host-local gives every node the whole range, netclaim divides it among the nodes: add nodeLocal: true if the network ends at the node, and addressSpace if another network uses the same addresses");
 }
 
 /* --- static ------------------------------------------------------------------------------- */
@@ -340,6 +339,21 @@ static void read_whereabouts_range(struct section *s, const char *gateway, struc
 	ip_set_fini(&r.excluded);
 }
 
+static void read_network_name(struct section *ipam)
+{
+	const char *name = section_text(ipam, "network_name");
+	struct err err;
+
+	if (!name || !*name)
+		return;
+	if (strlen(name) <= MAX_SPACE_NAME && check_address_space(name, &err) == 0)
+		conversion_set(ipam->c, "addressSpace", json_string(name));
+	else
+		section_remark(ipam, "network_name", REMARK_INCOMPLETE,
+			"is left out, since an addressSpace has at most %d letters, digits, '.', '_' and '-': give the network such a name if another one uses the same addresses",
+			MAX_SPACE_NAME);
+}
+
 static void read_whereabouts(struct section *ipam)
 {
 	const char *gateway = section_checked(ipam, "gateway", check_ip_address);
@@ -371,12 +385,10 @@ static void read_whereabouts(struct section *ipam)
 		"reconciler_cron_expression|sleep_for_race|node_slice_size",
 		REMARK_NOTE,
 		"is not needed: netclaim's operator divides the range, without whereabouts");
-	if (section_text(ipam, "network_name"))
-		section_remark(ipam, "network_name", REMARK_NOTE,
-			"is left out: networks with the same range share its addresses, so make it large enough for all");
+	read_network_name(ipam);
 	if (section_bool(ipam, "enable_overlapping_ranges").set)
 		section_remark(ipam, "enable_overlapping_ranges", REMARK_NOTE,
-			"is not needed: networks with overlapping ranges always share their addresses");
+			"is not needed: networks with overlapping ranges share their addresses, unless each has its own addressSpace");
 	section_drop(ipam, "configuration_path", REMARK_INCOMPLETE,
 		"names a file on the nodes, which is not read: copy its ranges, routes and gateway into the definition");
 }

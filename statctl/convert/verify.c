@@ -74,8 +74,10 @@ static char *format_config(const json_t *networks)
 	return allocated(json_dumps(config, JSON_COMPACT));
 }
 
-static void find_mistakes(const json_t *networks, struct strlist *ret)
+/* Fills *ret with the path and the text of each mistake. */
+static void find_mistakes(const json_t *networks, struct strmap *ret)
 {
+	cleanup_strlist struct strlist with_lines = {0};
 	cleanup_free char *text = format_config(networks);
 	const struct doc_text in = {.name = "output", .text = text, .len = strlen(text)};
 	struct node_config config;
@@ -83,12 +85,13 @@ static void find_mistakes(const json_t *networks, struct strlist *ret)
 	struct err err;
 
 	if (doc_parse(&in, NULL, NULL, &doc, &err) < 0) {
-		strlist_add(ret, err.message);
+		strmap_put(ret, "", err_from_path(&err));
 		return;
 	}
-	doc_collect(doc, ret);
+	doc_collect(doc, &with_lines);
+	doc_collect_by_path(doc, ret);
 	if (config_decode(doc_root(doc), doc, NULL, &config, &err) < 0 && ret->n == 0)
-		strlist_add(ret, err.message);
+		strmap_put(ret, "", err_from_path(&err));
 	config_fini(&config);
 	doc_free(doc);
 }
@@ -97,16 +100,15 @@ static void find_mistakes(const json_t *networks, struct strlist *ret)
 void verify_networks(struct converted_networks *all, const json_t *networks)
 {
 	static const char entry[] = "spec.networks[";
-	cleanup_strlist struct strlist mistakes = {0};
+	struct strmap mistakes = {0};
 
 	if (all->n == 0)
 		return;
 	find_mistakes(networks, &mistakes);
 	for (size_t i = 0; i < mistakes.n; i++) {
-		const char *path = strstr(mistakes.v[i], "spec.");
-		const char *text = path ? path : mistakes.v[i];
-		const size_t index = str_has_prefix(text, entry)
-					     ? strtoul(text + strlen(entry), NULL, 10)
+		const char *path = mistakes.v[i].key, *text = mistakes.v[i].value;
+		const size_t index = str_has_prefix(path, entry)
+					     ? strtoul(path + strlen(entry), NULL, 10)
 					     : SIZE_MAX;
 		struct definition *d =
 			&all->definitions.v[all->v[MIN(index, all->n - 1)].first];
@@ -116,4 +118,5 @@ void verify_networks(struct converted_networks *all, const json_t *networks)
 			"a node would refuse the output until you change it, or divide its networks among nodes by nodeSelector: %s",
 			text);
 	}
+	strmap_fini(&mistakes);
 }

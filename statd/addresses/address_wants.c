@@ -84,8 +84,8 @@ void address_wants_subnets(const struct address_wants *wants,
 		const struct address_pool *pool = address_pool_find(pools, want->pool);
 
 		for (size_t i = 0; pool && i < pool->ranges.n; i++)
-			if (want->lacks[is_ipv6(pool->ranges.v[i].subnet)])
-				strlist_add_once(to, pool->ranges.v[i].subnet);
+			if (want->lacks[rec_ip_is_v6(pool->ranges.v[i].subnet)])
+				strlist_add_once(to, pool->ranges.v[i].subnet->text);
 		for (size_t i = 0; pool && i < pool->without_part.n; i++)
 			if (want->lacks[is_ipv6(pool->without_part.v[i])])
 				strlist_add_once(to, pool->without_part.v[i]);

@@ -7,7 +7,8 @@
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 #include "statd/addresses/claim_defaults.h"
-#include "statd/addresses/link_sysctls.h"
+#include "statd/addresses/claim_routes.h"
+#include "statd/addresses/pool_subnets.h"
 
 static const char *why_no_more(const struct address_use *use)
 {
@@ -16,195 +17,38 @@ static const char *why_no_more(const struct address_use *use)
 	return "the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'";
 }
 
-/* --- what comes with an address ----------------------------------------------------------- */
-
-static void add_route(struct device_config *to, const struct route_option *route)
-{
-	to->routes.v = xrealloc(to->routes.v, to->routes.n + 1, sizeof(*to->routes.v));
-	rec_copy(&rec_route_option, &to->routes.v[to->routes.n++], route);
-	config_learnt(to)->routes = (struct rec_bool){true, true};
-}
-
-static bool has_default_route(const struct device_config *config, bool v6)
-{
-	for (size_t i = 0; i < config->routes.n; i++)
-		if (route_is_default(&config->routes.v[i]) && route_is_ipv6(&config->routes.v[i]) == v6)
-			return true;
-	return false;
-}
-
-/* These options are of no use without a default route. */
-static void add_gateway(struct device_config *to, char *gateway)
-{
-	static char everything[] = "default";
-	const struct interface_options *i = to->interface;
-
-	if ((config_routes_by_source(to) || (i->default_route.set && i->default_route.v != DEFAULT_ROUTE_NONE)) &&
-		to->routes.n < MAX_LINK_ROUTES && !has_default_route(to, is_ipv6(gateway)))
-		add_route(to, &(struct route_option){.destination = everything, .gateway = gateway});
-}
-
-void config_use_default_gateways(struct device_config *config)
-{
-	const struct strlist *gateways = &learnt_of(config)->default_gateways;
-
-	for (size_t i = 0; i < gateways->n && config_interface(config)->addresses.n > 0; i++) {
-		size_t n = 0;
-
-		if (config->routes.n == 0)
-			config->learnt->routes = (struct rec_bool){true, true};
-		LIST_FOR_EACH (struct route_option, route, &config->routes)
-			if (route_is_default(route) && route_is_ipv6(route) == is_ipv6(gateways->v[i]))
-				rec_fini(&rec_route_option, route);
-			else
-				config->routes.v[n++] = *route;
-		config->routes.n = n;
-		LIST_ADD(&config->routes, (struct route_option){.destination = xstrdup("default"), .gateway = xstrdup(gateways->v[i])});
-	}
-}
-
-static bool subnet_has(const char *subnet_text, const char *text)
-{
-	struct ip_prefix subnet, other;
-
-	return ip_prefix_parse(subnet_text, &subnet) && ip_prefix_parse(text, &other) && subnet.length <= other.length &&
-	       ip_prefix_has(&subnet, &other);
-}
-
-static bool is_in_own_subnet(const struct device_config *config, const char *text)
-{
-	for (size_t i = 0; i < config->interface->addresses.n; i++)
-		if (subnet_has(config->interface->addresses.v[i].address, text))
-			return true;
-	return false;
-}
-
-static bool is_neighbor(const struct device_config *config, const char *address)
-{
-	return is_in_own_subnet(config, address) || subnet_has("fe80::/10", address);
-}
-
-/* No router leads to multicast groups, to the link's own subnet, or to another route's gateway. */
-static bool stays_on_link(const struct device_config *config, const struct route_option *route)
-{
-	const char *to = route->destination;
-
-	if (route->scope.v != 0 || route->on_link.v)
-		return true;
-	for (size_t i = 0; i < config->routes.n && !route_is_default(route); i++)
-		if (subnet_has(to, config->routes.v[i].gateway) && !is_in_own_subnet(config, config->routes.v[i].gateway))
-			return true;
-	return subnet_has("224.0.0.0/3", to) || subnet_has("ff00::/8", to) || subnet_has("fe80::/10", to) ||
-	       is_in_own_subnet(config, to);
-}
-
-/* For the routes of a pool. "default" is of IPv4, unless the link has only IPv6. */
-static void use_gateways(struct device_config *to, const struct strlist *gateways)
-{
-	for (size_t n = 0; n < gateways->n; n++)
-		for (size_t i = 0; i < to->routes.n && is_neighbor(to, gateways->v[n]); i++) {
-			struct route_option *route = &to->routes.v[i];
-			const bool has_any_family = gateways->n == 1 && !route->source && strcmp(route->destination, "default") == 0;
-
-			if (!route->gateway && (has_any_family || route_is_ipv6(route) == is_ipv6(gateways->v[n])) &&
-				!stays_on_link(to, route))
-				route->gateway = xstrdup(gateways->v[n]);
-		}
-}
-
-static bool has_own_routes(const struct device_config *config)
-{
-	return config_refuses_routes(config) || (config->routes.n > 0 && !(config->learnt && config->learnt->routes.v));
-}
-
-/* Replaces the router of one family. router may be NULL. */
-static void set_router(struct device_config *to, bool v6, const char *router)
-{
-	const char *routers[] = {v6 ? config_router(to, false) : router, v6 ? router : config_router(to, true)};
-	struct strlist list = {0};
-
-	if (str_equal(config_router(to, v6), router))
-		return;
-	for (size_t i = 0; i < ARRAY_SIZE(routers); i++)
-		if (routers[i])
-			strlist_add(&list, routers[i]);
-	strlist_fini(&config_learnt(to)->routers);
-	to->learnt->routers = list;
-}
-
-/* A DHCP server's router is the gateway of its default route. */
-static void learn_routers(struct device_config *to, const struct address_result *result)
-{
-	for (size_t i = result->routes.n; i-- > 0;)
-		if (route_is_default(&result->routes.v[i]) && result->routes.v[i].gateway)
-			set_router(to, is_ipv6(result->routes.v[i].gateway), result->routes.v[i].gateway);
-	for (size_t i = result->gateways.n; i-- > 0;)
-		set_router(to, is_ipv6(result->gateways.v[i]), result->gateways.v[i]);
-}
-
-/* "default" is of IPv4, unless the link has only a router of IPv6. */
-static void resolve_via_router(struct device_config *to)
-{
-	LIST_FOR_EACH (struct route_option, route, &to->routes) {
-		const char *router = config_router(to, route_is_ipv6(route));
-
-		if (!router && !route->gateway && !route->source && strcmp(route->destination, "default") == 0)
-			router = config_router(to, true);
-		if (!route->via_router.v || !router)
-			continue;
-		str_replace(&route->gateway, router);
-		if (!is_neighbor(to, router))
-			route->on_link = (struct rec_bool){true, true};
-	}
-}
-
-int config_check_routers(const struct device_config *config, const char *source, struct err *err)
-{
-	LIST_FOR_EACH (const struct route_option, route, &config->routes)
-		if (route->via_router.v && !route->gateway)
-			return err_set(err, ERR_INVALID,
-				"the route to %s has viaRouter, but %s names no %s router: give the route a gateway",
-				route->destination, source, route_is_ipv6(route) ? "IPv6" : "IPv4");
-	return 0;
-}
-
-/* The routes that the device has by now are those of its pool. */
-static void learn_routes(struct device_config *to, const struct address_result *result)
-{
-	const bool has_routes = to->routes.n > 0;
-
-	learn_routers(to, result);
-	resolve_via_router(to);
-	if (!has_own_routes(to)) {
-		use_gateways(to, &result->gateways);
-		for (size_t i = 0; !has_routes && i < result->routes.n; i++)
-			add_route(to, &result->routes.v[i]);
-		for (size_t i = 0; i < result->gateways.n; i++)
-			add_gateway(to, result->gateways.v[i]);
-	}
-	config_use_default_gateways(to);
-}
-
 /* An address of IPv6 skips duplicate address detection, which takes a second: it has come from the one place that gives them out. */
-int config_learn(struct device_config *config, const struct address_result *result, struct err *err)
+int config_add_addresses(struct device_config *config, const struct strlist *addresses, enum address_origin origin, struct err *err)
 {
 	struct interface_options *i = config->interface;
 
-	if (i->addresses.n + result->addresses.n > MAX_LINK_ADDRESSES)
-		return err_set(err, ERR_INVALID,
+	if (i->addresses.n + addresses->n > MAX_LINK_ADDRESSES)
+		return err_field(err,
 			"parameters.interface.addresses: an interface has at most %d addresses, and %zu come from %s%s",
-			MAX_LINK_ADDRESSES, result->addresses.n, i->address_pool ? "address pool " : "DHCP",
+			MAX_LINK_ADDRESSES, addresses->n, i->address_pool ? "address pool " : "DHCP",
 			i->address_pool ? i->address_pool : "");
-	for (size_t n = 0; n < result->addresses.n; n++) {
-		const bool v6 = is_ipv6(result->addresses.v[n]);
+	for (size_t n = 0; n < addresses->n; n++) {
+		struct rec_ip *address = rec_ip_new(addresses->v[n]);
+		const bool v6 = rec_ip_is_v6(address);
 
-		LIST_ADD(&i->addresses,
-			(struct address_option){.address = xstrdup(result->addresses.v[n]), .no_dad = {v6, v6}});
+		LIST_ADD(&i->addresses, (struct address_option){.address = address, .no_dad = {v6, v6}});
+		config_set_origin(config, address, origin);
 	}
-	learn_routes(config, result);
-	if (result->mtu.set && !i->mtu.set && (result->mtu.v >= IPV6_MTU_MIN || !link_needs_ipv6(config)))
-		config_learnt(config)->mtu = result->mtu;
 	return 0;
+}
+
+const char *config_address_space(const struct address_pool_list *pools, const struct device_config *config)
+{
+	const char *name = config_interface(config)->address_pool;
+	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+
+	return pool ? pool->address_space : name ? learnt_of(config)->address_space : NULL;
+}
+
+void config_take_address_space(const struct address_pool *pool, struct device_config *config)
+{
+	if (pool && !str_equal(pool->address_space, learnt_of(config)->address_space))
+		str_replace(&config_learnt(config)->address_space, pool->address_space);
 }
 
 /* --- ranges ------------------------------------------------------------------------------- */
@@ -217,12 +61,10 @@ void address_turns_fini(struct address_turns *turns)
 	taken_addresses_fini(&turns->taken);
 }
 
-static void add_address(struct ip_set *to, const char *text)
+static void add_address(struct ip_set *to, const struct rec_ip *address)
 {
-	struct ip ip;
-
-	if (ip_parse(text, &ip))
-		ip_set_append(to, (struct ip_span){ip, ip});
+	if (address)
+		ip_set_append(to, (struct ip_span){ip_of(&address->prefix), ip_of(&address->prefix)});
 }
 
 static void add_addresses(struct ip_set *to, const struct device_config *config)
@@ -239,6 +81,7 @@ static void add_gateways(struct ip_set *to, const struct address_pool *pool, con
 		add_address(to, pool->routes.v[i].gateway);
 	for (size_t i = 0; i < config->routes.n; i++)
 		add_address(to, config->routes.v[i].gateway);
+	pool_append_gateways(pool, to);
 	ip_set_sort(to);
 }
 
@@ -255,21 +98,33 @@ static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 	       str_equal(a->share_id, b->share_id);
 }
 
-static void list_in_use(const struct tables *tables, const struct address_use *use,
+/* A static address may be in any network. */
+static bool shares_space(const struct address_pool_list *pools, const struct device_config *config, const char *space)
+{
+	return !config_interface(config)->address_pool || str_equal(config_address_space(pools, config), space);
+}
+
+/* The devices of one pod have different addresses even in different address spaces. */
+static void list_in_use(const struct address_pool_list *pools, const struct tables *tables, const struct address_use *use,
 	const struct device_config *own, struct ip_set *ret)
 {
+	const char *space = config_address_space(pools, own);
+	struct ip ip;
+
 	FOR_EACH_ALLOC_ROW (row, tables)
-		if (!is_same_row(row, use->replaced))
+		if (!is_same_row(row, use->replaced) &&
+			(shares_space(pools, row->config, space) || str_equal(row->pod_uid, use->owner.pod_uid)))
 			add_addresses(ret, row->config);
 	for (size_t i = 0; i < use->given->n; i++)
-		add_address(ret, use->given->v[i]);
+		if (ip_parse(use->given->v[i], &ip))
+			ip_set_append(ret, (struct ip_span){ip, ip});
 	add_addresses(ret, own);
 	ip_set_sort(ret);
 }
 
 static bool is_for_any_pod(const struct address_range *range, bool v6)
 {
-	return !range->stateful_set && is_ipv6(range->subnet) == v6;
+	return !range->stateful_set && rec_ip_is_v6(range->subnet) == v6;
 }
 
 /* The owner's last address, or with NULL the one that was freed first. The caller frees it; NULL: there is none. */
@@ -283,7 +138,7 @@ static char *freed_address(const struct address_range *range, const struct ip_se
 	ip_set_remove(&unused, excluded);
 	if (owner ? !freed_find_own(freed, owner, &unused, &ip) : !freed_find_oldest(freed, &unused, &ip))
 		return NULL;
-	return xasprintf("%s%s", ip_format(ip, text), strchr(range->subnet, '/'));
+	return xasprintf("%s%s", ip_format(ip, text), strchr(range->subnet->text, '/'));
 }
 
 /* The next address of the first range that has one, which the caller frees; NULL: there is none. Those
@@ -299,12 +154,12 @@ static char *next_address(const struct address_pool *pool, bool v6, const struct
 
 		if (!is_for_any_pod(range, v6))
 			continue;
-		address = address_range_next(range, &not_new, strmap_get(&turns->last, range->subnet));
+		address = address_range_next(range, &not_new, strmap_get(&turns->last, range->subnet->text));
 		if (!address)
 			address = freed_address(range, excluded, NULL, &turns->freed);
 		if (!address)
 			continue;
-		strmap_set(&turns->last, range->subnet, address);
+		strmap_set(&turns->last, range->subnet->text, address);
 		return address;
 	}
 	return NULL;
@@ -332,6 +187,7 @@ static char *choose_address(const struct address_pool *pool, bool v6, const stru
 
 /* One device that gets the addresses of a pool. */
 struct pool_request {
+	const struct address_pool_list *pools;
 	const struct address_pool *pool;
 	const struct address_use *use;
 	const struct tables *tables;
@@ -358,7 +214,7 @@ static const struct alloc_row *find_sole_holder(const struct pool_request *r, bo
 
 		add_addresses(&held, alloc_row_of(at)->config);
 		ip_set_sort(&held);
-		if (ip_set_has(&held, own.v[0].first))
+		if (ip_set_has(&held, own.v[0].first) && shares_space(r->pools, alloc_row_of(at)->config, r->pool->address_space))
 			return alloc_row_of(at);
 	}
 	return NULL;
@@ -386,7 +242,7 @@ static const struct address_range *range_of_ordinal(const struct pool_request *r
 }
 
 static int take_by_ordinal(
-	const struct pool_request *r, const struct address_range *range, struct address_result *to, struct err *err)
+	const struct pool_request *r, const struct address_range *range, struct strlist *to, struct err *err)
 {
 	const char *pod_name = r->use->owner.pod_name;
 	cleanup_ip_set struct ip_set all = address_range_set(range);
@@ -399,7 +255,7 @@ static int take_by_ordinal(
 	if (!address)
 		return err_set(err, ERR_INVALID,
 			"address pool %s: the range of StatefulSet %s in %s has %" PRIu64 " addresses, and pod %s needs %" PRId64 ": raise its rangeEnd",
-			r->pool->name, range->stateful_set, range->subnet, ip_set_count(&all), pod_name, ordinal + 1);
+			r->pool->name, range->stateful_set, range->subnet->text, ip_set_count(&all), pod_name, ordinal + 1);
 	if (strlist_has(r->use->given, address))
 		return err_set(err, ERR_INVALID,
 			"address pool %s has one address for pod %s, %s, and two of its devices ask for it: give each its own address pool",
@@ -409,12 +265,12 @@ static int take_by_ordinal(
 		return err_set(err, ERR_BUSY,
 			"address pool %s: pod %s waits for its address %s, which another device of this node or a gateway has",
 			r->pool->name, pod_name, address);
-	strlist_add(&to->addresses, address);
+	strlist_add(to, address);
 	return 0;
 }
 
 /* Adds an address of this family, if the pool has the family for this pod. */
-static int take_of_family(const struct pool_request *r, bool v6, struct address_result *to, struct err *err)
+static int take_of_family(const struct pool_request *r, bool v6, struct strlist *to, struct err *err)
 {
 	const struct address_range *reserved = range_of_ordinal(r, v6);
 	cleanup_free char *address = NULL;
@@ -430,116 +286,8 @@ static int take_of_family(const struct pool_request *r, bool v6, struct address_
 	set_wanted(r, v6, !address);
 	if (!address)
 		return refuse_full(r, v6, err);
-	strlist_add(&to->addresses, address);
+	strlist_add(to, address);
 	return 0;
-}
-
-/* The range whose gateway an address has; NULL: the pool lacks its subnet. A StatefulSet's range without a gateway has
- * that of a range around it. A running pod may have an address that is no longer in any range of its subnet. */
-static const struct address_range *range_of(const struct address_pool *pool, const char *address)
-{
-	const struct address_range *found = NULL, *of_subnet = NULL;
-	struct ip ip = {0};
-
-	(void)ip_parse(address, &ip);
-	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
-		const bool is_in_subnet = subnet_has(range->subnet, address);
-		cleanup_ip_set struct ip_set set = address_range_set(range);
-
-		if (ip_set_has(&set, ip) && (range->stateful_set ? range->gateway != NULL : !found))
-			found = range;
-		if (ip_set_has(&set, ip) || (!of_subnet && is_in_subnet))
-			of_subnet = range;
-	}
-	return found ? found : of_subnet;
-}
-
-/* Replaces the routes that have come with the device's addresses. The pool's are the last ones, from first on. */
-static void take_routes(const struct address_pool *pool, size_t first, struct device_config *config)
-{
-	const struct interface_options *options = config->interface;
-	struct address_result result = {0};
-
-	if (pool->routes.v && pool->routes.n == 0 && config->routes.n == 0)
-		config_learnt(config)->routes = (struct rec_bool){.v = false, .set = true};
-	if (!has_own_routes(config)) {
-		while (config->routes.n > 0)
-			rec_fini(&rec_route_option, &config->routes.v[--config->routes.n]);
-		for (size_t i = 0; i < pool->routes.n; i++)
-			add_route(config, &pool->routes.v[i]);
-	}
-	for (size_t i = first; i < options->addresses.n; i++) {
-		const struct address_range *range = range_of(pool, options->addresses.v[i].address);
-
-		if (range)
-			set_router(config, is_ipv6(range->subnet), NULL);
-		if (range && range->gateway)
-			strlist_add(&result.gateways, range->gateway);
-	}
-	learn_routes(config, &result);
-	strlist_fini(&result.gateways);
-}
-
-/* The addresses of a pool's ranges come last, that of IPv4 before that of IPv6. */
-static size_t count_static(const struct address_pool *pool, const struct interface_options *options)
-{
-	size_t n = options->addresses.n;
-
-	if (n > 0 && is_ipv6(options->addresses.v[n - 1].address))
-		n--;
-	return n > 0 && !is_ipv6(options->addresses.v[n - 1].address) && range_of(pool, options->addresses.v[n - 1].address) ? n - 1 : n;
-}
-
-/* Whether a new pod would get an address of this family in another subnet than the device has, or none. */
-static bool has_left_family(const struct address_pool *pool, const struct interface_options *options, bool v6)
-{
-	bool differs = false;
-
-	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		differs |= is_ipv6(range->subnet) == v6;
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
-		if (is_ipv6(option->address) == v6 && range_of(pool, option->address))
-			return false;
-		differs |= is_ipv6(option->address) == v6;
-	}
-	return differs;
-}
-
-bool claim_fits_source(const struct address_pool *pool, const struct address_result *offer, const struct device_config *config)
-{
-	const struct interface_options *options = config_interface(config);
-
-	if (!pool)
-		return !options->address_pool && (offer || options->addressing.v != ADDRESSING_DHCP);
-	if (config->learnt && config->learnt->lease)
-		return offer && pool->dhcp;
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (range_of(pool, option->address))
-			return true;
-	return pool->ipam && offer;
-}
-
-void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, const struct device_config *before,
-	struct device_config *config)
-{
-	size_t n = 0;
-
-	if (pool)
-		take_routes(pool, count_static(pool, config->interface), config);
-	if (offer && (!pool || pool->ranges.n == 0))
-		learn_routes(config, offer);
-	config_use_default_gateways(config);
-	if (!pool || pool->ranges.n == 0 || has_own_routes(config))
-		return;
-	LIST_FOR_EACH (struct route_option, route, &config->routes)
-		if (has_left_family(pool, config->interface, route_is_ipv6(route)))
-			rec_fini(&rec_route_option, route);
-		else
-			config->routes.v[n++] = *route;
-	config->routes.n = n;
-	LIST_FOR_EACH (const struct route_option, route, &before->routes)
-		if (has_left_family(pool, config->interface, route_is_ipv6(route)))
-			add_route(config, route);
 }
 
 /* An address by ordinal needs no part from the operator. */
@@ -563,33 +311,33 @@ static int check_part(const struct pool_request *r, struct err *err)
 	return err_set(err, ERR_BUSY, "%s: %s", why.message, why_no_more(r->use));
 }
 
-static int take_from_pool(
-	const struct pool_request *r, struct device_config *config, struct address_result *ret, struct err *err)
+static int take_from_ranges(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
 {
 	const struct address_pool *pool = r->pool;
-	const size_t n_static = config->interface->addresses.n;
-	cleanup_free char *source = xasprintf("address pool %s", pool->name);
 
-	if (check_part(r, err) < 0 || address_pool_check_safe(pool, err) < 0)
+	if (check_part(r, err) < 0 || take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
 		return -1;
-	if (r->use->has_all_addresses) {
-		take_routes(pool, 0, config);
-		return config_check_routers(config, source, err);
-	}
-	if (take_of_family(r, false, ret, err) < 0 || take_of_family(r, true, ret, err) < 0)
-		return -1;
-	if (pool->ranges.n > 0 && ret->addresses.n == 0)
+	if (pool->ranges.n > 0 && ret->n == 0)
 		return err_set(err, ERR_INVALID,
 			"address pool %s has only ranges of StatefulSets, such as %s, and this pod is of none of them: add a range without statefulSet",
 			pool->name, pool->ranges.v[0].stateful_set);
-	if (n_static + MAX(ret->addresses.n, 1u) > MAX_LINK_ADDRESSES)
-		return err_set(err, ERR_INVALID,
+	if (config->interface->addresses.n + MAX(ret->n, 1u) > MAX_LINK_ADDRESSES)
+		return err_field(err,
 			"parameters.interface.addresses: an interface has at most %d addresses, and one is to come from address pool %s",
 			MAX_LINK_ADDRESSES, pool->name);
-	if (config_learn(config, ret, err) < 0)
+	return config_add_addresses(config, ret, ORIGIN_RANGE, err);
+}
+
+static int take_from_pool(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
+{
+	cleanup_free char *source = xasprintf("address pool %s", r->pool->name);
+
+	if (address_pool_check_safe(r->pool, err) < 0 ||
+		(!config_has_origin(config, ORIGIN_ANNOTATION) && take_from_ranges(r, config, ret, err) < 0))
 		return -1;
-	take_routes(pool, n_static, config);
-	return pool->ranges.n > 0 ? config_check_routers(config, source, err) : 0;
+	config_take_address_space(r->pool, config);
+	routes_describe(&(struct address_source){.pool = r->pool}, NULL, config);
+	return address_pool_has_ranges(r->pool) ? config_check_routers(config, source, err) : 0;
 }
 
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
@@ -597,8 +345,8 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 {
 	const char *name = config_interface(config)->address_pool;
 	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
-	struct pool_request request = {.pool = pool, .use = use, .tables = tables, .turns = turns};
-	struct address_result result = {0};
+	struct pool_request request = {.pools = pools, .pool = pool, .use = use, .tables = tables, .turns = turns};
+	cleanup_strlist struct strlist taken = {0};
 	int rc;
 
 	if (!name && config_interface(config)->addressing.v == ADDRESSING_DHCP)
@@ -606,40 +354,37 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	if (!name)
 		return config_check_routers(config, "the claim has neither addressPool nor DHCP, so it", err);
 	if (!pool)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);
 	if (!pool->dhcp && config->learnt && config->learnt->client_mac)
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which address pool %s does not have: remove it",
 			name);
 	address_wants_expire(&turns->wants, pools, now_ms());
 	if (pool->ranges.n > 0)
-		list_in_use(tables, use, config, &request.in_use);
+		list_in_use(pools, tables, use, config, &request.in_use);
 	add_gateways(&request.in_use, pool, config);
 	ip_set_add(&request.excluded, &request.in_use);
-	address_pools_add_reserved(pools, &request.excluded);
-	rc = take_from_pool(&request, config, &result, err);
+	address_pools_add_reserved(pools, pool->address_space, &request.excluded);
+	rc = take_from_pool(&request, config, &taken, err);
 	if (rc < 0)
 		keep_gateways(turns, pool, config);
-	strlist_add_all(use->given, &result.addresses);
-	rec_fini(&rec_address_result, &result);
+	strlist_add_all(use->given, &taken);
 	ip_set_fini(&request.in_use);
 	ip_set_fini(&request.excluded);
 	return rc;
 }
 
 /* Says who has the addresses of a family. If no pod has one, waiting for a pod's end would not help. */
-static int refuse_taken(const struct address_pool *pool, const char *tried, const struct ip_set *of_rows,
+static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tried, const struct ip_set *of_rows,
 	const struct taken_addresses *taken, uint64_t search_ms, struct err *err)
 {
-	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = ip_set_of_family(&all, is_ipv6(tried));
+	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = ip_set_of_family(&all, rec_ip_is_v6(tried));
 	cleanup_ip_set struct ip_set node = {0}, of_pods = {0}, of_node = {0};
 	cleanup_free char *answers = NULL, *needed = NULL;
 	char first[IP_TEXT_SIZE];
-	struct ip_span own;
+	struct ip_span own = {ip_of(&tried->prefix), ip_of(&tried->prefix)};
 
-	(void)ip_parse(tried, &own.first);
-	own.last = own.first;
 	of_pods = ip_set_common(&ranges, of_rows);
 	ip_set_remove(&of_pods, &(struct ip_set){&own, 1});
 	taken_add_node(taken, &node);
@@ -650,7 +395,7 @@ static int refuse_taken(const struct address_pool *pool, const char *tried, cons
 	answers = taken_describe_answers(taken, &ranges, search_ms);
 	return err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
 		"address pool %s has no free %s address: pods have %" PRIu64 "%s%s%s", pool->name,
-		is_ipv6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
+		rec_ip_is_v6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
 		answers ? answers : "");
 }
 
@@ -658,26 +403,28 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 	const struct address_swap *swap, struct device_config *config, struct err *err)
 {
 	const struct address_pool *pool = address_pool_find(pools, config->interface->address_pool);
-	char **address = &config->interface->addresses.v[swap->at].address;
+	struct rec_ip **address = &config->interface->addresses.v[swap->at].address;
 	cleanup_ip_set struct ip_set of_rows = {0}, in_use = {0};
 	struct strlist none = {0};
-	char *other;
+	cleanup_free char *other = NULL;
 
-	list_in_use(tables, &(struct address_use){.given = &none}, config, &of_rows);
+	list_in_use(pools, tables, &(struct address_use){.owner.pod_uid = swap->pod_uid, .given = &none}, config, &of_rows);
 	ip_set_add(&in_use, &of_rows);
 	add_gateways(&in_use, pool, config);
-	address_pools_add_reserved(pools, &in_use);
+	address_pools_add_reserved(pools, pool->address_space, &in_use);
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
-	other = choose_address(pool, is_ipv6(*address), &in_use, NULL, turns);
-	address_wants_set(&turns->wants, pool, swap->namespace, swap->claim_name, is_ipv6(*address), !other);
+	other = choose_address(pool, rec_ip_is_v6(*address), &in_use, NULL, turns);
+	address_wants_set(&turns->wants, pool, swap->namespace, swap->claim_name, rec_ip_is_v6(*address), !other);
 	if (!other) {
 		keep_gateways(turns, pool, config);
 		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);
 	}
+	config_set_origin(config, *address, ORIGIN_STATIC);
 	free(*address);
-	*address = other;
-	take_routes(pool, swap->n_static, config);
+	*address = rec_ip_new(other);
+	config_set_origin(config, *address, ORIGIN_RANGE);
+	routes_describe(&(struct address_source){.pool = pool}, NULL, config);
 	return config_check_routers(config, "the range of its address", err);
 }
 
@@ -688,9 +435,12 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 	FOR_EACH_ALLOC_ROW (row, tables) {
 		const char *name = config_interface(row->config)->address_pool;
 		const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+		const size_t first = all.n;
 
 		if (name && !row->leased && !(pool && pool->node_local.v))
 			add_addresses(&all, row->config);
+		for (size_t i = first; i < all.n; i++)
+			all.v[i].first.space = all.v[i].last.space = ip_space_of(config_address_space(pools, row->config));
 	}
 	ip_set_sort(&all);
 	return all;
@@ -708,6 +458,6 @@ void claim_add_skipped(const struct address_pool_list *pools, const struct taken
 		cleanup_ip_set struct ip_set skipped = ip_set_common(&ranges, &all);
 
 		if (!pools->pools.v[i].node_local.v)
-			ip_set_add(to, &skipped);
+			ip_set_add_in_space(to, &skipped, ip_space_of(pools->pools.v[i].address_space));
 	}
 }

@@ -29,47 +29,38 @@ struct address_use {
 	struct address_owner owner;
 	const struct alloc_row *replaced; /* its row does not count; NULL: none is replaced */
 	struct strlist *given;            /* to other devices of the claim, which have no rows yet; what is given is added */
-	bool has_all_addresses;           /* it needs only the pool's routes */
 	bool has_hidden_fields;           /* the node writes no status, so the operator does not hear of it */
 	bool has_operator;                /* the operator divides the node's ranges */
 	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
 };
 
 /* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, which is
- * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. Does nothing if they name none. Of a pool with a plugin it gives only the routes,
- * because the plugin is asked later (goals/step_address.c). ERR_INVALID: there is no such pool, it has
+ * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. Does nothing if they name none. It gives only the routes if the
+ * pod's annotation names the addresses, or if a plugin or a DHCP server is asked later. ERR_INVALID: there is no such pool, it has
  * no address for this pod, or the interface has as many addresses as it can have. ERR_BUSY: no address is free. */
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);
 
 /* An address of a range that has turned out to be taken. */
 struct address_swap {
-	size_t at, n_static; /* its index in the parameters, where the claim's own come first */
+	size_t at;           /* its index in the parameters */
 	uint64_t search_ms;  /* for how long addresses have been tried for this device */
-	const char *namespace, *claim_name;
+	const char *namespace, *claim_name, *pod_uid;
 };
 /* Gives the device another address of the same family from its pool, and the routes for it. The node's addresses in turns must be up to
  * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */
 int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
 	const struct address_swap *swap, struct device_config *config, struct err *err);
 
-/* Adds what a pool, a plugin or a DHCP server has given: the addresses; the routes, unless there are some already or
- * are to be none; the MTU, unless the claim has one. Fails if the interface cannot have that many addresses. */
-int config_learn(struct device_config *config, const struct address_result *result, struct err *err);
-/* Replaces the default routes by those of the pod's annotation, as soon as the device has an address. */
-void config_use_default_gateways(struct device_config *config);
-/* Refuses a route with viaRouter that has got no gateway. source: of the device's addresses, for the message. */
-int config_check_routers(const struct device_config *config, const char *source, struct err *err);
+/* Fails if the interface cannot have that many addresses. */
+int config_add_addresses(struct device_config *config, const struct strlist *addresses, enum address_origin origin, struct err *err);
 
-/* Whether the device's addresses are still of the kind and subnet that its address pool gives. pool is NULL if the node has none
- * of that name. offer: the answer of its plugin or DHCP server, or NULL. */
-bool claim_fits_source(const struct address_pool *pool, const struct address_result *offer, const struct device_config *config);
-/* Gives such a device the routes that come with its addresses, unless it has its own. In a family whose subnet the pool
- * has left or gained, it keeps the routes of `before`. */
-void claim_take_routes(const struct address_pool *pool, const struct address_result *offer, const struct device_config *before,
-	struct device_config *config);
+/* The address space of the device's address pool. If that pool was removed, the space that it had. NULL: the default one. */
+const char *config_address_space(const struct address_pool_list *pools, const struct device_config *config);
+/* Records it for that case. pool may be NULL. */
+void config_take_address_space(const struct address_pool *pool, struct device_config *config);
 
-/* The addresses of all claims that have a pool, but for those of DHCP and of pools with nodeLocal. */
+/* The addresses of all claims that have a pool, each in its address space, but for those of DHCP and of pools with nodeLocal. */
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);
 /* Adds the addresses that are skipped in the ranges of pools without nodeLocal. */
 void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to);

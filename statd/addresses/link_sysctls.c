@@ -17,7 +17,7 @@ bool link_needs_ipv6(const struct device_config *c)
 	const struct interface_options *i = config_interface(c);
 
 	for (size_t n = 0; n < i->addresses.n; n++)
-		if (is_ipv6(i->addresses.v[n].address))
+		if (rec_ip_is_v6(i->addresses.v[n].address))
 			return true;
 	return i->addressing.v == ADDRESSING_SLAAC || i->addressing.v == ADDRESSING_INHERIT;
 }
@@ -29,7 +29,7 @@ static bool needs_dad(const struct device_config *c)
 	const struct interface_options *i = config_interface(c);
 
 	for (size_t n = 0; n < i->addresses.n; n++)
-		if (is_ipv6(i->addresses.v[n].address) && !i->addresses.v[n].no_dad.v)
+		if (rec_ip_is_v6(i->addresses.v[n].address) && !i->addresses.v[n].no_dad.v)
 			return true;
 	return (i->addressing.v == ADDRESSING_SLAAC && config_mac(c)) ||
 	       strmap_get(&c->sysctl_ipv6, "dad_transmits");

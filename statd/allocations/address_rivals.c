@@ -3,8 +3,10 @@
 
 #include <string.h>
 
+#include "statd/addresses/claim_defaults.h"
 #include "statd/allocations/addresses.h"
 #include "statd/allocations/rows.h"
+#include "statd/plan/claim_follow.h"
 
 static const char *vrf_of(const struct alloc_row *row)
 {
@@ -18,15 +20,17 @@ static bool is_rival(const struct alloc_row *row, const struct alloc_row *other)
 	if (!other->config || (strcmp(row->device_name, other->device_name) == 0 &&
 				      str_equal(row->share_id, other->share_id)))
 		return false;
-	return row->config->vlan.v == other->config->vlan.v ||
+	return (row->config->vlan.v == other->config->vlan.v &&
+		       str_equal(learnt_of(row->config)->address_space,
+			       learnt_of(other->config)->address_space)) ||
 	       (strcmp(row->pod_uid, other->pod_uid) == 0 &&
 		       str_equal(vrf_of(row), vrf_of(other)));
 }
 
 /* A leased address that no link has is used again only after a server was asked, which may have given it away. */
-static bool is_only_remembered(const struct alloc_row *row, const char *address)
+static bool is_only_remembered(const struct alloc_row *row, const struct rec_ip *address)
 {
-	return str_equal(row->leased, address) && !row->is_lease_new.v &&
+	return str_equal(row->leased, address->text) && !row->is_lease_new.v &&
 	       (config_withholds_lease(row->config) || !row_was_attached(row));
 }
 
@@ -38,17 +42,16 @@ void row_rival_addresses(const struct statd *s, const struct alloc_row *row, str
 		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
 			if (to->n < REC_MAX_ITEMS && !is_only_remembered(alloc_row_of(at),
 							     i->addresses.v[n].address))
-				strlist_add(to, i->addresses.v[n].address);
+				strlist_add(to, i->addresses.v[n].address->text);
 	}
 }
 
 static bool has_address(const struct alloc_row *row, struct ip ip)
 {
 	const struct interface_options *i = config_interface(row->config);
-	struct ip own;
 
 	for (size_t n = 0; n < i->addresses.n; n++)
-		if (ip_parse(i->addresses.v[n].address, &own) && ip_compare(own, ip) == 0 &&
+		if (ip_compare(ip_of(&i->addresses.v[n].address->prefix), ip) == 0 &&
 			!is_only_remembered(row, i->addresses.v[n].address))
 			return true;
 	return false;
@@ -79,19 +82,29 @@ static int check_unique(const struct statd *s, const struct alloc_row *row, cons
 		address, rival->device_name);
 }
 
-int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
-	struct err *err)
+void row_set_offer(struct alloc_row *row, const struct address_result *offer)
 {
-	cleanup_free char *source = row_address_source(row);
+	if (row->offer)
+		rec_fini(&rec_address_result, row->offer);
+	row->offer = xrealloc(row->offer, 1, sizeof(*row->offer));
+	rec_copy(&rec_address_result, row->offer, offer);
+}
+
+int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
+	enum address_origin origin, struct err *err)
+{
+	cleanup_free char *name = row_address_source(row);
+	struct address_source source;
 
 	for (size_t i = 0; i < result->addresses.n; i++)
 		if (check_unique(s, row, result->addresses.v[i], err) < 0)
 			return -1;
-	if (row->offer)
-		rec_fini(&rec_address_result, row->offer);
-	row->offer = xrealloc(row->offer, 1, sizeof(*row->offer));
-	rec_copy(&rec_address_result, row->offer, result);
-	if (config_learn(row->config, result, err) < 0)
+	row_set_offer(row, result);
+	if (config_add_addresses(row->config, &result->addresses, origin, err) < 0)
 		return -1;
-	return config_check_routers(row->config, source, err);
+	source = source_of_row(&s->config.spec, row);
+	if (routes_fit_source(&source, row->config))
+		routes_describe(&source, NULL, row->config);
+	routes_describe_mtu(result, row->config);
+	return config_check_routers(row->config, name, err);
 }

@@ -14,4 +14,6 @@ const struct alloc_row *row_find_rival(
 /* Adds what a plugin or a DHCP server has given to a copy of a row. ERR_BUSY: another device has one of the addresses;
  * the next try may get another one. */
 int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
-	struct err *err);
+	enum address_origin origin, struct err *err);
+/* Only stores a copy of the answer. The next description of the link uses it. */
+void row_set_offer(struct alloc_row *row, const struct address_result *offer);

@@ -12,6 +12,7 @@
 
 #include "common/record/check.h"
 #include "statd/addresses/claim_defaults.h"
+#include "statd/addresses/pool_subnets.h"
 #include "statd/plan/claim_lease.h"
 #include "statd/allocations/rows.h"
 
@@ -119,7 +120,6 @@ bool row_has_only_address(const struct statd *s, const struct alloc_row *row)
 void row_remember_addresses(struct statd *s, const struct alloc_row *row)
 {
 	const struct interface_options *options = config_interface(row->config);
-	const struct address_pool *pool = row_address_pool(s, row);
 	const struct address_owner owner = {
 		.namespace = row->claim_namespace,
 		.pod_name = row_is_of_command(s, row) ? "" : row->pod_name,
@@ -129,8 +129,9 @@ void row_remember_addresses(struct statd *s, const struct alloc_row *row)
 		.request = row->request,
 	};
 
-	for (size_t i = 0; pool && pool->ranges.n > 0 && i < options->addresses.n; i++)
-		freed_add(&s->address_turns.freed, &owner, options->addresses.v[i].address);
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (config_origin(row->config, option->address) == ORIGIN_RANGE)
+			freed_add(&s->address_turns.freed, &owner, option->address->text);
 }
 
 void addresses_keep(struct statd *s)
@@ -176,23 +177,21 @@ bool row_has_released_address(
 	const struct config_object *object = &s->cluster.object;
 	const struct interface_options *options = config_interface(row->config);
 	const struct address_pool *pool = row_address_pool(s, row);
-	bool is_foreign[2] = {false, false}, has_family[2] = {false, false};
-	struct ip ip;
 
 	if (row->state.v != STATE_HELD || !row->pod_absent.v || !object->is_operators ||
 		!object->created || !claim_created ||
 		strcmp(claim_created, object->created) >= 0 || !address_pool_is_divided(pool))
 		return false;
-	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		has_family[is_ipv6(range->subnet)] = true;
-	for (size_t i = 0; i < pool->without_part.n; i++)
-		has_family[is_ipv6(pool->without_part.v[i])] = true;
-	/* The pool's address is the last one of its family. */
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (ip_parse(option->address, &ip) && has_family[ip_is_v6(ip)])
-			is_foreign[ip_is_v6(ip)] =
-				!ip_set_has(&object->ranges, ip) &&
-				!address_pool_range_of_pod(pool, row->claim_namespace,
-					row->pod_name, ip_is_v6(ip));
-	return is_foreign[0] || is_foreign[1];
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		struct ip ip = ip_of(&option->address->prefix);
+
+		ip.space = ip_space_of(pool->address_space);
+		if (config_origin(row->config, option->address) == ORIGIN_RANGE &&
+			pool_has_family(pool, ip_is_v6(ip)) &&
+			!ip_set_has(&object->ranges, ip) &&
+			!address_pool_range_of_pod(
+				pool, row->claim_namespace, row->pod_name, ip_is_v6(ip)))
+			return true;
+	}
+	return false;
 }

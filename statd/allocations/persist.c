@@ -51,14 +51,16 @@ static int64_t version_of_row(const struct alloc_row *row)
 {
 	const struct device_config *c = row->config;
 
-	if (alloc_row_is_on_bridge(row))
+	if (c && c->learnt && c->learnt->address_space)
 		return RECORD_VERSION;
+	if (alloc_row_is_on_bridge(row))
+		return RECORD_VERSION_ONE_SPACE;
 	if (c &&
 		(config_interface(c)->source_routing_only.v || config_withholds_lease(c) ||
 			config_queue(c)->netkit.v || (c->learnt && c->learnt->has_plain_id.v) ||
 			packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
 			packet_rules_use_from(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
-		return RECORD_VERSION;
+		return RECORD_VERSION_ONE_SPACE;
 	if (row->filter || (c && (packet_filter_field(&c->packets) ||
 					 (c->learnt && c->learnt->pool_filters.v))))
 		return RECORD_VERSION_FILTERED;

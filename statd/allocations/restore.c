@@ -24,7 +24,7 @@
 
 #include "common/base/log.h"
 #include "common/kube/kube.h"
-#include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_adopt.h"
 #include "statd/allocations/monitor.h"
 #include "statd/allocations/persist.h"
 #include "statd/allocations/rows.h"
@@ -82,7 +82,7 @@ static void on_record(void *ctx, struct claim_record *record)
 	monitors_restore(s, record);
 	LIST_FOR_EACH (struct alloc_row, row, &record->devices) {
 		load_row(record, row);
-		follow_adopt(&s->config.spec, row);
+		row_adopt(&s->config.spec, row);
 		is_interrupted |= row->unfinished.v;
 		is_status_due |= row->state.v == STATE_RELEASING;
 		insert_recorded(s, record->uid, row);
@@ -153,7 +153,7 @@ static void add_row(void *ctx, struct alloc_row *row)
 	row->prepared->name = xstrdup(row->device_name);
 	row->prepared->state = packed_copy(row->prepared_device);
 	row_enter_state(row, STATE_HELD);
-	follow_adopt(&s->config.spec, row);
+	row_adopt(&s->config.spec, row);
 	strlist_add(&s->from_status, claim);
 	if (table_insert(s->tables.allocations, row, &err) == 0) {
 		LOG(DEBUG, FIELDS(F("claim", claim), F("device", device)),

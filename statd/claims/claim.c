@@ -400,7 +400,7 @@ static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 	if (!config_is_member(row->config))
 		ret->mac = xstrdup_opt(config_mac(row->config) ? config_mac(row->config) : row->prepared->mac);
 	for (size_t i = 0; i < options->addresses.n; i++)
-		strlist_add(&ret->addresses, options->addresses.v[i].address);
+		strlist_add(&ret->addresses, options->addresses.v[i].address->text);
 }
 
 char *row_network(const struct alloc_row *row)
@@ -581,7 +581,7 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 	if (!ret->config)
 		ret->config = xcalloc(1, sizeof(*ret->config));
 	if (ret->config->learnt)
-		ret->leased = xstrdup_opt(ret->config->learnt->lease);
+		ret->leased = xstrdup_opt(rec_ip_text(ret->config->learnt->lease));
 	rec_fini(&rec_claim_data, &data);
 	return 0;
 }

@@ -99,15 +99,14 @@ struct plan_item {
 	/* Copy of the row that an unfinished preparation left; it is replaced. */
 	struct alloc_row *unfinished;
 	bool in_status;          /* status.devices contains it */
+	bool is_example; /* as in struct plan_rules */
 	const struct manager_type *manager;
 	struct multus_device *multus; /* of a device that is to be set up; NULL: netclaim attaches it */
 	char *logical_pool;           /* likewise; "": none */
 	const struct selection *entry; /* of the plan's annotation, or NULL */
 	char *entry_if_name;
-	bool has_all_addresses; /* its address pool gives only the routes */
 	/* set while the plan is carried out */
 	struct device *prepared; /* for a device that is to be set up: from the inventory */
-	size_t n_static; /* addresses of config that are not from its pool */
 };
 
 struct plan {
@@ -139,6 +138,7 @@ struct plan_rules {
 	bool warn_unknown;
 	const char *cluster_id; /* for interface.stableMAC; NULL: it is not known yet */
 	bool is_command;        /* the claim is of netclaim-run */
+	bool is_example; /* the claim is made up, so errors do not name its request and device */
 };
 
 /* Checks the claim and determines what to do. It must have the requested UID, be allocated, and

@@ -19,7 +19,7 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 	if (!config_driver(c) || str_equal(c->driver, present) ||
 		(pool && pool_allows_driver(pool, c->driver)))
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.driver: pool %s does not allow %s: add it to the pool's allowedDrivers, or take it out of the parameters",
 		pool ? pool->name : "(none)", c->driver);
 }

@@ -12,12 +12,14 @@
  * Unknown input is refused, because it may change the meaning of the rest: a new field of a
  * result in a later API, or a misspelt parameter.
  */
-#include "statd/addresses/claim_addresses.h"
+#include "statd/addresses/claim_routes.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/claims/claim_internal.h"
 
 int plan_item_error(const struct plan_item *item, struct err *err)
 {
+	if (item->is_example)
+		return -1;
 	if (item->entry)
 		return err_wrap(err, "entry %.64s/%.64s of the pod's annotation, device %s", item->entry->namespace, item->entry->name, item->result->device);
 	return err_wrap(err, "request %s, device %s", item->result->request,

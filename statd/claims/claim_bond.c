@@ -26,7 +26,7 @@ int bond_check_pair(const struct device_config *config, const struct device_conf
 		const json_t *of_a = json_object_get(a, name), *of_b = json_object_get(b, name);
 
 		if ((of_a || of_b) && !json_equal(of_a, of_b))
-			return err_set(err, ERR_INVALID,
+			return err_field(err,
 				"parameters.%s: belongs to bond %s, and is another for its member %s: set it in one entry for all their requests",
 				name, config->pod_if_name, other_name);
 	}
@@ -35,7 +35,7 @@ int bond_check_pair(const struct device_config *config, const struct device_conf
 
 int bond_refuse_single(const struct device_config *config, struct err *err)
 {
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.bond: bond %s has only one device, and needs at least two: set count, or give another request the same parameters",
 		config->pod_if_name);
 }
@@ -94,7 +94,7 @@ static int check_ports(const struct members *m, struct err *err)
 	for (size_t i = 0; i < m->n; i++)
 		for (size_t k = 0; m->ports[i] && k < i; k++)
 			if (str_equal(m->ports[i], m->ports[k]))
-				return err_set(err, ERR_INVALID,
+				return err_field(err,
 					"parameters.bond: members %s and %s are functions of the same port, and cannot have one MAC address: add a constraint with distinctAttribute",
 					m->items[k]->result->device,
 					m->items[i]->result->device);

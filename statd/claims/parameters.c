@@ -58,7 +58,7 @@ static void advise(const json_t *object, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(foreign_fields); i++)
 		if (has_path(object, foreign_fields[i].path)) {
-			(void)err_set(err, ERR_INVALID, "parameters.%s: %s", foreign_fields[i].path,
+			(void)err_field(err, "parameters.%s: %s", foreign_fields[i].path,
 				foreign_fields[i].advice);
 			return;
 		}
@@ -249,7 +249,7 @@ void parameters_mistakes(const json_t *object, const char *path, const struct re
 	const struct form *form = api_version || kind ? find_form(api_version, kind, &err) : &forms[0];
 	json_auto_t *fields = json_is_object(object) ? without_form(object) : NULL;
 	const struct copy_source copy = {
-		{source->name, copy_line, source->mistakes}, source, fields, object};
+		{source->name, copy_line, source->mistakes, source->by_path}, source, fields, object};
 	cleanup_free void *rec = form && fields ? xcalloc(1, form->desc->size) : NULL;
 
 	if (rec && rec_decode(form->desc, fields, REC_STRICT_CASE, path, &copy.source, rec, &err) == 0)

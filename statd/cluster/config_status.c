@@ -15,6 +15,7 @@
 #define AGAIN_MS    2000
 #define LATER_MS    30000 /* while it is reported that something is missing */
 #define FREED_MS    30000 /* how long a freed address may wait to be reported */
+#define LAST_MS     2000  /* how long a statd that stops waits for its last write */
 #define PATIENCE_MS 10000 /* longer than a process of netclaim needs to restart */
 
 static void look(struct config_status *r);
@@ -66,7 +67,7 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 
 /* The UID prevents a write to another object of the same name. The server stores the whole object, so the
  * write would erase the fields that it has begun to hide before the watch reports that. */
-static void write_status(struct config_status *r, json_t *status)
+static struct kube_call *write_status(struct config_status *r, json_t *status, unsigned timeout_ms, kube_cb *on_answer, void *ctx)
 {
 	const struct config_object *o = r->object;
 	cleanup_free char *path = kube_path(
@@ -76,12 +77,13 @@ static void write_status(struct config_status *r, json_t *status)
 
 	r->sent = verdict_optional_members(status);
 	(void)json_array_extend(patch, o->guard);
-	r->call = kube_start(o->kube,
+	return kube_start(o->kube,
 		&(struct kube_request){.method = "PATCH",
 			.path = path,
 			.content_type = "application/json-patch+json",
-			.body = patch},
-		on_written, r);
+			.body = patch,
+			.timeout_ms = timeout_ms},
+		on_answer, ctx);
 }
 
 /* Whether the verdict can be reported. */
@@ -152,7 +154,7 @@ static void look(struct config_status *r)
 		json_decref(take_ptr(status));
 	look_again(r, &v, settled && !status);
 	if (status)
-		write_status(r, status);
+		r->call = write_status(r, status, 0, on_written, r);
 	verdict_fini(&v);
 }
 
@@ -171,6 +173,25 @@ void config_status_changed(struct config_status *r)
 
 	if (r->attempts == 0 && !is_soon)
 		look_in(r, MOMENT_MS);
+}
+
+/* The other daemons stop at the same time, so the conditions stay as they are. */
+bool config_status_report_freed(struct config_status *r, kube_cb *on_answer, void *ctx)
+{
+	const struct config_object *o = r->object;
+	struct verdict v = {0};
+	json_t *status = NULL;
+
+	if (!r->is_open || !o->uid || o->hidden || !o->is_used || !json_object_get(o->status, STATUS_IN_USE))
+		return false;
+	r->judge(r->ctx, &v);
+	if (v.in_use && !json_equal(v.in_use, json_object_get(o->status, STATUS_IN_USE))) {
+		status = json_deep_copy(o->status);
+		(void)json_object_set(status, STATUS_IN_USE, v.in_use);
+		(void)write_status(r, status, LAST_MS, on_answer, ctx);
+	}
+	verdict_fini(&v);
+	return status != NULL;
 }
 
 void config_status_close(struct config_status *r)

@@ -34,5 +34,8 @@ void config_status_open(struct config_status *r, uv_loop_t *loop, struct config_
 	void (*judge)(void *ctx, struct verdict *ret), void *ctx);
 /* Something has changed that the status may describe. Does nothing unless it is open. */
 void config_status_changed(struct config_status *r);
+/* For a statd that stops: writes the addresses in use if they have changed, since the node may be shutting down.
+ * Returns whether on_answer will be called. */
+bool config_status_report_freed(struct config_status *r, kube_cb *on_answer, void *ctx);
 /* Ends it; a running write is cancelled. */
 void config_status_close(struct config_status *r);

@@ -11,7 +11,7 @@
 char *address_range_next(const struct address_range *r, const struct ip_set *in_use, const char *last)
 {
 	cleanup_ip_set struct ip_set unused = address_range_set(r), later = {0};
-	struct ip_span behind = {.last = {UINT64_MAX, UINT64_MAX}};
+	struct ip_span behind = {.last = {.high = UINT64_MAX, .low = UINT64_MAX}};
 	char text[IP_TEXT_SIZE];
 
 	ip_set_remove(&unused, in_use);
@@ -21,7 +21,12 @@ char *address_range_next(const struct address_range *r, const struct ip_set *in_
 		behind.first = ip_after(behind.first, 1);
 		later = ip_set_common(&unused, &(struct ip_set){&behind, 1});
 	}
-	return xasprintf("%s%s", ip_format((later.n ? later : unused).v[0].first, text), strchr(r->subnet, '/'));
+	return xasprintf("%s%s", ip_format((later.n ? later : unused).v[0].first, text), strchr(r->subnet->text, '/'));
+}
+
+bool address_pool_has_ranges(const struct address_pool *pool)
+{
+	return pool && pool->ranges.n + pool->without_part.n > 0;
 }
 
 struct ip_set address_pool_set(const struct address_pool *pool)
@@ -40,13 +45,13 @@ struct ip_set address_pool_set(const struct address_pool *pool)
 
 /* --- StatefulSets ------------------------------------------------------------------------- */
 
-void address_pools_add_reserved(const struct address_pool_list *pools, struct ip_set *to)
+void address_pools_add_reserved(const struct address_pool_list *pools, const char *space, struct ip_set *to)
 {
 	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools)
 		LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
 			cleanup_ip_set struct ip_set set = {0};
 
-			if (!range->stateful_set)
+			if (!range->stateful_set || !str_equal(pool->address_space, space))
 				continue;
 			set = address_range_set(range);
 			ip_set_add(to, &set);
@@ -65,7 +70,7 @@ bool pod_name_ordinal(const char *name, int64_t *ret)
 static const struct address_range *find_reserved(const struct address_pool *pool, const char *stateful_set, bool v6)
 {
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		if (str_equal(range->stateful_set, stateful_set) && is_ipv6(range->subnet) == v6)
+		if (str_equal(range->stateful_set, stateful_set) && rec_ip_is_v6(range->subnet) == v6)
 			return range;
 	return NULL;
 }
@@ -89,13 +94,13 @@ char *address_range_at(const struct address_range *r, uint64_t n)
 	char text[IP_TEXT_SIZE];
 
 	ip_set_fini(&before);
-	return rest.n ? xasprintf("%s%s", ip_format(rest.v[0].first, text), strchr(r->subnet, '/')) : NULL;
+	return rest.n ? xasprintf("%s%s", ip_format(rest.v[0].first, text), strchr(r->subnet->text, '/')) : NULL;
 }
 
 static int check_one_range_each(const struct address_pool *pool, struct err *err)
 {
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		if (range->stateful_set && find_reserved(pool, range->stateful_set, is_ipv6(range->subnet)) != range)
+		if (range->stateful_set && find_reserved(pool, range->stateful_set, rec_ip_is_v6(range->subnet)) != range)
 			return err_set(err, ERR_INVALID,
 				"ranges[%zu].statefulSet: %s has a range of this family already: join them",
 				(size_t)(range - pool->ranges.v), range->stateful_set);
@@ -131,6 +136,8 @@ static const struct rec_field pool_fields[] = {
 	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ),
 	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_POOL_RANGES, check_ip_subnet,
 		"set by the operator: subnets of which it has no part for this node"),
+	REC_RECS(struct address_pool, subnets, "subnets", REC_OPTIONAL, 2 * MAX_POOL_RANGES, struct address_range, &rec_address_range,
+		"set by the operator: the subnets and their gateways, if the node's part does not show them all"),
 };
 
 char *address_pool_plugin(const struct address_pool *pool)
@@ -158,7 +165,7 @@ static int check_plugin(const struct address_pool *pool, struct err *err)
 static int check_pool(const void *rec, struct err *err)
 {
 	const struct address_pool *pool = rec;
-	const bool has_ranges = pool->ranges.n + pool->without_part.n > 0;
+	const bool has_ranges = address_pool_has_ranges(pool);
 	const int sources = has_ranges + (pool->ipam != NULL) + (pool->dhcp != NULL);
 
 	if (sources != 1)
@@ -169,8 +176,6 @@ static int check_pool(const void *rec, struct err *err)
 			pool->per_node.set ? "addressesPerNode" : "nodeLocal");
 	if (pool->node_local.v && pool->per_node.set)
 		return err_set(err, ERR_INVALID, "addressesPerNode: the ranges of a pool with nodeLocal are not divided: remove one of them");
-	if (pool->dhcp && pool->conflict_detection.set)
-		return err_set(err, ERR_INVALID, "conflictDetection: is for a pool with ranges or ipam, since a DHCP server checks its addresses itself: remove it");
 	if (pool->reconciler_disabled.set && !pool->ipam)
 		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
 	return pool->ipam ? check_plugin(pool, err) : check_one_range_each(pool, err);

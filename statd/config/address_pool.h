@@ -21,10 +21,12 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err);
 /* The name of its plugin, the caller's; NULL: it has none. */
 char *address_pool_plugin(const struct address_pool *pool);
 
-/* The addresses of all its ranges that are for any pod. */
+/* Whether its addresses come from ranges, even if the node has no part of them. pool may be NULL. */
+bool address_pool_has_ranges(const struct address_pool *pool);
+/* The addresses of all its ranges that are for any pod, without their address space. */
 struct ip_set address_pool_set(const struct address_pool *pool);
-/* Adds the addresses of the ranges of StatefulSets. */
-void address_pools_add_reserved(const struct address_pool_list *pools, struct ip_set *to);
+/* Adds the addresses of the ranges of StatefulSets in the address space of this name, which may be NULL. */
+void address_pools_add_reserved(const struct address_pool_list *pools, const char *space, struct ip_set *to);
 
 /* Whether the name ends as that of a StatefulSet's pod does, like "db-0". name may be NULL. */
 bool pod_name_ordinal(const char *name, int64_t *ret);

@@ -212,10 +212,10 @@ __attribute__((format(printf, 4, 5))) static int refuse(
 	va_start(ap, fmt);
 	(void)err_vset(err, ERR_INVALID, fmt, ap);
 	va_end(ap);
-	(void)err_wrap(err, "%s", path);
+	(void)err_wrap_field(err, "%s", path);
 	wrap_file(src, path, err);
 	if (collects(src))
-		strlist_add(doc_source(src->doc)->mistakes, err->message);
+		rec_source_add_mistake(doc_source(src->doc), err);
 	return -1;
 }
 

@@ -83,11 +83,10 @@ static int check_parameters(const struct network *n, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"routerAdvertisements: cannot be false with addressing SLAAC or the sysctl accept_ra in parameters: remove one of them");
 	if (c->vlan.set || (c->vf && c->vf->vlan.set))
-		return err_set(err, ERR_INVALID,
-			"parameters.vlan: write it beside the network's name");
+		return err_field(err, "parameters.vlan: write it beside the network's name");
 	if (config_driver(c) && (n->subnet || n->address || n->addresses.ranges.n ||
 					n->dhcp.v || n->addresses.ipam || n->address_pool))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.driver: a device on %s has no interface for the network's addresses: remove them",
 			c->driver);
 	return parameters_fit(c, kinds[n->type.v], subject, err);

@@ -30,7 +30,8 @@ struct expansion {
 	json_t *n_sharing; /* the same -> the number of networks of VFs */
 	json_t *n_taken;   /* the same -> the VFs of earlier networks */
 	int64_t default_children;
-	const struct ip_set *fixed; /* the fixed addresses of all networks */
+	const struct ip_set *fixed;      /* the fixed addresses of all networks */
+	struct ip_set *with_host_access; /* the ranges of the networks so far that have it */
 	/* the network that is being expanded */
 	const struct network *network;
 	const json_t *written;
@@ -58,12 +59,11 @@ __attribute__((format(printf, 3, 4))) static int refuse(
 	va_start(ap, fmt);
 	(void)err_vset(x->err, ERR_INVALID, fmt, ap);
 	va_end(ap);
-	(void)err_wrap(x->err, "%s.%s", x->path, field);
+	(void)err_wrap_field(x->err, "%s.%s", x->path, field);
 	if (x->of_file)
 		(void)(line ? err_wrap(x->err, "%s:%u", x->source.name, line)
 			    : err_wrap(x->err, "%s", x->source.name));
-	if (x->source.mistakes)
-		strlist_add(x->source.mistakes, x->err->message);
+	rec_source_add_mistake(&x->source, x->err);
 	return -1;
 }
 
@@ -104,27 +104,12 @@ static bool has_functions(const struct network *n)
 	return n->type.v == NETWORK_SRIOV || n->type.v == NETWORK_INFINIBAND;
 }
 
-/* A lack begins with the entry of the manager's section that it is about. */
-const char *network_read_lack(const struct network *n, const char *lack)
+/* An entry of the long form may name an adapter that the network's pattern matches. */
+bool network_has_entry(const struct network *n, const char *entry)
 {
-	static const char *const of_adapters[] = {
-		"interface ", "nics: interface ", "nics: no adapter matches "};
-	cleanup_free char *group = xasprintf("group %s: ", n->name);
-
-	if (n->type.v < NETWORK_SRIOV)
-		return str_has_prefix(lack, group) ? lack + strlen(group) : NULL;
-	for (size_t i = 0; i < ARRAY_SIZE(of_adapters); i++) {
-		const char *rest = str_has_prefix(lack, of_adapters[i])
-					   ? lack + strlen(of_adapters[i])
-					   : "";
-		const size_t len = strcspn(rest, " ");
-		cleanup_free char *adapter =
-			xmemdup0(rest, len - (len > 0 && rest[len - 1] == ':'));
-
-		if (pattern_matches(n->parent, adapter))
-			return lack;
-	}
-	return NULL;
+	if (!entry || n->type.v < NETWORK_SRIOV)
+		return str_equal(entry, n->name);
+	return str_equal(entry, n->parent) || pattern_matches(n->parent, entry);
 }
 
 static const struct rec_desc *iface_table(const struct manager_type *manager)
@@ -332,11 +317,31 @@ static int take_name(const struct expansion *x, json_t *names)
 	return 0;
 }
 
+/* The node has one route to an address, so it cannot reach two pods that have the same. */
+static int check_host_access(const struct expansion *x, const json_t *addresses)
+{
+	cleanup_ip_set struct ip_set in_space = {0}, own = {0}, of_others = {0}, plain = {0};
+
+	if (!x->network->host_access.v || !address_ranges_of_pool(addresses, &in_space))
+		return 0;
+	own = ip_set_in_space(&in_space, 0);
+	LIST_FOR_EACH (const struct ip_span, span, x->with_host_access)
+		if (span->first.space != address_space_of_pool(addresses))
+			ip_set_append(&of_others, *span);
+	plain = ip_set_in_space(&of_others, 0);
+	ip_set_add(x->with_host_access, &in_space);
+	if (ip_set_count_common(&own, &plain) == 0)
+		return 0;
+	return refuse(x, "hostAccess",
+		"a network in another addressSpace has hostAccess and some of the same addresses, and the node can reach only one of them: remove hostAccess from one");
+}
+
 static int expand(const struct expansion *x)
 {
 	json_auto_t *addresses = network_address_pool(x->written), *filter = json_object();
 
-	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0)
+	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0 ||
+		check_host_access(x, addresses) < 0)
 		return -1;
 	network_pool_leave_out_fixed(addresses, x->fixed);
 	if (addresses && (take_name(x, x->address_pools) < 0 ||
@@ -429,9 +434,10 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		    *address_pools = names_in(result, "addressPools");
 	json_auto_t *parents = json_object(), *n_sharing = json_object(),
 		    *n_taken = json_object();
-	cleanup_ip_set struct ip_set fixed = {0};
+	cleanup_ip_set struct ip_set fixed = {0}, with_host_access = {0};
 	struct expansion x = {.of_file = source,
 		.fixed = &fixed,
+		.with_host_access = &with_host_access,
 		.spec = result,
 		.pools = pools,
 		.address_pools = address_pools,
@@ -441,7 +447,8 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		.err = err};
 
 	if (source)
-		x.source = (struct rec_source){source->name, line_of, source->mistakes};
+		x.source = (struct rec_source){
+			source->name, line_of, source->mistakes, source->by_path};
 	JSON_FOR_EACH (network, json_object_get(spec, "networks")) {
 		json_auto_t *pool = network_address_pool(network);
 

@@ -62,6 +62,5 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 bool network_can_be_shared(const struct network *n);
 /* The name of the manager that offers its devices. */
 const char *network_manager(const struct network *n);
-/* lack is a problem that this manager reports. If it is about the network, returns the cause within it.
- * Otherwise NULL. */
-const char *network_read_lack(const struct network *n, const char *lack);
+/* Whether the network's devices come from this entry of that manager's section, as in struct lack. */
+bool network_has_entry(const struct network *n, const char *entry);

@@ -200,7 +200,7 @@ static int check_pool(const void *rec, struct err *err)
 	const struct pool *pool = rec;
 
 	if (pool->parameters && pool->parameters->definitions.n > 0)
-		return err_set(err, ERR_INVALID, "parameters.multusDefinitions: is for a DeviceClass; a network has the field definitions");
+		return err_field(err, "parameters.multusDefinitions: is for a DeviceClass; a network has the field definitions");
 	if (check_parameters(pool, err) < 0 || check_packets(pool, err) < 0)
 		return -1;
 	if (pool->attach.v == POOL_ATTACH_MULTUS && !pool->resource_name)

@@ -104,6 +104,7 @@ static const struct {
 	{CONDITION_ADDRESSES, CONDITION_WAITING},
 	{CONDITION_OFFERED, CONDITION_NETWORKS},
 	{CONDITION_ACCEPTED, CONDITION_FIELDS},
+	{"Applied", CONDITION_LACKS},
 };
 
 static const json_t *owner_of_member(const json_t *status, size_t i)
@@ -125,6 +126,7 @@ void verdict_fini(struct verdict *v)
 {
 	free(v->message);
 	free(v->empty_pools);
+	json_decref(v->lacks);
 	json_decref(v->in_use);
 	json_decref(v->wanted);
 	json_decref(v->waiting);
@@ -145,6 +147,8 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 
 	if (v->fields)
 		(void)json_object_set(json_array_get(conditions, 0), CONDITION_FIELDS, v->fields);
+	if (!v->refused && json_array_size(v->lacks) > 0)
+		(void)json_object_set(json_array_get(conditions, 1), CONDITION_LACKS, v->lacks);
 	if (v->overlap)
 		(void)json_array_append_new(conditions,
 			make_condition(v, present, "AddressesUnique", NULL, "RangesOverlap", v->overlap, now_ms));

@@ -30,6 +30,7 @@ struct verdict {
 	 * the verdict frees; both NULL: it is. */
 	const char *reason;
 	char *message;
+	json_t *lacks; /* CONDITION_LACKS, which the owner of the verdict frees; NULL: unknown */
 	/* Time alone may change this, as a process that starts; so it is reported only after a
 	 * while. */
 	bool may_pass;

@@ -17,7 +17,6 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 		.owner = plan_address_owner(plan, item, rpc_call_is_local(g->call)),
 		.replaced = item->unfinished,
 		.given = given,
-		.has_all_addresses = item->has_all_addresses,
 		.has_hidden_fields = s->cluster.object.hidden != NULL,
 		.has_operator = s->cluster.object.is_operators,
 		.shortages = s->cluster.object.shortages,
@@ -32,7 +31,6 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 	if (!row)
 		return err_set(err, ERR_NOT_FOUND, "device %s is no longer in the inventory",
 			item->result->device);
-	item->n_static = config_interface(&item->config)->addresses.n;
 	if (claim_take_addresses(&s->config.spec.address_pools, &s->tables, &use,
 		    &s->address_turns, &item->config, err) < 0)
 		return -1;
@@ -117,7 +115,9 @@ static uint64_t steps_of_setup(
 	const bool has_link = item->manager->moves_link && row_needs_attach(row);
 
 	return DUE_IF(has_source, STEP_ADDRESS) |
-	       DUE_IF(has_link && (has_source || item->n_static > 0), STEP_SURVEY) |
+	       DUE_IF(has_link &&
+			       (has_source || config_interface(row->config)->addresses.n > 0),
+		       STEP_SURVEY) |
 	       DUE_IF(row->prepared->observe.v, STEP_OBSERVE) | DUE(STEP_SETUP);
 }
 
@@ -145,7 +145,7 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	(void)rc;
 	a = goal_add(g, key.data, AIM_PREPARED);
 	a->due = steps_of_setup(g, allocation_row(g, a), item);
-	a->search = (struct address_search){.since_ms = now_ms(), .n_static = item->n_static};
+	a->search = (struct address_search){.since_ms = now_ms()};
 	a->is_new = !item->unfinished;
 	a->claim->is_record_due = true;
 }

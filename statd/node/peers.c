@@ -112,7 +112,7 @@ void peers_fini(struct peers *peers)
 		free(p->failure);
 		free(p->left_open);
 		strlist_fini(&p->notes);
-		strlist_fini(&p->lacks);
+		lacks_fini(&p->lacks);
 	}
 	*peers = (struct peers){0};
 }
@@ -187,7 +187,7 @@ int peer_connected(
 	p->n_connections += old != conn;
 	p->conn = conn;
 	strlist_fini(&p->notes);
-	strlist_fini(&p->lacks);
+	lacks_fini(&p->lacks);
 	peer_set_state(peers, role, "connected", NULL);
 	LOG(INFO, FIELDS(F("peer", peer_role_name(role))), "connected");
 	if (old && old != conn)
@@ -215,17 +215,20 @@ bool peer_can(const struct peers *peers, enum peer_role role, enum ability abili
 	return peers->peer[role].n_connections == 0 || peers->peer[role].abilities >> ability & 1;
 }
 
-static void replace(struct strlist *to, const struct strlist *from)
-{
-	strlist_fini(to);
-	strlist_add_all(to, from);
-}
-
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
-	const struct strlist *lacks)
+	const struct lacks *lacks, const struct strlist *messages)
 {
-	replace(&peers->peer[role].notes, notes);
-	replace(&peers->peer[role].lacks, lacks);
+	struct peer *p = &peers->peer[role];
+
+	strlist_fini(&p->notes);
+	strlist_add_all(&p->notes, notes);
+	lacks_fini(&p->lacks);
+	LIST_FOR_EACH (const struct lack, lack, lacks) {
+		LIST_ADD(&p->lacks, *lack);
+		rec_copy(&rec_lack, &p->lacks.v[p->lacks.n - 1], lack);
+	}
+	for (size_t i = 0; lacks->n == 0 && i < messages->n; i++)
+		(void)lacks_add(&p->lacks, NULL, NULL, NULL, "%s", messages->v[i]);
 }
 
 enum peer_role peer_role_of_conn(const struct peers *peers, const struct rpc_conn *conn)
@@ -245,7 +248,7 @@ enum peer_role peer_disconnected(
 		return PEER_NONE;
 	peers->peer[role].conn = NULL;
 	strlist_fini(&peers->peer[role].notes);
-	strlist_fini(&peers->peer[role].lacks);
+	lacks_fini(&peers->peer[role].lacks);
 	peer_set_state(peers, role, "missing", reason);
 	LOG(WARN, FIELDS(F("peer", peer_role_name(role)), F("err", reason)), "disconnected");
 	return role;

@@ -6,6 +6,7 @@
  * state.
  */
 
+#include "common/wire/lack.h"
 #include "common/wire/rpc.h"
 #include "statd/config/manager_types.h"
 
@@ -29,7 +30,7 @@ struct peer {
 	char *failure; /* why the last registration failed; NULL: it did not, or has succeeded since */
 	int64_t since_ms;     /* wall clock of the last change of state */
 	struct strlist notes; /* from a manager's last inventory */
-	struct strlist lacks; /* those of them that name a part of the configuration which is not in effect */
+	struct lacks lacks; /* those of them that name a part of the configuration which is not in effect */
 	char *left_open;      /* what the kernel cannot restrict for this process, or NULL */
 	unsigned abilities;   /* of a manager: a bit for each enum ability */
 	gid_t group;          /* a process of root must have this group for the role */
@@ -81,7 +82,7 @@ void peer_set_abilities(struct peers *peers, enum peer_role role, const struct m
 bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability);
 /* Replaces the peer's notes. They are deleted when it disconnects. */
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
-	const struct strlist *lacks);
+	const struct lacks *lacks, const struct strlist *messages);
 /* Returns the role that the connection had, or PEER_NONE. */
 enum peer_role peer_disconnected(
 	struct peers *peers, const struct rpc_conn *conn, const char *reason);

@@ -2,6 +2,7 @@
 #include "statd/plan/claim_annotation.h"
 
 #include "common/record/check.h"
+#include "statd/addresses/pool_subnets.h"
 
 #define WHERE "the pod's annotation " MULTUS_NETWORKS
 
@@ -124,24 +125,11 @@ static const struct address_pool *address_pool_of(
 	return name && address_pools ? address_pool_find(address_pools, name) : NULL;
 }
 
-static bool is_in_subnet(const char *subnet_text, const char *address_text)
+static bool is_link_local(const struct ip_prefix *address)
 {
-	const struct ip_prefix subnet = ip_prefix_from(subnet_text),
-			       address = ip_prefix_from(address_text);
+	const struct ip_prefix link_local = ip_prefix_from("fe80::/10");
 
-	return ip_prefix_has(&subnet, &address);
-}
-
-/* The subnet of the address pool that has the address, or NULL. */
-static const char *subnet_of(const struct address_pool *source, const char *address)
-{
-	for (size_t i = 0; source && i < source->ranges.n; i++)
-		if (is_in_subnet(source->ranges.v[i].subnet, address))
-			return source->ranges.v[i].subnet;
-	for (size_t i = 0; source && i < source->without_part.n; i++)
-		if (is_in_subnet(source->without_part.v[i], address))
-			return source->without_part.v[i];
-	return NULL;
+	return ip_prefix_has(&link_local, address);
 }
 
 /* An address without a length gets that of its subnet. IPv4 comes first, as with addresses of a range. */
@@ -149,34 +137,38 @@ static int add_addresses(json_t *to, const struct strlist *ips, bool v6,
 	const struct address_pool *source, struct err *err)
 {
 	for (size_t i = 0; i < ips->n; i++) {
-		const char *ip = ips->v[i], *subnet = subnet_of(source, ip);
+		const char *ip = ips->v[i];
+		const struct ip_prefix address = ip_prefix_from(ip),
+				       subnet = pool_subnet_of(source, &address);
 
 		if (is_ipv6(ip) != v6)
 			continue;
-		if (!strchr(ip, '/') && !subnet)
+		if (!strchr(ip, '/') && !subnet.bits)
 			return err_set(err, ERR_INVALID,
 				"ips: %s is in no subnet of the network, so it needs a length, as in %s/%d",
 				ip, ip, v6 ? 64 : 24);
-		(void)json_array_append_new(to,
-			json_sprintf("%s%s", ip, strchr(ip, '/') ? "" : strchr(subnet, '/')));
+		(void)json_array_append_new(
+			to, strchr(ip, '/') ? json_string(ip)
+					    : json_sprintf("%s/%u", ip, subnet.length));
 	}
 	return 0;
 }
 
 /* The subnet of a DHCP server or a plugin is not known yet. */
 static bool is_on_link(const struct device_config *settings, const struct address_pool *source,
-	const char *gateway)
+	const char *text)
 {
 	const struct interface_options *options = config_interface(settings);
+	const struct ip_prefix gateway = ip_prefix_from(text);
 
-	if (!*gateway)
+	if (!*text)
 		return false;
 	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
-		if (is_in_subnet(own->address, gateway))
+		if (ip_prefix_has(&own->address->prefix, &gateway))
 			return true;
-	return is_in_subnet("fe80::/10", gateway) ||
-	       (options->addresses.n == 0 &&
-		       (!source || source->dhcp || source->ipam || subnet_of(source, gateway)));
+	return is_link_local(&gateway) ||
+	       (options->addresses.n == 0 && (!source || source->dhcp || source->ipam ||
+						     pool_subnet_of(source, &gateway).bits));
 }
 
 /* Whether the network has routes that need an address, and gives none. */
@@ -189,7 +181,7 @@ static bool needs_ips(const struct pool *pool)
 		return false;
 	LIST_FOR_EACH (const struct route_option, route, &c->routes)
 		has_gateway |= route->gateway && !route->on_link.v &&
-			       !is_in_subnet("fe80::/10", route->gateway);
+			       !is_link_local(&route->gateway->prefix);
 	return has_gateway || config_routes_by_source(c);
 }
 
@@ -265,9 +257,16 @@ void annotation_keep_routes(struct plan_item *item, const struct pool *pool,
 	const struct address_pool_list *address_pools)
 {
 	const struct address_pool *source = address_pool_of(pool, address_pools);
+	const struct interface_options *options = config_interface(&item->config);
+	bool is_in_network = false;
 
-	for (size_t i = 0; item->entry && i < item->entry->ips.n; i++)
-		item->has_all_addresses |= subnet_of(source, item->entry->ips.v[i]) != NULL;
-	if (item->has_all_addresses)
-		str_replace(&item->config.interface->address_pool, source->name);
+	if (!item->entry || item->entry->ips.n == 0)
+		return;
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		is_in_network |= pool_subnet_of(source, &option->address->prefix).bits != 0;
+	if (!is_in_network)
+		return;
+	str_replace(&item->config.interface->address_pool, source->name);
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		config_set_origin(&item->config, option->address, ORIGIN_ANNOTATION);
 }

@@ -35,9 +35,8 @@ int filter_fits(const struct pool *pool, const struct manager_type *manager,
 	if (!why)
 		return 0;
 	if (field_of_claim(config))
-		return err_set(err, ERR_INVALID,
-			"parameters.%s: cannot be enforced, because %s", field_of_claim(config),
-			why);
+		return err_field(err, "parameters.%s: cannot be enforced, because %s",
+			field_of_claim(config), why);
 	return err_set(err, ERR_INVALID, "pool %s has %s, which cannot be enforced, because %s",
 		pool->name, pool_filter_field(pool), why);
 }

@@ -20,7 +20,7 @@ static int check_pool(const struct pool *pool, struct device_config *config,
 
 	if (!wanted || (pool && (!*pool->name || strcmp(pool->name, wanted) == 0)))
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.pool: is %s, and %s is in %s%s: if the configuration has changed, delete the pod to get another device",
 		wanted, subject, pool ? "pool " : "no pool", pool ? pool->name : "");
 }
@@ -40,7 +40,7 @@ int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *
 		if (at.is_leaf && at.outer->field.type == REC_TYPE_STRMAP &&
 			check_sysctl_short(
 				at.path + strlen(at.outer->field.name) + 1, if_name, err) < 0)
-			return err_wrap(err, "parameters.%s", at.outer->field.name);
+			return err_wrap_field(err, "parameters.%s", at.outer->field.name);
 	if (plan_find_multus(pool, item, candidate->device, err) < 0)
 		return -1;
 	return filter_fits(pool, item->manager, candidate->device, &item->config,
@@ -64,7 +64,7 @@ int plan_check_size(const struct plan_item *item, const struct device *device, s
 static bool has_link_route(const struct device_config *config, bool v6)
 {
 	LIST_FOR_EACH (const struct address_option, own, &config_interface(config)->addresses)
-		if (is_ipv6(own->address) == v6)
+		if (rec_ip_is_v6(own->address) == v6)
 			return true;
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (!route->gateway && route_is_ipv6(route) == v6)
@@ -83,11 +83,11 @@ int config_check_reachable(const struct device_config *config, struct err *err)
 		return parameters_check(config, err);
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (route->gateway && !route->on_link.v &&
-			strncasecmp(route->gateway, "fe80:", strlen("fe80:")) != 0 &&
+			!ip_prefix_is_link_local(&route->gateway->prefix) &&
 			!has_link_route(config, route_is_ipv6(route)))
-			return err_set(err, ERR_INVALID,
+			return err_field(err,
 				"parameters.routes[%td].gateway: the interface has no address of the family of %s: add one, or remove the route",
-				route - config->routes.v, route->gateway);
+				route - config->routes.v, route->gateway->text);
 	interface.address_pool = NULL;
 	interface.addressing.v = ADDRESSING_STATIC;
 	as_static.interface = &interface;

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "statd/addresses/claim_routes.h"
 #include "statd/claims/claim.h"
 #include "statd/addresses/claim_addresses.h"
 #include "statd/addresses/claim_defaults.h"
@@ -15,22 +16,20 @@
 #include "statd/plan/claim_limits.h"
 #include "statd/addresses/link_sysctls.h"
 
-#define ROUTES "routes"
-
 /* --- the description ---------------------------------------------------------------------- */
 
-static const struct pool *pool_of_row(
-	const struct node_config_spec *spec, const struct alloc_row *row)
+const struct pool *pool_of_row(const struct node_config_spec *spec, const struct alloc_row *row)
 {
 	return row->logical_pool ? pool_find(&spec->pools, row->logical_pool) : NULL;
 }
 
-static const struct address_pool *source_of_row(
+struct address_source source_of_row(
 	const struct node_config_spec *spec, const struct alloc_row *row)
 {
 	const char *name = config_interface(row->config)->address_pool;
 
-	return name ? address_pool_find(&spec->address_pools, name) : NULL;
+	return (struct address_source){
+		name ? address_pool_find(&spec->address_pools, name) : NULL, row->offer};
 }
 
 static int check_description(
@@ -41,7 +40,7 @@ static int check_description(
 	described.config = config;
 	if (parameters_check(config, err) < 0 || claim_data_check(&described, err) < 0)
 		return -1;
-	if (parameter_is_equal(row->config, config, ROUTES) &&
+	if (parameter_is_equal(row->config, config, PATH_ROUTES) &&
 		parameter_is_equal(row->config, config, "interface.mtu"))
 		return 0;
 	return config_check_reachable(config, err);
@@ -51,8 +50,9 @@ static int check_description(
 static int describe(const struct node_config_spec *spec, const struct alloc_row *row,
 	const char *skipped, struct device_config *ret, struct err *err)
 {
-	const bool with_routes = !str_equal(skipped, ROUTES);
+	const bool with_routes = !str_equal(skipped, PATH_ROUTES);
 	const struct pool *pool = pool_of_row(spec, row);
+	const struct address_source source = source_of_row(spec, row);
 	const bool refuses_routers = limits_refuse_routers(&spec->pools, row);
 
 	rec_fini(&rec_device_config, ret);
@@ -60,14 +60,16 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 	if (!pool)
 		return 0;
 	if (with_routes && learnt_of(ret)->routes.set &&
-		!strlist_has(&ret->learnt->pinned, ROUTES)) {
-		parameter_drop(ret, ROUTES);
+		!strlist_has(&ret->learnt->pinned, PATH_ROUTES)) {
+		parameter_drop(ret, PATH_ROUTES);
 		ret->learnt->routes = (struct rec_bool){0};
 	}
 	if (defaults_take(pool, skipped, ret, err) < 0 || parameters_settle(ret, err) < 0)
 		return -1;
 	if (with_routes)
-		claim_take_routes(source_of_row(spec, row), row->offer, row->config, ret);
+		routes_describe(&source, row->config, ret);
+	routes_describe_mtu(row->offer, ret);
+	config_take_address_space(source.pool, ret);
 	if (refuses_routers != learnt_of(ret)->no_autoconf.v)
 		config_learnt(ret)->no_autoconf =
 			(struct rec_bool){refuses_routers, refuses_routers};
@@ -80,84 +82,19 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 int follow_describe(const struct node_config_spec *spec, const struct alloc_row *row,
 	struct device_config *ret, struct err *err)
 {
-	const bool fits = claim_fits_source(source_of_row(spec, row), row->offer, row->config);
+	const struct address_source source = source_of_row(spec, row);
+	const bool fits = routes_fit_source(&source, row->config);
 	struct err ignored;
 
 	*ret = (struct device_config){0};
-	if (describe(spec, row, fits ? NULL : ROUTES, ret, err) == 0)
+	if (describe(spec, row, fits ? NULL : PATH_ROUTES, ret, err) == 0)
 		return 0;
-	if (describe(spec, row, ROUTES, ret, &ignored) < 0 &&
+	if (describe(spec, row, PATH_ROUTES, ret, &ignored) < 0 &&
 		(!fits || describe(spec, row, "interface.mtu", ret, &ignored) < 0)) {
 		rec_fini(&rec_device_config, ret);
 		rec_copy(&rec_device_config, ret, row->config);
 	}
 	return -1;
-}
-
-/* --- rows that do not record where their parameters came from ----------------------------- */
-
-static bool claim_sets(const struct alloc_row *row, const char *path)
-{
-	cleanup_free char *all =
-		xasprintf(" %s ", row->own_parameters ? row->own_parameters : "");
-	cleanup_free char *word = xasprintf(" %s ", path);
-
-	return strstr(all, word) != NULL;
-}
-
-/* Rebuilds the answer of the plugin or DHCP server from the row's routes. If the address pool has
- * routes, only the gateways are known. */
-static void adopt_offer(const struct address_pool *source, struct alloc_row *row)
-{
-	const struct device_config *config = row->config;
-	const struct interface_options *options = config_interface(config);
-	struct address_result *offer;
-
-	if (row->offer || options->addresses.n == 0 ||
-		!(learnt_of(config)->lease || (source && source->ipam)))
-		return;
-	offer = row->offer = xcalloc(1, sizeof(*offer));
-	strlist_add(&offer->addresses, options->addresses.v[options->addresses.n - 1].address);
-	for (size_t i = 0; learnt_of(config)->routes.v && i < config->routes.n; i++) {
-		const struct route_option *route = &config->routes.v[i];
-
-		if (!source || source->routes.n == 0) {
-			LIST_ADD(&offer->routes, *route);
-			rec_copy(&rec_route_option, &offer->routes.v[i], route);
-		} else if (route->gateway && !route->via_router.v) {
-			strlist_add_once(&offer->gateways, route->gateway);
-		}
-	}
-	for (size_t i = 0; source && i < source->routes.n; i++)
-		if (source->routes.v[i].gateway)
-			strlist_remove(&offer->gateways, source->routes.v[i].gateway);
-}
-
-/* A parameter is assumed to come from the pool if that has its value, and the claim does not set it. */
-void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row)
-{
-	const struct address_pool *source = source_of_row(spec, row);
-	struct device_config *config = row->config, defaults = {0};
-	struct err ignored;
-
-	if (!config)
-		return;
-	adopt_offer(source, row);
-	if (learnt_of(config)->of_pool.n + learnt_of(config)->pinned.n > 0)
-		return;
-	(void)defaults_read(pool_of_row(spec, row), config, &defaults, &ignored);
-	FOR_EACH_PARAMETER (at, &defaults) {
-		if (!parameter_follows(&at))
-			continue;
-		if (claim_sets(row, at.path))
-			strlist_add(&config_learnt(config)->pinned, at.path);
-		else if (parameter_is_equal(config, &defaults, at.path))
-			strlist_add(&config_learnt(config)->of_pool, at.path);
-	}
-	if (config_refuses_routes(config) && !strlist_has(&config->learnt->of_pool, ROUTES) &&
-		!(source && source->routes.v && source->routes.n == 0))
-		strlist_add_once(&config->learnt->pinned, ROUTES);
-	rec_fini(&rec_device_config, &defaults);
 }
 
 /* --- what has changed --------------------------------------------------------------------- */
@@ -265,6 +202,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 	}
 	if (!strlist_has_same(&learnt_of(row->config)->routers, &learnt_of(config)->routers))
 		strlist_add_once(&row_change(row)->paths, CHANGE_ROUTER);
+	if (learnt_of(row->config)->mtu.v != learnt_of(config)->mtu.v)
+		strlist_add_once(&row_change(row)->paths, "interface.mtu");
 	if (config_takes_advertisements(row->config) && config_refuses_advertisements(config))
 		strlist_add_once(&row_change(row)->paths, CHANGE_ADVERTISED);
 	if (config_withholds_lease(row->config) != config_withholds_lease(config))

@@ -7,10 +7,16 @@
  * the configuration. The device's manager adds what depends on the node.
  */
 
+#include "statd/addresses/claim_routes.h"
 #include "statd/config/config.h"
 
-/* Completes a row that an earlier release has written, or that was restored from a claim's status. */
-void follow_adopt(const struct node_config_spec *spec, struct alloc_row *row);
+#define PATH_ROUTES "routes"
+
+/* NULL: the configuration no longer has it. */
+const struct pool *pool_of_row(
+	const struct node_config_spec *spec, const struct alloc_row *row);
+struct address_source source_of_row(
+	const struct node_config_spec *spec, const struct alloc_row *row);
 
 /* Writes the description to *ret, for rec_fini(). After a failure err names what the device cannot
  * get, and *ret has the other changes: all but the routes, all but the MTU, or none. */

@@ -36,17 +36,23 @@ static int check_pool(const struct limit *limit, const void *value, struct err *
 							: err_set(err, ERR_INVALID, "%s", name);
 }
 
+static int check_in_subnets(
+	const struct limit *limit, const struct rec_ip *address, struct err *err)
+{
+	struct ip_prefix subnet;
+
+	for (size_t i = 0; i < limit->subnets.n; i++)
+		if (ip_prefix_parse(limit->subnets.v[i], &subnet) &&
+			ip_prefix_has(&subnet, &address->prefix))
+			return 0;
+	return err_set(err, ERR_INVALID, "%s", address->text);
+}
+
 static int check_address(const struct limit *limit, const void *value, struct err *err)
 {
-	const char *text = *(char *const *)value;
-	struct ip_prefix subnet, address;
-	const bool is_valid = ip_prefix_parse(text, &address);
+	cleanup_free struct rec_ip *address = rec_ip_new(*(char *const *)value);
 
-	for (size_t i = 0; is_valid && i < limit->subnets.n; i++)
-		if (ip_prefix_parse(limit->subnets.v[i], &subnet) &&
-			ip_prefix_has(&subnet, &address))
-			return 0;
-	return *text ? err_set(err, ERR_INVALID, "%s", text) : 0;
+	return *address->text ? check_in_subnets(limit, address, err) : 0;
 }
 
 static int check_addresses(const struct limit *limit, const void *value, struct err *err)
@@ -54,7 +60,7 @@ static int check_addresses(const struct limit *limit, const void *value, struct 
 	const __typeof__(((struct interface_options *)0)->addresses) *list = value;
 
 	for (size_t i = 0; i < list->n; i++)
-		if (check_address(limit, &list->v[i].address, err) < 0)
+		if (check_in_subnets(limit, list->v[i].address, err) < 0)
 			return -1;
 	return 0;
 }
@@ -77,7 +83,7 @@ static int check_neighbors(const struct limit *limit, const void *value, struct 
 
 	for (size_t i = 0; i < list->n; i++)
 		if (list->v[i].proxy.v &&
-			check_address(limit, &list->v[i].destination, err) < 0)
+			check_in_subnets(limit, list->v[i].destination, err) < 0)
 			return -1;
 	return 0;
 }
@@ -119,7 +125,7 @@ static int check_value(
 
 	if (!applies || !form->check || form->check(limit, at->value, err) == 0)
 		return 0;
-	return err_wrap(err, "parameters.%s", at->path);
+	return err_wrap_field(err, "parameters.%s", at->path);
 }
 
 bool limit_allows(const struct limit *limit, const struct parameter_at *at)
@@ -152,7 +158,7 @@ static int name_limit(const struct pool *pool, const struct limit *limit, const 
 
 	for (size_t i = 0; i < MIN(list->n, (size_t)MAX_SHOWN); i++)
 		buf_printf(&allowed, "%s%s", i ? ", " : "", list->v[i]);
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"%s is not allowed in namespace %s by limits[%zu].%s of pool %s (%s%s)",
 		what.message, namespace, (size_t)(limit - pool->limits.v), list_name,
 		pool->name, list->n ? allowed.data : "empty",
@@ -172,7 +178,7 @@ static int check_own(const struct pool *pool, const struct limit *limit,
 
 		if (!is_final && (!limit->parameters.v || parameter_is_in(&allowed, path)))
 			continue;
-		(void)err_set(err, ERR_INVALID, "parameters.%s: setting it in a claim", path);
+		(void)err_field(err, "parameters.%s: setting it in a claim", path);
 		return name_limit(
 			pool, limit, use->namespace, is_final ? "final" : "parameters", err);
 	}
@@ -188,7 +194,7 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 		const struct parameter *outer, *row = parameter_find(use->own->v[i], &outer);
 
 		if (row && row->limit == LIMIT_HARDWARE_ADDRESS)
-			return err_set(err, ERR_INVALID,
+			return err_field(err,
 				"parameters.%s: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses and does not list it in parameters",
 				use->own->v[i], use->namespace,
 				(size_t)(limit - pool->limits.v), pool->name);
@@ -208,8 +214,8 @@ static int check_default_pool(const struct pool *pool, const struct limit *limit
 	limit_final(limit, &final);
 	if (!parameter_is_in(&final, "interface.addressPool"))
 		return 0;
-	(void)err_set(err, ERR_INVALID,
-		"parameters.interface.addressPool: replacing %s by other addresses", name);
+	(void)err_field(
+		err, "parameters.interface.addressPool: replacing %s by other addresses", name);
 	return name_limit(pool, limit, use->namespace, "final", err);
 }
 
@@ -220,7 +226,7 @@ static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 	if (!use->is_child || !use->config->rdma.v || !strlist_has(use->own, "rdma") ||
 		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.rdma: setting it in a claim for a child is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
 		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
 }
@@ -232,7 +238,7 @@ static int check_netkit(const struct pool *pool, const struct limit *limit,
 	if (!config_queue(use->config)->netkit.v || !strlist_has(use->own, "rxQueue.netkit") ||
 		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
 		return 0;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.rxQueue.netkit: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
 		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
 }
@@ -276,8 +282,7 @@ int plan_check_limits(const struct pool *pool, const char *namespace,
 	return limits_check(pool, &use, err);
 }
 
-/* Addresses of a pool or a DHCP server were appended to the static ones. If the claim has set static ones, the first is
- * one of them; of the others that is not known. */
+/* Checks the parameters as they were before the address pool added to them. */
 int limits_check_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err)
 {
@@ -287,7 +292,9 @@ int limits_check_row(
 	cleanup_strlist struct strlist own = {0};
 	const struct limits_use use = {row->claim_namespace, &config, &own, false,
 		manager_type_parse(row->manager)->kinds == KIND_CHILD};
+	struct address_option chosen[MAX_LINK_ADDRESSES];
 	cleanup_free char *words = NULL;
+	size_t n_chosen = 0;
 	char *rest = NULL;
 
 	if (!pool || pool->limits.n == 0 || !row->claim_namespace)
@@ -296,9 +303,13 @@ int limits_check_row(
 	for (const char *word = strtok_r(words, " ", &rest); word;
 		word = strtok_r(NULL, " ", &rest))
 		strlist_add(&own, word);
-	if (interface.address_pool || interface.addressing.v == ADDRESSING_DHCP)
-		interface.addresses.n =
-			strlist_has(&own, "interface.addresses") && interface.addresses.n > 1;
+	LIST_FOR_EACH (const struct address_option, option, &interface.addresses)
+		if (!config_was_given(&config, option->address))
+			chosen[n_chosen++] = *option;
+	if (config_has_origin(&config, ORIGIN_ANNOTATION))
+		interface.address_pool = NULL;
+	interface.addresses.v = n_chosen > 0 ? chosen : NULL;
+	interface.addresses.n = n_chosen;
 	config.interface = &interface;
 	return limits_check(pool, &use, err);
 }

@@ -13,7 +13,7 @@ int plan_find_multus(const struct pool *pool, struct plan_item *item, const stru
 		return 0;
 	FOR_EACH_PARAMETER (at, &item->config)
 		if (at.row->scopes & SCOPES_IN_POD && !at.is_empty)
-			return err_set(err, ERR_INVALID,
+			return err_field(err,
 				"parameters.%s: Multus attaches the devices of pool %s, so this belongs into the NetworkAttachmentDefinition: take it out of the parameters",
 				at.path, pool->name);
 	return 0;

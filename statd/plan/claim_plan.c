@@ -306,7 +306,7 @@ static int check_shared_netkit(
 		return 0;
 	if (str_equal(item->result->device, other_device))
 		return 1;
-	return err_set(err, ERR_INVALID,
+	return err_field(err,
 		"parameters.podIfName: the pod's netkit device \"%s\" is for queues of %s, and cannot lease one of %s, too: set another podIfName for each adapter",
 		item->config.pod_if_name, other_device, item->result->device);
 }
@@ -331,7 +331,7 @@ static int check_name_in_claim(
 			return -1;
 		if (shared)
 			continue;
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.podIfName: two devices of the claim have the name \"%s\" in the pod, %s and %s: rename one of them",
 			name, other->result->device, plan->items[at].result->device);
 	}
@@ -476,6 +476,7 @@ static int check_item(const struct making *m, size_t at, struct err *err)
 {
 	struct plan_item *item = &m->plan->items[at];
 
+	item->is_example = m->rules->is_example;
 	item->in_status = in_status(m->claim, m->rules->driver_name, item->result);
 	if (check_named_once(m->plan, at, err) < 0)
 		return -1;

@@ -221,7 +221,7 @@ static int fit_pool(const struct asking *a, const struct known_pool *known, stru
 	if (rc == 0 && known->examples.n > 0)
 		rc = examples_fit(&known->examples, &known->pool, &config, ret, err);
 	if (rc == 0 && address_pool && !json_object_get(known->address_pools, address_pool))
-		rc = err_set(err, ERR_INVALID,
+		rc = err_field(err,
 			"parameters.interface.addressPool: no configuration with pool %s has an address pool \"%s\"",
 			known->pool.name, address_pool);
 	rec_fini(&rec_device_config, &config);
@@ -247,7 +247,7 @@ static void examine_devices(const struct examining *x, const struct asking *a)
 		if (fit.is_possible)
 			reporting.found = &x->ret->warnings;
 	}
-	if (a->has_own && str_has_prefix(err.message, "parameters."))
+	if (a->has_own && err.path_at == 0 && err.path_len > strlen("parameters") && err_is_at(&err, "parameters"))
 		add_merge_mistake(&reporting, a->name ? a->name : "", err.message);
 	else if (a->name)
 		add_request_mistake(&reporting, a->name, err.message);
@@ -317,7 +317,7 @@ static void check_count(const struct examining *x, const char *name, json_int_t 
 	if (count < 2 || x->is_wrong || !request->config.pod_if_name || request->config.bond ||
 		config_is_numbered(&request->config))
 		return;
-	(void)err_set(&err, ERR_INVALID,
+	(void)err_field(&err,
 		"parameters.podIfName: the %" JSON_INTEGER_FORMAT " devices of request %s would all be %s in the pod: use a request for each, or %%d in the name",
 		count, name, request->config.pod_if_name);
 	add_merge_mistake(x, name, err.message);
@@ -475,7 +475,7 @@ static void examine_pair(
 		rc = bond_check_pair(&a->config, &b->config, other, &err);
 	else if (a->config.pod_if_name && !config_is_numbered(&a->config) && str_equal(a->config.pod_if_name, b->config.pod_if_name) &&
 		 !may_share_interface(a, b))
-		rc = err_set(&err, ERR_INVALID, "parameters.podIfName: requests %s and %s would both be %s in the pod",
+		rc = err_field(&err, "parameters.podIfName: requests %s and %s would both be %s in the pod",
 			b->name, a->name, a->config.pod_if_name);
 	else
 		rc = parameters_check_pair(&a->config, &b->config, other, &err);

@@ -14,10 +14,10 @@ static void on_plugins_checked(
 
 	if (err || s->stopping) /* it is asked again when it connects */
 		return;
-	peer_set_notes(&s->peers, PEER_IPAM_CNI, &r->lacks, &r->lacks);
+	peer_set_notes(&s->peers, PEER_IPAM_CNI, &r->messages, &r->lacks, &r->messages);
 	config_status_changed(&s->cluster.status);
 	s->plugins_retry.run = on_plugins_due;
-	if (r->lacks.n > 0)
+	if (r->messages.n > 0)
 		retry_later(
 			&s->goals.retries, &s->plugins_retry, PEER_IPAM_CNI, RETRY_NO_LIMIT);
 }

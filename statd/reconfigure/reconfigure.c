@@ -166,7 +166,7 @@ static void disable_manager(struct statd *s, enum peer_role manager)
 
 	s->peers.peer[manager].expected = false;
 	free(take_ptr(s->refusals[manager]));
-	peer_set_notes(&s->peers, manager, &none.notes, &none.lacks);
+	peer_set_notes(&s->peers, manager, &none.notes, &none.lacks, &none.lack_messages);
 	inventory_report(&s->tables, manager_types[manager], &none);
 	if (manager_types[manager]->keeps_record && peer_conn(&s->peers, manager))
 		configure_manager(s, manager);
@@ -261,32 +261,32 @@ void reconfigure_fini(struct statd *s)
 
 /* --- what is not applied ------------------------------------------------------------------ */
 
-static void add_driver(const struct statd *s, struct strlist *to)
+static void add_driver(const struct statd *s, struct lacks *to)
 {
 	if (table_count(s->tables.allocations) > 0)
-		strlist_printf(to, "spec.driverName: %s needs a restart of netclaim on this node, but devices are prepared under the name %s: drain the node first",
+		(void)lacks_add(to, "driver-name", NULL, NULL, "spec.driverName: %s needs a restart of netclaim on this node, but devices are prepared under the name %s: drain the node first",
 			s->wanted_driver, s->config.spec.driver_name);
 	else
-		strlist_printf(to, "spec.driverName: %s needs a restart of netclaim on this node; it still has the name %s",
+		(void)lacks_add(to, "driver-name", NULL, NULL, "spec.driverName: %s needs a restart of netclaim on this node; it still has the name %s",
 			s->wanted_driver, s->config.spec.driver_name);
 }
 
-static void add_refusals(const struct statd *s, struct strlist *to)
+static void add_refusals(const struct statd *s, struct lacks *to)
 {
 	for (int m = 0; manager_types[m]; m++)
 		if (s->refusals[m])
-			strlist_printf(to,
+			(void)lacks_add(to, "refused", NULL, peer_role_name((enum peer_role)m),
 				"%s continues with its earlier configuration, because it refuses the new one: %s",
 				peer_role_name((enum peer_role)m), s->refusals[m]);
 }
 
-static void add_unsafe_pools(const struct statd *s, struct strlist *to)
+static void add_unsafe_pools(const struct statd *s, struct lacks *to)
 {
 	struct err err;
 
 	for (size_t i = 0; i < s->config.spec.address_pools.pools.n; i++)
 		if (address_pool_check_safe(&s->config.spec.address_pools.pools.v[i], &err) < 0)
-			strlist_add(to, err.message);
+			(void)lacks_add(to, "unsafe-plugin", s->config.spec.address_pools.pools.v[i].name, NULL, "%s", err.message);
 }
 
 /* NoSchedule is the default, so it says nothing of what a user wants. */
@@ -300,14 +300,14 @@ static bool lacks_eviction(const struct statd *s)
 	return false;
 }
 
-void reconfigure_notes(const struct statd *s, struct strlist *to)
+void reconfigure_notes(const struct statd *s, struct lacks *to)
 {
 	if (s->wanted_driver)
 		add_driver(s, to);
 	add_refusals(s, to);
 	if (s->publisher.flaws.no_counters)
-		strlist_add(to, "spec.pools: physical functions are not offered: " PUBLISH_NO_COUNTERS);
+		(void)lacks_add(to, "no-counters", NULL, NULL, "spec.pools: physical functions are not offered: " PUBLISH_NO_COUNTERS);
 	if (lacks_eviction(s))
-		strlist_add(to, "spec.deviceTaints: NoExecute evicts no pod: the API server needs the feature gate DRADeviceTaints");
+		(void)lacks_add(to, "no-eviction", NULL, NULL, "spec.deviceTaints: NoExecute evicts no pod: the API server needs the feature gate DRADeviceTaints");
 	add_unsafe_pools(s, to);
 }

@@ -23,7 +23,7 @@ void expect_address_peers(struct statd *s);
 bool manager_is_wanted(const struct statd *s, enum peer_role manager);
 
 /* Adds what is not applied and does not resolve by itself, a sentence each. */
-void reconfigure_notes(const struct statd *s, struct strlist *to);
+void reconfigure_notes(const struct statd *s, struct lacks *to);
 /* The manager has the present configuration. */
 void reconfigure_done(struct statd *s, enum peer_role manager);
 void reconfigure_fini(struct statd *s);

@@ -57,7 +57,6 @@ enum search_pace { PACE_USUAL, PACE_SLOW, PACE_DOUBT };
 struct address_search {
 	uint64_t since_ms;
 	struct rec_int hash; /* of the survey that is under way */
-	size_t n_static;     /* the first addresses of the parameters are the claim's own */
 	uint32_t asked;      /* a bit for each address that other hosts are asked for */
 	unsigned round, n_skipped;
 	enum search_pace pace;

@@ -52,7 +52,9 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 			all = array_grown(all, n, &max, sizeof(*all));
 			all[n] = (struct held_address){
 				.vlan = row->config->vlan.v, .device = row->device_name};
-			n += ip_parse(options->addresses.v[i].address, &all[n].ip);
+			all[n].ip = ip_of(&options->addresses.v[i].address->prefix);
+			all[n++].ip.space = ip_space_of(config_address_space(
+				&s->config.spec.address_pools, row->config));
 		}
 	}
 	if (n > 1)
@@ -76,7 +78,7 @@ void address_notes(const struct statd *s, struct strlist *to)
 	note_duplicates(s, to);
 }
 
-void address_notes_missing_parts(const struct statd *s, struct strlist *to)
+void address_notes_missing_parts(const struct statd *s, struct lacks *to)
 {
 	struct err err;
 
@@ -84,9 +86,10 @@ void address_notes_missing_parts(const struct statd *s, struct strlist *to)
 		if (address_pool_check_part(p, &err) == 0)
 			continue;
 		if (p->per_node.set || LIST_FIND(&s->address_turns.wants, pool, p->name))
-			strlist_printf(to, "%s; the status of the ClusterConfig says why",
-				err.message);
+			(void)lacks_add(to, "no-part", p->name, NULL,
+				"%s; the status of the ClusterConfig says why", err.message);
 		else if (!LIST_FIND(&s->config.spec.networks, name, p->name))
-			strlist_printf(to, "%s, and no pod waits for an address", err.message);
+			(void)lacks_add(to, "no-part", p->name, NULL,
+				"%s, and no pod waits for an address", err.message);
 	}
 }

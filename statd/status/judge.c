@@ -16,10 +16,30 @@ static const char *reason_of(const struct statd *s, bool is_refused)
 	return s->ready || is_refused ? VERDICT_DEGRADED : VERDICT_RESTARTING;
 }
 
+/* If one lack has no code, the operator must compare the messages. */
+static void set_lacks(const struct lacks *lacks, struct verdict *ret)
+{
+	cleanup_strlist struct strlist messages = {0};
+
+	lacks_add_messages(lacks, &messages);
+	ret->message = strlist_join(&messages, "; ");
+	ret->lacks = json_array();
+	for (size_t i = 0; i < MIN(lacks->n, (size_t)MAX_CONDITION_LACKS) && ret->lacks; i++) {
+		const struct lack *lack = &lacks->v[i];
+
+		if (lack->code)
+			(void)json_array_append_new(ret->lacks,
+				json_pack("{ss ss* ss*}", "code", lack->code, "entry", lack->entry, "subject", lack->subject));
+		else
+			json_decref(take_ptr(ret->lacks));
+	}
+}
+
 void judge_config(void *ctx, struct verdict *ret)
 {
 	struct statd *s = ctx;
-	cleanup_strlist struct strlist lacks = {0}, of_networks = {0}, empty = {0};
+	cleanup_lacks struct lacks lacks = {0}, of_networks = {0};
+	cleanup_strlist struct strlist empty = {0};
 	size_t n_lasting;
 
 	judge_addresses(s, ret);
@@ -34,13 +54,12 @@ void judge_config(void *ctx, struct verdict *ret)
 		ret->may_pass = n_lasting == 0;
 	} else if (of_networks.n > 0) {
 		ret->reason = REASON_LACKS_NETWORK;
-		strlist_add_all(&lacks, &of_networks);
 	} else {
 		address_notes_missing_parts(s, &lacks);
 		ret->reason = lacks.n > 0 ? REASON_NO_ADDRESSES : NULL;
 	}
 	if (ret->reason)
-		ret->message = strlist_join(&lacks, "; ");
+		set_lacks(lacks.n > 0 || !s->ready ? &lacks : &of_networks, ret);
 	ret->is_changing = s->n_configuring > 0;
 	ret->overlap = s->cluster.overlap.message;
 	empty_pools_describe(s, &empty);

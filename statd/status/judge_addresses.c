@@ -8,11 +8,19 @@
 
 /* --- addresses in use --------------------------------------------------------------------- */
 
+/* The node's part of a pool, as the operator knows it. */
+static struct ip_set part_of(const struct address_pool *pool)
+{
+	cleanup_ip_set struct ip_set part = address_pool_set(pool);
+
+	return ip_set_in_space(&part, ip_space_of(pool->address_space));
+}
+
 /* While the node refuses its NodeConfig, it may still give out ranges that the object no longer has. */
 static void add_kept_ranges(const struct statd *s, struct ip_set *to)
 {
 	LIST_FOR_EACH (const struct address_pool, pool, &s->config.spec.address_pools.pools) {
-		cleanup_ip_set struct ip_set kept = address_pool_set(pool);
+		cleanup_ip_set struct ip_set kept = part_of(pool);
 
 		ip_set_remove(&kept, &s->cluster.object.ranges);
 		if (address_pool_is_divided(pool))
@@ -43,7 +51,7 @@ static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
 	ip_set_add(&freed, &reported);
 	ip_set_remove(&freed, in_use);
 	LIST_FOR_EACH (const struct address_pool, pool, &s->config.spec.address_pools.pools) {
-		cleanup_ip_set struct ip_set both = address_pool_set(pool);
+		cleanup_ip_set struct ip_set both = part_of(pool);
 
 		for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 			cleanup_ip_set struct ip_set part = ip_set_of_family(&both, is_v6);

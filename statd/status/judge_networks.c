@@ -10,25 +10,24 @@ static enum peer_role role_of(const struct network *network)
 	return peer_role_of_manager(network_manager(network));
 }
 
-static bool is_lack_of_network(const struct statd *s, enum peer_role role, const char *lack)
+static bool is_lack_of_network(
+	const struct statd *s, enum peer_role role, const struct lack *lack)
 {
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks)
-		if (role_of(network) == role && network_read_lack(network, lack))
+		if (role_of(network) == role && network_has_entry(network, lack->entry))
 			return true;
 	return false;
 }
 
 void judge_lacks_of_peers(
-	const struct statd *s, struct strlist *of_networks, struct strlist *others)
+	const struct statd *s, struct lacks *of_networks, struct lacks *others)
 {
-	for (enum peer_role role = 0; role < PEER_ROLE_MAX; role++) {
-		const struct strlist *lacks = &s->peers.peer[role].lacks;
-
-		for (size_t i = 0; i < lacks->n; i++)
-			strlist_printf(
-				is_lack_of_network(s, role, lacks->v[i]) ? of_networks : others,
-				"%s: %s", peer_role_name(role), lacks->v[i]);
-	}
+	for (enum peer_role role = 0; role < PEER_ROLE_MAX; role++)
+		LIST_FOR_EACH (const struct lack, lack, &s->peers.peer[role].lacks)
+			(void)lacks_add(
+				is_lack_of_network(s, role, lack) ? of_networks : others,
+				lack->code, lack->entry, lack->subject, "%s: %s",
+				peer_role_name(role), lack->message);
 }
 
 /* The caller frees the result. */
@@ -39,9 +38,9 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 
 	if (!manager->conn)
 		return xasprintf("%s is not running", peer_role_name(role_of(network)));
-	for (size_t i = 0; i < manager->lacks.n; i++)
-		if (network_read_lack(network, manager->lacks.v[i]))
-			return xstrdup(network_read_lack(network, manager->lacks.v[i]));
+	LIST_FOR_EACH (const struct lack, lack, &manager->lacks)
+		if (network_has_entry(network, lack->entry))
+			return xstrdup(lack->cause ? lack->cause : lack->message);
 	reason = empty_pool_reason(
 		s, LIST_FIND(&s->config.spec.pools.pools, name, network->name));
 	return reason ? reason

@@ -9,4 +9,4 @@
 void judge_networks(const struct statd *s, struct verdict *ret);
 /* Adds what the other daemons lack: to of_networks if it concerns only a network, else to others. */
 void judge_lacks_of_peers(
-	const struct statd *s, struct strlist *of_networks, struct strlist *others);
+	const struct statd *s, struct lacks *of_networks, struct lacks *others);

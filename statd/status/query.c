@@ -170,7 +170,7 @@ void query_tell(struct statd *s, const struct table_commit *commit)
 
 /* --- status ------------------------------------------------------------------------------- */
 
-static void add_missing_manager(const struct statd *s, int m, struct strlist *missing)
+static void add_missing_manager(const struct statd *s, int m, struct lacks *missing)
 {
 	cleanup_free char *initializer = schema_initializer(manager_types[m]);
 	const struct peer *p = &s->peers.peer[m];
@@ -179,17 +179,20 @@ static void add_missing_manager(const struct statd *s, int m, struct strlist *mi
 	const char *advice = p->conn ? "" : peer_advice((enum peer_role)m);
 
 	if (strlist_has(table_pending(s->tables.devices), initializer))
-		strlist_printf(missing, "%s has not published its devices: %s%s%s%s%s", name, p->state,
+		(void)lacks_add(missing, "no-inventory", NULL, name,
+			"%s has not published its devices: %s%s%s%s%s", name, p->state,
 			sep, detail, p->conn ? "" : "; ", advice);
 	else if (config_section(&s->config, manager_types[m]) && !p->conn)
-		strlist_printf(missing, "%s is not connected%s%s; %s", name, sep, detail, advice);
+		(void)lacks_add(missing, "not-connected", NULL, name,
+			"%s is not connected%s%s; %s", name, sep, detail, advice);
 	if (config_section(&s->config, manager_types[m]) && !s->audited[m] && p->conn)
-		strlist_printf(missing, "%s is searching for leftovers of earlier runs", name);
+		(void)lacks_add(missing, "not-audited", NULL, name,
+			"%s is searching for leftovers of earlier runs", name);
 }
 
 /* Before statd is ready the fronts wait for it, so only their connection counts. */
 static void add_missing_front(const struct statd *s, enum peer_role role, const char *with,
-	struct strlist *missing)
+	struct lacks *missing)
 {
 	const struct peer *p = &s->peers.peer[role];
 	cleanup_free char *detail = p->conn ? peer_describe(p) : xstrdup_opt(p->failure);
@@ -198,49 +201,66 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 	if (!p->expected)
 		return;
 	if (!p->conn)
-		strlist_printf(missing, "%s is not connected%s%s; %s", peer_role_name(role), sep, more, peer_advice(role));
+		(void)lacks_add(missing, "not-connected", NULL, peer_role_name(role),
+			"%s is not connected%s%s; %s", peer_role_name(role), sep, more, peer_advice(role));
 	else if (s->ready && !peer_is_registered(p))
-		strlist_printf(missing, "%s is not registered with the %s%s%s", peer_role_name(role),
+		(void)lacks_add(missing, "not-registered", NULL, peer_role_name(role),
+			"%s is not registered with the %s%s%s", peer_role_name(role),
 			with, sep, more);
 }
 
 /* A later publication that is in progress does not count: the scheduler has the earlier slices. */
-static void add_missing_slices(const struct statd *s, struct strlist *missing)
+static void add_missing_slices(const struct statd *s, struct lacks *missing)
 {
 	const struct slice_sink_status *status = s->sink ? &s->sink->status : NULL;
 	cleanup_free char *text = slice_sink_describe(s->sink);
 
 	if (!status)
-		strlist_printf(missing, "statd works from the node's records, and cannot prepare new claims: waiting for %s",
+		(void)lacks_add(missing, "no-api-server", NULL, NULL,
+			"statd works from the node's records, and cannot prepare new claims: waiting for %s",
 			s->cluster.waits_for);
 	else if (status->state == SLICE_SINK_FAILING)
-		strlist_printf(missing, "the devices are not published: %s", text);
+		(void)lacks_add(missing, "not-published", NULL, NULL,
+			"the devices are not published: %s", text);
 	else if (status->state != SLICE_SINK_PUBLISHED && status->generation == 0)
-		strlist_printf(missing, "the devices are not published yet");
+		(void)lacks_add(missing, "not-published", NULL, NULL,
+			"the devices are not published yet");
 }
 
-void query_missing(const struct statd *s, struct strlist *missing)
+void query_missing(const struct statd *s, struct lacks *missing)
 {
 	struct err err;
 
 	if (s->waiting)
-		strlist_printf(missing, "waiting for %s", s->waiting);
+		(void)lacks_add(missing, "waiting", NULL, NULL,
+			"waiting for %s", s->waiting);
 	if (records_check_space(&s->records, &err) < 0)
-		strlist_printf(missing, "%s, so no device can be prepared, repaired or freed", err.message);
+		(void)lacks_add(missing, "no-space", NULL, NULL,
+			"%s, so no device can be prepared, repaired or freed", err.message);
 	if (!s->configured)
 		return;
 	for (int m = 0; manager_types[m]; m++)
 		add_missing_manager(s, m, missing);
 	for (int r = PEER_NETNSD; r < PEER_DRAPLUGIND; r++)
 		if (s->peers.peer[r].expected && !s->peers.peer[r].conn)
-			strlist_printf(missing, "%s is not connected; %s", peer_role_name((enum peer_role)r),
+			(void)lacks_add(missing, "not-connected", NULL, peer_role_name((enum peer_role)r),
+			"%s is not connected; %s", peer_role_name((enum peer_role)r),
 				peer_advice((enum peer_role)r));
 	add_missing_front(s, PEER_DRAPLUGIND, "kubelet", missing);
 	add_missing_front(s, PEER_NRIHOOKD, "container runtime", missing);
 	if (s->peers.peer[PEER_IPAM_DHCP].expected && !s->peers.peer[PEER_IPAM_DHCP].conn)
-		strlist_printf(missing, "ipam-dhcp is not connected; %s", peer_advice(PEER_IPAM_DHCP));
+		(void)lacks_add(missing, "not-connected", NULL, peer_role_name(PEER_IPAM_DHCP),
+			"ipam-dhcp is not connected; %s", peer_advice(PEER_IPAM_DHCP));
 	if (s->ready)
 		add_missing_slices(s, missing);
+}
+
+static void add_lacks(const struct statd *s, void (*find)(const struct statd *s, struct lacks *to), struct strlist *to)
+{
+	cleanup_lacks struct lacks lacks = {0};
+
+	find(s, &lacks);
+	lacks_add_messages(&lacks, to);
 }
 
 static enum node_state state_of(const struct statd *s, const struct strlist *missing)
@@ -425,8 +445,8 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	if (note)
 		strlist_add(&r.notes, note);
 	strlist_add_all(&r.notes, &s->config.doubts);
-	reconfigure_notes(s, &r.notes);
-	address_notes_missing_parts(s, &r.notes);
+	add_lacks(s, reconfigure_notes, &r.notes);
+	add_lacks(s, address_notes_missing_parts, &r.notes);
 	if (s->cluster.overlap.message)
 		strlist_add(&r.notes, s->cluster.overlap.message);
 	outside_limits_describe(s, &r.notes);
@@ -436,7 +456,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);
 	add_left_open(s, &r.left_open);
-	query_missing(s, &r.missing);
+	add_lacks(s, query_missing, &r.missing);
 	r.state.v = state_of(s, &r.missing);
 	r.state.set = true;
 	if (r.state.v == NODE_SERVING && !publish_first(&s->tables))

@@ -51,7 +51,7 @@ static void put_fields_hidden(const struct scraping *to)
 static void put_operations(const struct scraping *to)
 {
 	for (int o = 0; o < OPERATION_MAX; o++)
-		for (int kind = ERR_NONE; kind < ERR_KIND_MAX; kind++) {
+		for (int kind = ERR_NONE; kind <= ERR_INTERNAL; kind++) {
 			const char *result = kind == ERR_NONE
 						     ? "ok"
 						     : err_kind_info((enum err_kind)kind)->name;

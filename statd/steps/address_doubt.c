@@ -14,6 +14,8 @@
 #define LEAST_OF_SUBNET                                                                        \
 	8 /* answers of one host that show a proxy, if the range is its whole subnet */
 
+#define LEAST_OF_LEASES 3 /* the same for addresses that a DHCP server has given before */
+
 struct address_doubt {
 	size_t at; /* index of the address */
 	char mac[TAKEN_MAC_SIZE];
@@ -21,6 +23,11 @@ struct address_doubt {
 	size_t n_witnesses;
 	struct err failure;
 };
+
+static bool is_lease(const struct goal *g, const struct allocation *a)
+{
+	return allocation_row(g, a)->leased != NULL;
+}
 
 /* The span from the first to the last address that the pool has in this subnet. */
 static struct ip_span span_of_ranges(const struct address_pool *pool, struct ip_span subnet)
@@ -59,7 +66,10 @@ void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const c
 	(void)snprintf(a->search.doubt->mac, sizeof(a->search.doubt->mac), "%s", mac);
 	str_sanitize(a->search.doubt->mac);
 	(void)ip_span_of_subnet(address_at(g, a, i), &subnet);
-	range = span_of_ranges(row_address_pool(g->s, allocation_row(g, a)), subnet);
+	if (is_lease(g, a) && ip_parse(address_at(g, a, i), &range.first))
+		range.last = range.first;
+	else
+		range = span_of_ranges(row_address_pool(g->s, allocation_row(g, a)), subnet);
 	for (unsigned n = 0; n < DISTANCES; n++) {
 		for (; distance < 1u << n; distance++)
 			range = (struct ip_span){
@@ -105,11 +115,17 @@ static size_t count_proxied(
 	return n_proxied;
 }
 
-/* One witness may be a real host that answers sooner than the proxy. */
-static bool is_proxy(const struct goal *g, const struct allocation *a, size_t n_proxied)
+/* One witness may be a real host that answers sooner than the proxy; around a leased address, many may.
+ * n_answers: for the witnesses and the address itself. */
+static bool is_proxy(
+	const struct goal *g, const struct allocation *a, size_t n_proxied, size_t n_answers)
 {
 	const struct address_doubt *doubt = a->search.doubt;
 
+	if (is_lease(g, a))
+		return (n_proxied >= LEAST_WITNESSES && n_answers >= doubt->n_witnesses) ||
+		       taken_count_answers(&g->s->address_turns.taken, doubt->mac) >=
+			       LEAST_OF_LEASES;
 	if (doubt->n_witnesses < LEAST_WITNESSES)
 		return n_proxied == doubt->n_witnesses &&
 		       taken_count_answers(&g->s->address_turns.taken, doubt->mac) >=
@@ -129,11 +145,23 @@ static int keep_address(struct goal *g, struct allocation *a, const char *why)
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
 		EVENT_ADDRESS_CONFLICT, note);
 	taken_set_answer(&g->s->address_turns.taken, address, NULL);
-	address_wants_set(&g->s->address_turns.wants, row_address_pool(g->s, row),
-		row->claim_namespace, row->claim_name, is_ipv6(address), false);
+	if (!is_lease(g, a))
+		address_wants_set(&g->s->address_turns.wants, row_address_pool(g->s, row),
+			row->claim_namespace, row->claim_name, is_ipv6(address), false);
 	a->search.asked &= ~(1u << doubt->at);
 	a->search.pace = PACE_SLOW;
 	return 1;
+}
+
+static void decline_address(struct goal *g, struct allocation *a)
+{
+	cleanup_free struct address_doubt *doubt = take_ptr(a->search.doubt);
+	cleanup_free char *why = xasprintf("the host %s has it", doubt->mac);
+	const char *address = address_at(g, a, doubt->at);
+
+	taken_set_answer(&g->s->address_turns.taken, address, doubt->mac);
+	address_report_skipped(g, a, address, why);
+	dhcp_decline_lease(g, a, &doubt->failure);
 }
 
 int address_doubt_judge(
@@ -150,7 +178,7 @@ int address_doubt_judge(
 		return -1;
 	}
 	if (a->search.round > 1 && !taken_node_use(taken, address) &&
-		is_proxy(g, a, n_proxied)) {
+		is_proxy(g, a, n_proxied, answers->n)) {
 		taken_set_proxy(taken, doubt->mac);
 		return keep_address(g, a,
 			"that is a proxy, which also answers for addresses that no host has, so a conflict cannot be detected");
@@ -160,6 +188,9 @@ int address_doubt_judge(
 			"no host answers a unicast to that MAC address, so the answer was from a switch's table");
 	if (!is_last && (!is_alive || n_proxied > 0 || a->search.round == 1))
 		return 0;
-	goal_fail(g, &doubt->failure);
+	if (is_lease(g, a))
+		decline_address(g, a);
+	else
+		goal_fail(g, &doubt->failure);
 	return -1;
 }

@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * Checks an answer that would stop a pod, because its range has no other address for it. Two kinds
- * of devices answer for hosts that do not exist:
+ * Checks an answer that would stop a pod, because its range has no other address for it, or that would make
+ * it decline a DHCP lease. Two kinds of devices answer for hosts that do not exist:
  *
  *	a switch with ARP suppression  answers broadcasts from its table, but no host answers a unicast
  *	a proxy                        also answers for the addresses around the range
@@ -18,6 +18,6 @@ void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const c
 	const struct err *failure);
 /* Sets the addresses and hosts of a round. */
 void address_doubt_ask(const struct goal *g, const struct allocation *a, struct device_ask *to);
-/* Returns 0 for another round, 1 if the pod keeps the address, and -1 if the goal has failed. */
+/* Returns 0 for another round, 1 if the pod keeps the address, and -1 if the goal has failed or asks for another lease. */
 int address_doubt_judge(
 	struct goal *g, struct allocation *a, const struct strmap *answers, bool is_last);

@@ -18,7 +18,7 @@ static void on_taken(struct goal *g, struct allocation *a, const struct err *err
 		return;
 	}
 	allocation_take(g, a, &row);
-	if (row_learn(g->s, &row, result, &failure) < 0)
+	if (row_learn(g->s, &row, result, ORIGIN_PLUGIN, &failure) < 0)
 		goal_fail(g, &failure);
 	(void)allocation_put(g, a, &row);
 }

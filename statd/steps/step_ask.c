@@ -15,6 +15,8 @@
  */
 #include "statd/steps/steps.h"
 
+#include <strings.h>
+
 #include "common/base/log.h"
 #include "statd/steps/address_doubt.h"
 #include "statd/allocations/addresses.h"
@@ -41,6 +43,23 @@ static bool is_asked(const struct allocation *a, size_t i)
 	return a->search.asked >> i & 1;
 }
 
+static size_t count_static(const struct goal *g, const struct allocation *a)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < config_interface(allocation_row(g, a)->config)->addresses.n; i++)
+		n += address_is_static(g, a, i);
+	return n;
+}
+
+static bool asks_only_for_static(const struct goal *g, const struct allocation *a)
+{
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
+		if (is_asked(a, i) && !address_is_static(g, a, i))
+			return false;
+	return true;
+}
+
 /* --- from the prepare to the attach ------------------------------------------------------- */
 
 /* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these. */
@@ -51,7 +70,7 @@ static bool attach_can_finish(const struct goal *g, const struct allocation *a)
 
 	return a->aim == AIM_PREPARED && g->now.step != STEP_ASK_ALONE &&
 	       a->search.pace == PACE_USUAL && !(a->due & DUE(STEP_ASK_ALONE)) &&
-	       (!pool || (pool->ranges.n > 0 && !row_has_only_address(g->s, row)));
+	       (!pool || (address_pool_has_ranges(pool) && !row_has_only_address(g->s, row)));
 }
 
 /* probe NULL: no question is open. */
@@ -71,7 +90,7 @@ static void leave_to_attach(struct goal *g, struct allocation *a, bool is_listen
 {
 	store_probe(g, a,
 		&(struct address_probe){{a->search.asked, true},
-			{(int64_t)a->search.n_static, true},
+			{(int64_t)count_static(g, a), true},
 			{wall_ms() - (int64_t)(now_ms() - a->wait_ms), is_listening}});
 }
 
@@ -84,9 +103,8 @@ void address_probe_resume(struct goal *g, struct allocation *a)
 
 	if (!stored)
 		return;
-	a->search = (struct address_search){.since_ms = now_ms(),
-		.n_static = (size_t)probe.n_static.v,
-		.asked = (uint32_t)probe.asked.v};
+	a->search =
+		(struct address_search){.since_ms = now_ms(), .asked = (uint32_t)probe.asked.v};
 	a->due |= DUE(STEP_ASK);
 	if (probe.since_ms.set && listened_ms >= 0 && listened_ms <= MAX_SILENCE_MS) {
 		a->wait_ms = now_ms() - (uint64_t)listened_ms;
@@ -101,7 +119,7 @@ void address_probe_resume(struct goal *g, struct allocation *a)
 
 /* --- an answer ---------------------------------------------------------------------------- */
 
-static void report_skipped(
+void address_report_skipped(
 	struct goal *g, struct allocation *a, const char *address, const char *why)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -120,7 +138,8 @@ static void report_skipped(
 
 static int give_up_asking(struct goal *g, const struct allocation *a, struct err *err)
 {
-	const struct ip_set all = {&(struct ip_span){.last = {UINT64_MAX, UINT64_MAX}}, 1};
+	const struct ip_set all = {
+		&(struct ip_span){.last = {.high = UINT64_MAX, .low = UINT64_MAX}}, 1};
 	cleanup_free char *source = row_address_source(allocation_row(g, a));
 	cleanup_free char *answers = taken_describe_answers(
 		&g->s->address_turns.taken, &all, now_ms() - a->search.since_ms);
@@ -128,6 +147,26 @@ static int give_up_asking(struct goal *g, const struct allocation *a, struct err
 	return err_set(err, ERR_CONFLICT,
 		"%s: other hosts have all %d addresses that were tried: %s", source,
 		MAX_SKIPPED, answers);
+}
+
+/* A declined address is lost to the DHCP server for a while, so each answer is doubted. The earlier pod of a
+ * StatefulSet has the same MAC address, and so the same lease. */
+static int take_conflict_of_lease(
+	struct goal *g, struct allocation *a, size_t i, const char *mac)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *source = row_address_source(row);
+	struct err err;
+
+	if (config_mac(row->config) && strcasecmp(config_mac(row->config), mac) == 0) {
+		a->search.asked &= ~(1u << i);
+		return 0;
+	}
+	(void)err_set(&err, ERR_BUSY,
+		"%s: the DHCP server gives addresses that other hosts have, such as %s: take their addresses out of the server's range",
+		source, row->leased);
+	address_doubt_begin(g, a, i, mac, &err);
+	return 1;
 }
 
 /* Returns 1 if the rounds begin anew, and -1 if the goal has failed. */
@@ -139,14 +178,17 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 	struct err err;
 
 	str_sanitize(why);
-	if (i < a->search.n_static) {
+	if (address_is_static(g, a, i)) {
 		address_report_conflict(g, a, i, why);
 		a->search.asked &= ~(1u << i);
 		return 0;
 	}
+	if (allocation_row(g, a)->leased &&
+		!taken_is_next_hop(&g->s->address_turns.taken, address))
+		return take_conflict_of_lease(g, a, i, mac);
 	if (!row_has_ordinal_address(g->s, allocation_row(g, a))) {
 		taken_set_answer(&g->s->address_turns.taken, address, mac);
-		report_skipped(g, a, address, why);
+		address_report_skipped(g, a, address, why);
 	}
 	/* the first rounds have missed this host, so others may be as slow */
 	if (a->aim == AIM_ATTACHED)
@@ -154,7 +196,7 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 	if ((a->search.n_skipped < MAX_SKIPPED ? address_skip(g, a, i, why, &err)
 					       : give_up_asking(g, a, &err)) == 0)
 		return 1;
-	if (!pool || pool->ranges.n == 0) {
+	if (!address_pool_has_ranges(pool)) {
 		goal_fail(g, &err);
 		return -1;
 	}
@@ -208,6 +250,8 @@ static void end_rounds(struct goal *g, struct allocation *a)
 		if (is_asked(a, i))
 			taken_set_answer(&g->s->address_turns.taken, address_at(g, a, i), NULL);
 	store_probe(g, a, NULL);
+	if (allocation_row(g, a)->leased)
+		dhcp_use_lease(g, a);
 }
 
 static void on_answers(struct goal *g, struct allocation *a, const struct err *err,
@@ -220,7 +264,8 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 		address_check_failed(g, a, err);
 		return;
 	}
-	if (r->no_carrier && a->search.asked >> a->search.n_static) {
+	/* a DHCP server has just answered, so the link works without reporting a carrier */
+	if (r->no_carrier && !asks_only_for_static(g, a) && !allocation_row(g, a)->leased) {
 		wait_for_carrier(g, a, r->no_carrier);
 		return;
 	}

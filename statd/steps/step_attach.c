@@ -84,6 +84,8 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 	const bool has_news =
 		(r->device || r->note) && problem_set(row, PROBLEM_INCOMPLETE, r->note);
 
+	if (r->device || r->note)
+		row->lacks_host_route = r->lacks_host_route;
 	if (is_other)
 		row_outdate_files(row);
 	if (r->device)
@@ -186,7 +188,8 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	/* its manager then finds the link there, even if the pod has changed its name and mark */
-	const bool may_be_there = a->was_there || request.in_place.v || a->is_there;
+	const bool may_be_there =
+		a->was_there || attach_mode(&request) != ATTACH_ENTER || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
 	int fds[2];
 
@@ -247,13 +250,14 @@ void step_attach(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct link_facts facts = link_facts_of(g->s, row);
-	struct device_attach request = {0};
+	struct device_attach request = attach_request(ATTACH_ENTER);
 	struct name_list names = {0};
 
 	a->is_kept_down =
 		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
 		filter_wanted(&g->s->config.spec.pools, &g->s->tables, row).anti_spoofing.set;
-	request.keep_down = (struct rec_bool){a->is_kept_down, a->is_kept_down};
+	if (a->is_kept_down)
+		attach_keep_down(&request);
 	if (name_is_checked_by_attach(g, a)) {
 		strlist_add(&names.names, plan_if_name(row->config, row->prepared));
 		strlist_add(&names.claim_uids, row->claim_uid);
@@ -294,16 +298,14 @@ void step_update(struct goal *g, struct allocation *a)
 				  strlist_has(&row->change->paths, CHANGE_LEASE) &&
 				  !config_withholds_lease(row->config);
 	struct device_probe probe = {.if_name = row->pod_if_name};
+	struct device_attach request = attach_request(ATTACH_UPDATE);
 	struct err err;
 
+	request.probe = gets_address ? &probe : NULL;
 	if (goal_record(g, &err) < 0)
 		link_step_failed(g, a, &err, NULL, true);
 	else
-		call_attach(g, a,
-			(struct device_attach){.in_place = {true, true},
-				.keep_down = {true, true},
-				.probe = gets_address ? &probe : NULL},
-			on_updated);
+		call_attach(g, a, request, on_updated);
 }
 
 /* --- SYSCTL ------------------------------------------------------------------------------- */

@@ -14,14 +14,15 @@
  * depends on the pool: the row has the address, whatever the configuration says later. An attach
  * repeats LEASE in the pod's namespace if an earlier sandbox has had the address (leases.h).
  *
- * For a pool with conflictDetection the link makes the same visit to ask other hosts (step_ask.c).
+ * Before the pod gets a leased address, other hosts are asked for it (step_ask.c). If one has it, LEASE is
+ * repeated, and ipam-dhcp declines the address: RFC 2131, 3.1. For a range with conflictDetection the link
+ * makes the same visit only to ask.
  *
  * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
  * does too, and the device is freed.
  */
 #include "statd/steps/steps.h"
 
-#include <inttypes.h>
 #include <string.h>
 #include <strings.h>
 
@@ -37,6 +38,8 @@
 #define DUE_OF_DHCP                                                                            \
 	(DUE(STEP_VISIT_ATTACH) | DUE(STEP_PAUSE) | DUE(STEP_PROBE) | DUE(STEP_LEASE) |        \
 		DUE(STEP_RELEASE) | DUE(STEP_RENEW) | DUE(STEP_ASK_ALONE))
+
+#define MAX_DECLINES 3 /* in one goal; each costs ten seconds */
 
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
 {
@@ -133,7 +136,7 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 								    : STEP_LEASE;
 	struct err failure;
 
-	if (err && err->kind == ERR_NOT_FOUND) {
+	if (err && err->kind == ERR_NO_METHOD) {
 		(void)err_set(&failure, ERR_UNAVAILABLE,
 			"conflictDetection needs a newer netnsd: update it to the version of statd");
 		dhcp_failed(g, a, &failure);
@@ -231,17 +234,29 @@ void step_packet_socket(struct goal *g, struct allocation *a)
 	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
 }
 
-static void drop_leased_address(struct alloc_row *row)
+/* The number of the link's addresses if none is from DHCP. */
+static size_t index_of_lease(const struct device_config *config)
 {
-	struct interface_options *options = row->config->interface;
-	struct address_option *old = LIST_FIND(&options->addresses, address, row->leased);
-	const struct address_option *end = options->addresses.v + options->addresses.n;
+	const struct interface_options *options = config_interface(config);
+	size_t i = 0;
 
-	if (!old)
+	while (i < options->addresses.n &&
+		config_origin(config, options->addresses.v[i].address) != ORIGIN_DHCP)
+		i++;
+	return i;
+}
+
+static void drop_leased_address(struct device_config *config)
+{
+	struct interface_options *options = config->interface;
+	const size_t i = index_of_lease(config);
+	struct address_option *v = options->addresses.v;
+
+	if (i == options->addresses.n)
 		return;
-	rec_fini(&rec_address_option, old);
-	memmove(old, old + 1, (size_t)(end - old - 1) * sizeof(*old));
-	options->addresses.n--;
+	config_set_origin(config, v[i].address, ORIGIN_STATIC);
+	rec_fini(&rec_address_option, &v[i]);
+	memmove(&v[i], &v[i + 1], (--options->addresses.n - i) * sizeof(*v));
 }
 
 /* Without a stable MAC address in the client identifier, the next pod is another client. */
@@ -264,16 +279,16 @@ static void learn_lease(
 	cleanup_free char *host_name = NULL;
 	struct err err;
 
-	if (row->leased)
-		drop_leased_address(row);
+	drop_leased_address(row->config);
 	if (why)
 		(void)err_set(&err, ERR_BUSY, "the DHCP server has given %s, but %s",
 			result->addresses.v[0], why);
-	if (why || row_learn(g->s, row, result, &err) < 0)
+	if (why || row_learn(g->s, row, result, ORIGIN_DHCP, &err) < 0)
 		goal_fail(g, &err);
 	/* also of a lease that is refused, so that the undo gives it back */
 	str_replace(&row->leased, result->addresses.v[0]);
-	str_replace(&learnt->lease, row->leased);
+	free(learnt->lease);
+	learnt->lease = rec_ip_new(row->leased);
 	learnt->returns.v &= is_stable_client(row->config, result->client_mac);
 	str_replace(&learnt->client_mac, result->client_mac);
 	learnt->lease_end = lease_end_after(result->seconds);
@@ -281,45 +296,78 @@ static void learn_lease(
 	str_replace(&learnt->host_name, host_name);
 }
 
-/* The server may have reserved the address for a pod that is the node's router. If a host answers for it, the next
- * try refuses it. */
-static void ask_if_next_hop(struct goal *g, struct allocation *a)
+/* The step that asks other hosts for a new lease, or 0. The answer to a link that shares its MAC address would
+ * go to the parent, and in its pod a link would ask from the pod's cluster address. The node asks for these.
+ *
+ * The server may have reserved a next hop of the node for a pod that is the router. If a host answers for it,
+ * the next try refuses it. */
+static uint64_t probe_of_lease(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
 
-	if (!taken_is_next_hop(&g->s->address_turns.taken, row->leased))
-		return;
-	a->search.asked = 1u << (row->config->interface->addresses.n - 1);
-	a->search.round = 0;
-	a->due |= DUE(STEP_ASK);
+	if (taken_is_next_hop(&g->s->address_turns.taken, row->leased))
+		return DUE_IF(a->aim == AIM_PREPARED, STEP_ASK);
+	if (!pool || (pool->conflict_detection.set && !pool->conflict_detection.v) ||
+		!manager_can(g, a, ABILITY_SURVEY))
+		return 0;
+	if (a->aim == AIM_PREPARED && !row->prepared->shares_mac.v)
+		return DUE(STEP_ASK_ALONE);
+	return DUE_IF(!pool->address_space, STEP_ASK);
 }
 
 /* In a pod the link is up already, and gets the address as an update. */
+void dhcp_use_lease(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	if (a->aim != AIM_ATTACHED)
+		return;
+	allocation_take(g, a, &row);
+	lease_set_withheld(&row, false);
+	(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
+	if (row.filter)
+		row.filter->rules.v = 0;
+	(void)allocation_put(g, a, &row);
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	link_describe(g, a);
+	link_reach(g, a, LINK_UP);
+	a->due |= DUE(STEP_UPDATE);
+}
+
+void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure)
+{
+	if (a->search.n_skipped > MAX_DECLINES)
+		dhcp_failed(g, a, failure);
+	else
+		a->due |= DUE(a->aim == AIM_PREPARED && g->now.step == STEP_ASK ? STEP_VISIT
+										: STEP_LEASE);
+}
+
 static void take_lease(
 	struct goal *g, struct allocation *a, const struct address_result *result)
 {
 	struct alloc_row row;
+	uint64_t probe;
 
 	lease_drop_news(g, a);
 	allocation_take(g, a, &row);
 	if (!result->is_unanswered.v)
 		learn_lease(g, &row, result);
 	row.is_lease_new = (struct rec_bool){true, true};
-	if (a->aim == AIM_ATTACHED && !goal_has_failed(g)) {
-		lease_set_withheld(&row, false);
-		(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
-		if (row.filter)
-			row.filter->rules.v = 0;
-	}
 	(void)allocation_put(g, a, &row);
-	if (a->aim == AIM_PREPARED && !goal_has_failed(g))
-		ask_if_next_hop(g, a);
-	if (a->aim != AIM_ATTACHED || goal_has_failed(g))
+	if (goal_has_failed(g))
 		return;
-	allocation_changes_status(a, STATUS_DELAY_MS);
-	link_describe(g, a);
-	link_reach(g, a, LINK_UP);
-	a->due |= DUE(STEP_UPDATE);
+	probe = result->is_unanswered.v ? 0 : probe_of_lease(g, a);
+	if (!probe) {
+		dhcp_use_lease(g, a);
+		return;
+	}
+	a->search = (struct address_search){
+		.since_ms = a->search.n_skipped > 0 ? a->search.since_ms : now_ms(),
+		.asked = 1u << index_of_lease(allocation_row(g, a)->config),
+		.n_skipped = a->search.n_skipped};
+	a->due |= probe;
 }
 
 static void on_asked(struct goal *g, struct allocation *a, const struct err *err,
@@ -329,16 +377,8 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 
 	if (err) {
 		cleanup_free char *source = row_address_source(allocation_row(g, a));
-		const int64_t vlan = alloc_row_host_vlan(allocation_row(g, a));
 
 		wrapped = *err;
-		if (vlan && g->now.step == STEP_LEASE &&
-			str_equal(err->message, DHCP_NO_ANSWER))
-			(void)err_set(&wrapped, err->kind,
-				DHCP_NO_ANSWER
-				" in VLAN %" PRId64
-				". Check that the node's port on the switch carries that VLAN with tags. " ADVICE_VLAN_BYPASS,
-				vlan);
 		(void)err_wrap(&wrapped, "%s", source);
 		dhcp_failed(g, a, &wrapped);
 	} else if (g->now.step == STEP_LEASE) {
@@ -346,6 +386,7 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	} else if (g->now.step == STEP_RELEASE) {
 		forget_lease(g, a);
 	} else {
+		lease_take_answer(g, a, ((const struct address_renewed *)result)->lease);
 		renewal_end(g, a, NULL);
 	}
 }
@@ -386,6 +427,21 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 	close_fd(&g->sockets.packet_fd);
 }
 
+/* Adds the addresses for which hosts have answered in this goal. */
+static void add_declined(
+	const struct goal *g, const struct allocation *a, struct address_device *to)
+{
+	const struct taken_addresses *taken = &g->s->address_turns.taken;
+
+	LIST_FOR_EACH (const struct taken_answer, answer, &taken->answers) {
+		const struct ip_prefix address = ip_to_prefix(answer->ip);
+
+		if (answer->at_ms >= a->search.since_ms && to->taken.n < REC_MAX_ITEMS)
+			strlist_add(&to->taken, ip_prefix_text(&address).s);
+	}
+	to->seconds = (struct rec_int){0, true}; /* the earlier lease must not be used again */
+}
+
 void step_lease(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -399,10 +455,13 @@ void step_lease(struct goal *g, struct allocation *a)
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.address = row->leased,
 		.seconds = seconds_of(g->s, row),
+		.vlan = {alloc_row_host_vlan(row), alloc_row_host_vlan(row) > 0},
 	};
 	cleanup_ip_set struct ip_set of_node = {0};
 
 	row_rival_addresses(g->s, row, &request.taken);
+	if (a->search.n_skipped > 0)
+		add_declined(g, a, &request);
 	taken_add_living_node(&g->s->address_turns.taken, &of_node);
 	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
 	ip_set_format(&of_node, &request.of_node);

@@ -38,6 +38,16 @@ static bool differs(struct rec_int a, struct rec_int b)
 
 #define SETTING_FILTER "setting its filter"
 
+static bool has_address(const struct interface_options *options, const char *text)
+{
+	const struct ip_prefix address = ip_prefix_from(text);
+
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+		if (ip_prefix_equal(&option->address->prefix, &address))
+			return true;
+	return false;
+}
+
 /* The table for sources hangs on one link, and has its MAC address. That for bridged frames has its index. */
 void filter_see_link(
 	struct alloc_row *row, const struct device_attach_result *link, bool is_new)
@@ -53,7 +63,7 @@ void filter_see_link(
 		row->filter->rules.v = 0;
 	for (size_t i = 0; i < link->addresses.n; i++)
 		if (!strlist_has(&row->addresses, link->addresses.v[i]) &&
-			!LIST_FIND(&options->addresses, address, link->addresses.v[i]))
+			!has_address(options, link->addresses.v[i]))
 			row->filter->rules.v = row->filter->anti_spoofing.v = 0;
 }
 
@@ -82,7 +92,7 @@ static struct err explained(const struct err *err)
 {
 	struct err better = *err;
 
-	if (err->kind == ERR_NOT_FOUND)
+	if (err->kind == ERR_NO_METHOD)
 		(void)err_set(&better, ERR_UNAVAILABLE,
 			"netnsd knows no filters: update it to the version of statd");
 	return better;
@@ -147,7 +157,7 @@ static void add_configured(const struct alloc_row *row, size_t max, struct strli
 	LIST_FOR_EACH (
 		const struct address_option, address, &config_interface(row->config)->addresses)
 		if (to->n < max)
-			strlist_add(to, address->address);
+			strlist_add(to, address->address->text);
 }
 
 /* A veth on a bridge is meant for guests behind a bridge in the pod, whose frames no filter could examine. */
@@ -250,8 +260,8 @@ static void call_guard(struct goal *g, const struct allocation *a, step_answer_f
 	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
 	for (size_t i = 0; row->config && i < row->config->neighbors.n; i++)
 		if (row->config->neighbors.v[i].proxy.v)
-			strlist_add(
-				&request.addresses, row->config->neighbors.v[i].destination);
+			strlist_add(&request.addresses,
+				row->config->neighbors.v[i].destination->text);
 	/* without source routing, the answers for all addresses in one subnet leave by one link */
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, own->pod_uid)
 		if (*own->pod_uid && alloc_row_of(at) != row &&

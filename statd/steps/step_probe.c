@@ -145,7 +145,7 @@ static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 void step_up(struct goal *g, struct allocation *a)
 {
 	struct device_probe probe = probe_request(g, a);
-	const bool has_addresses = config_has_addresses(allocation_row(g, a)->config);
+	struct device_attach request = attach_request(ATTACH_BRING_UP);
 	struct err err;
 
 	/* the next statd must know that this link has come up without its address */
@@ -153,10 +153,8 @@ void step_up(struct goal *g, struct allocation *a)
 		attach_failed(g, a, &err, NULL);
 		return;
 	}
-	call_attach(g, a,
-		(struct device_attach){
-			.in_place = {true, true}, .probe = has_addresses ? &probe : NULL},
-		on_up);
+	request.probe = config_has_addresses(allocation_row(g, a)->config) ? &probe : NULL;
+	call_attach(g, a, request, on_up);
 }
 
 void step_probe(struct goal *g, struct allocation *a)

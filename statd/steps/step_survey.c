@@ -23,7 +23,14 @@
 
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
 {
-	return config_interface(allocation_row(g, a)->config)->addresses.v[i].address;
+	return config_interface(allocation_row(g, a)->config)->addresses.v[i].address->text;
+}
+
+bool address_is_static(const struct goal *g, const struct allocation *a, size_t i)
+{
+	const struct device_config *config = allocation_row(g, a)->config;
+
+	return !config_was_given(config, config->interface->addresses.v[i].address);
 }
 
 static size_t count_addresses(const struct goal *g, const struct allocation *a)
@@ -56,9 +63,7 @@ void address_report_conflict(struct goal *g, struct allocation *a, size_t i, con
 static int replace(struct goal *g, struct allocation *a, const struct address_pool *pool,
 	size_t i, struct err *err)
 {
-	struct address_swap swap = {.at = i,
-		.n_static = a->search.n_static,
-		.search_ms = now_ms() - a->search.since_ms};
+	struct address_swap swap = {.at = i, .search_ms = now_ms() - a->search.since_ms};
 	struct statd *s = g->s;
 	struct alloc_row row;
 	int rc;
@@ -66,6 +71,7 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	allocation_take(g, a, &row);
 	swap.namespace = row.claim_namespace;
 	swap.claim_name = row.claim_name;
+	swap.pod_uid = row.pod_uid;
 	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
 		&swap, row.config, err);
 	if (rc == 0 && a->aim == AIM_ATTACHED) {
@@ -92,7 +98,7 @@ int address_skip(
 			    pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
 		return err_set(err, ERR_BUSY, "%s: pod %s waits for its address %s, because %s",
 			source, row->pod_name, address, why);
-	if (pool && pool->ranges.n > 0)
+	if (address_pool_has_ranges(pool))
 		return replace(g, a, pool, i, err);
 	g->gets_other_address = true;
 	return err_set(err, ERR_BUSY, "%s has given %s, but %s", source, address, why);
@@ -111,7 +117,7 @@ static int check_static(struct goal *g, struct allocation *a, size_t i,
 
 	(void)ip_parse(address, &ip);
 	if (link && strlist_has(&survey->shared, address))
-		return err_set(err, ERR_INVALID,
+		return err_field(err,
 			"parameters.interface.addresses: the node has %s itself, on %s in the network of device %s: choose another address",
 			address, link, allocation_row(g, a)->device_name);
 	if (link)
@@ -144,11 +150,12 @@ static int skip_those_of_node(struct goal *g, struct allocation *a)
 	int n_skipped = 0;
 	struct err err;
 
-	for (size_t i = a->search.n_static; i < count_addresses(g, a); i++) {
+	for (size_t i = 0; i < count_addresses(g, a); i++) {
 		const char *why =
 			taken_node_use(&g->s->address_turns.taken, address_at(g, a, i));
 
-		if (!why || may_be_router(g, a, address_at(g, a, i)))
+		if (!why || address_is_static(g, a, i) ||
+			may_be_router(g, a, address_at(g, a, i)))
 			continue;
 		if (address_skip(g, a, i, why, &err) < 0) {
 			goal_fail(g, &err);
@@ -164,7 +171,7 @@ static bool is_asked_for(const struct address_pool *pool, bool is_static, bool i
 {
 	if (pool && pool->conflict_detection.set)
 		return pool->conflict_detection.v;
-	return is_near && (is_static || (pool && pool->ranges.n > 0));
+	return is_near && (is_static || address_pool_has_ranges(pool));
 }
 
 static void choose_questions(
@@ -176,7 +183,7 @@ static void choose_questions(
 	struct err err;
 
 	for (size_t i = 0; i < count_addresses(g, a); i++) {
-		const bool is_static = i < a->search.n_static;
+		const bool is_static = address_is_static(g, a, i);
 		const bool is_near = strlist_has(&survey->near, address_at(g, a, i));
 		const int rc = is_static ? check_static(g, a, i, survey, &err) : 0;
 
@@ -190,7 +197,8 @@ static void choose_questions(
 						       address_at(g, a, i)))))
 			continue;
 		a->search.asked |= 1u << i;
-		has_far |= !is_near;
+		/* in another address space, the node's subnet may be that of another network */
+		has_far |= !is_near || (pool && pool->address_space);
 	}
 	/* The answer to a child that shares its MAC address would go to the parent. Before its setup
 	 * the device shows only the type that the configuration gives it. */

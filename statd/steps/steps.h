@@ -79,6 +79,8 @@ step_fn step_survey;
 void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err);
 /* An address of the allocation's parameters, borrowed until the row changes. */
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
+/* Whether the user has chosen that address. */
+bool address_is_static(const struct goal *g, const struct allocation *a, size_t i);
 /* Replaces an address of a pool that is taken; why: "the node has it". Fails if the source has no other one now. */
 int address_skip(
 	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err);
@@ -87,6 +89,9 @@ void address_report_conflict(struct goal *g, struct allocation *a, size_t i, con
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
+/* Counts an address that the device does not get, and reports the first one. */
+void address_report_skipped(
+	struct goal *g, struct allocation *a, const char *address, const char *why);
 /* Makes the rounds due that the prepare has left to the attach. */
 void address_probe_resume(struct goal *g, struct allocation *a);
 
@@ -94,5 +99,8 @@ void address_probe_resume(struct goal *g, struct allocation *a);
 step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
 /* Fails unless the device of this row can have an address from its DHCP pool now. */
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
+/* After the probe of a new lease: no other host has its address, or one has. failure: for the goal, after too many. */
+void dhcp_use_lease(struct goal *g, struct allocation *a);
+void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure);
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);

@@ -31,8 +31,10 @@
 
 /* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
  * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, a plain client identifier,
- * rxQueue.netkit, and veths on a bridge. A record gets the lowest version that it needs. */
-#define RECORD_VERSION            4
+ * rxQueue.netkit, and veths on a bridge. 5 has an address space, without which an older release would report the
+ * address as free. A record gets the lowest version that it needs. */
+#define RECORD_VERSION            5
+#define RECORD_VERSION_ONE_SPACE  4
 #define RECORD_VERSION_FILTERED   3
 #define RECORD_VERSION_UNFILTERED 2
 /* 32 devices with the largest state, attributes and capacity of an RPC record need far less. */

@@ -213,11 +213,14 @@ static void keep_rivals(
 /* The link may have lost the address since the question. */
 static char *describe_conflict(const struct inspection *k, const struct alloc_row *row)
 {
-	if (k->rivals.n == 0 || config_withholds(row->config, k->rivals.v[0].key))
+	if (k->rivals.n == 0 || (config_withholds_lease(row->config) &&
+					str_equal(row->leased, k->rivals.v[0].key)))
 		return NULL;
 	return xasprintf(
-		"the host %.*s also has its address %s: give that host another address, or exclude this one from the network and delete the pod",
-		TAKEN_MAC_SIZE - 1, k->rivals.v[0].value, k->rivals.v[0].key);
+		"the host %.*s also has its address %s: give that host another address, or %sdelete the pod",
+		TAKEN_MAC_SIZE - 1, k->rivals.v[0].value, k->rivals.v[0].key,
+		row->leased ? "take this one out of the DHCP server's range and "
+			    : "exclude this one from the network and ");
 }
 
 static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
@@ -296,7 +299,7 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 			"a link cannot be inspected");
 		refuse_diagnosis(k, err);
 	}
-	if (k->is_announcing || (err && err->kind == ERR_NOT_FOUND)) {
+	if (k->is_announcing || (err && err->kind == ERR_NO_METHOD)) {
 		inspection_free(k);
 		return;
 	}

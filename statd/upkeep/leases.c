@@ -5,11 +5,10 @@
 
 #include "common/base/log.h"
 #include "statd/addresses/claim_defaults.h"
+#include "statd/allocations/address_rivals.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/allocations/addresses.h"
 #include "statd/upkeep/findings.h"
-
-#define NOT_CONFIRMED "the DHCP server has not confirmed it for the new link yet"
 
 /* --- the end of a lease ------------------------------------------------------------------- */
 
@@ -111,7 +110,8 @@ void lease_see_new_link(struct allocation *a, struct alloc_row *row)
 		return;
 	lease_set_withheld(row, true);
 	if (!lease_is_due(a, row) && !problem_find(row, PROBLEM_NO_LEASE))
-		set_no_lease(a, row, NOT_CONFIRMED);
+		set_no_lease(
+			a, row, "the DHCP server has not confirmed it for the new link yet");
 }
 
 /* --- reports of ipam-dhcp ----------------------------------------------------------------- */
@@ -142,14 +142,45 @@ void lease_add_news(struct node_claim *claim, const struct address_lost *news)
 	LIST_ADD(&claim->leases, copy);
 }
 
+static bool has_same_settings(const struct address_result *a, const struct address_result *b)
+{
+	return rec_equal(&rec_address_result,
+		&(struct address_result){.routes = a->routes, .mtu = a->mtu},
+		&(struct address_result){.routes = b->routes, .mtu = b->mtu});
+}
+
+void lease_take_answer(
+	struct goal *g, struct allocation *a, const struct address_result *answer)
+{
+	const struct alloc_row *now = allocation_row(g, a);
+	const struct ip_prefix leased = ip_prefix_from(now->leased),
+			       granted = ip_prefix_from(answer ? answer->addresses.v[0] : NULL);
+	struct alloc_row row;
+
+	if (!answer || !ip_address_equal(&leased, &granted) ||
+		(now->offer && has_same_settings(now->offer, answer)))
+		return;
+	allocation_take(g, a, &row);
+	row_set_offer(&row, answer);
+	(void)allocation_put(g, a, &row);
+	a->claim->chores |= DUE(STEP_UPDATE);
+}
+
+/* A new link that only waits for the server to confirm a running lease has had no Event. */
+static bool was_loss_reported(const struct alloc_row *row)
+{
+	const bool only_waits =
+		config_withholds_lease(row->config) && lease_seconds_left(row).v > 0;
+
+	return problem_find(row, PROBLEM_NOT_RENEWED) ||
+	       (problem_find(row, PROBLEM_NO_LEASE) && !only_waits);
+}
+
 /* A lease that is only overdue still runs. */
 static void take_lease_back(struct goal *g, struct allocation *a, struct alloc_row *row,
 	const struct address_lost *news)
 {
-	const char *lost = problem_text(row, PROBLEM_NO_LEASE);
-
-	if (!news->is_overdue.v && (problem_find(row, PROBLEM_NOT_RENEWED) ||
-					   (lost && !strstr(lost, NOT_CONFIRMED))))
+	if (!news->is_overdue.v && was_loss_reported(row))
 		finding_report_end(g->s, row, "it has its DHCP lease again");
 	if (config_withholds_lease(row->config))
 		a->claim->chores |= DUE(STEP_UPDATE);
@@ -169,6 +200,7 @@ void lease_take_news(struct goal *g, struct allocation *a)
 
 	if (!news || !allocation_row(g, a)->leased)
 		return;
+	lease_take_answer(g, a, news->lease);
 	allocation_take(g, a, &row);
 	if (!news->reason || news->is_overdue.v) {
 		take_lease_back(g, a, &row, news);

@@ -20,6 +20,9 @@ void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *e
 /* Keeps a report of ipam-dhcp for the claim's next settle, which calls lease_take_news(). */
 void lease_add_news(struct node_claim *claim, const struct address_lost *news);
 void lease_take_news(struct goal *g, struct allocation *a);
+/* Has the link updated if the server's answer to a renewal has other routes or another MTU. answer may be NULL. */
+void lease_take_answer(
+	struct goal *g, struct allocation *a, const struct address_result *answer);
 /* Forgets the reports about an allocation's earlier lease. */
 void lease_drop_news(struct goal *g, struct allocation *a);
 

@@ -40,6 +40,7 @@ class Machine:
     links: tuple
     is_reachable: bool = True
     lack: str = ""  # beside networks
+    lack_codes: tuple = ()  # which release 0.5.0 does not report
     spec: dict = dataclasses.field(default_factory=dict)  # that it runs
     pods: list = dataclasses.field(default_factory=list)  # their addresses
     waiting: list = dataclasses.field(default_factory=list)  # the networks of pods without one
@@ -67,9 +68,10 @@ class Machine:
         networks = [{"name": name} | lacking.get(name, {}) for name in self.networks()]
         unavailable = lacking and "NetworkUnavailable"
         wants = {"waiting": dict(collections.Counter(self.waiting))} if self.waiting else {}
+        codes = {"lacks": [{"code": code} for code in self.lack_codes]} if self.lack_codes else {}
         return [
             condition("Accepted", is_refused and "Invalid"),
-            condition("Applied", "Degraded" if self.lack else unavailable, self.lack),
+            condition("Applied", "Degraded" if self.lack else unavailable, self.lack, **codes),
             condition("NetworksOffered", unavailable, networks=networks),
             condition("PodsHaveAddresses", wants and "PodWaits", **wants),
         ]

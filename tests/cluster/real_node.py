@@ -9,7 +9,7 @@ import mprpc
 def start(node, played, world, *networks, wait=30):
     played.configure(*networks)
     played.operator.start("operatord", "--max-unavailable", 1)
-    node.start_statd("--prepare-wait", str(wait))
+    node.statd = node.start_statd("--prepare-wait", str(wait))
     node.start_netnsd(via=world.node.inside())
     node.start_macvlan(via=world.node.inside())
     node.start_draplugind()

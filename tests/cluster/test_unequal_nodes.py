@@ -68,6 +68,24 @@ def test_only_a_new_lack_holds_up_a_rollout(played):
     assert played.wait_status("is applying", "no daemon")["nodes"]["updated"] == 1
 
 
+def test_lack_is_known_by_its_code_and_not_by_its_words(played):
+    old = played.join("a")
+    old.lack, old.lack_codes = "has 2 functions", ("few-functions",)
+    start(played, LAN, nodes="b")
+    played.wait_status("node a has an older problem")
+    old.is_reachable = False  # so that the operator has noted the old words
+    played.configure(LAN, STORAGE)
+    played.wait(lambda: "storage" in str(played.cluster.get(f"{NODES}/a")["spec"]))
+    old.is_reachable, old.lack = True, "has 3 functions"
+    played.wait(lambda: all("storage" in machine.networks() for machine in played.values()))
+
+    old.is_reachable = False
+    played.configure(LAN)
+    played.wait(lambda: "storage" not in str(played.cluster.get(f"{NODES}/a")["spec"]))
+    old.is_reachable, old.lack_codes = True, ("no-parent",)
+    played.wait_status("node a is applying", "has 3 functions")
+
+
 def test_larger_range_reaches_nodes_behind_a_stopped_rollout(played):
     start(played, LAN)
     played.wait_status("Complete", '"applied": 2')

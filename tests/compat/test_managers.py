@@ -11,7 +11,18 @@ import netclaim as nc
 import queue_adapter
 from child_node import link_in
 from filter_node import FilterNode, all_tables, at, own, tables
-from lan_node import NETWORK, OF_POOL, RANGE, LanNode, addresses_of, routing_of, way
+from lan_node import (
+    NETWORK,
+    OF_POOL,
+    RANGE,
+    LanNode,
+    addresses_of,
+    annotate,
+    next_hop,
+    pod_named,
+    routing_of,
+    way,
+)
 from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
@@ -183,3 +194,36 @@ def test_record_of_version_4(procs, rundir, world, old, new):
             use.attach()
             assert (node.records(), routing_of(use.pod)) == (records, routing)
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
+
+
+@from_release("0.5.0")
+def test_pod_that_lacks_its_gateway_gets_it(procs, rundir, world, old, new):
+    """Release 0.5.0 gives none to the pod of a StatefulSet, or to one with two addresses."""
+    node = LanNode(procs, rundir, world)
+    of_db = {"subnet": LAN_SUBNETS[0], "rangeStart": "192.0.2.190", "rangeEnd": "192.0.2.194"}
+    network = NETWORK | {"gateway": ROUTER[0], "routes": [{"destination": "198.51.100.0/24"}]}
+    procs.build = old.build
+    node.start_networks(network | {"ranges": [of_db | {"statefulSet": "default/db"}]})
+    with (
+        pod_named(node, "web") as web,
+        pod_named(node, "db-0", "lan-1") as db,
+        annotate(pod_named(node, "dns", "lan-2"), ips=["192.0.2.77", "10.9.9.9/24"]) as dns,
+    ):
+        uses, routing = (web, db, dns), routing_of(web.pod)
+
+        def have_gateway():
+            return [next_hop(use.pod, OUTSIDE[0]) == ("net1", ROUTER[0]) for use in uses]
+
+        assert have_gateway() == [True, False, False]
+        with contextlib.ExitStack() as senders:
+            for use in uses:
+                senders.enter_context(no_packet_is_lost(use.pod, world.peer, ROUTER[0]))
+            senders.enter_context(no_packet_is_lost(web.pod, world.peer, OUTSIDE[0]))
+            update(node, new)
+            for use in uses:
+                use.attach()
+            wait_for(lambda: all(have_gateway()), what=have_gateway)
+        assert routing_of(web.pod) == routing
+        assert all(reaches(use.pod, OUTSIDE[0]) for use in uses)
+        update(node, old)  # a downgrade reads the records
+        assert len(node.rows()) == len(uses)

@@ -129,6 +129,35 @@ def pod_named(node, name, device="lan-0", namespace="default", stateful_set=None
     return use
 
 
+def annotate(use, network="lan", **entry):
+    """Has a pod of pod_named() ask by the annotation of Multus, as the chart's policy leaves it."""
+    claim = use.claim
+    of_class = nc.opaque({"pool": network, "multusDefinitions": [network]}, source="FromClass")
+    claim.object["status"]["allocation"]["devices"]["config"] = [of_class]
+    ask_by_limit(use)
+    (user,) = claim.object["status"]["reservedFor"]
+    path = claim.netclaim.claims_dir / f"pod-{claim.namespace}-{user['name']}.json"
+    pod = json.loads(path.read_text())
+    text = json.dumps([{"name": network} | entry])
+    pod["metadata"]["annotations"] = {"k8s.v1.cni.cncf.io/networks": text}
+    path.write_text(json.dumps(pod))
+    return use
+
+
+def ask_by_limit(use):
+    """Makes the claim one that the scheduler has created for an extended resource."""
+    annotations = {"resource.kubernetes.io/extended-resource-claim": "true"}
+    use.claim.object["metadata"]["annotations"] = annotations
+    use.claim.write()
+    return use
+
+
+def next_hop(pod, address):
+    """The link and the gateway by which the pod sends to this address."""
+    (route,) = json.loads(pod.ip(f"-j route get {address}"))
+    return route["dev"], route.get("gateway")
+
+
 def network_ready(use):
     """The status and the reason of that condition."""
     conditions = use.claim.status[0]["conditions"]

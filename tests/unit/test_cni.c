@@ -33,8 +33,8 @@ START_TEST(result)
 	ck_assert_str_eq(got.addresses.v[1], "fd00::2/64");
 	ck_assert_uint_eq(got.routes.n, ARRAY_SIZE(routes));
 	for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
-		ck_assert_str_eq(got.routes.v[i].destination, routes[i].destination);
-		ck_assert_str_eq(got.routes.v[i].gateway, routes[i].gateway);
+		ck_assert_str_eq(rec_ip_text(got.routes.v[i].destination), routes[i].destination);
+		ck_assert_str_eq(rec_ip_text(got.routes.v[i].gateway), routes[i].gateway);
 	}
 	rec_fini(&rec_address_result, &got);
 }

@@ -486,6 +486,7 @@ static const char network_examples[] =
 	" 'routes': [[{'destination': '10.1.0.0/16'}], {'dhcp': true}],"
 	" 'conflictDetection': [false, {'subnet': '10.0.0.0/24'}],"
 	" 'nodeLocal': [true, {'subnet': '10.0.0.0/24'}],"
+	" 'addressSpace': ['other', {'subnet': '10.0.0.0/24'}],"
 	" 'addressesPerNode': [4, {'subnet': '10.0.0.0/24'}],"
 	" 'reconcilerDisabled': [true, {'ipam': {'type': 'whereabouts'}}],"
 	" 'mode': ['vepa', {}], 'hostAccess': [true, {}], 'resourceName': ['a.com/b', {}],"

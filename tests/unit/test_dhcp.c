@@ -334,11 +334,11 @@ START_TEST(routes)
 	lease_result(&got.lease, &result);
 	ck_assert_str_eq(result.addresses.v[0], "10.0.0.7/32");
 	ck_assert_uint_eq(result.routes.n, 3);
-	ck_assert_str_eq(result.routes.v[0].destination, "10.0.0.0/8");
-	ck_assert_str_eq(result.routes.v[0].gateway, "10.0.0.2");
+	ck_assert_str_eq(result.routes.v[0].destination->text, "10.0.0.0/8");
+	ck_assert_str_eq(result.routes.v[0].gateway->text, "10.0.0.2");
 	ck_assert(result.routes.v[0].on_link.v);
-	ck_assert_str_eq(result.routes.v[1].destination, "10.1.2.0/23");
-	ck_assert_str_eq(result.routes.v[2].destination, "192.168.0.0/16");
+	ck_assert_str_eq(result.routes.v[1].destination->text, "10.1.2.0/23");
+	ck_assert_str_eq(result.routes.v[2].destination->text, "192.168.0.0/16");
 	ck_assert_ptr_null(result.routes.v[2].gateway);
 	rec_fini(&rec_address_result, &result);
 }

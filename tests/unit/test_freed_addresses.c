@@ -5,7 +5,7 @@
 #include "statd/addresses/freed_addresses.h"
 #include "tests/unit/unit.h"
 
-static struct ip_span everything = {.last = {UINT64_MAX, UINT64_MAX}};
+static struct ip_span everything = {.last = {.high = UINT64_MAX, .low = UINT64_MAX}};
 static const struct ip_set all = {&everything, 1};
 
 static void expect_own(

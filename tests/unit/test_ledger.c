@@ -69,7 +69,7 @@ static void set_value(struct holding *holding, int value)
 {
 	holding_fini(holding);
 	for (uint64_t i = 0; value > 0 && i < N_SPANS; i++) {
-		const struct ip ip = {(uint64_t)value, 2 * i};
+		const struct ip ip = {.high = (uint64_t)value, .low = 2 * i};
 
 		ip_set_append(&holding->part, (struct ip_span){ip, ip});
 	}

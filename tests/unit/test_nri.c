@@ -859,6 +859,7 @@ START_TEST(test_errors)
 {
 	static const int codes[ERR_KIND_MAX] = {
 		[ERR_NOT_FOUND] = 9,
+		[ERR_NO_METHOD] = 9,
 		[ERR_INVALID] = 9,
 		[ERR_CONFLICT] = 9,
 		[ERR_BUSY] = 14,

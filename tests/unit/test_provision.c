@@ -172,23 +172,23 @@ static void assert_child_lives(void)
 
 /* --- provisioning ------------------------------------------------------------------------- */
 
-static struct strlist notes;
+static struct lacks notes;
 
 static int ask(const struct provision_iface *ifaces, size_t n, unsigned wait_ms)
 {
-	strlist_fini(&notes);
+	lacks_fini(&notes);
 	return provision(provisioner, sys_fd, ifaces, n, wait_ms, false, &notes);
 }
 
 static int ask_one(const char *if_name, unsigned count, unsigned wait_ms)
 {
-	return ask(&(const struct provision_iface){if_name, count, "", false}, 1, wait_ms);
+	return ask(&(const struct provision_iface){.if_name = if_name, .count = count}, 1, wait_ms);
 }
 
 static void assert_note(size_t i, const char *should)
 {
 	ck_assert_uint_gt(notes.n, i);
-	ck_assert_str_eq(notes.v[i], should);
+	ck_assert_str_eq(notes.v[i].message, should);
 }
 
 static void assert_one_note(const char *should)
@@ -223,7 +223,7 @@ static void teardown(void)
 	if (child >= 0)
 		wait_for_child();
 	close_fd(&child);
-	strlist_fini(&notes);
+	lacks_fini(&notes);
 	close_fd(&sys_fd);
 	ck_assert_int_eq(tree_remove(AT_FDCWD, top, &err), 0);
 }
@@ -241,7 +241,7 @@ END_TEST
 
 START_TEST(all_interfaces_are_served)
 {
-	const struct provision_iface ifaces[] = {{"pf0", 4, "", false}, {"pf1", 2, "", false}};
+	const struct provision_iface ifaces[] = {{.if_name = "pf0", .count = 4}, {.if_name = "pf1", .count = 2}};
 
 	start();
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 0);
@@ -303,7 +303,7 @@ static const struct {
 START_TEST(interface_is_refused)
 {
 	const struct provision_iface ifaces[] = {
-		{"pf1", 2, "", false}, {refused[_i].if_name, refused[_i].count, "", false}, {"pf0", 3, "", false}};
+		{.if_name = "pf1", .count = 2}, {.if_name = refused[_i].if_name, .count = refused[_i].count}, {.if_name = "pf0", .count = 3}};
 	const size_t n = strcmp(refused[_i].if_name, "pf0") == 0 ? 2 : 3;
 
 	start();
@@ -317,14 +317,14 @@ END_TEST
 
 START_TEST(all_that_is_wrong_is_told)
 {
-	const struct provision_iface ifaces[] = {{"pf9", 1, "", false}, {"pf1", 1, "", false}, {"pf0", 5, "", false}};
+	const struct provision_iface ifaces[] = {{.if_name = "pf9", .count = 1}, {.if_name = "pf1", .count = 1}, {.if_name = "pf0", .count = 5}};
 
 	put_two_functions(PF1);
 	start();
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 1);
 	ck_assert_uint_eq(notes.n, 3);
 	assert_note(0, refused[1].note);
-	ck_assert_ptr_nonnull(strstr(notes.v[1], "interface pf1: has 2 virtual functions"));
+	ck_assert_ptr_nonnull(strstr(notes.v[1].message, "interface pf1: has 2 virtual functions"));
 	assert_note(2, refused[0].note);
 }
 END_TEST
@@ -332,7 +332,7 @@ END_TEST
 /* An adapter that comes later is provisioned then. */
 START_TEST(it_goes_on_where_it_was)
 {
-	const struct provision_iface ifaces[] = {{"pf0", 1, "", false}, {"pf2", 1, "", false}};
+	const struct provision_iface ifaces[] = {{.if_name = "pf0", .count = 1}, {.if_name = "pf2", .count = 1}};
 
 	start();
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 1);
@@ -460,7 +460,7 @@ END_TEST
 /* The next interface waits for it; what needs no child is done. */
 START_TEST(driver_of_one_interface_hangs)
 {
-	const struct provision_iface ifaces[] = {{"pf0", 2, "", false}, {"pf1", 1, "", false}, {"pf9", 1, "", false}};
+	const struct provision_iface ifaces[] = {{.if_name = "pf0", .count = 2}, {.if_name = "pf1", .count = 1}, {.if_name = "pf9", .count = 1}};
 	int hang = begin_hang(PF0);
 
 	start();
@@ -497,7 +497,7 @@ END_TEST
 /* When nobody waits for it any more. While it is being tried again, the reason stays. */
 START_TEST(late_failure_is_told)
 {
-	const struct provision_iface ifaces[] = {{"pf0", 2, "", false}, {"pf1", 1, "", false}};
+	const struct provision_iface ifaces[] = {{.if_name = "pf0", .count = 2}, {.if_name = "pf1", .count = 1}};
 	int hang = begin_hang(PF0);
 
 	is_broken = true;

@@ -567,7 +567,7 @@ START_TEST(test_all_mistakes)
 	};
 	const struct rec_desc *desc = api_method_info(API_POOLS)->result;
 	struct strlist mistakes = {0};
-	const struct rec_source source = {"file", line_seven, &mistakes};
+	const struct rec_source source = {"file", line_seven, &mistakes, NULL};
 	json_t *tree = json_loads(text, 0, NULL);
 	struct pools_result pools = {0};
 	struct err err;

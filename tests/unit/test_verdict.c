@@ -123,7 +123,8 @@ END_TEST
 
 START_TEST(wants_end)
 {
-	char subnet[] = "10.0.0.0/24", name[] = "lan", other[] = "gone";
+	char name[] = "lan", other[] = "gone";
+	cleanup_free struct rec_ip *subnet = rec_ip_new("10.0.0.0/24");
 	struct address_range range = {.subnet = subnet};
 	struct address_pool pool = {.name = name, .ranges = {&range, 1}};
 	const struct address_pool_list pools = {{&pool, 1}};
@@ -146,7 +147,7 @@ START_TEST(wants_end)
 	address_wants_expire(&wants, &pools, begun_ms - 1 + ADDRESS_WANT_MS);
 	address_wants_subnets(&wants, &pools, &subnets);
 	ck_assert_uint_eq(subnets.n, 1);
-	ck_assert_str_eq(subnets.v[0], subnet);
+	ck_assert_str_eq(subnets.v[0], subnet->text);
 
 	pool.node_local.v = true;
 	address_wants_expire(&wants, &pools, begun_ms);

@@ -61,6 +61,11 @@ void doc_collect(struct doc *doc, struct strlist *mistakes)
 	doc->source.mistakes = mistakes;
 }
 
+void doc_collect_by_path(struct doc *doc, struct strmap *by_path)
+{
+	doc->source.by_path = by_path;
+}
+
 /* --- lines -------------------------------------------------------------------------------- */
 
 static struct json_text_lines lines_of(const struct doc *doc)

@@ -39,6 +39,8 @@ const char *doc_name(const struct doc *doc);
 const struct rec_source *doc_source(const struct doc *doc);
 /* rec_decode() and config_decode() then go on after a mistake, and add the text of each one. */
 void doc_collect(struct doc *doc, struct strlist *mistakes);
+/* Sets by_path of its struct rec_source. */
+void doc_collect_by_path(struct doc *doc, struct strmap *by_path);
 /* The line (from 1) where this node of the document starts; 0 for true, false and null, which
  * Jansson has once only, and for what is no node of this document. The first call makes an index
  * of all nodes, and the tree must not change afterwards. */

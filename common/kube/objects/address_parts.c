@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/kube/objects/address_parts.h"
 
+#include "common/kube/objects/address_subnets.h"
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 
 /* The subnets of a pool that the operator divides, as the keys of a new object. Each value is a range
- * in that subnet, or null if the node has none. */
+ * with that subnet's gateway, or null if the pool does not show it. */
 static json_t *divided_subnets(const json_t *pool)
 {
 	cleanup_ip_set struct ip_set unused = {0};
@@ -21,15 +22,18 @@ static json_t *divided_subnets(const json_t *pool)
 		if (!json_object_get(range, "statefulSet"))
 			(void)json_object_set_new(
 				subnets, text_at(range, "subnet"), json_shared(range));
+	JSON_FOR_EACH (entry, json_object_get(pool, "subnets"))
+		(void)json_object_set_new(
+			subnets, text_at(entry, "subnet"), json_shared(entry));
 	return subnets;
 }
 
-static bool shares_subnet(const json_t *pool, const json_t *subnets)
+static bool shares_subnet(const json_t *pool, const json_t *subnets, uint32_t space)
 {
 	json_auto_t *own = divided_subnets(pool);
 
 	JSON_FOR_EACH_MEMBER (subnet, unused, own)
-		if (json_object_get(subnets, subnet))
+		if (json_object_get(subnets, subnet) && address_space_of_pool(pool) == space)
 			return true;
 	return false;
 }
@@ -43,14 +47,15 @@ static bool has_family_of(const json_t *subnets, const char *other)
 }
 
 static const json_t *find_successor(
-	const char *name, const json_t *subnets, const json_t *older, const json_t *newer)
+	const json_t *own, const json_t *subnets, const json_t *older, const json_t *newer)
 {
-	const json_t *same_name = json_find_by(newer, "name", name);
+	const json_t *same_name = json_find_by(newer, "name", text_at(own, "name"));
+	const uint32_t space = address_space_of_pool(own);
 
 	if (same_name)
-		return shares_subnet(same_name, subnets) ? same_name : NULL;
+		return shares_subnet(same_name, subnets, space) ? same_name : NULL;
 	JSON_FOR_EACH (pool, newer)
-		if (shares_subnet(pool, subnets) &&
+		if (shares_subnet(pool, subnets, space) &&
 			!json_find_by(older, "name", text_at(pool, "name")))
 			return pool;
 	return NULL;
@@ -84,7 +89,7 @@ static json_t *merged_ranges(const json_t *pool, const json_t *subnets, const js
 
 static void take_part(json_t *pool, const json_t *subnets, const json_t *successor)
 {
-	json_auto_t *without = json_array();
+	json_auto_t *without = json_array(), *known = address_subnets_of(pool);
 
 	(void)json_object_set_new(pool, "ranges", merged_ranges(pool, subnets, successor));
 	JSON_FOR_EACH (subnet, json_object_get(successor, "withoutPart"))
@@ -93,6 +98,7 @@ static void take_part(json_t *pool, const json_t *subnets, const json_t *success
 	(void)json_object_del(pool, "withoutPart");
 	if (json_array_size(without) > 0)
 		(void)json_object_set(pool, "withoutPart", without);
+	address_subnets_set(pool, known);
 }
 
 json_t *address_pools_with_parts(const json_t *older, const json_t *newer)
@@ -101,8 +107,7 @@ json_t *address_pools_with_parts(const json_t *older, const json_t *newer)
 
 	JSON_FOR_EACH_AT (i, pool, older) {
 		json_auto_t *subnets = divided_subnets(pool);
-		const json_t *successor =
-			find_successor(text_at(pool, "name"), subnets, older, newer);
+		const json_t *successor = find_successor(pool, subnets, older, newer);
 
 		if (successor)
 			take_part(json_array_get(result, i), subnets, successor);

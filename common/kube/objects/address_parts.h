@@ -14,7 +14,7 @@
 /* Both arguments are the addressPools of a NodeConfig, and may be NULL. Returns the older pools with
  * the ranges of the newer ones, owned by the caller, or NULL if that changes nothing.
  *
- * A pool takes the ranges of the newer pool that shares a subnet with it, and has the same name or one
+ * A pool takes the ranges of the newer pool that shares a subnet and the address space with it, and has the same name or one
  * that the older spec lacks. It keeps its families, its gateways, its ranges of StatefulSets and all other settings. */
 json_t *address_pools_with_parts(const json_t *older, const json_t *newer);
 

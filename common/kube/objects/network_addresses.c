@@ -19,6 +19,16 @@ const char *const dhcp_host_name_names[] = {[HOST_NAME_POD] = "pod",
 const char *const dhcp_client_id_names[] = {
 	[CLIENT_ID_DUID] = "duid", [CLIENT_ID_MAC] = "mac", NULL};
 
+int check_address_space(const char *text, struct err *err)
+{
+	const size_t len = strspn(
+		text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+
+	if (len > 0 && !text[len])
+		return 0;
+	return err_set(err, ERR_INVALID, "must be a name of letters, digits, '.', '_' and '-'");
+}
+
 RECORD(rec_shared_addresses, struct address_pool, "addresses", NULL,
 	"what a network and its address pool both have",
 	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ));
@@ -145,8 +155,8 @@ static int check_range(const json_t *range, const char *field, struct err *err)
 		rec_fini(&rec_address_range, &decoded);
 		return 0;
 	}
-	if (str_has_prefix(why.message, "range"))
-		return err_set(err, ERR_INVALID, "%s%s", field, strchr(why.message, ':'));
+	if (err_is_at(&why, "rangeStart") || err_is_at(&why, "rangeEnd"))
+		return err_field(err, "%s: %s", field, err_after_path(&why));
 	return err_set(err, ERR_INVALID, "%s", why.message);
 }
 
@@ -305,11 +315,15 @@ void network_pool_add_fixed(const json_t *pool, struct ip_set *to)
 
 void network_pool_leave_out_fixed(json_t *pool, const struct ip_set *fixed)
 {
-	cleanup_ip_set struct ip_set own = {0}, of_others = {0};
+	cleanup_ip_set struct ip_set own = {0}, ranges = {0}, inside = {0}, of_others = {0};
+	json_auto_t *as_divided = json_copy(pool);
 
 	network_pool_add_fixed(pool, &own);
-	ip_set_add(&of_others, fixed);
-	ip_set_remove(&of_others, &own);
+	(void)json_object_del(as_divided, "nodeLocal");
+	(void)address_ranges_of_pool(as_divided, &ranges);
+	inside = ip_set_common(fixed, &ranges);
+	ip_set_remove(&inside, &own);
+	of_others = ip_set_in_space(&inside, 0);
 	(void)leave_out(json_object_get(pool, "ranges"), &of_others);
 }
 

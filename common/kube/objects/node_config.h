@@ -33,6 +33,9 @@
 #define REASON_LACKS_NETWORK "NetworkUnavailable"
 /* The reason if it lacks anything else. */
 #define REASON_DEGRADED      "Degraded"
+/* A member of that condition: what its message says, as objects with "code", "entry" and "subject". */
+#define CONDITION_LACKS      "lacks"
+#define MAX_CONDITION_LACKS  32
 
 /* Set by the operator while pods of the node wait and no address is free: a JSON object that maps the names of
  * address pools to a text on who has their addresses. */
@@ -40,9 +43,11 @@
 #define ADVICE_FIXED_ADDRESS                                                                   \
 	"that pod must end first, so a Deployment needs one replica and strategy.type: Recreate"
 /* Set by the operator: the load balancer and external addresses of all Services, as spans with commas between them. */
-#define ANNOTATION_SERVICES "netclaim-service-addresses"
+#define ANNOTATION_SERVICES     "netclaim-service-addresses"
 /* Set by the operator with each change of a rollout: what the node lacked before that change. */
-#define ANNOTATION_LACKED   "netclaim-lacked-before"
+#define ANNOTATION_LACKED       "netclaim-lacked-before"
+/* The same as the JSON of CONDITION_LACKS; "" if the node has reported only a message. */
+#define ANNOTATION_LACKED_CODES "netclaim-lacked-codes"
 
 bool is_written_by_operator(const json_t *object);
 /* NULL if the status has no condition of this type. */

@@ -49,7 +49,7 @@ static struct ip_prefix router_of_address(
 	if (config_refuses_routes(config))
 		return (struct ip_prefix){0};
 	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
-		const struct ip_prefix gateway = ip_prefix_from(route->gateway);
+		const struct ip_prefix gateway = *rec_ip_prefix(route->gateway);
 
 		if (!router.bits && ip_prefix_has(address, &gateway))
 			router = gateway;
@@ -70,7 +70,7 @@ static struct ip_prefix find_link_router(
 		config_interface(k->request->allocation->config);
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
-		const struct ip_prefix address = ip_prefix_from(option->address);
+		const struct ip_prefix address = option->address->prefix;
 		const struct ip_prefix router = router_of_address(k, &address);
 
 		if (router.bits && strlist_has(present, ip_prefix_text(&address).s) &&
@@ -155,7 +155,7 @@ static int ask_for_rivals(const struct link_inspection *k, const struct link_inf
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
 		if (!config_withholds(k->request->allocation->config, option->address))
-			strlist_add(&ask.addresses, option->address);
+			strlist_add(&ask.addresses, option->address->text);
 	rc = link_ask_on_host(k->host, k->node, NULL, &ask, &result, err);
 	for (size_t i = 0; i < result.answers.n; i++)
 		if (strcasecmp(result.answers.v[i].value, link->mac) != 0)

@@ -68,12 +68,8 @@ int link_probe(struct nl *pod, const struct device_probe *probe,
 	cleanup_address_list struct address_list addresses = {0};
 
 	if (nl_link_get(pod, probe->if_name, &link, err) < 0 ||
-		nl_address_list_all(pod, link.ifindex, &addresses, err) < 0) {
-		/* to statd, ERR_NOT_FOUND means that a manager does not have this method */
-		if (err->kind == ERR_NOT_FOUND)
-			err->kind = ERR_INTERNAL;
+		nl_address_list_all(pod, link.ifindex, &addresses, err) < 0)
 		return -1;
-	}
 	if (probe->ipv6.v && check_unique(&addresses, err) < 0) {
 		/* the next attach then sets it up from the beginning, and the kernel asks again */
 		(void)nl_link_set_up(pod, link.ifindex, false, &(struct err){0});

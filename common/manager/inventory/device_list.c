@@ -182,5 +182,8 @@ static void fit_notes(struct strlist *notes)
 void device_list_fit_notes(struct device_list *list)
 {
 	fit_notes(&list->notes);
-	fit_notes(&list->lacks);
+	lacks_add_messages(&list->lacks, &list->lack_messages);
+	bound_notes(&list->lack_messages);
+	while (list->lacks.n > DEVICE_LIST_MAX_NOTES)
+		rec_fini(&rec_lack, &list->lacks.v[--list->lacks.n]);
 }

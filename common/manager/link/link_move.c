@@ -332,7 +332,7 @@ struct giving {
 static void answer(const struct giving *g, const struct link_info *link, const char *if_name)
 {
 	g->ret->if_name = xstrdup(if_name);
-	if (link_setup_has_options(g->config) && (link->up || !g->a->keep_down.v || g->a->in_place.v))
+	if (link_setup_has_options(g->config) && (link->up || !attach_keeps_down(g->a) || attach_mode(g->a) == ATTACH_UPDATE))
 		link_setup_read(g->ends->pod, link, g->config, &g->ret->mac, &g->ret->addresses);
 	else if (*link->mac)
 		g->ret->mac = xstrdup(link->mac);
@@ -343,14 +343,14 @@ static int set_up_patiently(const struct giving *g, const struct link_setup *set
 	struct err *err)
 {
 	struct patience patience = {0};
-	int rc = link_setup(setup, link, g->a->keep_down.v, err);
+	int rc = link_setup(setup, link, attach_keeps_down(g->a), err);
 
 	while (rc < 0 && g->origin->parent && patience_waits(&patience, err)) {
 		cleanup_link_info struct link_info now = {0};
 
 		if (nl_link_get_by_index(setup->pod, link->ifindex, &now, err) < 0)
 			return -1;
-		rc = link_setup(setup, &now, g->a->keep_down.v, err);
+		rc = link_setup(setup, &now, attach_keeps_down(g->a), err);
 	}
 	return rc;
 }
@@ -370,7 +370,7 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses},
 		.answers = &g->ret->answers};
 
-	if (link_setup_is_complete(link) || (!link->up && attach_only_updates(g->a))) {
+	if (link_setup_is_complete(link) || (!link->up && attach_mode(g->a) == ATTACH_UPDATE)) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));
 		struct err failure;
 
@@ -463,7 +463,7 @@ static int move_in(const struct giving *g, const struct link_info *link, struct 
 
 	if (link_setup_has_options(g->config) || strlist_has(&link->altnames, g->a->if_name))
 		return move_in_by_steps(g, link, err);
-	if (g->a->keep_down.v)
+	if (attach_keeps_down(g->a))
 		rc = nl_link_move(g->ends->host, link->ifindex, fd, g->a->if_name, 0, err);
 	else
 		rc = nl_link_move_up(g->ends->host, link->ifindex, fd, g->a->if_name, err);
@@ -558,7 +558,7 @@ int link_give(const struct link_ends *ends, const char *mark, const struct link_
 		/* in a pod that runs already it stays, however the pod has changed it */
 		if (rc < 0 && !a->may_be_there.v)
 			undo(&g, origin);
-	} else if (rc == 0 && a->in_place.v) {
+	} else if (rc == 0 && attach_mode(a) != ATTACH_ENTER) {
 		rc = err_set(err, ERR_NOT_FOUND, "its link is on the host again");
 	} else if (rc == 0) {
 		rc = give_from_host(&g, &link, err);

@@ -35,7 +35,7 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 	const char *if_name, struct link_info *ret, struct err *err);
 
 /* Moves the marked link from the host into the pod, renames it to a->if_name and, unless
- * a->keep_down, brings it up. If it is already in the pod only the missing steps are done;
+ * it is kept down, brings it up. If it is already in the pod only the missing steps are done;
  * ret->was_there means that it was up, and has got only a->change. ret->if_name is its name. Call
  * rec_fini() for *ret. ERR_NOT_FOUND: neither namespace has the link. After any failure the link is
  * on the host, with the settings in origin. */

@@ -216,10 +216,8 @@ static int set_addr_gen_mode(const struct link_setup *s, const struct link_info 
 /* A route's source must be in use, which an address of IPv6 is not before other hosts have been asked for it. */
 static bool is_source(const struct link_setup *s, const struct link_address *a)
 {
-	struct ip_prefix source;
-
 	for (size_t i = 0; i < s->config->routes.n; i++)
-		if (ip_prefix_parse(s->config->routes.v[i].source, &source) && ip_address_equal(&a->local, &source))
+		if (ip_address_equal(&a->local, rec_ip_prefix(s->config->routes.v[i].source)))
 			return true;
 	return inherits(s->config) && link_origin_has_source(s->origin, &a->local);
 }
@@ -236,9 +234,9 @@ static int add_address(const struct link_setup *s, int ifindex, struct link_addr
 static void address_of(const struct address_option *option, struct link_address *ret)
 {
 	*ret = (struct link_address){
-		.local = ip_prefix_from(option->address),
-		.peer = ip_prefix_from(option->peer),
-		.broadcast = ip_prefix_from(option->broadcast),
+		.local = option->address->prefix,
+		.peer = *rec_ip_prefix(option->peer),
+		.broadcast = *rec_ip_prefix(option->broadcast),
 		.flags = (option->no_dad.v ? IFA_F_NODAD : 0) |
 			 (option->no_prefix_route.v ? (uint32_t)IFA_F_NOPREFIXROUTE : 0),
 		.metric = (uint32_t)option->metric.v,
@@ -274,7 +272,7 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 
 		address_of(&options->addresses.v[i], &a);
 		if (!config_withholds(s->config, options->addresses.v[i].address) && add_address(s, ifindex, &a, err) < 0)
-			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address);
+			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
 	}
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
 }
@@ -288,14 +286,14 @@ static int update_lease(const struct link_setup *s, int ifindex, struct err *err
 		return 0;
 	address_of(&(struct address_option){.address = s->config->learnt->lease}, &a);
 	if ((config_withholds_lease(s->config) ? nl_address_del(s->pod, ifindex, &a, err) : add_address(s, ifindex, &a, err)) < 0)
-		return err_wrap(err, "its address from DHCP, %s", s->config->learnt->lease);
+		return err_wrap(err, "its address from DHCP, %s", s->config->learnt->lease->text);
 	return 0;
 }
 
 static bool is_configured_subnet(const struct device_config *config, const struct ip_prefix *subnet)
 {
 	LIST_FOR_EACH (const struct address_option, option, &config_interface(config)->addresses) {
-		const struct ip_prefix address = ip_prefix_from(option->address), own = ip_prefix_subnet(&address);
+		const struct ip_prefix own = ip_prefix_subnet(&option->address->prefix);
 
 		if (ip_prefix_equal(&own, subnet))
 			return true;
@@ -337,7 +335,7 @@ static int drop_advertised(const struct link_setup *s, int ifindex, struct err *
 static void neighbor_of(const struct neighbor_option *option, struct link_neighbor *ret)
 {
 	*ret = (struct link_neighbor){.flags = option->proxy.v ? NTF_PROXY : 0};
-	ret->address = ip_prefix_from(option->destination);
+	ret->address = option->destination->prefix;
 	if (option->mac && !option->proxy.v)
 		(void)snprintf(ret->mac, sizeof(ret->mac), "%s", option->mac);
 }
@@ -429,7 +427,7 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct route_li
 	LIST_FOR_EACH (const struct neighbor_option, option, &change->neighbors) {
 		neighbor_of(option, &neighbor);
 		if (nl_neighbor_remove(s->pod, ifindex, &neighbor, err) < 0)
-			return err_wrap(err, "removing the neighbor %s", option->destination);
+			return err_wrap(err, "removing the neighbor %s", option->destination->text);
 	}
 	if (changes_routes(s) && link_routes_drop(s->pod, ifindex, s->config, change, dropped, err) < 0)
 		return -1;
@@ -501,11 +499,6 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
-}
-
-bool attach_only_updates(const struct device_attach *a)
-{
-	return a->in_place.v && a->keep_down.v;
 }
 
 /* Saves the first failure of several steps. */

@@ -42,8 +42,6 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 
 /* Gives a link that its pod uses what s->a->change names. After a failure the other changes are still made. */
 int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
-/* Whether the request is only for that, and leaves a link down that the pod has set down. */
-bool attach_only_updates(const struct device_attach *a);
 
 /* Reads the addresses that the link has in the pod. link: as it was before it was set up with config. *mac is NULL if it has
  * none. */

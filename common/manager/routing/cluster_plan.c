@@ -68,12 +68,11 @@ static bool overlaps(const struct ip_set *set, struct ip_span span)
 	return both.n > 0;
 }
 
-static bool is_near(const struct link_cluster *c, const char *address)
+static bool is_near(const struct link_cluster *c, const struct ip_prefix *address)
 {
-	struct ip_span subnet, other;
+	const struct ip_span subnet = ip_span_of(address);
+	struct ip_span other;
 
-	if (!ip_span_of_subnet(address, &subnet))
-		return false;
 	for (size_t i = 0; i < c->subnets->n; i++)
 		if (ip_span_of_subnet(c->subnets->v[i], &other) &&
 			overlaps(&(struct ip_set){&other, 1}, subnet))
@@ -88,7 +87,7 @@ static bool may_be_near(const struct link_cluster *c, const struct device_config
 	const struct interface_options *options = config_interface(config);
 
 	for (size_t i = 0; i < options->addresses.n; i++)
-		if (is_near(c, options->addresses.v[i].address))
+		if (is_near(c, &options->addresses.v[i].address->prefix))
 			return true;
 	return options->addressing.v == ADDRESSING_SLAAC ||
 	       options->addressing.v == ADDRESSING_INHERIT;
@@ -107,12 +106,13 @@ bool link_cluster_is_touched(const struct link_cluster *c, const struct device_c
 static bool may_cover(const struct device_config *config, const struct own_address *a)
 {
 	const struct interface_options *options = config_interface(config);
-	struct ip_span subnet;
 
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (ip_span_of_subnet(option->address, &subnet) &&
-			overlaps(&(struct ip_set){&subnet, 1}, a->subnet))
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		struct ip_span subnet = ip_span_of(&option->address->prefix);
+
+		if (overlaps(&(struct ip_set){&subnet, 1}, a->subnet))
 			return true;
+	}
 	return !config || config->routes.n > 0 || options->addressing.v == ADDRESSING_SLAAC ||
 	       options->addressing.v == ADDRESSING_INHERIT ||
 	       (ip_is_v6(a->ip) && own_address_has_subnet(a));
@@ -293,7 +293,7 @@ static bool claim_uses_source(const struct planning *k)
 			   (k->v6 && options->addressing.v == ADDRESSING_SLAAC);
 
 	for (size_t i = 0; i < options->addresses.n; i++)
-		has_address |= is_ipv6(options->addresses.v[i].address) == k->v6;
+		has_address |= rec_ip_is_v6(options->addresses.v[i].address) == k->v6;
 	for (size_t i = 0; i < k->pod->routes.n; i++)
 		for (size_t n = 0; n < k->n_sources; n++)
 			if (is_in_force(k, &k->pod->routes.v[i]) &&
@@ -502,15 +502,15 @@ static void keep_by_rules(const struct planning *k, const struct ip_prefix *subn
 /* Whether the rule sends ordinary packets for the subnet, and others, to a table of the claim. */
 static bool diverts(const struct rule_option *rule, const struct ip_prefix *subnet, int longest)
 {
-	struct ip_prefix to;
+	const struct ip_prefix *to = rec_ip_prefix(rule->destination);
 
 	if (rule->source || rule->mark.set || rule->incoming.v || !rule->table.v ||
 		rule->table.v == RT_TABLE_MAIN)
 		return false;
 	if (!rule->destination)
 		return subnet->bits == 32;
-	return ip_prefix_parse(rule->destination, &to) && to.length < subnet->length &&
-	       (int)to.length <= longest && ip_prefix_has(&to, subnet);
+	return to->length < subnet->length && (int)to->length <= longest &&
+	       ip_prefix_has(to, subnet);
 }
 
 static void keep_subnet(const struct planning *k, struct ip_prefix subnet, int longest)
@@ -538,12 +538,10 @@ static void keep_subnets(const struct planning *k)
 
 	for (size_t i = 0; i < k->cluster->subnets->n; i++)
 		keep_subnet(k, ip_prefix_from(k->cluster->subnets->v[i]), INT32_MAX);
-	LIST_FOR_EACH (const struct rule_option, rule, &k->config->rules) {
-		const struct ip_prefix subnet = ip_prefix_from(rule->destination);
-
-		if (is_exception(k, rule) && ip_prefix_is_v6(&subnet) == k->v6)
-			keep_in_table(k, RT_TABLE_MAIN, &subnet, DEFAULT_ROUTE_MAX_LEN);
-	}
+	LIST_FOR_EACH (const struct rule_option, rule, &k->config->rules)
+		if (is_exception(k, rule) && rec_ip_is_v6(rule->destination) == k->v6)
+			keep_in_table(k, RT_TABLE_MAIN, &rule->destination->prefix,
+				DEFAULT_ROUTE_MAX_LEN);
 	pods.length = k->v6 ? GUESSED_LENGTH_IPV6 : GUESSED_LENGTH_IPV4;
 	if (k->cluster->guesses_pods)
 		keep_subnet(k, ip_prefix_subnet(&pods), DEFAULT_ROUTE_MAX_LEN);

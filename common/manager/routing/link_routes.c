@@ -120,8 +120,8 @@ static void route_of(
 
 	*ret = (struct link_route){
 		.destination = {.bits = v6 ? 128 : 32},
-		.gateway = ip_prefix_from(option->gateway),
-		.source = ip_prefix_from(option->source),
+		.gateway = *rec_ip_prefix(option->gateway),
+		.source = *rec_ip_prefix(option->source),
 		.ifindex = r->ifindex,
 		.table = option->table.v ? (uint32_t)option->table.v : r->table,
 		.metric = (uint32_t)option->metric.v,
@@ -136,7 +136,7 @@ static void route_of(
 	ret->metrics[RTAX_MTU] = (uint32_t)option->mtu.v;
 	ret->metrics[RTAX_ADVMSS] = (uint32_t)option->adv_mss.v;
 	if (!route_is_default(option))
-		ret->destination = ip_prefix_from(option->destination);
+		ret->destination = option->destination->prefix;
 }
 
 static bool has_address(const struct link_origin *origin, const struct ip_prefix *address)
@@ -172,9 +172,9 @@ static bool needs_withheld_lease(const struct device_config *c, const struct lin
 
 	if (!c->learnt || !config_withholds_lease(c) || ip_prefix_is_v6(&route->destination))
 		return false;
-	lease = ip_prefix_from(c->learnt->lease);
+	lease = c->learnt->lease->prefix;
 	LIST_FOR_EACH (const struct address_option, option, &config_interface(c)->addresses)
-		n_ipv4 += ip_prefix_from(option->address).bits == lease.bits;
+		n_ipv4 += option->address->prefix.bits == lease.bits;
 	return n_ipv4 == 1 || ip_prefix_has(&lease, &route->gateway) ||
 	       ip_address_equal(&lease, &route->source);
 }
@@ -203,8 +203,9 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 			return err_wrap(err,
 				"the route to %s via %s, of its address pool or server",
 				ip_prefix_text(&route.destination).s,
-				c->routes.v[i].gateway ? c->routes.v[i].gateway : "the link");
-		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination);
+				c->routes.v[i].gateway ? c->routes.v[i].gateway->text
+						       : "the link");
+		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination->text);
 	}
 	return 0;
 }
@@ -222,12 +223,9 @@ static bool wants_subnet_route(const struct device_config *config, const struct 
 {
 	if (!config_interface(config)->source_routing_only.v)
 		return !(a->flags & IFA_F_NOPREFIXROUTE);
-	LIST_FOR_EACH (const struct address_option, option, &config->interface->addresses) {
-		const struct ip_prefix address = ip_prefix_from(option->address);
-
-		if (ip_address_equal(&address, &a->local))
+	LIST_FOR_EACH (const struct address_option, option, &config->interface->addresses)
+		if (ip_address_equal(&option->address->prefix, &a->local))
 			return !option->no_prefix_route.v;
-	}
 	return true;
 }
 

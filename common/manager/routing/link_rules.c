@@ -10,9 +10,9 @@
 static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
 {
 	*ret = (struct link_rule){
-		.family = is_ipv6(r->destination ? r->destination : r->source) ? AF_INET6 : AF_INET,
-		.source = ip_prefix_from(r->source),
-		.destination = ip_prefix_from(r->destination),
+		.family = rec_ip_is_v6(r->destination ? r->destination : r->source) ? AF_INET6 : AF_INET,
+		.source = *rec_ip_prefix(r->source),
+		.destination = *rec_ip_prefix(r->destination),
 		.priority = (uint32_t)r->priority.v,
 		.mark = (uint32_t)r->mark.v,
 		.mask = r->mask.set ? (uint32_t)r->mask.v : r->mark.set ? UINT32_MAX : 0,

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/* A part of the configuration that is not in effect. Programs decide by its code and its names. */
+
+#include "common/record/rec.h"
+
+struct lack {
+	char *code; /* what is wrong, such as "no-parent"; NULL: a daemon of release 0.5.0 has sent only the text */
+	char *entry; /* of the manager's section, by its group, interface name or pattern; NULL: none */
+	char *subject; /* the link, device or daemon that it is about; NULL: the entry says that */
+	char *message; /* for people */
+	char *cause;   /* the message without the entry's name; NULL: it is the same */
+};
+extern const struct rec_desc rec_lack;
+
+/* The first three of these, borrowed. */
+struct lack_key {
+	const char *code, *entry, *subject;
+};
+
+struct lacks {
+	struct lack *v;
+	size_t n;
+};
+void lacks_fini(struct lacks *lacks);
+#define cleanup_lacks __attribute__((cleanup(lacks_fini)))
+
+/* Appends a lack, and returns it. entry and subject may be NULL. All texts are made to fit the record. */
+struct lack *lacks_add(struct lacks *to, const char *code, const char *entry,
+	const char *subject, const char *fmt, ...) __attribute__((format(printf, 5, 6)));
+void lacks_add_messages(const struct lacks *lacks, struct strlist *to);

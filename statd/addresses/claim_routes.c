@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/addresses/claim_routes.h"
+
+#include "common/record/check.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/addresses/link_sysctls.h"
+#include "statd/addresses/pool_subnets.h"
+
+/* --- addresses ---------------------------------------------------------------------------- */
+
+/* Whether the address takes its gateway from the subnets of the address pool. */
+static bool follows_subnets(const struct device_config *config, const struct rec_ip *address)
+{
+	const enum address_origin origin = config_origin(config, address);
+
+	return origin == ORIGIN_RANGE || origin == ORIGIN_ANNOTATION;
+}
+
+static bool is_in_pool(const struct address_pool *pool, const struct device_config *config,
+	const struct rec_ip *address)
+{
+	return follows_subnets(config, address) && pool_subnet_of(pool, &address->prefix).bits;
+}
+
+bool routes_fit_source(const struct address_source *source, const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	if (!source->pool)
+		return !options->address_pool &&
+		       (source->offer || options->addressing.v != ADDRESSING_DHCP);
+	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+		const enum address_origin origin = config_origin(config, option->address);
+
+		if (origin == ORIGIN_DHCP)
+			return source->offer && source->pool->dhcp;
+		if (origin == ORIGIN_PLUGIN)
+			return source->offer && source->pool->ipam;
+		if (is_in_pool(source->pool, config, option->address))
+			return true;
+	}
+	return false;
+}
+
+/* Whether the pool's routes of this family are for other addresses than the link has. */
+static bool is_outside_pool(
+	const struct address_pool *pool, const struct device_config *config, bool v6)
+{
+	bool had_range = false;
+
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		if (rec_ip_is_v6(option->address) != v6)
+			continue;
+		if (is_in_pool(pool, config, option->address))
+			return false;
+		had_range |= config_origin(config, option->address) == ORIGIN_RANGE;
+	}
+	return had_range || pool_has_family(pool, v6);
+}
+
+static bool subnet_has(const struct ip_prefix *subnet, const struct ip_prefix *other)
+{
+	return subnet->length <= other->length && ip_prefix_has(subnet, other);
+}
+
+static bool is_in(const char *subnet_text, const struct ip_prefix *other)
+{
+	const struct ip_prefix subnet = ip_prefix_from(subnet_text);
+
+	return subnet_has(&subnet, other);
+}
+
+static bool is_in_own_subnet(const struct device_config *config, const struct ip_prefix *other)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (subnet_has(&option->address->prefix, other))
+			return true;
+	return false;
+}
+
+static bool is_neighbor(const struct device_config *config, const struct ip_prefix *address)
+{
+	return is_in_own_subnet(config, address) || is_in("fe80::/10", address);
+}
+
+/* --- routers ------------------------------------------------------------------------------ */
+
+/* The gateways of the link's subnets, in the order of its addresses. */
+static void list_gateways(const struct address_source *source,
+	const struct device_config *config, struct strlist *to)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		const struct rec_ip *gateway =
+			follows_subnets(config, option->address)
+				? pool_gateway_of(source->pool, &option->address->prefix)
+				: NULL;
+
+		if (gateway)
+			strlist_add_once(to, gateway->text);
+	}
+	if (source->offer)
+		strlist_add_all(to, &source->offer->gateways);
+}
+
+/* A DHCP server's router is the gateway of its default route. */
+static const char *find_router(
+	const struct strlist *gateways, const struct address_result *offer, bool v6)
+{
+	for (size_t i = 0; i < gateways->n; i++)
+		if (is_ipv6(gateways->v[i]) == v6)
+			return gateways->v[i];
+	for (size_t i = 0; offer && i < offer->routes.n; i++) {
+		const struct route_option *route = &offer->routes.v[i];
+
+		if (route_is_default(route) && route->gateway &&
+			rec_ip_is_v6(route->gateway) == v6)
+			return route->gateway->text;
+	}
+	return NULL;
+}
+
+static void set_routers(const struct address_source *source, const struct strlist *gateways,
+	struct device_config *config)
+{
+	struct strlist routers = {0};
+
+	for (int v6 = 0; v6 < 2; v6++) {
+		const char *router = is_outside_pool(source->pool, config, v6)
+					     ? config_router(config, v6)
+					     : find_router(gateways, source->offer, v6);
+
+		if (router)
+			strlist_add(&routers, router);
+	}
+	if (routers.n == 0 && !config->learnt)
+		return;
+	strlist_fini(&config_learnt(config)->routers);
+	config->learnt->routers = routers;
+}
+
+/* --- routes ------------------------------------------------------------------------------- */
+
+static bool has_own_routes(const struct device_config *config)
+{
+	return config_refuses_routes(config) ||
+	       (config->routes.n > 0 && !learnt_of(config)->routes.v);
+}
+
+static void add_route(struct device_config *to, const struct route_option *route)
+{
+	LIST_ADD(&to->routes, (struct route_option){0});
+	rec_copy(&rec_route_option, &to->routes.v[to->routes.n - 1], route);
+	config_learnt(to)->routes = (struct rec_bool){true, true};
+}
+
+static void add_default_route(struct device_config *to, const char *gateway)
+{
+	LIST_ADD(&to->routes, (struct route_option){.destination = rec_ip_new("default"),
+				      .gateway = rec_ip_new(gateway)});
+}
+
+static void drop_routes(struct device_config *config, bool v6, bool only_default)
+{
+	size_t n = 0;
+
+	LIST_FOR_EACH (struct route_option, route, &config->routes)
+		if (route_is_ipv6(route) == v6 && (!only_default || route_is_default(route)))
+			rec_fini(&rec_route_option, route);
+		else
+			config->routes.v[n++] = *route;
+	config->routes.n = n;
+}
+
+/* The routes of the address pool take the place of those of a plugin or a DHCP server. */
+static void take_written_routes(const struct address_pool *pool, struct device_config *config)
+{
+	if (has_own_routes(config))
+		return;
+	drop_routes(config, false, false);
+	drop_routes(config, true, false);
+	if (config->learnt)
+		config->learnt->routes = (struct rec_bool){0};
+	for (size_t i = 0; pool && i < pool->routes.n; i++)
+		add_route(config, &pool->routes.v[i]);
+	if (pool && pool->routes.v && pool->routes.n == 0)
+		config_learnt(config)->routes = (struct rec_bool){.v = false, .set = true};
+}
+
+static bool takes_any_family(const struct route_option *route)
+{
+	return route_has_any_family(route) && !route->gateway && !route->source;
+}
+
+/* "default" is of IPv4, unless the link has only a router of IPv6. */
+static void resolve_via_router(struct device_config *config)
+{
+	LIST_FOR_EACH (struct route_option, route, &config->routes) {
+		const char *router = config_router(config, route_is_ipv6(route));
+
+		if (!router && takes_any_family(route))
+			router = config_router(config, true);
+		if (!route->via_router.v || !router)
+			continue;
+		free(route->gateway);
+		route->gateway = rec_ip_new(router);
+		if (!is_neighbor(config, &route->gateway->prefix))
+			route->on_link = (struct rec_bool){true, true};
+	}
+}
+
+/* No router leads to multicast groups, to the link's own subnet, or to another route's gateway. */
+static bool stays_on_link(const struct device_config *config, const struct route_option *route)
+{
+	const struct ip_prefix *to = &route->destination->prefix;
+
+	if (route->scope.v != 0 || route->on_link.v)
+		return true;
+	if (route_is_default(route))
+		return false;
+	LIST_FOR_EACH (const struct route_option, other, &config->routes) {
+		const struct ip_prefix *gateway = rec_ip_prefix(other->gateway);
+
+		if (subnet_has(to, gateway) && !is_in_own_subnet(config, gateway))
+			return true;
+	}
+	return is_in("224.0.0.0/3", to) || is_in("ff00::/8", to) || is_in("fe80::/10", to) ||
+	       is_in_own_subnet(config, to);
+}
+
+/* "default" is of IPv4, unless the link has only a gateway of IPv6. */
+static void use_gateway(struct device_config *config, const char *text, bool is_only_one)
+{
+	const struct ip_prefix gateway = ip_prefix_from(text);
+
+	if (!is_neighbor(config, &gateway))
+		return;
+	LIST_FOR_EACH (struct route_option, route, &config->routes)
+		if (!route->gateway && !stays_on_link(config, route) &&
+			(route_is_ipv6(route) == ip_prefix_is_v6(&gateway) ||
+				(is_only_one && takes_any_family(route))))
+			route->gateway = rec_ip_new(text);
+}
+
+/* These options are of no use without a default route. */
+static bool lacks_default_route(const struct device_config *config, bool v6)
+{
+	const struct interface_options *options = config_interface(config);
+
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route_is_default(route) && route_is_ipv6(route) == v6)
+			return false;
+	return config_routes_by_source(config) ||
+	       (options->default_route.set && options->default_route.v != DEFAULT_ROUTE_NONE);
+}
+
+static void complete_routes(const struct address_result *offer, const struct strlist *gateways,
+	struct device_config *config)
+{
+	const bool has_written_routes = config->routes.n > 0;
+
+	for (size_t i = 0; i < gateways->n; i++)
+		use_gateway(config, gateways->v[i], gateways->n == 1);
+	for (size_t i = 0; offer && !has_written_routes && i < offer->routes.n; i++)
+		add_route(config, &offer->routes.v[i]);
+	for (size_t i = 0; i < gateways->n && config->routes.n < MAX_LINK_ROUTES; i++) {
+		if (!lacks_default_route(config, is_ipv6(gateways->v[i])))
+			continue;
+		add_default_route(config, gateways->v[i]);
+		config_learnt(config)->routes = (struct rec_bool){true, true};
+	}
+}
+
+static void keep_family(
+	const struct device_config *before, bool v6, struct device_config *config)
+{
+	drop_routes(config, v6, false);
+	for (size_t i = 0; before && i < before->routes.n; i++)
+		if (route_is_ipv6(&before->routes.v[i]) == v6)
+			add_route(config, &before->routes.v[i]);
+}
+
+void routes_describe(const struct address_source *source, const struct device_config *before,
+	struct device_config *config)
+{
+	cleanup_strlist struct strlist gateways = {0};
+
+	list_gateways(source, config, &gateways);
+	set_routers(source, &gateways, config);
+	take_written_routes(source->pool, config);
+	resolve_via_router(config);
+	if (!has_own_routes(config)) {
+		complete_routes(source->offer, &gateways, config);
+		for (int v6 = 0; v6 < 2; v6++)
+			if (is_outside_pool(source->pool, config, v6))
+				keep_family(before, v6, config);
+	}
+	config_use_default_gateways(config);
+}
+
+void routes_describe_mtu(const struct address_result *offer, struct device_config *config)
+{
+	if (!offer)
+		return;
+	if (offer->mtu.set && !config_interface(config)->mtu.set &&
+		(offer->mtu.v >= IPV6_MTU_MIN || !link_needs_ipv6(config)))
+		config_learnt(config)->mtu = offer->mtu;
+	else if (config->learnt)
+		config->learnt->mtu = (struct rec_int){0};
+}
+
+void config_use_default_gateways(struct device_config *config)
+{
+	const struct strlist *gateways = &learnt_of(config)->default_gateways;
+
+	for (size_t i = 0; i < gateways->n && config_interface(config)->addresses.n > 0; i++) {
+		if (config->routes.n == 0)
+			config->learnt->routes = (struct rec_bool){true, true};
+		drop_routes(config, is_ipv6(gateways->v[i]), true);
+		add_default_route(config, gateways->v[i]);
+	}
+}
+
+int config_check_routers(
+	const struct device_config *config, const char *source, struct err *err)
+{
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route->via_router.v && !route->gateway)
+			return err_set(err, ERR_INVALID,
+				"the route to %s has viaRouter, but %s names no %s router: give the route a gateway",
+				route->destination->text, source,
+				route_is_ipv6(route) ? "IPv6" : "IPv4");
+	return 0;
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * What comes with a link's addresses: its routers, routes and MTU. These pure functions compute
+ * that from the origin of each address, for a new pod and for a running one.
+ */
+
+#include "common/wire/api_address.h"
+#include "statd/config/address_pool.h"
+
+/* Where a link's addresses come from. */
+struct address_source {
+	const struct address_pool
+		*pool; /* NULL: the link names none, or the node has none of that name */
+	const struct address_result
+		*offer; /* the answer of its plugin or DHCP server, or NULL */
+};
+
+/* Whether the source still gives addresses of the kind and subnet that the link has. */
+bool routes_fit_source(const struct address_source *source, const struct device_config *config);
+
+/* Replaces the link's routers, and its routes unless these are the claim's own. In a family for
+ * which the link has no address in the pool's subnets it keeps the routes of `before`, which is
+ * NULL for a new link. */
+void routes_describe(const struct address_source *source, const struct device_config *before,
+	struct device_config *config);
+/* Sets or clears the MTU that the link has from its DHCP server. offer may be NULL. */
+void routes_describe_mtu(const struct address_result *offer, struct device_config *config);
+
+/* Replaces the default routes by those of the pod's annotation, as soon as the device has an address. */
+void config_use_default_gateways(struct device_config *config);
+/* Refuses a route with viaRouter that has got no gateway. source: of the device's addresses, for the message. */
+int config_check_routers(
+	const struct device_config *config, const char *source, struct err *err);

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Two links that are not connected have the same subnet, and the configuration says so."""
+
+import json
+
+import pytest
+
+import mprpc
+import netclaim as nc
+from definitions import COMPLETE, Converted, definition
+from lan_node import LanNode, addresses_of
+from node_builder import Use
+from nsfd import Netns
+from world import HOST, LAN_SUBNETS, configure, reaches
+
+pytestmark = pytest.mark.needs_root
+
+ADDRESS, MACHINE = "192.168.7.2", "192.168.7.1"
+
+
+def network(name, address=f"{ADDRESS}/24", **more):
+    return {"name": name, "parent": f"line-{name}", "address": address} | more
+
+
+@pytest.fixture
+def machines(world):
+    """Two identical machines, each on its own cable to the node."""
+    made = {name: world.enter_context(Netns()) for name in "ab"}
+    for name, machine in made.items():
+        world.node.ip(f"link add line-{name} up type veth peer name port netns {machine.path}")
+        configure(machine, f"address add {MACHINE}/24 dev port", "link set port up", "link show")
+    world.node.links()  # has the kernel update the carriers now
+    return made
+
+
+@pytest.fixture
+def node(procs, rundir, world, machines):
+    return LanNode(procs, rundir, world)
+
+
+def test_each_converted_network_has_the_whole_range(node, machines):
+    ipam = {"type": "whereabouts", "range": f"{ADDRESS}-{ADDRESS}/24"}
+    plugins = {
+        name: {"type": "macvlan", "master": f"line-{name}", "ipam": ipam | {"network_name": name}}
+        for name in machines
+    }
+    done = Converted(*(definition(plugin, name) for name, plugin in plugins.items()))
+    assert done.status == COMPLETE, done.errors
+    node.start_networks(*done.values["networks"])
+    with Use(node, "a-0", None) as first, Use(node, "b-0", None) as second:
+        assert addresses_of(first.pod) == addresses_of(second.pod) == [ADDRESS]
+        assert all(reaches(machine, ADDRESS) for machine in machines.values())
+        node.restart("statd")
+        assert "both have" not in node.notes()
+        assert {record["version"] for record in node.records().values()} == {5}
+
+
+def test_networks_without_a_space_share_their_addresses(node):
+    node.start_networks(network("a"), network("b"), statd=("--prepare-wait=0",))
+    with Use(node, "a-0", None), pytest.raises(mprpc.Error, match="no free IPv4 address"):
+        Use(node, "b-0", None).prepare()
+
+
+def test_host_of_the_nodes_lan_is_no_conflict_in_another_space(node, world):
+    assert reaches(world.host, "192.0.2.1")
+    node.start_networks(network("a", f"{HOST[0]}/24", subnet=LAN_SUBNETS[0], addressSpace="a"))
+    with Use(node, "a-0", None) as use:
+        assert addresses_of(use.pod) == [HOST[0]]
+
+
+def checked(node, *networks):
+    path = node.directory / "checked.json"
+    path.write_text(json.dumps(nc.config({}, []) | {"spec": {"networks": networks}}))
+    done = node.run_statctl("check", path)
+    return done.returncode, done.stdout + done.stderr
+
+
+def test_check_advises_a_space_for_one_address_on_two_parents(node):
+    assert "give one of them an addressSpace" in checked(node, network("a"), network("b"))[1]
+    assert "addressSpace" not in checked(node, network("a"), network("b", parent="line-a"))[1]
+    assert "one of them" not in checked(node, network("a"), network("b", addressSpace="b"))[1]
+
+
+def test_node_cannot_reach_two_pods_with_one_address(node):
+    first = network("a", hostAccess=True)
+    status, text = checked(node, first, network("b", hostAccess=True, addressSpace="b"))
+    assert status == 1 and "networks[1].hostAccess: a network in another addressSpace" in text
+    assert checked(node, first, network("b", addressSpace="b"))[0] == 0

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A running pod follows what the DHCP server says in a renewal."""
+
+import pytest
+
+from child_node import link_in
+from lan_node import LanNode, addresses_of, kinds, next_hop, pod_named
+from procs import wait_for
+from world import HOST, OUTSIDE, ROUTER
+
+pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
+
+RENEWS_SOON = ("--dhcp-option=58,3", "--dhcp-option=59,60")
+FAR = "198.51.100.0/24"
+VIA_ROUTER = {"name": "lan", "dhcp": True, "routes": [{"destination": FAR, "viaRouter": True}]}
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+def renew_with(server, *options):
+    server.stop()
+    answers = server.count("DHCPACK")
+    server.start(*RENEWS_SOON, *options, addresses="192.0.2.100,192.0.2.150")
+    wait_for(lambda: server.count("DHCPACK") > answers, 70, "a renewal")
+
+
+def wait_next_hop(pod, *wanted):
+    wait_for(lambda: next_hop(pod, OUTSIDE[0]) == wanted, 10, lambda: pod.ip("route"))
+
+
+def test_new_router_reaches_a_running_pod(node):
+    server = node.serve(*RENEWS_SOON, f"--dhcp-option=3,{ROUTER[0]}")
+    node.start_networks(VIA_ROUTER)
+    with pod_named(node, "sensor") as use:
+        (address,) = addresses_of(use.pod)
+        assert next_hop(use.pod, OUTSIDE[0]) == ("net1", ROUTER[0])
+        renew_with(server, f"--dhcp-option=3,{HOST[0]}")
+        wait_next_hop(use.pod, "net1", HOST[0])
+        answer = f"route get 203.0.113.7 from {address}"
+        wait_for(lambda: f"via {HOST[0]} " in use.pod.ip(answer), 10, "answers by the new router")
+        renew_with(server, "--dhcp-option=3")
+        wait_for(lambda: kinds(node) == ["outdated"], 10, node.rows)
+        assert next_hop(use.pod, OUTSIDE[0]) == ("net1", HOST[0])
+
+
+def test_routes_and_mtu_come_and_go_also_while_statd_is_away(node):
+    server = node.serve(*RENEWS_SOON)
+    node.start_networks({"name": "lan", "dhcp": True})
+    with pod_named(node, "sensor") as use:
+        before = next_hop(use.pod, OUTSIDE[0])
+        renew_with(server, f"--dhcp-option=121,{FAR},{ROUTER[0]}", "--dhcp-option=26,1400")
+        wait_next_hop(use.pod, "net1", ROUTER[0])
+        assert link_in(use.pod)["mtu"] == 1400
+        node.restart("ipam-dhcp")
+        server.stop()
+        node.kill("statd")
+        server.start(addresses="192.0.2.100,192.0.2.150")
+        node.restart("statd")
+        use.attach()  # as the runtime's synchronization does
+        wait_next_hop(use.pod, *before)
+        assert link_in(use.pod)["mtu"] == 1500
+        assert kinds(node) == []
