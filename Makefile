@@ -27,6 +27,7 @@
 #	make crashwalk  kill and stop every daemon at every message (root, an hour); CRASHWALK_ARGS
 #	make modelwalk  run random node events and compare the result with a model and with new pods (root, 20 minutes); MODELWALK_ARGS
 #	make modelwalk-defects  put earlier defects back into a copy and see the model walk find each (root, up to 40 minutes)
+#	make mutants    make 40 small wrong changes in a copy of the planning code, and count those that its tests notice (5 minutes); MUTANTS_ARGS
 #	make attackwalk attack as a malicious client, a compromised daemon, a pod that is root (root, half an hour); ATTACKWALK_ARGS
 #	make bench      measure latency and memory (root); BENCH_ARGS=--help lists the options
 #
@@ -120,7 +121,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects deps test-deps test check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects mutants deps test-deps test check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
 $(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))

@@ -3,7 +3,7 @@
 # tools.sh NAME...: puts programs that the tests need into tools/bin of the cache, unless they are there already. These are the
 # programs that Debian lacks, or has only together with a server. No program of the machine is replaced.
 #
-#	ruff                        from PyPI
+#	ruff, universalmutator      from PyPI
 #	promtool, docker-registry   from Debian's packages
 #	docker                      the same; the engine and its runtimes are beside it
 #	actionlint, helm3, krew     from conda-forge if there is micromamba, or else built from their Go modules
@@ -14,7 +14,7 @@ set -euo pipefail
 
 # helm3 is the oldest version that the manual supports
 declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.26 [promtool]=$codename [docker-registry]=$codename
-	[docker]=$codename [krew]=0.4.3)
+	[docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1)
 tools=$cache/tools
 PATH=$tools/bin:$PATH:/usr/local/go/bin
 
@@ -43,6 +43,11 @@ fetch() {
 		"$dir/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: "ruff==$version"
 		ln -s bin/ruff "$dir/program"
 		;;
+	universalmutator) # its rules need none of its dependencies
+		/usr/bin/python3 -m venv "$dir"
+		"$dir/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: --no-deps "universalmutator==$version"
+		ln -s bin/mutate "$dir/program"
+		;;
 	promtool) # from Debian 13 on it has a package of its own
 		from_debian "$codename" usr/bin/promtool "$([ "$codename" = bookworm ] && echo prometheus || echo promtool)" ;;
 	docker-registry) from_debian "$codename" usr/bin/docker-registry docker-registry ;;
@@ -61,7 +66,7 @@ is_available() {
 	case $name in
 	ruff) [ "$(ruff --version 2>/dev/null)" = "ruff $version" ] ;;
 	go) printf '%s\n' go1.21 "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;; # from 1.21 on, Go fetches the toolchain that go.mod names
-	actionlint | helm3 | docker | krew) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
+	actionlint | helm3 | docker | krew | universalmutator) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
 	*) command -v "$name" >/dev/null ;;
 	esac
 }
