@@ -49,7 +49,10 @@ def is_possible(case):
 
 
 def pairs_of(case):
-    return set(itertools.combinations(enumerate(case), 2))
+    """A gateway shows only in a route that takes it, so each source also meets such a route."""
+    pairs = set(itertools.combinations(enumerate(case), 2))
+    takes_gateway = case.gateway and case.routes == "plain"
+    return pairs | ({(case.source, case.has_part)} if takes_gateway else set())
 
 
 def covering_cases():

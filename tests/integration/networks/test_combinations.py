@@ -92,7 +92,8 @@ def spec_of(case, node, has_part):
         return {"networks": [network_of(case) | source_of(case, node) | routes_of(case)]}
     subnets = [LAN_SUBNETS[family] for family in case.families]
     pool = {"name": "lan", "ranges": ranges_of_db(case), "withoutPart": subnets}
-    if case.gateway:  # as cluster/test_gateway_without_a_part.py sees the operator write it
+    # as the operator of this build writes it; NETCLAIM_BUILD may name a release without the field
+    if case.gateway and "addressSpace" in node.run_statctl("schema", "config").stdout:
         pool["subnets"] = [{"subnet": LAN_SUBNETS[f], "gateway": ROUTER[f]} for f in case.families]
     network = network_of(case) | {"addressPool": "lan"}
     return {"networks": [network], "addressPools": [pool | routes_of(case)]}
