@@ -17,11 +17,25 @@
 #define IN(pool)    "{'interface': {'addressPool': '" pool "'}}"
 #define FIRST       "range=10.0.0.10/24"
 #define SECOND      "range=10.0.0.11/24"
+#define NO_FREE     "busy: address pool lan has no free IPv4 address"
+#define ASKED                                                                                  \
+	"the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'"
+#define THREE(n) "static=10." n ".0.1/24 static=10." n ".0.2/24 static=10." n ".0.3/24"
+#define FIFTEEN  THREE("2") " " THREE("3") " " THREE("4") " " THREE("5") " " THREE("6")
+#define TOO_MANY                                                                               \
+	"invalid: parameters.interface.addresses: an interface has at most 16 addresses, and one is to come from address pool lan"
+#define WITH_CLIENT_MAC                                                                        \
+	"{'interface': {'addressPool': 'lan'}, 'learnt': {'clientMAC': '02:00:00:00:00:09'}}"
+#define HOST_MAC "02:00:00:00:00:01"
 
-/* held: the addresses of the pod "old", whose parameters are held_by. wanted: the new link's, or its error. */
+/* held: the addresses of the pod "old", whose parameters are held_by. wanted: the new link's, or its error.
+ * given: to another device of the claim. freed: by an earlier pod of the name freed_by. of_node: the node's own
+ * address. answered: by another host. shortage: the operator's text. */
 static const struct taking {
 	const char *name, *pool, *wanted, *pod, *own, *held, *held_by, *other_pool, *waits_in,
 		*link;
+	const char *given, *freed, *freed_by, *of_node, *answered, *shortage;
+	bool has_operator, has_hidden_fields, replaces_held;
 } takings[] = {
 	{.name = "the first", LAN(TWO), FIRST},
 	{.name = "both families",
@@ -87,8 +101,87 @@ static const struct taking {
 		.other_pool = OTHER(", 'statefulSet': 'a/b'}]}")},
 	{.name = "no part",
 		LAN(NO_PART),
-		"busy: address pool lan: the operator has no part of 10.0.0.0/24 left for this node: the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'",
+		"busy: address pool lan: the operator has no part of 10.0.0.0/24 left for this node: " ASKED,
 		.waits_in = "10.0.0.0/24"},
+	{.name = "the operator says who has them",
+		LAN(NO_PART),
+		NO_FREE ": node a has all",
+		.waits_in = "10.0.0.0/24",
+		.shortage = "node a has all"},
+	{.name = "a full part",
+		LAN(TWO),
+		NO_FREE ": " ASKED,
+		.held = FIRST " " SECOND,
+		.waits_in = "10.0.0.0/24",
+		.has_operator = true},
+	{.name = "a full range of its own",
+		LAN(TWO ", 'nodeLocal': true"),
+		NO_FREE,
+		.held = FIRST " " SECOND,
+		.has_operator = true},
+	{.name = "a node that cannot ask",
+		LAN(TWO),
+		NO_FREE
+		": the node cannot ask for more while the API server hides fields of its configuration; 'kubectl netclaim status' says what to do",
+		.held = FIRST " " SECOND,
+		.waits_in = "10.0.0.0/24",
+		.has_operator = true,
+		.has_hidden_fields = true},
+	{.name = "the second device", LAN(TWO), SECOND, .given = "10.0.0.10/24"},
+	{.name = "the only one for two devices",
+		LAN(ONE),
+		NO_FREE,
+		.given = "10.0.0.10/24",
+		.waits_in = "10.0.0.0/24"},
+	{.name = "one ordinal for two devices",
+		LAN("'ranges': [" DB "]"),
+		"invalid: address pool lan has one address for pod db-0, 10.0.0.5/24, and two of its devices ask for it: give each its own address pool",
+		"db-0",
+		.given = "10.0.0.5/24"},
+	{.name = "in the place of its row",
+		LAN(TWO),
+		FIRST,
+		.held = FIRST,
+		.replaces_held = true},
+	{.name = "its last one", LAN(TWO), SECOND, .freed = "10.0.0.11/24", .freed_by = "new"},
+	{.name = "not another's last one",
+		LAN(TWO),
+		SECOND,
+		.freed = "10.0.0.10/24",
+		.freed_by = "gone"},
+	{.name = "another's last one at last",
+		LAN(ONE),
+		FIRST,
+		.freed = "10.0.0.10/24",
+		.freed_by = "gone"},
+	{.name = "not the node's", LAN(TWO), SECOND, .of_node = "10.0.0.10"},
+	{.name = "not a host's", LAN(TWO), SECOND, .answered = "10.0.0.10"},
+	{.name = "a host's at last", LAN(ONE), FIRST, .answered = "10.0.0.10"},
+	{.name = "the sixteenth", LAN(TWO), FIFTEEN " " FIRST, .own = FIFTEEN},
+	{.name = "the seventeenth", LAN(TWO), TOO_MANY, .own = FIFTEEN " static=10.1.0.1/24"},
+	{.name = "the seventeenth from a plugin",
+		LAN("'ipam': {'type': 'x'}"),
+		TOO_MANY,
+		.own = FIFTEEN " static=10.1.0.1/24"},
+	{.name = "whereabouts",
+		LAN("'ipam': {'type': 'whereabouts'}"),
+		"invalid: address pool lan: the reconciler of whereabouts would give the addresses of running pods to other pods: use ranges in a ClusterConfig, or switch the reconciler off and set reconcilerDisabled"},
+	{.name = "DHCP without a pool",
+		LAN(TWO),
+		"",
+		.link = "{'interface': {'addressing': 'DHCP'}, 'routes': [{'destination': 'default', 'viaRouter': true}]}"},
+	{.name = "no router without a pool",
+		LAN(TWO),
+		"invalid: the route to default has viaRouter, but the claim has neither addressPool nor DHCP, so it names no IPv4 router: give the route a gateway",
+		.link = "{'routes': [{'destination': 'default', 'viaRouter': true}]}"},
+	{.name = "a client's MAC address with DHCP",
+		LAN("'dhcp': {}"),
+		"",
+		.link = WITH_CLIENT_MAC},
+	{.name = "a client's MAC address without",
+		LAN(TWO),
+		"invalid: parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which address pool lan does not have: remove it",
+		.link = WITH_CLIENT_MAC},
 	{.name = "ips without a part",
 		LAN(NO_PART),
 		"ips=10.0.0.53/24",
@@ -157,6 +250,7 @@ static void node_init(struct node *n, const struct taking *t)
 		"{'DeviceName': 'lan-9', 'Manager': 'macvlan', 'ClaimNamespace': 'default', 'PodName': 'old', 'PodUID': 'old', 'ClaimUID': 'c', 'Config': %s}",
 		t->held_by ? t->held_by : IN("lan"));
 	struct alloc_row row;
+	struct ip_span span;
 	struct err err;
 
 	*n = (struct node){.list.pools = {n->pools, t->other_pool ? 2 : 1}};
@@ -169,6 +263,18 @@ static void node_init(struct node *n, const struct taking *t)
 	ck_assert_int_eq(table_insert(n->tables.allocations, &row, &err), 0);
 	rec_of(&rec_device_config, t->link ? t->link : IN("lan"), &n->config);
 	add_addresses(&n->config, t->own);
+	if (t->freed)
+		freed_add(&n->turns.freed,
+			&(struct address_owner){.namespace = "default",
+				.claim_name = "earlier",
+				.pod_name = t->freed_by,
+				.pod_claim_name = "net",
+				.pod_uid = "earlier"},
+			t->freed);
+	if (t->of_node && ip_span_parse(t->of_node, &span))
+		ip_set_append(&n->turns.taken.of_node, span);
+	if (t->answered)
+		taken_set_answer(&n->turns.taken, t->answered, HOST_MAC);
 }
 
 static void node_fini(struct node *n)
@@ -191,20 +297,34 @@ START_TEST(address_of_a_new_pod)
 	const struct taking *t = &takings[_i];
 	const char *pod = t->pod ? t->pod : "new";
 	cleanup_strlist struct strlist given = {0}, subnets = {0};
-	const struct address_use use = {.owner = {.namespace = "default",
-						.claim_name = "c",
-						.pod_name = pod,
-						.pod_uid = pod},
-		.given = &given};
+	json_auto_t *shortages = json_pack("{ss*}", "lan", t->shortage);
+	struct address_use use = {.owner = {.namespace = "default",
+					  .claim_name = "c",
+					  .pod_name = pod,
+					  .pod_claim_name = "net",
+					  .pod_uid = pod},
+		.given = &given,
+		.has_hidden_fields = t->has_hidden_fields,
+		.has_operator = t->has_operator,
+		.shortages = shortages};
 	cleanup_free char *got = NULL, *waits_in = NULL;
 	struct err err;
 	struct node n;
 
 	node_init(&n, t);
+	if (t->given)
+		strlist_add(&given, t->given);
+	FOR_EACH_ALLOC_ROW (row, &n.tables)
+		use.replaced = t->replaces_held ? row : NULL;
 	got = outcome_text(
 		claim_take_addresses(&n.list, &n.tables, &use, &n.turns, &n.config, &err), &err,
 		&n.config);
 	assert_text(t->name, got, t->wanted);
+	LIST_FOR_EACH (const struct address_option, option, &n.config.interface->addresses)
+		if (config_origin(&n.config, option->address) == ORIGIN_RANGE) {
+			ck_assert_int_eq(option->no_dad.v, rec_ip_is_v6(option->address));
+			ck_assert(strlist_has(&given, option->address->text));
+		}
 	address_wants_subnets(&n.turns.wants, &n.list, &subnets);
 	waits_in = strlist_join(&subnets, " ");
 	assert_text(t->name, waits_in, t->waits_in ? t->waits_in : "");
@@ -219,6 +339,22 @@ static const struct taking swaps[] = {
 		"busy: address pool lan has no free IPv4 address: pods have 1, 02:00:00:00:00:01 answers for 10.0.0.10",
 		.own = FIRST,
 		.held = SECOND},
+	{.name = "the node has the other",
+		LAN(TWO),
+		"conflict: address pool lan has no free IPv4 address: pods have 0, the node needs 1 as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
+		" answers for 10.0.0.10",
+		.own = FIRST,
+		.of_node = "10.0.0.11"},
+	{.name = "not a gateway",
+		LAN("'ranges': [" PART("10",
+			"12") "}], 'routes': [{'destination': 'default', 'gateway': '10.0.0.11'}]"),
+		"range=10.0.0.12/24",
+		.own = FIRST},
+	{.name = "not reserved",
+		LAN("'ranges': [" PART("10", "12") "}]"),
+		"range=10.0.0.12/24",
+		.own = FIRST,
+		.other_pool = OTHER(", 'statefulSet': 'a/b'}]}")},
 	{.name = "there is no other",
 		LAN(ONE),
 		"conflict: address pool lan has no free IPv4 address: pods have 0, 02:00:00:00:00:01 answers for 10.0.0.10",
@@ -236,7 +372,7 @@ START_TEST(address_that_a_host_has)
 	struct node n;
 
 	node_init(&n, &swaps[_i]);
-	taken_set_answer(&n.turns.taken, "10.0.0.10", "02:00:00:00:00:01");
+	taken_set_answer(&n.turns.taken, "10.0.0.10", HOST_MAC);
 	got = outcome_text(
 		claim_replace_address(&n.list, &n.tables, &n.turns, &swap, &n.config, &err),
 		&err, &n.config);
@@ -279,6 +415,49 @@ START_TEST(addresses_in_use)
 }
 END_TEST
 
+static const struct taking skips[] = {
+	{.name = "the node's and a host's",
+		LAN(TWO),
+		"10.0.0.10-10.0.0.11",
+		.of_node = "10.0.0.10",
+		.answered = "10.0.0.11"},
+	{.name = "outside the ranges",
+		LAN(TWO),
+		"",
+		.of_node = "10.0.0.12",
+		.answered = "10.0.0.13"},
+	{.name = "nodeLocal", LAN(TWO ", 'nodeLocal': true"), "", .of_node = "10.0.0.10"},
+	{.name = "in each space",
+		LAN(TWO),
+		"10.0.0.10 10.0.0.10%dcd72ae5",
+		.of_node = "10.0.0.10",
+		.other_pool = OTHER("}], 'addressSpace': 'b'}")},
+	{.name = "the gateway of a claim that waits",
+		LAN(ONE),
+		"10.0.0.10",
+		.link = "{'interface': {'addressPool': 'lan'}, 'routes': [{'destination': 'default', 'gateway': '10.0.0.10'}]}"},
+};
+
+START_TEST(addresses_that_the_node_skips)
+{
+	cleanup_strlist struct strlist given = {0}, spans = {0};
+	const struct address_use use = {
+		.owner = {.namespace = "default", .claim_name = "c"}, .given = &given};
+	cleanup_ip_set struct ip_set skipped = {0};
+	cleanup_free char *got = NULL;
+	struct err err;
+	struct node n;
+
+	node_init(&n, &skips[_i]);
+	(void)claim_take_addresses(&n.list, &n.tables, &use, &n.turns, &n.config, &err);
+	claim_add_skipped(&n.list, &n.turns.taken, &skipped);
+	ip_set_format(&skipped, &spans);
+	got = strlist_join(&spans, " ");
+	assert_text(skips[_i].name, got, skips[_i].wanted);
+	node_fini(&n);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("addresses of a claim");
@@ -287,6 +466,7 @@ int main(void)
 	tcase_add_loop_test(tc, address_of_a_new_pod, 0, ARRAY_SIZE(takings));
 	tcase_add_loop_test(tc, address_that_a_host_has, 0, ARRAY_SIZE(swaps));
 	tcase_add_loop_test(tc, addresses_in_use, 0, ARRAY_SIZE(reports));
+	tcase_add_loop_test(tc, addresses_that_the_node_skips, 0, ARRAY_SIZE(skips));
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }

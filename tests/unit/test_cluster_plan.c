@@ -147,6 +147,15 @@ static const struct plan_case {
 		COPY,
 		NO_ROUTER,
 		.has_rule = true},
+	{.name = "subnets after the claim's rules",
+		IN_LAN,
+		LAN,
+		"99: from 10.244.1.5/32 main unclaimed; 99: from 10.244.1.5/32 copy; 99: from 0.0.0.0/32 to 10.0.0.10/32 copy" KEPT(
+			"10.0.0.128", "25"),
+		COPY,
+		NO_ROUTER,
+		.subnets = "10.0.0.128/25",
+		.has_rule = true},
 	{.name = "a gateway",
 		ELSEWHERE,
 		AWAY,
@@ -493,6 +502,9 @@ static void assert_plan(const struct cluster_plan *plan)
 	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules) {
 		buf_puts(&rules, rules.len ? "; " : "");
 		put_rule(&rules, rule);
+		ck_assert_int_eq(rule->proto, CLUSTER_PROTO);
+		ck_assert_int_eq(rule->family,
+			now->address && strchr(now->address, ':') ? AF_INET6 : AF_INET);
 	}
 	LIST_FOR_EACH (const struct link_route, route, &plan->routes) {
 		buf_puts(&routes, routes.len ? "; " : "");
