@@ -59,8 +59,8 @@ The rollout stops if a node refuses the configuration, loses a network that it o
 configuration within *--deadline*. It continues when that node runs the configuration, or when the
 ClusterConfig changes. Nodes with such problems are the first to get the next change.
 
-A node that cannot offer a new network does not stop the rollout. Neither does a node that only lacks what it already lacked
-before the change; the operator notes that in the NodeConfig's annotations _netclaim-lacked-before_ and _netclaim-lacked-codes_.
+A node that cannot offer a new network does not stop the rollout. Neither does a node whose problems all existed
+before the change; the operator notes these in the NodeConfig's annotations _netclaim-lacked-before_ and _netclaim-lacked-codes_.
 While the _nodeSelector_ of a network is invalid, no node gets the change.
 
 A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.

@@ -263,8 +263,9 @@ to expect from its saved configuration, and from the member _fields_ of the cond
 
 The status of the NodeConfig has two main conditions, which _kubectl get ndnc_ shows. *Accepted*
 is _False_ if the configuration is invalid, and its message names the field and the mistake.
-*Applied* is _True_ if the node runs all of this configuration. Otherwise its message has the
-details, its list _lacks_ has a _code_ for each of them, and its reason is one of these:
+*Applied* is _True_ if the node runs all of this configuration. Otherwise its message names the
+problems. For programs, its list _lacks_ has an element for each problem, with a _code_ such as _no-adapter_ or
+_not-connected_, and with the _entry_ of the configuration or the _subject_ that it is about. The reason is one of these:
 
 *NotAccepted*
 	The configuration is invalid.

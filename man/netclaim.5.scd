@@ -506,8 +506,10 @@ An address has the _gateway_ of its range. If that range has none, or if the add
 lies in no range, it has the gateway of another range of its subnet.
 
 Address pools with different values of _addressSpace_ are separate networks, and may give out the same addresses. The
-value is a name of up to 253 letters, digits, '.', '\_' and '-'. All address pools without the field are in one space. In
-a named space the pod's device sends each probe itself, because the node's link may lead to another network.
+value is a name of up to 253 letters, digits, '.', '\_' and '-'. All address pools without the field are in one space. With
+_dhcp_ or _ipam_, the field only lets two devices of a node have the same address. Two networks with a common subnet in
+different spaces must differ in _parent_ or _vlan_, and only one of them can have _hostAccess_. If an address of a named
+space is probed, see *Address conflicts*, the pod's device sends the probe, because the node's link may lead to another network.
 
 Each node gives out addresses by itself, so the other ranges of two NodeConfigs must not overlap. If they do, the
 node that was configured last gets the condition _AddressesUnique_ with the value _False_, which names the other
@@ -528,8 +530,8 @@ _withoutPart_
 	the node.
 
 _subnets_
-	Set by the operator in a NodeConfig, if the node's part does not show them all: the subnets and
-	gateways of the whole address pool, in the form of _ranges_. The node gives out no address from them.
+	Set by the operator in a NodeConfig: the subnets and gateways of the whole address pool, in the form of
+	_ranges_. The node gives out no address from them. The field is left out if the node's _ranges_ have them all.
 
 Instead of _ranges_ a pool can have _ipam_, which is the object of that name in a network
 configuration of CNI: the _type_ of an IPAM plugin and the plugin's settings. The node must run
@@ -553,7 +555,7 @@ pods. The nodes do not write that annotation, because each node would need the p
 
 Instead of _ranges_ an address pool can also have _dhcp_, an object that may be empty. A pod then gets its address
 from a DHCP server in the network of its device. It gets the server's routes if neither its claim nor the address
-pool has routes, and the server's MTU if its claim sets none. The node must run *netclaim-ipam-dhcp*(8), which also
+pool has routes, and the server's MTU if its claim sets none and the device allows that MTU. The node must run *netclaim-ipam-dhcp*(8), which also
 renews the lease.
 
 With _dhcp.sendHostName: true_ the server gets the pod's name, and the lease of a StatefulSet's pod is not
@@ -1109,7 +1111,8 @@ the existing route belongs to another claimed device. In any other such conflict
 To answer clients in other subnets, an interface needs a _router_. netclaim uses the first of these:
 
 . The gateway of a default route that the claim or network gives the interface.
-. The _gateway_ of the network or range, or the router of the DHCP lease or IPAM plugin.
+. The _gateway_ of the network or range, or the router of the DHCP lease or IPAM plugin. If a lease has
+  classless routes, its router is the gateway of their default route, or else of their first route with a gateway.
 . In IPv6, the router that advertises itself.
 . The node's own default router, if the node has an address in the interface's subnet.
 

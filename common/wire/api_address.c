@@ -78,8 +78,8 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 	REC_BOOL(struct address_device, has_plain_id, "plainClientID", REC_OPTIONAL,
 		"the client identifier is the MAC address alone"),
 	REC_STR(struct address_device, address, "address", REC_OPTIONAL, 0, check_ip_prefix, "of an earlier lease"),
-	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of that lease"),
-	REC_INT(struct address_device, vlan, "vlan", REC_OPTIONAL, 1, 4094, "whose tags the node adds, for the advice in an error"));
+	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "how long the earlier lease is still valid"),
+	REC_INT(struct address_device, vlan, "vlan", REC_OPTIONAL, 1, 4094, "the VLAN of the device, which an error names"));
 
 RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	"an address that a device has",

@@ -33,8 +33,8 @@ struct address_plugins {
 	struct strlist types;
 };
 struct address_plugins_result {
-	struct lacks lacks;      /* one for each that it cannot */
-	struct strlist messages; /* of these */
+	struct lacks lacks;      /* one for each plugin that cannot be called */
+	struct strlist messages; /* their texts, for a statd of release 0.5.0 */
 };
 extern const struct rec_desc rec_address_take, rec_address_result;
 struct address_keep {

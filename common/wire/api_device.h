@@ -213,7 +213,7 @@ extern const struct rec_desc
 
 /* Addresses that the attach must still check for conflicts: statd/steps/step_ask.c. */
 struct address_probe {
-	struct rec_int asked; /* a bit for each address of the parameters */
+	struct rec_int asked; /* bit i is set if interface.addresses[i] was probed */
 	struct rec_int
 		n_static; /* how many of them are the claim's own; only release 0.5.0 reads it */
 	struct rec_int
@@ -285,7 +285,7 @@ struct alloc_row {
 	struct udp_answers *answers; /* NULL: its link needs none */
 	struct rec_bool
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
-	struct address_probe *probe;      /* NULL: no question is open */
+	struct address_probe *probe;      /* NULL: no probe awaits an answer */
 	struct rec_bool lacks_host_route; /* note says why the node has no route to its link */
 };
 extern const struct rec_desc rec_alloc_row;

@@ -147,7 +147,7 @@ enum attach_mode {
 };
 enum attach_mode attach_mode(const struct device_attach *a);
 bool attach_keeps_down(const struct device_attach *a);
-/* Has the link stay down, so ATTACH_BRING_UP becomes ATTACH_UPDATE. */
+/* Changes the request so that the link stays down: ATTACH_BRING_UP becomes ATTACH_UPDATE. */
 void attach_keep_down(struct device_attach *a);
 /* Returns a request with nothing but the mode. */
 struct device_attach attach_request(enum attach_mode mode);

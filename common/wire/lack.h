@@ -14,7 +14,7 @@ struct lack {
 };
 extern const struct rec_desc rec_lack;
 
-/* The first three of these, borrowed. */
+/* What identifies a lack. It does not own the texts. */
 struct lack_key {
 	const char *code, *entry, *subject;
 };

@@ -169,7 +169,7 @@ int rpc_put_result(
 
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error)
 {
-	const bool lacks_method = error->kind == ERR_NO_METHOD; /* its released code is not_found */
+	const bool lacks_method = error->kind == ERR_NO_METHOD; /* older peers know it as not_found */
 	char message[ERR_MESSAGE_MAX];
 
 	(void)snprintf(message, sizeof(message), "%s", error->message);

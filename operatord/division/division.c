@@ -127,8 +127,9 @@ static void retire_unwanted(struct row *row)
 		retire(row, &unwanted);
 }
 
-/* The kubelet reports a shutdown before it ends the pods, and netclaim's pod ends last. With its whole
- * part retired, the node frees each address by one report. A node that only stops answering keeps its part. */
+/* In a graceful shutdown the kubelet first sets Ready to False, then ends the pods, and netclaim's pod last. The whole part
+ * is retired then, so an address is free as soon as the node reports that its pod has ended. A node that only stops
+ * answering keeps its part. */
 static void retire_if_stopping(struct row *row)
 {
 	cleanup_ip_set struct ip_set part = {0};

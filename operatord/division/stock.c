@@ -41,7 +41,7 @@ static bool waits_for_unknown_pool(const struct row *row)
 	return false;
 }
 
-/* A node reports the subnets in which pods wait without their address space. */
+/* The report of a node names the subnets in which pods wait, but not their address space. */
 static bool is_wanted(const struct row *row, const struct supply *supply)
 {
 	cleanup_ip_set struct ip_set wants = ip_set_in_space(&row->status.wants, supply->space);

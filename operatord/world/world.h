@@ -73,7 +73,7 @@ struct row {
 	struct labels labels;
 	bool is_node;
 	bool is_down;       /* its condition Ready is not True */
-	bool is_stopping;   /* it is False: the kubelet runs, but starts no pod, as during a shutdown */
+	bool is_stopping;   /* Ready is False: the kubelet runs, but starts no pod, as during a shutdown */
 	bool is_out_of_service; /* it is down and has that taint, or was so when it was deleted */
 	bool seen[SOURCES]; /* by the running or last list */
 	struct ip_set node_addresses; /* InternalIP and ExternalIP in the status of its Node */

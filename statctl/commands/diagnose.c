@@ -206,7 +206,7 @@ static void check_router(struct diagnosis *d)
 			f->router);
 	else
 		blame(d, "router",
-			"check the network's gateway, the router itself, and that the network uses the right adapter of the node (its parent)",
+			"check the network's gateway or the router that its DHCP server names, the router itself, and that the network uses the right adapter of the node (its parent)",
 			"the router %s %s", f->router,
 			f->router_answers_node.set ? "answers neither the pod nor the node"
 						   : "does not answer");

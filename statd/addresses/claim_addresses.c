@@ -17,7 +17,7 @@ static const char *why_no_more(const struct address_use *use)
 	return "the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'";
 }
 
-/* An address of IPv6 skips duplicate address detection, which takes a second: it has come from the one place that gives them out. */
+/* An IPv6 address skips duplicate address detection, which takes a second: its source gives it to only one pod. */
 int config_add_addresses(struct device_config *config, const struct strlist *addresses, enum address_origin origin, struct err *err)
 {
 	struct interface_options *i = config->interface;
@@ -98,7 +98,7 @@ static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
 	       str_equal(a->share_id, b->share_id);
 }
 
-/* A static address may be in any network. */
+/* A link without an address pool may be on any network, so its static addresses count in every space. */
 static bool shares_space(const struct address_pool_list *pools, const struct device_config *config, const char *space)
 {
 	return !config_interface(config)->address_pool || str_equal(config_address_space(pools, config), space);
@@ -174,7 +174,7 @@ static char *choose_address(const struct address_pool *pool, bool v6, const stru
 
 	ip_set_add(&avoided, in_use);
 	taken_add_node(&turns->taken, &avoided);
-	taken_add_answers(&turns->taken, TAKEN_SKIP_MS, &avoided);
+	taken_add_answers(&turns->taken, pool->address_space, TAKEN_SKIP_MS, &avoided);
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
 		if (owner && !address && is_for_any_pod(range, v6))
 			address = freed_address(range, &avoided, owner, &turns->freed);
@@ -392,9 +392,9 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 	if (of_node.n > 0)
 		needed = xasprintf(", the node needs %" PRIu64 " as its own addresses or next hops, such as %s",
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
-	answers = taken_describe_answers(taken, &ranges, search_ms);
+	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
 	return err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
-		"address pool %s has no free %s address: pods have %" PRIu64 "%s%s%s", pool->name,
+		"address pool %s has no free %s address: pods have %" PRIu64 " of them%s%s%s", pool->name,
 		rec_ip_is_v6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
 		answers ? answers : "");
 }
@@ -413,7 +413,7 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 	add_gateways(&in_use, pool, config);
 	address_pools_add_reserved(pools, pool->address_space, &in_use);
 	taken_add_node(&turns->taken, &in_use);
-	taken_add_answers(&turns->taken, swap->search_ms, &in_use);
+	taken_add_answers(&turns->taken, pool->address_space, swap->search_ms, &in_use);
 	other = choose_address(pool, rec_ip_is_v6(*address), &in_use, NULL, turns);
 	address_wants_set(&turns->wants, pool, swap->namespace, swap->claim_name, rec_ip_is_v6(*address), !other);
 	if (!other) {
@@ -448,16 +448,14 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 
 void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set all = {0};
+	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
+		cleanup_ip_set struct ip_set ranges = address_pool_set(pool), all = {0}, skipped = {0};
 
-	ip_set_add(&all, &taken->gateways);
-	taken_add_node(taken, &all);
-	taken_add_answers(taken, TAKEN_SKIP_MS, &all);
-	for (size_t i = 0; i < pools->pools.n; i++) {
-		cleanup_ip_set struct ip_set ranges = address_pool_set(&pools->pools.v[i]);
-		cleanup_ip_set struct ip_set skipped = ip_set_common(&ranges, &all);
-
-		if (!pools->pools.v[i].node_local.v)
-			ip_set_add_in_space(to, &skipped, ip_space_of(pools->pools.v[i].address_space));
+		ip_set_add(&all, &taken->gateways);
+		taken_add_node(taken, &all);
+		taken_add_answers(taken, pool->address_space, TAKEN_SKIP_MS, &all);
+		skipped = ip_set_common(&ranges, &all);
+		if (!pool->node_local.v)
+			ip_set_add_in_space(to, &skipped, ip_space_of(pool->address_space));
 	}
 }

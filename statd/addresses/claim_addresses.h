@@ -57,10 +57,10 @@ int config_add_addresses(struct device_config *config, const struct strlist *add
 
 /* The address space of the device's address pool. If that pool was removed, the space that it had. NULL: the default one. */
 const char *config_address_space(const struct address_pool_list *pools, const struct device_config *config);
-/* Records it for that case. pool may be NULL. */
+/* Records the pool's address space, which is needed if the pool is removed. pool may be NULL. */
 void config_take_address_space(const struct address_pool *pool, struct device_config *config);
 
-/* The addresses of all claims that have a pool, each in its address space, but for those of DHCP and of pools with nodeLocal. */
+/* The addresses of all claims that have a pool, each in its address space. Leases and pools with nodeLocal are left out. */
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);
 /* Adds the addresses that are skipped in the ranges of pools without nodeLocal. */
 void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to);

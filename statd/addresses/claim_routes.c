@@ -105,21 +105,31 @@ static void list_gateways(const struct address_source *source,
 		strlist_add_all(to, &source->offer->gateways);
 }
 
-/* A DHCP server's router is the gateway of its default route. */
-static const char *find_router(
-	const struct strlist *gateways, const struct address_result *offer, bool v6)
+/* The gateway of the offer's default route, or with is_any that of its first route that has one. */
+static const char *router_in_routes(const struct address_result *offer, bool v6, bool is_any)
 {
-	for (size_t i = 0; i < gateways->n; i++)
-		if (is_ipv6(gateways->v[i]) == v6)
-			return gateways->v[i];
 	for (size_t i = 0; offer && i < offer->routes.n; i++) {
 		const struct route_option *route = &offer->routes.v[i];
 
-		if (route_is_default(route) && route->gateway &&
+		if ((is_any || route_is_default(route)) && route->gateway &&
 			rec_ip_is_v6(route->gateway) == v6)
 			return route->gateway->text;
 	}
 	return NULL;
+}
+
+/* A DHCP server names its routers only in routes: with classless routes, a client ignores the option Router (RFC 3442). */
+static const char *find_router(const struct strlist *gateways,
+	const struct address_result *offer, const struct device_config *config, bool v6)
+{
+	const char *router = router_in_routes(offer, v6, false);
+
+	for (size_t i = 0; i < gateways->n; i++)
+		if (is_ipv6(gateways->v[i]) == v6)
+			return gateways->v[i];
+	return router || !config_has_origin(config, ORIGIN_DHCP)
+		       ? router
+		       : router_in_routes(offer, v6, true);
 }
 
 static void set_routers(const struct address_source *source, const struct strlist *gateways,
@@ -130,7 +140,7 @@ static void set_routers(const struct address_source *source, const struct strlis
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *router = is_outside_pool(source->pool, config, v6)
 					     ? config_router(config, v6)
-					     : find_router(gateways, source->offer, v6);
+					     : find_router(gateways, source->offer, config, v6);
 
 		if (router)
 			strlist_add(&routers, router);

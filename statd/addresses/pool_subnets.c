@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/addresses/pool_subnets.h"
 
-/* The node's own ranges, and then what the operator says of the others. NULL after the last. */
+/* Element i of the pool's `ranges`, followed by its `subnets`. NULL if there are no more. */
 static const struct address_range *range_at(const struct address_pool *pool, size_t i)
 {
 	if (!pool || i >= pool->ranges.n + pool->subnets.n)
@@ -9,7 +9,7 @@ static const struct address_range *range_at(const struct address_pool *pool, siz
 	return i < pool->ranges.n ? &pool->ranges.v[i] : &pool->subnets.v[i - pool->ranges.n];
 }
 
-/* None after the last. A subnet may occur several times. */
+/* The subnet with the index i, or none if there are no more. A subnet may occur several times. */
 static struct ip_prefix subnet_at(const struct address_pool *pool, size_t i)
 {
 	const size_t n_without = pool ? pool->without_part.n : 0;

@@ -56,11 +56,12 @@ bool taken_is_given_again(struct taken_addresses *t, const char *address)
 	       t->last_given.at_ms - before.at_ms < GIVEN_AGAIN_MS;
 }
 
-void taken_add_living_node(const struct taken_addresses *t, struct ip_set *to)
+void taken_add_living_node(
+	const struct taken_addresses *t, const char *space, struct ip_set *to)
 {
 	cleanup_ip_set struct ip_set answered = {0}, living = {0};
 
-	taken_add_answers(t, TAKEN_SKIP_MS, &answered);
+	taken_add_answers(t, space, TAKEN_SKIP_MS, &answered);
 	living = ip_set_common(&answered, &t->next_hops);
 	ip_set_add(to, &living);
 	ip_set_add(to, &t->of_node);
@@ -81,14 +82,16 @@ static void drop_answer(struct taken_addresses *t, size_t at)
 	memmove(&v[at], &v[at + 1], (--t->answers.n - at) * sizeof(*v));
 }
 
-void taken_set_answer(struct taken_addresses *t, const char *address, const char *mac)
+void taken_set_answer(
+	struct taken_addresses *t, const char *space, const char *address, const char *mac)
 {
-	struct taken_answer answer = {.at_ms = now_ms()};
+	struct taken_answer answer = {.space = ip_space_of(space), .at_ms = now_ms()};
 
 	if (!ip_parse(address, &answer.ip))
 		return;
 	for (size_t i = t->answers.n; i-- > 0;)
-		if (ip_compare(t->answers.v[i].ip, answer.ip) == 0)
+		if (ip_compare(t->answers.v[i].ip, answer.ip) == 0 &&
+			t->answers.v[i].space == answer.space)
 			drop_answer(t, i);
 	if (!mac)
 		return;
@@ -134,16 +137,22 @@ static size_t first_recent(const struct taken_addresses *t, uint64_t max_age_ms)
 	return i;
 }
 
-void taken_add_answers(const struct taken_addresses *t, uint64_t max_age_ms, struct ip_set *to)
+void taken_add_answers(const struct taken_addresses *t, const char *space, uint64_t max_age_ms,
+	struct ip_set *to)
 {
+	const uint32_t wanted = ip_space_of(space);
+
 	for (size_t i = first_recent(t, max_age_ms); i < t->answers.n; i++)
-		ip_set_append(to, (struct ip_span){t->answers.v[i].ip, t->answers.v[i].ip});
+		if (t->answers.v[i].space == wanted)
+			ip_set_append(
+				to, (struct ip_span){t->answers.v[i].ip, t->answers.v[i].ip});
 	ip_set_sort(to);
 }
 
-char *taken_describe_answers(
-	const struct taken_addresses *t, const struct ip_set *of, uint64_t max_age_ms)
+char *taken_describe_answers(const struct taken_addresses *t, const char *space,
+	const struct ip_set *of, uint64_t max_age_ms)
 {
+	const uint32_t wanted = ip_space_of(space);
 	const struct taken_answer *last = NULL;
 	struct buf text = BUF_INIT;
 	char address[IP_TEXT_SIZE];
@@ -152,7 +161,7 @@ char *taken_describe_answers(
 	for (size_t i = first_recent(t, max_age_ms); i < t->answers.n; i++) {
 		const struct taken_answer *a = &t->answers.v[i];
 
-		if (!ip_set_has(of, a->ip))
+		if (a->space != wanted || !ip_set_has(of, a->ip))
 			continue;
 		n_of_last = last && strcmp(last->mac, a->mac) == 0 ? n_of_last + 1 : 1;
 		last = a;

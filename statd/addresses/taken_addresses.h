@@ -16,6 +16,7 @@
 
 struct taken_answer {
 	struct ip ip;
+	uint32_t space; /* ip_space_of() the address space in which the host has answered */
 	uint64_t at_ms; /* now_ms() */
 	char mac[TAKEN_MAC_SIZE];
 };
@@ -36,8 +37,9 @@ struct taken_addresses {
 
 void taken_addresses_fini(struct taken_addresses *t);
 void taken_set_node(struct taken_addresses *t, const struct device_survey_result *survey);
-/* mac: of the host that has answered; NULL: none has. */
-void taken_set_answer(struct taken_addresses *t, const char *address, const char *mac);
+/* mac: of the host that has answered; NULL: none has. space, here and below: the name of an address space, or NULL. */
+void taken_set_answer(
+	struct taken_addresses *t, const char *space, const char *address, const char *mac);
 
 /* The number of addresses for which this host has answered. */
 size_t taken_count_answers(const struct taken_addresses *t, const char *mac);
@@ -53,12 +55,14 @@ bool taken_is_next_hop(const struct taken_addresses *t, const char *address);
 /* Notes that a plugin has given this address. Returns whether it has just given the same one. */
 bool taken_is_given_again(struct taken_addresses *t, const char *address);
 /* Adds the node's addresses, and those of its next hops for which a host has answered. */
-void taken_add_living_node(const struct taken_addresses *t, struct ip_set *to);
+void taken_add_living_node(
+	const struct taken_addresses *t, const char *space, struct ip_set *to);
 /* Adds the node's addresses and next hops. */
 void taken_add_node(const struct taken_addresses *t, struct ip_set *to);
 /* Adds the addresses for which a host has answered in the last max_age_ms. */
-void taken_add_answers(const struct taken_addresses *t, uint64_t max_age_ms, struct ip_set *to);
+void taken_add_answers(const struct taken_addresses *t, const char *space, uint64_t max_age_ms,
+	struct ip_set *to);
 /* Describes the answers for these addresses in the last max_age_ms: "02:00:00:00:00:01 answers for
  * 10.0.0.2". NULL: there are none. The caller frees it. */
-char *taken_describe_answers(
-	const struct taken_addresses *t, const struct ip_set *of, uint64_t max_age_ms);
+char *taken_describe_answers(const struct taken_addresses *t, const char *space,
+	const struct ip_set *of, uint64_t max_age_ms);

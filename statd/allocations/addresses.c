@@ -46,6 +46,11 @@ const struct address_pool *row_address_pool(const struct statd *s, const struct 
 	return has_source(row) ? &dhcp : NULL;
 }
 
+const char *row_address_space(const struct statd *s, const struct alloc_row *row)
+{
+	return config_address_space(&s->config.spec.address_pools, row->config);
+}
+
 char *row_address_source(const struct alloc_row *row)
 {
 	const char *name = config_interface(row->config)->address_pool;

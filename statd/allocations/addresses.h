@@ -12,6 +12,8 @@ char *row_address_id(const struct alloc_row *row);
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row);
 /* The same for messages. The caller frees it. */
 char *row_address_source(const struct alloc_row *row);
+/* The name of its address space; NULL: the default one. */
+const char *row_address_space(const struct statd *s, const struct alloc_row *row);
 /* The name that DHCP servers are told, which the caller frees; NULL: none. */
 char *row_host_name(const struct statd *s, const struct alloc_row *row);
 /* Whether its lease is not released, because the same client is expected back. */

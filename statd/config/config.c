@@ -17,6 +17,7 @@
 #include "common/kube/objects/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "statd/config/network_spaces.h"
 
 #define MAX_POOLS   1024 /* they are named by people */
 #define MAX_WAIT_S  86400
@@ -315,6 +316,19 @@ static int check_address_pool_names(
 }
 
 /* The pods of each StatefulSet take their addresses without looking at other nodes. */
+static int check_spaces(const struct source *src, const struct node_config_spec *spec, struct err *err)
+{
+	cleanup_free char *path = NULL;
+	struct err why;
+	const char *field;
+	size_t at;
+
+	if (networks_check_spaces(&spec->networks, &spec->address_pools, &at, &field, &why) == 0)
+		return 0;
+	path = xasprintf("spec.networks[%zu].%s", at, field);
+	return refuse(src, path, err, "%s", why.message);
+}
+
 static int check_reserved_ranges(const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
 	cleanup_ip_set struct ip_set seen = {0};
@@ -322,13 +336,14 @@ static int check_reserved_ranges(const struct source *src, const struct address_
 	for (size_t i = 0; i < pools->pools.n; i++)
 		for (size_t k = 0; k < pools->pools.v[i].ranges.n; k++) {
 			const struct address_range *range = &pools->pools.v[i].ranges.v[k];
-			cleanup_ip_set struct ip_set own = {0}, both = {0};
+			cleanup_ip_set struct ip_set addresses = {0}, own = {0}, both = {0};
 			cleanup_free char *path = NULL;
 			char span[IP_SPAN_TEXT_SIZE];
 
 			if (!range->stateful_set)
 				continue;
-			own = address_range_set(range);
+			addresses = address_range_set(range);
+			own = ip_set_in_space(&addresses, ip_space_of(pools->pools.v[i].address_space));
 			both = ip_set_common(&own, &seen);
 			ip_set_add(&seen, &own);
 			if (both.n == 0)
@@ -573,6 +588,8 @@ static int check_relations(const struct source *src, const char *node_name,
 		r |= check_address_pool_names(src, &ret->spec.address_pools, err);
 	if (r == 0 || collects(src))
 		r |= check_reserved_ranges(src, &ret->spec.address_pools, err);
+	if (r == 0 || collects(src))
+		r |= check_spaces(src, &ret->spec, err);
 	for (size_t i = 0; i < ret->spec.pools.pools.n && (r == 0 || collects(src)); i++)
 		r |= check_limit_pools(src, &ret->spec, i, err);
 	doubt_sections(src, &ret->doubts);

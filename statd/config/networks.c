@@ -30,8 +30,7 @@ struct expansion {
 	json_t *n_sharing; /* the same -> the number of networks of VFs */
 	json_t *n_taken;   /* the same -> the VFs of earlier networks */
 	int64_t default_children;
-	const struct ip_set *fixed;      /* the fixed addresses of all networks */
-	struct ip_set *with_host_access; /* the ranges of the networks so far that have it */
+	const struct ip_set *fixed; /* the fixed addresses of all networks */
 	/* the network that is being expanded */
 	const struct network *network;
 	const json_t *written;
@@ -317,31 +316,11 @@ static int take_name(const struct expansion *x, json_t *names)
 	return 0;
 }
 
-/* The node has one route to an address, so it cannot reach two pods that have the same. */
-static int check_host_access(const struct expansion *x, const json_t *addresses)
-{
-	cleanup_ip_set struct ip_set in_space = {0}, own = {0}, of_others = {0}, plain = {0};
-
-	if (!x->network->host_access.v || !address_ranges_of_pool(addresses, &in_space))
-		return 0;
-	own = ip_set_in_space(&in_space, 0);
-	LIST_FOR_EACH (const struct ip_span, span, x->with_host_access)
-		if (span->first.space != address_space_of_pool(addresses))
-			ip_set_append(&of_others, *span);
-	plain = ip_set_in_space(&of_others, 0);
-	ip_set_add(x->with_host_access, &in_space);
-	if (ip_set_count_common(&own, &plain) == 0)
-		return 0;
-	return refuse(x, "hostAccess",
-		"a network in another addressSpace has hostAccess and some of the same addresses, and the node can reach only one of them: remove hostAccess from one");
-}
-
 static int expand(const struct expansion *x)
 {
 	json_auto_t *addresses = network_address_pool(x->written), *filter = json_object();
 
-	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0 ||
-		check_host_access(x, addresses) < 0)
+	if (take_name(x, x->pools) < 0 || add_devices(x, filter) < 0)
 		return -1;
 	network_pool_leave_out_fixed(addresses, x->fixed);
 	if (addresses && (take_name(x, x->address_pools) < 0 ||
@@ -434,10 +413,9 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		    *address_pools = names_in(result, "addressPools");
 	json_auto_t *parents = json_object(), *n_sharing = json_object(),
 		    *n_taken = json_object();
-	cleanup_ip_set struct ip_set fixed = {0}, with_host_access = {0};
+	cleanup_ip_set struct ip_set fixed = {0};
 	struct expansion x = {.of_file = source,
 		.fixed = &fixed,
-		.with_host_access = &with_host_access,
 		.spec = result,
 		.pools = pools,
 		.address_pools = address_pools,

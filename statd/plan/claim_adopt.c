@@ -19,7 +19,7 @@ static bool claim_sets(const struct alloc_row *row, const char *path)
 
 /* --- the origins of addresses, which release 0.5.0 does not record ------------------------ */
 
-/* Addresses in a claim take the place of the pool's addressPool. Only an annotation has both. */
+/* Whether the addresses are the `ips` of an annotation. Only these keep the network's addressPool; a claim's own addresses replace it. */
 static bool has_ips(const struct pool *pool, const struct alloc_row *row)
 {
 	return claim_sets(row, "interface.addresses") &&
@@ -116,21 +116,22 @@ static struct address_result *rebuild_offer(
 	return offer;
 }
 
-static bool names_router(const struct address_result *offer, const char *router)
+static bool names_router(const struct address_result *offer, const char *router, bool is_lease)
 {
 	LIST_FOR_EACH (const struct route_option, route, &offer->routes)
-		if (route_is_default(route) && str_equal(rec_ip_text(route->gateway), router))
+		if ((is_lease || route_is_default(route)) &&
+			str_equal(rec_ip_text(route->gateway), router))
 			return true;
 	return strlist_has(&offer->gateways, router);
 }
 
-/* A DHCP server names its router by a default route. */
+/* A DHCP server names its router by a route. */
 static void complete_offer(const struct learnt *learnt, struct address_result *offer)
 {
 	if (!offer->mtu.set)
 		offer->mtu = learnt->mtu;
 	for (size_t i = 0; i < learnt->routers.n; i++) {
-		if (names_router(offer, learnt->routers.v[i]))
+		if (names_router(offer, learnt->routers.v[i], learnt->lease != NULL))
 			continue;
 		if (learnt->lease && offer->routes.n < MAX_LINK_ROUTES)
 			LIST_ADD(&offer->routes,

@@ -9,7 +9,8 @@ static void note_pool(const struct address_pool *pool, const struct taken_addres
 	struct strlist *to)
 {
 	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), of_node = {0}, both = {0};
-	cleanup_free char *answers = taken_describe_answers(taken, &ranges, TAKEN_SKIP_MS);
+	cleanup_free char *answers =
+		taken_describe_answers(taken, pool->address_space, &ranges, TAKEN_SKIP_MS);
 	char first[IP_TEXT_SIZE];
 
 	taken_add_node(taken, &of_node);

@@ -14,7 +14,7 @@
 #define LEAST_OF_SUBNET                                                                        \
 	8 /* answers of one host that show a proxy, if the range is its whole subnet */
 
-#define LEAST_OF_LEASES 3 /* the same for addresses that a DHCP server has given before */
+#define LEAST_OF_LEASES 3 /* leased addresses for which one host must answer to be a proxy */
 
 struct address_doubt {
 	size_t at; /* index of the address */
@@ -115,7 +115,8 @@ static size_t count_proxied(
 	return n_proxied;
 }
 
-/* One witness may be a real host that answers sooner than the proxy; around a leased address, many may.
+/* A real host may answer for a witness sooner than the proxy. That is allowed for one witness, or for several if the
+ * address is leased, because the server has given out its neighbors.
  * n_answers: for the witnesses and the address itself. */
 static bool is_proxy(
 	const struct goal *g, const struct allocation *a, size_t n_proxied, size_t n_answers)
@@ -144,7 +145,8 @@ static int keep_address(struct goal *g, struct allocation *a, const char *why)
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
 		EVENT_ADDRESS_CONFLICT, note);
-	taken_set_answer(&g->s->address_turns.taken, address, NULL);
+	taken_set_answer(&g->s->address_turns.taken,
+		row_address_space(g->s, allocation_row(g, a)), address, NULL);
 	if (!is_lease(g, a))
 		address_wants_set(&g->s->address_turns.wants, row_address_pool(g->s, row),
 			row->claim_namespace, row->claim_name, is_ipv6(address), false);
@@ -159,7 +161,8 @@ static void decline_address(struct goal *g, struct allocation *a)
 	cleanup_free char *why = xasprintf("the host %s has it", doubt->mac);
 	const char *address = address_at(g, a, doubt->at);
 
-	taken_set_answer(&g->s->address_turns.taken, address, doubt->mac);
+	taken_set_answer(&g->s->address_turns.taken,
+		row_address_space(g->s, allocation_row(g, a)), address, doubt->mac);
 	address_report_skipped(g, a, address, why);
 	dhcp_decline_lease(g, a, &doubt->failure);
 }

@@ -141,15 +141,16 @@ static int give_up_asking(struct goal *g, const struct allocation *a, struct err
 	const struct ip_set all = {
 		&(struct ip_span){.last = {.high = UINT64_MAX, .low = UINT64_MAX}}, 1};
 	cleanup_free char *source = row_address_source(allocation_row(g, a));
-	cleanup_free char *answers = taken_describe_answers(
-		&g->s->address_turns.taken, &all, now_ms() - a->search.since_ms);
+	cleanup_free char *answers = taken_describe_answers(&g->s->address_turns.taken,
+		row_address_space(g->s, allocation_row(g, a)), &all,
+		now_ms() - a->search.since_ms);
 
 	return err_set(err, ERR_CONFLICT,
 		"%s: other hosts have all %d addresses that were tried: %s", source,
 		MAX_SKIPPED, answers);
 }
 
-/* A declined address is lost to the DHCP server for a while, so each answer is doubted. The earlier pod of a
+/* The DHCP server cannot use a declined address for a while, so address_doubt.c first rules out a proxy. The earlier pod of a
  * StatefulSet has the same MAC address, and so the same lease. */
 static int take_conflict_of_lease(
 	struct goal *g, struct allocation *a, size_t i, const char *mac)
@@ -163,7 +164,7 @@ static int take_conflict_of_lease(
 		return 0;
 	}
 	(void)err_set(&err, ERR_BUSY,
-		"%s: the DHCP server gives addresses that other hosts have, such as %s: take their addresses out of the server's range",
+		"%s: the DHCP server gives addresses that other hosts have, such as %s: exclude the addresses of these hosts from the server's range",
 		source, row->leased);
 	address_doubt_begin(g, a, i, mac, &err);
 	return 1;
@@ -187,7 +188,8 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 		!taken_is_next_hop(&g->s->address_turns.taken, address))
 		return take_conflict_of_lease(g, a, i, mac);
 	if (!row_has_ordinal_address(g->s, allocation_row(g, a))) {
-		taken_set_answer(&g->s->address_turns.taken, address, mac);
+		taken_set_answer(&g->s->address_turns.taken,
+			row_address_space(g->s, allocation_row(g, a)), address, mac);
 		address_report_skipped(g, a, address, why);
 	}
 	/* the first rounds have missed this host, so others may be as slow */
@@ -248,7 +250,9 @@ static void end_rounds(struct goal *g, struct allocation *a)
 {
 	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
 		if (is_asked(a, i))
-			taken_set_answer(&g->s->address_turns.taken, address_at(g, a, i), NULL);
+			taken_set_answer(&g->s->address_turns.taken,
+				row_address_space(g->s, allocation_row(g, a)),
+				address_at(g, a, i), NULL);
 	store_probe(g, a, NULL);
 	if (allocation_row(g, a)->leased)
 		dhcp_use_lease(g, a);

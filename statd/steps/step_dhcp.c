@@ -15,8 +15,8 @@
  * repeats LEASE in the pod's namespace if an earlier sandbox has had the address (leases.h).
  *
  * Before the pod gets a leased address, other hosts are asked for it (step_ask.c). If one has it, LEASE is
- * repeated, and ipam-dhcp declines the address: RFC 2131, 3.1. For a range with conflictDetection the link
- * makes the same visit only to ask.
+ * repeated, and ipam-dhcp declines the address: RFC 2131, 3.1. A link with an address from a range visits such a
+ * namespace too if it has to send the probe itself, but gets no lease there.
  *
  * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
  * does too, and the device is freed.
@@ -234,7 +234,7 @@ void step_packet_socket(struct goal *g, struct allocation *a)
 	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
 }
 
-/* The number of the link's addresses if none is from DHCP. */
+/* The index of the leased address in interface.addresses, or the length of that list if it has none. */
 static size_t index_of_lease(const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
@@ -296,8 +296,9 @@ static void learn_lease(
 	str_replace(&learnt->host_name, host_name);
 }
 
-/* The step that asks other hosts for a new lease, or 0. The answer to a link that shares its MAC address would
- * go to the parent, and in its pod a link would ask from the pod's cluster address. The node asks for these.
+/* Returns the step that probes a newly leased address, or 0. Usually the link sends the probe itself (STEP_ASK_ALONE).
+ * The node sends it (STEP_ASK) for an ipvlan, whose answer would go to the parent, and for a link that is in its pod
+ * already, whose probe would have the pod's cluster address as its source.
  *
  * The server may have reserved a next hop of the node for a pod that is the router. If a host answers for it,
  * the next try refuses it. */
@@ -462,7 +463,8 @@ void step_lease(struct goal *g, struct allocation *a)
 	row_rival_addresses(g->s, row, &request.taken);
 	if (a->search.n_skipped > 0)
 		add_declined(g, a, &request);
-	taken_add_living_node(&g->s->address_turns.taken, &of_node);
+	taken_add_living_node(&g->s->address_turns.taken,
+		row_address_space(g->s, allocation_row(g, a)), &of_node);
 	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
 	ip_set_format(&of_node, &request.of_node);
 	goal_call(g, PEER_IPAM_DHCP, API_ADDRESS_LEASE, &request, &g->sockets.packet_fd,

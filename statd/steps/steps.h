@@ -99,7 +99,8 @@ void address_probe_resume(struct goal *g, struct allocation *a);
 step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
 /* Fails unless the device of this row can have an address from its DHCP pool now. */
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
-/* After the probe of a new lease: no other host has its address, or one has. failure: for the goal, after too many. */
+/* One of these follows the probe of a new lease: the first if no host has answered. The second fails the goal with
+ * `failure` if it has declined too many addresses. */
 void dhcp_use_lease(struct goal *g, struct allocation *a);
 void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure);
 /* Ends the allocation's exchange with a DHCP server. */

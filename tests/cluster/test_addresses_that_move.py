@@ -8,6 +8,7 @@ from played_nodes import part_of
 from real_node import start
 from test_unequal_nodes import DNS, LAN
 from test_unequal_nodes import start as start_played
+from world import configure
 
 ONE_VERSION = True
 FIXED = "192.168.1.200"
@@ -64,8 +65,12 @@ def test_statd_reports_freed_addresses_before_it_ends(real_node, played, world):
 
 @pytest.mark.needs_root
 def test_each_space_has_the_address_once(real_node, played, world):
-    played.join("other")
-    start(real_node, played, world, DNS, DNS | {"name": "tenant", "addressSpace": "tenant"})
+    tenant = DNS | {"name": "tenant", "addressSpace": "tenant"}
+    configure(
+        world.node, "link add line up type veth peer name far", "link set far up", "link show"
+    )
+    played.join("other", ("eth0", "line"))
+    start(real_node, played, world, DNS, tenant | {"parent": "line"})
     first, ips = prepare(real_node, "first", "dns")
     assert prepare(real_node, "second", "tenant")[1] == ips == [DNS["address"]]
     played.wait(lambda: len(in_use(real_node) or ()) == 2)
@@ -74,6 +79,9 @@ def test_each_space_has_the_address_once(real_node, played, world):
     real_node.hook.call("claim.unprepare", first)
     played.wait(lambda: played["other"].pods)
     assert played["other"].waiting == ["tenant"] and not part_of(played["other"].spec, "tenant")
+
+    played.configure(DNS, tenant)
+    played.wait_status("Stopped", "network dns has the same parent")
 
 
 @pytest.mark.needs_root

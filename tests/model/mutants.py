@@ -12,6 +12,7 @@ import contextlib
 import io
 import pathlib
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -39,6 +40,15 @@ BUILD = "build/release"
 TEST_SECONDS = 60
 
 
+def means_the_same(right, changed):
+    """Three common changes that are not wrong. Others that are not wrong count as missed."""
+    if "for (" in right and changed == right.replace(" < ", " != ", 1):
+        return True
+    if re.search(r"_(equal|common) \(", changed):  # swaps the arguments of a symmetric function
+        return True
+    return right.strip() == "return 0;" and changed.strip() in {"return 1;", "return (0+1);"}
+
+
 def proposals():
     """(file, index of the line) -> what the line may become."""
     (packages,) = (
@@ -58,8 +68,7 @@ def proposals():
                 lines, ["universal", "c_like"], ignorePatterns=[ONLY_FREES], ignoreStringOnly=True
             )
         for number, text, *_ in changes:
-            is_same_loop = "for (" in text and text == lines[number - 1].replace(" < ", " != ", 1)
-            if text.count("\n") == 1 and not is_same_loop:
+            if text.count("\n") == 1 and not means_the_same(lines[number - 1], text):
                 found[name, number - 1].append(text)
     return found
 

@@ -75,6 +75,16 @@ static const struct taking {
 	{.name = "not the gateway of the subnet",
 		LAN(TWO ", 'subnets': [{'subnet': '10.0.0.0/24', 'gateway': '10.0.0.10'}]"),
 		SECOND},
+	{.name = "gateways in any order",
+		LAN("'ranges': [" PART("10",
+			"13") "}], 'routes': [{'destination': 'default', 'gateway': '10.0.0.12'}, {'destination': '10.9.0.0/16', 'gateway': '10.0.0.10'}]"),
+		"range=10.0.0.13/24",
+		.held = SECOND},
+	{.name = "not the gateway of its range",
+		LAN("'ranges': [" PART("10", "10") ", 'gateway': '10.0.0.11'}, " PART(
+			"11", "12") "}]"),
+		"range=10.0.0.12/24",
+		.held = FIRST},
 	{.name = "by ordinal",
 		LAN("'ranges': [" DB ", " PART("10", "11") "}]"),
 		"range=10.0.0.6/24",
@@ -274,7 +284,7 @@ static void node_init(struct node *n, const struct taking *t)
 	if (t->of_node && ip_span_parse(t->of_node, &span))
 		ip_set_append(&n->turns.taken.of_node, span);
 	if (t->answered)
-		taken_set_answer(&n->turns.taken, t->answered, HOST_MAC);
+		taken_set_answer(&n->turns.taken, NULL, t->answered, HOST_MAC);
 }
 
 static void node_fini(struct node *n)
@@ -325,9 +335,35 @@ START_TEST(address_of_a_new_pod)
 			ck_assert_int_eq(option->no_dad.v, rec_ip_is_v6(option->address));
 			ck_assert(strlist_has(&given, option->address->text));
 		}
+	if (config_has_origin(&n.config, ORIGIN_RANGE))
+		ck_assert_pstr_eq(n.config.learnt->address_space, n.pools[0].address_space);
 	address_wants_subnets(&n.turns.wants, &n.list, &subnets);
 	waits_in = strlist_join(&subnets, " ");
 	assert_text(t->name, waits_in, t->waits_in ? t->waits_in : "");
+	node_fini(&n);
+}
+END_TEST
+
+/* So an address is given again as late as possible, also if statd has not noted who had it. */
+START_TEST(pods_take_turns)
+{
+	static const char *const wanted[] = {FIRST, SECOND, FIRST};
+	struct err err;
+	struct node n;
+
+	node_init(&n, &takings[0]);
+	for (size_t i = 0; i < ARRAY_SIZE(wanted); i++) {
+		cleanup_strlist struct strlist given = {0};
+		const struct address_use use = {
+			.owner = {.namespace = "default", .claim_name = "c"}, .given = &given};
+		cleanup_free char *got = outcome_text(claim_take_addresses(&n.list, &n.tables,
+							      &use, &n.turns, &n.config, &err),
+			&err, &n.config);
+
+		ck_assert_str_eq(got, wanted[i]);
+		rec_fini(&rec_device_config, &n.config);
+		rec_of(&rec_device_config, IN("lan"), &n.config);
+	}
 	node_fini(&n);
 }
 END_TEST
@@ -336,12 +372,12 @@ static const struct taking swaps[] = {
 	{.name = "the next", LAN(TWO), SECOND, .own = FIRST},
 	{.name = "pods have the others",
 		LAN(TWO),
-		"busy: address pool lan has no free IPv4 address: pods have 1, 02:00:00:00:00:01 answers for 10.0.0.10",
+		"busy: address pool lan has no free IPv4 address: pods have 1 of them, 02:00:00:00:00:01 answers for 10.0.0.10",
 		.own = FIRST,
 		.held = SECOND},
 	{.name = "the node has the other",
 		LAN(TWO),
-		"conflict: address pool lan has no free IPv4 address: pods have 0, the node needs 1 as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
 		" answers for 10.0.0.10",
 		.own = FIRST,
 		.of_node = "10.0.0.11"},
@@ -355,9 +391,15 @@ static const struct taking swaps[] = {
 		"range=10.0.0.12/24",
 		.own = FIRST,
 		.other_pool = OTHER(", 'statefulSet': 'a/b'}]}")},
+	{.name = "hosts have both",
+		LAN(TWO),
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, " HOST_MAC
+		" answers for 10.0.0.11, " HOST_MAC " answers for 10.0.0.10",
+		.own = FIRST,
+		.answered = "10.0.0.11"},
 	{.name = "there is no other",
 		LAN(ONE),
-		"conflict: address pool lan has no free IPv4 address: pods have 0, 02:00:00:00:00:01 answers for 10.0.0.10",
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, 02:00:00:00:00:01 answers for 10.0.0.10",
 		.own = FIRST},
 };
 
@@ -372,7 +414,7 @@ START_TEST(address_that_a_host_has)
 	struct node n;
 
 	node_init(&n, &swaps[_i]);
-	taken_set_answer(&n.turns.taken, "10.0.0.10", HOST_MAC);
+	taken_set_answer(&n.turns.taken, NULL, "10.0.0.10", HOST_MAC);
 	got = outcome_text(
 		claim_replace_address(&n.list, &n.tables, &n.turns, &swap, &n.config, &err),
 		&err, &n.config);
@@ -427,6 +469,10 @@ static const struct taking skips[] = {
 		.of_node = "10.0.0.12",
 		.answered = "10.0.0.13"},
 	{.name = "nodeLocal", LAN(TWO ", 'nodeLocal': true"), "", .of_node = "10.0.0.10"},
+	{.name = "a host of another space",
+		LAN(TWO ", 'addressSpace': 'b'"),
+		"",
+		.answered = "10.0.0.10"},
 	{.name = "in each space",
 		LAN(TWO),
 		"10.0.0.10 10.0.0.10%dcd72ae5",
@@ -464,6 +510,7 @@ int main(void)
 	TCase *tc = tcase_create("tables");
 
 	tcase_add_loop_test(tc, address_of_a_new_pod, 0, ARRAY_SIZE(takings));
+	tcase_add_test(tc, pods_take_turns);
 	tcase_add_loop_test(tc, address_that_a_host_has, 0, ARRAY_SIZE(swaps));
 	tcase_add_loop_test(tc, addresses_in_use, 0, ARRAY_SIZE(reports));
 	tcase_add_loop_test(tc, addresses_that_the_node_skips, 0, ARRAY_SIZE(skips));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The gateway of an address, and the routes that come with a link's addresses. */
 #include "statd/addresses/claim_routes.h"
+#include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/pool_subnets.h"
 #include "tests/unit/links.h"
 #include "tests/unit/unit.h"
@@ -227,6 +228,30 @@ static const struct {
 		V4 " " V6,
 		"::/0>fd00::1 10.9.0.0/16>10.0.0.1 default>10.0.0.2 " ROUTERS,
 		"{'learnt': {'defaultGateways': ['10.0.0.2']}}"},
+	{.name = "default-route of both families",
+		PLAIN,
+		V4 " " V6,
+		"default>10.0.0.2 default>fd00::2 " ROUTERS,
+		"{'learnt': {'defaultGateways': ['10.0.0.2', 'fd00::2']}}"},
+	{.name = "a lease without a default route",
+		DHCP,
+		LEASED,
+		"10.8.0.0/16 10.9.0.0/16>10.0.0.2 routers 10.0.0.2",
+		NULL,
+		LEASE(TO("10.8.0.0/16") ", " THROUGH("10.9.0.0/16", "10.0.0.2"))},
+	{.name = "its default route comes first",
+		DHCP,
+		LEASED,
+		"10.9.0.0/16>10.0.0.2 0.0.0.0/0>10.0.0.1 " ROUTER,
+		NULL,
+		LEASE(THROUGH("10.9.0.0/16", "10.0.0.2") ", " THROUGH(
+			"0.0.0.0/0", "10.0.0.1"))},
+	{.name = "a plugin without a default route",
+		POOL("'ipam': {'type': 'x'}"),
+		"plugin=10.0.0.5/24",
+		"10.9.0.0/16>10.0.0.2",
+		NULL,
+		LEASE(THROUGH("10.9.0.0/16", "10.0.0.2"))},
 	{.name = "default-route before the lease",
 		DHCP,
 		"",
@@ -343,6 +368,12 @@ START_TEST(routes_of_a_link)
 		routes_describe(&in.source, routes[_i].before ? &in.before : NULL, &in.config);
 		got = routes_text(&in.config);
 		assert_text(routes[_i].name, got, routes[_i].wanted);
+		if (!routes[_i].link ||
+			!strstr(routes[_i].link,
+				"'routes'")) /* the routes are not the claim's */
+			ck_assert_msg(
+				learnt_of(&in.config)->routes.v == (in.config.routes.n > 0),
+				"%s", routes[_i].name);
 	}
 	inputs_fini(&in);
 }

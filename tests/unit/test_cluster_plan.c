@@ -210,6 +210,24 @@ static const struct plan_case {
 		SOURCE,
 		COPY,
 		.answers = "10.244.1.5 10.7.0.5"},
+	{.name = "sourceRouting without a default route",
+		ELSEWHERE,
+		AWAY "; 10.7.0.0/24 net1 table 10003",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY AWAY_TABLE,
+		"'learnt': {'routers': ['10.7.0.1']}"},
+	{.name = "a gateway on the link of another table",
+		ELSEWHERE,
+		AWAY "; 10.6.0.0/24 net1 table 300",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY "; 10.7.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.6.0.1 onlink net1",
+		"'learnt': {'routers': ['10.6.0.1']}"},
+	{.name = "its own earlier routes",
+		ELSEWHERE,
+		AWAY "; 0.0.0.0/0 net1 via 10.7.0.9 copy",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY AWAY_TABLE,
+		"'learnt': {'routers': ['10.7.0.1']}"},
 	{.name = "sourceRoutingOnly",
 		ELSEWHERE,
 		"",
@@ -329,6 +347,35 @@ static const struct plan_case {
 		COPY
 		"; 10.0.0.240/30 eth0 via 10.244.1.1 onlink services; 10.0.0.245/32 eth0 via 10.244.1.1 onlink services; 10.0.0.0/24 net1 net1; 10.0.0.246/32 net1 net1; 10.9.0.0/16 net1 via 10.0.0.244 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1",
 		.services = "10.0.0.1 10.0.0.240-10.0.0.246 10.5.0.1 fd00::99"},
+	{.name = "load balancers behind several routes",
+		IN_LAN,
+		"10.9.0.0/16 net1; " LAN "; 10.5.0.0/16 net1",
+		SOURCE NODE UNBOUND "0.0.0.0/0 services",
+		COPY
+		"; 10.0.0.240/32 eth0 via 10.244.1.1 onlink services; 10.5.0.1/32 eth0 via 10.244.1.1 onlink services; 10.9.0.1/32 eth0 via 10.244.1.1 onlink services",
+		NO_ROUTER,
+		.services = "10.0.0.240 10.5.0.1 10.9.0.1"},
+	{.name = "a route of a later link",
+		ELSEWHERE,
+		AWAY "; 10.0.0.0/16 net2",
+		SOURCE,
+		COPY,
+		A_ROUTE,
+		.subnets = "fd43::/112 10.7.0.0/24"},
+	{.name = "the second subnet of the cluster",
+		ELSEWHERE,
+		AWAY,
+		SOURCE KEPT("10.7.0.128", "25"),
+		COPY,
+		.subnets = "10.43.0.0/16 10.7.0.128/25"},
+	{.name = "a subnet of the cluster around the node",
+		IN_LAN,
+		LAN,
+		SOURCE NODE KEPT("10.0.0.0", "28"),
+		COPY,
+		NO_ROUTER,
+		.of_node = "10.0.0.4/32",
+		.subnets = "10.0.0.0/28"},
 	{.name = "IPv6",
 		"fd00::5/64",
 		LAN6 "; fe80::/64 net1 kernel; fe80::/64 eth0 kernel",
@@ -339,6 +386,18 @@ static const struct plan_case {
 		"::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200; fd09::/64 net1 via fe80::9 ra",
 		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd07::5/128"),
 		COPY6 "; ::/0 net1 via fe80::7 net1; ::/0 net1 via fe80::8 net1"},
+	{.name = "more routers than are kept",
+		"fd07::5/64",
+		"::/0 net1 via fe80::4 ra metric 200; ::/0 net1 via fe80::5a ra metric 200; ::/0 net1 via fe80::6 ra metric 200; ::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200",
+		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd07::5/128"),
+		COPY6
+		"; ::/0 net1 via fe80::4 net1; ::/0 net1 via fe80::5a net1; ::/0 net1 via fe80::6 net1; ::/0 net1 via fe80::7 net1"},
+	{.name = "only advertised routers, and a subnet",
+		"fd07::5/64",
+		"fd07::/64 net1 kernel; ::/0 net1 via fe80::7 ra",
+		"",
+		"",
+		.lacks_eth0 = true},
 	{.name = "a gateway beside them",
 		"fd07::5/64",
 		"::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200",
@@ -431,7 +490,8 @@ static void add_routes(struct route_list *to, const char *text)
 		cleanup_strlist struct strlist w = split(lines.v[i], " ");
 		const bool is_copy = strlist_has(&w, "copy");
 
-		LIST_ADD(to, (struct link_route){.destination = ip_prefix_from(w.v[0]),
+		LIST_ADD(to, (struct link_route){.type = RTN_UNICAST,
+				     .destination = ip_prefix_from(w.v[0]),
 				     .ifindex = strlist_has(&w, "eth0")   ? ETH0
 						: strlist_has(&w, "net1") ? NET1
 									  : NET2,
@@ -495,6 +555,20 @@ static void put_route(struct buf *to, const struct link_route *route)
 	put_table(to, route->table);
 }
 
+/* Each further router of a link has a higher metric. What eth0 gets beside its copy comes after the claim's routes. */
+static void assert_metric(const struct cluster_plan *plan, const struct link_route *route)
+{
+	uint32_t n_before = 0;
+
+	for (const struct link_route *other = plan->routes.v; other < route; other++)
+		n_before += other->table == route->table &&
+			    ip_prefix_is_default(&other->destination);
+	if (route->ifindex != ETH0 && ip_prefix_is_default(&route->destination))
+		ck_assert_uint_eq(route->metric, 1024 + n_before);
+	if (route->ifindex == ETH0 && route->table != CLUSTER_TABLE)
+		ck_assert_uint_eq(route->metric, 65535);
+}
+
 static void assert_plan(const struct cluster_plan *plan)
 {
 	cleanup_buf struct buf rules = BUF_INIT, routes = BUF_INIT;
@@ -510,6 +584,8 @@ static void assert_plan(const struct cluster_plan *plan)
 		buf_puts(&routes, routes.len ? "; " : "");
 		put_route(&routes, route);
 		ck_assert_int_eq(route->proto, CLUSTER_PROTO);
+		ck_assert_int_eq(route->type, RTN_UNICAST);
+		assert_metric(plan, route);
 	}
 	assert_text(now->name, rules.len ? rules.data : "", now->rules);
 	assert_text(now->name, routes.len ? routes.data : "", now->planned);
@@ -690,11 +766,27 @@ START_TEST(dependence_on_the_node)
 		dependencies[_i].follows_ipv6);
 	ck_assert_int_eq(
 		hash != hash_with(&config, NULL, "10.0.0.2"), dependencies[_i].follows_router);
+	ck_assert(hash_with(NULL, "10.6.0.1/32", "10.0.0.1") !=
+		  hash_with(NULL, "10.6.0.1/32 10.6.0.1/32", "10.0.0.1"));
 	/* as with a pod network that gives the node the same address on the link of each pod */
 	ck_assert(hash_with(NULL, "10.6.0.1/32 10.6.0.1/32", "10.0.0.1") ==
 		  hash_with(NULL, "10.6.0.1/32 10.6.0.1/32 10.6.0.1/32", "10.0.0.1"));
 	rec_fini(&rec_device_config, &config);
 	node_fini(&node);
+}
+END_TEST
+
+START_TEST(rules_are_sorted_by_priority)
+{
+	static const uint32_t added[] = {30, 10, 40, 20, 30, 5}, sorted[] = {5, 10, 20, 30, 40};
+	struct cluster_plan plan = {0};
+
+	for (size_t i = 0; i < ARRAY_SIZE(added); i++)
+		cluster_plan_add_rule(&plan, false, (struct link_rule){.priority = added[i]});
+	ck_assert_uint_eq(plan.rules.n, ARRAY_SIZE(sorted));
+	for (size_t i = 0; i < ARRAY_SIZE(sorted); i++)
+		ck_assert_uint_eq(plan.rules.v[i].priority, sorted[i]);
+	free(plan.rules.v);
 }
 END_TEST
 
@@ -705,6 +797,7 @@ int main(void)
 
 	tcase_add_loop_test(tc, plan_of_a_pod, 0, ARRAY_SIZE(cases));
 	tcase_add_loop_test(tc, dependence_on_the_node, 0, ARRAY_SIZE(dependencies));
+	tcase_add_test(tc, rules_are_sorted_by_priority);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }

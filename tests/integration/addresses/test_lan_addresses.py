@@ -239,7 +239,9 @@ def test_wire_on_which_everybody_answers(node, world):
     node.kind = "macvlan"
     node.start({"parentIfName": UPLINK}, address_pools=pools, statd=("--prepare-wait", "30"))
     cure = f"if {mac} is a proxy that answers for every address, set conflictDetection: false"
-    with pytest.raises(mprpc.Error, match=f"no free IPv4 address: pods have 0, {mac} .*{cure}"):
+    with pytest.raises(
+        mprpc.Error, match=f"no free IPv4 address: pods have 0 of them, {mac} .*{cure}"
+    ):
         node.claim({"addressPool": "small"}).prepare()
     with concurrent.futures.ThreadPoolExecutor() as threads:
         endless = threads.submit(node.claim({"addressPool": "large"}, child=1).prepare)

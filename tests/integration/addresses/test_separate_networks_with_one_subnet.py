@@ -84,5 +84,22 @@ def test_check_advises_a_space_for_one_address_on_two_parents(node):
 def test_node_cannot_reach_two_pods_with_one_address(node):
     first = network("a", hostAccess=True)
     status, text = checked(node, first, network("b", hostAccess=True, addressSpace="b"))
-    assert status == 1 and "networks[1].hostAccess: a network in another addressSpace" in text
+    assert status == 1 and "networks[1].hostAccess: network a has hostAccess" in text
     assert checked(node, first, network("b", addressSpace="b"))[0] == 0
+
+
+def test_one_link_is_one_space(node):
+    other = network("b", parent="line-a", addressSpace="b")
+    status, text = checked(node, network("a"), other)
+    assert status == 1 and "networks[1].addressSpace: network a has the same parent" in text
+    assert checked(node, network("a"), other | {"vlan": 7})[0] == 0
+    assert checked(node, network("a"), other | {"address": "192.168.8.2/24"})[0] == 0
+
+
+def test_stateful_sets_of_two_spaces_may_have_the_same_range(node):
+    def with_set(name, **more):
+        ranges = [{"subnet": "192.168.7.0/24", "statefulSet": f"{name}/db"}]
+        return {"name": name, "parent": f"line-{name}", "ranges": ranges} | more
+
+    assert checked(node, with_set("a"), with_set("b"))[0] == 1
+    assert checked(node, with_set("a"), with_set("b", addressSpace="b"))[0] == 0

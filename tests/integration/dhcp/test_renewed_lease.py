@@ -6,7 +6,7 @@ import pytest
 from child_node import link_in
 from lan_node import LanNode, addresses_of, kinds, next_hop, pod_named
 from procs import wait_for
-from world import HOST, OUTSIDE, ROUTER
+from world import HOST, OUTSIDE, ROUTER, UPLINK, source_seen
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
@@ -63,3 +63,13 @@ def test_routes_and_mtu_come_and_go_also_while_statd_is_away(node):
         wait_next_hop(use.pod, *before)
         assert link_in(use.pod)["mtu"] == 1500
         assert kinds(node) == []
+
+
+def test_classless_routes_without_a_default_route_name_the_router(node, world):
+    """The node has no router of its own that could stand in."""
+    world.node.ip("route flush default")
+    node.serve(f"--dhcp-option=121,10.77.0.0/24,{ROUTER[0]}")
+    node.start_networks({"name": "lan", "dhcp": True, "parent": UPLINK})
+    with pod_named(node, "sensor") as use:
+        (address,) = addresses_of(use.pod)
+        assert source_seen(world.peer, use.pod, address, OUTSIDE[0]) == OUTSIDE[0]
