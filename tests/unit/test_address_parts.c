@@ -91,6 +91,8 @@ static const struct {
 	{"its own StatefulSets", ONE(RANGES(DB ", " PART("10", "11") "}")),
 		ONE(RANGES(PART("20", "29") "}, " PART("1", "4") ", 'statefulSet': 'a/b'}")),
 		ONE(RANGES(DB ", " PART("20", "29") "}"))},
+	{"only StatefulSets are left", ONE(OLD), ONE(RANGES(DB)), NULL},
+	{"no part, and no successor", ONE(NO_PART), "[]", NULL},
 	{"no new family", ONE(OLD), ONE(RANGES(PART("20", "29") "}, " SIX("5"))),
 		ONE(NEW_PART)},
 	{"no lack of a new family", ONE(OLD), ONE(NEW_PART ", 'withoutPart': ['fd00::/64']"),

@@ -34,8 +34,9 @@
 static const struct taking {
 	const char *name, *pool, *wanted, *pod, *own, *held, *held_by, *other_pool, *waits_in,
 		*link;
-	const char *given, *freed, *freed_by, *of_node, *answered, *shortage;
-	bool has_operator, has_hidden_fields, replaces_held;
+	const char *given, *freed, *freed_by, *of_node, *answered, *shortage, *namespace,
+		*skipped;
+	bool has_operator, has_hidden_fields, replaces_held, replaces_other;
 } takings[] = {
 	{.name = "the first", LAN(TWO), FIRST},
 	{.name = "both families",
@@ -153,6 +154,22 @@ static const struct taking {
 		FIRST,
 		.held = FIRST,
 		.replaces_held = true},
+	{.name = "in the place of another row",
+		LAN(TWO),
+		SECOND,
+		.held = FIRST,
+		.replaces_other = true},
+	{.name = "a holder in another namespace",
+		LAN(ONE),
+		NO_FREE,
+		.held = FIRST,
+		.waits_in = "10.0.0.0/24",
+		.namespace = "other"},
+	{.name = "a holder of several",
+		LAN(ONE),
+		NO_FREE " (pod old has 10.0.0.10)",
+		.held = "static=10.9.0.9/24 static=10.8.0.9/24 " FIRST,
+		.waits_in = "10.0.0.0/24"},
 	{.name = "its last one", LAN(TWO), SECOND, .freed = "10.0.0.11/24", .freed_by = "new"},
 	{.name = "not another's last one",
 		LAN(TWO),
@@ -302,17 +319,32 @@ static char *outcome_text(int rc, const struct err *err, const struct device_con
 		      : addresses_text(config);
 }
 
+static void assert_skipped(const struct node *n, const char *name, const char *wanted)
+{
+	cleanup_strlist struct strlist spans = {0};
+	cleanup_ip_set struct ip_set skipped = {0};
+	cleanup_free char *got = NULL;
+
+	claim_add_skipped(&n->list, &n->turns.taken, &skipped);
+	ip_set_format(&skipped, &spans);
+	got = strlist_join(&spans, " ");
+	assert_text(name, got, wanted);
+}
+
 START_TEST(address_of_a_new_pod)
 {
 	const struct taking *t = &takings[_i];
 	const char *pod = t->pod ? t->pod : "new";
 	cleanup_strlist struct strlist given = {0}, subnets = {0};
+	char uid[] = "c", device[] = "lan-8";
+	const struct alloc_row other = {.claim_uid = uid, .device_name = device};
 	json_auto_t *shortages = json_pack("{ss*}", "lan", t->shortage);
-	struct address_use use = {.owner = {.namespace = "default",
-					  .claim_name = "c",
-					  .pod_name = pod,
-					  .pod_claim_name = "net",
-					  .pod_uid = pod},
+	struct address_use use = {
+		.owner = {.namespace = t->namespace ? t->namespace : "default",
+			.claim_name = "c",
+			.pod_name = pod,
+			.pod_claim_name = "net",
+			.pod_uid = pod},
 		.given = &given,
 		.has_hidden_fields = t->has_hidden_fields,
 		.has_operator = t->has_operator,
@@ -325,7 +357,7 @@ START_TEST(address_of_a_new_pod)
 	if (t->given)
 		strlist_add(&given, t->given);
 	FOR_EACH_ALLOC_ROW (row, &n.tables)
-		use.replaced = t->replaces_held ? row : NULL;
+		use.replaced = t->replaces_held ? row : t->replaces_other ? &other : NULL;
 	got = outcome_text(
 		claim_take_addresses(&n.list, &n.tables, &use, &n.turns, &n.config, &err), &err,
 		&n.config);
@@ -391,6 +423,17 @@ static const struct taking swaps[] = {
 		"range=10.0.0.12/24",
 		.own = FIRST,
 		.other_pool = OTHER(", 'statefulSet': 'a/b'}]}")},
+	{.name = "the other is a gateway",
+		LAN(TWO ", 'routes': [{'destination': 'default', 'gateway': '10.0.0.11'}]"),
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, " HOST_MAC
+		" answers for 10.0.0.10",
+		.own = FIRST,
+		.skipped = "10.0.0.10-10.0.0.11"},
+	{.name = "the next range has no router",
+		LAN("'ranges': [" PART("10",
+			"10") ", 'gateway': '10.0.0.1'}, {'subnet': '10.5.0.0/24'}], 'routes': [{'destination': 'default', 'viaRouter': true}]"),
+		"invalid: the route to default has viaRouter, but the range of its address names no IPv4 router: give the route a gateway",
+		.own = FIRST},
 	{.name = "hosts have both",
 		LAN(TWO),
 		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, " HOST_MAC
@@ -420,6 +463,8 @@ START_TEST(address_that_a_host_has)
 		&err, &n.config);
 	assert_text(swaps[_i].name, got, swaps[_i].wanted);
 	ck_assert_uint_eq(n.config.learnt->addresses.n, 1);
+	if (swaps[_i].skipped)
+		assert_skipped(&n, swaps[_i].name, swaps[_i].skipped);
 	node_fini(&n);
 }
 END_TEST
@@ -486,20 +531,31 @@ static const struct taking skips[] = {
 
 START_TEST(addresses_that_the_node_skips)
 {
-	cleanup_strlist struct strlist given = {0}, spans = {0};
+	cleanup_strlist struct strlist given = {0};
 	const struct address_use use = {
 		.owner = {.namespace = "default", .claim_name = "c"}, .given = &given};
-	cleanup_ip_set struct ip_set skipped = {0};
-	cleanup_free char *got = NULL;
 	struct err err;
 	struct node n;
 
 	node_init(&n, &skips[_i]);
 	(void)claim_take_addresses(&n.list, &n.tables, &use, &n.turns, &n.config, &err);
-	claim_add_skipped(&n.list, &n.turns.taken, &skipped);
-	ip_set_format(&skipped, &spans);
-	got = strlist_join(&spans, " ");
-	assert_text(skips[_i].name, got, skips[_i].wanted);
+	assert_skipped(&n, skips[_i].name, skips[_i].wanted);
+	node_fini(&n);
+}
+END_TEST
+
+START_TEST(lease_beside_sixteen_addresses)
+{
+	cleanup_strlist struct strlist leased = {0};
+	struct err err;
+	struct node n;
+
+	node_init(&n, &(struct taking){.pool = LAN(TWO), .link = "{}", .own = FIFTEEN});
+	strlist_add(&leased, "10.0.0.5/24");
+	ck_assert_int_eq(config_add_addresses(&n.config, &leased, ORIGIN_DHCP, &err), 0);
+	ck_assert_int_eq(config_add_addresses(&n.config, &leased, ORIGIN_DHCP, &err), -1);
+	ck_assert_str_eq(err.message,
+		"parameters.interface.addresses: an interface has at most 16 addresses, and 1 come from DHCP");
 	node_fini(&n);
 }
 END_TEST
@@ -514,6 +570,7 @@ int main(void)
 	tcase_add_loop_test(tc, address_that_a_host_has, 0, ARRAY_SIZE(swaps));
 	tcase_add_loop_test(tc, addresses_in_use, 0, ARRAY_SIZE(reports));
 	tcase_add_loop_test(tc, addresses_that_the_node_skips, 0, ARRAY_SIZE(skips));
+	tcase_add_test(tc, lease_beside_sixteen_addresses);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }

@@ -228,6 +228,27 @@ static const struct {
 		V4 " " V6,
 		"::/0>fd00::1 10.9.0.0/16>10.0.0.1 default>10.0.0.2 " ROUTERS,
 		"{'learnt': {'defaultGateways': ['10.0.0.2']}}"},
+	{.name = "default-route alone",
+		PLAIN,
+		V4,
+		"default>10.0.0.2 " ROUTER,
+		"{'learnt': {'defaultGateways': ['10.0.0.2']}}"},
+	{.name = "default-route beside the claim's",
+		PLAIN,
+		V4,
+		"10.9.0.0/16 default>10.0.0.2 " ROUTER,
+		"{'routes': [" TO(
+			"10.9.0.0/16") "], 'learnt': {'defaultGateways': ['10.0.0.2']}}"},
+	{.name = "the last route has gone",
+		PLAIN,
+		V4,
+		ROUTER,
+		"{'routes': [" TO("10.9.0.0/16") "], 'learnt': {'routes': true}}"},
+	{.name = "a lease in the subnet of ranges", PLAIN, LEASED, ""},
+	{.name = "the subnet of a gateway",
+		IPV4(THROUGH("10.9.0.0/16", "10.7.0.1") ", " TO("10.7.0.0/24")),
+		V4,
+		"10.9.0.0/16>10.7.0.1 10.7.0.0/24 " ROUTER},
 	{.name = "default-route of both families",
 		PLAIN,
 		V4 " " V6,
@@ -358,22 +379,21 @@ static void inputs_fini(struct inputs *in)
 START_TEST(routes_of_a_link)
 {
 	struct inputs in;
+	bool has_own;
 
 	inputs_init(
 		&in, routes[_i].pool, routes[_i].offer, routes[_i].link, routes[_i].addresses);
 	rec_of(&rec_device_config, routes[_i].before ? routes[_i].before : "{}", &in.before);
+	has_own = in.config.routes.n > 0 && !learnt_of(&in.config)->routes.v;
 	for (int turn = 0; turn < 2; turn++) {
 		cleanup_free char *got = NULL;
 
 		routes_describe(&in.source, routes[_i].before ? &in.before : NULL, &in.config);
 		got = routes_text(&in.config);
 		assert_text(routes[_i].name, got, routes[_i].wanted);
-		if (!routes[_i].link ||
-			!strstr(routes[_i].link,
-				"'routes'")) /* the routes are not the claim's */
-			ck_assert_msg(
-				learnt_of(&in.config)->routes.v == (in.config.routes.n > 0),
-				"%s", routes[_i].name);
+		ck_assert_msg(
+			learnt_of(&in.config)->routes.v == (in.config.routes.n > 0 && !has_own),
+			"%s", routes[_i].name);
 	}
 	inputs_fini(&in);
 }
@@ -432,6 +452,20 @@ static const struct {
 	{WITH_MTU(1280), NULL, "static=fd00::5/64 " LEASED, 1280},
 };
 
+/* Otherwise the record and the status of such a link would change. */
+START_TEST(static_link_learns_nothing)
+{
+	const struct address_result no_mtu = {0};
+	struct inputs in;
+
+	inputs_init(&in, NULL, NULL, NULL, "static=10.0.0.5/24");
+	routes_describe(&in.source, NULL, &in.config);
+	routes_describe_mtu(&no_mtu, &in.config);
+	ck_assert_ptr_null(in.config.learnt);
+	inputs_fini(&in);
+}
+END_TEST
+
 START_TEST(mtu_of_a_lease)
 {
 	struct inputs in;
@@ -479,6 +513,7 @@ int main(void)
 	tcase_add_loop_test(tc, source_that_fits, 0, ARRAY_SIZE(fits));
 	tcase_add_loop_test(tc, mtu_of_a_lease, 0, ARRAY_SIZE(mtus));
 	tcase_add_loop_test(tc, route_without_its_router, 0, ARRAY_SIZE(routers));
+	tcase_add_test(tc, static_link_learns_nothing);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }

@@ -43,7 +43,7 @@ static const struct plan_case {
 	const char *name, *address, *routes, *rules, *planned, *rest, *interface;
 	const char *subnets, *services, *of_node, *answers, *second_address;
 	enum node_reach reach;
-	bool guesses_pods, is_child, is_down, lacks_eth0, has_rule;
+	bool guesses_pods, is_child, is_down, lacks_eth0, has_rule, fails, lacks_address;
 } cases[] = {
 	{.name = "a separate network", ELSEWHERE, AWAY, "", "", .answers = ""},
 	{.name = "the node's subnet without a router",
@@ -66,6 +66,8 @@ static const struct plan_case {
 		COPY},
 	{.name = "the pod is the router", "10.0.0.1/24", LAN, SOURCE NODE, COPY},
 	{.name = "a link that is down", IN_LAN, "", SOURCE, COPY, .is_down = true},
+	{.name = "the kernel fails", IN_LAN, LAN, "", "", NO_ROUTER, .fails = true},
+	{.name = "eth0 has no address", IN_LAN, LAN, "", "", NO_ROUTER, .lacks_address = true},
 	{.name = "a VRF", IN_LAN, LAN, "", "", .interface = "'vrf': {'name': 'red'}"},
 	{.name = "no eth0",
 		IN_LAN,
@@ -228,6 +230,35 @@ static const struct plan_case {
 		SOURCE ANSWERS("10.7.0.5/32"),
 		COPY AWAY_TABLE,
 		"'learnt': {'routers': ['10.7.0.1']}"},
+	{.name = "the first default route of other tables",
+		ELSEWHERE,
+		AWAY "; " DEFAULT " table 7; 0.0.0.0/0 net1 via 10.7.0.3 table 8",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY AWAY_TABLE},
+	{.name = "main before a higher table",
+		ELSEWHERE,
+		AWAY "; 0.0.0.0/0 net1 via 10.7.0.3 table 300; " DEFAULT " metric 900",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY AWAY_TABLE},
+	{.name = "sourceRouting of another link",
+		ELSEWHERE,
+		AWAY "; 0.0.0.0/0 net2 via 10.6.0.1 table 10004",
+		SOURCE ANSWERS("10.7.0.5/32"),
+		COPY AWAY_TABLE,
+		"'learnt': {'routers': ['10.7.0.1']}"},
+	{.name = "sourceRoutingOnly without eth0",
+		ELSEWHERE,
+		"",
+		"by net1 10003",
+		"",
+		.interface = "'sourceRoutingOnly': true",
+		.lacks_eth0 = true},
+	{.name = "a route that netclaim has added to main",
+		IN_LAN,
+		LAN "; 10.5.0.0/16 eth0 ours",
+		SOURCE NODE,
+		COPY,
+		NO_ROUTER},
 	{.name = "sourceRoutingOnly",
 		ELSEWHERE,
 		"",
@@ -398,6 +429,12 @@ static const struct plan_case {
 		"",
 		"",
 		.lacks_eth0 = true},
+	{.name = "a default route of another table",
+		"fd07::5/64",
+		"::/0 net1 via fe80::7 ra; ::/0 net2 via fe80::8 table 7",
+		"",
+		"",
+		.lacks_eth0 = true},
 	{.name = "a gateway beside them",
 		"fd07::5/64",
 		"::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200",
@@ -440,8 +477,12 @@ __typeof__(nl_address_list_all) __wrap_nl_address_list_all;
 __typeof__(node_reach_of) __wrap_node_reach_of;
 
 int __wrap_nl_address_list_all(
-	struct nl *nl UNUSED, int ifindex, struct address_list *ret, struct err *err UNUSED)
+	struct nl *nl UNUSED, int ifindex, struct address_list *ret, struct err *err)
 {
+	if (now->fails)
+		return err_set(err, ERR_INTERNAL, "the kernel refuses");
+	if (now->lacks_address)
+		return 0;
 	ck_assert_int_eq(ifindex, ETH0);
 	LIST_ADD(ret, (struct link_address){.local = ip_prefix_from("10.244.1.5/32")});
 	LIST_ADD(ret, (struct link_address){
@@ -503,11 +544,11 @@ static void add_routes(struct route_list *to, const char *text)
 						      : (uint32_t)strtoul(
 								word_after(&w, "table", "254"),
 								NULL, 10),
-				     .proto = is_copy                     ? CLUSTER_PROTO
-					      : strlist_has(&w, "kernel") ? RTPROT_KERNEL
-					      : strlist_has(&w, "ra")     ? RTPROT_RA
-					      : strlist_has(&w, "boot")   ? RTPROT_BOOT
-									  : LINK_PROTO});
+				     .proto = is_copy || strlist_has(&w, "ours") ? CLUSTER_PROTO
+					      : strlist_has(&w, "kernel")        ? RTPROT_KERNEL
+					      : strlist_has(&w, "ra")            ? RTPROT_RA
+					      : strlist_has(&w, "boot")          ? RTPROT_BOOT
+										 : LINK_PROTO});
 	}
 }
 
@@ -658,6 +699,15 @@ static void pod_init(struct pod_routing *pod, const struct link_info *infos)
 	LIST_ADD(&pod->marked, infos[1]);
 }
 
+static void plan_and_pod_fini(struct cluster_plan *plan, struct pod_routing *pod)
+{
+	free(plan->rules.v);
+	free(plan->routes.v);
+	free(pod->rules.v);
+	free(pod->routes.v);
+	free(pod->marked.v);
+}
+
 START_TEST(plan_of_a_pod)
 {
 	const struct plan_case *c = now = &cases[_i];
@@ -691,7 +741,8 @@ START_TEST(plan_of_a_pod)
 			LIST_ADD(&links[i].addresses,
 				(struct link_address){.local = ip_prefix_from(addresses[i])});
 		links[i].router = answer_plan_router(&cluster, &pod, &links[i]);
-		ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &links[i], &plan, &err), 0);
+		ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &links[i], &plan, &err),
+			c->fails ? -1 : 0);
 	}
 	answer_plan_add(&cluster, &pod, links, n_links, &plan);
 	assert_plan(&plan);
@@ -701,11 +752,7 @@ START_TEST(plan_of_a_pod)
 		rec_fini(&rec_device_config, &configs[i]);
 		free(links[i].addresses.v);
 	}
-	free(plan.rules.v);
-	free(plan.routes.v);
-	free(pod.rules.v);
-	free(pod.routes.v);
-	free(pod.marked.v);
+	plan_and_pod_fini(&plan, &pod);
 	node_fini(&node);
 }
 END_TEST
@@ -790,6 +837,50 @@ START_TEST(rules_are_sorted_by_priority)
 }
 END_TEST
 
+/* The node has so many addresses, and the cluster so many subnets and Services, that each limit is reached. */
+START_TEST(plan_is_limited)
+{
+	cleanup_strlist struct strlist subnets = {0}, services = {0}, of_node = {0};
+	const struct link_info infos[] = {
+		{.ifindex = NET1, .name = "net1", .up = true}, {.ifindex = NET2}};
+	const struct plan_case limited = {
+		.routes = "10.0.0.0/8 net1 kernel; 0.0.0.0/0 net1 via 10.0.0.1 metric 900"};
+	cleanup_free char *addresses = NULL;
+	struct node_net node;
+	const struct link_cluster cluster = {&node, NULL, &subnets, false, &services};
+	struct cluster_plan plan = {0};
+	struct device_config config;
+	struct claimed_link link = {.info = &infos[0], .config = &config};
+	struct pod_routing pod;
+	struct err err;
+
+	now = &limited;
+	for (int i = 0; i < 500; i++) {
+		strlist_printf(&of_node, "10.1.%d.%d/32", i / 100, i % 100);
+		strlist_printf(&services, "10.2.%d.%d", i / 100, i % 100 * 2);
+		strlist_printf(&subnets, "172.%d.%d.0/24", 16 + i / 100, i % 100);
+	}
+	addresses = strlist_join(&of_node, " ");
+	node_init(&node, addresses, "10.0.0.1");
+	pod_init(&pod, infos);
+	config_init(&config, "10.0.0.5/8", NULL, NULL);
+	LIST_ADD(&link.addresses, (struct link_address){.local = ip_prefix_from("10.0.0.5/8")});
+	link.router = answer_plan_router(&cluster, &pod, &link);
+	ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &link, &plan, &err), 0);
+	ck_assert_uint_eq(plan.rules.n,
+		2 + 200 + 1); /* for eth0's address, the node's addresses, and the Services */
+	ck_assert_uint_eq(plan.routes.n, 400);
+	ck_assert(!plan.lacks_rules);
+	answer_plan_add(&cluster, &pod, &link, 1, &plan);
+	ck_assert_uint_eq(plan.rules.n, 300 + 2); /* the two rules for answers have no limit */
+	ck_assert(plan.lacks_rules);
+	rec_fini(&rec_device_config, &config);
+	free(link.addresses.v);
+	plan_and_pod_fini(&plan, &pod);
+	node_fini(&node);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("policy routing");
@@ -798,6 +889,7 @@ int main(void)
 	tcase_add_loop_test(tc, plan_of_a_pod, 0, ARRAY_SIZE(cases));
 	tcase_add_loop_test(tc, dependence_on_the_node, 0, ARRAY_SIZE(dependencies));
 	tcase_add_test(tc, rules_are_sorted_by_priority);
+	tcase_add_test(tc, plan_is_limited);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }
