@@ -155,6 +155,23 @@ static int keep_address(struct goal *g, struct allocation *a, const char *why)
 	return 1;
 }
 
+void address_report_skipped(
+	struct goal *g, struct allocation *a, const char *address, const char *why)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *note =
+		xasprintf("%s: %s is skipped, because %s", source, address, why);
+
+	if (a->search.n_skipped++ > 0) {
+		LOG(DEBUG, FIELDS(F("claim", row->claim_uid)), "%s", note);
+		return;
+	}
+	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+		EVENT_ADDRESS_SKIPPED, note);
+}
+
 static void decline_address(struct goal *g, struct allocation *a)
 {
 	cleanup_free struct address_doubt *doubt = take_ptr(a->search.doubt);

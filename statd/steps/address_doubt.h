@@ -21,3 +21,7 @@ void address_doubt_ask(const struct goal *g, const struct allocation *a, struct 
 /* Returns 0 for another round, 1 if the pod keeps the address, and -1 if the goal has failed or asks for another lease. */
 int address_doubt_judge(
 	struct goal *g, struct allocation *a, const struct strmap *answers, bool is_last);
+
+/* Counts an address that the device does not get, and reports the first one. */
+void address_report_skipped(
+	struct goal *g, struct allocation *a, const char *address, const char *why);

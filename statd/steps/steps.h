@@ -89,9 +89,6 @@ void address_report_conflict(struct goal *g, struct allocation *a, size_t i, con
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
-/* Counts an address that the device does not get, and reports the first one. */
-void address_report_skipped(
-	struct goal *g, struct allocation *a, const char *address, const char *why);
 /* Makes the rounds due that the prepare has left to the attach. */
 void address_probe_resume(struct goal *g, struct allocation *a);
 

@@ -6,12 +6,19 @@ import pytest
 from operator_netclaim import NODES
 from played_nodes import part_of
 from real_node import start
-from test_unequal_nodes import DNS, LAN
-from test_unequal_nodes import start as start_played
 from world import configure
 
 ONE_VERSION = True
 FIXED = "192.168.1.200"
+LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": f"{FIXED}-209"}
+DNS = {"name": "dns", "address": f"{FIXED}/24"}
+
+
+def start_played(played, *networks, nodes="ab"):
+    for name in nodes:
+        played.join(name)
+    played.configure(*networks)
+    played.operator.start("operatord")
 
 
 def test_unused_fixed_address_returns_at_once(played):

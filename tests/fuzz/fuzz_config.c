@@ -43,7 +43,7 @@ static void use_addresses(const struct address_range *range)
 	struct ip ip;
 	char *next;
 
-	assert(ip_prefix_parse(range->subnet, &subnet));
+	assert(ip_prefix_parse(range->subnet->text, &subnet));
 	while (ip_set_count(&given) < MAX_GIVEN && (next = address_range_next(range, &given, last))) {
 		assert(ip_prefix_parse(next, &prefix) && ip_prefix_has(&subnet, &prefix));
 		assert(ip_parse(next, &ip) && !ip_set_has(&given, ip));

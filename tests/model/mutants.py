@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Makes small wrong changes in a copy of the planning code, and counts those that its table tests notice.
+"""Makes small wrong changes in a copy of the planning code, and counts those that tests notice.
 
 universalmutator proposes the changes. The seed draws a line and one of its changes. A change
 that does not compile without warnings, or that leaves the machine code as it was, is drawn again.
