@@ -82,6 +82,7 @@ struct row {
 	bool exists;
 	bool is_foreign;        /* we never wrote it */
 	bool has_pools;         /* of devices or addresses */
+	bool has_spaces;      /* one of its address pools has an addressSpace */
 	bool has_annotations;
 	enum report report;
 	char *uid;
@@ -95,7 +96,6 @@ struct row {
 	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
-	bool has_spaces;      /* one of its address pools has an addressSpace */
 	struct node_status status;
 
 	struct holding holding; /* by the ledger */

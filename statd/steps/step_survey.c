@@ -98,7 +98,7 @@ int address_skip(
 			    pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
 		return err_set(err, ERR_BUSY, "%s: pod %s waits for its address %s, because %s",
 			source, row->pod_name, address, why);
-	if (address_pool_has_ranges(pool))
+	if (pool && address_pool_has_ranges(pool))
 		return replace(g, a, pool, i, err);
 	g->gets_other_address = true;
 	return err_set(err, ERR_BUSY, "%s has given %s, but %s", source, address, why);
