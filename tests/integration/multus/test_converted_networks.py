@@ -255,6 +255,8 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
         if case == "two-families":  # a bound socket uses the range's gateway
             for to, own, router in zip(OUTSIDE, ("10.8.0.2", "fd00:8::2"), PEER, strict=True):
                 expected["ways"][f"{to} from {own}"] = ("net1", router)
+        if case == "dhcp-121":  # and the router of the lease's first route
+            expected["ways"][f"{OUTSIDE[0]} from 10.8.0.77"] = ("net1", "10.8.0.9")
         assert found == expected
         if expected["addresses"] and case != "ipvlan-l3":  # that one needs a route on the peer
             wait_for(lambda: reaches(use.pod, PEER[0]), 10, "an answer of the peer")
