@@ -112,17 +112,17 @@ struct row {
 	struct row *next_of_owner, *next_of_supply;
 	bool is_off;          /* an administrator has declared that no pod of the node has an address */
 	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
+	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
 	char *wanted_shortages;
-	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	uint64_t compared;    /* hash of the variant that wanted and has_spec are valid for; 0: none */
 	uint64_t wanted;      /* hash of that spec with the node's part */
 	uint64_t held;        /* hash of the variant if the NodeConfig was seen to have it; 0: not */
+	uint64_t facts;       /* division_facts_of() at the last division */
 	struct holding draft; /* what the ledger should have */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
-	uint64_t facts;       /* division_facts_of() at the last division */
 	bool is_unstorable; /* the server refuses that spec, because its CRD lacks a field */
 	bool recreate; /* the server does not let this NodeConfig become what it should be */
 	enum step step;
