@@ -23,6 +23,7 @@
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/inspection.h"
 #include "statd/upkeep/leases.h"
 
 /* --- BEGIN -------------------------------------------------------------------------------- */
@@ -279,6 +280,8 @@ void attach_take_up(struct goal *g, struct allocation *a, const struct device_at
 static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
+	const struct link_change *change = allocation_row(g, a)->change;
+
 	a->is_there = true;
 	if (err && err->kind == ERR_NOT_FOUND)
 		strlist_add_once(&a->claim->suspects, a->key);
@@ -286,6 +289,8 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 		link_step_failed(g, a, err, NULL, true);
 		return;
 	}
+	if (change && strlist_has(&change->paths, CHANGE_ROUTER))
+		inspection_resume(g->s, a->key);
 	take_answer(g, a, result, a->stage);
 	take_change(g, a, result);
 }

@@ -2,9 +2,9 @@
 #pragma once
 
 /*
- * Inspects a link in a running pod: two seconds after its attach, when its carrier returns, and for
- * `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the same address,
- * a router that answers the node but not the pod, and a port that STP blocks.
+ * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its router
+ * changes, and for `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the
+ * same address, a router that answers the node but not the pod, and a port that STP blocks.
  *
  *	ask ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
  *
@@ -16,7 +16,7 @@
 
 /* For the copy of a row whose link is new in its pod. */
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
-/* After a restart, for a row whose inspection had not ended. */
+/* For a link in use: it has another router, or a restart has interrupted its inspection. */
 void inspection_resume(struct statd *s, const char *key);
 /* The devices' faults have changed: updates the rows whose carrier is lost or back. */
 void inspection_see_carriers(struct statd *s);

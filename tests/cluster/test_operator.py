@@ -244,7 +244,8 @@ def test_one_of_two_writes(netclaim, proxy):
     first = netclaim.start("first", server=proxy.url)
     first.wait_log("this is the leader now", 30)
     second = netclaim.start("second")
-    netclaim.wait_owners(n1="c1")
+    # its last write: one that it has begun as the leader may arrive later, see test_server_refuses_late_writes
+    netclaim.wait_rollout("c1", "Complete", selected=1, updated=1)
     second.wait_log("nodes and configurations are known", 30)
     assert "this is the leader now" not in second.log
 

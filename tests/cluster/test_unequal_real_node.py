@@ -76,6 +76,19 @@ def test_waiting_pod_is_told_who_has_the_address(node, played, world):
     assert "pod second has 192.168.1.200" in refusals(node, played, "dns", ["third"])
 
 
+@pytest.mark.second_tier("unequal nodes")
+def test_waiting_pod_is_told_when_the_holder_of_its_address_dies(node, played, world):
+    played.join("other")
+    start(node, played, world, LAN, DNS, wait=3)
+    played.start_pods("other", "dns")
+    node.wait_conditions("Valid", "Applied")
+    assert "Recreate" in refusals(node, played, "dns", ["first"])
+    played.power_off("other")
+    played.wait_status("kubectl netclaim release other")
+    message = refusals(node, played, "dns", ["second"])
+    assert "kubectl netclaim release other" in message and "Recreate" not in message
+
+
 def test_network_without_count_takes_the_existing_vfs(simulation, node, world):
     functions = simulation.add("ice", "port0", 4).functions
     network = {"name": "fast", "type": "sriov", "parent": "port0"}

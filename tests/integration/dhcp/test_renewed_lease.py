@@ -46,6 +46,22 @@ def test_new_router_reaches_a_running_pod(node):
         assert next_hop(use.pod, OUTSIDE[0]) == ("net1", HOST[0])
 
 
+@pytest.mark.second_tier("DHCP")
+def test_new_router_that_does_not_answer_the_pod_is_reported(node, world):
+    server = node.serve(*RENEWS_SOON, f"--dhcp-option=3,{ROUTER[0]}")
+    node.start_networks(VIA_ROUTER)
+    with pod_named(node, "sensor") as use:
+        (address,) = addresses_of(use.pod)
+        wait_for(lambda: not node.rows()[0].get("InspectionDue"), 20, "the first inspection")
+        world.host.run(
+            "nft",
+            "add table arp t; add chain arp t in { type filter hook input priority 0; }; "
+            f"add rule arp t in arp saddr ip {address} drop",
+        )
+        renew_with(server, f"--dhcp-option=3,{HOST[0]}")
+        wait_for(lambda: kinds(node) == ["router-silent"], 20, node.rows)
+
+
 def test_routes_and_mtu_come_and_go_also_while_statd_is_away(node):
     server = node.serve(*RENEWS_SOON)
     node.start_networks({"name": "lan", "dhcp": True})
