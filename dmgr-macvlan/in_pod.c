@@ -178,6 +178,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 	child.parent = parent.ifindex;
 	known->fitted_mtu = known->parent_mtu = parent.numbers[LINK_MTU];
 	known->lowered_mtu = 0;
+	known->was_compared = true;
 	if (s->type.v == CHILD_BRIDGE &&
 		(child_check_mtu(d->alloc->config, s, &parent, err) < 0 ||
 			bridge_port_describe(m, d->mark, &parent, port, &child, err) < 0))

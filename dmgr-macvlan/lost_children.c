@@ -285,6 +285,42 @@ static bool has_ipv6(const struct device_config *config)
 	return options->addressing.v == ADDRESSING_SLAAC;
 }
 
+static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
+{
+	cleanup_strlist struct strlist present = {0};
+	struct err gone;
+
+	if (link_addresses_at_place(&m->host.nl, a->link, &present, &gone) < 0)
+		return false;
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(a->config)->addresses)
+		if (rec_ip_is_v6(option->address) &&
+			!strlist_has(&present, ip_prefix_text(&option->address->prefix).s))
+			return true;
+	return false;
+}
+
+/* The parent's MTU may have fallen and risen before this process started. A child that is left with less than IPv6 needs
+ * shows that. A higher MTU may be the pod's own choice, and stays. An ipvlan follows its parent up again, so only its lost
+ * IPv6 address shows it. */
+static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, struct child *c,
+	const struct link_info *link)
+{
+	const int64_t mtu = link->numbers[LINK_MTU];
+
+	if (c->was_compared || !a->view || !link->up)
+		return;
+	c->was_compared = true;
+	if (mtu < IPV6_MIN_MTU && mtu < a->view->mtu.v &&
+		mtu != config_interface(a->config)->mtu.v &&
+		!(a->config && a->config->learnt && mtu == a->config->learnt->mtu.v)) {
+		c->lowered_mtu = mtu;
+		c->lost_ipv6 = true;
+	}
+	c->lost_ipv6 |=
+		c->type == CHILD_IPVLAN && has_ipv6(a->config) && lacks_ipv6_address(m, a);
+}
+
 /* The child gets IPv6 again by a repair. Until its parent allows that, it goes on with IPv4. */
 static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct child *c,
 	struct device_verdict *ret)
@@ -364,6 +400,7 @@ int macvlan_verify(
 		if (c->has_access && c->lost_route)
 			ret->impaired = xasprintf(
 				"hostAccess: the node has no route to it: %s", c->lost_route);
+		see_missed_mtu(m, d->alloc, c, &link);
 		verify_ipv6(m, d, c, ret);
 		return 0;
 	}

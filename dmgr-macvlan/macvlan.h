@@ -75,6 +75,7 @@ struct child {
 	 * The kernel lowers the child's MTU with the parent's, but does not raise it again. */
 	int64_t lowered_mtu;
 	bool lost_ipv6; /* the parent's MTU was too small for IPv6, so the kernel removed it from the child */
+	bool was_compared; /* this process has created the link, or has compared its MTU and addresses */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac

@@ -107,7 +107,7 @@ static void describe_pod_interface(
 	if (!l->interface.ifindex)
 		return;
 	nl_look_into(ends->host, l->pod_id);
-	link_setup_read(ends->host, &l->interface, NULL, &ret->mac, &ret->addresses);
+	link_setup_read(ends->host, &l->interface, NULL, NULL, &ret->mac, &ret->addresses);
 	nl_look_back(ends->host);
 }
 

@@ -121,12 +121,31 @@ static int read_drops(const void *request, struct drops *ret, struct err *err)
 	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
 }
 
+static int expect_table(uint16_t family, const char *link, struct err *err)
+{
+	struct nft nft;
+	const int rc = nft_open(&nft, family, link, err);
+
+	return rc == 0 ? err_set(err, ERR_NOT_FOUND, "the pod has removed the nftables table %s", nft.table) : MIN(rc, 0);
+}
+
+static int verify_tables(const void *request, struct drops *ret UNUSED, struct err *err)
+{
+	const struct netns_verify *r = request;
+
+	if ((r->filter && expect_table(NFPROTO_INET, r->filter, err) < 0) ||
+		(r->guard && expect_table(NFPROTO_NETDEV, r->guard, err) < 0))
+		return -1;
+	return r->answers.v ? expect_table(NFPROTO_INET, NULL, err) : 0;
+}
+
 static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const enum api_method method = rpc_call_method(call);
 	inside_job *job = method == API_NETNS_FILTER  ? filter_table_set
 			  : method == API_NETNS_GUARD ? guard_table_set
 			  : method == API_NETNS_ANSWERS ? answer_table_set
+			  : method == API_NETNS_VERIFY ? verify_tables
 						      : read_drops;
 	struct drops drops = {0}; /* an empty result has no fields */
 	struct err err = ERR_INIT;
@@ -146,6 +165,7 @@ static const struct rpc_service services[] = {
 	{API_NETNS_GUARD, on_table},
 	{API_NETNS_ANSWERS, on_table},
 	{API_NETNS_DROPS, on_table},
+	{API_NETNS_VERIFY, on_table},
 };
 
 static const struct rpc_service dhcp_services[] = {

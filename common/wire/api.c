@@ -96,6 +96,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"replaces the rules that give a UDP answer the address of its request, in the received network namespace"},
 	[API_NETNS_DROPS] = {"netns.drops", "statd", "netnsd", &rec_netns_drops, &rec_drops, 1500, 1, 0, true,
 		"returns the numbers of packets that these rules have dropped"},
+	[API_NETNS_VERIFY] = {"netns.verify", "statd", "netnsd", &rec_netns_verify, &rec_empty, 1500, 1, 0, true,
+		"fails with not-found if the received network namespace lacks one of these tables"},
 	[API_ADDRESS_TAKE] = {"address.take", "statd", "ipam-cni", &rec_address_take, &rec_address_result,
 		25000, 0, 0, true, "gets IP addresses for a device from the plugin of an address pool"},
 	[API_ADDRESS_PLUGINS] = {"address.plugins", "statd", "ipam-cni", &rec_address_plugins,

@@ -53,6 +53,7 @@ enum api_method {
 	API_NETNS_GUARD,
 	API_NETNS_ANSWERS,
 	API_NETNS_DROPS,
+	API_NETNS_VERIFY,
 	/* statd -> ipam-cni */
 	API_ADDRESS_TAKE,
 	API_ADDRESS_PLUGINS,

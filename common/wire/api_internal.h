@@ -46,7 +46,7 @@ extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
 	rec_device_count, rec_device_count_result;
 /* api_netns.c */
 extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
-	rec_netns_filter, rec_netns_guard, rec_netns_drops;
+	rec_netns_filter, rec_netns_guard, rec_netns_drops, rec_netns_verify;
 /* api_address.c */
 extern const struct rec_desc rec_address_plugins, rec_address_plugins_result,
 	rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost, rec_address_renewed;

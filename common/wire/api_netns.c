@@ -87,6 +87,15 @@ RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wan
 	LINK_NAME(
 		struct netns_drops, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"));
 
+RECORD(rec_netns_verify, struct netns_verify, "expected tables", NULL,
+	"that netclaim has set in a pod",
+	LINK_NAME(struct netns_verify, filter, "filter", REC_OPTIONAL,
+		"name, as in netns.filter"),
+	LINK_NAME(
+		struct netns_verify, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"),
+	REC_BOOL(struct netns_verify, answers, "answers", REC_OPTIONAL,
+		"the table of netns.answers"));
+
 #define DROPS(cause, name, doc)                                                                \
 	REC_INT(struct drops, v[cause], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)
 

@@ -48,6 +48,10 @@ struct netns_drops {
 	const char *filter,
 		*guard; /* name and if_name of the above; NULL: that table is not read */
 };
+struct netns_verify {
+	const char *filter, *guard; /* as above */
+	struct rec_bool answers;
+};
 
 enum drop_cause {
 	DROP_INGRESS,

@@ -11,6 +11,8 @@
 /* The kernel gives an advertised default route the metric that the pod's own usually has, 1024. */
 #define ADVERTISED_FALLBACK  "65536"
 #define ADVERTISED_PREFERRED "1"
+#define ADVERTISED_SECOND                                                                      \
+	"512" /* behind the link's configured default route, and before that of eth0 */
 
 bool link_needs_ipv6(const struct device_config *c)
 {
@@ -50,6 +52,16 @@ static void add_default(struct netns_sysctl *to, const struct device_config *c,
 		add(to, family, leaf, value, true);
 }
 
+static const char *advertised_metric(const struct device_config *c)
+{
+	if (config_interface(c)->default_route.v != DEFAULT_ROUTE_PREFERRED)
+		return ADVERTISED_FALLBACK;
+	LIST_FOR_EACH (const struct route_option, route, &c->routes)
+		if (route_is_ipv6(route) && route_is_default(route) && !route->table.v)
+			return ADVERTISED_SECOND;
+	return ADVERTISED_PREFERRED;
+}
+
 static void add_router_defaults(struct netns_sysctl *to, const struct device_config *c)
 {
 	const struct interface_options *i = config_interface(c);
@@ -57,9 +69,7 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 	if (i->default_route.v == DEFAULT_ROUTE_NONE || config_refuses_routes(c))
 		add_default(to, c, SYSCTL_IPV6, "accept_ra_defrtr", "0");
 	else
-		add_default(to, c, SYSCTL_IPV6, "ra_defrtr_metric",
-			i->default_route.v == DEFAULT_ROUTE_PREFERRED ? ADVERTISED_PREFERRED
-								      : ADVERTISED_FALLBACK);
+		add_default(to, c, SYSCTL_IPV6, "ra_defrtr_metric", advertised_metric(c));
 	if (i->addressing.v != ADDRESSING_SLAAC)
 		return;
 	add_default(to, c, SYSCTL_IPV6, "accept_ra", "2"); /* also if the pod forwards */

@@ -218,8 +218,10 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
 		/* its manager needs a socket in the namespace, which statd has only now */
-		if (!is_attached(g, row) && config_takes_advertisements(row->config))
+		if (!is_attached(g, row) && config_has_addresses(row->config))
 			settle_suspect(g->s, row->claim_uid, key);
+		if (!is_attached(g, row) && row_has_tables_in_pod(row))
+			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_TABLES);
 		if (row->is_inspection_due.v)
 			inspection_resume(g->s, key);
 		++*ret_there;
@@ -317,7 +319,7 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 		inspection_start(g->s, a->key, &row);
 	else if (row.is_inspection_due.v)
 		inspection_resume(g->s, a->key);
-	if (a->stage == LINK_IN_USE && config_takes_advertisements(row.config))
+	if (a->stage == LINK_IN_USE && config_has_addresses(row.config))
 		settle_suspect(g->s, row.claim_uid, a->key); /* for the watch, as above */
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);

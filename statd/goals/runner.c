@@ -76,6 +76,7 @@ static const struct {
 	[STEP_FILTER] = {step_filter, NEEDS_LANE},
 	[STEP_ATTACH] = {step_attach, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_UPDATE] = {step_update, NEEDS_LANE},
+	[STEP_TABLES] = {step_tables, NEEDS_LANE},
 	[STEP_SYSCTL] = {step_sysctl, 0},
 	[STEP_GUARD] = {step_guard, NEEDS_LANE},
 	[STEP_UP] = {step_up, NEEDS_LANE},

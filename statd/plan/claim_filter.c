@@ -112,3 +112,10 @@ const char *filter_link_name(const struct alloc_row *row, char out[static BOND_N
 	return config_is_member(row->config) ? config_member_name(row->config, out)
 					     : plan_if_name(row->config, row->prepared);
 }
+
+bool filter_has_guard_table(const struct alloc_row *row)
+{
+	return filter_bandwidth(row).set ||
+	       (filter_present(row).anti_spoofing.set &&
+		       (!config_is_member(row->config) || config_is_first_member(row->config)));
+}

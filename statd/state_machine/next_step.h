@@ -59,6 +59,7 @@ enum goal_step {
 	STEP_FILTER, /* set the rules for its connections */
 	STEP_ATTACH,
 	STEP_UPDATE, /* give the link of a running pod what has changed */
+	STEP_TABLES, /* whether a running pod still has the nftables that netclaim has set */
 	STEP_SYSCTL,
 	STEP_GUARD, /* set the rules for its sources and its bandwidth */
 	STEP_UP,

@@ -206,20 +206,13 @@ static void set_problem(struct traffic_row *row, const char *text)
 		row->problem = xstrdup(text);
 }
 
-/* The first member of a bond shows the drops of the bond's own table. */
-static bool shows_guard(const struct alloc_row *row)
-{
-	return filter_bandwidth(row).set ||
-	       (filter_present(row).anti_spoofing.set &&
-		       (!config_is_member(row->config) || config_is_first_member(row->config)));
-}
-
 static bool lacks_table(const struct alloc_row *row, const struct drops *drops)
 {
 	const struct row_filter present = filter_present(row);
 
 	return (present.rules.v && !drops->v[DROP_INGRESS].set && !drops->v[DROP_EGRESS].set) ||
-	       (present.anti_spoofing.v && shows_guard(row) && !drops->v[DROP_SPOOFING].set);
+	       (present.anti_spoofing.v && filter_has_guard_table(row) &&
+		       !drops->v[DROP_SPOOFING].set);
 }
 
 /* A kernel or netnsd without filters is no problem for a device that has only booked a bandwidth. */
@@ -275,7 +268,7 @@ static bool ask_for_drops(struct traffic *t)
 			&(struct netns_drops){.filter = filter_present(row).rules.set
 								? filter_link_name(row, member)
 								: NULL,
-				.guard = shows_guard(row) ? row_if_name(row) : NULL},
+				.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL},
 			&netns_fd, 0, on_drops, t);
 		return true;
 	}
@@ -309,7 +302,7 @@ static void read_more(struct traffic *t)
 
 		if (row && !add_row(t, row, devices))
 			break;
-		if (row && (filter_present(row).rules.set || shows_guard(row)))
+		if (row && (filter_present(row).rules.set || filter_has_guard_table(row)))
 			LIST_ADD(&t->filtered,
 				(struct filtered_row){t->keys.v[t->next_key],
 					&t->result.allocations.v[t->result.allocations.n - 1]});

@@ -12,7 +12,7 @@
  * UP therefore never creates a link: if the link is gone by then, the goal fails and is tried again as a whole.
  * step_filter.c adds the steps for packet filters.
  *
- * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL.
+ * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL. TABLES is in step_tables.c.
  */
 #include "statd/steps/steps.h"
 
@@ -158,6 +158,7 @@ static void take_change(
 {
 	struct err err;
 
+	a->due |= DUE_IF(a->stage == LINK_IN_USE, STEP_TABLES);
 	if (!r->outdated) {
 		link_change_done(g, a);
 		return;

@@ -281,7 +281,7 @@ static void on_bandwidth_set(struct goal *g, struct allocation *a, const struct 
 	if (!err)
 		return;
 	if (g->silent == PEER_NETNSD) {
-		attach_failed(g, a, err, "limiting its bandwidth");
+		link_step_failed(g, a, err, "limiting its bandwidth", true);
 		return;
 	}
 	note = xasprintf("the booked bandwidth is not enforced for packet sockets: %s",
@@ -300,7 +300,7 @@ void step_guard(struct goal *g, struct allocation *a)
 	if (wanted.set || filter_present(row).anti_spoofing.set) {
 		if (begin_change(g, a, wanted))
 			call_guard(g, a, on_set);
-	} else if (a->stage == LINK_DOWN && filter_bandwidth(row).set) {
+	} else if (a->stage != LINK_UP && filter_bandwidth(row).set) {
 		call_guard(g, a, on_bandwidth_set);
 	}
 }

@@ -142,19 +142,18 @@ static void follow_node(struct goal *g, struct allocation *a)
 		link_reach(g, a, LINK_IN_USE);
 }
 
-static bool has_ipv6_beyond(const struct strlist *addresses, const struct strlist *others)
+/* Whether an address has come or gone. The row's answers also have those that the pod has added itself. */
+static bool addresses_differ(const struct alloc_row *row, const struct strlist *present)
 {
-	for (size_t i = 0; i < addresses->n; i++)
-		if (is_ipv6(addresses->v[i]) && !strlist_has(others, addresses->v[i]))
-			return true;
-	return false;
-}
+	for (size_t i = 0; i < present->n; i++) {
+		const struct ip_prefix address = ip_prefix_from(present->v[i]);
 
-/* An advertised address has come or gone. The update reads it into the row. */
-static bool ipv6_differs(const struct alloc_row *row, const struct strlist *present)
-{
-	return has_ipv6_beyond(present, &row->addresses) ||
-	       has_ipv6_beyond(&row->addresses, present);
+		if (!strlist_has(&row->addresses, present->v[i]) &&
+			!(row->answers && strlist_has(&row->answers->addresses,
+						  ip_address_text(&address).s)))
+			return true;
+	}
+	return !strlist_has_all(present, &row->addresses);
 }
 
 static void on_verified(struct goal *g, struct allocation *a, const struct err *err,
@@ -181,7 +180,7 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
 	else if (verdict->is_outdated.v ||
 		 (verdict->link &&
-			 ipv6_differs(allocation_row(g, a), &verdict->link->addresses)))
+			 addresses_differ(allocation_row(g, a), &verdict->link->addresses)))
 		follow_node(g, a);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&

@@ -36,6 +36,9 @@ void filter_see_link(
 /* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
 void filter_remove(struct goal *g, const struct alloc_row *row);
 
+/* step_tables.c: whether a running pod still has these tables and that of step_answers.c */
+step_fn step_tables;
+
 /* step_answers.c: the answers of UDP servers */
 step_fn step_answers;
 /* As filter_remove(). */

@@ -219,6 +219,22 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 	a->due |= steps_of_link(stage, &facts);
 }
 
+bool row_has_tables_in_pod(const struct alloc_row *row)
+{
+	return config_has_routing(row->config) || (row->config && row->config->rules.n > 0) ||
+	       row->filter || filter_bandwidth(row).set;
+}
+
+void link_compare(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	if (!row_needs_attach(row) || !row_has_tables_in_pod(row))
+		return;
+	a->due |= DUE_IF(can_follow(g->s, row), STEP_UPDATE) | DUE(STEP_TABLES);
+	link_reach(g, a, LINK_IN_USE);
+}
+
 static void report_update(struct goal *g, const struct alloc_row *row)
 {
 	cleanup_strlist struct strlist names = {0};

@@ -14,6 +14,10 @@
 void link_describe(struct goal *g, struct allocation *a);
 /* Records the link's stage, and schedules the steps that it still needs. */
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
+/* Whether netclaim may have routing tables, rules or nftables in the row's pod. */
+bool row_has_tables_in_pod(const struct alloc_row *row);
+/* Schedules the steps that restore those in a running pod, although nothing has changed. */
+void link_compare(struct goal *g, struct allocation *a);
 struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
 
 /* Whether the row's description has changed, or its pod lacks a part of it. */

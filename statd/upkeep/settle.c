@@ -167,6 +167,9 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		if (claim->chores & DUE(STEP_UPDATE) &&
 			can_be_updated(g->s, allocation_row(g, a)))
 			link_reach(g, a, LINK_IN_USE);
+		if (claim->chores & DUE(STEP_TABLES) &&
+			can_be_updated(g->s, allocation_row(g, a)))
+			link_compare(g, a);
 	}
 }
 

@@ -6,7 +6,6 @@
 #include <strings.h>
 
 #include "common/manager/checks/link_ask.h"
-#include "common/manager/checks/link_probe.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/netdev/links/nl_route.h"
@@ -306,6 +305,24 @@ static bool lacks_uplink(struct nl *host, const struct link_info *port)
 	       err.kind == ERR_NOT_FOUND;
 }
 
+/* An ARP request for the link's own address is an announcement. The kernel's way to announce (link_probe.c) is an
+ * event of the link, which disturbs routing daemons that run in the pod by now. IPv6 has only that way, but the kernel
+ * announces an IPv6 address once more when duplicate address detection ends. */
+static int announce_again(
+	struct nl *pod, int ifindex, const struct address_list *addresses, struct err *err)
+{
+	for (size_t i = 0; i < MIN(addresses->n, MAX_LINK_ADDRESSES); i++) {
+		const struct link_neighbor own = {
+			.address = ip_prefix_host(&addresses->v[i].local)};
+
+		if (!ip_prefix_is_v6(&own.address) &&
+			(nl_neighbor_resolve(pod, ifindex, &own.address, err) < 0 ||
+				nl_neighbor_remove(pod, ifindex, &own, err) < 0))
+			return -1;
+	}
+	return 0;
+}
+
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
@@ -331,9 +348,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		link.flags & IFF_NOARP || !r->allocation->config)
 		return 0;
 	if (r->announces.v)
-		return link_setup_is_complete(&link) && *link.broadcast
-			       ? link_announce(k->pod, &link, err)
-			       : 0;
+		return announce_again(k->pod, link.ifindex, &addresses, err);
 	if (ask_router(k, &link, ret, err) < 0)
 		return -1;
 	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))

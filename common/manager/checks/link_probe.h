@@ -10,5 +10,3 @@
  * announces these addresses to its neighbors. ERR_CONFLICT: another host has one of them. */
 int link_probe(struct nl *pod, const struct device_probe *probe,
 	struct device_probe_result *ret, struct err *err);
-/* Has the kernel announce the addresses of a link that is up, and has a broadcast address. */
-int link_announce(struct nl *pod, const struct link_info *link, struct err *err);

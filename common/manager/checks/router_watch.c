@@ -41,10 +41,11 @@ bool router_watch_is_missing(const struct router_watches *watches, const struct 
 	const struct router_watch *each;
 	int n;
 
-	if (!config_takes_advertisements(a->config) || find_router_watch(watches, a))
+	if (!config_has_addresses(a->config) || find_router_watch(watches, a))
 		return false;
 	LL_COUNT(watches->all, each, n);
-	return n < MAX_ROUTER_WATCHES;
+	/* the other half is left to the links that may depend on a router */
+	return n < MAX_ROUTER_WATCHES / (config_takes_advertisements(a->config) ? 1 : 2);
 }
 
 static void router_watch_free(uv_handle_t *poll)
@@ -79,46 +80,62 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 	w->owner->changed(w->owner->ctx, w->device);
 }
 
-/* A new address shows by its local route. The reports of addresses would come with each advertisement. The
- * answers to a dump pass, too. */
+/* A new address shows by its local route, and a link that comes up by its broadcast route. The reports of addresses
+ * would come with each advertisement. The answers to a dump pass, too. */
 static int subscribe_to_routes(int fd, struct err *err)
 {
 	struct sock_filter program[] = {
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 6, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 7, 0),
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
-		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 4, 0),
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 5, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
 			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_protocol)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 2, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 3, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
 			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_BROADCAST, 1, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_LOCAL, 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
 		BPF_STMT(BPF_RET | BPF_K, 0),
 	};
 	const struct sock_fprog filter = {ARRAY_SIZE(program), program};
-	const int group = RTNLGRP_IPV6_ROUTE;
+	const int ipv4 = RTNLGRP_IPV4_ROUTE, ipv6 = RTNLGRP_IPV6_ROUTE;
 
 	if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) < 0 ||
-		setsockopt(fd, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &group, sizeof(group)) < 0)
+		setsockopt(fd, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &ipv4, sizeof(ipv4)) < 0 ||
+		setsockopt(fd, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &ipv6, sizeof(ipv6)) < 0)
 		return err_errno(err, errno, "asking for reports of routes");
 	return 0;
 }
 
-/* Also true if the routes cannot be read. */
-static bool has_router_or_its_table(int fd, const struct device_alloc *a)
+static bool leads_to_table_of_link(const struct link_rule *rule)
 {
-	cleanup_route_list struct route_list routes = {0};
+	return rule->proto == SOURCE_PROTO ||
+	       (rule_is_planned(rule) && rule->table >= ANSWER_TABLES);
+}
+
+/* Whether the pod may have changed while nothing watched it: it has an IPv6 router or the rules for one, or the
+ * kernel has emptied the table of a link that was down. Also true if the pod cannot be read. */
+static bool may_have_changed(int fd, const struct device_alloc *a)
+{
+	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
+	cleanup_route_list struct route_list advertised = {0};
 	cleanup_nl struct nl pod = {0};
+	bool is_empty = false;
 	struct err err;
 
 	if (config_interface(a->config)->addressing.v == ADDRESSING_SLAAC ||
-		nl_init(&pod, fd, &err) < 0 || nl_route_list_unicast(&pod, &routes, &err) < 0)
+		nl_init(&pod, fd, &err) < 0 ||
+		nl_rule_find(&pod, AF_INET6, leads_to_table_of_link, &ipv6, &err) < 0 ||
+		ipv6.n > 0 ||
+		nl_route_find(&pod, &(struct route_filter){AF_INET6, .proto = RTPROT_RA},
+			&advertised, &err) < 0 ||
+		advertised.n > 0 ||
+		nl_rule_find(&pod, AF_INET, leads_to_table_of_link, &ipv4, &err) < 0)
 		return true;
-	LIST_FOR_EACH (const struct link_route, route, &routes)
-		if (ip_prefix_is_v6(&route->destination) &&
-			(route->proto == RTPROT_RA || route->table >= ANSWER_TABLES))
+	LIST_FOR_EACH (const struct link_rule, rule, &ipv4)
+		if (nl_route_table_is_empty(&pod, rule->table, &is_empty, &err) < 0 || is_empty)
 			return true;
 	return false;
 }
@@ -142,7 +159,7 @@ int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 
 	if (subscribe_to_routes(own, err) < 0)
 		return -1;
-	w->needs_update = has_router_or_its_table(own, a);
+	w->needs_update = may_have_changed(own, a);
 	if ((rc = uv_poll_init(loop, &w->poll, own)) < 0)
 		return err_errno(err, -rc, "watching its routers");
 	w->poll.data = w;

@@ -2,11 +2,12 @@
 #pragma once
 
 /*
- * Notices that a pod's advertised IPv6 router or its IPv6 addresses have changed. The claim's status has
- * these addresses, and the link's answers depend on both (answer_plan.h). Each watch is a socket in the pod, as in link_watch.h.
+ * Notices that a pod's advertised IPv6 router or its addresses have changed, or that it has set a link up again. The link's
+ * answers depend on these (answer_plan.h), and the claim's status has advertised addresses. Each watch is a socket in the pod,
+ * as in link_watch.h.
  *
- * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch. If the link has a
- * router by then, or still has the rules for one, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
+ * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch. If the link may
+ * have changed by then, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
  */
 
 #include <uv.h>

@@ -333,7 +333,7 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 {
 	g->ret->if_name = xstrdup(if_name);
 	if (link_setup_has_options(g->config) && (link->up || !attach_keeps_down(g->a) || attach_mode(g->a) == ATTACH_UPDATE))
-		link_setup_read(g->ends->pod, link, g->config, &g->ret->mac, &g->ret->addresses);
+		link_setup_read(g->ends->pod, link, g->config, g->origin, &g->ret->mac, &g->ret->addresses);
 	else if (*link->mac)
 		g->ret->mac = xstrdup(link->mac);
 }

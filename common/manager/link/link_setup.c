@@ -8,7 +8,8 @@
  *
  * After a kill a link that is down is set up from the beginning, and each setting that exists is taken for set. Before a
  * link with routes, rules or neighbors is up its mark says that it is unfinished. So one that is up and has no such mark
- * is whole, and is the pod's to change. It gets the same steps, but only for the settings that have changed since.
+ * is whole, and is the pod's to change. It gets the same steps, but only for the settings that have changed since, and
+ * for netclaim's own tables and rules, which are compared each time.
  */
 #include "common/manager/link/link_setup.h"
 
@@ -19,6 +20,7 @@
 #include <strings.h>
 
 #include "common/base/log.h"
+#include "common/manager/origin/link_net.h"
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/link_vrf.h"
@@ -301,18 +303,24 @@ static bool is_configured_subnet(const struct device_config *config, const struc
 	return false;
 }
 
+static bool is_of_the_kernel(const void *ctx UNUSED, const struct link_route *route)
+{
+	return route_is_of_the_kernel(route);
+}
+
 /* The kernel keeps what a link has taken from a router until its lifetime ends, also if accept_ra is 0 by then. */
 static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
 {
 	cleanup_address_list struct address_list addresses = {0};
+	const struct route_filter filter = {AF_INET6, ifindex, .match = is_of_the_kernel};
 	cleanup_route_list struct route_list routes = {0};
 
 	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
 		return 0;
-	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_list_unicast(s->pod, &routes, err) < 0)
+	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_find(s->pod, &filter, &routes, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_route, route, &routes)
-		if (route->ifindex == ifindex && route->proto == RTPROT_RA && nl_route_del(s->pod, route, err) < 0)
+		if (route->proto == RTPROT_RA && nl_route_del(s->pod, route, err) < 0)
 			return -1;
 	LIST_FOR_EACH (const struct link_address, a, &addresses) {
 		const struct ip_prefix subnet = ip_prefix_subnet(&a->local);
@@ -322,7 +330,7 @@ static int drop_advertised(const struct link_setup *s, int ifindex, struct err *
 		if (nl_address_del(s->pod, ifindex, a, err) < 0)
 			return -1;
 		LIST_FOR_EACH (const struct link_route, route, &routes)
-			if (route->ifindex == ifindex && route->proto == RTPROT_KERNEL &&
+			if (route->proto == RTPROT_KERNEL &&
 				ip_prefix_equal(&route->destination, &subnet) && !is_configured_subnet(s->config, &subnet) &&
 				nl_route_del(s->pod, route, err) < 0)
 				return -1;
@@ -437,7 +445,7 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct route_li
 static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const struct claimed_link own = {
-		.info = link, .config = s->config, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){0}};
+		.info = link, .config = s->config, .origin = s->origin, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){0}};
 
 	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, s->answers, err) : 0;
 }
@@ -519,8 +527,9 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
 	if (link->up && changes_routes(s))
 		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
-	if (change_has_rules(s->a->change))
-		keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
+	else if (link->up)
+		keep_first(link_routes_add_own_table(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
+	keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
 	if (link->up && has_changed(s, "neighbors"))
 		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
 	if (link->up) {
@@ -535,7 +544,7 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 	struct err err;
 
 	err_clear(first);
-	if (!s->config || !s->a->change || s->a->change->paths.n == 0)
+	if (!s->config)
 		return 0;
 	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
@@ -570,9 +579,25 @@ void link_address_texts(const struct address_list *list, struct strlist *to)
 			strlist_add(to, ip_prefix_text(&list->v[i].local).s);
 }
 
-void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
-	struct strlist *addresses)
+/* Whether the link has the address by its parameters or from an IPv6 router, and not from a program in the pod. */
+static bool is_given(const struct link_setup *s, const struct link_address *a)
 {
+	struct ip_prefix inherited;
+
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(s->config)->addresses)
+		if (ip_address_equal(&option->address->prefix, &a->local))
+			return true;
+	for (size_t i = 0; inherits(s->config) && i < s->origin->addresses.n; i++)
+		if (ip_prefix_parse(s->origin->addresses.v[i].local, &inherited) && ip_address_equal(&inherited, &a->local))
+			return true;
+	return ip_prefix_is_v6(&a->local) && (a->is_temporary || a->flags & IFA_F_MANAGETEMPADDR);
+}
+
+void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config,
+	const struct link_origin *origin, char **mac, struct strlist *addresses)
+{
+	const struct link_setup s = {.config = config, .origin = origin};
+	size_t n_given = 0;
 	cleanup_link_info struct link_info now = {0};
 	cleanup_address_list struct address_list list = {0};
 	struct err err;
@@ -581,6 +606,11 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 		link = &now;
 	if (*link->mac)
 		*mac = xstrdup(link->mac);
-	if (nl_address_list_all(pod, link->ifindex, &list, &err) == 0)
-		link_address_texts(&list, addresses);
+	if (nl_address_list_all(pod, link->ifindex, &list, &err) < 0)
+		return;
+	LIST_FOR_EACH (const struct link_address, a, &list)
+		if (!config || is_given(&s, a))
+			list.v[n_given++] = *a;
+	list.n = n_given;
+	link_address_texts(&list, addresses);
 }

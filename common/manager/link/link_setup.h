@@ -40,13 +40,14 @@ bool link_setup_is_complete(const struct link_info *link);
  * incomplete. */
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err);
 
-/* Gives a link that its pod uses what s->a->change names. After a failure the other changes are still made. */
+/* Gives a link that its pod uses what s->a->change names, and restores netclaim's tables and rules. After a failure the
+ * other changes are still made. */
 int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
 
-/* Reads the addresses that the link has in the pod. link: as it was before it was set up with config. *mac is NULL if it has
- * none. */
-void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config, char **mac,
-	struct strlist *addresses);
+/* Reads the addresses that the link has in the pod, without those that the pod has added. With config NULL it reads all.
+ * link: as it was before it was set up with config. *mac is NULL if it has none. */
+void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config,
+	const struct link_origin *origin, char **mac, struct strlist *addresses);
 
 /* Adds the addresses as a claim's status has them: without the link-local ones, which every interface has, and
  * without advertised ones that may still turn out to be duplicates. */

@@ -11,6 +11,10 @@
  * claimed link that has a router: its hosts call this link by that router. If the second link has no
  * router, the pod may be the router of those hosts, and answers them directly.
  *
+ * The rules name the address's subnet instead, so that they also serve an address that the pod adds later. They
+ * then apply only to the pod's own packets, and not to those that it forwards. If two links have the same
+ * subnet, the rules name each address.
+ *
  * A socket that is not bound has no source when its route is looked up, so no rule matches.
  */
 #include "common/manager/routing/answer_plan.h"
@@ -18,7 +22,7 @@
 #include "common/base/log.h"
 #include "common/manager/routing/link_rules.h"
 
-#define ANSWER_METRIC     1024 /* the kernel would change 0 to this in IPv6 */
+#define ANSWER_METRIC     IPV6_METRIC
 #define MAX_SPARE_ROUTERS 3
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
@@ -48,6 +52,11 @@ static bool takes_requests(const struct pod_routing *pod, const struct link_addr
 
 /* --- the router --------------------------------------------------------------------------- */
 
+static bool comes_before(const struct link_route *a, const struct link_route *b)
+{
+	return a->table == b->table ? a->metric < b->metric : a->table == RT_TABLE_MAIN;
+}
+
 /* The gateway of the link's default route, or none. The main table comes first. */
 static struct ip_prefix default_gateway(
 	const struct pod_routing *pod, const struct claimed_link *link, bool is_advertised)
@@ -58,8 +67,7 @@ static struct ip_prefix default_gateway(
 		if (is_route_of(pod, link, route) &&
 			ip_prefix_is_default(&route->destination) && route->gateway.bits &&
 			(route->proto == RTPROT_RA) == is_advertised &&
-			(!best || (best->table != RT_TABLE_MAIN &&
-					  route->table == RT_TABLE_MAIN)))
+			(!best || comes_before(route, best)))
 			best = route;
 	return best ? best->gateway : (struct ip_prefix){0};
 }
@@ -157,6 +165,27 @@ static void add_spare_routers(const struct answering *k)
 	}
 }
 
+/* With hostAccess the other pods of the node call the link through the node, which need not hide their addresses.
+ * The link's router may have no route to them. Returns the route for these answers; its gateway is none if the link
+ * does not reach the node. */
+static struct link_route route_to_local_pods(const struct answering *k)
+{
+	struct link_route route = k->link->router;
+
+	route.gateway = (struct ip_prefix){0};
+	LIST_FOR_EACH (const struct link_neighbor, node, &k->link->neighbors)
+		if (node->proto == LINK_PROTO &&
+			node->address.bits == k->plan->pod_address.bits &&
+			!ip_prefix_is_link_local(&node->address) &&
+			(!route.gateway.bits ||
+				ip_compare(ip_of(&node->address), ip_of(&route.gateway)) < 0))
+			route.gateway = ip_prefix_host(&node->address);
+	route.on_link = true;
+	if (route.gateway.bits)
+		route.destination = node_pod_subnet(k->cluster->host, &k->plan->pod_address);
+	return route;
+}
+
 /* Routes without a gateway come first, because they lead to the gateways. */
 static void fill_answer_table(const struct answering *k)
 {
@@ -191,7 +220,7 @@ static bool has_only_advertised_defaults(const struct answering *k)
 	bool has_one = false;
 
 	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
-		if (route->table != RT_TABLE_MAIN ||
+		if ((route->table != RT_TABLE_MAIN && route->table != CLUSTER_TABLE) ||
 			!ip_prefix_equal(&route->destination, &k->link->router.destination))
 			continue;
 		if (route->ifindex != k->link->info->ifindex || route->proto != RTPROT_RA)
@@ -207,6 +236,8 @@ static bool has_only_advertised_defaults(const struct answering *k)
 static void want_answer_rule(const struct answering *k, struct link_rule rule)
 {
 	rule.priority = PRIORITY_MAIN - 1;
+	if (rule.source.length < rule.source.bits)
+		(void)snprintf(rule.incoming, sizeof(rule.incoming), "lo");
 	if (!rule.destination.bits || k->plan->rules.n < MAX_RULES_WITH_DESTINATION)
 		cluster_plan_add_rule(k->plan, k->pod->v6, rule);
 	else
@@ -220,6 +251,18 @@ static bool is_of_other_network(const struct answering *k, const struct link_rou
 			is_specific_route(k->pod, other, route))
 			return true;
 	return false;
+}
+
+/* The subnet of the address, or the address alone if another interface of the pod is in that subnet, too. */
+static struct ip_prefix sources_like(const struct answering *k, const struct ip_prefix *address)
+{
+	bool is_shared = address->length <= DEFAULT_ROUTE_MAX_LEN ||
+			 ip_prefix_has(address, &k->plan->pod_address);
+
+	ARRAY_FOR_EACH (const struct claimed_link, other, k->all, k->n_all)
+		LIST_FOR_EACH (const struct link_address, a, &other->addresses)
+			is_shared |= other != k->link && ip_prefix_has(address, &a->local);
+	return is_shared ? ip_prefix_host(address) : ip_prefix_subnet(address);
 }
 
 static void answer_from(const struct answering *k, struct ip_prefix address)
@@ -261,6 +304,7 @@ static void plan_answers(const struct answering *k)
 	const bool is_source_only = config_interface(link->config)->source_routing_only.v;
 	const bool needs_table = link->router.gateway.bits && !has_source_default(k) &&
 				 !has_only_advertised_defaults(k);
+	const struct link_route to_pods = route_to_local_pods(k);
 	size_t n = 0;
 
 	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)
@@ -270,8 +314,8 @@ static void plan_answers(const struct answering *k)
 			continue;
 		if (link->answers)
 			strlist_add_once(link->answers, ip_address_text(&a->local).s);
-		if (needs_table)
-			answer_from(k, ip_prefix_host(&a->local));
+		if (needs_table || to_pods.gateway.bits)
+			answer_from(k, sources_like(k, &a->local));
 	}
 	if (is_source_only && n > 0)
 		route_bound_sockets(k, SOURCE_TABLES + (uint32_t)link->info->ifindex);
@@ -279,6 +323,8 @@ static void plan_answers(const struct answering *k)
 		route_bound_sockets(k, link->router.table);
 	if (needs_table)
 		fill_answer_table(k);
+	if (to_pods.gateway.bits && n > 0)
+		cluster_plan_add_route(k->plan, to_pods);
 }
 
 void answer_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,

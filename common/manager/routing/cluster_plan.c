@@ -26,11 +26,10 @@
 #include "common/manager/routing/link_rules.h"
 #include "common/record/check.h"
 
-#define CLUSTER_METRIC 65535 /* behind a claim's route to the same destination */
-#define MAX_SOURCES    4     /* addresses of eth0 in one family; Kubernetes has one */
+#define MAX_SOURCES 4 /* addresses of eth0 in one family; Kubernetes has one */
 #define MAX_NODE_RULES                                                                         \
 	200 /* addresses of one family: each is compared with each new connection */
-#define MAX_PLANNED_ROUTES 400 /* of one family; all must fit into MAX_UNICAST_ROUTES */
+#define MAX_PLANNED_ROUTES 400 /* of one family; all must fit into MAX_FOUND_ROUTES */
 #define NO_ROUTE           (-1)
 
 /* The default of Kubernetes. The ports of clients begin above. */
@@ -189,6 +188,7 @@ static bool is_in_force(const struct planning *k, const struct link_route *route
 	if (route->table != RT_TABLE_MAIN)
 		return k->config->rules.n > 0;
 	return !ip_prefix_is_default(&route->destination) ||
+	       config_interface(k->config)->default_route.v == DEFAULT_ROUTE_PREFERRED ||
 	       route->metric < k->own_default->metric;
 }
 
@@ -608,6 +608,11 @@ static void keep_services(const struct planning *k)
 }
 
 /* --- one link ----------------------------------------------------------------------------- */
+
+bool cluster_plan_may_add(const struct link_cluster *cluster, const struct claimed_link *link)
+{
+	return link->router.gateway.bits || link_cluster_is_touched(cluster, link->config);
+}
 
 /* Whether the link and eth0 may have peers in common. If the link's subnet has a router, its hosts can also
  * reach eth0, by a NodePort. */

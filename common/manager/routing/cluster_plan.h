@@ -7,6 +7,7 @@
  * destinations. Nothing here changes the kernel: link_cluster.h does that.
  */
 
+#include "common/manager/origin/link_origin.h"
 #include "common/manager/routing/node_reach.h"
 #include "common/netdev/links/nl_route.h"
 #include "common/netdev/links/nl_rule.h"
@@ -33,16 +34,17 @@ uint64_t link_cluster_hash(const struct node_net *node, const struct device_conf
 /* What a pod has. */
 struct pod_routing {
 	struct nl *nl;
-	bool v6;                /* the family that is planned */
-	struct rule_list rules; /* of that family */
-	struct route_list routes;
-	struct link_list marked; /* the links of claims */
+	bool v6;                  /* the family that is planned */
+	struct rule_list rules;   /* netclaim's, of that family */
+	struct route_list routes; /* as pod_routes.h has collected them */
+	struct link_list marked;  /* the links of claims */
 };
 
 /* A link that is up, and has its addresses, routes and rules. */
 struct claimed_link {
 	const struct link_info *info;
 	const struct device_config *config;
+	const struct link_origin *origin; /* has the routes that it inherits; NULL: unknown */
 	struct neighbor_list neighbors;
 	struct address_list addresses;
 	bool overlaps; /* cluster_plan_add() has found that it may share peers with eth0, in this family */
@@ -59,6 +61,8 @@ struct cluster_plan {
 	bool lacks_rules;             /* answer_plan_add() has left some out */
 };
 
+/* If false, cluster_plan_add() adds nothing for the link, whatever routes the pod's own network has. */
+bool cluster_plan_may_add(const struct link_cluster *cluster, const struct claimed_link *link);
 /* Adds what one link needs. */
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
 	struct claimed_link *link, struct cluster_plan *to, struct err *err);

@@ -16,13 +16,21 @@
 #include "common/base/log.h"
 #include "common/manager/routing/answer_plan.h"
 #include "common/manager/origin/link_mark.h"
+#include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
+#include "common/manager/routing/pod_routes.h"
 
 #define MAX_ROUNDS 3
 
 static bool is_marked(const void *ctx UNUSED, const struct link_info *link)
 {
 	return link_is_marked(link);
+}
+
+static bool is_netclaims(const struct link_rule *rule)
+{
+	return rule_is_planned(rule) || rule->proto == LINK_PROTO ||
+	       rule->proto == SOURCE_PROTO;
 }
 
 static int compare_names(const void *a, const void *b)
@@ -72,24 +80,24 @@ static int delete_rules(struct nl *pod, const struct rule_list *rules, struct er
 }
 
 /* Deletes the route that a link's table has to the same destination by an earlier router. */
-static int delete_replaced(
-	const struct pod_routing *pod, const struct link_route *wanted, struct err *err)
+static int delete_replaced(struct nl *pod, const struct route_list *present,
+	const struct link_route *wanted, struct err *err)
 {
-	LIST_FOR_EACH (const struct link_route, old, &pod->routes)
+	LIST_FOR_EACH (const struct link_route, old, present)
 		if (old->table >= ANSWER_TABLES && old->table == wanted->table &&
 			old->metric == wanted->metric &&
 			ip_prefix_equal(&old->destination, &wanted->destination))
-			return nl_route_del(pod->nl, old, err);
+			return nl_route_del(pod, old, err);
 	return 0;
 }
 
 /* No parameter has asked for the route of answers, so a wrong router does not stop the pod. */
-static int add_planned_route(
-	const struct pod_routing *pod, const struct link_route *route, struct err *err)
+static int add_planned_route(struct nl *pod, const struct route_list *present,
+	const struct link_route *route, struct err *err)
 {
-	if (delete_replaced(pod, route, err) < 0)
+	if (delete_replaced(pod, present, route, err) < 0)
 		return -1;
-	if (nl_route_add(pod->nl, route, err) == 0 || err->kind == ERR_CONFLICT)
+	if (nl_route_add(pod, route, err) == 0 || err->kind == ERR_CONFLICT)
 		return 0;
 	if (route->table < ANSWER_TABLES ||
 		(err->sys != EINVAL && err->sys != ENETUNREACH && err->sys != EHOSTUNREACH))
@@ -101,40 +109,59 @@ static int add_planned_route(
 	return 0;
 }
 
-static int add_routes(
-	const struct pod_routing *pod, const struct route_list *routes, struct err *err)
+static int add_routes(struct nl *pod, const struct route_list *present,
+	const struct route_list *routes, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_route, route, routes)
-		if (!cluster_plan_has_route(&pod->routes, route) &&
-			add_planned_route(pod, route, err) < 0)
+		if (!cluster_plan_has_route(present, route) &&
+			add_planned_route(pod, present, route, err) < 0)
 			return err_wrap(
 				err, "route to %s", ip_prefix_text(&route->destination).s);
 	return 0;
 }
 
-static int delete_other_routes(
-	const struct pod_routing *pod, const struct route_list *kept, struct err *err)
+/* Whether it is a default route that lacks OWN_TABLE_METRIC, as those of a plan and of netclaim 0.5 do. */
+static bool lacks_own_metric(const struct link_route *route)
 {
-	LIST_FOR_EACH (const struct link_route, route, &pod->routes)
-		if (route->proto == CLUSTER_PROTO &&
-			ip_prefix_is_v6(&route->destination) == pod->v6 &&
-			!cluster_plan_has_route(kept, route) &&
-			nl_route_del(pod->nl, route, err) < 0)
+	return ip_prefix_is_default(&route->destination) && route->metric < OWN_TABLE_METRIC &&
+	       (route->table == CLUSTER_TABLE || route->table >= ANSWER_TABLES);
+}
+
+static struct link_route with_own_metric(struct link_route route)
+{
+	if (lacks_own_metric(&route))
+		route.metric = metric_in_own_table(route.metric);
+	return route;
+}
+
+/* Of a plan that is not whole, only those routes are deleted that it has with another metric. */
+static int delete_other_routes(struct nl *pod, const struct route_list *present,
+	const struct route_list *kept, bool is_whole, struct err *err)
+{
+	LIST_FOR_EACH (const struct link_route, route, present) {
+		const struct link_route successor = with_own_metric(*route);
+
+		if (!cluster_plan_has_route(kept, route) &&
+			(is_whole || cluster_plan_has_route(kept, &successor)) &&
+			nl_route_del(pod, route, err) < 0)
 			return -1;
+	}
 	return 0;
 }
 
-/* is_whole: the plan has all that the pod needs. Returns 1 if rules were replaced. */
-static int apply_plan(const struct pod_routing *pod, const struct cluster_plan *plan,
-	bool is_whole, struct err *err)
+/* present: the routes of earlier plans. is_whole: the plan has all that the pod needs. Returns 1 if rules were replaced. */
+static int apply_plan(const struct pod_routing *pod, const struct route_list *present,
+	struct cluster_plan *plan, bool is_whole, struct err *err)
 {
 	const bool differs = !has_rules(&pod->rules, &plan->rules);
 	const bool replaces =
 		differs && is_whole && !has_rules(&pod->rules, &(struct rule_list){0});
 
+	LIST_FOR_EACH (struct link_route, route, &plan->routes)
+		*route = with_own_metric(*route);
 	if ((differs && add_rules(pod->nl, &plan->rules, replaces, err) < 0) ||
-		add_routes(pod, &plan->routes, err) < 0 ||
-		(is_whole && delete_other_routes(pod, &plan->routes, err) < 0) ||
+		add_routes(pod->nl, present, &plan->routes, err) < 0 ||
+		delete_other_routes(pod->nl, present, &plan->routes, is_whole, err) < 0 ||
 		(replaces && delete_rules(pod->nl, &pod->rules, err) < 0))
 		return -1;
 	return replaces;
@@ -145,16 +172,18 @@ static int apply_plan(const struct pod_routing *pod, const struct cluster_plan *
 struct pod_links {
 	struct claimed_link *v; /* sorted by name, so that each manager makes the same plan */
 	size_t n;
-	bool is_whole; /* no claimed link with routes is missing */
+	bool is_whole;  /* no claimed link with routes is missing */
+	bool has_rules; /* the parameters of a link have rules, or had some before this change */
 };
 
 static int find_links(const struct pod_routing *pod, const struct claimed_link *own,
 	const struct device_attach *a, struct pod_links *ret, struct err *err)
 {
 	ret->is_whole = !a->lacks_services.v;
-	LIST_ADD(ret,
-		(struct claimed_link){
-			.info = own->info, .config = own->config, .answers = own->answers});
+	LIST_ADD(ret, (struct claimed_link){.info = own->info,
+			      .config = own->config,
+			      .origin = own->origin,
+			      .answers = own->answers});
 	LIST_FOR_EACH (const struct link_neighbor, neighbor, &own->neighbors)
 		LIST_ADD(&ret->v[0].neighbors, *neighbor);
 	LIST_FOR_EACH (const struct link_info, info, &pod->marked) {
@@ -170,27 +199,66 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 					       &ret->v[ret->n - 1].neighbors, err) < 0)
 			return -1;
 	}
-	LIST_FOR_EACH (struct claimed_link, link, ret)
+	ret->has_rules = a->change && a->change->rules.n > 0;
+	LIST_FOR_EACH (struct claimed_link, link, ret) {
+		ret->has_rules |= link->config->rules.n > 0;
 		if (nl_address_list_all(pod->nl, link->info->ifindex, &link->addresses, err) <
 			0)
 			return -1;
+	}
 	qsort(ret->v, ret->n, sizeof(*ret->v), compare_names);
 	return 0;
 }
 
-static int keep_family(const struct link_cluster *c, const struct pod_routing *pod,
+/* The default routes of netclaim's tables are converted last, so they show whether a pod is still as netclaim 0.5 or
+ * earlier has set it up. A pod without these tables may be older. */
+static int convert_links(const struct pod_routing *pod, const struct pod_links *links,
+	const struct route_list *present, struct err *err)
+{
+	LIST_FOR_EACH (const struct link_route, route, present)
+		if (route->metric >= OWN_TABLE_METRIC &&
+			ip_prefix_is_default(&route->destination))
+			return 0;
+	LIST_FOR_EACH (const struct claimed_link, link, links)
+		if (link_routes_convert(pod->nl, link->info->ifindex,
+			    pod->v6 ? AF_INET6 : AF_INET, link->config, err) < 0)
+			return -1;
+	return 0;
+}
+
+/* Fills pod->routes and *present, and finds the router of each link. */
+static int read_family(const struct link_cluster *c, struct pod_routing *pod,
+	const struct pod_links *links, struct route_list *present, struct err *err)
+{
+	bool needs_own_routes = false;
+
+	route_list_fini(&pod->routes);
+	if (pod_routes_read_planned(pod, links->has_rules, present, err) < 0)
+		return -1;
+	LIST_FOR_EACH (struct claimed_link, link, links) {
+		if (pod_routes_add_link(pod, link, err) < 0)
+			return -1;
+		link->router = answer_plan_router(c, pod, link);
+		needs_own_routes |= cluster_plan_may_add(c, link);
+	}
+	return pod_routes_add_own(pod, present, needs_own_routes, err);
+}
+
+static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 	const struct pod_links *links, struct err *err)
 {
+	cleanup_route_list struct route_list present = {0};
 	struct cluster_plan plan = {0};
 	int rc = 0;
 
-	LIST_FOR_EACH (struct claimed_link, link, links)
-		link->router = answer_plan_router(c, pod, link);
+	if (read_family(c, pod, links, &present, err) < 0 ||
+		convert_links(pod, links, &present, err) < 0)
+		return -1;
 	for (size_t i = 0; rc == 0 && i < links->n; i++)
 		rc = cluster_plan_add(c, pod, &links->v[i], &plan, err);
 	answer_plan_add(c, pod, links->v, links->n, &plan);
 	if (rc == 0)
-		rc = apply_plan(pod, &plan, links->is_whole, err);
+		rc = apply_plan(pod, &present, &plan, links->is_whole, err);
 	rule_list_fini(&plan.rules);
 	route_list_fini(&plan.routes);
 	if (rc >= 0 || !nl_lacks_rules(err))
@@ -210,10 +278,9 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 	struct pod_links links = {0};
 	int rc = 0;
 
-	if (nl_rule_list(nl, AF_INET, 0, &ipv4, err) < 0 ||
-		nl_rule_list(nl, AF_INET6, 0, &ipv6, err) < 0 ||
+	if (nl_rule_find(nl, AF_INET, is_netclaims, &ipv4, err) < 0 ||
+		nl_rule_find(nl, AF_INET6, is_netclaims, &ipv6, err) < 0 ||
 		nl_link_find_all(nl, is_marked, NULL, &pod.marked, err) < 0 ||
-		nl_route_list_unicast(nl, &pod.routes, err) < 0 ||
 		find_links(&pod, own, a, &links, err) < 0)
 		rc = -1;
 	for (int v6 = 0; rc >= 0 && v6 <= 1; v6++) {
@@ -262,8 +329,8 @@ int link_cluster_clean(struct nl *pod, struct err *err)
 	cleanup_route_list struct route_list routes = {0};
 	cleanup_link_list struct link_list claimed = {0};
 
-	if (nl_rule_list(pod, AF_INET, CLUSTER_PROTO, &ipv4, err) < 0 ||
-		nl_rule_list(pod, AF_INET6, CLUSTER_PROTO, &ipv6, err) < 0)
+	if (nl_rule_find(pod, AF_INET, rule_is_planned, &ipv4, err) < 0 ||
+		nl_rule_find(pod, AF_INET6, rule_is_planned, &ipv6, err) < 0)
 		return -1;
 	if (ipv4.n + ipv6.n == 0)
 		return 0;
@@ -271,11 +338,11 @@ int link_cluster_clean(struct nl *pod, struct err *err)
 		return -1;
 	if (claimed.n > 0)
 		return 0;
-	if (nl_route_list_unicast(pod, &routes, err) < 0)
-		return -1;
-	for (size_t i = 0; i < routes.n; i++)
-		if (routes.v[i].proto == CLUSTER_PROTO &&
-			nl_route_del(pod, &routes.v[i], err) < 0)
+	for (int v6 = 0; v6 <= 1; v6++)
+		if (pod_routes_read_planned(
+			    &(struct pod_routing){.nl = pod, .v6 = v6}, true, &routes, err) < 0)
 			return -1;
+	if (delete_other_routes(pod, &routes, &(struct route_list){0}, true, err) < 0)
+		return -1;
 	return delete_rules(pod, &ipv4, err) < 0 ? -1 : delete_rules(pod, &ipv6, err);
 }

@@ -6,9 +6,6 @@
  * that are bound to the link, and when the others are gone. A route that was learnt always yields. One
  * of the claim yields only if its metric is taken, and only to a default route or to the route of
  * another device; otherwise the claim contradicts the pod's network, and is refused.
- *
- * No metric is lower than the 0 of a usual default route. So a default route that is to be preferred
- * is also added as its two halves, which are more specific.
  */
 #include "common/manager/routing/link_routes.h"
 
@@ -17,6 +14,7 @@
 
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/link_vrf.h"
+#include "common/manager/routing/preferred_route.h"
 #include "common/netdev/links/nl_rule.h"
 
 #define MAX_SOURCE_RULES 256 /* that are looked at: a pod can add any number itself */
@@ -29,6 +27,8 @@ struct routing {
 	uint32_t table; /* of routes that name none */
 	bool is_own;    /* that table is the link's alone */
 	const struct route_list *dropped;
+	struct route_list *
+		described; /* if not NULL, the routes are added to this list instead of the pod */
 };
 
 /* --- one route ---------------------------------------------------------------------------- */
@@ -53,12 +53,14 @@ static int add_behind(const struct routing *r, struct link_route route,
 	return nl_route_add(r->pod, &route, err);
 }
 
-static int add_yielding(const struct routing *r, const struct link_route *route,
-	struct route_rivals *ret, struct err *err)
+static int add_yielding(
+	const struct routing *r, const struct link_route *route, struct err *err)
 {
-	if (nl_route_rivals(r->pod, route, LINK_PROTO, ret, err) < 0)
+	struct route_rivals rivals;
+
+	if (nl_route_rivals(r->pod, route, LINK_PROTO, &rivals, err) < 0)
 		return -1;
-	return add_behind(r, *route, ret, err);
+	return add_behind(r, *route, &rivals, err);
 }
 
 static int add_as_asked(
@@ -78,37 +80,56 @@ static int add_as_asked(
 	return add_behind(r, *route, &rivals, err);
 }
 
-static int add_halves(const struct routing *r, struct link_route route, struct err *err)
+static bool has_same_place(const struct link_route *a, const struct link_route *b)
 {
-	struct route_rivals rivals;
-
-	route.destination.length = 1;
-	for (int half = 0; half < 2; half++) {
-		route.destination.bytes[0] = half ? 0x80 : 0;
-		if (add_yielding(r, &route, &rivals, err) < 0)
-			return -1;
-	}
-	return 0;
+	return a->ifindex == b->ifindex && a->table == b->table && a->metric == b->metric &&
+	       ip_prefix_equal(&a->destination, &b->destination);
 }
 
-static int add_route(const struct routing *r, const struct link_route *route, bool is_learnt,
+/* As in the pod, a route yields to an earlier one of its link. */
+static void describe_route(struct route_list *to, struct link_route route)
+{
+	LIST_FOR_EACH (const struct link_route, earlier, to) {
+		if (!has_same_place(earlier, &route))
+			continue;
+		if (ip_address_equal(&earlier->gateway, &route.gateway))
+			return;
+		route.metric++;
+	}
+	LIST_ADD(to, route);
+}
+
+static uint32_t metric_in_kernel(const struct link_route *route)
+{
+	return route->metric || !ip_prefix_is_v6(&route->destination) ? route->metric
+								      : IPV6_METRIC;
+}
+
+static int add_route(const struct routing *r, const struct link_route *wanted, bool is_learnt,
 	struct err *err)
 {
 	const struct interface_options *options = config_interface(r->config);
-	const bool has_say = options->default_route.set &&
-			     ip_prefix_is_default(&route->destination) &&
-			     route->table == r->table && !r->is_own;
-	struct route_rivals rivals;
+	const bool is_default =
+		ip_prefix_is_default(&wanted->destination) && wanted->table == r->table;
+	const bool has_say = options->default_route.set && is_default && !r->is_own;
+	struct link_route route = *wanted;
 
 	if (has_say && options->default_route.v == DEFAULT_ROUTE_NONE)
 		return 0;
-	if (!has_say && !is_learnt)
-		return add_as_asked(r, route, err);
-	if (add_yielding(r, route, &rivals, err) < 0)
-		return -1;
-	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED && rivals.n > 0)
-		return add_halves(r, *route, err);
-	return 0;
+	if (is_default && r->is_own)
+		route.metric = metric_in_own_table(metric_in_kernel(&route));
+	if (r->described) {
+		const bool is_last = is_default && !r->is_own && (has_say || is_learnt);
+
+		route.metric =
+			is_last ? metric_in_own_table(route.metric) : metric_in_kernel(&route);
+		describe_route(r->described, route);
+		return 0;
+	}
+	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED)
+		return preferred_route_add(r->pod, &route, err);
+	return has_say || is_learnt ? add_yielding(r, &route, err)
+				    : add_as_asked(r, &route, err);
 }
 
 /* --- all routes of a table ---------------------------------------------------------------- */
@@ -187,7 +208,7 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 	const bool are_learnt = c->learnt && c->learnt->routes.v;
 	struct link_route route;
 
-	for (size_t i = 0; inherits && i < r->origin->routes.n; i++) {
+	for (size_t i = 0; inherits && r->origin && i < r->origin->routes.n; i++) {
 		origin_route_get(&r->origin->routes.v[i], r->ifindex, &route);
 		if ((route.gateway.bits > 0) == with_gateway &&
 			inherit_route(r, &route, err) < 0)
@@ -255,17 +276,17 @@ static int add_source_rule(
 	return link_rule_add(r->pod, &rule, err);
 }
 
-static int route_by_source(const struct routing *r, struct err *err)
+static int fill_own_table(
+	struct routing r, const struct address_list *addresses, struct err *err)
 {
-	cleanup_address_list struct address_list addresses = {0};
-
-	if (nl_address_list_all(r->pod, r->ifindex, &addresses, err) < 0)
-		return -1;
-	LIST_FOR_EACH (const struct link_address, a, &addresses)
+	r.table = SOURCE_TABLES + (uint32_t)r.ifindex;
+	r.is_own = true;
+	LIST_FOR_EACH (const struct link_address, a, addresses)
 		if (a->scope < RT_SCOPE_LINK &&
-			(add_subnet(r, a, err) < 0 || add_source_rule(r, a, err) < 0))
+			(add_subnet(&r, a, err) < 0 ||
+				(!r.described && add_source_rule(&r, a, err) < 0)))
 			return err_wrap(err, "address %s", ip_prefix_text(&a->local).s);
-	return fill_table(r, err);
+	return fill_table(&r, err);
 }
 
 /* Removes the rules for this table, and for empty ones: the routes of a link have left with it. */
@@ -296,9 +317,15 @@ int link_routes_clean(struct nl *pod, const struct device_config *config, struct
 	return 0;
 }
 
-static bool is_dropped(const struct routing *r, const struct link_change *change,
-	const struct link_route *route)
+struct dropping {
+	struct routing routing;
+	const struct link_change *change;
+};
+
+static bool is_dropped(const void *dropping, const struct link_route *route)
 {
+	const struct routing *r = &((const struct dropping *)dropping)->routing;
+	const struct link_change *change = ((const struct dropping *)dropping)->change;
 	const bool is_default = route->destination.length <= 1; /* or one of its halves */
 	const bool inherits = config_interface(r->config)->addressing.v == ADDRESSING_INHERIT;
 	struct link_route dropped;
@@ -326,19 +353,21 @@ static bool is_dropped(const struct routing *r, const struct link_change *change
 int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_change *change, struct route_list *dropped, struct err *err)
 {
-	const struct routing r = {.pod = pod, .ifindex = ifindex, .config = config};
+	const struct dropping dropping = {
+		{.pod = pod, .ifindex = ifindex, .config = config}, change};
+	const bool inherits = config_interface(config)->addressing.v == ADDRESSING_INHERIT;
+	const struct route_filter filter = {.ifindex = ifindex,
+		.proto = inherits ? 0 : LINK_PROTO,
+		.match = is_dropped,
+		.ctx = &dropping};
 	const uint32_t table = SOURCE_TABLES + (uint32_t)ifindex;
-	cleanup_route_list struct route_list routes = {0};
 
 	if (change_has_rules(change) &&
 		(remove_source_rules(pod, AF_INET, table, err) < 0 ||
 			remove_source_rules(pod, AF_INET6, table, err) < 0))
 		return err_wrap(err, "interface.sourceRouting");
-	if (nl_route_list(pod, ifindex, &routes, err) < 0)
+	if (nl_route_find(pod, &filter, dropped, err) < 0)
 		return -1;
-	LIST_FOR_EACH (const struct link_route, route, &routes)
-		if (is_dropped(&r, change, route))
-			LIST_ADD(dropped, *route);
 	LIST_FOR_EACH (const struct link_route, route, dropped)
 		if (nl_route_del(pod, route, err) < 0)
 			return err_wrap(err, "removing the route to %s",
@@ -346,22 +375,75 @@ int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *co
 	return 0;
 }
 
-int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+/* --- all tables --------------------------------------------------------------------------- */
+
+int link_routes_add_own_table(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct route_list *dropped, struct err *err)
 {
-	const struct interface_options *options = config_interface(config);
-	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, false, dropped};
+	const struct routing r = {pod, ifindex, config, origin, .dropped = dropped};
+	cleanup_address_list struct address_list addresses = {0};
 
-	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
-		return err_wrap(err, "interface.vrf");
-	if (!options->source_routing_only.v && fill_table(&r, err) < 0)
-		return -1;
 	if (!config_routes_by_source(config))
 		return 0;
 	/* a link that was lost has left the rules of a table with another number */
 	if (link_routes_clean(pod, config, err) < 0)
 		return -1;
-	r.table = SOURCE_TABLES + (uint32_t)ifindex;
-	r.is_own = true;
-	return route_by_source(&r, err) < 0 ? err_wrap(err, "interface.sourceRouting") : 0;
+	if (nl_address_list_all(pod, ifindex, &addresses, err) < 0 ||
+		fill_own_table(r, &addresses, err) < 0)
+		return err_wrap(err, "interface.sourceRouting");
+	return 0;
+}
+
+int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct route_list *dropped, struct err *err)
+{
+	const struct interface_options *options = config_interface(config);
+	struct routing r = {pod, ifindex, config, origin, RT_TABLE_MAIN, .dropped = dropped};
+
+	if (options->vrf && link_vrf_table(pod, options->vrf, &r.table, err) < 0)
+		return err_wrap(err, "interface.vrf");
+	if (!options->source_routing_only.v && fill_table(&r, err) < 0)
+		return -1;
+	return link_routes_add_own_table(pod, ifindex, config, origin, dropped, err);
+}
+
+void link_routes_describe(int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct address_list *addresses,
+	struct route_list *to)
+{
+	const struct routing r = {
+		NULL, ifindex, config, origin, RT_TABLE_MAIN, .described = to};
+	struct err never;
+
+	if (!config_interface(config)->source_routing_only.v)
+		(void)fill_table(&r, &never);
+	if (config_routes_by_source(config))
+		(void)fill_own_table(r, addresses, &never);
+}
+
+static bool has_low_default(const void *ctx UNUSED, const struct link_route *route)
+{
+	return ip_prefix_is_default(&route->destination) && route->metric < OWN_TABLE_METRIC;
+}
+
+int link_routes_convert(struct nl *pod, int ifindex, int family,
+	const struct device_config *config, struct err *err)
+{
+	const struct route_filter filter = {
+		family, ifindex, SOURCE_TABLES + (uint32_t)ifindex, .match = has_low_default};
+	cleanup_route_list struct route_list routes = {0};
+
+	if (config_routes_by_source(config) && nl_route_find(pod, &filter, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, old, &routes) {
+		struct link_route route = *old;
+
+		route.metric = metric_in_own_table(old->metric);
+		if ((nl_route_add(pod, &route, err) < 0 && err->kind != ERR_CONFLICT) ||
+			nl_route_del(pod, old, err) < 0)
+			return -1;
+	}
+	if (config_interface(config)->default_route.v != DEFAULT_ROUTE_PREFERRED)
+		return 0;
+	return preferred_route_convert(pod, ifindex, family, err);
 }

@@ -13,6 +13,20 @@
 int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct route_list *dropped, struct err *err);
 
+/* The part of that for the table of interface.sourceRouting, and its rules. */
+int link_routes_add_own_table(struct nl *pod, int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct route_list *dropped, struct err *err);
+
+/* Appends the routes that link_routes_add() gives a link outside a VRF, without asking the kernel. A default route
+ * whose metric depends on the pod's other routes gets a very high one. origin NULL: inherited routes are left out. */
+void link_routes_describe(int ifindex, const struct device_config *config,
+	const struct link_origin *origin, const struct address_list *addresses,
+	struct route_list *to);
+
+/* Gives the default routes that netclaim 0.5 or earlier has added the form that they get today. No packet is lost. */
+int link_routes_convert(struct nl *pod, int ifindex, int family,
+	const struct device_config *config, struct err *err);
+
 /* Removes the link's routes that the change drops, or that link_routes_add() must add in another way.
  * Adds them to the list, so that a route which replaces one gets its place among those of other links. */
 int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,

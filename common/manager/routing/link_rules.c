@@ -6,6 +6,26 @@
 
 #include "common/record/check.h"
 
+static bool is_planned_table(uint32_t table)
+{
+	return table == CLUSTER_TABLE || table == SERVICES_TABLE || table >= ANSWER_TABLES;
+}
+
+/* The other planned rules lead to the main table, or to that of sourceRouting. */
+bool rule_is_planned(const struct link_rule *rule)
+{
+	const bool is_last = rule->priority == PRIORITY_MAIN - 1;
+
+	return rule->proto == CLUSTER_PROTO &&
+	       (is_planned_table(rule->table) || rule->suppressed_group ||
+		       (is_last && (rule->table == RT_TABLE_MAIN || *rule->outgoing)));
+}
+
+bool route_is_planned(const struct link_route *route)
+{
+	return route->proto == CLUSTER_PROTO && (is_planned_table(route->table) || route->metric == CLUSTER_METRIC);
+}
+
 /* One without a subnet is for IPv4, as with ip-rule(8). */
 static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
 {
@@ -44,7 +64,7 @@ static uint32_t free_priority(const struct rule_list *list)
 	uint32_t priority = PRIORITY_MAIN - 1;
 
 	for (size_t i = 0; i < list->n; i++)
-		if (list->v[i].priority == priority && list->v[i].proto != CLUSTER_PROTO && priority > 1) {
+		if (list->v[i].priority == priority && !rule_is_planned(&list->v[i]) && priority > 1) {
 			priority--;
 			i = SIZE_MAX; /* from the first one again */
 		}

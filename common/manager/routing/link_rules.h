@@ -3,6 +3,7 @@
 
 /* The rules of policy routing that a claim asks for. They are the pod's namespace's and outlive the link there. */
 
+#include "common/netdev/links/nl_route.h"
 #include "common/netdev/links/nl_rule.h"
 #include "common/parameters/link_options.h"
 
@@ -17,7 +18,24 @@
 #define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
 #define SERVICES_TABLE 2110000001
 
+/* Added to the metric of a default route in these tables. Some programs read all tables, and take the default
+ * route with the lowest metric for the one in use. */
+#define OWN_TABLE_METRIC 1000000
+/* Of the routes that cluster_plan.h adds to other tables: behind a claim's route to the same destination. */
+#define CLUSTER_METRIC   65535
+#define IPV6_METRIC      1024 /* the kernel changes a metric of 0 to this: IP6_RT_PRIO_USER */
+
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
+
+static inline uint32_t metric_in_own_table(uint32_t metric)
+{
+	return OWN_TABLE_METRIC + MIN(metric, UINT32_MAX / 2);
+}
+
+/* Whether netclaim has added it for cluster_plan.h or answer_plan.h. The protocol alone does not show that: keepalived
+ * 2.0 uses the same number. */
+bool rule_is_planned(const struct link_rule *rule);
+bool route_is_planned(const struct link_route *route);
 
 /* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/routing/node_reach.h"
 
+#include <limits.h>
+
 #include "common/manager/routing/link_rules.h"
 
 /* Administrators give a node such a link, often with a /32, to reach the children. */
@@ -32,4 +34,18 @@ enum node_reach node_reach_of(struct nl *host, const struct link_info *link,
 	if (own_address_has_subnet(address))
 		return address->is_on_uplink ? REACH_LIKELY : REACH_DIRECT;
 	return !parent || is_sibling(host, address->ifindex) ? REACH_LIKELY : REACH_NONE;
+}
+
+/* Cilium and flannel give the node one route to its pods. With a route to each pod, the usual size is assumed. */
+struct ip_prefix node_pod_subnet(struct nl *host, const struct ip_prefix *pod)
+{
+	struct ip_prefix subnet = *pod;
+	struct link_route route;
+
+	if (nl_route_match(host, pod, &route) &&
+		route.destination.length > DEFAULT_ROUTE_MAX_LEN &&
+		route.destination.length < pod->bits)
+		return route.destination;
+	subnet.length = subnet.bits - CHAR_BIT;
+	return ip_prefix_subnet(&subnet);
 }

@@ -18,3 +18,6 @@ enum node_reach {
  * its parent's addresses only by the neighbors of hostAccess, which have LINK_PROTO. */
 enum node_reach node_reach_of(struct nl *host, const struct link_info *link,
 	const struct neighbor_list *neighbors, const struct own_address *address);
+
+/* The subnet in which the node has its pods. pod is the address of one of them. */
+struct ip_prefix node_pod_subnet(struct nl *host, const struct ip_prefix *pod);

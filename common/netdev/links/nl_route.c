@@ -136,7 +136,7 @@ static struct nl_msg *dump_request(int family, int attr, uint32_t value)
 }
 
 struct harvest {
-	int ifindex, family; /* ifindex 0: the unicast routes of all links */
+	int ifindex, family;
 	bool all_hops;
 	size_t max, allocated;
 	struct route_list list;
@@ -144,8 +144,6 @@ struct harvest {
 
 static bool is_wanted(const struct harvest *h, const struct route_reader *r)
 {
-	if (!h->ifindex)
-		return is_unicast(r);
 	return r->route.ifindex == h->ifindex && (h->all_hops ? !r->is_cached : r->is_plain);
 }
 
@@ -173,7 +171,7 @@ static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct 
 		h.family = families[i];
 		if (nl_collect(nl, msg, on_route, &h, &h.list.n, sizeof(h.list.n), err) < 0) {
 			route_list_fini(&h.list);
-			return h.ifindex ? err_wrap(err, "listing the routes of link %d", h.ifindex) : err_wrap(err, "listing the routes");
+			return err_wrap(err, "listing the routes of link %d", h.ifindex);
 		}
 	}
 	*ret = h.list;
@@ -185,14 +183,53 @@ int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err
 	return list(nl, (struct harvest){.ifindex = ifindex, .max = MAX_LISTED_ROUTES}, ret, err);
 }
 
-int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err)
-{
-	return list(nl, (struct harvest){.max = MAX_UNICAST_ROUTES}, ret, err);
-}
-
 int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err)
 {
 	return list(nl, (struct harvest){.ifindex = ifindex, .all_hops = true, .max = SIZE_MAX}, ret, err);
+}
+
+struct route_search {
+	const struct route_filter *filter;
+	int family;
+	size_t max; /* one more than may be found */
+	struct route_list *found;
+};
+
+static int on_candidate(struct nl_msg *msg, void *ctx)
+{
+	struct route_search *s = ctx;
+	const struct route_filter *f = s->filter;
+	struct route_reader r;
+
+	if (s->found->n == s->max || !read_route(msg, s->family, &r) || !is_unicast(&r) ||
+		(f->ifindex && r.route.ifindex != f->ifindex) || (f->table && r.route.table != f->table) ||
+		(f->proto && r.route.proto != f->proto) || (f->match && !f->match(f->ctx, &r.route)))
+		return NL_OK;
+	LIST_ADD(s->found, r.route);
+	return NL_OK;
+}
+
+int nl_route_find(struct nl *nl, const struct route_filter *filter, struct route_list *to, struct err *err)
+{
+	struct route_search s = {.filter = filter, .max = to->n + MAX_FOUND_ROUTES + 1, .found = to};
+
+	ARRAY_FOR_EACH (const int, family, families, ARRAY_SIZE(families)) {
+		struct nl_msg *msg;
+
+		if (filter->family && filter->family != *family)
+			continue;
+		s.family = *family;
+		msg = dump_request(*family, RTA_TABLE, filter->table);
+		((struct rtmsg *)nlmsg_data(nlmsg_hdr(msg)))->rtm_protocol = filter->proto;
+		if (filter->ifindex)
+			nl_put_u32(msg, RTA_OIF, (uint32_t)filter->ifindex);
+		/* ENOENT: nothing has ever used the table */
+		if (nl_collect(nl, msg, on_candidate, &s, &to->n, sizeof(to->n), err) < 0 && err->sys != ENOENT)
+			return err_wrap(err, "listing the routes");
+	}
+	if (to->n == s.max)
+		return err_set(err, ERR_BUSY, "the pod has more than %d routes that netclaim would have to read", MAX_FOUND_ROUTES);
+	return 0;
 }
 
 /* A lookup answers with the one next hop that it has chosen. */
@@ -205,15 +242,26 @@ static int on_lookup(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
+static bool look_up(struct nl *nl, const struct ip_prefix *address, unsigned flags, struct link_route *ret)
 {
-	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits};
+	const struct rtmsg body = {
+		.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits, .rtm_flags = flags};
 	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
 	struct err unreachable;
 
 	*ret = (struct link_route){0};
 	nl_put_ip(msg, RTA_DST, address);
 	return nl_ask(nl, msg, on_lookup, ret, &unreachable) == 0 && ret->ifindex > 0;
+}
+
+bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
+{
+	return look_up(nl, address, 0, ret);
+}
+
+bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
+{
+	return look_up(nl, address, RTM_F_FIB_MATCH, ret);
 }
 
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)
@@ -408,6 +456,11 @@ static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct n
 int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err)
 {
 	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, route, err);
+}
+
+int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_add_request, 0, route, err);
 }
 
 int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err)

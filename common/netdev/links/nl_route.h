@@ -31,16 +31,28 @@ LIST_TYPE(route_list, struct link_route);
 
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
 int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
-/* The same for the unicast routes of all links: the first MAX_UNICAST_ROUTES. It has temporary ones, too, and those with
- * several next hops or a nexthop object, each by its first next hop. */
-#define MAX_UNICAST_ROUTES 1024
-int nl_route_list_unicast(struct nl *nl, struct route_list *ret, struct err *err);
+
+/* Which routes nl_route_find() lists. A zero selects all. The kernel applies the four numbers. It still walks through
+ * each table that it is asked for, but sends only the routes that are selected. */
+struct route_filter {
+	int family, ifindex;
+	uint32_t table;
+	uint8_t proto;
+	bool (*match)(const void *ctx, const struct link_route *route);
+	const void *ctx;
+};
+#define MAX_FOUND_ROUTES 1024
+/* Appends the selected unicast routes to *to. These include temporary ones, and those with several next hops or a nexthop
+ * object, each by its first next hop. Fails if there are more than MAX_FOUND_ROUTES. */
+int nl_route_find(struct nl *nl, const struct route_filter *filter, struct route_list *to, struct err *err);
 /* Lists each next hop by this link, in all tables, as a route. There is no limit, so it is not for a pod's namespace. */
 int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
 /* Whether the kernel sends to this address by this link, to one host and without a gateway. */
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address);
 /* Sets *ret to the route that a packet to this address would take. Returns false if there is none. */
 bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
+/* The same, but *ret has the route's own destination instead of the address. */
+bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3
@@ -67,6 +79,8 @@ int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_p
 /* The link must be up. ERR_CONFLICT: the table has a route to this destination with the same metric, maybe by another
  * link. */
 int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err);
+/* Adds a route of IPv4 in front of those with the same destination and metric. */
+int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err);
 /* Deletes a route as it was listed or added. It is no error if there is none. */
 int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err);
 

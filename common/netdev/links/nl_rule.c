@@ -66,6 +66,8 @@ static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 struct harvest {
 	int family;
 	uint8_t proto;
+	bool (*match)(const struct link_rule *rule);
+	size_t max;
 	struct rule_list list;
 };
 
@@ -74,8 +76,8 @@ static int on_rule(struct nl_msg *msg, void *ctx)
 	struct link_rule rule;
 	struct harvest *h = ctx;
 
-	if (h->list.n == MAX_LISTED_RULES || !read_rule(msg, h->family, &rule) ||
-		(h->proto && rule.proto != h->proto))
+	if (h->list.n == h->max || !read_rule(msg, h->family, &rule) ||
+		(h->proto && rule.proto != h->proto) || (h->match && !h->match(&rule)))
 		return NL_OK;
 	LIST_ADD(&h->list, rule);
 	return NL_OK;
@@ -86,18 +88,30 @@ bool nl_lacks_rules(const struct err *err)
 	return err->sys == EAFNOSUPPORT || err->sys == EOPNOTSUPP;
 }
 
-int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err)
+static int collect_rules(struct nl *nl, struct harvest h, struct rule_list *ret, struct err *err)
 {
-	const struct fib_rule_hdr body = {.family = (uint8_t)family};
+	const struct fib_rule_hdr body = {.family = (uint8_t)h.family};
 	struct nl_msg *msg = nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body));
-	struct harvest h = {.family = family, .proto = proto};
+	int rc = nl_collect(nl, msg, on_rule, &h, &h.list.n, sizeof(h.list.n), err);
 
-	if (nl_collect(nl, msg, on_rule, &h, &h.list.n, sizeof(h.list.n), err) < 0 && !nl_lacks_rules(err)) {
+	if (rc == 0 && h.list.n > MAX_LISTED_RULES)
+		rc = err_set(err, ERR_BUSY, "the pod has more than %d that look like netclaim's", MAX_LISTED_RULES);
+	if (rc < 0 && !nl_lacks_rules(err)) {
 		rule_list_fini(&h.list);
-		return err_wrap(err, "listing the rules of IPv%c", family == AF_INET ? '4' : '6');
+		return err_wrap(err, "listing the rules of IPv%c", h.family == AF_INET ? '4' : '6');
 	}
 	*ret = h.list;
 	return 0;
+}
+
+int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err)
+{
+	return collect_rules(nl, (struct harvest){.family = family, .proto = proto, .max = MAX_LISTED_RULES}, ret, err);
+}
+
+int nl_rule_find(struct nl *nl, int family, bool (*match)(const struct link_rule *rule), struct rule_list *ret, struct err *err)
+{
+	return collect_rules(nl, (struct harvest){.family = family, .match = match, .max = MAX_LISTED_RULES + 1}, ret, err);
 }
 
 /* Returns an error of libnl if a subnet is not of the rule's family. */

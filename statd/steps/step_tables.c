@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The step that looks for netclaim's nftables in a running pod, after a restart and after each update of its link.
+ * A program that loads its own firewall usually begins with `flush ruleset`.
+ *
+ * If a table is missing, all tables of the device are set again. Otherwise nothing is written, so the tables keep
+ * the flows that they have recorded.
+ */
+#include "statd/steps/steps.h"
+
+#include "common/base/log.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/upkeep/follow.h"
+
+/* Any other failure changes nothing. An older netnsd does not know the method. */
+static void on_tables_verified(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result UNUSED, int *fds UNUSED)
+{
+	struct alloc_row row;
+
+	if (!err || err->kind != ERR_NOT_FOUND)
+		return;
+	allocation_take(g, a, &row);
+	LOG(INFO, FIELDS(F("pod", row.pod_uid), F("device", row.device_name)),
+		"%s; setting it again", err->message);
+	if (row.filter)
+		row.filter->rules.v = row.filter->anti_spoofing.v = 0;
+	if (row.answers)
+		row.answers->is_due = (struct rec_bool){true, true};
+	a->due |= DUE_IF(filter_bandwidth(&row).set, STEP_GUARD);
+	(void)allocation_put(g, a, &row);
+	link_reach(g, a, a->stage);
+}
+
+void step_tables(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const bool has_answers = row->answers && !row->answers->is_due.v;
+	char member[BOND_NAME_SIZE];
+	const struct netns_verify request = {
+		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,
+		.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL,
+		.answers = {has_answers, has_answers},
+	};
+	int fds[2];
+
+	if (!request.filter && !request.guard && !has_answers)
+		return;
+	allocation_fds(g, a, fds);
+	goal_call(g, PEER_NETNSD, API_NETNS_VERIFY, &request, fds, on_tables_verified);
+}

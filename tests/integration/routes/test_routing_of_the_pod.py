@@ -1,0 +1,336 @@
+# SPDX-License-Identifier: Apache-2.0
+"""netclaim's routes, rules and nftables beside those that programs in the pod read or change.
+
+Commands of ip(8) and nft(8) stand for the programs; tests/integration/programs has the real ones.
+"""
+
+import json
+import socket
+
+import pytest
+
+from datagrams import answer_source, udp_socket
+from lan_node import NETWORK, LanNode, addresses_of, kinds, next_hop, pod_named, routing_of, way
+from procs import wait_for
+from world import (
+    HOST,
+    LAN_SUBNETS,
+    NODE,
+    OUTSIDE,
+    ROUTER,
+    SERVICES,
+    UPLINK,
+    World,
+    configure,
+    reaches,
+    source_seen,
+)
+
+pytestmark = pytest.mark.needs_root
+
+OWN = ("192.0.2.200", "2001:db8:1::200")
+VIRTUAL = "192.0.2.99"
+ROUTED = NETWORK | {"gateway": ROUTER[0]}
+DUAL = ROUTED | {"ranges": [{"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1], "gateway": ROUTER[1]}]}
+TUNNEL = ("link add tun0 up type veth", "link set veth0 up", "address add 10.66.0.2/32 dev tun0")
+VPN_CLIENTS = {
+    "wg-quick": (
+        "route add default dev tun0 table 51820",
+        "rule add not fwmark 51820 table 51820",
+        "rule add table main suppress_prefixlength 0",
+    ),
+    "halves": ("route add 0.0.0.0/1 dev tun0", "route add 128.0.0.0/1 dev tun0"),
+}
+RTMGRP_LINK = 1
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+def having(network, **interface):
+    return network | {"parameters": {"interface": interface}}
+
+
+def web(node, network, **spec):
+    node.start_networks(network, **spec)
+    return pod_named(node, "web")
+
+
+def cause_update(node, use):
+    """The node gets an address, as from kube-vip, which the pod must then reach by eth0."""
+    moved = "192.0.2.77"
+    node.host.ip(f"address add {moved}/32 dev {UPLINK}")
+    wait_for(lambda: f"to {moved} " in use.pod.ip("rule"), 10, "the update")
+    node.wait_status_written()
+
+
+def restart(node, use):
+    node.kill("statd")
+    node.restart("statd")
+    use.attach()
+
+
+def wait_watched(node):
+    wait_for(lambda: not node.rows()[0].get("InspectionDue"), 20, "the inspection")
+
+
+def default_routes(pod, version):
+    routes = json.loads(pod.ip(f"-{version} -j route show table all"))
+    return [route for route in routes if route["dst"] == "default"]
+
+
+def udp_answer_from(world, pod, address):
+    """The source of a wildcard server's answer to a client behind the router, or None."""
+    with udp_socket(world.peer, 0, OUTSIDE[0]) as caller, udp_socket(pod) as server:
+        caller.settimeout(0.2)
+        try:
+            return answer_source(caller, server, address)
+        except TimeoutError:
+            return None
+
+
+# --- what programs find
+
+
+@pytest.mark.parametrize(
+    ("interface", "link"),
+    [
+        ({}, "eth0"),
+        ({"defaultRoute": "Preferred"}, "net1"),
+        ({"defaultRoute": "Fallback", "sourceRouting": True}, "eth0"),
+    ],
+    ids=["plain", "Preferred", "sourceRouting"],
+)
+def test_best_default_route_of_all_tables_is_the_one_in_use(node, interface, link):
+    with web(node, having(DUAL, **interface)) as use:
+        for version, outside in zip((4, 6), OUTSIDE, strict=True):
+            best = min(default_routes(use.pod, version), key=lambda route: route.get("metric", 0))
+            assert (best["dev"], best.get("table")) == (link, None)
+            assert way(use.pod, outside) == link
+
+
+@pytest.mark.parametrize("client", VPN_CLIENTS)
+def test_vpn_takes_the_traffic_of_a_preferred_interface(node, client):
+    with web(node, having(ROUTED, defaultRoute="Preferred")) as use:
+        configure(use.pod, *TUNNEL, *VPN_CLIENTS[client])
+        assert way(use.pod, OUTSIDE[0]) == "tun0"
+        cause_update(node, use)
+        assert way(use.pod, OUTSIDE[0]) == "tun0"
+
+
+@pytest.mark.parametrize("state", ["stale", "failed", "incomplete"])
+def test_preferred_route_stays_in_use_while_its_router_is_in_doubt(node, state):
+    """Of two default routes with one metric, the kernel likes the one with a reachable gateway."""
+    with web(node, having(ROUTED, defaultRoute="Preferred")) as use:
+        assert reaches(use.pod, NODE[0]) and reaches(use.pod, OUTSIDE[0])
+        mac = "lladdr 02:00:00:00:01:01" * (state == "stale")
+        use.pod.ip(f"neighbor replace {ROUTER[0]} dev net1 {mac} nud {state}")
+        assert [way(use.pod, OUTSIDE[0]) for _ in range(3)] == ["net1"] * 3
+
+
+@pytest.mark.parametrize("metrics", [(100, 100), (0, 1)], ids=["room", "no room"])
+def test_preferred_route_beside_other_metrics_of_eth0(node, world, metrics):
+    node.start_networks(having(DUAL, defaultRoute="Preferred"))
+    use = pod_named(node, "web")
+    use.pod = world.pod()
+    for version, metric in zip((4, 6), metrics, strict=True):
+        (own,) = default_routes(use.pod, version)
+        use.pod.ip(f"-{version} route delete default")
+        use.pod.ip(f"-{version} route add default via {own['gateway']} dev eth0 metric {metric}")
+    with use:
+        for family in 0, 1:
+            assert source_seen(use.pod, world.peer, OUTSIDE[family]) == OWN[family]
+            assert source_seen(use.pod, world.node, NODE[family]) == use.pod.addresses[family]
+
+
+def test_first_of_two_preferred_interfaces_wins(node):
+    node.start_networks(having(DUAL, defaultRoute="Preferred"))
+    use, second = node.use("lan-0"), node.use("lan-1", {"podIfName": "net2"})
+    second.claim.object["status"]["reservedFor"] = use.claim.object["status"]["reservedFor"]
+    second.claim.write()
+    second.prepare()
+    with use:
+        assert "net2" in use.pod.ip("route show default")
+        assert [way(use.pod, outside) for outside in OUTSIDE] == ["net1", "net1"]
+        assert "/1 " not in use.pod.ip("-4 route") + use.pod.ip("-6 route")
+    second.unprepare()
+
+
+# --- what is the pod's
+
+
+def test_default_route_of_the_pod_does_not_replace_the_gateway(node):
+    """The pod sends the traffic of one user to a VPN gateway on the LAN."""
+    with web(node, ROUTED) as use:
+        configure(
+            use.pod,
+            "rule add uidrange 1000-1000 table 100",
+            f"route add default via {HOST[0]} table 100",
+            f"route add default via {HOST[0]} metric 5",
+        )
+        cause_update(node, use)
+        assert next_hop(use.pod, f"{OUTSIDE[0]} from {OWN[0]}") == ("net1", ROUTER[0])
+
+
+def test_routes_and_rules_with_netclaims_protocol_stay(node):
+    """keepalived 2.0 marks its routes and rules with 112."""
+    with web(node, NETWORK | {"parameters": {"rules": [{"mark": 1, "table": 7}]}}) as use:
+        configure(
+            use.pod,
+            f"route add 172.16.0.0/12 via {HOST[0]} proto 112",
+            f"route add 172.17.0.0/16 via {HOST[0]} proto 112 table 7",
+            "rule add to 172.17.0.0/16 table 7 protocol 112",
+        )
+        cause_update(node, use)
+        assert (
+            next_hop(use.pod, "172.16.0.1") == next_hop(use.pod, "172.17.0.1") == ("net1", HOST[0])
+        )
+        assert "172.17.0.0/16" in use.pod.ip("rule")
+
+
+@pytest.mark.parametrize("what", ["routes", "rules"])
+def test_pod_with_more_than_netclaim_would_read_keeps_its_node(procs, rundir, what):
+    """With Calico the kubelet's probes come from the node's address."""
+    with World("calico") as world:
+        node = LanNode(procs, rundir, world)
+        with web(node, DUAL) as use:
+            pod = use.pod
+            form = (
+                f"route add {{}} via {HOST[0]} proto bird"
+                if what == "routes"
+                else "rule add to {} table 9"
+            )
+            configure(
+                pod, *(form.format(f"172.{16 + n // 256}.{n % 256}.0/24") for n in range(1100))
+            )
+            cause_update(node, use)
+            for family in 0, 1:
+                assert source_seen(pod, world.node, NODE[family]) == pod.addresses[family]
+                assert source_seen(world.node, pod, pod.addresses[family])
+            node.host.ip(f"address delete 192.0.2.77/32 dev {UPLINK}")
+            wait_for(lambda: "192.0.2.77" not in pod.ip("rule"), 10, "the next update")
+            assert not kinds(node)
+
+
+def test_changed_route_of_the_network_is_found_among_learnt_ones(node):
+    far = "203.0.113.0/24"
+    with web(node, ROUTED | {"routes": [{"destination": far, "viaRouter": True}]}) as use:
+        learnt = (f"172.{16 + n // 256}.{n % 256}.0/24" for n in range(300))
+        configure(use.pod, *(f"route add {to} via {HOST[0]} proto bird" for to in learnt))
+        node.change_spec(networks=[ROUTED])
+        use.attach()
+        wait_for(lambda: way(use.pod, "203.0.113.1") == "eth0", 10, "the end of the route")
+        assert way(use.pod, "172.16.0.1") == "net1"
+
+
+# --- what is netclaim's
+
+
+@pytest.mark.parametrize("occasion", [restart, cause_update])
+def test_tables_rules_and_nftables_come_back(node, world, occasion):
+    network = ROUTED | {"antiSpoofing": True, "ingress": [{"ports": [{"protocol": "UDP"}]}]}
+    with web(node, network, clusterSubnets=list(SERVICES)) as use:
+        before = routing_of(use.pod), sorted(use.pod.run("nft", "list tables").splitlines())
+        tables = {route["table"] for route in default_routes(use.pod, 4) if "table" in route}
+        configure(use.pod, *(f"route flush table {table}" for table in tables))
+        use.pod.ip("rule flush protocol 112")
+        use.pod.run("nft", "flush ruleset")
+        assert source_seen(world.host, use.pod, OWN[0])
+        occasion(node, use)
+
+        def state():
+            routing = [line for line in routing_of(use.pod) if "192.0.2.77" not in line]
+            return routing, sorted(use.pod.run("nft", "list tables").splitlines())
+
+        wait_for(lambda: state() == before, 10, lambda: (state(), before))
+        assert udp_answer_from(world, use.pod, OWN[0]) == OWN[0]
+        assert not source_seen(world.host, use.pod, OWN[0], seconds=0.2)
+
+
+def test_restart_writes_no_table_that_is_there(node):
+    with web(node, ROUTED | {"antiSpoofing": True}) as use:
+        before = use.pod.run("nft", "--handle", "list ruleset")
+        restart(node, use)
+        assert use.pod.run("nft", "--handle", "list ruleset") == before
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "interface",
+    [{}, {"defaultRoute": "Fallback", "sourceRouting": True}],
+    ids=["plain", "by source"],
+)
+def test_answers_come_back_when_the_pod_sets_its_link_up_again(node, world, interface):
+    with web(node, having(ROUTED, **interface) | {"routerAdvertisements": False}) as use:
+        for _ in "before the watch begins", "while it runs":
+            configure(use.pod, "link set net1 down", "link set net1 up")
+            wait_for(lambda: way(use.pod, OUTSIDE[0], OWN[0]) == "net1", 10, "the table")
+            assert source_seen(world.peer, use.pod, OWN[0], OUTSIDE[0])
+
+
+@pytest.mark.parametrize("kind", ["macvlan", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
+def test_mtu_and_ipv6_come_back_after_a_change_that_no_manager_saw(node, world, kind):
+    with web(node, DUAL | {"type": kind}) as use:
+
+        def seen():
+            link = use.pod.links().get("net1")
+            return link and (link["mtu"], addresses_of(use.pod))
+
+        before = seen()
+        node.kill("dmgr-macvlan")
+        configure(world.node, f"link set {UPLINK} mtu 1200", f"link set {UPLINK} mtu 1500")
+        node.restart("dmgr-macvlan")
+        wait_for(lambda: seen() == before, 10, seen)
+        wait_for(lambda: source_seen(world.host, use.pod, OWN[1]), 10, "IPv6")
+
+
+# --- addresses that the pod adds
+
+
+def test_virtual_address_answers_at_once_while_no_daemon_runs(node, world):
+    with web(node, ROUTED) as use:
+        node.kill("statd")
+        use.pod.ip(f"address add {VIRTUAL}/32 dev net1")
+        assert source_seen(world.peer, use.pod, VIRTUAL, OUTSIDE[0])
+        node.restart("statd")
+        use.attach()
+        assert udp_answer_from(world, use.pod, VIRTUAL) == VIRTUAL
+        node.wait_status_written()
+        assert use.claim.status[0]["networkData"]["ips"] == [f"{OWN[0]}/24"]
+
+
+@pytest.mark.slow
+def test_virtual_address_outside_the_subnet_answers_by_udp_too(node, world):
+    far = "203.0.113.9"
+    with web(node, ROUTED) as use:
+        world.peer.ip(f"route add {far} via {OWN[0]}")
+        wait_watched(node)
+        for address in VIRTUAL, far:
+            use.pod.ip(f"address add {address}/32 dev net1")
+            wait_for(lambda a=address: udp_answer_from(world, use.pod, a) == a, 10, address)
+        assert source_seen(world.peer, use.pod, far, OUTSIDE[0])
+        node.wait_status_written()
+        assert use.claim.status[0]["networkData"]["ips"] == [f"{OWN[0]}/24"]
+
+
+def test_packets_that_the_pod_forwards_for_its_lan_keep_their_way(node):
+    """A VPN gateway sends them by its default route, although their source is in its subnet."""
+    with web(node, ROUTED) as use:
+        use.pod.run("sysctl", "-w", "net.ipv4.ip_forward=1")
+        assert way(use.pod, OUTSIDE[0], f"{HOST[0]} iif net1") == "eth0"
+
+
+@pytest.mark.slow
+def test_second_announcement_is_no_event_of_the_link(node):
+    with web(node, ROUTED | {"routerAdvertisements": False}) as use:
+        use.pod.ip("link show net1")  # the kernel reports the carrier now, not up to a second later
+        with use.pod.entered():
+            events = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK)
+        with events:
+            events.bind((0, RTMGRP_LINK))
+            wait_watched(node)
+            node.statctl("diagnose", "default/web")  # its rounds follow the announcement
+            with pytest.raises(BlockingIOError):
+                events.recv(1)
