@@ -18,6 +18,8 @@ templateNamespaces: []
 # Further fields of the nodes' configuration, such as clusterSubnets, or the long form: deviceManagerConfigs and pools. With pools,
 # the chart configures all nodes and runs the operator, as it does with networks.
 nodeConfig: {}
+#  # Pods reach all nodes and the API server through eth0, where NetworkPolicies apply; see docs/cluster.md.
+#  nodesViaEth0: true
 
 image:
   repository: localhost/netclaim

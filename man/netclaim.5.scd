@@ -107,6 +107,13 @@ _spec.clusterSubnets_
 	Up to 32 subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, even if
 	a route of a claim covers them; see *What stays on eth0*.
 
+_spec.nodesViaEth0_
+	With _true_, pods reach the _InternalIP_ and _ExternalIP_ addresses of all Nodes, their own included, and the endpoints
+	of the API server through eth0, even if a claimed interface's subnet or routes cover them. NetworkPolicies then apply
+	to these connections. *netclaim-operatord*(8) passes the addresses on together with those of load balancers, and pods
+	treat them alike; see *What stays on eth0*. Without the operator the field has no effect, and *statctl status* says so.
+	The default is _false_.
+
 _spec.clusterID_
 	A DNS name from which _interface.stableMAC_ derives MAC addresses. It must be the same on all
 	nodes, and differ between clusters in one network. The default is the UID of the namespace

@@ -23,6 +23,7 @@
 #define CILIUM_NODES "ciliumnodes"
 
 static void close_all(struct operatord *o);
+static void watch(struct operatord *o, enum source source);
 
 /* --- deciding ----------------------------------------------------------------------------- */
 
@@ -64,14 +65,17 @@ static void decide(struct operatord *o)
 {
 	const int64_t now_s = wall_ms() / 1000;
 	int64_t next_s;
-	uint64_t next;
+	uint64_t next, next_plan;
 
 	o->decide_ms = UINT64_MAX;
 	if (!world_is_synced(&o->world))
 		return;
-	world_plan(&o->world);
+	next_plan = world_plan(&o->world);
+	if (o->world.hosts.is_wanted && !o->watched[SOURCE_API_SERVER].watch && !o->stopping)
+		watch(o, SOURCE_API_SERVER);
 	next_s = division_decide(&o->world, o->options->address_hold_s, now_s);
 	next = rollout_decide(&o->world, &o->limits, now_ms());
+	next = MIN(next, next_plan);
 	if (next_s - now_s < REFRESH_MS / 1000)
 		next = MIN(next, now_ms() + (uint64_t)(next_s - now_s) * 1000);
 	if (!o->stopping)
@@ -127,6 +131,11 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 	/* The ClusterRole of release 0.4.0 has no Services. */
 	if (watched->source == SOURCE_SERVICES && error->status == 403) {
 		watched->o->world.synced[SOURCE_SERVICES] = true;
+		decide_soon(watched->o);
+	}
+	/* The Role of release 0.5.0 has no EndpointSlice. */
+	if (watched->source == SOURCE_API_SERVER && error->status == 403) {
+		watched->o->world.synced[SOURCE_API_SERVER] = watched->o->world.hosts.is_forbidden = true;
 		decide_soon(watched->o);
 	}
 	if (watched->source != SOURCE_NODES || error->status != 404)
@@ -310,6 +319,8 @@ void operatord_start(struct operatord *o)
 		NULL);
 	o->watched[SOURCE_READINESS].path = kube_path("v1", NULL, "nodes", NULL, NULL);
 	o->watched[SOURCE_SERVICES].path = kube_path("v1", NULL, "services", NULL, NULL);
+	o->watched[SOURCE_API_SERVER].path = kube_path("discovery.k8s.io/v1", "default", "endpointslices", NULL, NULL);
+	o->watched[SOURCE_API_SERVER].query = "fieldSelector=metadata.name%3Dkubernetes";
 	o->watched[SOURCE_LEDGER].path = kube_path("v1", o->options->lease_namespace, "configmaps", NULL, NULL);
 	o->watched[SOURCE_LEDGER].query = "fieldSelector=metadata.name%3D" LEDGER_NAME;
 	watch(o, SOURCE_CONFIGS);

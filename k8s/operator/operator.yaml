@@ -198,6 +198,41 @@ subjects:
     name: netclaim-operator
     namespace: kube-system
 ---
+# for nodesViaEth0: the addresses of the API server
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: netclaim-operator-endpoints
+  namespace: default
+  labels:
+    app.kubernetes.io/name: netclaim-operator
+rules:
+  - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    resourceNames:
+      - kubernetes
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: netclaim-operator-endpoints
+  namespace: default
+  labels:
+    app.kubernetes.io/name: netclaim-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: netclaim-operator-endpoints
+subjects:
+  - kind: ServiceAccount
+    name: netclaim-operator
+    namespace: kube-system
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -9,6 +9,9 @@
 {{- if and $definition .Values.networks (not (contains "\"networks\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
+{{- if and $definition .Values.nodeConfig.nodesViaEth0 (not (contains "\"nodesViaEth0\":" (toJson $definition.spec))) }}
+{{- fail "the cluster's CRDs would drop nodesViaEth0: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
+{{- end }}
 {{- range .Values.networks }}
 {{- if and $definition (or .nodeSelector .exclude .address) (not (contains "\"exclude\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop nodeSelector, exclude and address: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}

@@ -155,6 +155,8 @@ static json_t *network_status(const struct world *w, const struct config *c, siz
 	if (n.n_selected == 0)
 		strlist_add(&n.problems,
 			"no node is selected; compare the nodeSelector with 'kubectl get nodes --show-labels'");
+	if (c->spec.nodes_via_eth0 && w->hosts.problem)
+		strlist_add(&n.problems, w->hosts.problem);
 	problems = n.problems.n > 0 ? json_array() : NULL;
 	for (size_t i = 0; i < n.problems.n; i++)
 		(void)json_array_append_new(problems, json_string(n.problems.v[i]));

@@ -61,6 +61,7 @@ struct node_spec {
 	struct ip_set reserved; /* for StatefulSets: in no node's part */
 	struct ip_set fixed;    /* the addresses of the supplies with is_fixed */
 	bool has_spaces;        /* a supply has an address space of its own */
+	bool nodes_via_eth0;
 	struct variant *variants;
 };
 

@@ -99,6 +99,7 @@ void services_fini(struct services *s)
 	services_begin(s);
 	services_synced(s);
 	clear_sets(s);
+	ip_set_fini(&s->passed);
 	free(s->annotation);
 }
 
@@ -143,18 +144,18 @@ static bool add_spans(
 void services_annotate(struct services *s, const struct ip_set *of_nodes)
 {
 	cleanup_strlist struct strlist spans = {0};
-	cleanup_ip_set struct ip_set passed = {0};
 	bool fits;
 
 	(void)services_addresses(s);
-	fits = add_spans(&passed, &s->balanced, of_nodes) &&
-	       add_spans(&passed, &s->external, of_nodes);
+	ip_set_fini(&s->passed);
+	fits = add_spans(&s->passed, &s->balanced, of_nodes) &&
+	       add_spans(&s->passed, &s->external, of_nodes);
 	if (!fits && !s->is_cut)
 		LOG(WARN, NO_FIELDS,
 			"the addresses of Services form more than %d ranges, so pods with a device in their subnet may not reach some: name the load balancer's pool in clusterSubnets",
 			MAX_SERVICE_SPANS);
 	s->is_cut = !fits;
-	ip_set_format(&passed, &spans);
+	ip_set_format(&s->passed, &spans);
 	free(s->annotation);
 	s->annotation = spans.n > 0 ? strlist_join(&spans, ",") : NULL;
 	s->annotation_hash = services_hash(s->annotation);

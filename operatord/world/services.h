@@ -13,6 +13,7 @@ struct services {
 	struct ip_set all;
 	struct ip_set balanced, external; /* of the status of load balancers; of externalIPs */
 	bool is_outdated;                 /* the sets must be made again */
+	struct ip_set passed;             /* the addresses in the annotation */
 	char *annotation; /* ANNOTATION_SERVICES for all nodes; NULL: there is no address */
 	uint64_t annotation_hash;
 	bool is_cut; /* the annotation lacks addresses */

@@ -57,6 +57,8 @@ const struct json_mask *world_mask(enum source source)
 		return &ledger_mask;
 	if (source == SOURCE_SERVICES)
 		return services_mask;
+	if (source == SOURCE_API_SERVER)
+		return cluster_hosts_mask;
 	if (source == SOURCE_CONFIGS)
 		return &cluster_config_mask;
 	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
@@ -345,6 +347,7 @@ void world_begin(struct world *w, enum source source)
 	for (struct config *c = w->configs; source == SOURCE_CONFIGS && c; c = c->hh.next)
 		c->seen = false;
 	w->ledger.seen &= source != SOURCE_LEDGER;
+	w->hosts.has_slice &= source != SOURCE_API_SERVER;
 	if (source == SOURCE_SERVICES)
 		services_begin(&w->services);
 }
@@ -374,6 +377,10 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 		services_event(&w->services, object, event == KUBE_DELETED);
 		return w->services.is_outdated;
 	}
+	if (source == SOURCE_API_SERVER) {
+		cluster_hosts_read_slice(&w->hosts, event == KUBE_DELETED ? NULL : object);
+		return true;
+	}
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
@@ -402,6 +409,12 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 	w->synced[source] = true;
 	if (source == SOURCE_SERVICES) {
 		services_synced(&w->services);
+		return;
+	}
+	if (source == SOURCE_API_SERVER) {
+		w->hosts.is_forbidden = false;
+		if (!w->hosts.has_slice)
+			cluster_hosts_read_slice(&w->hosts, NULL);
 		return;
 	}
 	if (source == SOURCE_LEDGER) {
@@ -491,6 +504,7 @@ void world_fini(struct world *w)
 	ip_set_fini(&w->divided.ranges);
 	ip_set_fini(&w->divided.scarce);
 	services_fini(&w->services);
+	cluster_hosts_fini(&w->hosts);
 	ip_set_fini(&w->reserved);
 	HASH_FOR_EACH (struct config, c, w->configs)
 		config_free(w, c);

@@ -17,6 +17,7 @@
 #include "common/base/hash.h"
 #include "common/kube/kube.h"
 #include "common/kube/objects/node_config.h"
+#include "operatord/world/cluster_hosts.h"
 #include "operatord/world/ledger.h"
 #include "operatord/world/node_spec.h"
 #include "operatord/world/report.h"
@@ -38,6 +39,7 @@ enum source {
 	SOURCE_READINESS, /* the Nodes of Kubernetes, if the nodes are CiliumNodes */
 	SOURCE_LEDGER,
 	SOURCE_SERVICES,
+	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig has nodesViaEth0 */
 	SOURCES
 };
 
@@ -211,6 +213,7 @@ struct world {
 	uint64_t n_changes;  /* grows whenever a row is touched, and with each division */
 	json_t *networks;    /* as the last node reported that offers all; equal reports share it */
 	struct services services;
+	struct cluster_hosts hosts;
 	struct ip_set reserved; /* addresses of Nodes, Services and StatefulSets; a result of the division */
 	bool has_cilium; /* the nodes are CiliumNodes */
 	struct row *rows;
@@ -266,8 +269,13 @@ const char *world_ledger_problem(const struct world *w);
 /* Whether the node's NodeConfig must not be written before the ledger is. */
 bool row_waits_for_ledger(const struct world *w, const struct row *row);
 
-/* world_plan.c. Determines the owner of each node, if anything has changed that decides about it, and the spec that it should have. */
-void world_plan(struct world *w);
+/* world_plan.c. Determines the owner of each node, if anything has changed that decides about it, and the spec that it should have.
+ * Returns the time at which to call it again, or UINT64_MAX. */
+uint64_t world_plan(struct world *w);
+/* Whether nodesViaEth0 needs the API server's endpoints, and they are not known yet. Nothing is written until then. */
+bool world_awaits_endpoints(const struct world *w);
+/* The ANNOTATION_SERVICES that the node should have, or NULL. */
+const char *row_wanted_services(const struct world *w, const struct row *row);
 /* Frees the rows of which nothing exists any more. */
 void world_drop_unused(struct world *w);
 

@@ -139,10 +139,48 @@ static void compare_spec(struct row *row)
 	row->new_pools = json_hash(pools);
 }
 
-static void compare_services(struct world *w)
+bool world_awaits_endpoints(const struct world *w)
+{
+	return w->hosts.is_wanted && !w->synced[SOURCE_API_SERVER];
+}
+
+static bool row_gets_hosts(const struct row *row)
+{
+	return row->owner && row->owner->spec.nodes_via_eth0;
+}
+
+const char *row_wanted_services(const struct world *w, const struct row *row)
+{
+	return row_gets_hosts(row) ? w->hosts.annotation : w->services.annotation;
+}
+
+/* Returns as world_plan() does. */
+static uint64_t annotate_hosts(struct world *w, uint64_t now)
+{
+	const char *problem = w->hosts.problem;
+	cleanup_ip_set struct ip_set of_nodes = {0};
+	uint64_t next;
+
+	w->hosts.is_wanted = false;
+	for (const struct config *c = w->configs; c; c = c->hh.next)
+		w->hosts.is_wanted |= c->spec.nodes_via_eth0;
+	if (!w->hosts.is_wanted || world_awaits_endpoints(w))
+		return UINT64_MAX;
+	FOR_EACH_NODE (row, w)
+		ip_set_append_all(&of_nodes, &row->node_addresses);
+	ip_set_sort(&of_nodes);
+	next = cluster_hosts_update(&w->hosts, &of_nodes, HASH_COUNT(w->rows), now);
+	cluster_hosts_annotate(&w->hosts, &w->services.passed);
+	w->n_changes += problem != w->hosts.problem;
+	return next;
+}
+
+/* Returns as world_plan() does. */
+static uint64_t compare_services(struct world *w, uint64_t now)
 {
 	const struct ip_set *all = services_addresses(&w->services);
 	cleanup_ip_set struct ip_set of_nodes = {0};
+	uint64_t next;
 
 	for (const struct row *row = w->rows; row && all->n > 0; row = row->hh.next) {
 		cleanup_ip_set struct ip_set own = ip_set_common(&row->node_addresses, all);
@@ -151,13 +189,18 @@ static void compare_services(struct world *w)
 	}
 	ip_set_sort(&of_nodes);
 	services_annotate(&w->services, &of_nodes);
+	next = annotate_hosts(w, now);
 	for (struct row *row = w->rows; row; row = row->hh.next)
-		row->lacks_services = row->services != w->services.annotation_hash;
+		row->lacks_services =
+			row->services != (row_gets_hosts(row) ? w->hosts.annotation_hash
+							      : w->services.annotation_hash);
+	return next;
 }
 
-void world_plan(struct world *w)
+uint64_t world_plan(struct world *w)
 {
 	const uint64_t now = now_ms();
+	uint64_t next;
 
 	world_drop_unused(w);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
@@ -177,7 +220,7 @@ void world_plan(struct world *w)
 	if (w->replan)
 		find_owners(w);
 	w->replan = w->has_new_specs = false;
-	compare_services(w);
+	next = compare_services(w, now);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
 		const bool was_kept = row->is_kept,
 			   must_compare = row->variant && row->compared != row->variant->hash;
@@ -188,4 +231,5 @@ void world_plan(struct world *w)
 		if (must_compare || row->is_kept != was_kept)
 			world_touch(w, row);
 	}
+	return next;
 }

@@ -129,7 +129,7 @@ static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
 	json_auto_t *object = json_pack("{ss ss s{ss s{ss*}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
-		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, w->world->services.annotation,
+		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, row_wanted_services(w->world, row),
 		"spec", variant_render(row->variant, &row->holding.part));
 
 	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
@@ -149,7 +149,7 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 	if (!str_equal(row->shortages, row->wanted_shortages))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(world->services.annotation));
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
 	if (row->write.is_only_part || row->report == REPORT_NONE)
 		return;
 	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
@@ -321,7 +321,7 @@ uint64_t writer_run(struct writer *w)
 
 	for (struct config *c = w->world->configs; c; c = c->hh.next)
 		tell_hidden_fields(w, c);
-	if (world_has_hidden_fields(w->world))
+	if (world_has_hidden_fields(w->world) || world_awaits_endpoints(w->world))
 		return UINT64_MAX;
 	if (now < w->not_before_ms)
 		return w->not_before_ms;

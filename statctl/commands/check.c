@@ -14,6 +14,7 @@
 #include "common/base/cli.h"
 #include "common/kube/documents/json_mask.h"
 #include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 #include "statctl/check/address_warnings.h"
 #include "statctl/commands/commands.h"
@@ -487,6 +488,8 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	const bool is_group = strcmp(o->kind, GROUP_KIND) == 0;
 	json_auto_t *of_node = node_of(o, doc);
 
+	if (is_group || may_be_values(o)) /* the operator adds it, so nodesViaEth0 has an effect */
+		(void)json_object_set_new(json_object_get(of_node, "metadata"), "annotations", json_pack("{ss}", ANNOTATION_SERVICES, ""));
 	if (has_node_groups(o, of_node))
 		check_node_groups(doc, of_node, warnings);
 	else

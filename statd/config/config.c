@@ -104,6 +104,8 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 		"IP addresses for pods. A claim names a pool in interface.addressPool, and gets an address of each of its families"),
 	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
 		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
+	REC_BOOL(struct node_config_spec, nodes_via_eth0, "nodesViaEth0", REC_OPTIONAL,
+		"pods reach all nodes and the API server by their own interface, even if a network's subnet or routes include these addresses. Needs netclaim's operator; default false"),
 	REC_STR(struct node_config_spec, cluster_id, "clusterID", REC_OPTIONAL, 0, check_dns_subdomain,
 		"name from which interface.stableMAC derives addresses; default: the UID of the cluster's system namespace, or on a host its name"),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
@@ -602,6 +604,9 @@ static void read_service_addresses(const struct source *src, struct node_config 
 	cleanup_free char *text = xstrdup_opt(find_annotation(src->root, ANNOTATION_SERVICES));
 	struct ip_span span;
 
+	if (!text && to->spec.nodes_via_eth0.v)
+		add_doubt(src, "spec", "nodesViaEth0: has no effect, because netclaim's operator has not passed on the addresses of the nodes: use a ClusterConfig and run the operator, or list the nodes in clusterSubnets",
+			&to->doubts);
 	for (char *rest = text, *word; (word = strsep(&rest, ", \n"));) {
 		if (!*word)
 			continue;

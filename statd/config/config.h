@@ -44,6 +44,7 @@ struct node_config_spec {
 	struct pool_list pools;
 	struct address_pool_list address_pools;
 	struct strlist cluster_subnets;
+	struct rec_bool nodes_via_eth0; /* the operator applies it, by ANNOTATION_SERVICES */
 	char *cluster_id; /* NULL: see cluster/cluster_id.h */
 	struct device_taints *taints;
 };

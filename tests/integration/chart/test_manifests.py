@@ -342,6 +342,7 @@ def test_operator():
         ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-operator"): {"get", "update"},
         ("kube-system", "configmaps", "netclaim-addresses"): {"list", "watch", "create", "patch"},
         ("kube-system", "configmaps", *(f"netclaim-addresses-{i}" for i in range(128))): {"get", "create", "patch"},
+        ("default", "endpointslices", "kubernetes"): {"list", "watch"},
         ("default", "events"): {"create"}}
     [deployment] = of_kind(objects, "Deployment")
     pod = deployment["spec"]["template"]["spec"]

@@ -226,3 +226,15 @@ def test_check_names_a_bad_address_of_a_service(rundir):
     config["metadata"]["annotations"] = {"netclaim-service-addresses": "192.0.2.240, web"}
     place = "all.yaml:1: metadata.annotations.netclaim-service-addresses"
     assert f"{place}: is ignored from entry 2 on" in check(rundir, config)
+
+
+def test_nodes_via_eth0_needs_the_operator(node, rundir):
+    warning = "nodesViaEth0: has no effect, because netclaim's operator has not"
+    node.start_networks(NETWORK, nodesViaEth0=True)
+    assert warning in node.notes()
+    config = json.loads(node.config_path.read_text())
+    assert warning in check(rundir, config)
+    group = {"kind": "CiliumNetworkDriverClusterConfig", "spec": {"spec": config["spec"]}}
+    assert check(rundir, config | group) == ""
+    selected = NETWORK | {"nodeSelector": {"rack": "a"}}
+    assert check(rundir, {"networks": [selected], "nodeConfig": {"nodesViaEth0": True}}) == ""
