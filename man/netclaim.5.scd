@@ -196,12 +196,16 @@ _address_
 	omitted. If a network has only one address of a family, that address is a _fixed address_, even if it is
 	written as a _range_. No other network of its address space gives a fixed address to a pod.
 
-_ranges_, _ipam_, _routes_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _addressSpace_, _reconcilerDisabled_
+_ranges_, _ipam_, _routes_, _discovery_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _addressSpace_, _reconcilerDisabled_
 	As in an address pool. A network can have both _ranges_ and _subnet_; then _ranges_ are used first.
 
 _routerAdvertisements_
 	With _false_ the network's pods take no IPv6 address or route from router advertisements. The field stands
 	for the sysctl _accept_ra: "0"_.
+
+_advertisedRoutes_
+	With _true_ the network's pods take the routes to other IPv6 subnets, up to /64, from router advertisements (RFC 4191).
+	Matter needs them to reach a Thread network. The field stands for the sysctl _accept\_ra\_rt\_info\_max\_plen: "64"_.
 
 _dhcp_
 	With _true_, addresses come from a DHCP server, which receives the pod's name as the host name.
@@ -481,6 +485,10 @@ such a route uses no gateway, and its destination is on the link:
 - The address pool has _dhcp_. Use _viaRouter_ for the router of the lease.
 - The route has _scope: 253_ or _onLink_.
 - The destination is a multicast group, lies in the interface's subnet, or is the gateway of another route.
+
+With _discovery: true_, an interface with an IPv4 address also gets routes to 224.0.0.0/4 and 255.255.255.255. Programs
+that choose no interface then use it for mDNS, SSDP and Wake-on-LAN. The two routes are added to those of the address pool,
+the plugin or the DHCP server, also with _routes: []_ in the address pool. The parameter _routes_ replaces them.
 
 _ranges_ is a list of up to 576 ranges, and of up to 63 in a network. A range has a _subnet_. _rangeStart_ and _rangeEnd_ are the first and last
 address for pods, by default the whole subnet. No pod gets the range's _gateway_, which may be link-local in IPv6.

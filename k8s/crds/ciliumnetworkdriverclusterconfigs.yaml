@@ -373,6 +373,10 @@ spec:
                               description: Send the pod's name as its host name, and keep the lease of a StatefulSet's
                                 pod with a fixed MAC address for its successor.
                               type: boolean
+                        discovery:
+                          description: Pods whose claims ask for no routes send IPv4 multicasts and broadcasts by
+                            this interface, as for mDNS, SSDP and Wake-on-LAN; default false.
+                          type: boolean
                         ipam:
                           description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
                             of CNI. The node must run ipam-cni.'
@@ -864,6 +868,10 @@ spec:
                           description: 'Addresses of each family for a node when the operator divides the ranges;
                             unset: as many as it needs.'
                           type: integer
+                        advertisedRoutes:
+                          description: Its pods take the routes to other IPv6 subnets that routers advertise, as
+                            Matter needs to reach a Thread network; default false.
+                          type: boolean
                         antiSpoofing:
                           description: A device sends only from its own MAC and IP addresses, and no router advertisements
                             or DHCP offers; default false.
@@ -902,6 +910,10 @@ spec:
                           - pod
                           - podAndNamespace
                           - none
+                        discovery:
+                          description: Pods whose claims ask for no routes send IPv4 multicasts and broadcasts by
+                            this interface, as for mDNS, SSDP and Wake-on-LAN; default false.
+                          type: boolean
                         egress:
                           description: The same for the connections that pods may open.
                           type: array
@@ -1197,6 +1209,10 @@ spec:
                           maximum: 4094
                     maxItems: 256
                     x-kubernetes-list-type: atomic
+                  nodesViaEth0:
+                    description: Pods reach all nodes and the API server by their own interface, even if a network's
+                      subnet or routes include these addresses. Needs netclaim's operator; default false.
+                    type: boolean
                   pools:
                     description: The pools in which devices are offered. A device is in the first one whose filter
                       matches it, preferred ones first and then alphabetically, or else not offered. No name, interface

@@ -292,6 +292,43 @@ static void keep_family(
 			add_route(config, &before->routes.v[i]);
 }
 
+static bool has_ipv4(const struct device_config *config)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (!rec_ip_is_v6(option->address))
+			return true;
+	return false;
+}
+
+static bool has_route_to(const struct device_config *config, const char *destination)
+{
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (str_equal(route->destination->text, destination))
+			return true;
+	return false;
+}
+
+/* A claim's routes replace these, too. The address pool's own "routes: []" does not. */
+static void add_discovery_routes(struct device_config *config)
+{
+	static const char *const destinations[DISCOVERY_ROUTES] = {
+		"224.0.0.0/4", "255.255.255.255/32"};
+	const struct learnt *learnt = learnt_of(config);
+
+	if (!has_ipv4(config) ||
+		(config_refuses_routes(config) ? strlist_has(&learnt->pinned, "routes")
+					       : has_own_routes(config)))
+		return;
+	if (!learnt->routes.set)
+		config_learnt(config)->routes = (struct rec_bool){true, true};
+	for (size_t i = 0; i < DISCOVERY_ROUTES && config->routes.n < MAX_LINK_ROUTES; i++)
+		if (!has_route_to(config, destinations[i]))
+			LIST_ADD(&config->routes,
+				(struct route_option){
+					.destination = rec_ip_new(destinations[i])});
+}
+
 void routes_describe(const struct address_source *source, const struct device_config *before,
 	struct device_config *config)
 {
@@ -308,6 +345,8 @@ void routes_describe(const struct address_source *source, const struct device_co
 				keep_family(before, v6, config);
 	}
 	config_use_default_gateways(config);
+	if (source->pool && source->pool->discovery.v)
+		add_discovery_routes(config);
 }
 
 void routes_describe_mtu(const struct address_result *offer, struct device_config *config)

@@ -176,6 +176,8 @@ static int check_pool(const void *rec, struct err *err)
 			pool->per_node.set ? "addressesPerNode" : "nodeLocal");
 	if (pool->node_local.v && pool->per_node.set)
 		return err_set(err, ERR_INVALID, "addressesPerNode: the ranges of a pool with nodeLocal are not divided: remove one of them");
+	if (pool->discovery.v && pool->routes.n > MAX_LINK_ROUTES - DISCOVERY_ROUTES)
+		return err_set(err, ERR_INVALID, "routes: at most %d are allowed with discovery", MAX_LINK_ROUTES - DISCOVERY_ROUTES);
 	if (pool->reconciler_disabled.set && !pool->ipam)
 		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
 	return pool->ipam ? check_plugin(pool, err) : check_one_range_each(pool, err);

@@ -75,8 +75,23 @@ static int check_parameters(const struct network *n, struct err *err)
 	cleanup_free char *subject =
 		xasprintf("a device of the type %s", network_type_names[n->type.v]);
 
+	if (n->advertised_routes.v && n->router_advertisements.set &&
+		!n->router_advertisements.v)
+		return err_set(err, ERR_INVALID,
+			"advertisedRoutes: cannot be used with routerAdvertisements: false: remove one of them");
 	if (!c)
 		return 0;
+	if (n->advertised_routes.v && (config_refuses_advertisements(c) || config_driver(c) ||
+					      strmap_get(&c->sysctl_ipv6, SYSCTL_ROUTE_INFO)))
+		return err_set(err, ERR_INVALID,
+			"advertisedRoutes: cannot be used with parameters that turn router advertisements off or set " SYSCTL_ROUTE_INFO
+			": remove one of them");
+	if (n->addresses.discovery.v && c->routes.v)
+		return err_set(err, ERR_INVALID,
+			"discovery: parameters.routes would replace its routes: write routes beside the network's name");
+	if (n->addresses.discovery.v && config_interface(c)->source_routing_only.v)
+		return err_set(err, ERR_INVALID,
+			"discovery: needs routes in the main table, which sourceRoutingOnly forbids: remove one of them");
 	if (n->router_advertisements.set && !n->router_advertisements.v &&
 		(config_interface(c)->addressing.v == ADDRESSING_SLAAC ||
 			strmap_get(&c->sysctl_ipv6, "accept_ra")))
@@ -184,6 +199,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"the client identifier of DHCP: by default duid; mac for a server that ignores reservations by MAC address, such as that of Windows"),
 	REC_BOOL(struct network, router_advertisements, "routerAdvertisements", REC_OPTIONAL,
 		"false: its pods take no IPv6 address or route from a router's advertisement; default true"),
+	REC_BOOL(struct network, advertised_routes, "advertisedRoutes", REC_OPTIONAL,
+		"its pods take the routes to other IPv6 subnets that routers advertise, as Matter needs to reach a Thread network; default false"),
 	REC_STR(struct network, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
 		"addresses come from this entry of addressPools, or from this other network"),
 	ADDRESS_POOL_SHARED_FIELDS(struct network, addresses.),

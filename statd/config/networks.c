@@ -256,6 +256,10 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 		(void)json_object_set_new(
 			own_member(parameters, "interfaceSysctlIPv6", json_object()),
 			"accept_ra", json_string("0"));
+	if (n->advertised_routes.v) /* a Thread network is a /64 */
+		(void)json_object_set_new(
+			own_member(parameters, "interfaceSysctlIPv6", json_object()),
+			SYSCTL_ROUTE_INFO, json_string("64"));
 	if (n->type.v == NETWORK_SRIOV)
 		json_copy_member(parameters, x->written, "vlan");
 	if (n->type.v == NETWORK_INFINIBAND &&

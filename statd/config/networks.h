@@ -12,6 +12,8 @@
 
 #define CONFIG_DEFAULT_DRIVER "networkdriver.cilium.io"
 
+#define SYSCTL_ROUTE_INFO "accept_ra_rt_info_max_plen" /* which advertisedRoutes sets */
+
 #define MAX_NETWORKS    256
 #define MAX_DEFINITIONS 64 /* of one network */
 
@@ -37,7 +39,7 @@ struct network {
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
 	struct strlist definitions; /* the chart uses them for its DeviceClass and its policy */
-	struct rec_bool dhcp, router_advertisements;
+	struct rec_bool dhcp, router_advertisements, advertised_routes;
 	struct pool_dhcp of_dhcp;
 	char *address_pool;
 	/* Only their form is checked here; the long form gets them as they were written. */

@@ -110,6 +110,8 @@ END_TEST
 #define LEASED        "dhcp=10.0.0.5/24"
 #define LEASE(routes) "{'addresses': ['10.0.0.5/24'], 'routes': [" routes "]}"
 #define PREFERRED     "{'interface': {'defaultRoute': 'Preferred'}}"
+#define FINDS(rest)   POOL("'discovery': true, " rest)
+#define GROUPS        "224.0.0.0/4 255.255.255.255/32 "
 #define ROUTER        "routers 10.0.0.1"
 #define ROUTERS       "routers 10.0.0.1 fd00::1"
 
@@ -212,6 +214,43 @@ static const struct {
 		V4,
 		ROUTER,
 		"{'learnt': {'routes': false}}"},
+	{.name = "discovery", FINDS("'ranges': [" LAN "]"), V4, GROUPS ROUTER},
+	{.name = "discovery and Preferred",
+		FINDS("'ranges': [" LAN "]"),
+		V4,
+		"default>10.0.0.1 " GROUPS ROUTER,
+		PREFERRED},
+	{.name = "discovery and routes",
+		FINDS("'ranges': [" LAN
+		      "], 'routes': [" TO("10.9.0.0/16") ", " TO("224.0.0.0/4") "]"),
+		V4,
+		"10.9.0.0/16>10.0.0.1 " GROUPS ROUTER},
+	{.name = "discovery and a lease",
+		FINDS("'dhcp': {}"),
+		LEASED,
+		"0.0.0.0/0>10.0.0.1 " GROUPS ROUTER,
+		NULL,
+		LEASE(THROUGH("0.0.0.0/0", "10.0.0.1"))},
+	{.name = "discovery and routes: []",
+		FINDS("'dhcp': {}, 'routes': []"),
+		LEASED,
+		GROUPS ROUTER,
+		NULL,
+		LEASE(THROUGH("0.0.0.0/0", "10.0.0.1"))},
+	{.name = "discovery without IPv4",
+		FINDS("'ranges': [" LAN6 "]"),
+		V6,
+		"routers fd00::1"},
+	{.name = "discovery and the claim's routes",
+		FINDS("'ranges': [" LAN "]"),
+		V4,
+		"10.8.0.0/16 " ROUTER,
+		"{'routes': [" TO("10.8.0.0/16") "]}"},
+	{.name = "discovery and a claim that wants none",
+		FINDS("'ranges': [" LAN "]"),
+		V4,
+		ROUTER,
+		"{'learnt': {'routes': false, 'pinned': ['routes']}}"},
 	{.name = "earlier routes",
 		DUAL(TO("10.9.0.0/16")),
 		V4 " " V6,
@@ -385,6 +424,7 @@ START_TEST(routes_of_a_link)
 		&in, routes[_i].pool, routes[_i].offer, routes[_i].link, routes[_i].addresses);
 	rec_of(&rec_device_config, routes[_i].before ? routes[_i].before : "{}", &in.before);
 	has_own = in.config.routes.n > 0 && !learnt_of(&in.config)->routes.v;
+	has_own |= in.source.pool && in.source.pool->routes.v && in.source.pool->routes.n == 0;
 	for (int turn = 0; turn < 2; turn++) {
 		cleanup_free char *got = NULL;
 

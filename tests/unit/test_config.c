@@ -485,6 +485,7 @@ static const char network_examples[] =
 	" 'ipam': [{'type': 'static'}, {}], 'addressPool': ['given', {}],"
 	" 'routes': [[{'destination': '10.1.0.0/16'}], {'dhcp': true}],"
 	" 'conflictDetection': [false, {'subnet': '10.0.0.0/24'}],"
+	" 'discovery': [true, {'dhcp': true}], 'advertisedRoutes': [true, {}],"
 	" 'nodeLocal': [true, {'subnet': '10.0.0.0/24'}],"
 	" 'addressSpace': ['other', {'subnet': '10.0.0.0/24'}],"
 	" 'addressesPerNode': [4, {'subnet': '10.0.0.0/24'}],"

@@ -4,8 +4,9 @@
 #include "common/parameters/link_options.h"
 #include "common/record/address_range.h"
 
-#define MAX_PER_NODE   65536
-#define MAX_SPACE_NAME 253
+#define MAX_PER_NODE     65536
+#define MAX_SPACE_NAME   253
+#define DISCOVERY_ROUTES 2 /* to all multicast groups of IPv4, and to its broadcast address */
 
 enum dhcp_host_name { HOST_NAME_POD, HOST_NAME_POD_AND_NAMESPACE, HOST_NAME_NONE };
 enum dhcp_client_id { CLIENT_ID_DUID, CLIENT_ID_MAC };
@@ -25,6 +26,7 @@ struct address_pool {
 	struct pool_dhcp *dhcp; /* a server in the device's network */
 	struct REC_LIST(
 		struct route_option) routes; /* of pods whose claims ask for no routes */
+	struct rec_bool discovery;           /* these pods also get DISCOVERY_ROUTES */
 	struct rec_bool conflict_detection;  /* unset: for ranges in a subnet of the node */
 	char *address_space;                 /* NULL: the default one */
 	/* of ranges, for operatord and from it */
@@ -39,20 +41,22 @@ int check_address_space(const char *text, struct err *err);
 
 /* The fields that a network has too, and passes on unchanged. in: the path to the address pool in s,
  * with its dot. */
-#define ADDRESS_POOL_SHARED_FIELDS(s, in)                                                                                                            \
-	REC_PACKED(s, in ipam, "ipam", REC_OPTIONAL,                                                                                                 \
-		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),                   \
-		REC_RECS(s, in routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,                                                                        \
-			struct route_option, &rec_route_option,                                                                                      \
-			"routes for pods whose claims ask for no routes"),                                                                           \
-		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                                                                \
-			"whether other hosts are asked for an address before a pod gets it; unset: with DHCP, or if it is in a subnet of the node"), \
-		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                                                                \
-			"each node has a network of its own, so the operator gives all nodes the same ranges"),                                      \
-		REC_INT(s, in per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,                                                           \
-			"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),                     \
-		REC_BOOL(s, in reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,                                                              \
-			"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run"),   \
-		REC_STR(s, in address_space, "addressSpace", REC_OPTIONAL, MAX_SPACE_NAME,                                                           \
-			check_address_space,                                                                                                         \
+#define ADDRESS_POOL_SHARED_FIELDS(s, in)                                                                                                                               \
+	REC_PACKED(s, in ipam, "ipam", REC_OPTIONAL,                                                                                                                    \
+		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),                                      \
+		REC_RECS(s, in routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,                                                                                           \
+			struct route_option, &rec_route_option,                                                                                                         \
+			"routes for pods whose claims ask for no routes"),                                                                                              \
+		REC_BOOL(s, in discovery, "discovery", REC_OPTIONAL,                                                                                                    \
+			"pods whose claims ask for no routes send IPv4 multicasts and broadcasts by this interface, as for mDNS, SSDP and Wake-on-LAN; default false"), \
+		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                                                                                   \
+			"whether other hosts are asked for an address before a pod gets it; unset: with DHCP, or if it is in a subnet of the node"),                    \
+		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                                                                                   \
+			"each node has a network of its own, so the operator gives all nodes the same ranges"),                                                         \
+		REC_INT(s, in per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,                                                                              \
+			"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),                                        \
+		REC_BOOL(s, in reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,                                                                                 \
+			"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run"),                      \
+		REC_STR(s, in address_space, "addressSpace", REC_OPTIONAL, MAX_SPACE_NAME,                                                                              \
+			check_address_space,                                                                                                                            \
 			"a name for a separate network: it may use the same addresses as networks with another name or with none")

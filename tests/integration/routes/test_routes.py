@@ -165,6 +165,7 @@ def test_external_address_that_a_pod_of_the_node_has(node):
 # --- statctl check
 
 PREFERRED = {"parameters": {"interface": {"defaultRoute": "Preferred"}}}
+SOURCE_ONLY = {"parameters": {"interface": {"sourceRoutingOnly": True}}}
 NO_GATEWAY = "the route to 198.51.100.0/24 has no gateway"
 
 
@@ -191,6 +192,12 @@ def config_of(network):
         (DHCP | {"routes": [{"destination": "fd09::/64", "viaRouter": True}]}, "no IPv6 router"),
         (NETWORK | BY_ROUTER, "names no IPv4 router"),
         (NETWORK | {"gateway": "fe80::1"}, "fe80::1 is no address of a host in"),
+        (DHCP | {"discovery": True, "parameters": {"routes": []}}, "would replace its routes"),
+        (DHCP | {"discovery": True} | SOURCE_ONLY, "discovery: needs routes in the main table"),
+        (DHCP | {"discovery": True, "routes": BY_ROUTER["routes"] * 63}, "at most 62"),
+        ({"name": "lan", "discovery": True}, "discovery: needs subnet"),
+        (DHCP | {"advertisedRoutes": True} | SOURCE_ONLY, "advertisedRoutes: cannot"),
+        (DHCP | {"advertisedRoutes": True, "routerAdvertisements": False}, "Routes: cannot"),
         (ROUTED | {"routes": [FAR]} | PREFERRED, ""),
         (DHCP | BY_ROUTER, ""),
         (DHCP | PREFERRED, ""),
