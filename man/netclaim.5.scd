@@ -1037,8 +1037,7 @@ _dhcp_
 
 _defaultRoute_
 	How the interface's default route relates to the pod's own default route. With _Fallback_ it has a higher
-	metric. With _Preferred_ it is used instead of the pod's own, and is also added as the two halves _0.0.0.0/1_ and
-	_128.0.0.0/1_. With _None_ it is left out. With _Fallback_ and _Preferred_, the
+	metric. With _Preferred_ it comes first, and is used instead of the pod's own; see *Routing*. With _None_ it is left out. With _Fallback_ and _Preferred_, the
 	_gateway_ of an address pool or plugin becomes the default route if no other default route is given.
 
 _sourceRouting_
@@ -1093,7 +1092,7 @@ waits for one of these steps delays no other pod.
 netclaim sets sysctls of the interface for this. A value in _interfaceSysctlIPv4_ or _interfaceSysctlIPv6_ has priority.
 
 netclaim inspects the interface two seconds after the attach, and again when a lost carrier returns. The inspection
-delays no pod. If it finds no problem, the interface announces its addresses once more. It can find these problems:
+delays no pod. If it finds no problem, the interface announces its IPv4 address once more. It can find these problems:
 
 _address-conflict_
 	Another host has the pod's address, in a subnet of the node. The pod keeps the address, and gets the Event
@@ -1123,6 +1122,12 @@ server or the host gets a higher metric than the pod's other routes to the same 
 has the destination and metric of an existing route, it also gets a higher metric in two cases: it is a default route, or
 the existing route belongs to another claimed device. In any other such conflict the pod is refused.
 
+With _defaultRoute: Preferred_, the interface's default route is the first one of the main table. The default route of
+eth0 stays behind it. In IPv4 the two routes usually both have the metric 0. The preferred route then has _scope site_,
+which keeps the kernel from alternating between them. In IPv6 it has the metric 2. Only if the pod's own IPv6 default
+route has the metric 1 or 2, the preferred route is added as the two halves _::/1_ and _8000::/1_ instead. Of several
+preferred interfaces, the pod uses the one that got its route first.
+
 To answer clients in other subnets, an interface needs a _router_. netclaim uses the first of these:
 
 . The gateway of a default route that the claim or network gives the interface.
@@ -1131,12 +1136,20 @@ To answer clients in other subnets, an interface needs a _router_. netclaim uses
 . In IPv6, the router that advertises itself.
 . The node's own default router, if the node has an address in the interface's subnet.
 
-A running pod follows a change of _gateway_, of the advertised router and of the node's router.
+A running pod follows a change of _gateway_, of the advertised router and of the node's router. A route that the
+pod has added itself never names the router.
 
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
 or through another claimed interface that has a router. Packets to ClusterIPs keep using the main table. An
-interface in a VRF or with _routes: []_ gets no such table.
+interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
+to the other pods of the node through the node. In this table and in netclaim's other tables, the metric of a default
+route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
+
+The rules for this table also serve an address that the pod adds to the interface, such as a virtual address of
+keepalived. An address in the interface's subnet is served at once. For any other address, and for the UDP answers
+of the next paragraph, netclaim updates the pod when it sees the address, at the earliest three seconds after the
+attach. The claim's status does not list such an address.
 
 If a UDP server listens on all addresses, netclaim sets the source of its answer to the address to which the client
 sent its request. The nftables table _netclaim_ in the pod does that. A source that the server sets by IP\_PKTINFO is not
@@ -1144,6 +1157,9 @@ changed. For each of up to 48 addresses, the pod remembers 65535 clients, until 
 Answers to further clients get the source that the kernel chooses.
 A pod without any default route, as under *netclaim-run*(1), needs _defaultRoute: Fallback_ for such answers
 to other subnets.
+A server that calls *connect*(2) on its wildcard socket, as iperf3 and nc do, cannot be corrected: the kernel binds
+the socket to the address of eth0, and it then receives nothing more from the client. Bind such a server to the
+interface's address.
 
 _routes[].destination_
 	A subnet, or _default_, which has the family of the gateway. Required.

@@ -645,8 +645,7 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
   pods have.
 - The plugins give their default route priority over the pod's own default route, also if it
   comes from DHCP. In IPv6 the two routes share the traffic. Without sbr, the network therefore
-  gets _interface.defaultRoute: Preferred_, which also adds the route as two halves, such as
-  _0.0.0.0/1_ and _128.0.0.0/1_.
+  gets _interface.defaultRoute: Preferred_.
 - If the pod already has a route to any other destination, the network's route to that
   destination gets a higher metric. With static addresses, netclaim refuses the pod instead. The
   plugins give both routes the same metric.

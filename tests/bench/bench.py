@@ -38,6 +38,7 @@ from report import Report  # noqa: E402
 ALL = {
     **measures.ALL,
     "follow": follow_measures.follow,
+    "learnt": follow_measures.learnt,
     "calls": calls_measures.calls,
     "counts": count_measures.counts,
     "release": release_measures.release,

@@ -4,6 +4,7 @@
 import contextlib
 import ctypes
 import socket
+import subprocess
 import time
 
 import netclaim as nc
@@ -15,6 +16,8 @@ from nsfd import CLONE_NEWNET
 RTMGRP_IPV4_RULE = 0x80
 REST_SECONDS = 2
 VIRTUAL = "192.0.2.40"
+LEARNT_ROUTES = 100_000
+LEARNT_ROUNDS = 7
 LIBC = ctypes.CDLL(None)
 
 
@@ -29,15 +32,15 @@ def watch_rules(netns):
     return watch
 
 
-def until_all_follow(namespaces, change):
+def until_all_follow(namespaces, change, address=VIRTUAL):
     """Nanoseconds until each pod has added or deleted a rule for the address."""
     time.sleep(REST_SECONDS)
     with contextlib.ExitStack() as stack:
         watches = [stack.enter_context(watch_rules(netns)) for netns in namespaces]
         began = time.monotonic_ns()
-        ip(f"address {change} {VIRTUAL}/32 dev {PARENT}")
+        ip(f"address {change} {address}/32 dev {PARENT}")
         for watch in watches:
-            while socket.inet_aton(VIRTUAL) not in watch.recv(65536):
+            while socket.inet_aton(address) not in watch.recv(65536):
                 pass
         return time.monotonic_ns() - began
 
@@ -74,3 +77,32 @@ def follow(report, chosen):
     report.latencies("follow", f"{PODS} pods in the subnet of their node", rows)
     columns = ["", "wake-ups/s", "CPU %", "more KiB"]
     report.table("follow_costs", f"All daemons, with {PODS} children", columns, costs)
+
+
+def learn_routes(netns, gateway):
+    """As a routing daemon does."""
+    destinations = (f"{20 + (n >> 16)}.{n >> 8 & 255}.{n & 255}.0/24" for n in range(LEARNT_ROUTES))
+    commands = "".join(f"route add {to} via {gateway} proto bird\n" for to in destinations)
+    argv = ["nsenter", f"--net={netns}", "ip", "-batch", "-"]
+    subprocess.run(argv, input=commands, text=True, check=True)
+
+
+def learnt(report, chosen):
+    """Each pod is in a subnet of its own, so a new address of the node updates only one of them."""
+    pods = {"no learnt route": "192.0.2", f"{LEARNT_ROUTES:,} learnt routes": "198.51.100"}
+    times, namespaces = {name: [] for name in pods}, {}
+    with node_with_children(len(pods), chosen.dir) as node:
+        for i, (name, subnet) in enumerate(pods.items()):
+            ip(f"address add {subnet}.10/24 dev {PARENT}")
+            parameters = {"podIfName": "net1", "ipv4Addr": f"{subnet}.100/24"}
+            claim = node.claim(f"{PARENT}-{i}", config=[nc.opaque(parameters)])
+            claim.prepare()
+            namespaces[name] = new_pod(node)
+            claim.run(namespaces[name])
+        learn_routes(namespaces[name], f"{subnet}.2")
+        for change in ["add", "del"] * LEARNT_ROUNDS:
+            for name, subnet in pods.items():
+                times[name].append(until_all_follow([namespaces[name]], change, f"{subnet}.40"))
+    first = next(iter(pods))
+    rows = [(name, times[name], None if name == first else first) for name in pods]
+    report.latencies("learnt", "Until a pod has followed an address of its node", rows)

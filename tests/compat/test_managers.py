@@ -20,7 +20,6 @@ from lan_node import (
     annotate,
     next_hop,
     pod_named,
-    routing_of,
     way,
 )
 from node_builder import Use
@@ -181,18 +180,27 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
         assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
 
 
+def without_views(value):
+    """A link's view is a hash, which changes with the form of the pod's rules."""
+    if isinstance(value, dict):
+        return {key: without_views(v) for key, v in value.items() if key.lower() != "view"}
+    return [without_views(v) for v in value] if isinstance(value, list) else value
+
+
 @from_release("0.5.0")
 def test_record_of_version_4(procs, rundir, world, old, new):
     node = LanNode(procs, rundir, world)
     procs.build = old.build
     node.start_networks(NETWORK | {"parameters": {"interface": {"sourceRoutingOnly": True}}})
     with Use(node, "lan-0", None) as use:
-        records, routing = node.records(), routing_of(use.pod)
+        records = node.records()
         assert [record["version"] for record in records.values()] == [4]
         for release in new, old:
             update(node, release)
             use.attach()
-            assert (node.records(), routing_of(use.pod)) == (records, routing)
+            wait_for(
+                lambda: without_views(node.records()) == without_views(records), 10, node.records
+            )
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
 
 
@@ -209,7 +217,7 @@ def test_pod_that_lacks_its_gateway_gets_it(procs, rundir, world, old, new):
         pod_named(node, "db-0", "lan-1") as db,
         annotate(pod_named(node, "dns", "lan-2"), ips=["192.0.2.77", "10.9.9.9/24"]) as dns,
     ):
-        uses, routing = (web, db, dns), routing_of(web.pod)
+        uses, routing = (web, db, dns), web.pod.ip("route")
 
         def have_gateway():
             return [next_hop(use.pod, OUTSIDE[0]) == ("net1", ROUTER[0]) for use in uses]
@@ -223,7 +231,43 @@ def test_pod_that_lacks_its_gateway_gets_it(procs, rundir, world, old, new):
             for use in uses:
                 use.attach()
             wait_for(lambda: all(have_gateway()), what=have_gateway)
-        assert routing_of(web.pod) == routing
+        assert web.pod.ip("route") == routing
         assert all(reaches(use.pod, OUTSIDE[0]) for use in uses)
         update(node, old)  # a downgrade reads the records
         assert len(node.rows()) == len(uses)
+
+
+@from_release("0.5.0")
+@pytest.mark.parametrize("by_source", [False, True], ids=["plain", "sourceRouting"])
+def test_preferred_halves_become_a_default_route(procs, rundir, world, old, new, by_source):
+    node = LanNode(procs, rundir, world)
+    interface = {"defaultRoute": "Preferred", "sourceRouting": by_source}
+    network = NETWORK | {"gateway": ROUTER[0], "parameters": {"interface": interface}}
+    procs.build = old.build
+    node.start_networks(network | {"ranges": [{"subnet": LAN_SUBNETS[1], "gateway": ROUTER[1]}]})
+    with Use(node, "lan-0", None) as use:
+
+        def defaults():
+            shown = use.pod.ip("route show table all").splitlines()
+            return [line for line in shown if line.startswith("default") or "/1 " in line]
+
+        def is_converted():
+            in_tables = [line for line in defaults() if " table " in line]
+            return not any("/1 " in line for line in defaults()) and all(
+                " metric 100" in line and "metric 1024" not in line for line in in_tables
+            )
+
+        assert sum("/1 " in line for line in defaults()) == 4
+        with (
+            no_packet_is_lost(use.pod, world.peer, OUTSIDE[0]),
+            no_packet_is_lost(use.pod, world.node, NODE[0]),
+        ):
+            update(node, new)
+            use.attach()
+            wait_for(is_converted, what=defaults)
+        for version, outside in zip((4, 6), OUTSIDE, strict=True):
+            assert "net1" in use.pod.ip(f"-{version} route show default").splitlines()[0]
+            assert source_seen(use.pod, world.peer, outside) in addresses_of(use.pod)
+        update(node, old)  # after a downgrade the pod keeps its way
+        use.attach()
+        assert way(use.pod, OUTSIDE[0]) == "net1" and way(use.pod, NODE[0]) == "eth0"

@@ -13,6 +13,10 @@ its pods by NODE_RULES. Their network is one of POD_NETWORK_KINDS:
     cilium   eth0 has host addresses; its gateway is an address on the node's end
     calico   the node's end has no address, so the node sends from that of its uplink
     flannel  eth0 is in the subnet of a bridge, and has a route to the pods of all nodes
+
+"cilium" has a route to each pod, as Cilium has with endpointRoutes. CILIUM_BPF is Cilium with its
+default routes and without kube-proxy. Its node has one route for all its pods, by cilium_host, and
+one for those of other nodes. Nothing masquerades a pod, and the router has no route to pods.
 """
 
 import contextlib
@@ -37,6 +41,8 @@ SECOND_POD = ("10.244.255.2", "fd00:244::2:2")
 SERVICES = ("10.43.0.0/16", "fd00:43::/112")
 SERVICE = ("10.43.0.10", "fd00:43::a")  # on the second node; only the node has a route to it
 POD_NETWORK_KINDS = ("cilium", "calico", "flannel")
+CILIUM_BPF = "cilium-bpf"
+LOCAL_PODS = ("10.244.8.0/22", "fd00:244::8:0/112")  # of CILIUM_BPF
 POD_GATEWAY = ("10.244.0.1", "fd00:244::1")
 BRIDGE_GATEWAY = ("10.244.254.1", "fd00:244::3:1")  # of flannel
 POD_NETWORKS = ("10.244.0.0/16", "fd00:244::/64")
@@ -57,6 +63,27 @@ table inet cluster {
         iifname "pod*" fib saddr . iif oif missing drop
     }
 }
+"""
+
+# A mark and a table stand in for the BPF programs that deliver packets to pods.
+ENDPOINTS = 2004
+BPF_RULES = f"""
+table inet cluster {{
+    chain deliver {{
+        ip daddr {LOCAL_PODS[0]} meta mark set {ENDPOINTS}
+        ip6 daddr {LOCAL_PODS[1]} meta mark set {ENDPOINTS}
+    }}
+    chain prerouting {{
+        type filter hook prerouting priority mangle
+        iifname "pod*" meta mark set {ENDPOINTS}
+        iifname "pod*" fib daddr type unicast fib saddr . mark . iif oif missing drop
+        jump deliver
+    }}
+    chain output {{
+        type route hook output priority mangle
+        jump deliver
+    }}
+}}
 """
 
 POD_LINKS = {"lo", "eth0"}
@@ -107,6 +134,17 @@ def _cilium(end, own):
     )
 
 
+def _cilium_bpf(end, own):
+    on_node = (
+        f"link set {end} addrgenmode none",
+        f"link set {end} up",
+        f"address add fe80::1/64 dev {end} nodad",
+        f"address add {POD_GATEWAY[1]}/128 dev {end} nodad noprefixroute",  # BPF answers for it
+        *(f"route add {address} dev {end} table {ENDPOINTS}" for address in own),
+    )
+    return on_node, _cilium(end, own)[1]
+
+
 def _calico(end, own):
     """A permanent neighbor stands in for proxy ARP."""
     mac = "ee:ee:ee:ee:ee:ee"
@@ -138,9 +176,12 @@ def add_pod_network(pod, node=None, kind="cilium", own=None):
     number = next(_pod_numbers) % (250 * 250)
     if kind == "flannel":
         own = (f"10.244.254.{2 + number % 250}", f"fd00:244::3:{2 + number:x}")
+    if kind == CILIUM_BPF:
+        own = (f"10.244.{8 + number % 4}.{1 + number % 250}", f"fd00:244::8:{number % 250:x}01")
     own = own or (f"10.244.{1 + number // 250}.{1 + number % 250}", f"fd00:244::1:{number:x}")
     end = f"pod{number}"
-    on_node, in_pod = {"cilium": _cilium, "calico": _calico, "flannel": _flannel}[kind](end, own)
+    plugins = {"cilium": _cilium, CILIUM_BPF: _cilium_bpf, "calico": _calico, "flannel": _flannel}
+    on_node, in_pod = plugins[kind](end, own)
     # Cilium makes the pair on the node, so no link that moves into the pod has the index of eth0.
     index = FIRST_INDEX + 2 * number
     configure(
@@ -252,7 +293,9 @@ class World(contextlib.ExitStack):
         )
         self.peer.run("sysctl", "-w", *ARP_OF_A_ROUTER)
         self.node.run("sysctl", "-w", *FORWARDING)
-        self.node.run("nft", NODE_RULES)
+        self.node.run("nft", BPF_RULES if network == CILIUM_BPF else NODE_RULES)
+        if network == CILIUM_BPF:
+            self._add_cilium_host()
         configure(self.peer, f"link show far-{UPLINK}", f"link show {LAN}")
         if network == "flannel":
             configure(
@@ -261,6 +304,22 @@ class World(contextlib.ExitStack):
                 *_addresses("cni0", BRIDGE_GATEWAY, (24, 112)),
                 "address add fe80::1/64 dev cni0 nodad",
             )
+
+    def _add_cilium_host(self):
+        configure(self.peer, *(f"route delete {pods}" for pods in POD_NETWORKS))
+        configure(
+            self.node,
+            "link add cilium_host type veth peer name cilium_net",
+            "link set cilium_net up",
+            *_addresses("cilium_host", POD_GATEWAY, (32, 128)),
+            *(
+                f"route add {pods} via {POD_GATEWAY[0]} dev cilium_host src {POD_GATEWAY[0]}"
+                for pods in (LOCAL_PODS[0], "10.244.12.0/22")
+            ),
+            f"route add {LOCAL_PODS[1]} dev cilium_host",
+            f"rule add fwmark {ENDPOINTS} table {ENDPOINTS}",
+        )
+        self.node.ip(f"-6 rule add fwmark {ENDPOINTS} table {ENDPOINTS}")
 
     def cable(self, name, to=WIRE):
         """Gives the node a link of this name, down, whose other end is on the wire or the LAN."""

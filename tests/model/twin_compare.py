@@ -81,3 +81,5 @@ def compare(scene):
     """Raises a Difference."""
     for name, pod in scene.pods.items():
         (compare_pod if scene.can_start(pod) else check_loss_is_reported)(scene, name, pod)
+        if missing := pod.foreign.missing():
+            raise Difference(f"pod {name} has lost what it had added itself", {"lost": missing})

@@ -20,6 +20,7 @@ from adapters import Simulation
 from child_node import PARENT
 from node_builder import Use
 from twin_daemons import ProxiedNode
+from twin_foreign import ForeignObjects
 from twin_parents import DEVICES, SEGMENTS, MacvlanParent, PhysicalFunction
 from twin_view import links_of
 from world import UPLINK, WIRE, Pod, World, configure
@@ -52,6 +53,7 @@ class Workload:
     parameters: dict
     use: Use = None
     devices: list = ()
+    foreign: ForeignObjects = None
 
 
 def set_field(fields, path, value):
@@ -303,6 +305,7 @@ class Scene(contextlib.ExitStack):
         wanted = Workload(networks, parameters or {})
         if pod not in self.pods and len(self.pods) < MAX_PODS and self.can_start(wanted):
             self.pods[pod] = self.launch(networks, wanted.parameters, self.deadline())
+            self.pods[pod].foreign = ForeignObjects(self.pods[pod].use.pod)
 
     def do_end(self, pod):
         if pod in self.pods:

@@ -8,6 +8,8 @@ import json
 import os
 import subprocess
 
+from twin_foreign import is_foreign
+
 # All that may differ between a running pod and a new one, with the fields of ip(8) and the sysctls
 # that are left out for it. The comments say how the entries without fields are handled.
 KEPT = {
@@ -173,7 +175,7 @@ def nftables_lines(pod, names):
             kind = f"rule {positions[chain]}"
         if "timeout" in fields:  # the pod's traffic fills this set
             fields.pop("elem", None)
-        for counted in "packets", "bytes":
+        for counted in "packets", "bytes", "size":  # the size counts foreign elements, too
             fields.pop(counted, None)
         yield f"{kind} {as_text(sort_sets(fields, names), names)}"
 
@@ -182,7 +184,7 @@ def sort_sets(value, names, is_set=False):
     if isinstance(value, dict):
         return {key: sort_sets(v, names, key in ("set", "elem")) for key, v in value.items()}
     if isinstance(value, list):
-        items = [sort_sets(inner, names) for inner in value]
+        items = [sort_sets(v, names) for v in value if not (is_set and is_foreign(str(v)))]
         return sorted(items, key=lambda item: as_text(item, names)) if is_set else items
     return value
 
@@ -190,6 +192,8 @@ def sort_sets(value, names, is_set=False):
 def view_of(pod, parents):
     """The lines of each subject. Raises FileNotFoundError if a link is deleted meanwhile."""
     links = links_of(pod)
+    for link in links.values():
+        link["addr_info"] = [a for a in link["addr_info"] if not is_foreign(a["local"])]
     names = placeholders_of(links)
     view = {
         "links": list(link_lines(links, parents, names)),
@@ -201,6 +205,7 @@ def view_of(pod, parents):
         argv = "ip", f"-{family}", "-details", "-json", "-batch", "-"
         output = output_in(pod, *argv, text="\n".join(LISTS.values()) + "\n")
         listed = dict(zip(LISTS, map(json.loads, output.splitlines()), strict=True))
+        listed = {key: [v for v in all_ if not is_foreign(str(v))] for key, all_ in listed.items()}
         neighbors = listed["neighbors"] + listed["proxies"]
         view |= {
             f"IPv{family} routes": list(route_lines(listed["routes"], names, n_devices)),
@@ -208,7 +213,7 @@ def view_of(pod, parents):
             f"IPv{family} order of rules": list(order_lines(listed["rules"], names, n_devices)),
             f"IPv{family} neighbors": [as_text(neighbor, names) for neighbor in neighbors],
         }
-    return view
+    return {key: [line for line in lines if not is_foreign(line)] for key, lines in view.items()}
 
 
 def differences(running, new):

@@ -43,7 +43,8 @@ static const struct plan_case {
 	const char *name, *address, *routes, *rules, *planned, *rest, *interface;
 	const char *subnets, *services, *of_node, *answers, *second_address;
 	enum node_reach reach;
-	bool guesses_pods, is_child, is_down, lacks_eth0, has_rule, fails, lacks_address;
+	bool guesses_pods, is_child, is_down, lacks_eth0, has_rule, fails, lacks_address,
+		has_host_access;
 } cases[] = {
 	{.name = "a separate network", ELSEWHERE, AWAY, "", "", .answers = ""},
 	{.name = "the node's subnet without a router",
@@ -59,6 +60,44 @@ static const struct plan_case {
 		SOURCE NODE ANSWERS("10.0.0.0/24"),
 		COPY LAN_TABLE,
 		.answers = "10.244.1.5 10.0.0.5"},
+	{.name = "hostAccess",
+		IN_LAN,
+		LAN,
+		SOURCE NODE ANSWERS("10.0.0.0/24"),
+		COPY LAN_TABLE "; 10.244.0.0/22 net1 via 10.0.0.10 onlink net1",
+		.has_host_access = true},
+	{.name = "hostAccess without a router",
+		IN_LAN,
+		LAN,
+		SOURCE NODE ANSWERS("10.0.0.0/24"),
+		COPY "; 10.244.0.0/22 net1 via 10.0.0.10 onlink net1",
+		NO_ROUTER,
+		.has_host_access = true},
+	{.name = "two links in one subnet",
+		IN_LAN,
+		LAN,
+		SOURCE NODE ANSWERS(
+			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2",
+		COPY LAN_TABLE "; 0.0.0.0/0 net2 via 10.0.0.1 onlink net2",
+		.second_address = "10.0.0.6/24"},
+	{.name = "eth0 is in the link's subnet",
+		"10.244.1.9/24",
+		"10.244.1.0/24 net1 kernel",
+		SOURCE ANSWERS("10.244.1.9/32"),
+		COPY "; 10.244.1.0/24 net1 net1; 0.0.0.0/0 net1 via 10.244.1.2 net1",
+		"'learnt': {'routers': ['10.244.1.2']}"},
+	{.name = "the default route with the lowest metric",
+		ELSEWHERE,
+		AWAY "; 0.0.0.0/0 net1 via 10.7.0.3 metric 901; " DEFAULT " metric 900",
+		SOURCE ANSWERS("10.7.0.0/24"),
+		COPY AWAY_TABLE},
+	{.name = "Preferred whatever its metric",
+		ELSEWHERE,
+		AWAY "; " DEFAULT " metric 900",
+		SOURCE NODE,
+		COPY,
+		A_ROUTE,
+		PREFERRED},
 	{.name = "the node's router is outside",
 		"10.0.0.130/25",
 		"10.0.0.128/25 net1 kernel",
@@ -475,6 +514,7 @@ static const char *const link_names[] = {[ETH0] = "eth0", [NET1] = "net1", [NET2
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the names of the linker's --wrap
 __typeof__(nl_address_list_all) __wrap_nl_address_list_all;
 __typeof__(node_reach_of) __wrap_node_reach_of;
+__typeof__(node_pod_subnet) __wrap_node_pod_subnet;
 
 int __wrap_nl_address_list_all(
 	struct nl *nl UNUSED, int ifindex, struct address_list *ret, struct err *err)
@@ -496,6 +536,12 @@ enum node_reach __wrap_node_reach_of(struct nl *host UNUSED,
 	const struct own_address *address UNUSED)
 {
 	return now->reach;
+}
+
+struct ip_prefix __wrap_node_pod_subnet(struct nl *host UNUSED, const struct ip_prefix *pod)
+{
+	ck_assert_str_eq(ip_address_text(pod).s, "10.244.1.5");
+	return ip_prefix_from("10.244.0.0/22");
 }
 // NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)
 
@@ -709,6 +755,17 @@ static void plan_and_pod_fini(struct cluster_plan *plan, struct pod_routing *pod
 	free(pod->marked.v);
 }
 
+/* The node's addresses, and a neighbor of the claim. */
+static void add_neighbors(struct neighbor_list *to)
+{
+	static const char *const addresses[] = {
+		"10.0.0.3", "fd00::10", "10.0.0.12", "10.0.0.10", "10.0.0.11"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(addresses); i++)
+		LIST_ADD(to, (struct link_neighbor){.address = ip_prefix_from(addresses[i]),
+				     .proto = i ? LINK_PROTO : 0});
+}
+
 START_TEST(plan_of_a_pod)
 {
 	const struct plan_case *c = now = &cases[_i];
@@ -741,6 +798,8 @@ START_TEST(plan_of_a_pod)
 		if (addresses[i])
 			LIST_ADD(&links[i].addresses,
 				(struct link_address){.local = ip_prefix_from(addresses[i])});
+		if (c->has_host_access)
+			add_neighbors(&links[i].neighbors);
 		links[i].router = answer_plan_router(&cluster, &pod, &links[i]);
 		ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &links[i], &plan, &err),
 			c->fails ? -1 : 0);
@@ -752,6 +811,7 @@ START_TEST(plan_of_a_pod)
 	for (size_t i = 0; i < n_links; i++) {
 		rec_fini(&rec_device_config, &configs[i]);
 		free(links[i].addresses.v);
+		free(links[i].neighbors.v);
 	}
 	plan_and_pod_fini(&plan, &pod);
 	node_fini(&node);

@@ -44,7 +44,6 @@ STATIC = {
 SYSCTLS = {"net.ipv4.conf.IFNAME.arp_filter": "1", "net.ipv6.neigh.IFNAME.mcast_solicit": "7"}
 TUNING = {"type": "tuning", "mtu": 1300, "promisc": True, "allmulti": True, "sysctl": SYSCTLS}
 SBR = {"type": "sbr"}
-HALVES = ("0.0.0.0/1", "128.0.0.0/1")  # of a preferred default route
 MAC = {"mac": "02:00:00:00:00:0a"}
 BY_ROUTER = [{"dst": "0.0.0.0/0", "gw": PEER[0]}, {"dst": "fd00:9::/64", "gw": PEER[1]}]
 # A pod's annotation asks for these addresses where the plugin static has none.
@@ -154,7 +153,7 @@ def routes_of(pod, table, families=(4, 6)):
         (route["dst"], route.get("gateway", ""))
         for text in listed
         for route in json.loads(text)
-        if route.get("table", "main") == table and route["dst"] not in ("fe80::/64", *HALVES)
+        if route.get("table", "main") == table and route["dst"] != "fe80::/64"
     )
 
 

@@ -13,6 +13,7 @@ from datagrams import answer_source, udp_socket
 from lan_node import NETWORK, LanNode, addresses_of, kinds, next_hop, pod_named, routing_of, way
 from procs import wait_for
 from world import (
+    CILIUM_BPF,
     HOST,
     LAN_SUBNETS,
     NODE,
@@ -334,3 +335,19 @@ def test_second_announcement_is_no_event_of_the_link(node):
             node.statctl("diagnose", "default/web")  # its rounds follow the announcement
             with pytest.raises(BlockingIOError):
                 events.recv(1)
+
+
+# --- beside Cilium
+
+
+@pytest.mark.parametrize("has_router", [True, False], ids=["router", "no router"])
+def test_host_access_answers_pods_of_the_node_that_nothing_masquerades(procs, rundir, has_router):
+    with World(CILIUM_BPF) as world:
+        node, client = LanNode(procs, rundir, world), world.pod()
+        with web(node, DUAL | {"hostAccess": True} | ({} if has_router else {"routes": []})) as use:
+            for family in 0, 1:
+                assert source_seen(client, use.pod, OWN[family]) == client.addresses[family]
+                with udp_socket(client, family) as caller, udp_socket(use.pod, family) as server:
+                    assert answer_source(caller, server, OWN[family]) == OWN[family]
+                if has_router:
+                    assert source_seen(world.peer, use.pod, OWN[family], OUTSIDE[family])
