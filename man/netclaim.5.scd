@@ -1141,7 +1141,8 @@ pod has added itself never names the router.
 
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
-or through another claimed interface that has a router. Packets to ClusterIPs keep using the main table. An
+or through another claimed interface that has a router. A route such as _0.0.0.0/1_ of a VPN counts as a default
+route, unless the packet's source port is from 32768 to 60999. Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
 to the other pods of the node through the node. In this table and in netclaim's other tables, the metric of a default
 route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
@@ -1233,6 +1234,8 @@ eth0. An _unbound_ socket is a socket that is bound neither to the claimed inter
 - Packets of unbound sockets to the load balancer and external addresses of Services, by the table 2110000001.
   *netclaim-operatord*(8) writes these addresses into the configuration's annotation _netclaim-service-addresses_. The
   interface's routers and the claimed addresses of the node's pods are left out.
+- With _spec.nodesViaEth0_: in the same way, packets of unbound sockets to the addresses of all Nodes, including the pod's
+  own, and of the API server.
 - If _spec.clusterSubnets_ is not set: packets to the /16 or /48 around the address of eth0. This only overrides a
   default route of the claimed interface, not its other routes.
 - With _defaultRoute: Preferred_: packets to the _destination_ of each entry of _rules_ that has no other selector and

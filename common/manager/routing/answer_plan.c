@@ -4,12 +4,14 @@
  *
  *	from <address> to <subnet of Services>        the main table, since no request comes from there
  *	from <address> to <route of another network>  the link's table
- *	from <address>                                the main table, without its default routes
+ *	from <address> and a client's port            the main table, without its routes to 0.0.0.0/0
+ *	from <address>                                the main table, also without the halves of those
  *	from <address>                                the link's table
  *
- * So routes that the pod adds, for example into a tunnel, keep their effect. "Another network" is a second
- * claimed link that has a router: its hosts call this link by that router. If the second link has no
- * router, the pod may be the router of those hosts, and answers them directly.
+ * So routes that the pod adds, for example into a tunnel, keep their effect. If a VPN takes all traffic by
+ * two halves, it gets the connections that the pod opens, and the pod's servers still answer by the link.
+ * "Another network" is a second claimed link that has a router: its hosts call this link by that router. If
+ * the second link has no router, the pod may be the router of those hosts, and answers them directly.
  *
  * The rules name the address's subnet instead, so that they also serve an address that the pod adds later. They
  * then apply only to the pod's own packets, and not to those that it forwards. If two links have the same
@@ -24,6 +26,8 @@
 
 #define ANSWER_METRIC     IPV6_METRIC
 #define MAX_SPARE_ROUTERS 3
+#define FIRST_CLIENT_PORT 32768 /* the default of net.ipv4.ip_local_port_range */
+#define LAST_CLIENT_PORT  60999
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
 
@@ -283,6 +287,10 @@ static void answer_from(const struct answering *k, struct ip_prefix address)
 			want_answer_rule(k, (struct link_rule){.source = address,
 						    .destination = route->destination,
 						    .table = table});
+	want_answer_rule(k, (struct link_rule){.source = address,
+				    .source_ports = {FIRST_CLIENT_PORT, LAST_CLIENT_PORT},
+				    .table = RT_TABLE_MAIN,
+				    .least_length = 1});
 	want_answer_rule(k, (struct link_rule){.source = address,
 				    .table = RT_TABLE_MAIN,
 				    .least_length = DEFAULT_ROUTE_MAX_LEN + 1});

@@ -604,7 +604,7 @@ static void keep_services(const struct planning *k)
 	}
 	if (rest.n > 0)
 		LOG(WARN, FIELDS(F("link", k->link->info->name)),
-			"a pod's routes cover too many load balancer addresses, so it may not reach some: name their subnet in clusterSubnets");
+			"a pod's routes cover too many addresses of load balancers or nodes, so it may not reach some: name their subnet in clusterSubnets");
 }
 
 /* --- one link ----------------------------------------------------------------------------- */

@@ -26,6 +26,7 @@ bool link_rule_equal(const struct link_rule *a, const struct link_rule *b)
 	       a->proto == b->proto && a->is_inverted == b->is_inverted && a->ip_proto == b->ip_proto &&
 	       a->suppressed_group == b->suppressed_group && a->least_length == b->least_length &&
 	       a->ports.start == b->ports.start && a->ports.end == b->ports.end &&
+	       a->source_ports.start == b->source_ports.start && a->source_ports.end == b->source_ports.end &&
 	       a->finds_source == b->finds_source && strcmp(a->outgoing, b->outgoing) == 0;
 }
 
@@ -56,6 +57,8 @@ static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 		ret->least_length = nl_u32_or_0(attrs[FRA_SUPPRESS_PREFIXLEN]) + 1;
 	if (attrs[FRA_DPORT_RANGE])
 		(void)nla_memcpy(&ret->ports, attrs[FRA_DPORT_RANGE], sizeof(ret->ports));
+	if (attrs[FRA_SPORT_RANGE])
+		(void)nla_memcpy(&ret->source_ports, attrs[FRA_SPORT_RANGE], sizeof(ret->source_ports));
 	if (attrs[FRA_IIFNAME])
 		(void)nla_strlcpy(ret->incoming, attrs[FRA_IIFNAME], sizeof(ret->incoming));
 	if (attrs[FRA_OIFNAME])
@@ -129,6 +132,8 @@ static int describe(struct rtnl_rule *to, const struct link_rule *r)
 		(void)rtnl_rule_set_ipproto(to, r->ip_proto);
 	if (r->ports.end)
 		(void)rtnl_rule_set_dport_range(to, r->ports.start, r->ports.end);
+	if (r->source_ports.end)
+		(void)rtnl_rule_set_sport_range(to, r->source_ports.start, r->source_ports.end);
 	if (r->mask) {
 		rtnl_rule_set_mark(to, r->mark);
 		rtnl_rule_set_mask(to, r->mask);

@@ -19,6 +19,7 @@ struct link_rule {
 	bool is_inverted;        /* it applies to the packets that do not match; only listed */
 	uint8_t ip_proto;          /* IPPROTO_*; 0: any */
 	struct fib_rule_port_range ports; /* of the destination; 0 to 0: any */
+	struct fib_rule_port_range source_ports;
 	uint32_t suppressed_group; /* a route by a link of this IFLA_GROUP counts as none; 0: no group */
 	uint32_t least_length;     /* a route with a shorter prefix counts as none */
 	bool finds_source; /* IPv6: a lookup without a source matches if the route found would give it this source */

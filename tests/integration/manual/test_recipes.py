@@ -235,8 +235,7 @@ def test_vpn_client(node, world, program):
         configure(use.pod, *commands[program])
         assert source_seen(use.pod, far, OUTSIDE[0]) == TUNNEL
         assert way(use.pod, SERVICE[0]) == "tun0"
-        reached_if_bound = far if program == "wg-quick" else world.peer
-        assert source_seen(use.pod, reached_if_bound, OUTSIDE[0], own) == own
+        assert source_seen(use.pod, far, OUTSIDE[0], own) == own
         if program == "wg-quick":
             with udp_socket(use.pod) as tunnel, udp_socket(world.peer, 0, OUTSIDE[0]) as server:
                 tunnel.setsockopt(socket.SOL_SOCKET, socket.SO_MARK, 51820)

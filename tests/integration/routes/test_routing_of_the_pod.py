@@ -121,6 +121,18 @@ def test_vpn_takes_the_traffic_of_a_preferred_interface(node, client):
         assert way(use.pod, OUTSIDE[0]) == "tun0"
 
 
+def test_halves_of_a_vpn_take_bound_sockets_but_no_answers(node, world):
+    with web(node, ROUTED) as use:
+        assert source_seen(use.pod, world.peer, OUTSIDE[0], OWN[0]) == OWN[0]
+        configure(use.pod, *TUNNEL, *VPN_CLIENTS["halves"])
+        assert not source_seen(use.pod, world.peer, OUTSIDE[0], OWN[0], seconds=0.2)
+        with (
+            udp_socket(world.peer, 0, OUTSIDE[0]) as caller,
+            udp_socket(use.pod, port=53) as server,
+        ):
+            assert answer_source(caller, server, OWN[0]) == OWN[0]
+
+
 @pytest.mark.parametrize("state", ["stale", "failed", "incomplete"])
 def test_preferred_route_stays_in_use_while_its_router_is_in_doubt(node, state):
     """Of two default routes with one metric, the kernel likes the one with a reachable gateway."""
