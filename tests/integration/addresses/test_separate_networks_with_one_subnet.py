@@ -2,8 +2,10 @@
 """Two links that are not connected have the same subnet, and the configuration says so."""
 
 import json
+import re
 
 import pytest
+import yaml
 
 import mprpc
 import netclaim as nc
@@ -11,7 +13,8 @@ from definitions import COMPLETE, Converted, definition
 from lan_node import LanNode, addresses_of
 from node_builder import Use
 from nsfd import Netns
-from world import HOST, LAN_SUBNETS, configure, reaches
+from procs import ROOT
+from world import HOST, LAN, LAN_SUBNETS, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -53,6 +56,28 @@ def test_each_converted_network_has_the_whole_range(node, machines):
         node.restart("statd")
         assert "both have" not in node.notes()
         assert {record["version"] for record in node.records().values()} == {5}
+
+
+@pytest.mark.in_vm
+@pytest.mark.second_tier("children in VLANs")
+def test_vlans_of_the_manual(procs, rundir, world):
+    """Each VLAN has a host with the same address, which must meet only the pod of its own VLAN."""
+    text = (ROOT / "docs/addresses.md").read_text()
+    block = re.search(r"### Separate networks.*?```yaml\n(.*?)```", text, re.DOTALL)
+    networks = yaml.safe_load(block[1])["networks"]
+    hosts = [world.enter_context(Netns()) for _ in networks]
+    for each, host in zip(networks, hosts, strict=True):
+        world.peer.ip(f"link add link {LAN} name port netns {host.path} type vlan id {each['vlan']}")
+        configure(host, "address add 10.0.0.250/24 dev port", "link set port up")
+    node = LanNode(procs, rundir, world)
+    node.start_networks(*(each | {"range": "10.0.0.5-10.0.0.5"} for each in networks))
+    with Use(node, "red-0", None) as red, Use(node, "blue-0", None) as blue:
+        (address,) = addresses_of(red.pod)
+        assert addresses_of(blue.pod) == [address]
+        for use, host in zip((red, blue), hosts, strict=True):
+            assert source_seen(host, use.pod, address) == "10.0.0.250"
+            assert source_seen(use.pod, host, "10.0.0.250") == address
+        assert not source_seen(hosts[0], blue.pod, address)
 
 
 def test_networks_without_a_space_share_their_addresses(node):
