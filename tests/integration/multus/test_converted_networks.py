@@ -4,7 +4,6 @@
 Each difference that the comparison allows is in the section CONVERSION of statctl(1).
 """
 
-import contextlib
 import json
 import socket
 import subprocess
@@ -14,6 +13,7 @@ import pytest
 import netclaim as nc
 from adapter_node import PEER as PEER_IN_VLAN
 from adapters import Simulation
+from cni_plugins import PLUGINS, pod_of_plugins
 from definitions import COMPLETE, Converted, definition
 from dhcpd import Dhcpd
 from lan_node import addresses_of
@@ -24,7 +24,6 @@ from world import NODE, OUTSIDE, PEER, WIRE, configure, reaches
 
 pytestmark = pytest.mark.needs_root
 
-PLUGINS = "/usr/lib/cni"
 PARENT = "lan0"
 MACVLAN = {"type": "macvlan", "master": PARENT}
 BRIDGE = {"type": "bridge", "bridge": "br0"}
@@ -88,36 +87,6 @@ CHAINS = {
     "vlan": [{"type": "vlan", "master": PARENT, "vlanId": 20, "ipam": RANGE}],
 }
 NEED_VM = ("ipvlan", "ipvlan-l3", "vlan")
-
-
-def call_plugin(world, pod, command, config):
-    variables = {"COMMAND": command, "CONTAINERID": "pod", "NETNS": pod.path, "IFNAME": "net1"}
-    environment = {f"CNI_{k}": v for k, v in (variables | {"PATH": PLUGINS}).items()}
-    done = subprocess.run(
-        world.node.inside(f"{PLUGINS}/{config['type']}"),
-        input=json.dumps(config),
-        env=environment,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    if "no default route interface found" in done.stdout and "default" in world.node.ip("route"):
-        pytest.skip("this build of the macvlan plugin, as in Debian 13, finds no default route")
-    assert done.returncode == 0, done.stdout + done.stderr
-    return json.loads(done.stdout or "null")
-
-
-@contextlib.contextmanager
-def pod_of_plugins(world, plugins, addresses):
-    pod, result = world.pod(), None
-    configs = [{"cniVersion": "1.0.0", "name": "lan"} | plugin for plugin in plugins]
-    if addresses:
-        configs[0]["runtimeConfig"] = {"ips": addresses}
-    for config in configs:
-        result = call_plugin(world, pod, "ADD", config | {"prevResult": result})
-    yield pod
-    for config in reversed(configs):
-        call_plugin(world, pod, "DEL", config | {"prevResult": result})
 
 
 def serve_dhcp(world, rundir, options):
