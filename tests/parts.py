@@ -14,6 +14,8 @@ from suites import ARM64, ASAN, BUILD, FUZZ, OLDEST
 
 REST = [f"--tier={tiers.REST}"]
 CONNECTIONS = "test_connections.py"
+PROGRAMS = "integration/programs"
+NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
 WALKS = ("model", "attack", "crash")
 NO_WALKS = tuple(name for name in suites.DIRECTORIES if name not in WALKS)
 
@@ -35,13 +37,14 @@ def shards(name, count):
 
 
 def integration(name, directories):
-    return [suite(name, suites.integration, select=REST, directories=directories)]
+    return [suite(name, suites.integration, select=[*REST, NO_PROGRAMS], directories=directories)]
 
 
 def sanitized(name, shard):
+    select = [shard, NO_PROGRAMS]
     return [
         suite("asan-build", suites.build_with("all", "units"), ASAN),
-        suite(name, suites.integration, ASAN, select=[shard], directories=suites.SANITIZED),
+        suite(name, suites.integration, ASAN, select=select, directories=suites.SANITIZED),
     ]
 
 
@@ -59,6 +62,16 @@ PARTS = {
         NODE,
     ),
     "walks": Part("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
+    "programs": Part(
+        "real programs in pods of the CNI plugins and of netclaim, also in the VM",
+        [
+            [
+                suite("programs", suites.integration, directories=[PROGRAMS]),
+                suite("vm-programs", suites.vm, select=["--feature=programs"]),
+            ]
+        ],
+        ("programs", "vm"),
+    ),
     "cluster": Part(
         "long tests with an API server; kills and waiting pods under real kubelets",
         [
@@ -84,7 +97,7 @@ PARTS = {
     **{
         name: Part(
             f"real VFs, bonds, ipvlan, DPDK and RDMA in the VM ({shard[2:]})",
-            [[suite(name, suites.vm, select=[*REST, shard])]],
+            [[suite(name, suites.vm, select=[*REST, shard, NO_PROGRAMS])]],
         )
         for name, shard in shards("vm", 3)
     },

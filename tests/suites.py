@@ -77,6 +77,7 @@ FETCHED = {
     "containerd": [TESTS / "containerd/lab.sh", "fetch"],
     "containerd-source": [TESTS / "containerd/lab.sh", "fetch", "23"],
     "vm": [TESTS / "vm/vmtest.sh"],
+    "programs": [TESTS / "integration/programs/fetch.sh"],
     "kubernetes": [servers.__file__, "build", NEWEST],
     "clients": [TESTS / "cluster/clients.py", "dns"],
     "go-programs": [TESTS / "cluster/clients.py", "caller", "networks", "reader"],
