@@ -3,7 +3,6 @@
 
 #include "common/base/siphash.h"
 #include "common/manager/routing/cluster_plan.h"
-#include "common/netdev/links/node_addresses.h"
 
 /* Raise it when the rules or routes in pods get another form: running pods are then updated. */
 #define ROUTING_FORM 2
@@ -63,17 +62,13 @@ void link_view_compare(struct manager *m, const struct manager_device *d, struct
 		strlist_add_once(to, "interface.mtu");
 }
 
-static void ignore_report(void *ctx UNUSED, const struct node_address *address UNUSED)
-{
-}
-
 /* If the node cannot be read, device.verify fails too, and statd repeats that. */
 void link_view_wake(struct manager *m)
 {
 	struct node_net *net = &m->host->net;
 	struct err err;
 
-	(void)node_addresses_drain(net->wake_fd, ignore_report, NULL);
+	node_net_wake(net);
 	if (strlist_has_all(&m->host->suspects.due, &m->routed)) {
 		m->node_hash = 0; /* all will be verified anyway, which reads the node */
 		return;

@@ -183,6 +183,13 @@ static void on_changed(void *ctx, const struct node_address *address)
 		net->is_current = !address->is_removed && is_known(net, address->kind, &a);
 }
 
+/* The kernel delivers a report to one socket after the other, so reports_fd may not have it yet. */
+void node_net_wake(struct node_net *net)
+{
+	if (!node_addresses_drain(net->wake_fd, on_changed, net))
+		net->is_current = false;
+}
+
 int node_net_update(struct node_net *net, struct nl *host, struct err *err)
 {
 	if (!net->is_watched && (node_addresses_watch(net->reports_fd, err) < 0 ||

@@ -50,6 +50,8 @@ int node_net_open(struct node_net *net, struct err *err);
 void node_net_fini(struct node_net *net);
 /* Brings the view up to date. */
 int node_net_update(struct node_net *net, struct nl *host, struct err *err);
+/* Call it when wake_fd is readable. */
+void node_net_wake(struct node_net *net);
 
 bool own_address_has_subnet(const struct own_address *a);
 /* The node's router in the subnet of this address, or none. */

@@ -67,7 +67,9 @@ def test_vlans_of_the_manual(procs, rundir, world):
     networks = yaml.safe_load(block[1])["networks"]
     hosts = [world.enter_context(Netns()) for _ in networks]
     for each, host in zip(networks, hosts, strict=True):
-        world.peer.ip(f"link add link {LAN} name port netns {host.path} type vlan id {each['vlan']}")
+        world.peer.ip(
+            f"link add link {LAN} name port netns {host.path} type vlan id {each['vlan']}"
+        )
         configure(host, "address add 10.0.0.250/24 dev port", "link set port up")
     node = LanNode(procs, rundir, world)
     node.start_networks(*(each | {"range": "10.0.0.5-10.0.0.5"} for each in networks))

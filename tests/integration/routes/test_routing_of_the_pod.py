@@ -5,6 +5,7 @@ Commands of ip(8) and nft(8) stand for the programs; tests/integration/programs 
 """
 
 import json
+import os
 import socket
 
 import pytest
@@ -297,6 +298,21 @@ def test_mtu_and_ipv6_come_back_after_a_change_that_no_manager_saw(node, world, 
         node.restart("dmgr-macvlan")
         wait_for(lambda: seen() == before, 10, seen)
         wait_for(lambda: source_seen(world.host, use.pod, OWN[1]), 10, "IPv6")
+
+
+@pytest.mark.in_vm
+@pytest.mark.second_tier("running pods are as new ones")
+def test_manager_that_preempts_the_kernels_report_misses_no_address(node):
+    """The VM's kernel is preemptible, so the manager runs between the copies for its two sockets."""
+    with web(node, ROUTED) as use:
+        manager = node.daemons["dmgr-macvlan"].pid
+        os.sched_setscheduler(manager, os.SCHED_FIFO, os.sched_param(1))
+        os.sched_setaffinity(manager, {0})
+        wait_watched(node)
+        for address in (f"192.0.2.{n}" for n in range(20, 30)):
+            node.host.run("taskset", "-c", "0", "ip", "address", "add", address, "dev", UPLINK)
+            wait_for(lambda a=address: f"to {a} " in use.pod.ip("rule"), 10, address)
+            node.statctl("diagnose", "default/web")  # takes a moment, in which the manager goes idle
 
 
 # --- addresses that the pod adds
