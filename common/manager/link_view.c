@@ -4,9 +4,6 @@
 #include "common/base/siphash.h"
 #include "common/manager/routing/cluster_plan.h"
 
-/* Raise it when the rules or routes in pods get another form: running pods are then updated. */
-#define ROUTING_FORM 2
-
 /* Takes the node's addresses from the manager's cache, and the parent's MTU from the kernel. */
 static struct link_view read_view(struct manager *m, const struct manager_device *d)
 {
@@ -20,7 +17,7 @@ static struct link_view read_view(struct manager *m, const struct manager_device
 		/* if the links have different views, the next wake must verify them even if the node has changed back */
 		m->node_hash = m->routed.n == 0 || m->node_hash == of_node ? of_node : 0;
 		strlist_add_once(&m->routed, d->name);
-		hash = ROUTING_FORM + link_cluster_hash(&m->host->net, config);
+		hash = 1 + link_cluster_hash(&m->host->net, config);
 	}
 	if (m->ops->view)
 		hash += m->ops->view(m->ctx, d, &view.mtu);

@@ -372,7 +372,8 @@ static int serve_attach(struct manager *m, const void *request, int *fds, void *
 			 : m->ops->attach(m->ctx, &mv.device, a, &mv.ends, result, err);
 	rec_fini(&rec_link_change, &change);
 	settle(m, &mv.device);
-	return rc;
+	/* a mere comparison of netclaim's tables is not logged */
+	return rc == 0 && attach_mode(a) == ATTACH_UPDATE && !a->change ? 1 : rc;
 }
 
 /* fds: the pod's namespace, and an RDMA socket inside it. */

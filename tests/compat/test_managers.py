@@ -180,13 +180,6 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
         assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
 
 
-def without_views(value):
-    """A link's view is a hash, which changes with the form of the pod's rules."""
-    if isinstance(value, dict):
-        return {key: without_views(v) for key, v in value.items() if key.lower() != "view"}
-    return [without_views(v) for v in value] if isinstance(value, list) else value
-
-
 @from_release("0.5.0")
 def test_record_of_version_4(procs, rundir, world, old, new):
     node = LanNode(procs, rundir, world)
@@ -198,9 +191,7 @@ def test_record_of_version_4(procs, rundir, world, old, new):
         for release in new, old:
             update(node, release)
             use.attach()
-            wait_for(
-                lambda: without_views(node.records()) == without_views(records), 10, node.records
-            )
+            assert node.records() == records
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
 
 
@@ -262,8 +253,14 @@ def test_preferred_halves_become_a_default_route(procs, rundir, world, old, new,
             no_packet_is_lost(use.pod, world.peer, OUTSIDE[0]),
             no_packet_is_lost(use.pod, world.node, NODE[0]),
         ):
-            update(node, new)
-            use.attach()
+            if by_source:  # as on a host, where the manager may be updated last
+                procs.build = new.build
+                node.restart("statd")
+                use.attach()
+                node.restart("dmgr-macvlan")
+            else:
+                update(node, new)
+                use.attach()
             wait_for(is_converted, what=defaults)
         for version, outside in zip((4, 6), OUTSIDE, strict=True):
             assert "net1" in use.pod.ip(f"-{version} route show default").splitlines()[0]

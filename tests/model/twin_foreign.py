@@ -19,7 +19,6 @@ ON_LINK = (
     "address add 203.0.113.77/32 dev net1 scope link",
     "route add 203.0.113.0/26 dev net1 protocol 112",
     "route add default via 203.0.113.1 dev net1 onlink table 4242",
-    "route add default via 203.0.113.2 dev net1 onlink metric 4000000",
 )
 SHOW = "ip rule; ip -6 rule; ip route show table all; ip -o address; ip link; nft list tables"
 

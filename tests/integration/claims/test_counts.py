@@ -52,6 +52,7 @@ def test_restart_attaches_only_what_is_not_in_place(procs, rundir, world, change
         assert "UP" in link_in(use.pod)["flags"]
         (shown,) = json.loads(use.pod.ip("-j address show net1 scope global"))
         has = {"{local}/{prefixlen}".format(**each) for each in shown["addr_info"] if each}
+        has -= {"10.8.0.6/24"}  # the pod's own
         wait_for(lambda: set(use.claim.status[0]["networkData"]["ips"]) == has, 5, has)
         use.detach()
         node.daemons["dmgr-macvlan"].wait_log("device detached")

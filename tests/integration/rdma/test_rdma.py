@@ -198,7 +198,7 @@ def test_each_request_fails_once(node, background):
         wait_unprepared(use)
         assert picture(node, function) == before, (at, failure.request)
         use.claim.path.unlink()
-        if not failure.request:
+        if is_prepared and not failure.request:
             break
     assert function.resets > 10
 

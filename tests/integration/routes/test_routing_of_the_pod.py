@@ -74,6 +74,10 @@ def restart(node, use):
     use.attach()
 
 
+def restart_manager(node, _use):
+    node.restart("dmgr-macvlan")
+
+
 def wait_watched(node):
     wait_for(lambda: not node.rows()[0].get("InspectionDue"), 20, "the inspection")
 
@@ -242,7 +246,7 @@ def test_changed_route_of_the_network_is_found_among_learnt_ones(node):
 # --- what is netclaim's
 
 
-@pytest.mark.parametrize("occasion", [restart, cause_update])
+@pytest.mark.parametrize("occasion", [restart, restart_manager, cause_update])
 def test_tables_rules_and_nftables_come_back(node, world, occasion):
     network = ROUTED | {"antiSpoofing": True, "ingress": [{"ports": [{"protocol": "UDP"}]}]}
     with web(node, network, clusterSubnets=list(SERVICES)) as use:
@@ -312,7 +316,9 @@ def test_manager_that_preempts_the_kernels_report_misses_no_address(node):
         for address in (f"192.0.2.{n}" for n in range(20, 30)):
             node.host.run("taskset", "-c", "0", "ip", "address", "add", address, "dev", UPLINK)
             wait_for(lambda a=address: f"to {a} " in use.pod.ip("rule"), 10, address)
-            node.statctl("diagnose", "default/web")  # takes a moment, in which the manager goes idle
+            node.statctl(
+                "diagnose", "default/web"
+            )  # takes a moment, in which the manager goes idle
 
 
 # --- addresses that the pod adds
