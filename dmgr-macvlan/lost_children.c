@@ -13,6 +13,7 @@
 
 #include "common/base/siphash.h"
 #include "common/manager/checks/link_count.h"
+#include "common/manager/routing/cluster_plan.h"
 #include "common/record/check.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/macvlan.h"
@@ -211,7 +212,7 @@ uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int 
 	if (c->lowered_mtu)
 		ret_mtu->v = MIN(ret_mtu->v, c->lowered_mtu);
 	return siphash_stable(c->parent, strlen(c->parent)) +
-	       (c->has_access ? 1 + c->sources : 0);
+	       (c->has_access ? 1 + c->sources + link_cluster_hash(&m->host.net, NULL) : 0);
 }
 
 static int explain_loss(const struct child_state *s, const struct link_info *parent,
@@ -300,9 +301,9 @@ static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 	return false;
 }
 
-/* The parent's MTU may have fallen and risen before this process started. A child that is left with less than IPv6 needs
- * shows that. A higher MTU may be the pod's own choice, and stays. An ipvlan follows its parent up again, so only its lost
- * IPv6 address shows it. */
+/* The parent's MTU may have fallen and risen before this process started. If the child's MTU is below IPV6_MIN_MTU, that is
+ * assumed. A higher MTU may be the pod's own choice, and stays. The MTU of an ipvlan rises with its parent's, so the only
+ * trace there is a missing IPv6 address. */
 static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, struct child *c,
 	const struct link_info *link)
 {

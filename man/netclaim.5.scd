@@ -1136,21 +1136,22 @@ To answer clients in other subnets, an interface needs a _router_. netclaim uses
 . In IPv6, the router that advertises itself.
 . The node's own default router, if the node has an address in the interface's subnet.
 
-A running pod follows a change of _gateway_, of the advertised router and of the node's router. A route that the
-pod has added itself never names the router.
+A running pod follows a change of _gateway_, of the advertised router and of the node's router. netclaim does not
+take the router from a route that the pod has added itself.
 
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
-or through another claimed interface that has a router. A route such as _0.0.0.0/1_ of a VPN counts as a default
-route, unless the packet's source port is from 32768 to 60999. Packets to ClusterIPs keep using the main table. An
+or through another claimed interface that has a router. VPNs write a default route in parts, such as
+_0.0.0.0/1_. So a route up to the length /3, in IPv6 /7, counts as a default route here, except for packets with a
+source port from 32768 to 60999, which belong to connections that the pod has opened. Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
-to the other pods of the node through the node. In this table and in netclaim's other tables, the metric of a default
+to the node's other addresses and other pods through the node. In this table and in netclaim's other tables, the metric of a default
 route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
 
-The rules for this table also serve an address that the pod adds to the interface, such as a virtual address of
-keepalived. An address in the interface's subnet is served at once. For any other address, and for the UDP answers
-of the next paragraph, netclaim updates the pod when it sees the address, at the earliest three seconds after the
-attach. The claim's status does not list such an address.
+An address that the pod adds to the interface, such as a virtual address of keepalived, uses this table too. If the
+address is in the interface's subnet, that works at once. For any other address, and for the UDP answers of the next
+paragraph, netclaim must first update the pod. It does so when the address appears, but not within the first three
+seconds after the pod has got the interface. The claim's status does not list such an address.
 
 If a UDP server listens on all addresses, netclaim sets the source of its answer to the address to which the client
 sent its request. The nftables table _netclaim_ in the pod does that. A source that the server sets by IP\_PKTINFO is not

@@ -1059,8 +1059,8 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
               nodesViaEth0:
-                description: Pods reach all nodes and the API server by their own interface, even if a network's
-                  subnet or routes include these addresses. Needs netclaim's operator; default false.
+                description: Pods reach all nodes and the API server through eth0, even if a network's subnet or
+                  routes include these addresses. Needs netclaim's operator; default false.
                 type: boolean
               pools:
                 description: The pools in which devices are offered. A device is in the first one whose filter matches

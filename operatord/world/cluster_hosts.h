@@ -17,8 +17,8 @@ struct cluster_hosts {
 	struct ip_set endpoints; /* of the API server */
 	bool has_slice;          /* the running or last list has reported its EndpointSlice */
 	bool is_forbidden;       /* the operator may not read that EndpointSlice */
-	struct ip_set of_api_server, of_nodes; /* as they are passed on */
-	uint64_t not_before_ms;                /* of their next change */
+	struct ip_set of_api_server, of_nodes; /* the addresses that the annotation has now */
+	uint64_t not_before_ms;                /* when these two sets may change again */
 	char *annotation;                      /* NULL: there is no address */
 	uint64_t annotation_hash;
 	const char *problem; /* why the annotation lacks addresses; NULL: it has all */

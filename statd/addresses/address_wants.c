@@ -16,6 +16,7 @@ static void remove_want(struct address_wants *wants, size_t at)
 	free(wants->v[at].pool);
 	free(wants->v[at].namespace);
 	free(wants->v[at].claim);
+	ip_set_fini(&wants->v[at].blocked);
 	wants->n--;
 	memmove(wants->v + at, wants->v + at + 1, (wants->n - at) * sizeof(*wants->v));
 }
@@ -41,6 +42,21 @@ void address_wants_set(struct address_wants *wants, const struct address_pool *p
 	want->asked_ms = want->seen_ms = now_ms();
 	if (!want->lacks[0] && !want->lacks[1])
 		remove_want(wants, at);
+}
+
+void address_wants_block(struct address_wants *wants, const struct address_pool *pool,
+	const char *namespace, const char *claim, const struct ip_set *addresses)
+{
+	cleanup_ip_set struct ip_set ranges = address_pool_set(pool),
+				     blocked = ip_set_common(&ranges, addresses);
+
+	LIST_FOR_EACH (struct address_want, want, wants) {
+		if (!is_of_claim(want, namespace, claim) || !str_equal(want->pool, pool->name))
+			continue;
+		wants->has_changed |= blocked.n > 0;
+		ip_set_fini(&want->blocked);
+		ip_set_add_in_space(&want->blocked, &blocked, ip_space_of(pool->address_space));
+	}
 }
 
 void address_wants_end(struct address_wants *wants, const char *namespace, const char *claim)

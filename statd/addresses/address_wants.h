@@ -15,9 +15,10 @@
 
 struct address_want {
 	char *pool, *namespace, *claim;
-	bool lacks[2];     /* IPv4, IPv6 */
-	uint64_t asked_ms; /* when the claim last asked, on the clock of now_ms() */
-	uint64_t seen_ms;  /* when it last asked, or was looked up in the API server */
+	bool lacks[2];         /* IPv4, IPv6 */
+	struct ip_set blocked; /* as in address_wants_block() */
+	uint64_t asked_ms;     /* when the claim last asked, on the clock of now_ms() */
+	uint64_t seen_ms;      /* when it last asked, or was looked up in the API server */
 };
 
 struct address_wants {
@@ -29,6 +30,10 @@ struct address_wants {
 /* Records whether a claim has found no address of this family. Does nothing for a pool with nodeLocal. */
 void address_wants_set(struct address_wants *wants, const struct address_pool *pool,
 	const char *namespace, const char *claim, bool is_v6, bool is_lacking);
+/* Records addresses that a waiting claim cannot take, because its pod has them in another address space. The node reports
+ * them as in use, so that the operator gives it others. */
+void address_wants_block(struct address_wants *wants, const struct address_pool *pool,
+	const char *namespace, const char *claim, const struct ip_set *addresses);
 /* Ends all wants of a claim. */
 void address_wants_end(struct address_wants *wants, const char *namespace, const char *claim);
 /* Ends the wants whose time has passed, and those of pools that the operator does not divide. */

@@ -104,20 +104,26 @@ static bool shares_space(const struct address_pool_list *pools, const struct dev
 	return !config_interface(config)->address_pool || str_equal(config_address_space(pools, config), space);
 }
 
+static void add_given(struct ip_set *to, const struct address_use *use)
+{
+	struct ip ip;
+
+	for (size_t i = 0; i < use->given->n; i++)
+		if (ip_parse(use->given->v[i], &ip))
+			ip_set_append(to, (struct ip_span){ip, ip});
+}
+
 /* The devices of one pod have different addresses even in different address spaces. */
 static void list_in_use(const struct address_pool_list *pools, const struct tables *tables, const struct address_use *use,
 	const struct device_config *own, struct ip_set *ret)
 {
 	const char *space = config_address_space(pools, own);
-	struct ip ip;
 
 	FOR_EACH_ALLOC_ROW (row, tables)
 		if (!is_same_row(row, use->replaced) &&
 			(shares_space(pools, row->config, space) || str_equal(row->pod_uid, use->owner.pod_uid)))
 			add_addresses(ret, row->config);
-	for (size_t i = 0; i < use->given->n; i++)
-		if (ip_parse(use->given->v[i], &ip))
-			ip_set_append(ret, (struct ip_span){ip, ip});
+	add_given(ret, use);
 	add_addresses(ret, own);
 	ip_set_sort(ret);
 }
@@ -199,6 +205,29 @@ struct pool_request {
 static void set_wanted(const struct pool_request *r, bool v6, bool is_lacking)
 {
 	address_wants_set(&r->turns->wants, r->pool, r->use->owner.namespace, r->use->owner.claim_name, v6, is_lacking);
+}
+
+static bool has_address_spaces(const struct address_pool_list *pools)
+{
+	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools)
+		if (pool->address_space)
+			return true;
+	return false;
+}
+
+/* See list_in_use(). */
+static void block_addresses_of_pod(const struct pool_request *r)
+{
+	cleanup_ip_set struct ip_set of_pod = {0};
+
+	if (!has_address_spaces(r->pools))
+		return;
+	FOR_EACH_ALLOC_ROW (row, r->tables)
+		if (str_equal(row->pod_uid, r->use->owner.pod_uid))
+			add_addresses(&of_pod, row->config);
+	add_given(&of_pod, r->use);
+	ip_set_sort(&of_pod);
+	address_wants_block(&r->turns->wants, r->pool, r->use->owner.namespace, r->use->owner.claim_name, &of_pod);
 }
 
 /* The row that has the node's only address of this pool and family; NULL if there are more addresses. */
@@ -284,8 +313,10 @@ static int take_of_family(const struct pool_request *r, bool v6, struct strlist 
 		return 0;
 	address = choose_address(r->pool, v6, &r->excluded, &r->use->owner, r->turns);
 	set_wanted(r, v6, !address);
-	if (!address)
+	if (!address) {
+		block_addresses_of_pod(r);
 		return refuse_full(r, v6, err);
+	}
 	strlist_add(to, address);
 	return 0;
 }

@@ -88,7 +88,7 @@ static int check_parameters(const struct network *n, struct err *err)
 			": remove one of them");
 	if (n->addresses.discovery.v && c->routes.v)
 		return err_set(err, ERR_INVALID,
-			"discovery: parameters.routes would replace its routes: write routes beside the network's name");
+			"discovery: parameters.routes would replace its routes: move routes out of parameters, into the network itself");
 	if (n->addresses.discovery.v && config_interface(c)->source_routing_only.v)
 		return err_set(err, ERR_INVALID,
 			"discovery: needs routes in the main table, which sourceRoutingOnly forbids: remove one of them");

@@ -28,7 +28,7 @@ struct row_filter filter_present(const struct alloc_row *row);
 
 /* The bits per second that the row's share has booked; unset: none. */
 struct rec_int filter_bandwidth(const struct alloc_row *row);
-/* Whether the row has a table of netns.guard. The first member of a bond has that for antiSpoofing. */
+/* Whether the row has a table of netns.guard. The antiSpoofing table of a bond belongs to its first member. */
 bool filter_has_guard_table(const struct alloc_row *row);
 /* The name of the device's own link in the pod, which its table has. Returns out or a text of the row. */
 const char *filter_link_name(const struct alloc_row *row, char out[static BOND_NAME_SIZE]);

@@ -74,6 +74,8 @@ static void judge_in_use(const struct statd *s, struct verdict *ret)
 		return;
 	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
 	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &in_use);
+	LIST_FOR_EACH (const struct address_want, want, &s->address_turns.wants)
+		ip_set_add(&in_use, &want->blocked);
 	if (s->cluster.object.refused)
 		add_kept_ranges(s, &in_use);
 	ret->in_use = json_array();

@@ -142,7 +142,7 @@ static void follow_node(struct goal *g, struct allocation *a)
 		link_reach(g, a, LINK_IN_USE);
 }
 
-/* Whether an address has come or gone. The row's answers also have those that the pod has added itself. */
+/* Whether an address has come or gone. Addresses that the pod has added itself are known from row->answers. */
 static bool addresses_differ(const struct alloc_row *row, const struct strlist *present)
 {
 	for (size_t i = 0; i < present->n; i++) {

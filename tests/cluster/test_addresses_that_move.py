@@ -3,9 +3,10 @@
 
 import pytest
 
+from cluster_netclaim import RESOURCE
 from operator_netclaim import NODES
 from played_nodes import part_of
-from real_node import start
+from real_node import refusals, start
 from world import configure
 
 ONE_VERSION = True
@@ -89,6 +90,32 @@ def test_each_space_has_the_address_once(real_node, played, world):
 
     played.configure(DNS, tenant)
     played.wait_status("Stopped", "network dns has the same parent")
+
+
+@pytest.mark.needs_root
+def test_pod_in_two_spaces_gets_two_addresses(real_node, played, world):
+    """Both parts of the node begin with the same single address, and a pod has no address twice."""
+    red = LAN | {"name": "red", "addressSpace": "red", "range": f"{FIXED}-201"}
+    played.join("other", ("eth0", "line"))
+    configure(
+        world.node, "link add line up type veth peer name far", "link set far up", "link show"
+    )
+    start(
+        real_node,
+        played,
+        world,
+        red,
+        red | {"name": "blue", "addressSpace": "blue", "parent": "line"},
+    )
+    requests = [
+        {"name": name, "exactly": {"deviceClassName": real_node.device_class(name)}}
+        for name in ("red", "blue")
+    ]
+    requests[0]["name"] = "net"
+    templates = f"{RESOURCE}/namespaces/{real_node.namespace}/resourceclaimtemplates"
+    manifest = {"metadata": {"name": "both"}, "spec": {"spec": {"devices": {"requests": requests}}}}
+    real_node.cluster.ok("POST", templates, manifest)
+    assert not refusals(real_node, played, "both", ["first"])
 
 
 @pytest.mark.needs_root

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a program in a running pod has added. netclaim must leave it alone, and take it for no setting.
+"""What a program in a running pod has added. netclaim must neither change it nor depend on it.
 
 The twin does not have it, so a view leaves out each line with one of MARKS.
 """

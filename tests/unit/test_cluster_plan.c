@@ -37,6 +37,9 @@ enum { ETH0 = 2, NET1, NET2 };
 #define ANSWERS(address)                                                                       \
 	"; from " address " main min 1 clients; from " address " main min 4; from " address    \
 	" net1"
+#define ANSWERS6(address)                                                                      \
+	"; from " address " main min 1 clients; from " address " main min 8; from " address    \
+	" net1"
 #define AWAY_TABLE "; 10.7.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.7.0.1 net1"
 #define LAN_TABLE  "; 10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1"
 
@@ -66,7 +69,17 @@ static const struct plan_case {
 		IN_LAN,
 		LAN,
 		SOURCE NODE ANSWERS("10.0.0.0/24"),
-		COPY LAN_TABLE "; 10.244.0.0/22 net1 via 10.0.0.10 onlink net1",
+		COPY "; 10.244.0.0/22 net1 via 10.0.0.10 onlink net1" LAN_TABLE,
+		.has_host_access = true},
+	{.name = "hostAccess and other addresses of the node",
+		IN_LAN,
+		LAN,
+		SOURCE NODE UNBOUND
+		"10.0.0.33/32 copy; from 10.0.0.0/24 to 10.0.0.33/32 net1" ANSWERS(
+			"10.0.0.0/24"),
+		COPY
+		"; 10.244.0.0/22 net1 via 10.0.0.10 onlink net1; 10.0.0.33/32 net1 via 10.0.0.10 onlink net1; 10.5.0.1/32 net1 via 10.0.0.10 onlink net1" LAN_TABLE,
+		.of_node = "10.0.0.33/32 10.5.0.1/24",
 		.has_host_access = true},
 	{.name = "hostAccess without a router",
 		IN_LAN,
@@ -451,17 +464,17 @@ static const struct plan_case {
 	{.name = "IPv6",
 		"fd00::5/64",
 		LAN6 "; fe80::/64 net1 kernel; fe80::/64 eth0 kernel",
-		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd00::/64"),
+		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS6("fd00::/64"),
 		COPY6 "; fd00::/64 net1 net1; ::/0 net1 via fe80::1 net1"},
 	{.name = "advertised routers",
 		"fd07::5/64",
 		"::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200; fd09::/64 net1 via fe80::9 ra",
-		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd07::/64"),
+		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS6("fd07::/64"),
 		COPY6 "; ::/0 net1 via fe80::7 net1; ::/0 net1 via fe80::8 net1"},
 	{.name = "more routers than are kept",
 		"fd07::5/64",
 		"::/0 net1 via fe80::4 ra metric 200; ::/0 net1 via fe80::5a ra metric 200; ::/0 net1 via fe80::6 ra metric 200; ::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200",
-		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd07::/64"),
+		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS6("fd07::/64"),
 		COPY6
 		"; ::/0 net1 via fe80::4 net1; ::/0 net1 via fe80::5a net1; ::/0 net1 via fe80::6 net1; ::/0 net1 via fe80::7 net1"},
 	{.name = "only advertised routers, and a subnet",
@@ -479,7 +492,7 @@ static const struct plan_case {
 	{.name = "a gateway beside them",
 		"fd07::5/64",
 		"::/0 net1 via fe80::7 ra metric 200; ::/0 net1 via fe80::8 ra metric 200",
-		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS("fd07::/64"),
+		SOURCE6 "; from fd44::5/128 to fd00::10/128 copy found" ANSWERS6("fd07::/64"),
 		COPY6 "; ::/0 net1 via fe80::9 net1",
 		"'learnt': {'routers': ['fe80::9']}"},
 	{.name = "only advertised routers",

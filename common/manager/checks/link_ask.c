@@ -20,8 +20,6 @@
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 
-#define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */
-
 /* The entry has the MAC address from the start, so only its state shows an answer. */
 static int ask_host(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
 	const char *address, const struct neighbor_entry *entry, struct device_ask_result *to,

@@ -44,7 +44,7 @@ bool router_watch_is_missing(const struct router_watches *watches, const struct 
 	if (!config_has_addresses(a->config) || find_router_watch(watches, a))
 		return false;
 	LL_COUNT(watches->all, each, n);
-	/* the other half is left to the links that may depend on a router */
+	/* links that ignore IPv6 routers may use only half of the watches, because they need them less */
 	return n < MAX_ROUTER_WATCHES / (config_takes_advertisements(a->config) ? 1 : 2);
 }
 
@@ -81,7 +81,7 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 }
 
 /* A new address shows by its local route, and a link that comes up by its broadcast route. The reports of addresses
- * would come with each advertisement. The answers to a dump pass, too. */
+ * would come with each advertisement. The filter also passes the replies to requests on this socket. */
 static int subscribe_to_routes(int fd, struct err *err)
 {
 	struct sock_filter program[] = {
@@ -109,35 +109,22 @@ static int subscribe_to_routes(int fd, struct err *err)
 	return 0;
 }
 
-static bool leads_to_table_of_link(const struct link_rule *rule)
-{
-	return rule->proto == SOURCE_PROTO ||
-	       (rule_is_planned(rule) && rule->table >= ANSWER_TABLES);
-}
-
-/* Whether the pod may have changed while nothing watched it: it has an IPv6 router or the rules for one, or the
- * kernel has emptied the table of a link that was down. Also true if the pod cannot be read. */
+/* Whether the pod may have changed while nothing watched it: it has an IPv6 router or the rules for one, or a link was
+ * down. Also true if the pod cannot be read. */
 static bool may_have_changed(int fd, const struct device_alloc *a)
 {
-	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
+	const struct route_filter of_routers = {AF_INET6, .proto = RTPROT_RA};
 	cleanup_route_list struct route_list advertised = {0};
+	cleanup_rule_list struct rule_list ipv6 = {0};
 	cleanup_nl struct nl pod = {0};
-	bool is_empty = false;
 	struct err err;
 
 	if (config_interface(a->config)->addressing.v == ADDRESSING_SLAAC ||
 		nl_init(&pod, fd, &err) < 0 ||
-		nl_rule_find(&pod, AF_INET6, leads_to_table_of_link, &ipv6, &err) < 0 ||
-		ipv6.n > 0 ||
-		nl_route_find(&pod, &(struct route_filter){AF_INET6, .proto = RTPROT_RA},
-			&advertised, &err) < 0 ||
-		advertised.n > 0 ||
-		nl_rule_find(&pod, AF_INET, leads_to_table_of_link, &ipv4, &err) < 0)
+		nl_rule_find(&pod, AF_INET6, rule_has_table_of_link, &ipv6, &err) < 0 ||
+		ipv6.n > 0 || nl_route_find(&pod, &of_routers, &advertised, &err) < 0)
 		return true;
-	LIST_FOR_EACH (const struct link_rule, rule, &ipv4)
-		if (nl_route_table_is_empty(&pod, rule->table, &is_empty, &err) < 0 || is_empty)
-			return true;
-	return false;
+	return advertised.n > 0 || link_has_lost_its_table(&pod, 0);
 }
 
 bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a)

@@ -6,7 +6,7 @@
  * answers depend on these (answer_plan.h), and the claim's status has advertised addresses. Each watch is a socket in the pod,
  * as in link_watch.h.
  *
- * A watch ends at its first report, and makes the device a suspect. statd then starts a new watch. If the link may
+ * A watch ends at its first report, and has statd verify the device (suspects.h). statd then starts a new watch. If the link may
  * have changed by then, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
  */
 

@@ -516,21 +516,45 @@ static void keep_first(int rc, const struct err *failure, struct err *first)
 		*first = *failure;
 }
 
+/* The kernel deletes the routes, neighbors and IPv6 addresses of a link that goes down, and the pod has set it up again. A
+ * pod that has also removed the link's IPv4 address, or has put it into a bridge, has taken the link over. */
+static bool needs_setup_after_down(const struct link_setup *s, const struct link_info *link)
+{
+	cleanup_address_list struct address_list present = {0};
+	struct err err;
+
+	if (!link->up || link->master || !config_has_routing(s->config) || !link_has_lost_its_table(s->pod, link->ifindex) ||
+		nl_address_list_all(s->pod, link->ifindex, &present, &err) < 0)
+		return false;
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(s->config)->addresses) {
+		bool is_there = rec_ip_is_v6(option->address) || config_withholds(s->config, option->address);
+
+		LIST_FOR_EACH (const struct link_address, a, &present)
+			is_there |= ip_address_equal(&a->local, &option->address->prefix);
+		if (!is_there)
+			return false;
+	}
+	return true;
+}
+
 static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
 	cleanup_route_list struct route_list dropped = {0};
+	const bool was_down = needs_setup_after_down(s, link);
 	struct err err;
 
+	if (was_down)
+		keep_first(set_addresses(s, link->ifindex, &err), &err, first);
 	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
-	if (link->up && changes_routes(s))
+	if (link->up && (was_down || changes_routes(s)))
 		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	else if (link->up)
 		keep_first(link_routes_add_own_table(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
-	if (link->up && has_changed(s, "neighbors"))
+	if (link->up && (was_down || has_changed(s, "neighbors")))
 		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
 	if (link->up) {
 		keep_first(set_node_neighbors(s, link->ifindex, false, &err), &err, first);

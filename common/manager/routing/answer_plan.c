@@ -4,18 +4,20 @@
  *
  *	from <address> to <subnet of Services>        the main table, since no request comes from there
  *	from <address> to <route of another network>  the link's table
- *	from <address> and a client's port            the main table, without its routes to 0.0.0.0/0
- *	from <address>                                the main table, also without the halves of those
+ *	from <address>, with a client's port          the main table, without its default routes
+ *	from <address>                                the main table, also without routes such as 0.0.0.0/1
  *	from <address>                                the link's table
  *
- * So routes that the pod adds, for example into a tunnel, keep their effect. If a VPN takes all traffic by
- * two halves, it gets the connections that the pod opens, and the pod's servers still answer by the link.
- * "Another network" is a second claimed link that has a router: its hosts call this link by that router. If
- * the second link has no router, the pod may be the router of those hosts, and answers them directly.
+ * So routes that the pod adds, for example into a tunnel, keep their effect. A VPN may replace the default
+ * route by 0.0.0.0/1 and 128.0.0.0/1. It then gets the connections that the pod opens, and the pod's servers
+ * still answer through the link.
  *
- * The rules name the address's subnet instead, so that they also serve an address that the pod adds later. They
- * then apply only to the pod's own packets, and not to those that it forwards. If two links have the same
- * subnet, the rules name each address.
+ * "Another network" is a second claimed link that has a router: its hosts send to this link through that
+ * router. If the second link has no router, the pod may be the router of those hosts, and answers them directly.
+ *
+ * Usually <address> is the whole subnet of the link's address, so that the rules also apply to an address
+ * that the pod adds later. Such a rule is limited to the pod's own packets, and ignores those that it
+ * forwards. If two links have the same subnet, the rules name single addresses.
  *
  * A socket that is not bound has no source when its route is looked up, so no rule matches.
  */
@@ -24,8 +26,11 @@
 #include "common/base/log.h"
 #include "common/manager/routing/link_rules.h"
 
-#define ANSWER_METRIC     IPV6_METRIC
-#define MAX_SPARE_ROUTERS 3
+#define ANSWER_METRIC       IPV6_METRIC
+#define MAX_SPARE_ROUTERS   3
+#define MAX_SOURCES_OF_NODE 64
+#define LONGEST_IPV6_PART                                                                      \
+	7 /* of a default route: OpenVPN adds ::/3, 2000::/4, 3000::/4 and fc00::/7 */
 #define FIRST_CLIENT_PORT 32768 /* the default of net.ipv4.ip_local_port_range */
 #define LAST_CLIENT_PORT  60999
 #define MAX_RULES_WITH_DESTINATION                                                             \
@@ -169,27 +174,6 @@ static void add_spare_routers(const struct answering *k)
 	}
 }
 
-/* With hostAccess the other pods of the node call the link through the node, which need not hide their addresses.
- * The link's router may have no route to them. Returns the route for these answers; its gateway is none if the link
- * does not reach the node. */
-static struct link_route route_to_local_pods(const struct answering *k)
-{
-	struct link_route route = k->link->router;
-
-	route.gateway = (struct ip_prefix){0};
-	LIST_FOR_EACH (const struct link_neighbor, node, &k->link->neighbors)
-		if (node->proto == LINK_PROTO &&
-			node->address.bits == k->plan->pod_address.bits &&
-			!ip_prefix_is_link_local(&node->address) &&
-			(!route.gateway.bits ||
-				ip_compare(ip_of(&node->address), ip_of(&route.gateway)) < 0))
-			route.gateway = ip_prefix_host(&node->address);
-	route.on_link = true;
-	if (route.gateway.bits)
-		route.destination = node_pod_subnet(k->cluster->host, &k->plan->pod_address);
-	return route;
-}
-
 /* Routes without a gateway come first, because they lead to the gateways. */
 static void fill_answer_table(const struct answering *k)
 {
@@ -232,6 +216,61 @@ static bool has_only_advertised_defaults(const struct answering *k)
 		has_one = true;
 	}
 	return has_one;
+}
+
+/* --- hostAccess --------------------------------------------------------------------------- */
+
+/* A route without a destination, through the node. Its gateway is none if the link does not reach the node. */
+static struct link_route route_through_node(const struct answering *k)
+{
+	struct link_route route = k->link->router;
+
+	route.gateway = (struct ip_prefix){0};
+	route.on_link = true;
+	LIST_FOR_EACH (const struct link_neighbor, node, &k->link->neighbors)
+		if (node->proto == LINK_PROTO &&
+			node->address.bits == k->plan->pod_address.bits &&
+			!ip_prefix_is_link_local(&node->address) &&
+			(!route.gateway.bits ||
+				ip_compare(ip_of(&node->address), ip_of(&route.gateway)) < 0))
+			route.gateway = ip_prefix_host(&node->address);
+	return route;
+}
+
+static bool is_in_subnet_of_link(const struct answering *k, const struct ip_prefix *address)
+{
+	LIST_FOR_EACH (const struct link_address, a, &k->link->addresses)
+		if (ip_prefix_has(&a->local, address))
+			return true;
+	return false;
+}
+
+/* Whether requests from the node may have this source, beside the address for which the link has a neighbor. To masquerade
+ * a pod, the kernel takes the node's first address, which may be one on lo or on another adapter. */
+static bool is_other_source_of_node(const struct answering *k, const struct own_address *a,
+	const struct link_route *through_node)
+{
+	const struct ip_prefix address = ip_to_prefix(a->ip);
+
+	return address.bits == through_node->gateway.bits &&
+	       !ip_address_equal(&address, &through_node->gateway) &&
+	       (a->ifindex == LOOPBACK_INDEX || a->is_on_uplink || own_address_has_subnet(a) ||
+		       is_in_subnet_of_link(k, &address));
+}
+
+/* With hostAccess the node and its other pods call the link through the node, and the link's router may have no route
+ * to them. So the link's table sends these answers through the node. */
+static void answer_through_node(const struct answering *k, struct link_route route)
+{
+	size_t n = 0;
+
+	route.destination = node_pod_subnet(k->cluster->host, &k->plan->pod_address);
+	cluster_plan_add_route(k->plan, route);
+	LIST_FOR_EACH (const struct own_address, a, &k->cluster->node->own) {
+		route.destination = ip_to_prefix(a->ip);
+		if (is_other_source_of_node(k, a, &route) && n++ < MAX_SOURCES_OF_NODE)
+			cluster_plan_add_route(k->plan, route);
+	}
 }
 
 /* --- rules -------------------------------------------------------------------------------- */
@@ -287,13 +326,23 @@ static void answer_from(const struct answering *k, struct ip_prefix address)
 			want_answer_rule(k, (struct link_rule){.source = address,
 						    .destination = route->destination,
 						    .table = table});
+	/* the main table has the link's subnet, where these addresses of the node answer no ARP request */
+	LIST_FOR_EACH (const struct link_route, route, &k->plan->routes)
+		if (route->table == table && route->gateway.bits &&
+			route->destination.length == route->destination.bits &&
+			is_in_subnet_of_link(k, &route->destination))
+			want_answer_rule(k, (struct link_rule){.source = address,
+						    .destination = route->destination,
+						    .table = table});
 	want_answer_rule(k, (struct link_rule){.source = address,
 				    .source_ports = {FIRST_CLIENT_PORT, LAST_CLIENT_PORT},
 				    .table = RT_TABLE_MAIN,
 				    .least_length = 1});
-	want_answer_rule(k, (struct link_rule){.source = address,
-				    .table = RT_TABLE_MAIN,
-				    .least_length = DEFAULT_ROUTE_MAX_LEN + 1});
+	want_answer_rule(k,
+		(struct link_rule){.source = address,
+			.table = RT_TABLE_MAIN,
+			.least_length =
+				(k->pod->v6 ? LONGEST_IPV6_PART : DEFAULT_ROUTE_MAX_LEN) + 1});
 	want_answer_rule(k, (struct link_rule){.source = address, .table = table});
 }
 
@@ -312,17 +361,19 @@ static void plan_answers(const struct answering *k)
 	const bool is_source_only = config_interface(link->config)->source_routing_only.v;
 	const bool needs_table = link->router.gateway.bits && !has_source_default(k) &&
 				 !has_only_advertised_defaults(k);
-	const struct link_route to_pods = route_to_local_pods(k);
+	const struct link_route through_node = route_through_node(k);
 	size_t n = 0;
 
 	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)
 		return;
+	if (through_node.gateway.bits)
+		answer_through_node(k, through_node);
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
 		if (!takes_requests(k->pod, a) || ++n > MAX_LINK_ADDRESSES)
 			continue;
 		if (link->answers)
 			strlist_add_once(link->answers, ip_address_text(&a->local).s);
-		if (needs_table || to_pods.gateway.bits)
+		if (needs_table || through_node.gateway.bits)
 			answer_from(k, sources_like(k, &a->local));
 	}
 	if (is_source_only && n > 0)
@@ -331,8 +382,6 @@ static void plan_answers(const struct answering *k)
 		route_bound_sockets(k, link->router.table);
 	if (needs_table)
 		fill_answer_table(k);
-	if (to_pods.gateway.bits && n > 0)
-		cluster_plan_add_route(k->plan, to_pods);
 }
 
 void answer_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,

@@ -120,7 +120,7 @@ static int add_routes(struct nl *pod, const struct route_list *present,
 	return 0;
 }
 
-/* Whether it is a default route that lacks OWN_TABLE_METRIC, as those of a plan and of netclaim 0.5 do. */
+/* A plan names default routes without OWN_TABLE_METRIC, and netclaim 0.5 has added them without it. */
 static bool lacks_own_metric(const struct link_route *route)
 {
 	return ip_prefix_is_default(&route->destination) && route->metric < OWN_TABLE_METRIC &&
@@ -134,7 +134,7 @@ static struct link_route with_own_metric(struct link_route route)
 	return route;
 }
 
-/* Of a plan that is not whole, only those routes are deleted that it has with another metric. */
+/* If the plan may lack routes that the pod needs, a route is deleted only if the plan replaces it with another metric. */
 static int delete_other_routes(struct nl *pod, const struct route_list *present,
 	const struct route_list *kept, bool is_whole, struct err *err)
 {

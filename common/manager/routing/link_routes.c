@@ -86,7 +86,7 @@ static bool has_same_place(const struct link_route *a, const struct link_route *
 	       ip_prefix_equal(&a->destination, &b->destination);
 }
 
-/* As in the pod, a route yields to an earlier one of its link. */
+/* As in the pod, a route gets a higher metric than an earlier route of its link to the same destination. */
 static void describe_route(struct route_list *to, struct link_route route)
 {
 	LIST_FOR_EACH (const struct link_route, earlier, to) {

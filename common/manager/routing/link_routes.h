@@ -13,7 +13,7 @@
 int link_routes_add(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct route_list *dropped, struct err *err);
 
-/* The part of that for the table of interface.sourceRouting, and its rules. */
+/* As link_routes_add(), but only fills the table of interface.sourceRouting and adds its rules. */
 int link_routes_add_own_table(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct route_list *dropped, struct err *err);
 

@@ -26,6 +26,35 @@ bool route_is_planned(const struct link_route *route)
 	return route->proto == CLUSTER_PROTO && (is_planned_table(route->table) || route->metric == CLUSTER_METRIC);
 }
 
+bool rule_has_table_of_link(const struct link_rule *rule)
+{
+	return rule->proto == SOURCE_PROTO || (rule_is_planned(rule) && rule->table >= ANSWER_TABLES);
+}
+
+bool link_has_lost_its_table(struct nl *pod, int ifindex)
+{
+	uint32_t checked = 0;
+	bool is_empty = false;
+	struct err err;
+
+	for (int v6 = 0; v6 <= 1; v6++) {
+		cleanup_rule_list struct rule_list rules = {0};
+
+		if (nl_rule_find(pod, v6 ? AF_INET6 : AF_INET, rule_has_table_of_link, &rules, &err) < 0)
+			return false;
+		LIST_FOR_EACH (const struct link_rule, rule, &rules) {
+			const uint32_t first = rule->proto == SOURCE_PROTO ? SOURCE_TABLES : ANSWER_TABLES;
+
+			if (rule->table == checked || (ifindex && rule->table != first + (uint32_t)ifindex))
+				continue;
+			checked = rule->table;
+			if (nl_route_table_is_empty(pod, checked, &is_empty, &err) == 0 && is_empty)
+				return true;
+		}
+	}
+	return false;
+}
+
 /* One without a subnet is for IPv4, as with ip-rule(8). */
 static void rule_of(const struct rule_option *r, const char *if_name, struct link_rule *ret)
 {

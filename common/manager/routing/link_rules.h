@@ -21,7 +21,7 @@
 /* Added to the metric of a default route in these tables. Some programs read all tables, and take the default
  * route with the lowest metric for the one in use. */
 #define OWN_TABLE_METRIC 1000000
-/* Of the routes that cluster_plan.h adds to other tables: behind a claim's route to the same destination. */
+/* The metric of the routes that cluster_plan.h adds to other tables. A claim's route to the same destination wins. */
 #define CLUSTER_METRIC   65535
 #define IPV6_METRIC      1024 /* the kernel changes a metric of 0 to this: IP6_RT_PRIO_USER */
 
@@ -36,6 +36,12 @@ static inline uint32_t metric_in_own_table(uint32_t metric)
  * 2.0 uses the same number. */
 bool rule_is_planned(const struct link_rule *rule);
 bool route_is_planned(const struct link_route *route);
+
+/* Whether the rule leads to one of the tables that belong to a link. */
+bool rule_has_table_of_link(const struct link_rule *rule);
+/* Whether the link's rules lead to a table of its own that is empty, as it is after the link was down. ifindex 0: any link.
+ * false if the pod cannot be read. */
+bool link_has_lost_its_table(struct nl *pod, int ifindex);
 
 /* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);

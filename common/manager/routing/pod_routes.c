@@ -94,7 +94,7 @@ int pod_routes_add_link(
 
 	if (!link->info->up || options->vrf)
 		return 0;
-	/* whether the prefix of an advertised address is on the link, only its route shows */
+	/* an advertised prefix need not be on the link, so its route is read from the kernel below */
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses)
 		if (ip_prefix_is_v6(&a->local) == pod->v6 &&
 			!(a->flags & IFA_F_NOPREFIXROUTE) && !(has_routers && a->is_temporary))

@@ -16,12 +16,13 @@
 
 #include "common/manager/routing/link_rules.h"
 
-/* Of the advertised routers of a preferred link. The kernel ignores an advertisement whose route exists already. */
+/* The metric that a preferred link gives the routes of advertised routers. A configured route must not have it, because the
+ * kernel ignores an advertisement whose route exists already. */
 #define ADVERTISED_METRIC 1
 
-/* The default routes of a table, beside one that is to be preferred. */
+/* A summary of the default routes in the table that is to get a preferred route. */
 struct defaults {
-	const struct link_route *own; /* that route, if the table has it */
+	const struct link_route *own; /* the preferred route itself, if the table has it */
 	uint32_t first_free; /* the lowest metric behind those of other preferred routes */
 	uint32_t lowest,
 		highest;    /* metrics of the rest; lowest is UINT32_MAX if there is none */
@@ -90,7 +91,7 @@ static int delete_earlier_form(struct nl *pod, const struct route_list *routes,
 	return 0;
 }
 
-/* For a route that cannot be first. Behind the preferred route of another link it is only a spare, and has no halves. */
+/* For a route that cannot be first. If another link has a preferred route, that one must stay in use, so no halves are added. */
 static int add_last(struct nl *pod, const struct route_list *routes, struct link_route route,
 	const struct defaults *d, struct err *err)
 {

@@ -32,7 +32,7 @@ LIST_TYPE(route_list, struct link_route);
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
 int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
 
-/* Which routes nl_route_find() lists. A zero selects all. The kernel applies the four numbers. It still walks through
+/* Which routes nl_route_find() lists. A zero selects all. The kernel filters by family, link, table and protocol. It still walks through
  * each table that it is asked for, but sends only the routes that are selected. */
 struct route_filter {
 	int family, ifindex;

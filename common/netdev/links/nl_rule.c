@@ -98,7 +98,7 @@ static int collect_rules(struct nl *nl, struct harvest h, struct rule_list *ret,
 	int rc = nl_collect(nl, msg, on_rule, &h, &h.list.n, sizeof(h.list.n), err);
 
 	if (rc == 0 && h.list.n > MAX_LISTED_RULES)
-		rc = err_set(err, ERR_BUSY, "the pod has more than %d that look like netclaim's", MAX_LISTED_RULES);
+		rc = err_set(err, ERR_BUSY, "the pod has more than %d rules with the protocol numbers that netclaim uses", MAX_LISTED_RULES);
 	if (rc < 0 && !nl_lacks_rules(err)) {
 		rule_list_fini(&h.list);
 		return err_wrap(err, "listing the rules of IPv%c", h.family == AF_INET ? '4' : '6');

@@ -14,7 +14,7 @@ import nsfd
 from datagrams import answer_source, udp_socket
 from lan_node import LanNode, addresses_of, way
 from procs import ROOT, wait_for
-from world import HOST, LAN, OUTSIDE, ROUTER, SERVICE, UPLINK, configure, source_seen
+from world import HOST, LAN, OUTSIDE, ROUTER, SERVICE, SERVICES, UPLINK, configure, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -27,6 +27,7 @@ TUNNEL = "10.99.0.2"  # the pod's end
 def recipe(heading):
     """The network below this heading, moved to the LAN of the World."""
     text = (ROOT / "docs/applications.md").read_text().replace("192.168.1.", "192.0.2.")
+    text = text.replace("10.96.0.0/12", SERVICES[0])
     block = re.search(rf"^## {heading}.*?```yaml\n(.*?)```", text, re.MULTILINE | re.DOTALL)
     (network,) = yaml.safe_load(block[1])["networks"]
     return network
@@ -234,7 +235,7 @@ def test_vpn_client(node, world, program):
         far = add_tunnel(world, use.pod)
         configure(use.pod, *commands[program])
         assert source_seen(use.pod, far, OUTSIDE[0]) == TUNNEL
-        assert way(use.pod, SERVICE[0]) == "tun0"
+        assert source_seen(use.pod, world.second_node, SERVICE[0]) == use.pod.addresses[0]
         assert source_seen(use.pod, far, OUTSIDE[0], own) == own
         if program == "wg-quick":
             with udp_socket(use.pod) as tunnel, udp_socket(world.peer, 0, OUTSIDE[0]) as server:

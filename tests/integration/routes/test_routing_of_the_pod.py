@@ -138,6 +138,14 @@ def test_halves_of_a_vpn_take_bound_sockets_but_no_answers(node, world):
             assert answer_source(caller, server, OWN[0]) == OWN[0]
 
 
+def test_ipv6_routes_of_openvpn_take_no_answers(node, world):
+    with web(node, DUAL) as use:
+        parts = "::/3", "2000::/4", "3000::/4", "fc00::/7"
+        configure(use.pod, *TUNNEL, *(f"route add {part} dev tun0" for part in parts))
+        for client in OUTSIDE[1], "fd00:9::7":
+            assert (way(use.pod, client), way(use.pod, client, OWN[1])) == ("tun0", "net1")
+
+
 @pytest.mark.parametrize("state", ["stale", "failed", "incomplete"])
 def test_preferred_route_stays_in_use_while_its_router_is_in_doubt(node, state):
     """Of two default routes with one metric, the kernel likes the one with a reachable gateway."""
@@ -288,6 +296,19 @@ def test_answers_come_back_when_the_pod_sets_its_link_up_again(node, world, inte
             assert source_seen(world.peer, use.pod, OWN[0], OUTSIDE[0])
 
 
+@pytest.mark.slow
+def test_preferred_routes_and_ipv6_come_back_unless_the_pod_takes_the_link_over(node, world):
+    with web(node, having(DUAL, defaultRoute="Preferred") | {"discovery": True}) as use:
+        wait_watched(node)
+        configure(use.pod, "link set net1 down", "link set net1 up")
+        for outside, own in zip(OUTSIDE, OWN, strict=True):
+            wait_for(lambda a=outside, b=own: source_seen(use.pod, world.peer, a) == b, 10, outside)
+        assert way(use.pod, "239.255.255.250") == "net1" and not kinds(node)
+        configure(use.pod, "link set net1 down", "address flush dev net1", "link set net1 up")
+        restart(node, use)
+        assert not addresses_of(use.pod) and way(use.pod, OUTSIDE[0]) == "eth0"
+
+
 @pytest.mark.parametrize("kind", ["macvlan", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
 def test_mtu_and_ipv6_come_back_after_a_change_that_no_manager_saw(node, world, kind):
     with web(node, DUAL | {"type": kind}) as use:
@@ -385,3 +406,19 @@ def test_host_access_answers_pods_of_the_node_that_nothing_masquerades(procs, ru
                     assert answer_source(caller, server, OWN[family]) == OWN[family]
                 if has_router:
                     assert source_seen(world.peer, use.pod, OWN[family], OUTSIDE[family])
+
+
+@pytest.mark.parametrize("first", ["10.44.0.1", "192.0.2.33"], ids=["elsewhere", "in the LAN"])
+def test_host_access_answers_pods_that_the_node_masquerades_to_its_first_address(
+    node, world, first
+):
+    client = world.pod()
+    world.node.run(
+        "nft",
+        "add table ip nat; add chain ip nat out { type nat hook postrouting priority srcnat; }; "
+        f"add rule ip nat out ip saddr {client.addresses[0]} masquerade",
+    )
+    with web(node, ROUTED | {"hostAccess": True}) as use:
+        assert source_seen(client, use.pod, OWN[0]) == NODE[0]
+        world.node.ip(f"address add {first}/32 dev lo")
+        wait_for(lambda: source_seen(client, use.pod, OWN[0], seconds=0.2) == first, 10, first)
