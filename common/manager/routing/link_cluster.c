@@ -57,12 +57,21 @@ static bool has_rules(const struct rule_list *present, const struct rule_list *w
 	return n == wanted->n;
 }
 
-static int add_rules(
-	struct nl *pod, const struct rule_list *rules, bool replaces, struct err *err)
+static bool has_rule(const struct rule_list *rules, const struct link_rule *wanted)
 {
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
-		if ((replaces ? nl_rule_append : nl_rule_add)(pod, rule, err) < 0 &&
-			err->kind != ERR_CONFLICT)
+		if (link_rule_equal(rule, wanted))
+			return true;
+	return false;
+}
+
+/* Appends the rules that are not in `skipped`. The kernel's own test for duplicates would also refuse a rule without a
+ * destination if there is one with a destination (fib4_rule_compare(), net/ipv4/fib_rules.c). */
+static int add_rules(struct nl *pod, const struct rule_list *rules,
+	const struct rule_list *skipped, struct err *err)
+{
+	LIST_FOR_EACH (const struct link_rule, rule, rules)
+		if (!has_rule(skipped, rule) && nl_rule_append(pod, rule, err) < 0)
 			return err_wrap(err, "rule for %s",
 				ip_prefix_text(rule->destination.bits ? &rule->destination
 								      : &rule->source)
@@ -153,13 +162,14 @@ static int delete_other_routes(struct nl *pod, const struct route_list *present,
 static int apply_plan(const struct pod_routing *pod, const struct route_list *present,
 	struct cluster_plan *plan, bool is_whole, struct err *err)
 {
+	static const struct rule_list none;
 	const bool differs = !has_rules(&pod->rules, &plan->rules);
-	const bool replaces =
-		differs && is_whole && !has_rules(&pod->rules, &(struct rule_list){0});
+	const bool replaces = differs && is_whole && !has_rules(&pod->rules, &none);
 
 	LIST_FOR_EACH (struct link_route, route, &plan->routes)
 		*route = with_own_metric(*route);
-	if ((differs && add_rules(pod->nl, &plan->rules, replaces, err) < 0) ||
+	if ((differs && add_rules(pod->nl, &plan->rules, replaces ? &none : &pod->rules, err) <
+				0) ||
 		add_routes(pod->nl, present, &plan->routes, err) < 0 ||
 		delete_other_routes(pod->nl, present, &plan->routes, is_whole, err) < 0 ||
 		(replaces && delete_rules(pod->nl, &pod->rules, err) < 0))

@@ -41,6 +41,8 @@ static int add_behind(const struct routing *r, struct link_route route,
 	LIST_FOR_EACH (const struct link_route, old, r->dropped) {
 		struct link_route in_place = route;
 
+		if (ip_prefix_is_default(&old->destination) && route_is_preferred(old))
+			continue; /* its place is in front of the pod's own route */
 		in_place.metric = old->metric;
 		if (ip_prefix_equal(&old->destination, &route.destination) &&
 			old->table == route.table && old->metric >= route.metric &&

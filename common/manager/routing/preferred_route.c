@@ -40,7 +40,7 @@ static bool has_same_hop(const struct link_route *a, const struct link_route *b)
 	       ip_address_equal(&a->gateway, &b->gateway);
 }
 
-static bool is_preferred(const struct link_route *route)
+bool route_is_preferred(const struct link_route *route)
 {
 	if (ip_prefix_is_v6(&route->destination))
 		return route->pref == ICMPV6_ROUTER_PREF_HIGH && route->proto != RTPROT_RA;
@@ -65,8 +65,8 @@ static struct defaults sort_defaults(
 			continue;
 		}
 		d.highest = MAX(d.highest, route->metric);
-		d.has_preferred |= is_preferred(route);
-		if (is_preferred(route))
+		d.has_preferred |= route_is_preferred(route);
+		if (route_is_preferred(route))
 			d.first_free = MAX(d.first_free, route->metric + 1);
 		else
 			d.lowest = MIN(d.lowest, route->metric);
@@ -123,7 +123,7 @@ int preferred_route_add(struct nl *pod, const struct link_route *route, struct e
 		return -1;
 	d = sort_defaults(&routes, route);
 	if (d.own && (d.own->metric < d.lowest ||
-			     (is_preferred(d.own) &&
+			     (route_is_preferred(d.own) &&
 				     (d.own->gateway.bits || d.own->metric == d.lowest))))
 		return delete_earlier_form(pod, &routes, d.own, err);
 	if (d.first_free > d.lowest || (v6 && d.first_free == d.lowest))

@@ -171,6 +171,14 @@ def test_preferred_route_beside_other_metrics_of_eth0(node, world, metrics):
             assert source_seen(use.pod, world.node, NODE[family]) == use.pod.addresses[family]
 
 
+def test_preferred_route_that_becomes_a_fallback_gives_up_its_place(node):
+    with web(node, having(DUAL, defaultRoute="Preferred")) as use:
+        node.change_spec(networks=[having(DUAL, defaultRoute="Fallback")])
+        use.attach()
+        wait_for(lambda: [way(use.pod, to) for to in OUTSIDE] == ["eth0"] * 2, 10, "eth0")
+        assert "net1" in use.pod.ip("-6 route show default")
+
+
 def test_first_of_two_preferred_interfaces_wins(node):
     node.start_networks(having(DUAL, defaultRoute="Preferred"))
     use, second = node.use("lan-0"), node.use("lan-1", {"podIfName": "net2"})
@@ -422,3 +430,7 @@ def test_host_access_answers_pods_that_the_node_masquerades_to_its_first_address
         assert source_seen(client, use.pod, OWN[0]) == NODE[0]
         world.node.ip(f"address add {first}/32 dev lo")
         wait_for(lambda: source_seen(client, use.pod, OWN[0], seconds=0.2) == first, 10, first)
+        with pod_named(node, "later", "lan-1") as later:
+            (address,) = addresses_of(later.pod)
+            assert source_seen(client, later.pod, address) == first
+            assert source_seen(world.peer, later.pod, address, OUTSIDE[0])
