@@ -478,8 +478,9 @@ def test_option_of_the_link(statd, manager, host, pod, option, keep_down):
     assert answer["hardwareAddress"] == pod.links()["net1"]["address"]
     if "addresses" in config.get("interface", {}):
         assert "10.5.0.2/24" in answer["ips"] and "fd05::2/64" in answer["ips"]
-    answer.pop("answers", None)  # a manager repeats these only after a change
-    assert claimed.call("device.attach") == answer | {"wasThere": True}
+    again = claimed.call("device.attach")
+    assert again.pop("answers", {}) == answer.pop("answers", {})  # absent if a new link needs none
+    assert again == answer | {"wasThere": True}
     claimed.call("device.detach")
     if option == "vrf":  # the kernel's rule for all VRFs stays
         del before["rule"], before["-6 rule"]

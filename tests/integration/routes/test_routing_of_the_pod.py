@@ -305,7 +305,7 @@ def test_answers_come_back_when_the_pod_sets_its_link_up_again(node, world, inte
 
 
 @pytest.mark.slow
-def test_preferred_routes_and_ipv6_come_back_unless_the_pod_takes_the_link_over(node, world):
+def test_routes_and_ipv6_come_back_unless_the_pod_takes_the_link_over(node, world):
     with web(node, having(DUAL, defaultRoute="Preferred") | {"discovery": True}) as use:
         wait_watched(node)
         configure(use.pod, "link set net1 down", "link set net1 up")
@@ -389,7 +389,7 @@ def test_packets_that_the_pod_forwards_for_its_lan_keep_their_way(node):
 @pytest.mark.slow
 def test_second_announcement_is_no_event_of_the_link(node):
     with web(node, ROUTED | {"routerAdvertisements": False}) as use:
-        use.pod.ip("link show net1")  # the kernel reports the carrier now, not up to a second later
+        use.pod.ip("link show net1")  # the kernel reports the carrier now, not later
         with use.pod.entered():
             events = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK)
         with events:
