@@ -336,7 +336,7 @@ def test_mtu_and_ipv6_come_back_after_a_change_that_no_manager_saw(node, world, 
 @pytest.mark.in_vm
 @pytest.mark.second_tier("running pods are as new ones")
 def test_manager_that_preempts_the_kernels_report_misses_no_address(node):
-    """The VM's kernel is preemptible, so the manager runs between the copies for its two sockets."""
+    """The VM's kernel is preemptible: the manager runs between the copies for its two sockets."""
     with web(node, ROUTED) as use:
         manager = node.daemons["dmgr-macvlan"].pid
         os.sched_setscheduler(manager, os.SCHED_FIFO, os.sched_param(1))
