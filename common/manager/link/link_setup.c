@@ -115,6 +115,14 @@ static const struct rec_int *number_of(const struct interface_options *options, 
 	return (const void *)((const char *)options + numbers[i].offset);
 }
 
+struct rec_int link_setup_number(const struct device_config *config, enum link_number which)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (numbers[i].which == which)
+			return *number_of(config_interface(config), i);
+	return (struct rec_int){0};
+}
+
 static bool has_numbers(const struct interface_options *options)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)

@@ -26,6 +26,9 @@ struct link_setup {
 /* Whether there is anything to do but to bring the link up. */
 bool link_setup_has_options(const struct device_config *config);
 
+/* The value that the parameters give one of a link's numeric settings; unset: none. */
+struct rec_int link_setup_number(const struct device_config *config, enum link_number which);
+
 /* Detaches the BPF programs of a link that is on the host, if its claim asks for that: they would see and change the pod's
  * packets. They are not attached again, because only a program's owner can do that. *ret_note says which they were; NULL:
  * there were none. */

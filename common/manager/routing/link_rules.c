@@ -87,6 +87,22 @@ static const struct link_rule *find(const struct rule_list *list, const struct l
 	return NULL;
 }
 
+int link_rules_list_missing(struct nl *pod, const struct device_config *config, const char *if_name, struct rule_list *to,
+	struct err *err)
+{
+	LIST_FOR_EACH (const struct rule_option, option, &config->rules) {
+		cleanup_rule_list struct rule_list there = {0};
+		struct link_rule want;
+
+		rule_of(option, if_name, &want);
+		if (nl_rule_list(pod, want.family, LINK_PROTO, &there, err) < 0)
+			return -1;
+		if (!find(&there, &want))
+			LIST_ADD(to, want);
+	}
+	return 0;
+}
+
 /* The next free one before that of the main table. The rules for the cluster make room. */
 static uint32_t free_priority(const struct rule_list *list)
 {

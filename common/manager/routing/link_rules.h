@@ -47,5 +47,8 @@ bool link_has_lost_its_table(struct nl *pod, int ifindex);
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */
 int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
+/* Appends the rules that link_rules_add() would add now. */
+int link_rules_list_missing(struct nl *pod, const struct device_config *config, const char *if_name, struct rule_list *to,
+	struct err *err);
 /* Removes those that link_rules_add() has added for these parameters. */
 int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err);
