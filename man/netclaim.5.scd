@@ -1122,6 +1122,10 @@ server or the host gets a higher metric than the pod's other routes to the same 
 has the destination and metric of an existing route, it also gets a higher metric in two cases: it is a default route, or
 the existing route belongs to another claimed device. In any other such conflict the pod is refused.
 
+An interface with routes, neighbors or IPv6 addresses also gets a route to _0.0.0.0_ in the table 2110000002, which no
+packet uses. The kernel deletes it with the others when the interface goes down. If that route is missing, netclaim restores
+them all, unless the pod has removed an IPv4 address of the interface or has put the interface into a bridge.
+
 With _defaultRoute: Preferred_, the interface's default route is the first one of the main table. The default route of
 eth0 stays behind it. In IPv4 the two routes usually both have the metric 0. The preferred route then has _scope site_,
 which keeps the kernel from alternating between them. In IPv6 it has the metric 2. Only if the pod's own IPv6 default

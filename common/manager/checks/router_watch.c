@@ -8,6 +8,8 @@
 #include <sys/socket.h>
 #include <utlist.h>
 
+#include "common/manager/origin/link_mark.h"
+#include "common/manager/routing/link_canary.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/netdev/links/nl_route.h"
 
@@ -41,7 +43,8 @@ bool router_watch_is_missing(const struct router_watches *watches, const struct 
 	const struct router_watch *each;
 	int n;
 
-	if (!config_has_addresses(a->config) || find_router_watch(watches, a))
+	if ((!config_has_addresses(a->config) && !link_needs_canary(a->config)) ||
+		find_router_watch(watches, a))
 		return false;
 	LL_COUNT(watches->all, each, n);
 	/* links that ignore IPv6 routers may use only half of the watches, because they need them less */
@@ -80,21 +83,22 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 	w->owner->changed(w->owner->ctx, w->device);
 }
 
-/* A new address shows by its local route, and a link that comes up by its broadcast route. The reports of addresses
+/* A new address shows by its local route, and a link that comes up by its broadcast or multicast route. The reports of addresses
  * would come with each advertisement. The filter also passes the replies to requests on this socket. */
 static int subscribe_to_routes(int fd, struct err *err)
 {
 	struct sock_filter program[] = {
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 7, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(NLMSG_ERROR), 8, 0),
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_flags)),
-		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 5, 0),
+		BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, htons(NLM_F_MULTI), 6, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
 			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_protocol)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 3, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTPROT_RA, 4, 0),
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS,
 			NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_type)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_BROADCAST, 1, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_BROADCAST, 2, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_MULTICAST, 1, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, RTN_LOCAL, 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
 		BPF_STMT(BPF_RET | BPF_K, 0),
@@ -107,6 +111,32 @@ static int subscribe_to_routes(int fd, struct err *err)
 		setsockopt(fd, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &ipv6, sizeof(ipv6)) < 0)
 		return err_errno(err, errno, "asking for reports of routes");
 	return 0;
+}
+
+static bool is_up_with_mark(const void *mark, const struct link_info *link)
+{
+	return link->up && link_mark_is(link->alias, mark);
+}
+
+/* The device's link may be a member of a bond, and the bond then has the canary. */
+static bool lacks_canary(struct nl *pod, const struct device_alloc *a)
+{
+	cleanup_link_list struct link_list links = {0};
+	char mark[LINK_MARK_SIZE];
+	struct err err;
+
+	link_mark_format(a, mark);
+	if (nl_link_find_all(pod, is_up_with_mark, mark, &links, &err) < 0)
+		return true;
+	LIST_FOR_EACH (const struct link_info, link, &links) {
+		const int ifindex = config_is_member(a->config) && link->master
+					    ? (int)link->master
+					    : link->ifindex;
+
+		if (link_canary_read(pod, ifindex) == CANARY_MISSING)
+			return true;
+	}
+	return false;
 }
 
 /* Whether the pod may have changed while nothing watched it: it has an IPv6 router or the rules for one, or a link was
@@ -124,7 +154,8 @@ static bool may_have_changed(int fd, const struct device_alloc *a)
 		nl_rule_find(&pod, AF_INET6, rule_has_table_of_link, &ipv6, &err) < 0 ||
 		ipv6.n > 0 || nl_route_find(&pod, &of_routers, &advertised, &err) < 0)
 		return true;
-	return advertised.n > 0 || link_has_lost_its_table(&pod, 0);
+	return advertised.n > 0 || link_has_lost_its_table(&pod, 0) ||
+	       (link_needs_canary(a->config) && lacks_canary(&pod, a));
 }
 
 bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a)

@@ -21,6 +21,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/origin/link_net.h"
+#include "common/manager/routing/link_canary.h"
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/link_vrf.h"
@@ -507,6 +508,8 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return 0;
 	if (!link->up && set_up(s, link, err) < 0)
 		return -1;
+	if (link_needs_canary(s->config) && link_canary_add(s->pod, link->ifindex, err) < 0)
+		return -1;
 	if (!has_routing(s))
 		return 0;
 	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
@@ -524,32 +527,73 @@ static void keep_first(int rc, const struct err *failure, struct err *first)
 		*first = *failure;
 }
 
-/* The kernel deletes the routes, neighbors and IPv6 addresses of a link that goes down, and the pod has set it up again. A
- * pod that has also removed the link's IPv4 address, or has put it into a bridge, has taken the link over. */
-static bool needs_setup_after_down(const struct link_setup *s, const struct link_info *link)
+static bool has_address(const struct address_list *present, const struct ip_prefix *address)
 {
-	cleanup_address_list struct address_list present = {0};
+	LIST_FOR_EACH (const struct link_address, a, present)
+		if (ip_address_equal(&a->local, address))
+			return true;
+	return false;
+}
+
+static bool has_foreign_master(const struct link_setup *s, const struct link_info *link)
+{
+	const struct vrf_option *vrf = config_interface(s->config)->vrf;
+	cleanup_link_info struct link_info master = {0};
 	struct err err;
 
-	if (!link->up || link->master || !config_has_routing(s->config) || !link_has_lost_its_table(s->pod, link->ifindex) ||
-		nl_address_list_all(s->pod, link->ifindex, &present, &err) < 0)
-		return false;
-	LIST_FOR_EACH (const struct address_option, option, &config_interface(s->config)->addresses) {
-		bool is_there = rec_ip_is_v6(option->address) || config_withholds(s->config, option->address);
+	return link->master && (!vrf || nl_link_get_by_index(s->pod, (int)link->master, &master, &err) < 0 ||
+				       strcmp(master.name, vrf->name) != 0);
+}
 
-		LIST_FOR_EACH (const struct link_address, a, &present)
-			is_there |= ip_address_equal(&a->local, &option->address->prefix);
-		if (!is_there)
-			return false;
-	}
-	return true;
+/* Whether the pod has removed an IPv4 address of the link, or has put it into a bridge. Also true if it cannot be read. */
+static bool is_taken_over(const struct link_setup *s, const struct link_info *link)
+{
+	cleanup_address_list struct address_list present = {0};
+	struct ip_prefix inherited;
+	struct err err;
+
+	if (has_foreign_master(s, link) || nl_address_list_all(s->pod, link->ifindex, &present, &err) < 0)
+		return true;
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(s->config)->addresses)
+		if (!rec_ip_is_v6(option->address) && !config_withholds(s->config, option->address) &&
+			!has_address(&present, &option->address->prefix))
+			return true;
+	for (size_t i = 0; inherits(s->config) && i < s->origin->addresses.n; i++)
+		if (ip_prefix_parse(s->origin->addresses.v[i].local, &inherited) && !ip_prefix_is_v6(&inherited) &&
+			!ip_prefix_is_link_local(&inherited) && !has_address(&present, &inherited))
+			return true;
+	return false;
+}
+
+/* Returns whether the pod has set the link down and up again, so that it needs its routes, neighbors and IPv6 addresses.
+ * The canary returns before these do, so that it also shows if the link goes down again meanwhile. */
+static bool renew_canary(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	const bool is_needed = link_needs_canary(s->config);
+	enum canary canary = CANARY_UNKNOWN;
+	struct err err;
+	bool was_down;
+
+	if (!link->up)
+		return false;
+	if (is_needed)
+		canary = link_canary_read(s->pod, link->ifindex);
+	else if (has_changed(s, "routes") || has_changed(s, "neighbors"))
+		keep_first(link_canary_remove(s->pod, link->ifindex, &err), &err, first);
+	was_down = canary == CANARY_MISSING ||
+		   (canary == CANARY_UNKNOWN && config_has_routing(s->config) && link_has_lost_its_table(s->pod, link->ifindex));
+	if (was_down && is_taken_over(s, link))
+		return false;
+	if (is_needed && canary != CANARY_PRESENT)
+		keep_first(link_canary_add(s->pod, link->ifindex, &err), &err, first);
+	return was_down;
 }
 
 static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
 	cleanup_route_list struct route_list dropped = {0};
-	const bool was_down = needs_setup_after_down(s, link);
+	const bool was_down = renew_canary(s, link, first);
 	struct err err;
 
 	if (was_down)
@@ -564,6 +608,8 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 	keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
 	if (link->up && (was_down || has_changed(s, "neighbors")))
 		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
+	if (was_down && first->kind != ERR_NONE) /* so that the retry restores them, too */
+		(void)link_canary_remove(s->pod, link->ifindex, &err);
 	if (link->up) {
 		keep_first(set_node_neighbors(s, link->ifindex, false, &err), &err, first);
 		keep_first(keep_cluster(s, link, &err), &err, first);

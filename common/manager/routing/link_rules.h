@@ -17,6 +17,7 @@
 #define ANSWER_TABLES  2120000000 /* answer_plan.h */
 #define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
 #define SERVICES_TABLE 2110000001
+#define CANARY_TABLE   2110000002 /* link_canary.h */
 
 /* Added to the metric of a default route in these tables. Some programs read all tables, and take the default
  * route with the lowest metric for the one in use. */

@@ -357,6 +357,18 @@ int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err
 	return 0;
 }
 
+int nl_route_table_uses_link(struct nl *nl, uint32_t table, int ifindex, bool *ret, struct err *err)
+{
+	struct nl_msg *msg = dump_request(AF_INET, RTA_TABLE, table);
+	bool is_empty = true;
+
+	nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
+	if (nl_collect(nl, msg, on_any, &is_empty, &is_empty, sizeof(is_empty), err) < 0)
+		return err_wrap(err, "listing the routes of table %u", table);
+	*ret = !is_empty;
+	return 0;
+}
+
 struct rival_search {
 	const struct link_route *route;
 	uint8_t own_proto;

@@ -64,6 +64,8 @@ int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *tabl
 int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err);
 /* Whether the table has no route at all. */
 int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
+/* Whether the table has a route of IPv4 by this link. Fails with ENOENT if nothing has ever used the table. */
+int nl_route_table_uses_link(struct nl *nl, uint32_t table, int ifindex, bool *ret, struct err *err);
 
 /* The unicast routes in a route's table that have its destination, in whatever form they are. */
 struct route_rivals {

@@ -32,6 +32,7 @@ pytestmark = pytest.mark.needs_root
 
 OWN = ("192.0.2.200", "2001:db8:1::200")
 VIRTUAL = "192.0.2.99"
+FAR = "203.0.113.0/24"
 ROUTED = NETWORK | {"gateway": ROUTER[0]}
 DUAL = ROUTED | {"ranges": [{"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1], "gateway": ROUTER[1]}]}
 TUNNEL = ("link add tun0 up type veth", "link set veth0 up", "address add 10.66.0.2/32 dev tun0")
@@ -249,8 +250,7 @@ def test_pod_with_more_than_netclaim_would_read_keeps_its_node(procs, rundir, wh
 
 
 def test_changed_route_of_the_network_is_found_among_learnt_ones(node):
-    far = "203.0.113.0/24"
-    with web(node, ROUTED | {"routes": [{"destination": far, "viaRouter": True}]}) as use:
+    with web(node, ROUTED | {"routes": [{"destination": FAR, "viaRouter": True}]}) as use:
         learnt = (f"172.{16 + n // 256}.{n % 256}.0/24" for n in range(300))
         configure(use.pod, *(f"route add {to} via {HOST[0]} proto bird" for to in learnt))
         node.change_spec(networks=[ROUTED])
@@ -315,6 +315,56 @@ def test_routes_and_ipv6_come_back_unless_the_pod_takes_the_link_over(node, worl
         configure(use.pod, "link set net1 down", "address flush dev net1", "link set net1 up")
         restart(node, use)
         assert not addresses_of(use.pod) and way(use.pod, OUTSIDE[0]) == "eth0"
+
+
+# The node has no address in these subnets, so the interface has no router.
+ISLAND = {"name": "lan", "subnet": "10.77.0.0/24", "routerAdvertisements": False}
+LOST_WITH_THE_LINK = {
+    "route": (ISLAND | {"routes": [{"destination": FAR, "gateway": "10.77.0.254"}]}, FAR),
+    "IPv6": (ISLAND | {"subnet": "fd00:77::/64"}, "inet6 fd00:77::"),
+    "neighbor": (
+        ISLAND
+        | {
+            "parameters": {
+                "neighbors": [{"destination": "10.77.0.254", "hardwareAddr": "02:00:00:00:77:01"}]
+            }
+        },
+        "02:00:00:00:77:01",
+    ),
+}
+
+
+def settings_of(pod):
+    return "".join(pod.ip(f"{what} show dev net1") for what in ("route", "address", "neighbor"))
+
+
+@pytest.mark.slow
+@pytest.mark.second_tier("the pod's own routing")
+@pytest.mark.parametrize("what", LOST_WITH_THE_LINK)
+def test_interface_without_a_router_is_set_up_again(node, what):
+    network, setting = LOST_WITH_THE_LINK[what]
+    with web(node, network) as use:
+        for _ in "before the watch begins", "while it runs":
+            assert setting in settings_of(use.pod)
+            configure(use.pod, "link set net1 down", "link set net1 up")
+            wait_for(lambda: setting in settings_of(use.pod), 10, setting)
+        assert not kinds(node)
+
+
+@pytest.mark.parametrize(
+    "commands",
+    [
+        [f"route delete {FAR}"],
+        ["link set net1 down", "address flush dev net1", "link set net1 up"],
+        ["link add br0 up type bridge", "link set net1 down", "link set net1 master br0 up"],
+    ],
+    ids=["deleted", "no address", "bridged"],
+)
+def test_route_that_the_pod_has_given_up_stays_away(node, commands):
+    with web(node, LOST_WITH_THE_LINK["route"][0]) as use:
+        configure(use.pod, *commands)
+        restart(node, use)
+        assert FAR not in settings_of(use.pod) and not kinds(node)
 
 
 @pytest.mark.parametrize("kind", ["macvlan", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
