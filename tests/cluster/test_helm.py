@@ -60,6 +60,26 @@ def test_over_older_definitions(shell):
     shell("helm uninstall netclaim --namespace kube-system")
 
 
+@pytest.mark.second_tier("installation")
+def test_fields_that_the_definitions_of_0_5_would_drop(shell):
+    install = (
+        "helm install netclaim k8s --namespace kube-system --dry-run=server "
+        "--set image.repository=example.com/netclaim -f k8s/lan/values.yaml"
+    )
+    settings = {
+        "nodeConfig.nodesViaEth0": "would drop nodesViaEth0",
+        "networks[0].discovery": "would drop discovery and advertisedRoutes",
+        "networks[0].advertisedRoutes": "would drop discovery and advertisedRoutes",
+    }
+    apply = "kubectl apply --server-side --force-conflicts -f"
+    shell(f"{apply} {releases.released('0.5.0').source}/k8s/crds")
+    shell(install)
+    for setting, complaint in settings.items():
+        assert complaint in shell(f"! {install} --set '{setting}=true' 2>&1")
+    shell(f"{apply} k8s/crds")
+    shell(install + "".join(f" --set '{setting}=true'" for setting in settings))
+
+
 def test_rendered_manifests(shell, tmp_path):
     manifests = str(tmp_path / "netclaim.yaml")
     commands = doc_commands.read("docs/installation.md", "Argo CD, Flux and helm template")

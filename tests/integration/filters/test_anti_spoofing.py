@@ -168,6 +168,17 @@ def test_packet_socket_keeps_to_its_booking(node, bypass):
     assert 0 < sent < 2 * BYTES_PER_S * (seconds + 0.1), f"{sent} bytes in {seconds:.2f} s"
 
 
+def test_limit_comes_back_after_the_pod_has_flushed_its_ruleset(node):
+    node.start({"shared": True, "count": 3, "bandwidth": "10M"})
+    with node.use("lan-shared", {}, "8M") as use:
+        assert "chain bandwidth" in use.pod.run("nft", "list ruleset")
+        use.pod.run("nft", "flush ruleset")
+        node.restart("statd")
+        use.attach()
+        wait_for(lambda: "chain bandwidth" in use.pod.run("nft", "list ruleset"), 5, "the table")
+        assert node.drops(use) == {"bandwidth": 0}
+
+
 def test_tcp_is_shaped_and_not_policed(node):
     node.start({"shared": True, "count": 3, "bandwidth": "100M"})
     with node.use("lan-shared", at(5), "80M") as use:
