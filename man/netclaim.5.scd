@@ -1146,11 +1146,23 @@ take the router from a route that the pod has added itself.
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
 or through another claimed interface that has a router. VPNs write a default route in parts, such as
-_0.0.0.0/1_. So a route up to the length /3, in IPv6 /7, counts as a default route here, except for packets with a
-source port from 32768 to 60999, which belong to connections that the pod has opened. Packets to ClusterIPs keep using the main table. An
+_0.0.0.0/1_. So a route up to the length /3, in IPv6 /7, counts as a default route for answers, while
+the pod's own traffic follows it. Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
 to the node's other addresses and other pods through the node. In this table and in netclaim's other tables, the metric of a default
 route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
+
+These packets from the interface's address are answers:
+
+- UDP, if the flow's first packet has arrived on a claimed interface, until 180 seconds after its last packet. The pod
+  remembers 65535 such flows in each family.
+- TCP, if the pod has accepted the connection.
+
+The nftables table _netclaim_ recognizes them. It sets the firewall mark 0x40000000 or 0x2e636f77 to have the kernel route a
+packet again, and removes the mark before the pod's own firewall sees the packet. For packets that have a mark of
+the pod, for other protocols than TCP, UDP and ping, and in a pod without that table, the source port decides: a packet is
+the pod's own if its port is from 32768 to 60999. Beside such a VPN, _rp\_filter: 1_ also drops the requests to a server
+on one of these ports, and the tunnel's replies to any other port.
 
 An address that the pod adds to the interface, such as a virtual address of keepalived, uses this table too. If the
 address is in the interface's subnet, that works at once. For any other address, and for the UDP answers of the next

@@ -24,6 +24,7 @@
 #include <linux/if_packet.h>
 #include <netinet/in.h>
 
+#include "netnsd/answer_marks.h"
 #include "netnsd/nft.h"
 #include "netnsd/tables.h"
 
@@ -156,13 +157,15 @@ static void divert_udp(
 	nft_verdict(nft, NFT_GOTO, to);
 }
 
-static void add_answer_table(
-	struct nft *nft, const struct udp_answers *request, enum sockets sockets)
+static int add_answer_table(struct nft *nft, const struct udp_answers *request,
+	enum sockets sockets, struct err *err)
 {
 	const struct strlist *addresses = &request->addresses;
 
 	nft_add_table(nft);
 	nft_add_hook(nft, "input", NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
+	if (answer_marks_add(nft, addresses, "input", BEFORE_CONNTRACK, err) < 0)
+		return -1;
 	divert_udp(nft, sockets, "input", REQUESTS);
 	nft_add_route_hook(nft, "output", BEFORE_CONNTRACK);
 	divert_udp(nft, sockets, "output", ANSWERS);
@@ -185,13 +188,14 @@ static void add_answer_table(
 	forget_for_other_addresses(nft, addresses, true);
 	nft_rule(nft, ANSWERS);
 	nft_verdict(nft, NFT_GOTO, CORRECT);
+	return 0;
 }
 
 static int commit_answer_table(struct nft *nft, const struct udp_answers *request,
 	enum sockets sockets, struct err *err)
 {
-	if (request->addresses.n > 0)
-		add_answer_table(nft, request, sockets);
+	if (request->addresses.n > 0 && add_answer_table(nft, request, sockets, err) < 0)
+		return -1;
 	return nft_commit(nft, "CONFIG_NF_TABLES_INET", err);
 }
 

@@ -635,3 +635,22 @@ void nft_drop(struct nft *nft, enum drop_cause cause)
 	(void)nftnl_expr_set_str(e, NFTNL_EXPR_OBJREF_IMM_NAME, drop_cause_names[cause]);
 	nft_verdict(nft, NF_DROP, NULL);
 }
+
+void nft_load_next_hop(struct nft *nft, bool is_v6)
+{
+	struct nftnl_expr *e = add_expression(nft, "rt");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_RT_KEY, is_v6 ? NFT_RT_NEXTHOP6 : NFT_RT_NEXTHOP4);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_RT_DREG, NFT_REG_1);
+}
+
+void nft_set_mark(struct nft *nft, uint32_t mark)
+{
+	struct nftnl_expr *e = add_expression(nft, "immediate");
+
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DREG, NFT_REG_1);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DATA, mark);
+	e = add_expression(nft, "meta");
+	nftnl_expr_set_u32(e, NFTNL_EXPR_META_KEY, NFT_META_MARK);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_META_SREG, NFT_REG_1);
+}

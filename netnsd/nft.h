@@ -70,7 +70,7 @@ void nft_add_chain(struct nft *nft, const char *name);
 /* A base chain, which accepts what its rules do not drop. links: of the family netdev; else NULL. */
 void nft_add_hook(struct nft *nft, const char *name, unsigned hook, int priority,
 	const struct strlist *links);
-/* A base chain of the hook output. The kernel routes a packet again if the chain changes its source. */
+/* A base chain of the hook output. The kernel routes a packet again if the chain changes its source or mark. */
 void nft_add_route_hook(struct nft *nft, const char *name, int priority);
 /* keys has different keys of key_size bytes each. */
 struct nft_set nft_add_set(
@@ -91,6 +91,7 @@ void nft_load_state(struct nft *nft); /* of connection tracking: NF_CT_STATE_BIT
 /* The key of a flow set: the address at one end of the packet, the port there, and the other end's port. */
 void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports);
 void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end);
+void nft_load_next_hop(struct nft *nft, bool is_v6); /* the router, or else the destination */
 void nft_mask(struct nft *nft, const void *mask, size_t size);
 
 /* The rule goes on only for packets for which these hold. */
@@ -116,6 +117,7 @@ void nft_remember(struct nft *nft, const struct nft_set *set);
 void nft_forget(struct nft *nft, const struct nft_set *set);
 /* Changes the packet's source address, and its checksums. */
 void nft_set_source(struct nft *nft, const struct ip_prefix *address);
+void nft_set_mark(struct nft *nft, uint32_t mark);
 
 /* Each of these ends the rule. verdict: NF_ACCEPT, NFT_CONTINUE or NFT_RETURN, or NFT_JUMP or NFT_GOTO with a chain. */
 void nft_verdict(struct nft *nft, int verdict, const char *chain);

@@ -35,11 +35,11 @@ enum { ETH0 = 2, NET1, NET2 };
 #define KEPT(subnet, length)                                                                   \
 	"; to " subnet "/" length " main min " length UNBOUND subnet "/" length " copy"
 #define ANSWERS(address)                                                                       \
-	"; from " address " main min 1 clients; from " address " main min 4; from " address    \
-	" net1"
+	"; from " address " main min 1 own; from " address                                     \
+	" main min 1 clients; from " address " main min 4; from " address " net1"
 #define ANSWERS6(address)                                                                      \
-	"; from " address " main min 1 clients; from " address " main min 8; from " address    \
-	" net1"
+	"; from " address " main min 1 own; from " address                                     \
+	" main min 1 clients; from " address " main min 8; from " address " net1"
 #define AWAY_TABLE "; 10.7.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.7.0.1 net1"
 #define LAN_TABLE  "; 10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1"
 
@@ -92,7 +92,7 @@ static const struct plan_case {
 		IN_LAN,
 		LAN,
 		SOURCE NODE ANSWERS(
-			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 1 clients; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2",
+			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 1 own; from 10.0.0.6/32 main min 1 clients; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2",
 		COPY LAN_TABLE "; 0.0.0.0/0 net2 via 10.0.0.1 onlink net2",
 		.second_address = "10.0.0.6/24"},
 	{.name = "eth0 is in the link's subnet",
@@ -126,7 +126,7 @@ static const struct plan_case {
 	{.name = "no eth0",
 		IN_LAN,
 		LAN,
-		"from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net1",
+		"from 10.0.0.0/24 main min 1 own; from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net1",
 		"10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1",
 		.lacks_eth0 = true},
 	{.name = "a VF that may reach the node",
@@ -249,7 +249,7 @@ static const struct plan_case {
 		ELSEWHERE,
 		AWAY "; 10.0.0.0/24 net2 kernel",
 		SOURCE NODE "; from 10.7.0.0/24 to 10.0.0.0/24 net1" ANSWERS(
-			"10.7.0.0/24") "; from 10.0.0.0/24 to 10.7.0.0/24 net2; from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net2",
+			"10.7.0.0/24") "; from 10.0.0.0/24 to 10.7.0.0/24 net2; from 10.0.0.0/24 main min 1 own; from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net2",
 		COPY AWAY_TABLE "; 10.0.0.0/24 net2 net2; 0.0.0.0/0 net2 via 10.0.0.1 net2",
 		"'learnt': {'routers': ['10.7.0.1']}",
 		.second_address = IN_LAN},
@@ -642,7 +642,10 @@ static void put_rule(struct buf *to, const struct link_rule *rule)
 					    : "");
 	if (rule->least_length)
 		buf_printf(to, " min %u", rule->least_length);
-	if (rule->source_ports.start == 32768 && rule->source_ports.end == 60999)
+	if (rule->mark == MARK_OWN && rule->mask == UINT32_MAX)
+		buf_puts(to, " own");
+	if (rule->source_ports.start == 32768 && rule->source_ports.end == 60999 &&
+		!rule->mark && rule->mask == MARK_ANSWER)
 		buf_puts(to, " clients");
 	if (rule->ip_proto == IPPROTO_UDP)
 		buf_printf(to, " udp %u-%u", rule->ports.start, rule->ports.end);
@@ -950,7 +953,7 @@ START_TEST(plan_is_limited)
 	ck_assert_uint_eq(plan.routes.n, 400);
 	ck_assert(!plan.lacks_rules);
 	answer_plan_add(&cluster, &pod, &link, 1, &plan);
-	ck_assert_uint_eq(plan.rules.n, 300 + 3); /* the two rules for answers have no limit */
+	ck_assert_uint_eq(plan.rules.n, 300 + 4); /* the last rules for answers have no limit */
 	ck_assert(plan.lacks_rules);
 	rec_fini(&rec_device_config, &config);
 	free(link.addresses.v);

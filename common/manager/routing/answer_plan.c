@@ -4,13 +4,14 @@
  *
  *	from <address> to <subnet of Services>        the main table, since no request comes from there
  *	from <address> to <route of another network>  the link's table
- *	from <address>, with a client's port          the main table, without its default routes
+ *	from <address>, with MARK_OWN                 the main table, without its default routes
+ *	from <address>, with a client's port          the same, unless the packet has MARK_ANSWER
  *	from <address>                                the main table, also without routes such as 0.0.0.0/1
  *	from <address>                                the link's table
  *
  * So routes that the pod adds, for example into a tunnel, keep their effect. A VPN may replace the default
  * route by 0.0.0.0/1 and 128.0.0.0/1. It then gets the connections that the pod opens, and the pod's servers
- * still answer through the link.
+ * still answer through the link. netnsd/answer_marks.c marks the packets whose port misleads.
  *
  * "Another network" is a second claimed link that has a router: its hosts send to this link through that
  * router. If the second link has no router, the pod may be the router of those hosts, and answers them directly.
@@ -31,8 +32,6 @@
 #define MAX_SOURCES_OF_NODE 64
 #define LONGEST_IPV6_PART                                                                      \
 	7 /* of a default route: OpenVPN adds ::/3, 2000::/4, 3000::/4 and fc00::/7 */
-#define FIRST_CLIENT_PORT 32768 /* the default of net.ipv4.ip_local_port_range */
-#define LAST_CLIENT_PORT  60999
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
 
@@ -335,6 +334,12 @@ static void answer_from(const struct answering *k, struct ip_prefix address)
 						    .destination = route->destination,
 						    .table = table});
 	want_answer_rule(k, (struct link_rule){.source = address,
+				    .mark = MARK_OWN,
+				    .mask = UINT32_MAX,
+				    .table = RT_TABLE_MAIN,
+				    .least_length = 1});
+	want_answer_rule(k, (struct link_rule){.source = address,
+				    .mask = MARK_ANSWER,
 				    .source_ports = {FIRST_CLIENT_PORT, LAST_CLIENT_PORT},
 				    .table = RT_TABLE_MAIN,
 				    .least_length = 1});

@@ -11,10 +11,8 @@
 #include "common/manager/routing/node_reach.h"
 #include "common/netdev/links/nl_route.h"
 #include "common/netdev/links/nl_rule.h"
+#include "common/netdev/links/pod_marks.h"
 #include "common/parameters/link_options.h"
-
-/* IFLA_GROUP of a claimed link in a pod, if it is a bond or has addresses or routes: "ncbo" */
-#define LINK_GROUP_CLAIMED 0x6e63626f
 
 /* What a link's routes may take away. All borrowed. */
 struct link_cluster {

@@ -4,9 +4,13 @@
 wg-quick starts wireguard-go if the kernel has no WireGuard.
 """
 
+import json
+
 import pytest
 
 import workloads
+from datagrams import udp_socket
+from procs import wait_for
 from program_sites import PREFERRED
 from world import HOST, LAN, OUTSIDE, UPLINK, configure, source_seen
 
@@ -123,6 +127,10 @@ def test_wg_quick_as_server(site, routing):
     site.verify(check)
 
 
+def tunnelled_bytes(pod):
+    return json.loads(pod.ip("-s -j link show tun0"))[0]["stats64"]["tx"]["bytes"]
+
+
 @second_tier
 def test_openvpn_redirects_the_gateway(site, routing, far_end):
     pod = site.pod(routing)
@@ -140,4 +148,12 @@ def test_openvpn_redirects_the_gateway(site, routing, far_end):
     # The server accepts the packets of this address only.
     seen = server.wait_log(r"Peer Connection Initiated with \[AF_INET\]([\d.]+)")[1]
     assert seen == outer_address(pod, routing)
-    site.verify(lambda: check_client(site, pod))
+
+    def check():
+        check_client(site, pod)
+        with udp_socket(pod, 0, pod.lan[0], 6881) as torrent:
+            before = tunnelled_bytes(pod)
+            torrent.sendto(bytes(1000), (WEB_SITE, 6881))
+            wait_for(lambda: tunnelled_bytes(pod) >= before + 1000, 3, "the packet in the tunnel")
+
+    site.verify(check)

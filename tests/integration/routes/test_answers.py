@@ -289,9 +289,8 @@ def test_full_table_drops_nothing(node, world):
     ):
         assert answer_source(known, server, OWN[0]) == OWN[0]
         call_from_many(world.peer, server, OWN[0], 100_000)
-        assert (
-            60_000 < use.pod.run("nft", "list", "ruleset").count("expires") <= 65_535 + 1
-        )  # one answer
+        sets = use.pod.run("nft", "list", "ruleset").split("\tset ")
+        assert 60_000 < max(listed.count("expires") for listed in sets) <= 65_535
         assert answer_source(known, server, OWN[0]) == OWN[0]
         assert_answers(world.host, use.pod, OWN[0])
         assert_answers(world.host, use.pod, use.pod.addresses[0])
