@@ -20,6 +20,7 @@
 #include <sys/socket.h>
 
 #include "common/manager/link/link_move.h"
+#include "common/manager/routing/link_canary.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/netlink/netns.h"
@@ -292,7 +293,7 @@ static char *describe(void)
 	for (size_t i = 0; i < routes.n; i++) {
 		const struct link_route *r = &routes.v[i];
 
-		if (!route_is_of_the_kernel(r))
+		if (!route_is_of_the_kernel(r) && r->table != CANARY_TABLE)
 			buf_printf(&to, "route %s via %s from %s table %u metric %u mtu %u advmss %u\n",
 				ip_prefix_text(&r->destination).s, ip_address_text(&r->gateway).s, ip_address_text(&r->source).s,
 				r->table, r->metric, r->metrics[RTAX_MTU], r->metrics[RTAX_ADVMSS]);
@@ -493,6 +494,8 @@ START_TEST(link_inherits_what_it_has_on_the_host)
 	ck_assert_uint_eq(ret.addresses.n, 2);
 	result_fini(&ret);
 	link = get(&t.pod, NET1);
+	ck_assert_int_eq(link_canary_read(&t.pod, link.ifindex), CANARY_PRESENT);
+	OK(link_canary_remove(&t.pod, link.ifindex, &t.err));
 	OK(link_origin_of(&t.pod, &link, &now, &t.err));
 	ck_assert_uint_eq(now.addresses.n, t.origin.addresses.n);
 	ck_assert_uint_eq(now.routes.n, t.origin.routes.n);
