@@ -51,7 +51,7 @@ static const char *word_after(
 static struct link_route parse_route(const char *text)
 {
 	cleanup_strlist struct strlist w = split(text, " ");
-	struct link_route route = {.destination = ip_prefix_from(w.v[0]),
+	struct link_route route = {.destination = ip_prefix_from(w.n > 0 ? w.v[0] : NULL),
 		.gateway = ip_prefix_from(word_after(&w, "via", NULL)),
 		.metric = (uint32_t)strtoul(word_after(&w, "metric", "0"), NULL, 10),
 		.table = (uint32_t)strtoul(word_after(&w, "table", "254"), NULL, 10),
